@@ -277,4 +277,10 @@ u64 Content::dirty_sectors() const {
   return count;
 }
 
+bool Content::is_unsynced(u64 offset) const {
+  if (offset >= size_) return false;
+  const unsigned changed = changed_sectors(pages_[offset / kPageBytes]);
+  return (changed >> (offset % kPageBytes / kSectorBytes) & 1U) != 0;
+}
+
 }  // namespace snowflk::sim

@@ -65,6 +65,8 @@ class Content {
   }
   /// As a process would read it. REQUIRES: number * kPageBytes < size().
   [[nodiscard]] const PageBytes& page(u64 number) const { return pages_[number].cache; }
+  /// Whether a power cut may change the sector at `offset`.
+  [[nodiscard]] bool is_unsynced(u64 offset) const;
   /// Sectors that a power cut may lose.
   [[nodiscard]] u64 dirty_sectors() const;
 

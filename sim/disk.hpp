@@ -93,6 +93,8 @@ class Disk {
   void drop_read(u64 slot) { reads_.give_back(slot); }
   /// For checks: what a read without faults would return now. Returns how many bytes.
   u64 peek(bitcask::FileId file, u64 offset, MutableBytes out) const;
+  /// For checks: whether a power cut may change the sector at `offset`.
+  [[nodiscard]] bool is_unsynced(bitcask::FileId file, u64 offset) const;
 
   // ---- Crashes and starts -------------------------------------------------------------------
 
@@ -123,7 +125,9 @@ class Disk {
   std::optional<DiskRotted> rot(Prng& prng);
   /// Puts a blemish on a drawn settled page of a segment; with `recent`, on one of the last three.
   /// Nothing: there is no such page, or without `recent` a page is misdirected already.
-  std::optional<DiskBlemished> blemish(BlemishKind kind, Prng& prng, bool recent = false);
+  /// `only_once`: a stale page is so for one read.
+  std::optional<DiskBlemished> blemish(BlemishKind kind, Prng& prng, bool recent = false,
+                                       bool only_once = false);
   /// The last page that was written to the log reads as before. By then, a log that may write an
   /// empty batch as witness has done so. Nothing: the disk was busy after `since`, or has no batch.
   std::optional<DiskBlemished> stale_last(VirtualTime since);

@@ -85,4 +85,9 @@ u64 Disk::used_bytes() const {
   return used;
 }
 
+bool Disk::is_unsynced(bitcask::FileId file, u64 offset) const {
+  const auto name = names_.find(file);
+  return name != names_.end() && inodes_.at(name->second).content->is_unsynced(offset);
+}
+
 }  // namespace snowflk::sim

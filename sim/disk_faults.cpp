@@ -126,11 +126,12 @@ std::optional<Disk::Place> Disk::settled_place(Prng& prng, bool recent) const {
   return std::nullopt;
 }
 
-std::optional<DiskBlemished> Disk::blemish(BlemishKind kind, Prng& prng, bool recent) {
+std::optional<DiskBlemished> Disk::blemish(BlemishKind kind, Prng& prng, bool recent,
+                                           bool only_once) {
   const auto place = settled_place(prng, recent);
   const auto other = settled_place(prng, recent && prng.chance({1, 2}));
   const u8 sector = static_cast<u8>(1U << prng.below(kSectorsPerPage));
-  const bool once = prng.chance({1, 2});
+  const bool once = prng.chance({1, 2}) || only_once;
   if (!place) return std::nullopt;
   const u64 offset = place->page * kPageBytes;
   switch (kind) {

@@ -1,4 +1,5 @@
 #include "sim/driver.hpp"
+#include "sim/check/metadata.hpp"
 
 namespace snowflk::sim {
 
@@ -19,6 +20,7 @@ void WorldDriver::record(std::span<const node::Event> events) {
 // A trap on an operation springs when it is done (world_inputs.cpp), not when it is issued.
 void WorldDriver::perform(const bitcask::DiskOp& op) {
   if (dead()) return;
+  if (!world_.violation_) world_.violation_ = metadata_in_turn(seat_, op);
   seat_.disk.issue(op, world_.schedule_, seat_.starts, world_.current());
 }
 

@@ -64,6 +64,7 @@ struct FaultOptions {
   Duration kind_loss_every;
   // Since version 8.
   u32 stale_last_ppm = 0;
+  bool stale_once = false;
   u32 wrong_start_ppm = 0;
   Duration stop_every;
   bool stop_one_by_one = false;
@@ -166,6 +167,8 @@ struct FaultOptions {
             "stale_last_ppm", &FaultOptions::stale_last_ppm,
             "Share of the stale reads that hit the page that was written last, on a node that was "
             "idle for a second"},
+        Field{"stale_once", &FaultOptions::stale_once,
+              "All stale pages are stale for one read only; otherwise half of them are"},
         Field{"wrong_start_ppm", &FaultOptions::wrong_start_ppm,
               "Share of the wiped nodes that are started with --bootstrap, as if they were new"},
         Field{"stop_every_ns", &FaultOptions::stop_every,

@@ -367,7 +367,7 @@ bool FaultInjector::blemish(const Fault& fault, BlemishKind kind, StepRecord& re
     }
     const bool wrong_bytes = kind != BlemishKind::bad_sector;
     const bool recent = wrong_bytes && happens(prng, options.recent_pages_ppm);
-    return at.disk.blemish(kind, prng, recent);
+    return at.disk.blemish(kind, prng, recent, options.stale_once);
   }();
   if (blemished) record.what = *blemished;
   return blemished.has_value();

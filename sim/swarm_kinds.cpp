@@ -60,6 +60,9 @@ void fail_reads(Prng prng, WorldOptions& options) {
   options.disk.read_error_ppm = static_cast<u32>(octaves(prng, 100'000, 500'000));
   options.node.value_cache_bytes = 0;
   read_often(prng, options.workload);
+  // No lasting damage excuses a node then. With more keys, more reads go to older pages.
+  faults.stale_once = prng.chance({1, 2});
+  if (faults.stale_once) options.workload.keys = 6;
 }
 
 /// One client writes now and then, so the last write is at rest when its node crashes. Some disks

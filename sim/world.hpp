@@ -128,7 +128,8 @@ class World {
   [[nodiscard]] const Schedule& schedule() const { return schedule_; }
   [[nodiscard]] const Streams& streams() const { return streams_; }
   /// A violation that the world itself saw: a node accepted a frame that it had to refuse, refused
-  /// one that it had to accept, or closed a stream because of one that it had to ignore.
+  /// one that it had to accept, or closed a stream because of one that it had to ignore; or it
+  /// wrote its metadata too early.
   [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
 
   // ---- The workload --------------------------------------------------------------------------

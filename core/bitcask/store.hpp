@@ -192,6 +192,8 @@ class Store {
   [[nodiscard]] WallTime time_at(LogIndex index) const;
   /// Whether an entry of `bytes` has no room because the disk is too full for a new segment.
   [[nodiscard]] bool out_of_space(u64 bytes) const;
+  /// Whether nothing was written for a while: the last batch is a witness.
+  [[nodiscard]] bool is_quiet() const { return !writer_.unwitnessed(); }
   /// All entries of the log up to this one are durable.
   [[nodiscard]] LogIndex durable_index() const { return durable_index_; }
   /// Derived records that became durable by the last on_done; valid until the next.

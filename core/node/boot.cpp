@@ -78,6 +78,8 @@ void Node::start(const Now& now, Effects& effects) {
     last_stamp_ = std::max(last_stamp_, store_.time_at(index));
     versions_.appended(index, raft_->log().entry(index).kind);
   }
+  // The version may have come with a snapshot, or a crash came before the metadata said so.
+  store_.need_format(meta_format_of(versions_.begun_by(store_.last_index()).second));
   store_.forget_recovered();
   seen_snapshots_ = store_.snapshots();
   phase_ = Phase::running;

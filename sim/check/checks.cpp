@@ -44,6 +44,7 @@ void Checks::observe(const StepView& view) {
   if (!view.sends.empty() || !view.events.empty()) {
     keep(vote_once_.observe(view));
     keep(echoes_own_term(view));
+    keep(fresh_read_ids_.observe(view));
     keep(acknowledged_entries_.observe(view));
     keep(election_restriction_.observe(view));
   }

@@ -13,6 +13,7 @@
 #include "sim/check/election_patience.hpp"
 #include "sim/check/election_safety.hpp"
 #include "sim/check/figure2_rules.hpp"
+#include "sim/check/fresh_read_ids.hpp"
 #include "sim/check/leader_append_only.hpp"
 #include "sim/check/leader_completeness.hpp"
 #include "sim/check/log_matching.hpp"
@@ -68,6 +69,7 @@ class Checks {
   CommitRestriction commit_restriction_;
   WholeTermsSkipped whole_terms_skipped_;
   VoteOnce vote_once_;
+  FreshReadIds fresh_read_ids_;
   AcknowledgedEntries acknowledged_entries_;
   Contradictions contradictions_;
   SpinningNode spinning_node_;

@@ -46,7 +46,8 @@ Violation unanswered(const std::string& sentence) {
 CleanStops::CleanStops(const WorldOptions& options)
     : grace_(options.node.election_timeout_max * 4),
       only_stops_(has_only_stops(options)),
-      told_(options.nodes) {}
+      told_(options.nodes),
+      handed_over_(options.nodes) {}
 
 Finding CleanStops::observe(const StepView& view) {
   if (view.told_to_stop) told_[view.node.value - 1] = view.clock;
@@ -58,16 +59,19 @@ Finding CleanStops::observe(const StepView& view) {
   if (Finding finding = steps_down(view)) return finding;
   if (view.halt.empty()) return std::nullopt;
   Finding finding = halts(view);
+  if (!finding && only_stops_) finding = lingers(view);
+  handed_over_[view.node.value - 1].reset();
   told_[view.node.value - 1].reset();
   return finding;
 }
 
-Finding CleanStops::steps_down(const StepView& view) const {
+Finding CleanStops::steps_down(const StepView& view) {
   bool stops = false;
   for_each_event(view, Overloaded{[&](const raft::SteppedDown& event) {
                                     stops = event.reason == raft::StepDownReason::stopping;
                                   },
                                   [](const auto&) {}});
+  if (stops) handed_over_[view.node.value - 1] = view.clock;
   if (!stops || view.state == nullptr || view.state->proposed() == 0) return std::nullopt;
   return unanswered(fmt::format(
       "node {} was told to stop, and gave up its leadership at {} before it had committed {} "
@@ -83,6 +87,20 @@ Finding CleanStops::halts(const StepView& view) const {
       "node {} was told to stop, and ended at {} without an answer to {} accepted requests, though "
       "it had more time",
       view.node.value, text_of(view.at), halt.given_up));
+}
+
+/// The others may hear of the next leader later than the old one does, and still forward to it.
+Finding CleanStops::lingers(const StepView& view) const {
+  const std::size_t at = view.node.value - 1;
+  if (!handed_over_[at] || view.clock - *told_[at] >= grace_ / 2) return std::nullopt;
+  bool hears_next = false;
+  for_each_event(view, Overloaded{[&](const raft::LeaderFollowed&) { hears_next = true; },
+                                  [](const auto&) {}});
+  if (!hears_next) return std::nullopt;
+  return unanswered(
+      fmt::format("node {} gave up its leadership at {} by its clock, and ended as soon as it "
+                  "heard of the next leader",
+                  view.node.value, text_of(*handed_over_[at])));
 }
 
 Finding CleanStops::answers(const StepView& view) const {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/check/metadata.hpp"
 #include "sim/hands.hpp"
 #include "sim/world.hpp"
 
@@ -37,6 +38,7 @@ class Trial {
     // By then each request was answered or refused, and the last batch has its witness.
     run_for(std::max(options().request_timeout, options().park_timeout) + kSettling);
     keeps_nothing();
+    keeps_older_programs_out();
     idles();
     for (const NodeId node : world_.nodes()) {
       writes_once(node);
@@ -104,6 +106,17 @@ class Trial {
     }
   }
 
+  /// They would skip the commands of the version that the log has begun.
+  void keeps_older_programs_out() {
+    for (const NodeId node : world_.nodes()) {
+      const Seat& seat = world_.seat(node);
+      const u16 version = seat.node.versions().begun_by(seat.node.applied_index()).second;
+      if (version == 0 || !seat.disk.harms().empty()) continue;
+      unless(is_too_new_for(seat, static_cast<u16>(version - 1)),
+             fmt::format("an earlier version would open the directory of n{}", node.value));
+    }
+  }
+
   /// Late messages may still arrive, and are answered.
   void idles() {
     const NodeId leader = world_.leader();
@@ -150,6 +163,9 @@ class Trial {
       const DiskCounters& old = before[node.value - 1];
       const u64 writes = disk(node).writes - old.writes;
       const u64 syncs = disk(node).syncs - old.syncs;
+      unless(world_.node(node).store().is_quiet(),
+             fmt::format("the last batch of n{} has no witness after {}", node.value,
+                         print(kSettling)));
       // A snapshot writes as much as has changed since the one before.
       const bool few = options().compacts ? syncs <= kWithSnapshotMax
                                           : std::max(writes, syncs) <= kOperationsPerWriteMax;
