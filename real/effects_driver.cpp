@@ -11,6 +11,10 @@ void EffectsDriver::record(std::span<const node::Event> events) {
         links.refuse(e.from, "its message contradicts the protocol (" +
                                  std::string{name_of(e.contradiction)} + ")");
       },
+      [&](const node::SnapshotTaken&) { upkeep.snapshots += 1; },
+      [&](const node::FilesMerged& e) { upkeep.merged_files += e.files; },
+      [&](const node::SnapshotReceived&) { upkeep.installs += 1; },
+      [&](const node::Repaired&) { upkeep.repairs += 1; },
       [](const auto&) {},
   };
   for (const node::Event& event : events) {

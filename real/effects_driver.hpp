@@ -11,6 +11,7 @@
 #include "real/event_log.hpp"
 #include "real/file_disk.hpp"
 #include "real/links.hpp"
+#include "real/server_view.hpp"
 
 namespace snowflk::real {
 
@@ -20,6 +21,7 @@ struct EffectsDriver {
   FileDisk& disk;
   Instant deadline = kNever;
   std::optional<node::Halt> halted = std::nullopt;
+  Upkeep upkeep{};
 
   void perform(const node::Send& send) { links.send(send); }
   void perform(const node::Reply& reply) { clients.reply(reply); }

@@ -28,8 +28,10 @@ constexpr std::size_t kGatheredBytesMax = 1U << 20;
 constexpr std::size_t kGatheredMax = 16384;
 /// Commands that wait for the disk.
 constexpr u64 kUnderWayMax = 4;
-/// What is done at once for merges and snapshots, after a call has its answer.
-constexpr Duration kTendingMax = microseconds(500);
+/// A call gives up when the disk has refused so many files: after a few seconds.
+constexpr u64 kRefusalsMax = 40;
+/// The least time that a call gives to merges and snapshots that are under way.
+constexpr Duration kTendingMin = microseconds(500);
 
 node::Options options() {
   node::Options options;
@@ -64,7 +66,7 @@ struct Bitcask::State {
     const auto ids = directory.ids();
     step(node::Booted{.entropy = real::entropy(), .files = found, .ids = ids});
     wait_until([this] {
-      if (!node.refusing_reason().empty()) {
+      if (!node.refusing_reason().empty() && !node.is_repairing()) {
         throw BitcaskError{std::string{node.refusing_reason()}};
       }
       const raft::Raft* raft = node.raft();
@@ -97,6 +99,9 @@ struct Bitcask::State {
     for (const auto& op : doing) {
       const auto refused = files.perform(op.action);
       if (refused) {
+        if (done != 0) step(node::DiskDone{.lane = lane, .up_to = done});
+        if (!halted.empty()) break;
+        refusals += 1;
         step(node::DiskRefused{.lane = lane, .sequence = op.sequence, .error = *refused});
         if (!halted.empty()) break;
         done = 0;
@@ -113,16 +118,9 @@ struct Bitcask::State {
     buffer.resize(read.length);
     const auto file = files.open(read.file);
     if (!file) return std::unexpected{bitcask::DiskError::io};
-    std::size_t got = 0;
-    while (got < buffer.size()) {
-      const ssize_t count = ::pread(file->get(), buffer.data() + got, buffer.size() - got,
-                                    static_cast<off_t>(read.offset + got));
-      if (count < 0 && errno == EINTR) continue;
-      if (count < 0) return std::unexpected{bitcask::DiskError::io};
-      if (count == 0) break;
-      got += static_cast<std::size_t>(count);
-    }
-    return Bytes{buffer}.first(got);
+    const auto got = real::read_whole(file->get(), buffer, read.offset);
+    if (!got) return std::unexpected{got.error()};
+    return Bytes{buffer}.first(*got);
   }
 
   /// Does something that is due. Returns false if there is nothing.
@@ -146,16 +144,22 @@ struct Bitcask::State {
 
   template <class Done>
   void wait_until(Done&& done) {
+    const u64 before = refusals;
     while (!done()) {
       if (advance()) continue;
+      if (refusals - before > kRefusalsMax) {
+        throw BitcaskError{std::string{machine::kDiskFullText}};
+      }
       const i64 left = (deadline - real::monotonic_now()).value / 1'000'000;
       ::poll(nullptr, 0, static_cast<int>(std::clamp<i64>(left, 1, 100)));
     }
   }
 
-  /// Goes on with merges and snapshots for a moment.
-  void tend() {
-    const Instant end = real::monotonic_now() + kTendingMax;
+  /// Goes on with merges and snapshots for as long as the log has taken since `begun`. With less
+  /// time they would fall ever further behind.
+  void tend(Instant begun) {
+    const Instant now = real::monotonic_now();
+    const Instant end = now + std::max(now - begun, kTendingMin);
     while (advance() && real::monotonic_now() < end) {
     }
   }
@@ -167,7 +171,11 @@ struct Bitcask::State {
     if (const auto encoded = kv::encode_command(call, command); !encoded) {
       throw BitcaskError{encoded.error().text};
     }
-    wait_until([this] { return asked - answered < kUnderWayMax; });
+    if (asked - answered >= kUnderWayMax || node.is_full()) {
+      const Instant begun = real::monotonic_now();
+      wait_until([this] { return asked - answered < kUnderWayMax; });
+      tend(begun);
+    }
     asked += 1;
     step(node::ClientRequest{.client = kCaller, .request = {asked}, .command = command});
   }
@@ -200,9 +208,11 @@ struct Bitcask::State {
 
   void finish() {
     submit();
-    if (asked == answered) return;
-    wait_until([this] { return asked == answered; });
-    tend();
+    if (asked != answered) {
+      const Instant begun = real::monotonic_now();
+      wait_until([this] { return asked == answered; });
+      tend(begun);
+    }
     if (!error.empty()) throw BitcaskError{std::exchange(error, {})};
   }
 
@@ -239,6 +249,7 @@ struct Bitcask::State {
   std::string error;  // the first since the last finish()
   u64 asked = 0;
   u64 answered = 0;
+  u64 refusals = 0;  // of the disk
   std::string text;  // of the gathered puts: keys and values
   std::vector<std::size_t> sizes;
   std::vector<std::string_view> words;
@@ -294,6 +305,9 @@ void Bitcask::merge() {
   state_->finish();
   state_->step(node::Compact{});
   state_->wait_until([this] { return !state_->node.is_compacting(); });
+  // The node tries soon whether that has made enough room.
+  const u64 before = state_->refusals;
+  state_->wait_until([&] { return !state_->node.is_full() || state_->refusals != before; });
 }
 
 }  // namespace snowflk

@@ -24,6 +24,12 @@ Level level_of(const node::NodeEvent& event) {
                                [](const node::VersionBegun&) { return Level::info; },
                                [](const node::Restored&) { return Level::info; },
                                [](const node::SnapshotTaken&) { return Level::debug; },
+                               [](const node::FilesMerged&) { return Level::debug; },
+                               [](const node::CopyReceived&) { return Level::info; },
+                               [](const node::SnapshotWanted&) { return Level::warn; },
+                               [](const node::Repaired&) { return Level::warn; },
+                               [](const node::SnapshotDamaged&) { return Level::error; },
+                               [](const node::RoomChanged&) { return Level::warn; },
                                [](const node::SnapshotReceived&) { return Level::info; }},
                     event);
 }

@@ -15,20 +15,6 @@ using bitcask::DiskError;
 
 unsigned at(bitcask::Lane lane) { return static_cast<unsigned>(lane); }
 
-/// Reads until `into` is full or the file ends; the count, or an error.
-std::expected<std::size_t, DiskError> read_whole(int fd, MutableBytes into, u64 offset) {
-  std::size_t got = 0;
-  while (got < into.size()) {
-    const ssize_t count =
-        ::pread(fd, into.data() + got, into.size() - got, static_cast<off_t>(offset + got));
-    if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return std::unexpected{DiskError::io};
-    if (count == 0) break;
-    got += static_cast<std::size_t>(count);
-  }
-  return got;
-}
-
 void ring(int eventfd) {
   const u64 one = 1;
   const ssize_t wrote = ::write(eventfd, &one, sizeof one);

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #include <algorithm>
 #include <array>
@@ -73,6 +74,12 @@ bool write_zeros(int fd, u64 size) {
 
 bool reserve(int fd, u64 size) {
   if (size == 0) return true;
+  // An attempt that fails takes all the free space for a moment, also from other programs.
+  struct statvfs disk{};
+  if (::fstatvfs(fd, &disk) == 0 && disk.f_blocks != 0 && size > disk.f_bfree * disk.f_frsize) {
+    errno = ENOSPC;
+    return false;
+  }
   int result = 0;
   do {
     result = ::fallocate(fd, 0, 0, static_cast<off_t>(size));
@@ -127,6 +134,11 @@ Result<Directory> Directory::open(const std::string& path, bool create, Duration
   }
   Fd directory{::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!directory.open()) return std::unexpected{system_failure("open the directory " + path)};
+  if (::faccessat(directory.get(), kBackupMark, F_OK, 0) == 0) {
+    return std::unexpected{Failure{
+        "the directory " + path + " is a backup, or a restore was cut short: see snowflk restore",
+        true}};
+  }
   Fd lock{::openat(directory.get(), "LOCK", O_RDWR | O_CREAT | O_CLOEXEC, kFileMode)};
   if (!lock.open()) return std::unexpected{system_failure("open " + path + "/LOCK")};
   const Failure in_use{"another server uses the directory " + path};
@@ -260,6 +272,19 @@ std::optional<DiskError> FileTable::unlink(const bitcask::Unlink& unlink) {
   const std::string name = bitcask::file_name(unlink.file);
   if (::unlinkat(directory_, name.c_str(), 0) != 0 && errno != ENOENT) return refused();
   return std::nullopt;
+}
+
+std::expected<std::size_t, DiskError> read_whole(int fd, MutableBytes into, u64 offset) {
+  std::size_t got = 0;
+  while (got < into.size()) {
+    const ssize_t count =
+        ::pread(fd, into.data() + got, into.size() - got, static_cast<off_t>(offset + got));
+    if (count < 0 && errno == EINTR) continue;
+    if (count < 0) return std::unexpected{DiskError::io};
+    if (count == 0) break;
+    got += static_cast<std::size_t>(count);
+  }
+  return got;
 }
 
 }  // namespace snowflk::real

@@ -15,6 +15,9 @@
 
 namespace snowflk::real {
 
+/// This empty file marks a backup. It lacks later votes and entries, so no node may start on it.
+inline constexpr const char* kBackupMark = "BACKUP";
+
 /// A directory that no other process can use while the value lives.
 class Directory {
  public:
@@ -41,6 +44,9 @@ class Directory {
   Fd directory_;
   Fd lock_;
 };
+
+/// Reads until `into` is full or the file ends. Returns how many bytes.
+std::expected<std::size_t, bitcask::DiskError> read_whole(int fd, MutableBytes into, u64 offset);
 
 /// Describes `action` for people: "make seg-0000000000000001.log of 67108864 bytes".
 std::string text_of(const bitcask::DiskAction& action);

@@ -181,6 +181,15 @@ void bitcask_section(const ServerView& server, std::string& text) {
   add(text, "bitcask_merged_files", files.merged);
   add(text, "bitcask_hints", files.hints);
   add(text, "bitcask_file_bytes", files.bytes);
+  const NodeStatus& node = server.node;
+  add(text, "bitcask_snapshots_taken", node.upkeep.snapshots);
+  add(text, "bitcask_files_emptied", node.upkeep.merged_files);
+  add(text, "bitcask_snapshots_installed", node.upkeep.installs);
+  add(text, "bitcask_repairs", node.upkeep.repairs);
+  add(text, "bitcask_scrubs", node.scrubs);
+  add(text, "bitcask_install_in_progress", node.installing ? "1" : "0");
+  add(text, "bitcask_repair_in_progress", node.repairing ? "1" : "0");
+  add(text, "bitcask_disk_full", node.disk_full ? "1" : "0");
 }
 
 struct Section {

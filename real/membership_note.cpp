@@ -37,6 +37,7 @@ std::string membership_note(const node::Node& node) {
     std::string note =
         "a new cluster begins when all members have confirmed each other: waits for " +
         node::text_of(missing);
+    if (roster.as_of() != LogIndex{}) note += ". All must be restored from the same backup";
     for (const NodeId member : missing) {
       const u16 version = node.versions().of(member);
       if (version == 0 || version >= node.options().version) continue;

@@ -139,12 +139,16 @@ void Server::boot() {
 void Server::join_once_judged() {
   if (joined_ || driver_->halted || node_.phase() == node::Phase::booting) return;
   joined_ = true;
-  if (!node_.refusing_reason().empty()) {
-    log(LogLevel::error, "does not take part in the cluster: {}", node_.refusing_reason());
-  }
   log(LogLevel::info, "serves clients at {} and peers at {}", clients_->listening_at(),
       links_->listening_at());
   links_->open();
+}
+
+/// Logs why the node refuses, when that changes.
+void Server::tell_damage() {
+  if (node_.refusing_reason() == damage_) return;
+  damage_ = node_.refusing_reason();
+  if (!damage_.empty()) log(LogLevel::error, "does not take part in the cluster: {}", damage_);
 }
 
 /// Logs who does not take part, when that changes.
@@ -189,6 +193,7 @@ void Server::dispatch(const Ready& ready) {
 /// from ending. So after kTurnMax the rest waits for the next turn, which first serves peers and
 /// deadlines.
 void Server::finish_turn() {
+  tell_damage();
   join_once_judged();
   tell_membership();
   const Instant end = now_.monotonic + kTurnMax;
@@ -253,6 +258,8 @@ void Server::on_disk() {
 
 void Server::tell_refusal(const node::DiskRefused& refused) {
   const bool full = refused.error == bitcask::DiskError::no_space;
+  // That is how the node learns how much room there is.
+  if (full && disk_->last_refused().contains(bitcask::file_name(bitcask::Reserve::kProbe))) return;
   std::string what = "the disk failed to " + disk_->last_refused() + " in " + config_.data_dir +
                      ": " + (full ? "no space left" : "I/O error");
   if (driver_->halted) {
@@ -264,14 +271,18 @@ void Server::tell_refusal(const node::DiskRefused& refused) {
 }
 
 FilesStatus Server::files() const {
-  const bitcask::Manifest& manifest = node_.store().counted();
-  FilesStatus files{.snapshot = manifest.snapshot,
+  const bitcask::Manifest& manifest = node_.store().manifest();
+  FilesStatus files{.snapshot = node_.store().snapshot(),
                     .first = node_.store().floor().next(),
-                    .segments = manifest.segments.size(),
+
                     .merged = manifest.merged.size(),
                     .hints = manifest.hints.size(),
                     .compacting = node_.is_compacting()};
-  for (const auto& segment : manifest.segments) files.bytes += segment.bytes;
+  for (const auto& segment : manifest.segments) {
+    if (segment.doomed) continue;
+    files.segments += 1;
+    files.bytes += segment.bytes;
+  }
   for (const auto& file : manifest.merged) files.bytes += file.bytes;
   for (const auto& file : manifest.hints) files.bytes += file.bytes;
   return files;
@@ -284,6 +295,11 @@ NodeStatus Server::status() const {
   status.running = node_.phase() == node::Phase::running;
   status.refusing_reason = node_.refusing_reason();
   status.membership_note = membership_note_;
+  status.upkeep = driver_->upkeep;
+  status.scrubs = node_.scrubs();
+  status.repairing = node_.is_repairing();
+  status.installing = node_.is_installing();
+  status.disk_full = node_.is_full();
   status.applied_index = node_.applied_index();
   status.durable_index = node_.durable_index();
   status.keys = node_.replica().records().size();

@@ -30,6 +30,14 @@ struct FilesStatus {
   bool compacting = false;  // a snapshot or a merge is under way
 };
 
+/// What the node has done since the process started.
+struct Upkeep {
+  u64 snapshots = 0;
+  u64 merged_files = 0;  // that merges have emptied
+  u64 installs = 0;
+  u64 repairs = 0;
+};
+
 /// The state of the node between two steps.
 struct NodeStatus {
   std::string_view phase;  // booting, running, refusing, stopped
@@ -50,6 +58,11 @@ struct NodeStatus {
   u64 keys = 0;
   u64 digest = 0;
   FilesStatus files;
+  Upkeep upkeep;
+  u64 scrubs = 0;
+  bool repairing = false;
+  bool installing = false;  // it sends or receives a snapshot
+  bool disk_full = false;
   u64 peers_up = 0;
   u64 frames_passed_over = 0;             // frames of unknown kinds that were skipped
   std::vector<FollowerStatus> followers;  // only if this node leads

@@ -121,8 +121,8 @@ class Disk {
   void stall_until(VirtualTime until) { stalled_until_ = until; }
   [[nodiscard]] VirtualTime stalled_until() const { return stalled_until_; }
   void set_full(bool full) { full_ = full; }
-  /// Flips a drawn bit of a durable byte. Nothing: no byte is durable.
-  std::optional<DiskRotted> rot(Prng& prng);
+  /// Flips a drawn bit of a durable byte. Nothing: no byte is durable, or the drawn one is spared.
+  std::optional<DiskRotted> rot(Prng& prng, bool spares_metadata = false);
   /// Puts a blemish on a drawn settled page of a segment; with `recent`, on one of the last three.
   /// Nothing: there is no such page, or without `recent` a page is misdirected already.
   /// `only_once`: a stale page is so for one read.

@@ -72,7 +72,7 @@ std::vector<Harm> Disk::harms() const {
 
 // ---- Rot ------------------------------------------------------------------------------------
 
-std::optional<DiskRotted> Disk::rot(Prng& prng) {
+std::optional<DiskRotted> Disk::rot(Prng& prng, bool spares_metadata) {
   u64 pages = 0;
   for (const auto& [name, inode] : durable_names_) {
     pages += inodes_.at(inode).content->durable_pages();
@@ -85,6 +85,9 @@ std::optional<DiskRotted> Disk::rot(Prng& prng) {
       drawn -= content.durable_pages();
       continue;
     }
+    const bool is_metadata =
+        name.kind == bitcask::FileKind::meta || name.kind == bitcask::FileKind::ids;
+    if (spares_metadata && is_metadata) break;
     const u64 page = content.durable_page(drawn);
     const u64 offset = page + prng.below(std::min(kPageBytes, content.size() - page));
     own(inodes_.at(inode)).rot(offset, static_cast<unsigned>(prng.below(8)));

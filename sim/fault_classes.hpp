@@ -65,6 +65,7 @@ struct FaultOptions {
   // Since version 8.
   u32 stale_last_ppm = 0;
   bool stale_once = false;
+  bool rot_spares_metadata = false;
   u32 wrong_start_ppm = 0;
   Duration stop_every;
   bool stop_one_by_one = false;
@@ -169,6 +170,8 @@ struct FaultOptions {
             "idle for a second"},
         Field{"stale_once", &FaultOptions::stale_once,
               "All stale pages are stale for one read only; otherwise half of them are"},
+        Field{"rot_spares_metadata", &FaultOptions::rot_spares_metadata,
+              "No bit flips in the files with votes and ids, which no peer can repair"},
         Field{"wrong_start_ppm", &FaultOptions::wrong_start_ppm,
               "Share of the wiped nodes that are started with --bootstrap, as if they were new"},
         Field{"stop_every_ns", &FaultOptions::stop_every,

@@ -8,6 +8,21 @@
 #include "sim/swizzle.hpp"
 
 namespace snowflk::sim {
+namespace {
+
+/// A page of a hint or of a merged file reads as before it was written. Nothing: there is none.
+std::optional<DiskBlemished> stale_snapshot(Seat& at, Prng& prng) {
+  const bitcask::Manifest& manifest = at.node.store().counted();
+  const bool of_hint = prng.chance({1, 2});
+  const auto& files = of_hint ? manifest.hints : manifest.merged;
+  if (files.empty()) return std::nullopt;
+  const bitcask::ManifestFile& file = files[prng.below(files.size())];
+  const auto kind = of_hint ? bitcask::FileKind::hint : bitcask::FileKind::merged;
+  const u64 offset = prng.below(file.bytes) / kPageBytes * kPageBytes;
+  return at.disk.blemish_at(BlemishKind::stale_read, {kind, file.number}, offset, 0xff, false);
+}
+
+}  // namespace
 
 bool FaultInjector::begin(const Pending& pending, StepRecord& record) {
   const auto fault = world_.faults_.draw(pending.argument, world_.leader(), world_.schedule_);
@@ -349,7 +364,9 @@ bool FaultInjector::fill_disk(const Fault& fault, StepRecord& record) {
 }
 
 bool FaultInjector::rot(const Fault& fault, StepRecord& record) {
-  const auto rotted = hit(fault, record).disk.rot(world_.faults_.rot_stream());
+  const auto rotted =
+      hit(fault, record)
+          .disk.rot(world_.faults_.rot_stream(), world_.faults_.options().rot_spares_metadata);
   if (rotted) record.what = *rotted;
   return rotted.has_value();
 }
@@ -364,6 +381,10 @@ bool FaultInjector::blemish(const Fault& fault, BlemishKind kind, StepRecord& re
     }
     if (kind == BlemishKind::stale_read && happens(prng, options.stale_last_ppm)) {
       return stale_last(at);
+    }
+    const NodeTimes& node = world_.options().node;
+    if (kind == BlemishKind::stale_read && node.repairs && node.compacts && prng.chance({1, 2})) {
+      return stale_snapshot(at, prng);
     }
     const bool wrong_bytes = kind != BlemishKind::bad_sector;
     const bool recent = wrong_bytes && happens(prng, options.recent_pages_ppm);

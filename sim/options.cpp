@@ -194,6 +194,9 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.check_quorum = options.node.check_quorum;
   made.leader_stickiness = options.node.leader_stickiness;
   made.compacts = options.node.compacts;
+  made.repairs = options.node.repairs;
+  made.reserves = options.node.reserves;
+  made.scrub_interval = options.node.scrub_interval;
   made.check_expensive_invariants = options.check_expensive_invariants;
   return made;
 }

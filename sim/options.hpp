@@ -185,6 +185,9 @@ struct NodeTimes {
   bool check_quorum = true;
   bool leader_stickiness = true;
   bool compacts = false;
+  bool repairs = false;
+  bool reserves = false;
+  Duration scrub_interval{};
   static constexpr auto fields() {
     return std::tuple{
         Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
@@ -214,7 +217,12 @@ struct NodeTimes {
         Field{"leader_stickiness", &NodeTimes::leader_stickiness,
               "A node that hears a leader gives no other node its vote"},
         Field{"compacts", &NodeTimes::compacts,
-              "Nodes take snapshots and merge files, so that their logs stay short"}};
+              "Nodes take snapshots and merge files, so that their logs stay short"},
+        Field{"repairs", &NodeTimes::repairs, "Nodes repair damaged data from their peers"},
+        Field{"reserves", &NodeTimes::reserves,
+              "Nodes keep room on their disks for deletions and merges"},
+        Field{"scrub_interval_ns", &NodeTimes::scrub_interval,
+              "Pause between two readings of all data by a node that repairs; 0s: there are none"}};
   }
 };
 

@@ -192,6 +192,46 @@ void leave_behind(Prng prng, WorldOptions& options) {
   options.node.compacts = true;
 }
 
+/// Disks of a minority are damaged again and again, and nodes crash while they repair them.
+void damage_often(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  faults.rot_nodes_max = minority_of(options.nodes);
+  faults.rot_every = octaves(prng, milliseconds(20), milliseconds(400));
+  faults.rot_spares_metadata = true;
+  faults.stale_read_every = maybe_every(prng, milliseconds(500), seconds(4));
+  faults.machine_crash_every = octaves(prng, seconds(2), seconds(8));
+  faults.effect_crash_every = maybe_every(prng, milliseconds(500), seconds(4));
+  faults.down_mean = octaves(prng, milliseconds(20), milliseconds(200));
+  faults.partition_every = maybe_every(prng, seconds(1), seconds(4));
+  options.chaos = seconds(6);
+  options.network.delay_min = options.network.delay_mean =
+      octaves(prng, microseconds(200), milliseconds(8));
+  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+  options.workload = {.clients = 4, .operations = 400, .think_mean = milliseconds(40)};
+  options.workload.keys = static_cast<u32>(octaves(prng, 4, 64));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 500, 8'000));
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = 16 << 10;
+  options.node.value_cache_bytes = 0;
+  options.node.compacts = options.node.repairs = true;
+}
+
+/// Clients write more than the disks can hold.
+void fill_disks(Prng prng, WorldOptions& options) {
+  options.nodes = 3;
+  options.faults.machine_crash_every = maybe_every(prng, seconds(2), seconds(16));
+  options.faults.effect_crash_every = maybe_every(prng, seconds(1), seconds(8));
+  options.faults.down_mean = octaves(prng, milliseconds(20), milliseconds(500));
+  options.chaos = seconds(6);
+  options.network.delay_min = options.network.delay_mean = microseconds(500);
+  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+  options.disk.capacity_bytes = octaves(prng, 1'100 << 10, 2'400 << 10);
+  options.workload = {.clients = 4, .operations = 500, .think_mean = milliseconds(30)};
+  options.workload.keys = static_cast<u32>(octaves(prng, 50, 400));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 6'000, 24'000));
+  options.node.compacts = options.node.reserves = true;
+}
+
 constexpr std::array kKinds{&restart_one_by_one,
                             &misdirect_reads,
                             &fail_reads,
@@ -201,7 +241,9 @@ constexpr std::array kKinds{&restart_one_by_one,
                             &crash_while_writing,
                             &lose_metadata,
                             &mix_versions,
-                            &leave_behind};
+                            &leave_behind,
+                            &damage_often,
+                            &fill_disks};
 
 }  // namespace
 

@@ -27,6 +27,9 @@ WorldOptions options_like(const node::Options& node) {
   options.node.batch_bytes_max = node.batch_bytes_max;
   options.node.value_cache_bytes = node.value_cache_bytes;
   options.node.compacts = node.compacts;
+  options.node.repairs = node.repairs;
+  options.node.reserves = node.reserves;
+  options.node.scrub_interval = node.scrub_interval;
   return options;
 }
 

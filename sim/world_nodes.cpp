@@ -69,6 +69,7 @@ void World::boot(Seat& at, StepRecord& record) {
   // If the node has taken part before, an empty directory means lost data.
   options.bootstrap = !at.has_started || at.bootstraps;
   options.version = minor_of(at.next_version);
+  if (at.next_version < 0) options.repairs = options.reserves = false;
   // The directory of a node that has not taken part yet may not name its members.
   if (at.has_started && !at.wiped && faults_.misleads(at.id)) at.misled = at.comes_back = true;
   if (at.misled) mislead(options);

@@ -67,10 +67,10 @@ std::string piece_as_line(const SegmentScan& scan, const Piece& piece, const Jud
   return line;
 }
 
-std::string_view verdict_of(const Recovery& recovery, const std::string& damaged_hint) {
-  if (!damaged_hint.empty()) return "refuses";
+std::string_view verdict_of(const Recovery& recovery, const SnapshotReport& snapshot) {
+  if (!snapshot.damaged_hint.empty()) return "refuses";
   switch (recovery.step()) {
-    case RecoveryStep::done: return "starts";
+    case RecoveryStep::done: return snapshot.damaged_record.empty() ? "starts" : "damaged";
     case RecoveryStep::refused: return "refuses";
     case RecoveryStep::idle:
     case RecoveryStep::meta:
@@ -83,18 +83,65 @@ std::string_view verdict_of(const Recovery& recovery, const std::string& damaged
   return "fails";
 }
 
-std::string reason_of(const Recovery& recovery, const std::string& damaged_hint) {
-  return damaged_hint.empty() ? recovery.reason() : damaged_hint + ": the snapshot is damaged";
+std::string reason_of(const Recovery& recovery, const SnapshotReport& snapshot) {
+  if (!recovery.reason().empty()) return recovery.reason();
+  return snapshot.damaged_hint.empty() ? snapshot.damaged_record : snapshot.damaged_hint;
+}
+
+const char* counted_in(bitcask::FileId file) {
+  return file.kind == FileKind::hint ? "rows" : "live";
+}
+
+Json snapshot_as_json(const bitcask::Manifest& manifest, const SnapshotReport& snapshot) {
+  const auto common = [](const SnapshotReport::Judged& judged) {
+    return Json{{"file", file_name(judged.file)},
+                {"bytes", judged.bytes},
+                {"class", name_of(judged.classification.verdict)},
+                {"rule", judged.classification.rule}};
+  };
+  Json json{{"index", manifest.snapshot.value},
+            {"keys", snapshot.keys},
+            {"first_log_index", manifest.start.last_index.next().value},
+            {"files", Json::array()},
+            {"records", Json::array()}};
+  for (const auto& file : snapshot.files) {
+    json["files"].emplace_back(common(file))[counted_in(file.file)] = file.count;
+  }
+  for (const auto& record : snapshot.records) {
+    Json& added = json["records"].emplace_back(common(record));
+    added["offset"] = record.offset;
+    added["key"] = record.key;
+  }
+  return json;
+}
+
+std::string snapshot_as_lines(const bitcask::Manifest& manifest, const SnapshotReport& snapshot) {
+  if (manifest.snapshot == LogIndex{}) return {};
+  std::string text =
+      fmt::format("\nsnapshot={} keys={} first_log_index={}", manifest.snapshot.value,
+                  snapshot.keys, manifest.start.last_index.next().value);
+  for (const auto& file : snapshot.files) {
+    text += fmt::format("\n{:<27}  bytes={:<9} class={:<6} rule={} {}={}", file_name(file.file),
+                        file.bytes, name_of(file.classification.verdict), file.classification.rule,
+                        counted_in(file.file), file.count);
+  }
+  for (const auto& record : snapshot.records) {
+    text +=
+        fmt::format("\n{:<27}  offset={:<8} class={:<6} rule={} key=\"{}\"", file_name(record.file),
+                    record.offset, name_of(record.classification.verdict),
+                    record.classification.rule, record.key);
+  }
+  return text;
 }
 
 }  // namespace
 
 std::string inspect_as_json(Recovery& recovery, const LogJudgement& judgement,
-                            const std::string& damaged_hint) {
+                            const SnapshotReport& snapshot) {
   const Meta& meta = recovery.meta();
   Json json;
-  json["verdict"] = verdict_of(recovery, damaged_hint);
-  json["reason"] = reason_of(recovery, damaged_hint);
+  json["verdict"] = verdict_of(recovery, snapshot);
+  json["reason"] = reason_of(recovery, snapshot);
   json["cluster"] = meta.identity.cluster.value;
   json["node"] = meta.identity.node.value;
   json["generation"] = meta.generation;
@@ -107,11 +154,12 @@ std::string inspect_as_json(Recovery& recovery, const LogJudgement& judgement,
     const SegmentScan& scan = recovery.scans()[judged.segment];
     json["batches"].push_back(piece_as_json(scan, scan.pieces[judged.piece], judged));
   }
+  json["snapshot"] = snapshot_as_json(recovery.manifest(), snapshot);
   return json.dump();
 }
 
 std::string inspect_as_text(Recovery& recovery, const LogJudgement& judgement,
-                            const std::string& damaged_hint) {
+                            const SnapshotReport& snapshot) {
   const Meta& meta = recovery.meta();
   std::string text =
       fmt::format("node={} cluster={} generation={} term={} vote={} incarnation={}",
@@ -121,9 +169,10 @@ std::string inspect_as_text(Recovery& recovery, const LogJudgement& judgement,
     const SegmentScan& scan = recovery.scans()[judged.segment];
     text += "\n" + piece_as_line(scan, scan.pieces[judged.piece], judged);
   }
-  const std::string reason = reason_of(recovery, damaged_hint);
+  text += snapshot_as_lines(recovery.manifest(), snapshot);
+  const std::string reason = reason_of(recovery, snapshot);
   if (!reason.empty()) text += "\n" + reason;
-  text += fmt::format("\nverdict={} entries={} commit={}", verdict_of(recovery, damaged_hint),
+  text += fmt::format("\nverdict={} entries={} commit={}", verdict_of(recovery, snapshot),
                       recovery.log().last_index().value, judgement.commit);
   return text;
 }

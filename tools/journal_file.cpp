@@ -146,12 +146,12 @@ void JournalFile::close() {
 
 void JournalFile::before(const node::Node& node, const node::Now& now, const node::Input& input) {
   if (mapped_ == nullptr) return;
-  const bool is_booting = node.phase() == node::Phase::booting;
-  if (waits_ && is_booting) return;
+  const bool recovers = node.is_recovering();
+  if (waits_ && recovers) return;
   record_.clear();
   journal::append_step(journal::short_digest(effects_), now, input, record_);
   if (waits_ || !fits(record_.size())) {
-    waits_ = is_booting;
+    waits_ = recovers;
     if (waits_) return;
     begin_next(node);
     if (mapped_ == nullptr) return;

@@ -37,12 +37,7 @@ void encode_header(const BatchHeader& header, std::byte* at) {
 
 std::byte* encode_entries(std::span<const EntryRow> entries, std::byte* at) {
   for (const EntryRow& row : entries) {
-    store_le<u64>(at, row.term.value);
-    store_le<i64>(at + 8, row.time.value);
-    store_le<u32>(at + 16, row.size);
-    store_le<u32>(at + 20, row.crc);
-    store_le<u32>(at + 24, row.kind);
-    store_le<u32>(at + 28, 0);
+    store_entry_row(at, row);
     at += kEntryRowBytes;
   }
   return at;
@@ -118,6 +113,22 @@ void encode_batch(BatchHeader& header, const BatchBody& body, const BatchPlace& 
   SNOWFLK_ASSERT(at <= out.data() + shape.trailer_offset());
   mask_batch(header, body.entries, place, out);
   seal(shape, header.body_bytes(), place.seed, out);
+}
+
+void store_entry_row(std::byte* at, const EntryRow& row) {
+  store_le<u64>(at, row.term.value);
+  store_le<i64>(at + 8, row.time.value);
+  store_le<u32>(at + 16, row.size);
+  store_le<u32>(at + 20, row.crc);
+  store_le<u32>(at + 24, row.kind);
+  store_le<u32>(at + 28, 0);
+}
+
+void seal_again(u64 body_bytes, u32 seed, MutableBytes batch) {
+  const BatchShape shape = shape_of_units(batch.size() / kUnitBytes);
+  std::ranges::fill(batch.subspan(kUnitBytes, shape.checksums * kUnitBytes), std::byte{0});
+  std::ranges::fill(batch.subspan(shape.body_offset() + body_bytes), std::byte{0});
+  seal(shape, body_bytes, seed, batch);
 }
 
 void mask_batch(const BatchHeader& header, std::span<const EntryRow> entries,

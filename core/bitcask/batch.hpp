@@ -128,6 +128,13 @@ struct BatchBody {
 void encode_batch(BatchHeader& header, const BatchBody& body, const BatchPlace& place,
                   std::vector<std::byte>& out);
 
+/// A row of the entry table takes kEntryRowBytes.
+void store_entry_row(std::byte* at, const EntryRow& row);
+[[nodiscard]] EntryRow load_entry_row(const std::byte* at);
+
+/// Makes all that follows from a batch's header and body anew: padding, checksums and trailer.
+void seal_again(u64 body_bytes, u32 seed, MutableBytes batch);
+
 /// Masks, or unmasks, the checksums of all records of a batch with their places (record.hpp).
 /// `entries`: the batch's rows. Payloads are skipped from the first row on that claims more bytes
 /// than are left.

@@ -70,11 +70,7 @@ bool decode_entries(const BatchHeader& header, const std::byte* at,
                     std::vector<EntryRow>& entries) {
   u64 payload_bytes = 0;
   for (u32 row = 0; row < header.count; ++row, at += kEntryRowBytes) {
-    const EntryRow entry{.term = {load_le<u64>(at)},
-                         .time = {load_le<i64>(at + 8)},
-                         .size = load_le<u32>(at + 16),
-                         .crc = load_le<u32>(at + 20),
-                         .kind = static_cast<u8>(load_le<u32>(at + 24))};
+    const EntryRow entry = load_entry_row(at);
     if (entry.kind == 0 || entry.term > header.term) return false;
     payload_bytes += align_up(entry.size, kPayloadAlign);
     entries.push_back(entry);
@@ -134,6 +130,14 @@ bool decode_tables(const BatchHeader& header, Bytes batch, std::vector<EntryRow>
   const std::byte* at = batch.data() + shape.body_offset();
   if (!decode_entries(header, at, entries)) return false;
   return decode_derived(header, at + header.count * kEntryRowBytes, derived);
+}
+
+EntryRow load_entry_row(const std::byte* at) {
+  return {.term = {load_le<u64>(at)},
+          .time = {load_le<i64>(at + 8)},
+          .size = load_le<u32>(at + 16),
+          .crc = load_le<u32>(at + 20),
+          .kind = static_cast<u8>(load_le<u32>(at + 24))};
 }
 
 }  // namespace snowflk::bitcask

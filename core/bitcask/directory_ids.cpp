@@ -73,6 +73,8 @@ std::optional<DirectoryIds> decode_ids(Bytes files) {
   return newest;
 }
 
+u64 directory_id(u64 entropy) { return (mix64(entropy) >> 1) | 1; }
+
 DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members) {
   DirectoryIds agreed{.generation = 1,
                       .identity = self,
@@ -81,7 +83,7 @@ DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members) {
                       .lost_votes = {},
                       .as_of = {},
                       .ids = {}};
-  for (const NodeId member : members) agreed.ids.push_back((mix64(member.value) >> 1) | 1);
+  for (const NodeId member : members) agreed.ids.push_back(directory_id(member.value));
   return agreed;
 }
 

@@ -43,6 +43,9 @@ void encode_ids(const DirectoryIds& ids, MutableBytes file);
 /// are allowed.
 std::optional<DirectoryIds> decode_ids(Bytes files);
 
+/// The id of a new directory. It is not 0, and an i64 holds it.
+u64 directory_id(u64 entropy);
+
 /// The ids of a cluster that has begun, for simulated clusters: that of a member follows from its
 /// number.
 DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members);

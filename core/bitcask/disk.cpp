@@ -11,6 +11,7 @@ constexpr std::string_view kMetaPrefix = "meta.";
 constexpr std::string_view kManifestPrefix = "MANIFEST.";
 constexpr std::string_view kManifestNewPrefix = "MANIFEST.new.";
 constexpr std::string_view kIdsPrefix = "ids.";
+constexpr std::string_view kReservePrefix = "RESERVE.";
 constexpr std::size_t kHexDigits = 16;
 
 /// Files that are numbered in hexadecimal digits.
@@ -57,6 +58,9 @@ std::optional<FileId> parse_any_spelling(std::string_view name) {
   if (name.starts_with(kIdsPrefix)) {
     return file_of(FileKind::ids, name.substr(kIdsPrefix.size()), 10);
   }
+  if (name.starts_with(kReservePrefix)) {
+    return file_of(FileKind::reserve, name.substr(kReservePrefix.size()), 10);
+  }
   if (name.starts_with(kManifestNewPrefix)) {
     return file_of(FileKind::manifest_new, name.substr(kManifestNewPrefix.size()), 10);
   }
@@ -81,6 +85,7 @@ std::string file_name(FileId file) {
     case FileKind::manifest: return std::string(kManifestPrefix) + decimal(file.number);
     case FileKind::manifest_new: return std::string(kManifestNewPrefix) + decimal(file.number);
     case FileKind::ids: return std::string(kIdsPrefix) + decimal(file.number);
+    case FileKind::reserve: return std::string(kReservePrefix) + decimal(file.number);
     case FileKind::segment:
     case FileKind::merged:
     case FileKind::hint: break;

@@ -23,8 +23,9 @@ enum class FileKind : u8 {
   segment = 2,
   manifest_new = 3,
   ids = 4,
-  merged = 5,  // records that a merge has copied
-  hint = 6,    // where the values of keys are
+  merged = 5,   // records that a merge has copied
+  hint = 6,     // where the values of keys are
+  reserve = 7,  // keeps room on the disk
 };
 constexpr std::string_view name_of(FileKind kind) {
   switch (kind) {
@@ -35,12 +36,13 @@ constexpr std::string_view name_of(FileKind kind) {
     case FileKind::ids: return "ids";
     case FileKind::merged: return "merged";
     case FileKind::hint: return "hint";
+    case FileKind::reserve: return "reserve";
   }
   return "?";
 }
 
 /// meta.0 and meta.1; MANIFEST.<generation>; seg-<id:016x>.log; ids.0 and ids.1;
-/// merged-<id:016x>.dat; hint-<id:016x>.idx.
+/// merged-<id:016x>.dat; hint-<id:016x>.idx; RESERVE.<bytes>.
 struct FileId {
   static constexpr std::string_view kName = "file";
   FileKind kind = FileKind::meta;

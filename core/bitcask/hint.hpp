@@ -4,7 +4,7 @@
 // has the rest of the state. So a start reads them in their order, and needs no record of the log
 // before the snapshot.
 //
-//   hint  = chunk* zeros
+//   hint  = chunk+ zeros
 //   chunk = crc u32 | bytes u32 | kind u32 (1 rows, 2 state) | reserved u32 (0) | content[bytes]
 //   row   = place u64 | key_bytes u32 | key
 //
@@ -37,6 +37,8 @@ class HintEncoder {
   /// `place`: the packed location of the value, or kErased.
   void row(Bytes key, u64 place, std::vector<std::byte>& out);
   void state(Bytes state, std::vector<std::byte>& out);
+  /// For a hint that would have no chunk otherwise.
+  void no_rows(std::vector<std::byte>& out) { open(out); }
   /// Closes the chunk of rows that was begun last.
   void finish(std::vector<std::byte>& out);
 
@@ -68,13 +70,16 @@ class HintDecoder {
       const Chunk& read = **chunk;
       if (read.kind == ChunkKind::state) state(read.content);
       if (read.kind == ChunkKind::rows && !each_row(read.content, row)) return false;
+      has_chunk_ = true;
       at += kChunkHeadBytes + read.content.size();
     }
     waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(at));
+    if (waiting_.size() > kChunkHeadBytes && all_zero(waiting_)) waiting_.resize(kChunkHeadBytes);
     return true;
   }
-  /// Whether all bytes so far were whole chunks, and zeros after them.
-  [[nodiscard]] bool at_end() const { return all_zero(waiting_); }
+  /// Whether all bytes so far were whole chunks, and zeros after them. Zeros alone are what a lost
+  /// write leaves.
+  [[nodiscard]] bool at_end() const { return has_chunk_ && all_zero(waiting_); }
 
  private:
   struct Chunk {
@@ -99,7 +104,8 @@ class HintDecoder {
 
   u64 file_ = 0;
   std::vector<std::byte> waiting_;
-  SNOWFLK_STATE(file_, waiting_);
+  bool has_chunk_ = false;
+  SNOWFLK_STATE(file_, waiting_, has_chunk_);
 };
 
 }  // namespace snowflk::bitcask

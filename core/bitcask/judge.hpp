@@ -28,7 +28,8 @@ struct Rot {
   u64 offset = 0;
   std::string_view rule;
   std::string what;  // "batch 7 of incarnation 2 is witnessed, but lost"
-  SNOWFLK_STATE(file, offset, rule, what);
+  u32 bytes = 0;     // of a record that was read back; else 0
+  SNOWFLK_STATE(file, offset, rule, what, bytes);
 };
 /// Describes `rot` in one sentence.
 std::string sentence(const Rot& rot);

@@ -1,6 +1,8 @@
 // The keydir: finds a key's table, and splits tables that are large.
 #include "core/bitcask/keydir.hpp"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -14,7 +16,7 @@ constexpr unsigned kDepthMax = 32;
 
 }  // namespace
 
-Keydir::Keydir(u64 salt) : salt_(salt), directory_{0}, tables_{KeydirTable{0}} {}
+Keydir::Keydir(u64 salt) : salt_(salt), directory_{0}, tables_{KeydirTable{0, salt}} {}
 
 u32 Keydir::table_of(u64 hash) const {
   if (depth_ == 0) return 0;
@@ -48,19 +50,22 @@ std::optional<u64> Keydir::erase(Bytes key) {
   return before;
 }
 
+void Keydir::prefetch(std::span<const Bytes> keys) const {
+  SNOWFLK_ASSERT(keys.size() <= kGroupMax);
+  std::array<u64, kGroupMax> all{};
+  const auto hashes = std::span{all}.first(keys.size());
+  std::ranges::transform(keys, hashes.begin(), [&](Bytes key) { return hash64(key, salt_); });
+  for (const u64 hash : hashes) tables_[table_of(hash)].prefetch_slot(hash);
+  for (const u64 hash : hashes) tables_[table_of(hash)].prefetch_entry(hash);
+}
+
 void Keydir::clear() { *this = Keydir{salt_}; }
 
 void Keydir::split(u32 table) {
-  const KeydirTable old = std::exchange(tables_[table], KeydirTable{tables_[table].depth() + 1});
-  const unsigned depth = old.depth() + 1;
   const u32 upper = static_cast<u32>(tables_.size());
-  tables_.emplace_back(depth);
-  old.for_each([&](Bytes key, u64 value) {
-    const u64 hash = hash64(key, salt_);
-    const bool high = ((hash >> (64 - depth)) & 1) != 0;
-    tables_[high ? upper : table].put(hash, key, value);
-  });
-  SNOWFLK_ASSERT(tables_[table].size() + tables_[upper].size() == old.size());
+  tables_.push_back(tables_[table].split());
+  const unsigned depth = tables_[table].depth();
+
   if (depth > depth_) {
     std::vector<u32> doubled(directory_.size() * 2);
     for (std::size_t row = 0; row < doubled.size(); ++row) doubled[row] = directory_[row / 2];

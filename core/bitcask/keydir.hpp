@@ -1,9 +1,8 @@
 // The directory of keys. It maps a key to 64 bits, whose meaning is the state machine's: a packed
 // RecordLocation or a handle of its own.
 //
-// It consists of many small open-addressing tables; a key's hash chooses its table. A table grows
-// by an eighth, and splits in two when it is large. So a call touches only one small table, and a
-// table that has just grown is still about three quarters full, however many keys there are.
+// It consists of many small open-addressing tables; a key's hash chooses its table. A table splits
+// in two when it is large. So a call touches only one small table, however many keys there are.
 #pragma once
 
 #include <optional>
@@ -29,6 +28,9 @@ class Keydir {
   /// Returns the value that was erased.
   std::optional<u64> erase(Bytes key);
   void clear();
+  /// These keys are used next. Their waits for memory overlap then. REQUIRES: at most kGroupMax.
+  void prefetch(std::span<const Bytes> keys) const;
+  static constexpr std::size_t kGroupMax = 32;
 
   /// The keys lie in so many tables, which can be visited one at a time. A key may meanwhile move
   /// to a later table, and never to an earlier one.

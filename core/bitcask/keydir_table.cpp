@@ -1,153 +1,151 @@
-// One table of the keydir: probing, growing by an eighth, erasing by shifting back.
+// One table of the keydir: probing, growing, splitting, and erasing by shifting back.
 #include "core/bitcask/keydir_table.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "core/base/assert.hpp"
+#include "core/base/hash.hpp"
 
 namespace snowflk::bitcask {
 namespace {
 
 constexpr u64 kSlotsMin = 8;
-// At most seven slots in eight are used. So linear probing stays short, and after growth by an
-// eighth the load is still above three quarters.
-constexpr u64 kLoadNumerator = 7;
-constexpr u64 kLoadDenominator = 8;
+constexpr u32 kNoEntry = UINT32_MAX;
+constexpr u32 kPlaceMask = (1U << 24) - 1;
+constexpr u64 kEntryHeadBytesMax = sizeof(u64) + 4;
 
-constexpr u64 kLengthPart = 0x7f;
-constexpr u64 kLengthMore = 0x80;
-
-constexpr u64 length_bytes(u64 length) { return length < 0x80 ? 1 : length < 0x4000 ? 2 : 3; }
-
-constexpr u64 grown(u64 size) { return size + size / 8 + kSlotsMin; }
-
-constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash); }
-
-/// The key that is stored at `byte`, after its length.
-Bytes read_key(const std::byte* byte) {
-  u64 length = 0;
-  unsigned shift = 0;
-  while ((std::to_integer<u64>(*byte) & kLengthMore) != 0) {
-    length |= (std::to_integer<u64>(*byte++) & kLengthPart) << shift;
-    shift += 7;
-  }
-  length |= std::to_integer<u64>(*byte++) << shift;
-  return Bytes{byte, length};
-}
+constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash) & ~kPlaceMask; }
+constexpr u64 place_in(u32 slot) { return slot & kPlaceMask; }
+/// Little, because unused bytes count as the memory of the keys.
+constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
 
 }  // namespace
 
-Bytes KeydirTable::key_at(u32 at) const {
-  SNOWFLK_ASSERT(at < arena_.size());
-  return read_key(arena_.data() + at);
-}
-
-u32 KeydirTable::store_key(Bytes key) {
-  const u32 at = static_cast<u32>(arena_.size());
-  u64 length = key.size();
-  while (length > kLengthPart) {
-    arena_.push_back(static_cast<std::byte>((length & kLengthPart) | kLengthMore));
-    length >>= 7;
-  }
-  arena_.push_back(static_cast<std::byte>(length));
-  arena_.insert(arena_.end(), key.begin(), key.end());
-  return at;
-}
-
-u64 KeydirTable::probe(u32 tag, Bytes key) const {
+u64 KeydirTable::probe(u64 hash, Bytes key) const {
   SNOWFLK_ASSERT(size_ < slots_.size());
-  u64 at = home(tag);
-  while (slots_[at].key != kEmpty) {
-    if (slots_[at].tag == tag && std::ranges::equal(key_at(slots_[at].key), key)) break;
-    at = next(at);
+  u64 at = wrapped(hash);
+  for (; slots_[at] != kNoEntry; at = wrapped(at + 1)) {
+    if (tag_of(slots_[at]) != tag_of(hash)) continue;
+    if (as_text(entry_at(place_in(slots_[at])).key) == as_text(key)) break;
   }
   return at;
 }
 
-u64 KeydirTable::probe_empty(u32 tag) const {
-  SNOWFLK_ASSERT(size_ < slots_.size());
-  u64 at = home(tag);
-  while (slots_[at].key != kEmpty) at = next(at);
-  return at;
+void KeydirTable::prefetch_slot(u64 hash) const {
+  if (!slots_.empty()) __builtin_prefetch(&slots_[wrapped(hash)]);
+}
+
+void KeydirTable::prefetch_entry(u64 hash) const {
+  if (slots_.empty()) return;
+  u64 at = wrapped(hash);
+  while (slots_[at] != kNoEntry && tag_of(slots_[at]) != tag_of(hash)) at = wrapped(at + 1);
+  const u64 place = slots_[at] == kNoEntry ? used_ : place_in(slots_[at]);
+  __builtin_prefetch(arena_.data() + place);
+  __builtin_prefetch(arena_.data() + std::min<u64>(place + 32, arena_.size()));
 }
 
 std::optional<u64> KeydirTable::find(u64 hash, Bytes key) const {
-  if (slots_.empty()) return std::nullopt;
-  const Slot& slot = slots_[probe(tag_of(hash), key)];
-  if (slot.key == kEmpty) return std::nullopt;
-  return slot.value;
+  const u32 slot = slots_.empty() ? kNoEntry : slots_[probe(hash, key)];
+  if (slot == kNoEntry) return std::nullopt;
+  return value_at(place_in(slot));
 }
 
 std::optional<u64> KeydirTable::put(u64 hash, Bytes key, u64 value) {
   SNOWFLK_ASSERT(key.size() <= kKeyBytesMax);
-  if (!slots_.empty()) {
-    Slot& slot = slots_[probe(tag_of(hash), key)];
-    if (slot.key != kEmpty) return std::exchange(slot.value, value);
+  const u32 slot = slots_.empty() ? kNoEntry : slots_[probe(hash, key)];
+  if (slot == kNoEntry) {
+    make_room(kEntryHeadBytesMax + key.size());
+    add(hash, key, value);
+    return std::nullopt;
   }
-  make_room(length_bytes(key.size()) + key.size());
-  const u64 at = probe_empty(tag_of(hash));
-  slots_[at] = Slot{.value = value, .tag = tag_of(hash), .key = store_key(key)};
-  size_ += 1;
-  return std::nullopt;
+  const u64 before = value_at(place_in(slot));
+  store_le<u64>(arena_.data() + place_in(slot), value);
+  return before;
 }
 
 bool KeydirTable::replace(u64 hash, Bytes key, u64 expected, u64 value) {
-  if (slots_.empty()) return false;
-  Slot& slot = slots_[probe(tag_of(hash), key)];
-  if (slot.key == kEmpty || slot.value != expected) return false;
-  slot.value = value;
-  return true;
+  return find(hash, key) == expected && put(hash, key, value);
+}
+
+/// REQUIRES: the key is new; there is a slot for it.
+void KeydirTable::add(u64 hash, Bytes key, u64 value) {
+  SNOWFLK_ASSERT(used_ < kPlaceMask);
+  const u64 most = kEntryHeadBytesMax + key.size();
+  if (used_ + most > arena_.size()) grow_arena(most);
+  u64 at = wrapped(hash);
+  while (slots_[at] != kNoEntry) at = wrapped(at + 1);
+  slots_[at] = tag_of(hash) | static_cast<u32>(used_);
+  size_ += 1;
+
+  std::byte* end = arena_.data() + used_;
+  store_le<u64>(end, value);
+  end += sizeof(u64);
+  u64 number = 2 * key.size();
+  for (; number >= 0x80; number >>= 7) *end++ = static_cast<std::byte>(number | 0x80);
+  *end++ = static_cast<std::byte>(number);
+  used_ = static_cast<u64>(std::ranges::copy(key, end).out - arena_.data());
 }
 
 std::optional<u64> KeydirTable::erase(u64 hash, Bytes key) {
   if (slots_.empty()) return std::nullopt;
-  u64 hole = probe(tag_of(hash), key);
-  if (slots_[hole].key == kEmpty) return std::nullopt;
-  const u64 value = slots_[hole].value;
-  dead_bytes_ += length_bytes(key.size()) + key.size();
+  u64 hole = probe(hash, key);
+  if (slots_[hole] == kNoEntry) return std::nullopt;
+  const u64 place = place_in(slots_[hole]);
+  arena_[place + sizeof(u64)] |= std::byte{1};
+  dead_bytes_ += entry_at(place).bytes;
   size_ -= 1;
   // The slots after the hole move back into it, unless that would put them before their home slot.
-  for (u64 at = next(hole); slots_[at].key != kEmpty; at = next(at)) {
-    const u64 wanted = home(slots_[at].tag);
-    const bool stays =
-        hole < at ? (hole < wanted && wanted <= at) : (hole < wanted || wanted <= at);
-    if (stays) continue;
+  for (u64 at = wrapped(hole + 1); slots_[at] != kNoEntry; at = wrapped(at + 1)) {
+    const u64 home = hash64(entry_at(place_in(slots_[at])).key, salt_);
+    if (wrapped(at - home) < wrapped(at - hole)) continue;
     slots_[hole] = slots_[at];
     hole = at;
   }
-  slots_[hole] = Slot{};
-  return value;
+  slots_[hole] = kNoEntry;
+  return value_at(place);
 }
 
-void KeydirTable::make_room(u64 key_bytes) {
-  const bool slots_full = (size_ + 1) * kLoadDenominator > slots_.size() * kLoadNumerator;
-  const bool arena_full = arena_.size() + key_bytes > arena_room_;
-  if (!slots_full && !arena_full) return;
-  const u64 live = arena_.size() - dead_bytes_;
-  rebuild(slots_full ? grown(slots_.size()) : slots_.size(), grown(live + key_bytes));
+KeydirTable KeydirTable::empty_with(u64 slots, u64 arena_bytes) const {
+  KeydirTable table{depth_, salt_};
+  table.slots_.assign(slots, kNoEntry);
+  table.arena_.resize(arena_bytes);
+  return table;
 }
 
-void KeydirTable::rebuild(u64 slot_count, u64 arena_bytes) {
-  const std::vector<Slot> old_slots = std::exchange(slots_, std::vector<Slot>(slot_count));
-  const std::vector<std::byte> old_arena = std::exchange(arena_, {});
-  arena_.reserve(arena_bytes);
-  arena_room_ = arena_bytes;
-  const u64 kept = std::exchange(size_, 0);
-  for (const Slot& slot : old_slots) {
-    if (slot.key == kEmpty) continue;
-    const u64 at = probe_empty(slot.tag);
-    slots_[at] = Slot{.value = slot.value,
-                      .tag = slot.tag,
-                      .key = store_key(read_key(old_arena.data() + slot.key))};
-    size_ += 1;
-  }
-  dead_bytes_ = 0;
-  SNOWFLK_ASSERT(size_ == kept);
+void KeydirTable::grow_arena(u64 entry_bytes) {
+  const u64 bytes = grown(used_ + entry_bytes);
+  arena_.reserve(bytes);  // Otherwise it would double.
+  arena_.resize(bytes);
+}
+
+/// Builds the table anew if it needs more slots, or if that frees enough of a full arena.
+void KeydirTable::make_room(u64 entry_bytes) {
+  const bool slots_full = 4 * (size_ + 1) > 3 * slots_.size();
+  const bool arena_full = used_ + entry_bytes > arena_.size();
+  if (!slots_full && (!arena_full || 16 * dead_bytes_ <= used_)) return;
+  const u64 slots = slots_full ? std::max<u64>(kSlotsMin, 2 * slots_.size()) : slots_.size();
+  KeydirTable anew = empty_with(slots, grown(used_ - dead_bytes_ + entry_bytes));
+  for_each([&](Bytes key, u64 value) { anew.add(hash64(key, salt_), key, value); });
+  SNOWFLK_ASSERT(anew.size_ == size_);
+  *this = std::move(anew);
+}
+
+KeydirTable KeydirTable::split() {
+  depth_ += 1;
+  KeydirTable low = empty_with(slots_.size(), grown((used_ - dead_bytes_) / 2));
+  KeydirTable high = low;
+  for_each([&](Bytes key, u64 value) {
+    const u64 hash = hash64(key, salt_);
+    ((hash >> (64 - depth_) & 1U) != 0 ? high : low).add(hash, key, value);
+  });
+  SNOWFLK_ASSERT(low.size_ + high.size_ == size_);
+  *this = std::move(low);
+  return high;
 }
 
 u64 KeydirTable::memory() const {
-  return sizeof(KeydirTable) + slots_.capacity() * sizeof(Slot) + arena_.capacity();
+  return sizeof(KeydirTable) + slots_.capacity() * sizeof(u32) + arena_.capacity();
 }
 
 }  // namespace snowflk::bitcask

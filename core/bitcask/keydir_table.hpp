@@ -1,8 +1,11 @@
-// One small open-addressing table of the keydir, with the bytes of its keys.
+// One small hash table of the keydir, with the bytes of its keys.
 //
-// A slot has 16 bytes: the value, 32 bits of the hash, the place of the key. Probing is linear, and
-// erasing shifts later slots back, so there are no tombstones. The keys are in an arena, each after
-// its length; a rebuild of the table drops erased keys from it.
+// The entries lie in an arena, in the order of their coming:
+//
+//   entry = value u64 | varint (2 x the key's length, + 1 once it is erased) | key
+//
+// A slot has 4 bytes: the place of an entry, and 8 bits of its hash. Slots are so small that they
+// can double when three quarters are used. Probing is linear, and erasing shifts later slots back.
 #pragma once
 
 #include <optional>
@@ -10,73 +13,84 @@
 
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
+#include "core/bitcask/layout.hpp"
 
 namespace snowflk::bitcask {
 
 inline constexpr u64 kKeyBytesMax = 1ULL << 20;
 
+/// In all calls, `hash` is hash64(key, salt).
 class KeydirTable {
  public:
   /// `depth`: the number of top bits of the hash that all keys of this table share.
-  explicit KeydirTable(unsigned depth) : depth_(depth) {}
+  explicit KeydirTable(unsigned depth, u64 salt = 0) : depth_(depth), salt_(salt) {}
 
   [[nodiscard]] std::optional<u64> find(u64 hash, Bytes key) const;
   std::optional<u64> put(u64 hash, Bytes key, u64 value);
   bool replace(u64 hash, Bytes key, u64 expected, u64 value);
   std::optional<u64> erase(u64 hash, Bytes key);
+  /// Gives away the keys whose next bit of the hash is set.
+  KeydirTable split();
+  /// These bring a key's slot, and then its entry, into the processor's cache.
+  void prefetch_slot(u64 hash) const;
+  void prefetch_entry(u64 hash) const;
 
   [[nodiscard]] unsigned depth() const { return depth_; }
   [[nodiscard]] u64 size() const { return size_; }
   /// Whether it should be split.
-  [[nodiscard]] bool large() const { return size_ >= kKeysMax || arena_.size() >= kArenaMax; }
+  [[nodiscard]] bool large() const { return size_ >= kKeysMax || used_ >= kArenaMax; }
   [[nodiscard]] u64 memory() const;
-  [[nodiscard]] u64 key_bytes_bound() const { return arena_.size(); }
+  [[nodiscard]] u64 key_bytes_bound() const { return used_ - dead_bytes_ - size_ * sizeof(u64); }
 
-  /// Calls visit(key, value) in the order of slots.
+  /// Calls visit(key, value) in the order of the arena.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (const Slot& slot : slots_) {
-      if (slot.key != kEmpty) visit(key_at(slot.key), slot.value);
+    for (u64 at = 0; at < used_;) {
+      const Entry entry = entry_at(at);
+      if (!entry.erased) visit(entry.key, value_at(at));
+      at += entry.bytes;
     }
   }
 
  private:
-  static constexpr u32 kEmpty = UINT32_MAX;
-  static constexpr u64 kKeysMax = 4096;
-  static constexpr u64 kArenaMax = 1ULL << 30;
+  static constexpr u64 kKeysMax = 3072;
+  static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // A slot can name four times as much.
 
-  struct Slot {
-    u64 value = 0;
-    u32 tag = 0;       // the low half of the hash; it also gives the slot to start at
-    u32 key = kEmpty;  // where in the arena
-    SNOWFLK_STATE(value, tag, key);
+  struct Entry {
+    Bytes key;
+    u64 bytes = 0;
+    bool erased = false;
   };
-  static_assert(sizeof(Slot) == 16);
-
-  /// Tables of different sizes have their keys in different orders. Tables are often filled in the
-  /// order of another one: after a split, and from hints. If the orders were alike, a table that
-  /// still grows would have all keys at its start, and each put would pass over most of them.
-  [[nodiscard]] u64 home(u32 tag) const {
-    const u32 salt = static_cast<u32>(slots_.size()) * 0x85ebca77U;
-    const u32 mixed = (tag ^ salt) * 0x9e3779b1U;
-    return (u64{mixed} * slots_.size()) >> 32;
+  [[nodiscard]] Entry entry_at(u64 at) const {
+    u64 end = at + sizeof(u64);
+    u64 number = 0;
+    for (unsigned shift = 0;; shift += 7) {
+      const u64 part = std::to_integer<u64>(arena_[end++]);
+      number |= (part & 0x7f) << shift;
+      if (part < 0x80) break;
+    }
+    const u64 length = number / 2;
+    return {.key = {arena_.data() + end, length},
+            .bytes = end - at + length,
+            .erased = number % 2 != 0};
   }
-  [[nodiscard]] u64 next(u64 at) const { return at + 1 == slots_.size() ? 0 : at + 1; }
+  [[nodiscard]] u64 value_at(u64 at) const { return load_le<u64>(arena_.data() + at); }
+  [[nodiscard]] u64 wrapped(u64 at) const { return at & (slots_.size() - 1); }
   /// The slot of `key`, or the empty slot where it would go. REQUIRES: slots_ is not empty.
-  [[nodiscard]] u64 probe(u32 tag, Bytes key) const;
-  [[nodiscard]] u64 probe_empty(u32 tag) const;
-  [[nodiscard]] Bytes key_at(u32 at) const;
-  u32 store_key(Bytes key);
-  void make_room(u64 key_bytes);
-  void rebuild(u64 slot_count, u64 arena_bytes);
+  [[nodiscard]] u64 probe(u64 hash, Bytes key) const;
+  void add(u64 hash, Bytes key, u64 value);
+  void make_room(u64 entry_bytes);
+  void grow_arena(u64 entry_bytes);
+  [[nodiscard]] KeydirTable empty_with(u64 slots, u64 arena_bytes) const;
 
   unsigned depth_ = 0;
+  u64 salt_ = 0;
   u64 size_ = 0;
-  u64 dead_bytes_ = 0;  // of the arena: keys erased since the last rebuild
-  std::vector<Slot> slots_;
+  u64 used_ = 0;            // of the arena
+  u64 dead_bytes_ = 0;      // of those: erased entries
+  std::vector<u32> slots_;  // none, or a power of two
   std::vector<std::byte> arena_;
-  u64 arena_room_ = 0;  // a larger arena is rebuilt. Not its capacity(), which a copy would lose
-  SNOWFLK_STATE(depth_, size_, dead_bytes_, slots_, arena_, arena_room_);
+  SNOWFLK_STATE(depth_, salt_, size_, used_, dead_bytes_, slots_, arena_);
 };
 
 }  // namespace snowflk::bitcask

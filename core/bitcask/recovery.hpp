@@ -57,8 +57,10 @@ class Recovery {
 
   /// The segments that were read to their end, in the manifest's order.
   [[nodiscard]] const std::vector<SegmentScan>& scans() const { return scans_; }
+  /// All files, ascending.
+  [[nodiscard]] const std::vector<FoundFile>& files() const { return files_; }
 
-  // ---- The findings; REQUIRES: done -----------------------------------------------------------
+  // ---- The findings. If the directory is refused, those after the damage are empty ------------
 
   /// The metadata that counts; generation 0: a new directory.
   [[nodiscard]] const Meta& meta() const { return meta_; }

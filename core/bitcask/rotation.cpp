@@ -20,6 +20,7 @@ void Rotation::make(const SegmentHeader& header, u64 base_index, unsigned missin
   SNOWFLK_ASSERT(header.segment == next_segment_);
   next_segment_ += 1;
   header_ = header;
+  least_bytes_ = header.bytes;
   making_ = true;
   base_index_ = base_index;
   missing_meta_ = missing_meta;
@@ -122,6 +123,7 @@ void Rotation::on_done(u64 up_to, MetaWriter& meta, Output out) {
     case RotationStep::naming_manifest: return;
     case RotationStep::creating_meta:
       missing_meta_ &= missing_meta_ - 1;
+      if (missing_meta_ == 0 && !making_) return write_next_manifest(out);
       return begin(missing_meta_ != 0 ? step_ : RotationStep::creating_segment, out);
     case RotationStep::creating_segment: return begin(RotationStep::writing_segment, out);
     case RotationStep::writing_segment: list_segment(); return write_next_manifest(out);
@@ -185,6 +187,11 @@ bool Rotation::on_refused(u64 sequence, DiskError error, Output out) {
                         step_ == RotationStep::creating_segment ||
                         step_ == RotationStep::creating_manifest;
   if (!creating || sequence != waits_for_ || error != DiskError::no_space) return false;
+  if (step_ == RotationStep::creating_segment && header_.bytes > least_bytes_) {
+    header_.bytes = least_bytes_;
+    create_next(out);
+    return true;
+  }
   if (!lacks_space_) out.events.emplace_back(NoSpace{});
   lacks_space_ = true;
   return true;

@@ -41,6 +41,10 @@ class Rotation {
   /// Begins to make a segment. `missing_meta`: metadata files to make first, as bits.
   /// REQUIRES: can_make().
   void make(const SegmentHeader& header, u64 base_index, unsigned missing_meta, Output out);
+  /// If the disk has no room for the segment that make() has begun, `bytes` will do.
+  void settle_for(u64 bytes) { least_bytes_ = bytes; }
+  /// Metadata files to make before the next edit, as bits.
+  void set_missing_meta(unsigned missing) { missing_meta_ = missing; }
   /// Whether nothing is under way, and no segment is ready.
   [[nodiscard]] bool can_make() const { return step_ == RotationStep::idle && !ready(); }
   /// Whether a segment may be used.
@@ -50,16 +54,20 @@ class Rotation {
 
   /// The current manifest, or the next one while it is made.
   [[nodiscard]] const Manifest& manifest() const { return manifest_; }
-  [[nodiscard]] u64 manifest_bytes() const { return manifest_bytes_.size(); }
+
   /// Begins to write the manifest that change(manifest) makes of the current one. Doomed
-  /// segments and stale files are removed when it has taken effect. REQUIRES: step() is
-  /// idle.
+  /// segments and stale files are removed when it has taken effect. REQUIRES: can_edit().
   template <class Change>
   void edit(Change&& change, Output out) {
-    SNOWFLK_ASSERT(step_ == RotationStep::idle);
+    SNOWFLK_ASSERT(can_edit());
     change(manifest_);
     making_ = false;
+    if (missing_meta_ != 0) return begin(RotationStep::creating_meta, out);
     write_next_manifest(out);
+  }
+  /// An edit may make room. So a segment that waits for room gives way to it, and is made later.
+  [[nodiscard]] bool can_edit() const {
+    return step_ == RotationStep::idle || (step_ == RotationStep::creating_segment && lacks_space_);
   }
 
   [[nodiscard]] RotationStep step() const { return step_; }
@@ -78,12 +86,21 @@ class Rotation {
   void flush(Instant now, Output out);
   [[nodiscard]] Instant deadline() const;
   [[nodiscard]] bool lacks_space() const { return lacks_space_; }
+  /// There may be room: the next flush() tries again.
+  void retry() {
+    if (lacks_space_) retry_at_ = Instant{0};
+  }
 
   /// `segment` holds nothing that counts: the next manifest marks it as doomed, and then it is
   /// removed.
   void doom(u64 segment);
   /// `file` is not listed anywhere: it is removed once the next manifest takes effect.
   void add_stale(FileId file);
+  /// `file` was never listed: it is removed as soon as nothing else is under way.
+  void discard(FileId file) {
+    add_stale(file);
+    removes_later_ = true;
+  }
   /// While held, no file with records and no hint is removed.
   void hold(bool held) { held_ = held; }
   /// Drops rows of doomed segments whose file is gone, as `gone(segment)` says.
@@ -117,6 +134,7 @@ class Rotation {
   SegmentHeader header_;  // of the segment that is made
   bool making_ = false;   // a segment; else the manifest alone changes
   std::optional<SegmentHeader> spare_;
+  u64 least_bytes_ = 0;
   u64 base_index_ = 0;
   unsigned missing_meta_ = 0;
   u64 waits_for_ = 0;         // the last operation of this step
@@ -126,12 +144,12 @@ class Rotation {
   std::vector<std::byte> manifest_bytes_;
   std::vector<FileId> stale_;
   bool held_ = false;
-  bool removes_later_ = false;     // files would have been removed while they were held
+  bool removes_later_ = false;     // files wait for their removal
   std::vector<Removal> removals_;  // of doomed segments that are still listed
   std::vector<u64> ignorable_;     // removals: it does not matter whether they succeed
-  SNOWFLK_STATE(step_, manifest_, next_segment_, header_, making_, spare_, base_index_,
-                missing_meta_, waits_for_, lacks_space_, retry_at_, header_bytes_, manifest_bytes_,
-                stale_, held_, removes_later_, removals_, ignorable_);
+  SNOWFLK_STATE(step_, manifest_, next_segment_, header_, making_, spare_, least_bytes_,
+                base_index_, missing_meta_, waits_for_, lacks_space_, retry_at_, header_bytes_,
+                manifest_bytes_, stale_, held_, removes_later_, removals_, ignorable_);
 };
 
 }  // namespace snowflk::bitcask

@@ -86,4 +86,25 @@ u32 segment_seed(const SegmentHeader& header) {
   return crc32c(salt);
 }
 
+// A CRC is linear, and 32 adjacent bits of its input can give it any value. This solves for the low
+// half of the salt, by Gaussian elimination.
+SegmentHeader with_owner(const SegmentHeader& header, const Identity& owner) {
+  SegmentHeader owned = header;
+  owned.identity = owner;
+  // In each row, flipping the salt's bits of the low half flips the seed's bits of the high half.
+  std::array<u64, 32> rows{};
+  const auto reduced = [&](u64 row) {
+    for (const u64 other : rows) row = std::min(row, row ^ other);
+    return row;
+  };
+  for (unsigned bit = 0; bit < rows.size(); ++bit) {
+    SegmentHeader flipped = owned;
+    flipped.salt ^= 1U << bit;
+    rows[bit] = reduced(u64{segment_seed(flipped) ^ segment_seed(owned)} << 32 | 1U << bit);
+  }
+  owned.salt ^= reduced(u64{segment_seed(header) ^ segment_seed(owned)} << 32);
+  SNOWFLK_ASSERT(segment_seed(owned) == segment_seed(header));
+  return owned;
+}
+
 }  // namespace snowflk::bitcask

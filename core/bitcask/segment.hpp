@@ -57,4 +57,8 @@ std::expected<DecodedSegmentHeader, HeaderFault> decode_segment_header(Bytes byt
 /// directories invalid in this one.
 [[nodiscard]] u32 segment_seed(const SegmentHeader& header);
 
+/// The same segment for another owner. Its salt is chosen so that the seed stays, and with it every
+/// checksum of its batches.
+[[nodiscard]] SegmentHeader with_owner(const SegmentHeader& header, const Identity& owner);
+
 }  // namespace snowflk::bitcask

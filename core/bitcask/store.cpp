@@ -31,6 +31,7 @@ Store::Store(const StoreOptions& options) : options_(options), cache_(options.ca
 void Store::fail(std::string why, bool disk) {
   if (stopped()) return;
   state_ = StoreState::failed;
+  rot_.reset();
   disk_failed_ = disk;
   reason_ = std::move(why);
 }
@@ -44,7 +45,8 @@ void Store::open(std::span<const FoundFile> files, Output out) {
 
 bool Store::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
   if (!recovery_.owns(id)) return false;
-  recovery_.on_read(bytes, out);
+  std::vector<Event> told;  // A survey finds again what was reported.
+  recovery_.on_read(bytes, surveying_ ? Output{out.disk, told} : out);
   after_recovery(out);
   return true;
 }
@@ -53,6 +55,9 @@ void Store::after_recovery(Output out) {
   if (stopped()) return;
   if (recovery_.step() == RecoveryStep::failed) {
     fail(recovery_.reason(), recovery_.disk_failed());
+  } else if (surveying_) {
+    const RecoveryStep step = recovery_.step();
+    if (step == RecoveryStep::refused || step == RecoveryStep::done) end_survey();
   } else if (recovery_.step() == RecoveryStep::refused) {
     state_ = StoreState::refusing;
     reason_ = recovery_.reason();
@@ -112,6 +117,7 @@ void Store::on_refused(Lane lane, u64 sequence, DiskError error, Output out) {
                     file_name({FileKind::segment, writer_.segment().segment}) + why,
                 true);
   }
+  if (survey_) return fail("a repair could not be written or synced" + why, true);
   fail("a segment could not be made or listed" + why, true);
 }
 
@@ -170,8 +176,16 @@ void Store::begin_incarnation(Output out) {
   }
   // The first segment is small: an incarnation may be short, and unused space is not given back.
   const u64 small = std::max(align_up(options_.segment_bytes / 16, kBlockBytes), kSegmentBytesMin);
-  const u64 bytes = std::max(small, segment_bytes_for(tail_load));
-  rotation_.make(next_header(bytes), log.last_placed().value, recovery_.missing_meta(), out);
+  make_segment(small, tail_load, log.last_placed().value, recovery_.missing_meta(), out);
+}
+
+/// Makes a segment of the usual size, or a larger one if a batch with `body_bytes` needs it.
+void Store::make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned missing_meta,
+                         Output out) {
+  const u64 needed = segment_bytes_for(body_bytes);
+  const u64 bytes = std::max(std::min(usual, sizes_.most), needed);
+  rotation_.make(next_header(bytes), base_index, missing_meta, out);
+  rotation_.settle_for(std::max(sizes_.least, needed));
 }
 
 // Writes the first batch. It names what is kept of earlier incarnations, and repeats the entries
@@ -257,10 +271,8 @@ bool Store::find_room(Output out) {
   return true;
 }
 
-/// Makes a segment of the usual size, or a larger one if the next batch needs it.
 void Store::make_next_segment(Output out) {
-  const u64 bytes = std::max(options_.segment_bytes, segment_bytes_for(writer_.next_body(0)));
-  rotation_.make(next_header(bytes), entries_.last_index().value, 0, out);
+  make_segment(options_.segment_bytes, writer_.next_body(0), entries_.last_index().value, 0, out);
 }
 
 // After a quiet period, writes a witness for the last batch, so that later damage to it is

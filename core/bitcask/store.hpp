@@ -6,9 +6,10 @@
 // and cuts batches, hard_state.hpp writes metadata, rotation.hpp makes segments, entry_table.hpp
 // and entry_cache.hpp find entries.
 //
-//   store.cpp       what happens, and changes of the log
-//   store_read.cpp  reads
-//   store_files.cpp snapshots: which files count, and where the log begins
+//   store.cpp         what happens, and changes of the log
+//   store_read.cpp    reads
+//   store_files.cpp   snapshots: which files count, and where the log begins
+//   store_survey.cpp  a damaged directory: what is left of it
 #pragma once
 
 #include <algorithm>
@@ -20,6 +21,7 @@
 
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
+#include "core/bitcask/damaged_batch.hpp"
 #include "core/bitcask/disk.hpp"
 #include "core/bitcask/entry_cache.hpp"
 #include "core/bitcask/entry_table.hpp"
@@ -38,7 +40,7 @@ namespace snowflk::bitcask {
 enum class StoreState : u8 {
   opening,   // it reads the directory, or begins an incarnation
   ready,     // the node may take part in the cluster
-  refusing,  // rot was found: it never writes or truncates again; reason() says what
+  refusing,  // rot was found: it never appends or truncates again; reason() says what
   failed,    // this incarnation is over: a disk error, or a directory that this node may not use
 };
 constexpr std::string_view name_of(StoreState state) {
@@ -60,6 +62,24 @@ struct SnapshotEdit {
   std::vector<u64> useless;          // data_file() of each: its records lie elsewhere by now
   LogIndex needed{UINT64_MAX};       // entries after this one stay in the log
   std::size_t segments_kept = 0;     // and so many sealed segments
+};
+
+/// Bounds for a disk with little room, in bytes. A batch that needs a larger segment gets one.
+struct SegmentSizes {
+  u64 most = UINT64_MAX;      // of a new segment
+  u64 least = UINT64_MAX;     // of one that is made instead, if there is no room
+  u64 gathered = UINT64_MAX;  // of entries that wait for their batch
+  SNOWFLK_STATE(most, least, gathered);
+};
+
+/// What is left of a damaged directory.
+struct Survey {
+  Meta meta;
+  unsigned missing_meta = 0;         // files, as bits
+  bool log_is_intact = false;        // the manifest too, and all its files are there
+  bool rot_is_in_log = false;        // not in a file that only the snapshot needs
+  std::vector<BatchExtent> batches;  // that are damaged or have entries; in their order
+  SNOWFLK_STATE(meta, missing_meta, log_is_intact, rot_is_in_log, batches);
 };
 
 /// A copyable value. The bytes of a Write stay in place until it is done, as long as the store
@@ -155,14 +175,12 @@ class Store {
   /// A number for a new merged file or hint.
   u64 take_number() { return rotation_.take_number(); }
   /// `file` was made, and no manifest will list it: it is removed soon.
-  void discard(FileId file) { rotation_.add_stale(file); }
+  void discard(FileId file) { rotation_.discard(file); }
   /// Until release_files(), no file of the snapshot is removed, even if it counts no more.
   void hold_files() { rotation_.hold(true); }
   void release_files() { rotation_.hold(false); }
   /// Whether no other change of the manifest is under way.
-  [[nodiscard]] bool can_edit() const {
-    return edited_ == 0 && rotation_.step() == RotationStep::idle;
-  }
+  [[nodiscard]] bool can_edit() const { return edited_ == 0 && rotation_.can_edit(); }
   /// How many segments a snapshot up to `covered` would let leave the log, if so many sealed ones
   /// are kept.
   [[nodiscard]] std::size_t leaving_segments(LogIndex covered, std::size_t kept) const;
@@ -170,17 +188,35 @@ class Store {
   /// snapshot covers leave the log then. REQUIRES: can_edit().
   void edit(const SnapshotEdit& snapshot, Output out);
   /// Replaces all that the directory holds by the snapshot of another node. Then the store is over,
-  /// and a new one must open files(). REQUIRES: at_rest().
+  /// and a new one must open the directory. REQUIRES: at_rest().
   void install(const SnapshotEdit& snapshot, Output out);
   [[nodiscard]] bool at_rest() const;
   /// Whether install() has taken effect.
   [[nodiscard]] bool installed() const { return installing_ && edited_ == 0; }
-  /// The files that count, as a start would find them.
-  [[nodiscard]] std::vector<FoundFile> files() const;
   /// Computed values are written soon, even if nothing else is.
   void hurry() { hurries_ = writer_.gather().has_derived(); }
   /// Whether a merge has removed the record there, so that its key is elsewhere or gone.
   [[nodiscard]] bool was_merged(const RecordLocation& location) const;
+
+  // ---- A full disk --------------------------------------------------------------------------
+
+  void set_sizes(const SegmentSizes& sizes) { sizes_ = sizes; }
+  [[nodiscard]] const SegmentSizes& sizes() const { return sizes_; }
+  /// Whether the disk has refused a file of the log, even a small one.
+  [[nodiscard]] bool lacks_space() const { return rotation_.lacks_space(); }
+  /// There may be room for it.
+  void retry() { rotation_.retry(); }
+
+  // ---- A damaged directory; REQUIRES of all: refusing ---------------------------------------
+
+  /// Forgets the log, and reads the directory again. After that, the files of a snapshot can be
+  /// made as in a store that is ready. REQUIRES: no disk operation is under way.
+  void begin_survey(std::span<const FoundFile> files, Output out);
+  [[nodiscard]] bool is_surveying() const { return surveying_; }
+  /// Null until it is complete.
+  [[nodiscard]] const Survey* survey() const { return survey_ ? &*survey_ : nullptr; }
+  /// As install(). `term`: of the snapshot's last entry. REQUIRES: survey(); at_rest().
+  void replace(const SnapshotEdit& snapshot, Term term, Output out);
 
   // ---- What is known ------------------------------------------------------------------------
 
@@ -190,6 +226,8 @@ class Store {
   [[nodiscard]] LogIndex last_index() const { return entries_.last_index(); }
   /// The stamp that the entry was appended with. REQUIRES: 1 <= index <= last_index().
   [[nodiscard]] WallTime time_at(LogIndex index) const;
+  /// The checksum of its payload. REQUIRES: the same.
+  [[nodiscard]] u32 crc_at(LogIndex index) const { return entries_.at(index).crc; }
   /// Whether an entry of `bytes` has no room because the disk is too full for a new segment.
   [[nodiscard]] bool out_of_space(u64 bytes) const;
   /// Whether nothing was written for a while: the last batch is a witness.
@@ -239,10 +277,13 @@ class Store {
   void witness(Instant now, LogIndex commit, Output out);
   void place_entries();
   void after_edit();
+  void end_survey();
+  void make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned missing_meta, Output out);
   [[nodiscard]] BatchContext context(LogIndex commit) const;
   [[nodiscard]] SegmentHeader next_header(u64 bytes) const;
   [[nodiscard]] bool stopped() const {
-    return state_ == StoreState::refusing || state_ == StoreState::failed;
+    if (state_ == StoreState::refusing) return !surveying_ && !survey_;
+    return state_ == StoreState::failed;
   }
 
   StoreOptions options_;
@@ -268,10 +309,13 @@ class Store {
   u64 edited_ = 0;  // the manifest that edit() has begun to write; 0: none
   bool installing_ = false;
   std::vector<u64> was_merged_;  // the last files whose records were merged
+  SegmentSizes sizes_;
+  bool surveying_ = false;
+  std::optional<Survey> survey_;
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), state_, disk_failed_, reason_, rot_, recovery_,
                 recovered_, meta_, rotation_, writer_, entries_, cache_, ticket_, durable_index_,
                 witness_at_, derived_durable_, hurries_, starts_, counted_, snapshots_, edited_,
-                installing_, was_merged_);
+                installing_, was_merged_, sizes_, surveying_, survey_);
 };
 
 }  // namespace snowflk::bitcask

@@ -97,26 +97,11 @@ bool Store::at_rest() const {
   return can_edit() && !writer_.flying() && !writer_.gather().must_write() && meta_.at_rest();
 }
 
-std::vector<FoundFile> Store::files() const {
-  const Manifest& manifest = rotation_.manifest();
-  std::vector<FoundFile> files{
-      {.file = {FileKind::meta, 0}, .size = kMetaBytes},
-      {.file = {FileKind::meta, 1}, .size = kMetaBytes},
-      {.file = {FileKind::manifest, manifest.generation}, .size = rotation_.manifest_bytes()}};
-  const auto add = [&](FileKind kind, u64 number, u64 bytes) {
-    files.push_back({.file = {kind, number}, .size = bytes});
-  };
-  for (const ManifestSegment& row : manifest.segments) {
-    add(FileKind::segment, row.segment, row.bytes);
-  }
-  for (const ManifestFile& file : manifest.merged) add(FileKind::merged, file.number, file.bytes);
-  for (const ManifestFile& hint : manifest.hints) add(FileKind::hint, hint.number, hint.bytes);
-  return files;
-}
-
 std::size_t Store::leaving_segments(LogIndex covered, std::size_t kept) const {
   const SegmentStart* const start = last_start(starts_, covered, kept);
-  return start == nullptr ? 0 : static_cast<std::size_t>(start - starts_.data());
+  // After a truncation, a later segment may begin before the floor.
+  if (start == nullptr || start->start.last_index < floor()) return 0;
+  return static_cast<std::size_t>(start - starts_.data());
 }
 
 void Store::after_edit() {
@@ -124,10 +109,13 @@ void Store::after_edit() {
   if (installing_) return;
   counted_ = rotation_.manifest();
   snapshots_ += 1;
-  const LogStart& start = rotation_.manifest().start;
-  entries_.compact(start.last_index);
-  const auto first = std::ranges::find(starts_, start, &SegmentStart::start);
-  if (first != starts_.end()) starts_.erase(starts_.begin(), first);
+  entries_.compact(counted_.start.last_index);
+  // By number: a segment that stayed empty has the same start as the next one.
+  u64 compacted = 0;
+  for (const ManifestSegment& row : counted_.segments) {
+    if (row.compacted) compacted = row.segment;
+  }
+  std::erase_if(starts_, [&](const SegmentStart& start) { return start.segment <= compacted; });
 }
 
 bool Store::was_merged(const RecordLocation& location) const {

@@ -22,7 +22,7 @@ bool Store::can_append(u64 bytes) const {
   const Gather& gather = writer_.gather();
   if (gather.derived_load() > writer_.load_max()) return false;
   const u64 load = gather.entry_load() + kEntryRowBytes + align_up(bytes, kPayloadAlign);
-  if (gather.must_write() && load > writer_.load_max()) return false;
+  if (gather.must_write() && load > std::min(writer_.load_max(), sizes_.gathered)) return false;
   if (rotation_.ready()) return true;
   if (writer_.fits(writer_.next_body(align_up(bytes, kPayloadAlign)))) return true;
   // Nothing else waits: the entry is accepted, and a segment that holds it is made.
@@ -89,7 +89,9 @@ std::expected<RecordView, ReadFault> Store::check_record(const RecordLocation& l
 }
 
 void Store::refuse_rotten(const RecordLocation& location, Output out) {
+  if (stopped()) return;
   refuse_rotten(data_file(location.segment), location.offset, out);
+  rot_->bytes = location.length;
 }
 
 void Store::refuse_rotten(FileId file, u64 offset, Output out) {

@@ -19,7 +19,8 @@ class KeyValue final : public machine::Machine {
     if (!view) return {};
     return {.access = is_read_only(*view) ? machine::Access::read : machine::Access::write,
             .since = view->spec().since,
-            .order = order_of(*view)};
+            .order = order_of(*view),
+            .frees = view->spec().has(kFrees)};
   }
 
   Ran apply(Bytes command, u16 version, machine::Change& state) override {

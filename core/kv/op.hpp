@@ -40,6 +40,7 @@ enum class Keys : u8 { none, one, many };
 inline constexpr u8 kChanges = 1;       // it goes through the log; the others through ReadIndex
 inline constexpr u8 kBringsValues = 2;  // each key of the command comes with a value
 inline constexpr u8 kSeesValues = 4;    // the machine must know the present values of the keys
+inline constexpr u8 kFrees = 8;         // it only deletes
 
 // The flags of a command. So far only a `set` has any.
 inline constexpr u16 kIfAbsent = 1;        // NX
@@ -73,8 +74,8 @@ inline constexpr std::array kOps = std::to_array<OpSpec>({
     {Op::mset, "mset", Keys::many, kChanges | kBringsValues},
     {Op::append, "append", Keys::one, kChanges | kBringsValues | kSeesValues},
     {Op::incr_by, "incr_by", Keys::one, kChanges | kSeesValues, 1},
-    {Op::del, "del", Keys::many, kChanges},
-    {Op::getdel, "getdel", Keys::one, kChanges | kSeesValues},
+    {Op::del, "del", Keys::many, kChanges | kFrees},
+    {Op::getdel, "getdel", Keys::one, kChanges | kSeesValues | kFrees},
     {Op::getrange, "getrange", Keys::one, kSeesValues, 2, 0, 4},
     {Op::type, "type", Keys::one, 0, 0, 0, 4},
     {Op::replace_member, "replace_member", Keys::none, kChanges, 2, 0, 4},

@@ -117,7 +117,7 @@ void run_op<Op::set>(Change& change) {
 
 template <>
 void run_op<Op::mset>(Change& change) {
-  change.command.for_each_key([&](const CommandRecord& record) { change.put(record); });
+  change.put_all();
   change.reply.ok();
 }
 
@@ -126,9 +126,7 @@ void run_op<Op::msetnx>(Change& change) {
   bool none_exists = true;
   change.command.for_each_key(
       [&](const CommandRecord& record) { none_exists = none_exists && !change.has(record.key); });
-  if (none_exists) {
-    change.command.for_each_key([&](const CommandRecord& record) { change.put(record); });
-  }
+  if (none_exists) change.put_all();
   change.reply.integer(none_exists ? 1 : 0);
 }
 
@@ -208,5 +206,16 @@ void run_from(Context& context) {
 
 void run(const Query& query) { run_from<0>(query); }
 void run(Change& change) { run_from<0>(change); }
+
+void Change::put_all() {
+  constexpr u32 kBulkKeysMin = 256;
+  if (command.key_count() < kBulkKeysMin) {
+    return command.for_each_key([&](const CommandRecord& record) { put(record); });
+  }
+  machine::BulkPuts bulk = state_.bulk();
+  command.for_each_key(
+      [&](const CommandRecord& record) { bulk.put(record.offset, record.length, record.key); });
+  bulk.flush();
+}
 
 }  // namespace snowflk::kv

@@ -45,6 +45,8 @@ class Change : public Query {
   void put(const CommandRecord& record) {
     state_.put(record.offset, record.length, record.key, record.value);
   }
+  /// The same for all keys of the command.
+  void put_all();
   /// Sets `key` to a computed value: `value` followed by `more`.
   void put_computed(Bytes key, Bytes value, Bytes more = {}) {
     state_.put_computed(key, value, more);

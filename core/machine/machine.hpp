@@ -116,6 +116,8 @@ class Change : public Query {
   /// Sets `key` to `value`: a record of the command, `length` bytes at `offset` of its payload. The
   /// value stays there.
   void put(u32 offset, u32 length, Bytes key, Bytes value);
+  /// The same for many keys.
+  BulkPuts bulk() { return {records_, place_.segment, place_.offset}; }
   /// Sets `key` to a computed value: `value` followed by `more`. REQUIRES: the command has computed
   /// none before.
   void put_computed(Bytes key, Bytes value, Bytes more = {});
@@ -143,6 +145,7 @@ struct Judgement {
   Access access = Access::malformed;
   u16 since = 0;  // the version of the wire that has added the command; 0: the first
   std::optional<Order> order = std::nullopt;
+  bool frees = false;  // it only deletes, so it may use the reserve of a full disk
 };
 
 /// What came of an attempt to run a command.

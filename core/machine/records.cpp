@@ -79,6 +79,22 @@ bool Records::erase(Bytes key) {
   return existed;
 }
 
+void BulkPuts::put(u32 offset, u32 length, Bytes key) {
+  keys_[count_] = key;
+  places_[count_] = bitcask::RecordLocation::of(segment_, offset_ + offset, length).pack();
+  if (++count_ == keys_.size()) flush();
+}
+
+void BulkPuts::flush() {
+  const auto keys = std::span{keys_}.first(std::exchange(count_, 0));
+  records_.keydir_.prefetch(keys);
+  records_.changes_.prefetch(keys);
+  for (std::size_t at = 0; at < keys.size(); ++at) {
+    records_.keydir_.put(keys[at], places_[at]);
+    if (records_.tracks_) records_.note(keys[at], places_[at]);
+  }
+}
+
 // ---- Snapshots ---------------------------------------------------------------------------------
 
 void Records::note(Bytes key, u64 slot) {

@@ -7,6 +7,7 @@
 // in memory.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <vector>
 
@@ -104,6 +105,7 @@ class Records {
   }
 
  private:
+  friend class BulkPuts;
   [[nodiscard]] Found resolve(u64 slot) const;
   void note(Bytes key, u64 slot);
 
@@ -117,6 +119,26 @@ class Records {
   u64 frozen_computed_ = 0;
   SNOWFLK_STATE(keydir_, cache_, pending_, tracks_, changes_, changes_computed_, frozen_,
                 frozen_computed_);
+};
+
+/// Takes the many keys of one command, in groups. Their values stay out of the cache: they would
+/// push out those that clients read. The keys are borrowed until flush().
+class BulkPuts {
+ public:
+  /// The command's payload is at `offset` of `segment`.
+  BulkPuts(Records& records, u64 segment, u64 offset)
+      : records_(records), segment_(segment), offset_(offset) {}
+  /// A record of `length` bytes, at `offset` of the payload.
+  void put(u32 offset, u32 length, Bytes key);
+  void flush();
+
+ private:
+  Records& records_;
+  u64 segment_;
+  u64 offset_;
+  std::size_t count_ = 0;
+  std::array<Bytes, bitcask::Keydir::kGroupMax> keys_{};
+  std::array<u64, bitcask::Keydir::kGroupMax> places_{};
 };
 
 }  // namespace snowflk::machine

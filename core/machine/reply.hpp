@@ -62,6 +62,8 @@ inline constexpr std::string_view kNoLeaderText = "CLUSTERDOWN No Raft leader";
 inline constexpr std::string_view kBusyText = "BUSY snowflk proposal queue full";
 inline constexpr std::string_view kLoadingText = "LOADING snowflk is loading the dataset in memory";
 inline constexpr std::string_view kDiskErrorText = "MISCONF snowflk disk error: writes disabled";
+inline constexpr std::string_view kDiskFullText =
+    "MISCONF snowflk disk is full: delete keys, or make room";
 inline constexpr std::string_view kNoQuorumForReadText = "TIMEOUT no quorum for read";
 inline constexpr std::string_view kOutcomeUnknownText = "TIMEOUT outcome unknown";
 inline constexpr std::string_view kMalformedText = "ERR malformed command";

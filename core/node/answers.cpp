@@ -69,7 +69,7 @@ void Node::serve_reads(Effects& effects) {
 }
 
 /// A disk read is done. It was for an entry to apply, for a client's read, for a peer's append, for
-/// a merge or for a follower's snapshot.
+/// a merge, for a follower's snapshot or for the scrub.
 void Node::on_fetched(const ReadDone& input, Effects& effects) {
   const bitcask::Output out = store_output();
   const Fetched to_apply = applier_.on_read(input.id, input.bytes, store_, out);
@@ -94,12 +94,11 @@ void Node::on_fetched(const ReadDone& input, Effects& effects) {
 
   const Fetched to_install =
       snapshot_sender_.on_read(input.id, input.bytes, store_, store_output());
-  if (to_install == Fetched::rot) store_.refuse_rotten(snapshot_sender_.rotten(), store_output());
-  if (to_install == Fetched::failed) snapshot_sender_.end(store_);  // It begins again.
-  if (to_install != Fetched::not_asked) return;
+  if (to_install != Fetched::not_asked) return on_read_for_follower(to_install, effects);
 
   const Fetched to_read = reads_.on_read(input.id, input.bytes, store_, records, store_output());
   if (to_read == Fetched::rot) store_.refuse_rotten(reads_.rotten(), store_output());
+  if (to_read == Fetched::not_asked) on_scrubbed(input, effects);
 }
 
 // ---- Answers --------------------------------------------------------------------------------

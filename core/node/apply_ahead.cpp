@@ -30,9 +30,12 @@ void ApplyAhead::ask(LogIndex first, LogIndex last, const bitcask::Store& store,
     const auto id = out.disk.read(bitcask::data_file(read.segment), read.offset, read.length);
     for (; group < ahead_.size(); ++group) ahead_[group].id = id;
   };
-  for (LogIndex next = first; next <= last; next = next.next()) {
+  u64 bytes = 0;
+  for (LogIndex next = first; next <= last && bytes < limits::kApplyReadAheadBytesMax;
+       next = next.next()) {
     if (ahead_.size() == most || store.payload(next)) break;
     const bitcask::RecordLocation place = store.payload_location(next);
+    bytes += place.length;
     const u64 end = read.offset + bitcask::align_up(read.length, bitcask::kRecordAlign);
     const bool follows = many && group < ahead_.size() && place.segment == read.segment &&
                          place.offset == end && read.length < limits::kReadAtOnceMax;

@@ -82,12 +82,13 @@ void Node::start(const Now& now, Effects& effects) {
   store_.need_format(meta_format_of(versions_.begun_by(store_.last_index()).second));
   store_.forget_recovered();
   seen_snapshots_ = store_.snapshots();
+  pause_scrub(now.monotonic);
   phase_ = Phase::running;
   introduce_to_all(effects);
 }
 
 /// The store has found rot. Nobody can tell what the log held there, so the node must not vote,
-/// lead or answer by it. It stays up to tell its clients why.
+/// lead or answer by it. It tells its clients why, until the damage is repaired (repairs.cpp).
 void Node::refuse(Effects& effects) {
   refusing_reason_ = store_.reason();
   phase_ = Phase::refusing;

@@ -8,7 +8,7 @@
 namespace snowflk::node {
 namespace {
 
-/// A snapshot is worth it when so many segments can leave the log.
+/// A snapshot is worth it when so many segments can leave the log. At rest, one is enough.
 constexpr std::size_t kSegmentsMin = 2;
 /// Entries that a start would apply again: a second's work.
 constexpr u64 kEntriesMax = 1ULL << 18;
@@ -62,12 +62,19 @@ std::vector<std::byte> Node::snapshot_state() const {
   return encoded;
 }
 
+bool Node::can_compact() const {
+  return phase_ == Phase::running && compacts() &&
+         versions_.in_use(raft_->commit_index()) >= wire::kFrameMinor;
+}
+
 bool Node::snapshot_is_due(const Snapshots::Kept& kept) const {
   if (applier_.applied() == LogIndex{} || snapshots_.step() != SnapshotStep::idle) return false;
-  // An earlier version could not open the directory.
-  if (versions_.in_use(raft_->commit_index()) < wire::kFrameMinor) return false;
+  if (!can_compact()) return false;
+  if (snapshots_.is_distrusted()) return true;
+  if (rebuilds_.waits_for(store_.snapshot(), applier_.applied())) return true;
   if (told_ == Told::snapshot && store_.snapshot() < told_at_) return true;
-  return store_.leaving_segments(kept.after, kept.segments) >= kSegmentsMin ||
+  const std::size_t worth_it = store_.is_quiet() || is_full() ? 1 : kSegmentsMin;
+  return store_.leaving_segments(kept.after, kept.segments) >= worth_it ||
          !merges_.ready().empty() || replica().records().changes() >= kChangesMax ||
          applier_.applied() - store_.snapshot() >= kEntriesMax;
 }
@@ -75,7 +82,8 @@ bool Node::snapshot_is_due(const Snapshots::Kept& kept) const {
 /// What stays of the log, so that followers need no snapshot.
 Snapshots::Kept Node::kept_of_log(Instant now) const {
   if (options_.voters.size() == 1) return {.after = applier_.applied()};
-  Snapshots::Kept kept{.after = applier_.applied(), .segments = kSegmentsForFollowers};
+  Snapshots::Kept kept{.after = applier_.applied(),
+                       .segments = is_full() ? 0 : kSegmentsForFollowers};
   if (snapshot_sender_.active()) kept.after = std::min(kept.after, snapshot_sender_.index());
   if (raft_->role() != raft::Role::leader || store_.sealed_segments() > kSegmentsForOne) {
     return kept;
@@ -91,9 +99,7 @@ Snapshots::Kept Node::kept_of_log(Instant now) const {
 }
 
 void Node::on(const Now&, const Compact&, Effects&) {
-  const bool may = phase_ == Phase::running && compacts() &&
-                   versions_.in_use(raft_->commit_index()) >= wire::kFrameMinor;
-  if (!may) return;
+  if (!can_compact()) return;
   told_ = Told::snapshot;
   told_at_ = applier_.applied();
 }
@@ -103,13 +109,16 @@ void Node::compact(const Now& now, Effects& effects) {
   const bitcask::Output out = store_output();
   machine::Records& records = applier_.replica().records();
   const Snapshots::Kept kept = kept_of_log(now.monotonic);
-  if (snapshot_is_due(kept) && store_.can_edit()) snapshots_.begin(records, store_);
+  const u64 room = is_full() ? reserve_.bytes() : UINT64_MAX;
+  if (snapshot_is_due(kept) && store_.can_edit()) snapshots_.begin(records, store_, room / 16);
   compacts_on_ = snapshots_.go_on(now.monotonic, kept, records, store_, out);
   if (snapshots_.wants_state()) {
+    const u64 emptied = merges_.ready().useless.size();
+    if (emptied != 0) effects.events.emplace_back(NodeEvent{FilesMerged{.files = emptied}});
     snapshots_.freeze(applier_.applied(), snapshot_state(), merges_.take_ready(), records);
   }
   // Each snapshot lets segments leave the log, and only these can be merged.
-  const bool idle = merges_.step() == MergeStep::idle && snapshots_.step() == SnapshotStep::idle;
+  const bool idle = !is_merging() && !is_snapshotting() && store_.can_edit();
   if (idle && told_ == Told::snapshot && store_.snapshot() >= told_at_) {
     told_ = Told::merge;
     merged_after_ = UINT64_MAX;
@@ -119,7 +128,7 @@ void Node::compact(const Now& now, Effects& effects) {
   }
   if (idle && merged_after_ != store_.snapshots()) {
     merged_after_ = store_.snapshots();
-    merges_.begin(store_, told_ == Told::merge);
+    merges_.begin(store_, told_ == Told::merge || is_full(), room / 4 * 3);
   }
   compacts_on_ = merges_.go_on(records, store_, out) || compacts_on_;
   if (store_.snapshots() == seen_snapshots_) return;

@@ -45,7 +45,7 @@ struct FrameRejected {
     return std::tuple{Field{"from", &FrameRejected::from}, Field{"fault", &FrameRejected::fault}};
   }
 };
-/// The node found rot in its log: it no longer votes, campaigns or serves.
+/// The node found rot in its log: until that is repaired, it does not vote, campaign or serve.
 struct Refusing {
   static constexpr std::string_view kName = "refusing";
   static constexpr auto fields() { return std::tuple{}; }
@@ -113,9 +113,54 @@ struct SnapshotReceived {
   }
 };
 
+/// A merge has emptied so many files. The snapshot that begins removes them.
+struct FilesMerged {
+  static constexpr std::string_view kName = "files_merged";
+  u64 files = 0;
+  static constexpr auto fields() { return std::tuple{Field{"files", &FilesMerged::files}}; }
+};
+
+/// A peer has sent a copy of what is damaged here.
+struct CopyReceived {
+  static constexpr std::string_view kName = "copy_received";
+  NodeId from;
+  LogIndex index;  // of the entry; 0: it is a value
+  u64 bytes = 0;
+  static constexpr auto fields() {
+    return std::tuple{Field{"from", &CopyReceived::from}, Field{"index", &CopyReceived::index},
+                      Field{"bytes", &CopyReceived::bytes}};
+  }
+};
+
+/// The damage cannot be patched: the node asks for the leader's snapshot.
+struct SnapshotWanted {
+  static constexpr std::string_view kName = "snapshot_wanted";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+/// The damage is gone. The node starts again.
+struct Repaired {
+  static constexpr std::string_view kName = "repaired";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+/// The node's own snapshot is damaged. It takes a whole new one.
+struct SnapshotDamaged {
+  static constexpr std::string_view kName = "snapshot_damaged";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+/// The disk has become full, or has room again.
+struct RoomChanged {
+  static constexpr std::string_view kName = "room_changed";
+  bool full = false;
+  static constexpr auto fields() { return std::tuple{Field{"full", &RoomChanged::full}}; }
+};
+
 using NodeEvent =
     std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting, NotKnown,
-                 VersionBegun, MemberTooOld, Restored, SnapshotTaken, SnapshotReceived>;
+                 VersionBegun, MemberTooOld, Restored, SnapshotTaken, SnapshotReceived, FilesMerged,
+                 CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged>;
 using Event = std::variant<NodeEvent, raft::Event, bitcask::Event>;
 
 }  // namespace snowflk::node

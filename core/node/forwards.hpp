@@ -68,8 +68,7 @@ class Forwards {
       const Forwarded& forwarded = waiting_[at];
       if (forwarded.id != id || forwarded.leader != leader) continue;
       answer(forwarded);
-      waiting_.remove_if([&](const Forwarded& one) { return one.id == id; });
-      return;
+      return remove(id);
     }
   }
 
@@ -118,6 +117,8 @@ class Forwards {
   }
 
  private:
+  void remove(ForwardId id);
+
   Ring<Forwarded> waiting_;
   NodeId leader_;                      // the newest one known
   Instant superseded_until_ = kNever;  // until when older leaders may answer

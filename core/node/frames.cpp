@@ -21,7 +21,8 @@ bool needs_other_leader(const machine::ReplyValue& reply) {
 void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
   // A node that starts again from a leader's snapshot still has clients who wait for their leader.
   const bool only_replies = phase_ == Phase::booting && !forwards_.empty();
-  if (phase_ != Phase::running && phase_ != Phase::waiting && !only_replies) return;
+  const bool hears = phase_ == Phase::running || phase_ == Phase::waiting || is_repairing();
+  if (!hears && !only_replies) return;
   const auto frame = wire::decode(options_.cluster, input.frame, options_.version);
   if (!frame) {
     effects.events.emplace_back(
@@ -32,6 +33,9 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
     effects.events.emplace_back(
         NodeEvent{FrameRejected{.from = input.from, .fault = wire::FrameFault::sender}});
     return;
+  }
+  if (phase_ == Phase::refusing) {
+    return on_frame_while_damaged(now, input.from, frame->body, effects);
   }
   if (only_replies) {
     const auto* reply = std::get_if<wire::ForwardReply>(&frame->body);
@@ -59,6 +63,14 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
           [&](const wire::InstallSnapshotReply& reply) {
             on_snapshot_reply(now, input.from, reply, effects);
           },
+          [&](const wire::Repair& request) { on_repair(now, input.from, request, effects); },
+          [&](const wire::Rebuild& request) { on_rebuild(now, input.from, request, effects); },
+          [&](const wire::Room& room) {
+            const Instant until = now.monotonic + options_.election_timeout_max;
+            peers_.set_full_until(input.from, room.full ? until : Instant{});
+          },
+          [](const wire::RepairReply&) {},  // These two come late.
+          [](const wire::RebuildReply&) {},
           [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.
           [](const wire::Ping&) {},
           [](const wire::Introduction&) {},
@@ -71,6 +83,13 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
       frame->body);
 }
 
+void Node::send_on_stream(NodeId to, const wire::Message& message, Effects& effects) {
+  const u64 epoch = peers_.epoch(to);
+  if (epoch == 0) return;
+  writer_.send(effects, to, Channel::stream, epoch,
+               [&](std::vector<std::byte>& arena) { wire::encode(sender(), message, arena); });
+}
+
 void Node::on_append_entries(const Now& now, NodeId from, const wire::AppendEntriesView& view,
                              Effects& effects) {
   awaits_leader_ = false;
@@ -78,8 +97,10 @@ void Node::on_append_entries(const Now& now, NodeId from, const wire::AppendEntr
   view.copy_infos(entry_infos_);
   // Without room for the entries, the message still counts as a heartbeat with a consistency check.
   // The leader sends the entries again.
-  if (message.entry_count > 0 && !store_.can_append(view.payloads().size())) {
-    refused_room_ = std::max<u64>(refused_room_, view.payloads().size());
+  const u64 bytes = view.payloads().size();
+  const bool fits = message.entry_count == 0 || store_.can_append(bytes);
+  if (!fits) refused_room_ = std::max(refused_room_, bytes);
+  if (!fits || !spends_reserve_on(now.monotonic, bytes)) {
     message.entry_count = 0;
     entry_infos_.clear();
   }

@@ -13,7 +13,7 @@ u64 size_of(const HintFile::Content& content) {
   const u64 rows = content.keys.size() * bitcask::kHintRowBytes + content.keys.key_bytes_bound();
   const u64 chunks = rows / bitcask::kChunkBytes + content.keys.tables() + 3;
   const u64 bytes = rows + content.state.size() + chunks * bitcask::kChunkHeadBytes;
-  return bitcask::align_up(content.changes ? 2 * bytes : bytes, bitcask::kBlockBytes);
+  return bitcask::align_up(content.changes ? bytes + bytes / 4 : bytes, bitcask::kBlockBytes);
 }
 
 }  // namespace
@@ -21,6 +21,7 @@ u64 size_of(const HintFile::Content& content) {
 void HintFile::begin() {
   file_.close();
   portion_.clear();
+  retry_at_ = kNever;
 }
 
 void HintFile::drop(bitcask::Store& store) {
@@ -63,6 +64,7 @@ bool HintFile::go_on(Instant now, const Content& content, bitcask::Store& store,
     if (portion_.size() < store.portion_bytes()) add_table(content);
   }
   if (table_ == content.keys.tables() && !ended_) {
+    if (rows_ == 0 && content.state.empty()) encoder_.no_rows(portion_);
     encoder_.finish(portion_);
     if (!content.state.empty()) encoder_.state(content.state, portion_);
     ended_ = true;

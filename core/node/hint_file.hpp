@@ -24,6 +24,7 @@ class HintFile {
   };
 
   [[nodiscard]] bool busy() const { return file_.busy(); }
+  [[nodiscard]] bool lacks_space() const { return file_.step() == bitcask::FileStep::full; }
   /// Gives the file up. REQUIRES: !busy().
   void drop(bitcask::Store& store);
   /// A new hint is wanted.

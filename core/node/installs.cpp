@@ -12,20 +12,28 @@ namespace snowflk::node {
 
 // ---- The leader --------------------------------------------------------------------------------
 
+/// Whether this node leads, and `voter` waits for a snapshot such as that up to `snapshot`.
+bool Node::is_served_by(NodeId voter, LogIndex snapshot) const {
+  if (raft_->role() != raft::Role::leader) return false;
+  const LogIndex needed = rebuilds_.needed_by(voter);
+  if (needed != LogIndex{}) return snapshot >= needed;
+  return raft_->progress(voter).state == raft::ProgressState::snapshot;
+}
+
 void Node::send_snapshot(const Now& now, Effects& effects) {
   const bool leads = raft_->role() == raft::Role::leader;
-  const auto lacks_entries = [&](NodeId voter) {
-    return leads && raft_->progress(voter).state == raft::ProgressState::snapshot;
-  };
+  rebuilds_.expire(now.monotonic, raft_->hard_state().current_term);
   const Duration patience = options_.election_timeout_max * 8;
-  if (snapshot_sender_.active() && (!lacks_entries(snapshot_sender_.to()) ||
-                                    now.monotonic - snapshot_sender_.heard_at() > patience)) {
+  if (snapshot_sender_.active() &&
+      (!is_served_by(snapshot_sender_.to(), snapshot_sender_.index()) ||
+       now.monotonic - snapshot_sender_.heard_at() > patience)) {
     snapshot_sender_.end(store_);
   }
-  if (leads && !snapshot_sender_.active() && store_.snapshot() != LogIndex{}) {
+  const bool has_one = store_.snapshot() != LogIndex{} && !snapshots_.is_distrusted();
+  if (leads && !snapshot_sender_.active() && has_one) {
     // In turn: one that never answers must not keep the others waiting.
     const auto waits = [&](NodeId voter) {
-      return peers_.epoch(voter) != 0 && lacks_entries(voter);
+      return peers_.epoch(voter) != 0 && is_served_by(voter, store_.snapshot());
     };
     const auto& voters = options_.voters;
     const auto after = std::ranges::upper_bound(voters, last_helped_);
@@ -39,25 +47,34 @@ void Node::send_snapshot(const Now& now, Effects& effects) {
   if (!snapshot_sender_.active()) return;
   const auto part = snapshot_sender_.go_on(now.monotonic, options_.heartbeat_interval * 4, store_,
                                            store_output());
-  const NodeId to = snapshot_sender_.to();
-  if (!part || peers_.epoch(to) == 0) return;
-  writer_.send(effects, to, Channel::stream, peers_.epoch(to), [&](std::vector<std::byte>& arena) {
-    wire::encode(
-        sender(),
-        wire::InstallSnapshot{.term = raft_->hard_state().current_term,
-                              .last_included_index = snapshot_sender_.index(),
-                              .last_included_term = raft_->log().term_at(snapshot_sender_.index()),
-                              .part = part->number,
-                              .done = part->done,
-                              .data = part->data},
-        arena);
-  });
+  if (!part) return;
+  const LogIndex index = snapshot_sender_.index();
+  send_on_stream(snapshot_sender_.to(),
+                 wire::InstallSnapshot{.term = raft_->hard_state().current_term,
+                                       .last_included_index = index,
+                                       .last_included_term = raft_->log().term_at(index),
+                                       .part = part->number,
+                                       .done = part->done,
+                                       .data = part->data},
+                 effects);
+}
+
+void Node::on_read_for_follower(Fetched fetched, Effects& effects) {
+  if (fetched == Fetched::taken) return;
+  if (fetched == Fetched::rot) {
+    if (snapshot_sender_.rotten_is_in(replica().records().keydir())) {
+      return store_.refuse_rotten(snapshot_sender_.rotten(), store_output());
+    }
+    renew_snapshot(effects);
+  }
+  snapshot_sender_.end(store_);  // It begins again.
 }
 
 void Node::on_snapshot_reply(const Now& now, NodeId from, const wire::InstallSnapshotReply& reply,
                              Effects& effects) {
   if (raft_->role() != raft::Role::leader || reply.term != raft_->hard_state().current_term) return;
   if (reply.installed) {
+    if (reply.last_included_index >= rebuilds_.needed_by(from)) rebuilds_.forget(from);
     raft_->on_snapshot(from, reply.last_included_index, raft_output_);
     return absorb(now, nullptr, effects);
   }
@@ -70,16 +87,13 @@ void Node::on_snapshot_reply(const Now& now, NodeId from, const wire::InstallSna
 
 void Node::answer_snapshot(NodeId to, LogIndex index, u64 next_part, bool installed,
                            Effects& effects) {
-  const u64 epoch = peers_.epoch(to);
-  if (epoch == 0) return;
-  writer_.send(effects, to, Channel::stream, epoch, [&](std::vector<std::byte>& arena) {
-    wire::encode(sender(),
-                 wire::InstallSnapshotReply{.term = raft_->hard_state().current_term,
+  const Term term = raft_ ? raft_->hard_state().current_term : rebuild_.sender_term;
+  send_on_stream(to,
+                 wire::InstallSnapshotReply{.term = term,
                                             .last_included_index = index,
                                             .next_part = next_part,
                                             .installed = installed},
-                 arena);
-  });
+                 effects);
 }
 
 void Node::on_snapshot_part(const Now&, NodeId from, const wire::InstallSnapshot& message,
@@ -90,7 +104,11 @@ void Node::on_snapshot_part(const Now&, NodeId from, const wire::InstallSnapshot
   if (has_entry(index, message.last_included_term)) {
     return answer_snapshot(from, index, 0, true, effects);
   }
-  snapshot_receiver_.take(from, index, message.last_included_term,
+  take_part(from, message);
+}
+
+void Node::take_part(NodeId from, const wire::InstallSnapshot& message) {
+  snapshot_receiver_.take(from, message.last_included_index, message.last_included_term,
                           {.number = message.part, .done = message.done, .data = message.data},
                           store_);
 }
@@ -104,7 +122,7 @@ bool Node::has_entry(LogIndex index, Term term) const {
 
 void Node::take_snapshot(const Now& now, Effects& effects) {
   if (!snapshot_receiver_.active()) return;
-  const bool useless = has_entry(snapshot_receiver_.index(), snapshot_receiver_.term());
+  const bool useless = raft_ && has_entry(snapshot_receiver_.index(), snapshot_receiver_.term());
   if (useless && snapshot_receiver_.can_drop()) return snapshot_receiver_.drop(store_);
   compacts_on_ = snapshot_receiver_.go_on(now.monotonic, store_, store_output()) || compacts_on_;
   if (snapshot_receiver_.complete() && !useless) return begin_install(effects);
@@ -119,7 +137,7 @@ void Node::begin_install(Effects& effects) {
   effects.events.emplace_back(NodeEvent{
       SnapshotReceived{.index = snapshot_receiver_.index(), .from = snapshot_receiver_.from()}});
   installing_ = true;
-  phase_ = Phase::booting;
+  if (phase_ == Phase::running) phase_ = Phase::booting;
   raft_.reset();
   gate_.clear();
   pending_sends_.clear();
@@ -132,12 +150,18 @@ void Node::begin_install(Effects& effects) {
 }
 
 void Node::install(const Now& now, Effects& effects) {
-  if (store_.state() != bitcask::StoreState::ready || snapshots_.busy() || merges_.busy()) return;
   if (store_.installed()) {
+    if (!listing_.is_settled(disk_)) return;
     installing_ = false;
     return reopen(now, effects);
   }
-  if (store_.at_rest()) store_.install(snapshot_receiver_.edit(), store_output());
+  if (snapshots_.busy() || merges_.busy() || !store_.at_rest()) return;
+  if (phase_ == Phase::refusing) {
+    if (!listing_.is_settled(disk_)) return;
+    patcher_ = Patcher{};  // Its files are about to go.
+    return store_.replace(snapshot_receiver_.edit(), snapshot_receiver_.term(), store_output());
+  }
+  store_.install(snapshot_receiver_.edit(), store_output());
 }
 
 }  // namespace snowflk::node

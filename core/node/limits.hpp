@@ -27,6 +27,8 @@ inline constexpr u32 kApplyReadAheadMax = 64;
 /// If so many wait, as many are read, and those that lie side by side at once.
 inline constexpr u32 kManyEntries = 1024;
 inline constexpr u32 kReadAtOnceMax = 256U << 10;
+/// No further entry is read ahead once so many bytes are.
+inline constexpr u64 kApplyReadAheadBytesMax = 8ULL << 20;
 /// Appends to one peer that wait for payloads from the disk. More are dropped; Raft sends them
 /// again.
 inline constexpr std::size_t kPendingSendsMax = 2;

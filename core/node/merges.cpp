@@ -10,9 +10,9 @@
 namespace snowflk::node {
 namespace {
 
-constexpr unsigned kTablesPerStep = 8;
+constexpr unsigned kTablesPerStep = 4;
 /// Of one merge: what it keeps in memory is bounded.
-constexpr std::size_t kMovesMax = 16384;
+constexpr std::size_t kMovesMax = 1U << 19;
 constexpr u64 kLiveBytesMax = 64ULL << 20;
 constexpr std::size_t kMovesAtOnce = 1024;
 
@@ -23,9 +23,10 @@ u64 merged_bytes(u64 records) {
 
 }  // namespace
 
-void Merges::begin(const bitcask::Store& store, bool thorough) {
+void Merges::begin(const bitcask::Store& store, bool thorough, u64 room) {
   SNOWFLK_ASSERT(step_ == MergeStep::idle);
   thorough_ = thorough;
+  room_ = room;
   uses_.clear();
   const bitcask::Manifest& manifest = store.manifest();
   const auto is_merged = [&](u64 number) {
@@ -80,22 +81,34 @@ void Merges::choose() {
   for (; chosen < worth.size(); ++chosen) {
     const Use& use = *worth[chosen];
     const bool fits = live + use.live <= kLiveBytesMax && records + use.records <= kMovesMax;
-    if (chosen != 0 && !fits) break;
+    if ((chosen != 0 && !fits) || live + use.live > room_) break;
     bytes += use.bytes;
     live += use.live;
     records += use.records;
   }
   if (!gives_back(merged_bytes(live), bytes)) return;
   for (std::size_t at = 0; at < chosen; ++at) worth[at]->chosen = true;
+  moves_.reserve(std::min<u64>(records, kMovesMax));
 }
 
 void Merges::mark(const bitcask::Keydir& keys) {
   keys.for_each_in(table_, [&](Bytes, u64 slot) {
     if (!machine::Records::is_placed(slot) || moves_.size() >= kMovesMax) return;
     const Use* const use = use_of(bitcask::RecordLocation::unpack(slot).segment);
-    if (use != nullptr && use->chosen) moves_.push_back({.from = slot});
+    if (use == nullptr || !use->chosen) return;
+    moves_.push_back({.from = slot});
+    std::ranges::push_heap(moves_, {}, &Move::from);
   });
+  next_ = moves_.size();
   table_ += 1;
+}
+
+/// A piece of a heapsort: the first next_ moves are the heap. Returns whether all are sorted.
+bool Merges::sort() {
+  for (std::size_t i = 0; i < kMovesAtOnce && next_ > 0; ++i, --next_) {
+    std::ranges::pop_heap(std::span{moves_}.first(next_), {}, &Move::from);
+  }
+  return next_ == 0;
 }
 
 bool Merges::go_on(machine::Records& records, bitcask::Store& store, bitcask::Output out) {
@@ -113,7 +126,7 @@ bool Merges::go_on(machine::Records& records, bitcask::Store& store, bitcask::Ou
       return true;
     case MergeStep::marking:
       for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) mark(keys);
-      if (table_ < keys.tables()) return true;
+      if (table_ < keys.tables() || !sort()) return true;
       start_copying(store, out);
       return false;
     case MergeStep::copying: copy(store, out); return false;
@@ -125,7 +138,7 @@ bool Merges::go_on(machine::Records& records, bitcask::Store& store, bitcask::Ou
 
 void Merges::start_copying(bitcask::Store& store, bitcask::Output out) {
   if (moves_.empty()) return finish(false);
-  std::ranges::sort(moves_, {}, &Move::from);
+
   u64 bytes = 0;
   for (const Move& move : moves_) bytes += bitcask::RecordLocation::unpack(move.from).length;
   next_ = 0;

@@ -46,8 +46,8 @@ class Merges {
   /// The disk may still read what it writes.
   [[nodiscard]] bool busy() const { return file_.busy(); }
   /// Looks for files that are worth merging. `thorough`: an eighth of dead records is enough, not
-  /// half. REQUIRES: step() is idle.
-  void begin(const bitcask::Store& store, bool thorough);
+  /// half. `room`: the most bytes to copy. REQUIRES: step() is idle.
+  void begin(const bitcask::Store& store, bool thorough, u64 room);
   /// Does a bounded piece of the work. Returns whether there is more to do at once.
   bool go_on(machine::Records& records, bitcask::Store& store, bitcask::Output out);
   /// Takes the result of a disk read. Returns not_asked for a read that belongs to another part.
@@ -87,6 +87,7 @@ class Merges {
   void measure(const bitcask::Keydir& keys);
   void choose();
   void mark(const bitcask::Keydir& keys);
+  bool sort();
   void start_copying(bitcask::Store& store, bitcask::Output out);
   void copy(const bitcask::Store& store, bitcask::Output out);
   void ask(const bitcask::Store& store, bitcask::Output out);
@@ -102,6 +103,7 @@ class Merges {
 
   MergeStep step_ = MergeStep::idle;
   bool thorough_ = false;
+  u64 room_ = 0;
   std::vector<Use> uses_;  // ascending by number
   std::size_t table_ = 0;  // the next one to visit
   std::vector<Move> moves_;
@@ -117,8 +119,8 @@ class Merges {
   u32 written_crc_ = 0;  // of all bytes written
   u32 read_crc_ = 0;     // of all that were read back
   MergedFiles ready_;
-  SNOWFLK_STATE(step_, thorough_, uses_, table_, moves_, keys_, next_, window_end_, read_, reading_,
-                tries_, rotten_, file_, portion_, written_crc_, read_crc_, ready_);
+  SNOWFLK_STATE(step_, thorough_, room_, uses_, table_, moves_, keys_, next_, window_end_, read_,
+                reading_, tries_, rotten_, file_, portion_, written_crc_, read_crc_, ready_);
 };
 
 }  // namespace snowflk::node

@@ -73,25 +73,42 @@ void Node::on(const Now& now, const Booted& input, Effects& effects) {
   } else {
     roster_.know_none();
   }
+  listing_.open(input.files);
+  if (options_.reserves) reserve_.open(input.files, options_.segment_bytes);
+  size_segments();
   store_.open(input.files, store_output());
   follow_store(now, effects);
 }
 
-/// The store holds the snapshot of another node by now: starts again from it, as after a restart.
+/// Starts again, as after a restart: the directory is repaired, or holds the snapshot of another
+/// node. REQUIRES: no disk operation is under way.
 void Node::reopen(const Now& now, Effects& effects) {
-  const std::vector<bitcask::FoundFile> files = store_.files();
+  if (phase_ == Phase::refusing) effects.events.emplace_back(NodeEvent{Repaired{}});
+  phase_ = Phase::booting;
+  refusing_reason_.clear();
   bitcask::StoreOptions anew = store_options(options_, random_.next());
   anew.first_number = store_.next_number();
   store_ = bitcask::Store(anew);
   applier_ = Applier(*options_.type, records_options(options_), options_.version);
+  forget_chores();
+  versions_.truncated(LogIndex{1});
+  size_segments();
+  store_.open(listing_.files(), store_output());
+  follow_store(now, effects);
+}
+
+/// Forgets the work on files that was under way. REQUIRES: the disk has ended it.
+void Node::forget_chores() {
   restore_ = {};
   snapshots_ = {};
   merges_ = {};
   merged_after_ = 0;
+  told_ = Told::nothing;
+  compacts_on_ = false;
+  snapshot_sender_ = SnapshotSender{};
   snapshot_receiver_ = SnapshotReceiver{options_.segment_bytes};
-  versions_.truncated(LogIndex{1});
-  store_.open(files, store_output());
-  follow_store(now, effects);
+  patcher_ = Patcher{};
+  scrub_ = Scrub{};
 }
 
 void Node::on(const Now& now, const DeadlinePassed&, Effects& effects) {
@@ -99,7 +116,7 @@ void Node::on(const Now& now, const DeadlinePassed&, Effects& effects) {
   if (phase_ == Phase::waiting && now.monotonic >= introduce_at_) wait_for_cluster(now, effects);
   if (phase_ != Phase::running || now.monotonic < raft_->deadline()) return;
   const bool unfit = stopping_ || disk_is_unfit(now.monotonic);
-  if (raft_->role() != raft::Role::leader && unfit) {
+  if (raft_->role() != raft::Role::leader && (unfit || yields_election(now.monotonic))) {
     return raft_->postpone_election(now.monotonic);
   }
   raft_->on_deadline(now.monotonic, raft_output_);
@@ -138,6 +155,7 @@ void Node::on(const Now&, const ClientGone& input, Effects&) {
 }
 
 void Node::on(const Now& now, const DiskDone& input, Effects& effects) {
+  listing_.on_done(input.lane, input.up_to);
   if (input.lane == bitcask::Lane::background && ids_writer_.on_done(input.up_to)) {
     on_ids_durable(now, effects);
   }
@@ -145,6 +163,10 @@ void Node::on(const Now& now, const DiskDone& input, Effects& effects) {
     snapshots_.on_done(input.up_to);
     merges_.on_done(input.up_to);
     snapshot_receiver_.on_done(input.up_to);
+    reserve_.on_done(input.up_to, store_output());
+    size_segments();
+  } else {
+    patcher_.on_done(input.up_to, store_output());
   }
   store_.on_done(input.lane, input.up_to, store_output());
   follow_store(now, effects);
@@ -152,6 +174,13 @@ void Node::on(const Now& now, const DiskDone& input, Effects& effects) {
 }
 
 void Node::on(const Now& now, const DiskRefused& input, Effects& effects) {
+  listing_.on_refused(input.lane, input.sequence);
+  if (input.lane == bitcask::Lane::background && reserve_.on_refused(input.sequence)) return;
+  const bool no_room =
+      input.lane == bitcask::Lane::background && input.error == bitcask::DiskError::no_space;
+  if (is_repairing() && store_.survey() == nullptr && !no_room) {  // The store no longer looks.
+    return halt(HaltKind::disk_failed, "the disk failed before a repair could begin", effects);
+  }
   if (input.lane == bitcask::Lane::background && ids_writer_.owns(input.sequence)) {
     return halt(HaltKind::disk_failed, "the ids of the members' directories could not be stored",
                 effects);
@@ -160,16 +189,23 @@ void Node::on(const Now& now, const DiskRefused& input, Effects& effects) {
                        (snapshots_.on_refused(input.sequence, input.error) ||
                         merges_.on_refused(input.sequence, input.error) ||
                         snapshot_receiver_.on_refused(input.sequence, input.error));
-  if (handled) return;
+  if (handled) return on_no_space();
   store_.on_refused(input.lane, input.sequence, input.error, store_output());
+  if (store_.lacks_space()) on_no_space();
   follow_store(now, effects);
 }
 
 void Node::on(const Now& now, const ReadDone& input, Effects& effects) {
   disk_reads_ended_ += 1;
   if (store_.on_read(input.id, input.bytes, store_output())) return follow_store(now, effects);
-  if (phase_ == Phase::running) return on_fetched(input, effects);
-  on_restored(input, effects);
+  if (const auto copy = copies_.on_read(input.id, input.bytes, store_output())) {
+    return send_on_stream(copy->to, copy->reply, effects);
+  }
+  if (phase_ == Phase::running) {
+    on_fetched(input, effects);
+  } else if (!patcher_.on_read(input.id, input.bytes, store_output())) {
+    on_restored(input, effects);
+  }
   follow_store(now, effects);
 }
 
@@ -192,7 +228,8 @@ void Node::on(const Now& now, const Campaign&, Effects& effects) {
 /// it has started.
 void Node::settle(const Now& now, bool ran, Effects& effects) {
   if (phase_ == Phase::booting && now.monotonic >= stop_deadline_) return leave(effects);
-  if (installing_) install(now, effects);
+  if (is_repairing()) repair(now, effects);
+  if (installing_ && phase_ != Phase::stopped) install(now, effects);
   if (phase_ != Phase::running) return;
   do {
     open_gate(now, effects);
@@ -202,7 +239,9 @@ void Node::settle(const Now& now, bool ran, Effects& effects) {
     serve_reads(effects);
     retry_parked(now, effects);
   } while (phase_ == Phase::running && gate_.open(store_.durable_ticket()));
+  watch_room(now, effects);
   compact(now, effects);
+  scrub(now.monotonic);
   send_snapshot(now, effects);
   take_snapshot(now, effects);
   if (phase_ != Phase::running) return;
@@ -235,12 +274,13 @@ void Node::expire(Instant now, Effects& effects) {
 
 void Node::finish(const Now& now, Effects& effects) {
   const bool waits = phase_ == Phase::booting || phase_ == Phase::waiting;
-  if (phase_ == Phase::running || waits) {
+  if (phase_ == Phase::running || waits || is_repairing()) {
     const LogIndex commit = raft_ ? raft_->commit_index() : LogIndex{};
     store_.flush(now.monotonic, commit, store_output());
     follow_store(now, effects);
   }
   if ((phase_ == Phase::running || phase_ == Phase::waiting) && knows_ids(options_)) store_ids();
+  for (const bitcask::DiskOp& op : disk_.operations()) listing_.issued(op);
   effects.disk.assign(disk_.operations().begin(), disk_.operations().end());
   effects.reads.assign(disk_.reads().begin(), disk_.reads().end());
   disk_reads_begun_ += disk_.reads().size();
@@ -252,7 +292,8 @@ void Node::finish(const Now& now, Effects& effects) {
 }
 
 Instant Node::deadline() const {
-  if (phase_ == Phase::stopped || phase_ == Phase::refusing) return kNever;
+  if (phase_ == Phase::stopped) return kNever;
+  if (phase_ == Phase::refusing) return repair_deadline();
   const Instant store = store_.deadline();
   if (phase_ == Phase::waiting) return std::min({store, parking_.deadline(), introduce_at_});
   if (phase_ == Phase::booting) return std::min({store, parking_.deadline(), stop_deadline_});
@@ -260,7 +301,8 @@ Instant Node::deadline() const {
   const Instant stop = std::min(stop_deadline_, hand_over_deadline_);
   return std::min({stop, raft_->deadline(), store, parking_.deadline(), forwards_.deadline(),
                    proposals_.deadline(), reads_.deadline(), snapshots_.deadline(),
-                   snapshot_sender_.deadline(), snapshot_receiver_.deadline()});
+                   snapshot_sender_.deadline(), snapshot_receiver_.deadline(), scrub_.deadline(),
+                   room_deadline()});
 }
 
 void Node::check_invariants() {

@@ -13,6 +13,8 @@
 //   answers.cpp        applies committed entries, serves reads, answers clients and peers
 //   compaction.cpp     takes snapshots, merges files, and continues from a snapshot
 //   installs.cpp       sends a snapshot to a follower, and installs that of a leader
+//   repairs.cpp        finds damage, repairs it from the peers, and helps them with theirs
+//   full_disk.cpp      which writes go on, and who leads, when disks are full
 //
 // A copyable value: no pointer to itself, no reference to a driver, no callback.
 #pragma once
@@ -23,21 +25,27 @@
 #include <vector>
 
 #include "core/base/state.hpp"
+#include "core/bitcask/listing.hpp"
+#include "core/bitcask/reserve.hpp"
 #include "core/bitcask/store.hpp"
 #include "core/node/applier.hpp"
 #include "core/node/boundary.hpp"
+#include "core/node/copies.hpp"
 #include "core/node/disk_watch.hpp"
 #include "core/node/durability_gate.hpp"
 #include "core/node/effects_writer.hpp"
 #include "core/node/forwards.hpp"
 #include "core/node/merges.hpp"
 #include "core/node/parking.hpp"
+#include "core/node/patcher.hpp"
 #include "core/node/peers.hpp"
 #include "core/node/pending_sends.hpp"
 #include "core/node/proposals.hpp"
 #include "core/node/reads.hpp"
+#include "core/node/rebuild.hpp"
 #include "core/node/restore.hpp"
 #include "core/node/roster.hpp"
+#include "core/node/scrub.hpp"
 #include "core/node/snapshot_receiver.hpp"
 #include "core/node/snapshot_sender.hpp"
 #include "core/node/snapshots.hpp"
@@ -52,7 +60,7 @@ enum class Phase : u8 {
   booting,  // reads its directory; tells clients that it is loading
   waiting,  // its directory is new, and its cluster has not begun, or knows another one
   running,
-  refusing,  // found rot: takes part in nothing, and tells clients so
+  refusing,  // found rot: takes part in nothing until that is repaired, and tells clients so
   stopped,   // halted: the driver steps it no more
 };
 constexpr std::string_view name_of(Phase phase) {
@@ -98,8 +106,25 @@ class Node {
   [[nodiscard]] std::size_t proposed() const { return proposals_.size(); }
   /// Whether a snapshot or a merge is under way, or still to come after a Compact.
   [[nodiscard]] bool is_compacting() const {
-    return told_ != Told::nothing || snapshots_.step() != SnapshotStep::idle ||
-           merges_.step() != MergeStep::idle;
+    return told_ != Told::nothing || is_snapshotting() || is_merging();
+  }
+  [[nodiscard]] bool is_snapshotting() const { return snapshots_.step() != SnapshotStep::idle; }
+  [[nodiscard]] bool is_merging() const { return merges_.step() != MergeStep::idle; }
+  /// Whether it sends, receives or installs a snapshot.
+  [[nodiscard]] bool is_installing() const {
+    return snapshot_sender_.active() || snapshot_receiver_.active();
+  }
+  /// Whether it refuses, and tries to repair the damage.
+  [[nodiscard]] bool is_repairing() const;
+  /// Whether it runs, and all members can open a directory with a snapshot.
+  [[nodiscard]] bool can_compact() const;
+  /// Whether its disk has no room but that of the reserve.
+  [[nodiscard]] bool is_full() const { return reserve_.is_released(); }
+  /// How often the scrub has read all data since the node last started.
+  [[nodiscard]] u64 scrubs() const { return scrub_.passes(); }
+  /// Whether it reads its directory. SNOWFLK_STATE does not list all that it knows then.
+  [[nodiscard]] bool is_recovering() const {
+    return phase_ == Phase::booting || store_.is_surveying();
   }
   /// A sentence; empty unless refusing.
   [[nodiscard]] std::string_view refusing_reason() const { return refusing_reason_; }
@@ -108,6 +133,15 @@ class Node {
   enum class Admitted : u8 { done, wait };
   /// How far the node is with what a Compact has asked for.
   enum class Told : u8 { nothing, snapshot, merge };
+  /// What the node keeps track of while its disk is full.
+  struct FullDisk {
+    Instant since{};
+    Instant tell_at{};     // when the peers hear of it again
+    LogIndex merged_at{};  // the last entry applied when it last tried to make room
+    u64 spent = 0;         // bytes of the reserve
+    u32 timeouts = 0;      // of elections
+    SNOWFLK_STATE(since, tell_at, merged_at, spent, timeouts);
+  };
 
   // node.cpp
   void on(const Now& now, const Booted& input, Effects& effects);
@@ -124,6 +158,7 @@ class Node {
   void on(const Now& now, const Campaign& input, Effects& effects);
   void on(const Now& now, const Compact& input, Effects& effects);
   void reopen(const Now& now, Effects& effects);
+  void forget_chores();
   void settle(const Now& now, bool ran, Effects& effects);
   void expire(Instant now, Effects& effects);
   void finish(const Now& now, Effects& effects);
@@ -158,8 +193,38 @@ class Node {
   [[nodiscard]] bool has_entry(LogIndex index, Term term) const;
   void answer_snapshot(NodeId to, LogIndex index, u64 next_part, bool installed, Effects& effects);
   void take_snapshot(const Now& now, Effects& effects);
+  void take_part(NodeId from, const wire::InstallSnapshot& message);
+  void on_read_for_follower(Fetched fetched, Effects& effects);
+  [[nodiscard]] bool is_served_by(NodeId voter, LogIndex snapshot) const;
   void begin_install(Effects& effects);
   void install(const Now& now, Effects& effects);
+
+  // repairs.cpp
+  void repair(const Now& now, Effects& effects);
+  void begin_repair(Instant now);
+  void ask_for_rebuild(Instant now, Effects& effects);
+  [[nodiscard]] Instant repair_deadline() const;
+  void on_frame_while_damaged(const Now& now, NodeId from, const wire::Body& body,
+                              Effects& effects);
+  void on_repair(const Now& now, NodeId from, const wire::Repair& request, Effects& effects);
+  void on_rebuild(const Now& now, NodeId from, const wire::Rebuild& request, Effects& effects);
+  void pause_scrub(Instant now);
+  void scrub(Instant now);
+  void on_scrubbed(const ReadDone& input, Effects& effects);
+  void renew_snapshot(Effects& effects);
+
+  // full_disk.cpp
+  void size_segments();
+  void on_no_space();
+  [[nodiscard]] bool needs_reserve() const;
+  void watch_room(const Now& now, Effects& effects);
+  [[nodiscard]] Instant room_deadline() const;
+  void tell_room(Instant now, Effects& effects);
+  [[nodiscard]] bool majority_has_room(Instant now) const;
+  [[nodiscard]] bool is_newly_full(Instant now) const;
+  [[nodiscard]] bool can_give_way(Instant now) const;
+  bool yields_election(Instant now);
+  bool spends_reserve_on(Instant now, u64 bytes);
 
   // introductions.cpp
   void wait_for_cluster(const Now& now, Effects& effects);
@@ -198,6 +263,8 @@ class Node {
   [[nodiscard]] bool out_of_space() const;
 
   // frames.cpp
+  /// No effect if there is no stream to `to`.
+  void send_on_stream(NodeId to, const wire::Message& message, Effects& effects);
   void on_append_entries(const Now& now, NodeId from, const wire::AppendEntriesView& view,
                          Effects& effects);
   void on_forward(const Now& now, NodeId from, const wire::Forward& forward, Effects& effects);
@@ -207,6 +274,8 @@ class Node {
   // requests.cpp
   Admitted admit(const Now& now, const Origin& origin, Bytes command, Effects& effects);
   Admitted admit_read(const Now& now, const Origin& origin, Bytes command, Effects& effects);
+  Admitted admit_as_leader(const Now& now, const Origin& origin, Bytes command,
+                           const machine::Judgement& judged, Effects& effects);
   Admitted admit_write(const Now& now, const Origin& origin, Bytes command, Effects& effects);
   Admitted forward(const Now& now, const Origin& origin, Bytes command,
                    const machine::Judgement& judged, Effects& effects);
@@ -276,6 +345,16 @@ class Node {
   bool compacts_on_ = false;  // there is more to do at once
   bool installing_ = false;   // the node starts again from what snapshot_receiver_ has
 
+  bitcask::Listing listing_;
+  Patcher patcher_;
+  Rebuild rebuild_;
+  std::optional<bitcask::Rot> last_rot_;  // for which a repair began
+  Copies copies_;
+  Rebuilds rebuilds_;
+  Scrub scrub_;
+  bitcask::Reserve reserve_;
+  std::optional<FullDisk> full_;
+
   // Reused from step to step.
   raft::Output raft_output_;
   bitcask::DiskRequests disk_;
@@ -292,7 +371,8 @@ class Node {
                 ids_writer_, introduce_at_, ids_files_, versions_, peers_, gate_, pending_sends_,
                 proposals_, forwards_, awaits_leader_, parking_, reads_, restore_, snapshots_,
                 merges_, compacts_on_, merged_after_, seen_snapshots_, told_, told_at_,
-                snapshot_sender_, last_helped_, snapshot_receiver_, installing_,
+                snapshot_sender_, last_helped_, snapshot_receiver_, installing_, listing_, patcher_,
+                rebuild_, last_rot_, copies_, rebuilds_, scrub_, reserve_, full_,
                 SNOWFLK_NOT_STATE(raft_output_), disk_,
                 SNOWFLK_NOT_STATE(store_events_, writer_, entry_infos_, entries_, error_,
                                   introduction_));

@@ -25,6 +25,7 @@ struct Options {
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);
   Duration park_timeout = milliseconds(600);      // how long a request waits for a leader
+  Duration scrub_interval = seconds(3600);        // before each reading of all data; 0: none
   Duration request_timeout = milliseconds(5000);  // then the outcome of a write is "unknown"
   u32 entries_per_message_max = 1024;             // of one AppendEntries; 1 to 4096
   /// A multiple of 4096, at least 64 KiB; a batch that needs a larger segment gets one.
@@ -53,6 +54,10 @@ struct Options {
   /// Whether the node takes snapshots, and merges files that mostly hold dead records. Off in some
   /// simulated worlds.
   bool compacts = true;
+  /// Whether it repairs damage from its peers, and whether it keeps room for a full disk. Likewise.
+  bool repairs = true;
+  bool reserves = true;
+
   bool check_expensive_invariants = false;  // the O(n) parts, on in the simulator
 };
 

@@ -1,4 +1,4 @@
-// The streams to peers, each with its epoch.
+// The streams to peers, each with its epoch; and whose disks are full.
 #pragma once
 
 #include <algorithm>
@@ -36,12 +36,30 @@ class Peers {
     return found->newest;
   }
 
+  /// The disk of `peer` counts as full until then.
+  void set_full_until(NodeId peer, Instant until) {
+    if (Stream* stream = find(peer)) stream->full_until = until;
+  }
+  [[nodiscard]] bool is_full(NodeId peer, Instant now) const {
+    const auto found = std::ranges::find(streams_, peer, &Stream::peer);
+    return found != streams_.end() && now < found->full_until;
+  }
+  [[nodiscard]] bool any_is_full(Instant now) const {
+    return std::ranges::any_of(streams_, [&](const Stream& one) { return now < one.full_until; });
+  }
+  /// How many peers are connected and not full.
+  [[nodiscard]] std::size_t with_room(Instant now) const {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        streams_, [&](const Stream& one) { return one.stands && now >= one.full_until; }));
+  }
+
  private:
   struct Stream {
     NodeId peer;
     u64 newest = 0;
     bool stands = false;
-    SNOWFLK_STATE(peer, newest, stands);
+    Instant full_until{};
+    SNOWFLK_STATE(peer, newest, stands, full_until);
   };
 
   Stream* find(NodeId peer) {

@@ -18,16 +18,7 @@ class ReadTries {
  public:
   /// Takes a bad result and says what follows from it. Too few bytes do not count as wrong bytes.
   /// And one wrong result among failed ones is no proof of rot: the next one may be right.
-  ReadVerdict missed(bitcask::ReadFault fault) {
-    const bool is_wrong = fault == bitcask::ReadFault::checksum;
-    if (is_wrong) wrong_ += 1;
-    if (made_ < limits::kReadAttemptsMax) {
-      made_ += 1;
-      return ReadVerdict::again;
-    }
-    const bool is_rot = is_wrong && wrong_ >= limits::kWrongReadingsMin;
-    return is_rot ? ReadVerdict::rot : ReadVerdict::failed;
-  }
+  ReadVerdict missed(bitcask::ReadFault fault);
 
  private:
   u32 made_ = 1;   // tries, with the present one

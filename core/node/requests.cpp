@@ -50,10 +50,26 @@ Node::Admitted Node::admit(const Now& now, const Origin& origin, Bytes command, 
   }
   if (judged.access == machine::Access::read) return admit_read(now, origin, command, effects);
   if (raft_->role() != raft::Role::leader) return forward(now, origin, command, judged, effects);
+  return admit_as_leader(now, origin, command, judged, effects);
+}
+
+Node::Admitted Node::admit_as_leader(const Now& now, const Origin& origin, Bytes command,
+                                     const machine::Judgement& judged, Effects& effects) {
+  const auto refuse = [&](std::string_view text) {
+    answer_error(origin, machine::ErrorKind::refused, text, effects);
+    return Admitted::done;
+  };
+  if (!judged.frees && !judged.order) {
+    if (!majority_has_room(now.monotonic)) return refuse(machine::kDiskFullText);
+    if (is_full() && (is_newly_full(now.monotonic) || can_give_way(now.monotonic))) {
+      return Admitted::wait;  // for the next leader
+    }
+    if (is_full()) return refuse(machine::kDiskFullText);
+  }
   using Kind = machine::Order::Kind;
   if (judged.order && judged.order->kind == Kind::give_up) {
     const auto why = why_not_given_up(*judged.order);
-    if (why) return refuse(machine::ErrorKind::refused, *why);
+    if (why) return refuse(*why);
     if (!has_room(command.size())) return Admitted::wait;
     append_version(now, options_.version, effects);
     return admit_write(now, origin, command, effects);
@@ -61,11 +77,11 @@ Node::Admitted Node::admit(const Now& now, const Origin& origin, Bytes command, 
   if (judged.since > versions_.in_use(raft_->commit_index())) {
     // If no member is too old, the entry that begins the version is on its way.
     if (versions_.common() >= judged.since) return Admitted::wait;
-    return refuse(machine::ErrorKind::refused, why_too_new(judged));
+    return refuse(why_too_new(judged));
   }
   const bool replaces = judged.order && judged.order->kind == Kind::replace_member;
   if (replaces && !can_replace(roster_, *judged.order)) {
-    return refuse(machine::ErrorKind::refused, "ERR no refused member shows this directory");
+    return refuse("ERR no refused member shows this directory");
   }
   return admit_write(now, origin, command, effects);
 }

@@ -29,8 +29,8 @@ void Roster::open(std::optional<bitcask::DirectoryIds> found, u64 entropy) {
     wanted_ = durable_;
     return;
   }
-  wanted_.ids[self_] = (mix64(entropy) >> 1) | 1;  // not 0, and an i64 holds it
-  wanted_.begun = members_.size() == 1;            // A single member needs nobody's word.
+  wanted_.ids[self_] = bitcask::directory_id(entropy);
+  wanted_.begun = members_.size() == 1;  // A single member needs nobody's word.
 }
 
 void Roster::is_early() {
@@ -128,7 +128,10 @@ bool Roster::hear(NodeId from, const wire::Introduction& said) {
     if (wanted_.ids[at] == 0 && said.early) wanted_.ids[at] = shown;
     return !said.begun;
   }
-  if (!said.begun) {
+  if (!said.begun && said.as_of != wanted_.as_of) {
+    heard =
+        {};  // Only one of the two was restored from a backup, or they were from different ones.
+  } else if (!said.begun) {
     wanted_.ids[at] = shown;  // It may have lost its disk again before the cluster has begun.
     begin_if_all_agree();
   } else if (heard.ids[self_] == wanted_.ids[self_]) {

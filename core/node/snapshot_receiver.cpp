@@ -74,20 +74,26 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
 }
 
 /// Returns whether there is more to do at once.
-bool SnapshotReceiver::write_records(bitcask::Store& store, bitcask::Output out) {
+bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask::Output out) {
   switch (file_.step()) {
     case bitcask::FileStep::busy: return false;
     case bitcask::FileStep::synced:
       merged_.push_back({.number = file_.file().number, .bytes = file_.size()});
       file_.close();
       return true;
-    case bitcask::FileStep::full:  // It is tried again with the next step.
+    case bitcask::FileStep::full:
+      if (retry_at_ == kNever) retry_at_ = now + bitcask::Rotation::kRetry;
+      if (now < retry_at_) return false;
+      retry_at_ = kNever;
+      [[fallthrough]];
     case bitcask::FileStep::closed: {
       if (part_.empty()) return false;
       const u64 least = bitcask::kMergedHeaderBytes + part_.size() + bitcask::kBlockBytes;
       const u64 number = store.take_number();
       file_.create({bitcask::FileKind::merged, number},
-                   std::max(file_bytes_, bitcask::align_up(least, bitcask::kBlockBytes)), out);
+                   std::max(std::min(file_bytes_, store.sizes().most),
+                            bitcask::align_up(least, bitcask::kBlockBytes)),
+                   out);
       portion_.clear();
       bitcask::encode_merged_header({.identity = store.identity(), .number = number}, portion_);
       return false;
@@ -108,7 +114,7 @@ bool SnapshotReceiver::write_records(bitcask::Store& store, bitcask::Output out)
 bool SnapshotReceiver::go_on(Instant now, bitcask::Store& store, bitcask::Output out) {
   if (!active() || complete_) return false;
   if (!done_ || !part_.empty() || file_.step() != bitcask::FileStep::closed) {
-    return write_records(store, out);
+    return write_records(now, store, out);
   }
   if (!hint_.done()) return hint_.go_on(now, {.keys = keys_, .state = state_}, store, out);
   complete_ = true;

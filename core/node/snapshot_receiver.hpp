@@ -44,7 +44,11 @@ class SnapshotReceiver {
   /// The disk may still read what it writes.
   [[nodiscard]] bool can_drop() const { return !file_.busy() && !hint_.busy(); }
 
-  [[nodiscard]] Instant deadline() const { return hint_.deadline(); }
+  [[nodiscard]] Instant deadline() const { return std::min(hint_.deadline(), retry_at_); }
+  /// The disk has refused its next file.
+  [[nodiscard]] bool lacks_space() const {
+    return file_.step() == bitcask::FileStep::full || hint_.lacks_space();
+  }
   void on_done(u64 up_to) {
     file_.on_done(up_to);
     hint_.on_done(up_to);
@@ -55,7 +59,7 @@ class SnapshotReceiver {
 
  private:
   void add_rows(bitcask::Store& store);
-  bool write_records(bitcask::Store& store, bitcask::Output out);
+  bool write_records(Instant now, bitcask::Store& store, bitcask::Output out);
 
   u64 file_bytes_;
   NodeId from_;
@@ -73,8 +77,9 @@ class SnapshotReceiver {
   std::vector<std::byte> portion_;
   std::vector<bitcask::ManifestFile> merged_;
   HintFile hint_;
+  Instant retry_at_ = kNever;  // on a full disk
   SNOWFLK_STATE(file_bytes_, from_, index_, term_, next_part_, part_, taken_, done_, owes_answer_,
-                complete_, state_, keys_, file_, portion_, merged_, hint_);
+                complete_, state_, keys_, file_, portion_, merged_, hint_, retry_at_);
 };
 
 }  // namespace snowflk::node

@@ -66,7 +66,9 @@ void SnapshotSender::wants(u64 part, Instant now) {
 std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration patience,
                                                   const bitcask::Store& store,
                                                   bitcask::Output out) {
-  if (!ready_) {
+  // Until it waits for a read: nothing else would bring the next step soon.
+  for (std::size_t before = SIZE_MAX; !ready_ && before != added_;) {
+    before = added_;
     ask_for_values(store, out);
     add_values(store.portion_bytes());
   }
@@ -111,17 +113,20 @@ Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store, bitc
             keys_.insert(keys_.end(), key.begin(), key.end());
           },
           [&](Bytes state) { state_.assign(state.begin(), state.end()); });
-  if (!good) {
+  // A chunk whose length is damaged never ends, and hides those after it.
+  const bool ends = read_.offset + bytes.size() == hints_[hint_].bytes;
+  if (!good || (ends && !decoder_.at_end())) {
     const auto fault = bytes.empty() ? bitcask::ReadFault::too_short : bitcask::ReadFault::checksum;
     const ReadVerdict verdict = tries_.missed(fault);
     // Nothing of a hint is sent twice in vain: its rows may come again.
     rows_.clear();
     read_.offset = 0;
     if (verdict == ReadVerdict::again) read_hint(store, out);
+    if (verdict == ReadVerdict::rot) return Fetched::rot;
     return verdict == ReadVerdict::again ? Fetched::taken : Fetched::failed;
   }
   read_.offset += bytes.size();
-  if (read_.offset == hints_[hint_].bytes) {
+  if (ends) {
     hint_ += 1;
     read_.offset = 0;
     tries_ = {};
@@ -147,12 +152,13 @@ void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output
 
 void SnapshotSender::add_values(u64 part_bytes) {
   for (; added_ < asked_ && rows_[added_].arrived && !ready_; ++added_) {
-    const Row& row = rows_[added_];
+    Row& row = rows_[added_];
     if (row.key_bytes == SIZE_MAX) continue;
     const bool deleted = row.place == bitcask::HintEncoder::kErased;
     encode({.key = Bytes{keys_}.subspan(row.key_at, row.key_bytes),
             .value = deleted ? std::nullopt : std::optional<Bytes>{row.value}},
            part_);
+    row.value = std::vector<std::byte>{};
     ready_ = part_.size() >= part_bytes;
   }
 }
@@ -187,6 +193,13 @@ Fetched SnapshotSender::on_read(bitcask::DiskReadId id,
     return verdict == ReadVerdict::rot ? Fetched::rot : Fetched::failed;
   }
   return Fetched::not_asked;
+}
+
+bool SnapshotSender::rotten_is_in(const bitcask::Keydir& keys) const {
+  return std::ranges::any_of(rows_, [&](const Row& row) {
+    if (row.arrived || row.place != rotten_.pack()) return false;
+    return keys.find(Bytes{keys_}.subspan(row.key_at, row.key_bytes)) == row.place;
+  });
 }
 
 }  // namespace snowflk::node

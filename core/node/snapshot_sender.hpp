@@ -11,6 +11,7 @@
 
 #include "core/base/state.hpp"
 #include "core/bitcask/hint.hpp"
+#include "core/bitcask/keydir.hpp"
 #include "core/bitcask/store.hpp"
 #include "core/node/fetch.hpp"
 #include "core/node/snapshot_parts.hpp"
@@ -39,7 +40,10 @@ class SnapshotSender {
 
   Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                   const bitcask::Store& store, bitcask::Output out);
-  /// The place of the rot. REQUIRES: on_read returned rot.
+  /// Whether the rot is in a record that `keys` names. Otherwise it is in a hint or a dead record.
+  /// REQUIRES: on_read returned rot.
+  [[nodiscard]] bool rotten_is_in(const bitcask::Keydir& keys) const;
+  /// The place of that record.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
 
  private:

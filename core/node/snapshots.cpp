@@ -13,12 +13,14 @@ constexpr std::size_t kHintsMax = 16;
 
 }  // namespace
 
-void Snapshots::begin(const machine::Records& records, const bitcask::Store& store) {
+void Snapshots::begin(const machine::Records& records, const bitcask::Store& store, u64 room) {
   SNOWFLK_ASSERT(step_ == SnapshotStep::idle);
   hints_.clear();
   file_.begin();
-  writes_all_ = rows_ + records.changes() > 2 * records.size() + kRowsMin ||
-                store.manifest().hints.size() >= kHintsMax;
+  const u64 bytes = records.size() * bitcask::kHintRowBytes + records.keydir().key_bytes_bound();
+  const bool worth_it = rows_ + records.changes() > 2 * records.size() + kRowsMin ||
+                        store.manifest().hints.size() >= kHintsMax;
+  writes_all_ = distrusted_ || (worth_it && bytes < room);
   step_ = writes_all_ ? SnapshotStep::writing_all : SnapshotStep::placing;
   wants_state_ = !writes_all_;
 }
@@ -38,12 +40,15 @@ bool Snapshots::go_on(Instant now, const Kept& kept, machine::Records& records,
   switch (step_) {
     case SnapshotStep::idle: return false;
     case SnapshotStep::writing_all:
-      if (!file_.done()) {
+      if (file_.done()) {
+        hints_.push_back(file_.listed());
+        rows_ = file_.rows();
+      } else if (file_.lacks_space() && !distrusted_) {
+        writes_all_ = false;  // The changes alone take less.
+      } else {
         return file_.go_on(now, {.keys = records.keydir(), .state = {}, .changes = true}, store,
                            out);
       }
-      hints_.push_back(file_.listed());
-      rows_ = file_.rows();
       file_.begin();
       step_ = SnapshotStep::placing;
       wants_state_ = true;
@@ -75,6 +80,7 @@ bool Snapshots::go_on(Instant now, const Kept& kept, machine::Records& records,
                   .segments_kept = kept.segments},
                  out);
       merged_ = {};
+      distrusted_ = distrusted_ && !writes_all_;
       records.thaw();
       step_ = SnapshotStep::idle;
       return false;

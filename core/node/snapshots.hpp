@@ -50,14 +50,15 @@ struct MergedFiles {
 /// A copyable value.
 class Snapshots {
  public:
-  /// After a start: how many rows the hints have that were read.
-  void start(u64 rows) { rows_ = rows; }
-
   [[nodiscard]] SnapshotStep step() const { return step_; }
   /// The disk may still read what it writes.
   [[nodiscard]] bool busy() const { return file_.busy(); }
-  /// Begins a snapshot. REQUIRES: step() is idle.
-  void begin(const machine::Records& records, const bitcask::Store& store);
+  /// The hints are damaged: the next snapshot replaces them all.
+  void distrust() { distrusted_ = true; }
+  [[nodiscard]] bool is_distrusted() const { return distrusted_; }
+  /// Begins a snapshot. `room`: it writes all keys only if they take fewer bytes, or if it must.
+  /// REQUIRES: step() is idle.
+  void begin(const machine::Records& records, const bitcask::Store& store, u64 room);
   /// Whether the keys are to be set aside now: the caller calls freeze() in the same step.
   [[nodiscard]] bool wants_state() const { return wants_state_; }
   /// Sets the keys aside. `state`: the encoded SnapshotState after `index`, the last entry applied.
@@ -89,8 +90,10 @@ class Snapshots {
   HintFile file_;
   std::vector<bitcask::ManifestFile> hints_;  // that are written
   bool writes_all_ = false;
-  u64 rows_ = 0;  // of all hints that count
-  SNOWFLK_STATE(step_, wants_state_, index_, state_, merged_, file_, hints_, writes_all_, rows_);
+  bool distrusted_ = false;
+  u64 rows_ = 0;  // of the hints that count and were written since the start
+  SNOWFLK_STATE(step_, wants_state_, index_, state_, merged_, file_, hints_, writes_all_,
+                distrusted_, rows_);
 };
 
 }  // namespace snowflk::node

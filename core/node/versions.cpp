@@ -57,4 +57,9 @@ std::pair<LogIndex, u16> Versions::begun_by(LogIndex index) const {
   return last;
 }
 
+bool Versions::refuses(NodeId member) const {
+  const u16 version = of(member);
+  return version != 0 && version < needed();
+}
+
 }  // namespace snowflk::node

@@ -72,10 +72,7 @@ class Versions {
   [[nodiscard]] u16 in_use(LogIndex commit) const;
 
   /// Whether `member` was last heard in a version that lacks a part of the log.
-  [[nodiscard]] bool refuses(NodeId member) const {
-    const u16 version = of(member);
-    return version != 0 && version < needed();
-  }
+  [[nodiscard]] bool refuses(NodeId member) const;
 
  private:
   struct Member {

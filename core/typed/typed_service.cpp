@@ -107,7 +107,8 @@ class TypedMachine final : public machine::Machine {
     const auto call = read_call(type_, command);
     if (!call) return {};
     const bool reads = type_.commands()[call->command].reads;
-    return {.access = reads ? machine::Access::read : machine::Access::write};
+    return {.access = reads ? machine::Access::read : machine::Access::write,
+            .frees = type_.commands()[call->command].stored == StoredAs::erase};
   }
 
   machine::Ran apply(Bytes command, u16 version, machine::Change& change) override {

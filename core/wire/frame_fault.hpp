@@ -39,8 +39,6 @@ constexpr std::string_view name_of(FrameFault fault) {
 /// kinds or entries that ours does not know: such a frame is whole, and the stream goes on behind
 /// it. After any other fault the peer cannot be trusted, or nobody can tell where the next frame
 /// begins.
-constexpr bool ends_stream(FrameFault fault) {
-  return fault != FrameFault::kind && fault != FrameFault::entry;
-}
+bool ends_stream(FrameFault fault);
 
 }  // namespace snowflk::wire

@@ -117,7 +117,7 @@ void AcknowledgedEntries::truncated(NodeId node, LogIndex from) {
 /// The node lacks the last entry of a leader's snapshot, so what its log has from there on is not
 /// committed. What it has before is in the snapshot, if it was committed.
 void AcknowledgedEntries::received(NodeId node, const node::SnapshotReceived& event) {
-  received_[node] = event.index;
+  received_.try_emplace(node, event.index);
 }
 
 Finding AcknowledgedEntries::started(const StepView& view) {
@@ -128,7 +128,8 @@ Finding AcknowledgedEntries::started(const StepView& view) {
   if (snapshot != received_.end() && view.log->last_index() >= snapshot->second) {
     u64 equal = 0;
     while (equal < terms.size() && view.log->contains(LogIndex{equal + 1}, terms[equal])) ++equal;
-    terms.resize(equal);
+    // Only a conflict proves that the entries after it are not committed.
+    if (equal < view.log->last_index().value) terms.resize(equal);
   }
   received_.erase(view.node);
   for (u64 index = 1; index <= terms.size(); ++index) {

@@ -367,7 +367,7 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   SNOWFLK_ASSERT(view.node.value <= nodes_.size());
   NodeState& node = nodes_[view.node.value - 1];
   const KeyEvents events = view.events.empty() ? KeyEvents{} : key_events_of(view);
-  if (events.received != LogIndex{}) node.received = events.received;
+  if (node.received == LogIndex{}) node.received = events.received;
   // The node is booting, or this step was its last. Then its changes are not durable, and no
   // message mentions them.
   if (view.log == nullptr) return std::nullopt;
@@ -379,7 +379,7 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   }
   Reading reading{view, node.server, terms_, listener};
   if (events.started) {
-    const bool installed = node.received != LogIndex{} && events.restored == node.received;
+    const bool installed = node.received != LogIndex{} && events.restored >= node.received;
     reading.start(!node.has_started, installed && node.has_started);
     node.has_started = true;
     node.received = LogIndex{};

@@ -55,7 +55,9 @@ bool refuses(const World& world, NodeId node) {
   const Seat& seat = world.seat(node);
   // The cluster knows another directory of this node.
   const bool stranger = seat.wiped && seat.node.phase() == node::Phase::waiting;
-  const bool found_rot = seat.node.phase() == node::Phase::refusing && !seat.mended;
+  const bool is_over =
+      seat.mended || seat.node.store().installed();  // The damaged files may be gone.
+  const bool found_rot = seat.node.phase() == node::Phase::refusing && !is_over;
   return seat.given_up || stranger || found_rot;
 }
 

@@ -58,25 +58,36 @@ class Trial {
   [[nodiscard]] const DiskCounters& disk(NodeId node) const {
     return world_.seat(node).disk.counters();
   }
-  /// How many operations its disk has done, reads too.
+  /// How many operations its disk has done. Reads count too, unless there is a scrub.
   [[nodiscard]] u64 disk_work(NodeId node) const {
-    return disk(node).writes + disk(node).syncs + disk(node).reads;
+    const bool scrubs = options().repairs && options().scrub_interval != Duration{0};
+    return disk(node).writes + disk(node).syncs + (scrubs ? 0 : disk(node).reads);
+  }
+  bool step(VirtualTime end) {
+    const auto record = world_.step(end);
+    if (!record || !record->stepped || found_damage_) return record.has_value();
+    const Seat& seat = world_.seat(record->node);
+    const auto note = [&] { found_damage_ = !seat.disk.harms().empty(); };
+    for_each_event(world_.view(*record),
+                   Overloaded{[&](const node::Refusing&) { note(); },
+                              [&](const node::SnapshotDamaged&) { note(); }, [](const auto&) {}});
+    return true;
   }
   void run_for(Duration span) {
     const VirtualTime end = world_.now() + span;
-    while (world_.step(end)) {
+    while (step(end)) {
     }
   }
   template <class Ready>
   bool wait(Duration span, Ready&& ready) {
     const VirtualTime end = world_.now() + span;
     while (!ready()) {
-      if (!world_.step(end)) return ready();
+      if (!step(end)) return ready();
     }
     return true;
   }
   void unless(bool holds, std::string_view what) {
-    if (holds || finding_) return;
+    if (holds || finding_ || found_damage_) return;
     finding_ = Violation{.property = "rest",
                          .kind = ViolationKind::liveness,
                          .sentence = fmt::format("the cluster was at rest, but {}", what)};
@@ -98,8 +109,10 @@ class Trial {
       unless(held == 0, fmt::format("n{} still keeps {} requests", node.value, held));
       std::vector<bitcask::FoundFile> files;
       world_.seat(node).disk.list(files);
-      const auto others = static_cast<u64>(std::ranges::count_if(
-          files, [](const auto& found) { return !bitcask::is_numbered(found.file.kind); }));
+      const auto others = static_cast<u64>(std::ranges::count_if(files, [](const auto& found) {
+        const bitcask::FileKind kind = found.file.kind;
+        return !bitcask::is_numbered(kind) && kind != bitcask::FileKind::reserve;
+      }));
       unless(others <= kFilesMax,
              fmt::format("the directory of n{} has {} files besides data and hints", node.value,
                          others));
@@ -144,7 +157,7 @@ class Trial {
   }
 
   [[nodiscard]] bool all_have_applied() const {
-    const LogIndex last = world_.node(world_.nodes().front()).raft()->log().last_index();
+    const LogIndex last = world_.node(world_.nodes().front()).store().last_index();
     return std::ranges::all_of(
         world_.nodes(), [&](NodeId node) { return world_.node(node).applied_index() >= last; });
   }
@@ -182,6 +195,7 @@ class Trial {
   World world_;
   Duration heartbeat_;
   Finding finding_;
+  bool found_damage_ = false;  // A repair is no rest.
 };
 
 }  // namespace

@@ -8,7 +8,7 @@
 namespace snowflk::sim::journal {
 namespace {
 
-/// All options of a node except its type, which is the program's.
+/// The options that every journal has. The node's type is the program's.
 template <class Archive>
 void carry_options(Archive& archive, node::Options& options) {
   const auto all = [&](auto&... each) { (carry(archive, each), ...); };
@@ -27,6 +27,13 @@ void carry_head(Archive& archive, Head& head) {
   carry(archive, head.type);
   carry_options(archive, head.options);
   carry(archive, head.begins_anew);
+  if constexpr (Archive::kLoads) {  // Earlier builds wrote no more.
+    head.options.repairs = head.options.reserves = false;
+    if (archive.ended()) return;
+  }
+  carry(archive, head.options.repairs);
+  carry(archive, head.options.reserves);
+  carry(archive, head.options.scrub_interval);
 }
 
 // An input has no list of its members. `files` holds the list of a Booted that is read.

@@ -5,7 +5,7 @@
 namespace snowflk::sim::journal {
 
 void save(const node::Node& node, std::vector<std::byte>& out) {
-  SNOWFLK_ASSERT(node.phase() != node::Phase::booting);
+  SNOWFLK_ASSERT(!node.is_recovering());
   Saver saver{out};
   carry(saver, const_cast<node::Node&>(node));  // a Saver changes nothing
 }

@@ -1,11 +1,12 @@
 // The second phase of a run: faults stop, and within a bounded time there must be one leader, equal
 // logs, and answers for all clients.
 //
-// Some nodes may not take part. A node that found rot refuses for good, as it must until logs are
-// repaired from peers. The healing leaves out other nodes, drawn or named by the script: they keep
-// their fault. If these are fewer than half, the others must converge and serve. If not, there can
-// be no majority: a certificate must prove that (sim/check/certificate.hpp), and only safety is
-// checked. In a run beyond the bounds (safety_only) the cluster may converge, but need not.
+// Some nodes may not take part. A node that found rot refuses; if nodes repair, it must come back
+// once a leader can give it a snapshot. The healing leaves out other nodes, drawn or named by the
+// script: they keep their fault. If these are fewer than half, the others must converge and serve.
+// If not, there can be no majority: a certificate must prove that (sim/check/certificate.hpp), and
+// only safety is checked. In a run beyond the bounds (safety_only) the cluster may converge, but
+// need not.
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -83,6 +84,14 @@ bool can_lead(const World& world, NodeId leader) {
          lasting == LastingFault::disk_stalled;
 }
 
+/// Whether nothing keeps `leader` from repairing the node.
+bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
+  const Seat& seat = world.seat(node);
+  if (!seat.node.is_repairing() || seat.misled || world.is_left_out(node)) return false;
+  if (world.is_left_out(leader) || !world.node(leader).can_compact()) return false;
+  return !seat.node.roster().refuses(leader) && !world.node(leader).roster().refuses(node);
+}
+
 /// Why the cluster is not at rest yet; empty: it is.
 std::string unrest(const RunState& run) {
   const World& world = run.world;
@@ -92,6 +101,7 @@ std::string unrest(const RunState& run) {
     return fmt::format("the leader, n{}, {}", leader.value, phrase_of(world.seat(leader).lasting));
   }
   for (u32 id = 1; id <= world.size(); ++id) {
+    if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
     if (!is_in_core(world, NodeId{id})) continue;
     if (auto why = behind(world, NodeId{id}, *world.node(leader).raft()); !why.empty()) return why;
   }
@@ -236,10 +246,18 @@ Term leading_term(const World& world) {
   return leader.nobody() ? Term{} : world.node(leader).raft()->hard_state().current_term;
 }
 
+/// A sum that changes when a node starts again, as after a repair.
+u64 incarnations(const World& world) {
+  u64 sum = 0;
+  for (const NodeId node : world.nodes()) sum += world.node(node).incarnation().value;
+  return sum;
+}
+
 /// The cluster is at rest, so each node that takes part must answer a read. The reads are repeated
 /// - if they began soon after the healing: a node that had heard no heartbeat for a while may still
 ///   ask for an election;
-/// - if the leader changes: its disk may keep a fault, and then it must step down.
+/// - if the leader changes: its disk may keep a fault, and then it must step down;
+/// - if one of them has found damage, which was repaired.
 bool final_reads(RunState& run, VirtualTime limit) {
   const WorldOptions& options = run.world.options();
   const VirtualTime settled =
@@ -249,13 +267,16 @@ bool final_reads(RunState& run, VirtualTime limit) {
     const NodeId leader = run.world.leader();
     const bool core_leads = leader.value != 0 && is_in_core(run.world, leader);
     const Term term = leading_term(run.world);
+    const u64 started = incarnations(run.world);
     const bool soon = run.world.now() < settled;
     run.change().begin_final_reads(std::max(Duration{0}, limit - run.world.now()));
     if (!find_rest(run, limit)) return false;
     if (options.safety_only || !core_leads || core_size(run.world) != core) return true;
     const auto read = unanswered(run.world);
     if (!read) return true;
-    if (soon || (leading_term(run.world) != term && run.world.now() < limit)) continue;
+    const bool repaired = options.node.repairs && incarnations(run.world) != started;
+    const bool changed = repaired || leading_term(run.world) != term;
+    if (soon || (changed && run.world.now() < limit)) continue;
     run.fail(ViolationKind::liveness, "serving",
              fmt::format("the cluster was at rest, but n{} did not answer operation {}",
                          read->node.value, read->operation.value + 1));

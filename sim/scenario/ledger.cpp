@@ -47,6 +47,10 @@ void add_phases(const World& world, NodeId id, LogIndex committed, Phases& phase
   if (node.phase() == node::Phase::booting) set(phases, LedgerPhase::recovery);
   if (!world.disk_tasks(id, bitcask::Lane::log).empty()) set(phases, LedgerPhase::durability);
   if (is_making_files(world, id)) set(phases, LedgerPhase::rotation);
+  if (node.is_snapshotting()) set(phases, LedgerPhase::snapshot);
+  if (node.is_merging()) set(phases, LedgerPhase::merge);
+  if (node.is_installing()) set(phases, LedgerPhase::install);
+  if (node.is_repairing()) set(phases, LedgerPhase::repair);
   const raft::Raft* raft = node.raft();
   if (raft == nullptr) return;
   const raft::Role role = raft->role();
@@ -70,7 +74,8 @@ Phases phases_of(const World& world, NodeId id, NodeId leader) {
 }
 
 /// Whether a fault of this class can hit this phase, and often enough to ask for it:
-/// - A node that reads its directory sends nothing, so faults of links cannot hit it.
+/// - A node that reads or repairs its directory sends no datagram, so faults of links cannot hit
+/// it.
 /// - A coup waits for a write that is not committed, and a failed write is work of the disk. So
 ///   neither comes at rest.
 /// - Votes are lost so rarely that only elections are asked for.
@@ -78,7 +83,7 @@ bool can_meet(std::string_view fault, LedgerPhase phase) {
   const bool of_links = fault == "loss" || fault == "duplicate" || fault == "flip" ||
                         fault == "queue" || fault == "straggler" || fault == "late_answer" ||
                         fault == "impossible";
-  if (of_links) return phase != LedgerPhase::recovery;
+  if (of_links) return phase != LedgerPhase::recovery && phase != LedgerPhase::repair;
   if (fault == "coup") return phase != LedgerPhase::rest;
   if (fault == "lost_vote") return phase == LedgerPhase::election;
   const bool of_writes = fault == "write_error" || fault == "sync_error" ||
@@ -112,6 +117,10 @@ std::string_view name_of(LedgerPhase phase) {
     case LedgerPhase::rotation: return "rotation";
     case LedgerPhase::recovery: return "recovery";
     case LedgerPhase::reads: return "reads";
+    case LedgerPhase::snapshot: return "snapshot";
+    case LedgerPhase::merge: return "merge";
+    case LedgerPhase::install: return "install";
+    case LedgerPhase::repair: return "repair";
     case LedgerPhase::rest: return "rest";
   }
   return "?";

@@ -28,9 +28,13 @@ enum class LedgerPhase : u8 {
   rotation,     // its disk makes or removes files
   recovery,     // it reads its directory
   reads,        // a client waits for a read
+  snapshot,     // it takes one
+  merge,        // it merges files
+  install,      // it sends, receives or installs a snapshot
+  repair,       // it repairs damage
   rest,         // none of these
 };
-inline constexpr std::size_t kLedgerPhases = 9;
+inline constexpr std::size_t kLedgerPhases = static_cast<std::size_t>(LedgerPhase::rest) + 1;
 std::string_view name_of(LedgerPhase phase);
 
 inline constexpr std::size_t kLedgerClasses = std::tuple_size_v<decltype(FiredFaults::fields())>;

@@ -144,6 +144,24 @@ std::string of_node(const node::NodeEvent& event, const node::Node& node) {
             return fmt::format("has a snapshot up to entry {}; its log begins at {}", e.index.value,
                                e.floor.next().value);
           },
+          [](const node::FilesMerged& e) {
+            return fmt::format("has merged {} of its files", e.files);
+          },
+          [](const node::CopyReceived& e) {
+            const std::string what =
+                e.index == LogIndex{} ? "a damaged value" : fmt::format("entry {}", e.index.value);
+            return fmt::format("gets a copy of {} from {}", what, n(e.from));
+          },
+          [](const node::SnapshotWanted&) {
+            return std::string{"cannot patch the damage, and asks the leader for a snapshot"};
+          },
+          [](const node::Repaired&) { return std::string{"has repaired the damage"}; },
+          [](const node::SnapshotDamaged&) {
+            return std::string{"finds its snapshot damaged, and takes a new one"};
+          },
+          [](const node::RoomChanged& e) {
+            return std::string{e.full ? "has a full disk, and uses its reserve" : "has room again"};
+          },
           [](const node::SnapshotReceived& e) {
             return fmt::format(
                 "has received the snapshot of {}, up to entry {}, and starts from it", n(e.from),

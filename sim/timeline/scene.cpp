@@ -26,6 +26,15 @@ std::string disk_faults_of(const Seat& seat) {
   return faults;
 }
 
+std::string chores_of(const node::Node& node) {
+  std::vector<std::string_view> chores;
+  if (node.is_snapshotting()) chores.emplace_back("snapshot");
+  if (node.is_merging()) chores.emplace_back("merge");
+  if (node.is_installing()) chores.emplace_back("install");
+  if (node.is_repairing()) chores.emplace_back("repair");
+  return fmt::format("{}", fmt::join(chores, ", "));
+}
+
 NodeScene node_scene(const World& world, NodeId id) {
   const Seat& seat = world.seat(id);
   NodeScene scene;
@@ -45,6 +54,8 @@ NodeScene node_scene(const World& world, NodeId id) {
   }
   scene.applied = seat.node.applied_index();
   scene.refuses = seat.node.refusing_reason();
+  scene.snapshot = seat.node.store().snapshot();
+  if (seat.running) scene.chores = chores_of(seat.node);
   scene.clock = seat.clock.monotonic(world.now());
   scene.deadline = seat.running ? seat.deadline : kNever;
   scene.drift_ppm = seat.clock.drift_ppm();

@@ -25,6 +25,8 @@ struct NodeScene {
   LogIndex applied;
   LogIndex durable;
   std::string_view refuses;  // why it refuses to work; empty: it works
+  LogIndex snapshot;         // its last entry; 0: there is none
+  std::string chores;        // "snapshot, merge"; empty: none is under way
   // Its clock.
   Instant clock;
   Instant deadline;

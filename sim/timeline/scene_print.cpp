@@ -42,6 +42,10 @@ void append_nodes(std::string& out, const Scene& scene) {
                          node.version);
     }
     if (!node.refuses.empty()) out += fmt::format("       refuses: {}\n", node.refuses);
+    if (node.snapshot != LogIndex{}) {
+      out += fmt::format("       snapshot up to entry {}\n", node.snapshot.value);
+    }
+    if (!node.chores.empty()) out += fmt::format("       under way: {}\n", node.chores);
   }
 }
 
@@ -129,6 +133,8 @@ void append_json(trace::JsonWriter& json, const Scene& scene) {
         .member("applied", node.applied.value)
         .member("durable", node.durable.value)
         .member("refuses", node.refuses)
+        .member("snapshot", node.snapshot.value)
+        .member("chores", std::string_view{node.chores})
         .member("starts", node.starts)
         .member("version", node.version)
         .member("clock_ns", node.clock.value)

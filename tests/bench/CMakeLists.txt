@@ -17,7 +17,7 @@ else()
 endif()
 add_executable(snowflk_bench EXCLUDE_FROM_ALL ${bench_sources} ../support/allocations.cpp)
 target_link_libraries(snowflk_bench PRIVATE
-  snowflk_sim snowflk_local_cluster snowflk_warnings snowflk::dep::msgpack)
+  snowflk_sim snowflk_local_cluster snowflk_warnings snowflk::dep::fmt snowflk::dep::msgpack)
 foreach(peer raft leveldb rocksdb lmdb)
   string(TOUPPER ${peer} name)
   find_library(SNOWFLK_PEER_${name} ${peer})

@@ -6,12 +6,19 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include <array>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
+#include <map>
+
+#include <fmt/format.h>
 
 #include "core/base/prng.hpp"
+#include "core/bitcask/batch.hpp"
+#include "core/bitcask/record.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/bench/bench.hpp"
 
@@ -27,9 +34,9 @@ constexpr int kStorageRounds = 5;
 class OwnStore final : public Store {
  public:
   explicit OwnStore(const std::string& directory) : store_(directory) {}
-  void put(std::span<const Pair> pairs) override {
+  void put(std::span<const Pair> pairs, bool sync) override {
     for (const auto& [key, value] : pairs) store_.put(key, value);
-    store_.sync();
+    if (sync) store_.sync();
   }
   std::size_t get(std::string_view key) override { return store_.get(key)->size(); }
 
@@ -37,79 +44,86 @@ class OwnStore final : public Store {
   Bitcask store_;
 };
 
-std::string key_of(u64 number) {
-  char text[24];
-  const int size =
-      std::snprintf(text, sizeof text, "key%013llu", static_cast<unsigned long long>(number));
-  return {text, static_cast<std::size_t>(size)};
-}
-
-using Clock = std::chrono::steady_clock;
-double seconds_of(const std::function<void()>& work) {
-  const auto begin = Clock::now();
-  work();
-  return std::chrono::duration<double>(Clock::now() - begin).count();
-}
+struct PutLoad {
+  std::string_view what;
+  std::size_t count;
+  std::size_t at_once;
+  bool syncs;  // each time; otherwise once, at the end
+};
+constexpr std::array kPutLoads{PutLoad{"puts", kStoredKeys, 1, false},
+                               PutLoad{"puts in batches", kStoredKeys, kBatch, false},
+                               PutLoad{"puts in synced batches", kStoredKeys, kBatch, true},
+                               PutLoad{"synced puts", kSingles, 1, true}};
+constexpr std::array<std::string_view, 2> kGetLoads{"gets after a start", "gets again"};
 
 struct Measured {
   StoreKind kind;
   std::string directory;
   std::unique_ptr<Store> store = nullptr;
-  std::vector<double> singles{};  // operations a second
-  std::vector<double> batches{};
-  std::vector<double> gets{};
-  std::vector<double> opens{};  // milliseconds until the first get
+  std::map<std::string_view, std::vector<double>> rates{};  // operations a second
 };
 
-std::vector<Pair> pairs_from(u64 first, std::size_t count, char letter) {
-  std::vector<Pair> pairs;
-  for (u64 at = first; at < first + count; ++at) {
-    pairs.emplace_back(key_of(at * 7919 % kStoredKeys), std::string(100, letter));
+void measure(Measured& it, std::span<const Pair> pairs, std::span<const std::string> asked) {
+  for (const PutLoad& load : kPutLoads) {
+    const double seconds = seconds_of([&] {
+      for (std::size_t at = 0; at < load.count; at += load.at_once) {
+        it.store->put(pairs.subspan(at, load.at_once),
+                      load.syncs || at + load.at_once == load.count);
+      }
+    });
+    it.rates[load.what].push_back(static_cast<double>(load.count) / seconds);
   }
-  return pairs;
-}
-
-void measure(Measured& it, int round) {
-  const auto letter = static_cast<char>('a' + round);
-  const double batches = seconds_of([&] {
-    for (u64 at = 0; at < kStoredKeys; at += kBatch) it.store->put(pairs_from(at, kBatch, letter));
-  });
-  it.batches.push_back(kStoredKeys / batches);
-  const double singles = seconds_of([&] {
-    for (u64 at = 0; at < kSingles; ++at) it.store->put(pairs_from(at, 1, letter));
-  });
-  it.singles.push_back(kSingles / singles);
   it.store.reset();
-  it.opens.push_back(1e3 * seconds_of([&] {
-                       it.store = it.kind.open(it.directory);
-                       keep(it.store->get(key_of(1)));
-                     }));
-  Prng random{static_cast<u64>(round), 0, 0};
-  const double gets = seconds_of([&] {
-    for (std::size_t i = 0; i < kGets; ++i) keep(it.store->get(key_of(random.below(kStoredKeys))));
-  });
-  it.gets.push_back(kGets / gets);
+  it.store = it.kind.open(it.directory);
+  for (const std::string_view what : kGetLoads) {
+    it.rates[what].push_back(kGets / seconds_of([&] {
+                               for (const std::string& key : asked) keep(it.store->get(key));
+                             }));
+  }
 }
 
-/// Blocks of 4 KiB a second: each written to a reserved file and synced.
-double bare_appends(const std::string& directory) {
+/// Puts a second, if the bytes of each batch were only written to a reserved file and synced.
+double bare_appends(const std::string& directory, const PutLoad& load) {
   const std::string path = directory + "/bare";
   const int file = ::open(path.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  const std::vector<char> block(4096, 'b');
-  if (file < 0 || ::fallocate(file, 0, 0, kSingles * 4096) != 0) return 0;
+  const std::vector<char> batch(
+      bitcask::shape_of_body(load.at_once * bitcask::record_bytes(16, 100)).bytes(), 'b');
+  const auto size = static_cast<off_t>(load.count / load.at_once * batch.size());
+  if (file < 0 || ::fallocate(file, 0, 0, size) != 0) std::exit(2);
   const double seconds = seconds_of([&] {
-    for (std::size_t at = 0; at < kSingles; ++at) {
-      if (::pwrite(file, block.data(), block.size(), static_cast<off_t>(at * 4096)) < 0 ||
-          ::fdatasync(file) != 0) {
+    for (off_t at = 0; at < size; at += static_cast<off_t>(batch.size())) {
+      if (::pwrite(file, batch.data(), batch.size(), at) < 0 || ::fdatasync(file) != 0) {
         std::exit(2);
       }
     }
   });
   ::close(file);
-  return kSingles / seconds;
+  return static_cast<double>(load.count) / seconds;
+}
+
+Rates print_rates(std::string_view what, const std::vector<Measured>& all) {
+  Rates rates{.what = what, .stores = {}};
+  const double ours = median(all.front().rates.at(what));
+  fmt::print("  {:<23} {:>9.0f} /s; ratio to", what, ours);
+  for (const Measured& each : all) {
+    if (!each.rates.contains(what)) continue;
+    const double rate =
+        rates.stores.emplace_back(each.kind.name, median(each.rates.at(what))).second;
+    if (&each != all.data()) fmt::print(" {}={:.2f}", each.kind.name, ours / rate);
+  }
+  fmt::print("\n");
+  return rates;
 }
 
 }  // namespace
+
+std::string key_of(std::uint64_t number) { return fmt::format("key{:013}", number); }
+
+double seconds_of(const std::function<void()>& work) {
+  const auto begin = std::chrono::steady_clock::now();
+  work();
+  return std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
+}
 
 void bench_storage() {
   std::string place = (std::filesystem::temp_directory_path() / "snowflk-bench-XXXXXX").string();
@@ -123,29 +137,30 @@ void bench_storage() {
   for (const StoreKind& kind : peer_stores()) {
     all.push_back({.kind = kind, .directory = place + "/" + std::string{kind.name}});
   }
-  std::vector<double> bare;
+  Measured bare{.kind = {"bare_write", nullptr}, .directory = {}};
   for (Measured& each : all) each.store = each.kind.open(each.directory);
+  Prng random{1, 0, 0};
   for (int round = 0; round < kStorageRounds; ++round) {
-    for (Measured& each : all) measure(each, round);
-    bare.push_back(bare_appends(place));
+    std::vector<Pair> pairs;
+    std::vector<std::string> asked;
+    const std::string value(100, static_cast<char>('a' + round));
+    for (u64 at = 0; at < kStoredKeys; ++at) {
+      pairs.emplace_back(key_of(at * 7919 % kStoredKeys), value);
+    }
+    for (u64 at = 0; at < kGets; ++at) asked.push_back(key_of(random.below(kStoredKeys)));
+    for (Measured& each : all) measure(each, pairs, asked);
+    for (const PutLoad& load : kPutLoads) {
+      if (load.syncs) bare.rates[load.what].push_back(bare_appends(place, load));
+    }
   }
-  const Measured& ours = all.front();
-  std::printf("  %-8s %12s %14s %12s %10s\n", "", "puts/s", "in batches/s", "gets/s", "open ms");
-  for (const Measured& each : all) {
-    std::printf("  %-8.*s %12.0f %14.0f %12.0f %10.1f\n", static_cast<int>(each.kind.name.size()),
-                each.kind.name.data(), median(each.singles), median(each.batches),
-                median(each.gets), median(each.opens));
-  }
-  for (const Measured& each : all) {
-    if (&each == &ours) continue;
-    std::printf("  ratio to %.*s: puts=%.2f in_batches=%.2f gets=%.2f\n",
-                static_cast<int>(each.kind.name.size()), each.kind.name.data(),
-                median(ours.singles) / median(each.singles),
-                median(ours.batches) / median(each.batches), median(ours.gets) / median(each.gets));
-  }
-  std::printf("  ratio to a bare write and fdatasync of 4 KiB: puts=%.2f\n",
-              median(ours.singles) / median(bare));
+  all.push_back(std::move(bare));
+  std::vector<Rates> rates;
+  for (const PutLoad& load : kPutLoads) rates.push_back(print_rates(load.what, all));
+  for (const std::string_view what : kGetLoads) rates.push_back(print_rates(what, all));
+  const char* const plot = SNOWFLK_SOURCE_DIR "/build/storage.svg";
+  if (std::ofstream{plot} << plot_of(rates)) fmt::print("  plot: {}\n", plot);
   all.clear();
+  bench_storage_scale(place);
   std::filesystem::remove_all(place);
 }
 

@@ -1,4 +1,4 @@
-// LevelDB, RocksDB and LMDB with like settings: no compression, each write is synced.
+// LevelDB, RocksDB and LMDB with like settings: no compression, and syncs when they are asked for.
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -38,11 +38,11 @@ class LogTree final : public Store {
     need(status.ok(), status.ToString());
     db_.reset(opened);
   }
-  void put(std::span<const Pair> pairs) override {
+  void put(std::span<const Pair> pairs, bool sync) override {
     typename Api::Batch batch;
     for (const auto& [key, value] : pairs) batch.Put(key, value);
     typename Api::WriteOptions options;
-    options.sync = true;
+    options.sync = sync;
     const auto status = db_->Write(options, &batch);
     need(status.ok(), status.ToString());
   }
@@ -93,7 +93,8 @@ class Lmdb final : public Store {
   ~Lmdb() override { ::mdb_env_close(environment_); }
   Lmdb(const Lmdb&) = delete;
   Lmdb& operator=(const Lmdb&) = delete;
-  void put(std::span<const Pair> pairs) override {
+  void put(std::span<const Pair> pairs, bool sync) override {
+    check(::mdb_env_set_flags(environment_, MDB_NOSYNC, sync ? 0 : 1));
     MDB_txn* transaction = nullptr;
     check(::mdb_txn_begin(environment_, nullptr, 0, &transaction));
     for (const auto& [key, value] : pairs) {

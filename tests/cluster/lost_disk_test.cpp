@@ -5,32 +5,10 @@
 #include <filesystem>
 
 #include "tests/catch.hpp"
+#include "tests/cluster/asking.hpp"
 #include "tests/cluster/support.hpp"
 
 namespace snowflk::real::test {
-namespace {
-
-constexpr Duration kEnough = seconds(20);
-
-/// The answer of `node` to one command, as text; empty: none came.
-std::string ask(const LocalNode& node, std::initializer_list<std::string_view> words) {
-  auto client = RespClient::connect({"127.0.0.1", node.port}, seconds(1));
-  if (!client) return {};
-  const auto answer = client->call(words, seconds(5));
-  return answer ? answer->text : std::string{};
-}
-
-bool answers(const LocalNode& node, std::initializer_list<std::string_view> words,
-             std::string_view text) {
-  return wait_until(kEnough, [&] { return ask(node, words) == text; });
-}
-
-bool tells(const LocalNode& node, std::string_view part) {
-  return wait_until(kEnough,
-                    [&] { return ask(node, {"INFO", "raft"}).find(part) != std::string::npos; });
-}
-
-}  // namespace
 
 TEST_CASE("a node that has lost its disk loses no acknowledged write, and can be replaced") {
   TestCluster cluster;

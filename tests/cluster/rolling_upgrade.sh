@@ -96,6 +96,10 @@ change 2 "$old"
 change 2 "$new"
 change 3 "$new"
 wait_for 20 says 1 1 MSETNX a 1 b 2 || fail "the new version is not used: $(ask 1 MSETNX a 1 b 2)"
+for i in 1 2 3; do
+  wait_for 30 says 'bitcask_merged_files:[1-9]' "$i" INFO bitcask || fail "node $i does not merge"
+done
+echo "all nodes have merged files"
 echo "new" >"$work/running"
 sleep 1
 for i in 1 2 3; do change "$i" "$new"; done

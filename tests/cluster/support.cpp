@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <stdlib.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -19,8 +20,12 @@ LocalCluster made(const std::string& directory, std::vector<std::string> extra_l
                   const std::string& program_name) {
   extra_lines.emplace_back("park_timeout: 4s");
   extra_lines.emplace_back("request_timeout: 4s");
-  extra_lines.emplace_back("segment_size: 4MiB");
-  extra_lines.emplace_back("batch_size: 1MiB");
+  for (const std::string_view usual : {"segment_size: 4MiB", "batch_size: 1MiB"}) {
+    const auto has_its_key = [&](const std::string& line) {
+      return line.starts_with(usual.substr(0, usual.find(':')));
+    };
+    if (std::ranges::none_of(extra_lines, has_its_key)) extra_lines.emplace_back(usual);
+  }
   // Below the ports that the kernel gives to connections, and apart from other runs.
   const auto first = static_cast<u16>(20'000 + ::getpid() % 500 * 20);
   auto cluster = LocalCluster::make({.program = program(program_name),

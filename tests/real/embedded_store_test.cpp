@@ -92,6 +92,21 @@ TEST_CASE("a merge gives back the space of what was overwritten") {
   CHECK(bytes_in(path) < 4 * (64ULL << 20) + 3 * 10 * value.size());
 }
 
+TEST_CASE("of many puts at once, the last one of each key counts, also in a snapshot") {
+  const Scratch scratch;
+  const std::string path = scratch.path() + "/store";
+  {
+    Bitcask store{path};
+    for (int i = 0; i < 1001; ++i) store.put(std::to_string(i / 2), std::to_string(i));
+    store.merge();
+  }
+  Bitcask store{path};
+  CHECK(store.size() == 501);
+  for (int i = 0; i <= 500; ++i) {
+    REQUIRE(store.get(std::to_string(i)) == std::to_string(std::min(2 * i + 1, 1000)));
+  }
+}
+
 TEST_CASE("what was synced survives the end of the process") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";

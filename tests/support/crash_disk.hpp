@@ -37,8 +37,9 @@ class CrashDisk {
     durable_names_ = names_;
   }
 
-  void submit(const bitcask::DiskRequests& requests) {
-    for (const bitcask::DiskOp& op : requests.operations()) {
+  void submit(const bitcask::DiskRequests& requests) { submit(requests.operations()); }
+  void submit(const std::vector<bitcask::DiskOp>& operations) {
+    for (const bitcask::DiskOp& op : operations) {
       Pending pending{.op = op, .bytes = {}};
       if (const auto* write = std::get_if<bitcask::Write>(&op.action)) {
         pending.bytes.assign(write->bytes.begin(), write->bytes.end());

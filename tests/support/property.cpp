@@ -64,4 +64,9 @@ void run_property(const std::string& sentence, const rc::detail::Property& prope
   FAIL(sentence);
 }
 
+unsigned cases_of(unsigned few, unsigned usual, unsigned most) {
+  if (std::getenv("LONG_TESTS") != nullptr) return most;
+  return kPart == 1 ? usual : few;
+}
+
 }  // namespace snowflk::testing

@@ -12,6 +12,10 @@
 
 namespace snowflk::testing {
 
+/// How many cases a test with a loop of its own tries: `usual`, or `most` if LONG_TESTS is set, or
+/// `few` in builds with sanitizers.
+unsigned cases_of(unsigned few, unsigned usual, unsigned most);
+
 /// Checks `property` and fails the running test case if it does not hold. Tries `cases` cases, and
 /// ten times as many if LONG_TESTS is set, and a quarter of them in builds with sanitizers. `hint`
 /// may add a line about the smallest counterexample, which is the last case that failed.

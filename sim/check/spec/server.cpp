@@ -63,6 +63,10 @@ Objection Server::restart(const Stable& stable) {
 }
 
 Objection Server::install(const Stable& stable) {
+  // A server with a damaged log hears of a later term only by the snapshot.
+  if (!stable.log.empty() && stable.log.back() > current_term_) {
+    static_cast<void>(update_term(stable.log.back()));
+  }
   if (auto why = restart_hard_state(stable)) return why;
   newest_commit_index_ = std::max({newest_commit_index_, commit_index_, stable.commit_index});
   start_as_follower(stable);

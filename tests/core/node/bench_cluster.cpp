@@ -11,7 +11,15 @@ namespace snowflk::test {
 
 u64 (*count_allocations)() = +[]() -> u64 { return 0; };
 
-void MemoryDisk::perform(const bitcask::DiskAction& action) {
+u64 MemoryDisk::used() const {
+  u64 bytes = 0;
+  for (const auto& [file, content] : contents_) bytes += content.size();
+  return bytes;
+}
+
+bool MemoryDisk::perform(const bitcask::DiskAction& action) {
+  const auto* create = std::get_if<bitcask::Create>(&action);
+  if (create != nullptr && create->size > 0 && used() + create->size > capacity_) return false;
   std::visit(
       Overloaded{
           [&](const bitcask::Create& op) { contents_[op.file].assign(op.size, std::byte{0}); },
@@ -31,6 +39,7 @@ void MemoryDisk::perform(const bitcask::DiskAction& action) {
           [&](const bitcask::Unlink& op) { contents_.erase(op.file); },
       },
       action);
+  return true;
 }
 
 std::expected<Bytes, bitcask::DiskError> MemoryDisk::read(const bitcask::DiskRead& read) const {
@@ -56,6 +65,7 @@ struct SeatDriver {
   std::vector<bitcask::DiskRead>& reads;
 
   void perform(const node::Send& send) {
+    cluster.seat(self).sent[name_of(*wire::frame_kind(send.frame))] += send.frame.size();
     cluster.flying_.push_back(BenchCluster::Flying{
         .from = self, .to = send.to.value, .frame = {send.frame.begin(), send.frame.end()}});
   }
@@ -77,6 +87,7 @@ struct SeatDriver {
     seat.written.emplace_back();
     if (auto* write = std::get_if<bitcask::Write>(&seat.operations.back().action)) {
       seat.written.back().assign(write->bytes.begin(), write->bytes.end());
+      seat.bytes_written += write->bytes.size();
     }
   }
   void perform(const bitcask::DiskRead& read) { reads.push_back(read); }
@@ -88,7 +99,8 @@ struct SeatDriver {
   }
 };
 
-BenchCluster::BenchCluster(u32 count, u64 segment_bytes) : seats_(count) {
+BenchCluster::BenchCluster(u32 count, u64 segment_bytes, const std::function<void(Seat&)>& prepare)
+    : seats_(count) {
   for (u32 node = 1; node <= count; ++node) {
     node::Options& options = seat(node).options;
     options.type = &kv::key_value_type();
@@ -98,9 +110,11 @@ BenchCluster::BenchCluster(u32 count, u64 segment_bytes) : seats_(count) {
     options.bootstrap = true;
     options.introduces = false;
     options.segment_bytes = segment_bytes;
-    options.batch_bytes_max = 64ULL << 10;
+    options.batch_bytes_max = std::min<u64>(64ULL << 10, segment_bytes / 4);
     options.value_cache_bytes = 1ULL << 20;
     options.check_expensive_invariants = true;
+    options.reserves = false;  // It takes time to fill with zeros.
+    if (prepare) prepare(seat(node));
     boot(node);
   }
   for (u32 a = 1; a <= count; ++a) {
@@ -126,6 +140,20 @@ void BenchCluster::boot(u32 node) {
   step(node, node::Booted{.entropy = boots_ * 977, .files = files, .ids = ids});
 }
 
+void BenchCluster::restart(u32 node) {
+  boot(node);
+  for (u32 other = 1; other <= seats_.size(); ++other) {
+    if (other == node) continue;
+    step(node, node::PeerUp{.peer = NodeId{other}, .epoch = boots_});
+    step(other, node::PeerUp{.peer = NodeId{node}, .epoch = boots_});
+  }
+}
+
+void BenchCluster::forget() {
+  replies_.clear();
+  for (Seat& each : seats_) each.events.clear();
+}
+
 void BenchCluster::step(u32 node, const node::Input& input) {
   Seat& stepped = seat(node);
   if (stepped.node->phase() == node::Phase::stopped) return;
@@ -148,15 +176,19 @@ bool BenchCluster::complete_disk(u32 node) {
   std::vector<std::vector<std::byte>> written;
   std::swap(operations, served.operations);
   std::swap(written, served.written);
+  std::vector<node::Input> results;
   for (std::size_t i = 0; i < operations.size(); ++i) {
     if (auto* write = std::get_if<bitcask::Write>(&operations[i].action)) {
       write->bytes = written[i];
     }
-    served.disk.perform(operations[i].action);
+    const bitcask::DiskOp& op = operations[i];
+    if (served.disk.perform(op.action)) {
+      results.emplace_back(node::DiskDone{.lane = op.lane, .up_to = op.sequence});
+    } else {
+      results.emplace_back(node::DiskRefused{op.lane, op.sequence, bitcask::DiskError::no_space});
+    }
   }
-  for (const bitcask::DiskOp& op : operations) {
-    step(node, node::DiskDone{.lane = op.lane, .up_to = op.sequence});
-  }
+  for (const node::Input& result : results) step(node, result);
   return true;
 }
 

@@ -4,6 +4,8 @@
 // and shows the least that a driver has to do.
 #pragma once
 
+#include <algorithm>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -17,7 +19,10 @@ namespace snowflk::test {
 /// A directory in memory. Writes are durable at once, and syncs are only counted.
 class MemoryDisk {
  public:
-  void perform(const bitcask::DiskAction& action);
+  /// False: there is no room.
+  bool perform(const bitcask::DiskAction& action);
+  void set_capacity(u64 bytes) { capacity_ = bytes; }
+  [[nodiscard]] u64 used() const;
   [[nodiscard]] std::expected<Bytes, bitcask::DiskError> read(const bitcask::DiskRead& read) const;
   [[nodiscard]] std::vector<bitcask::FoundFile> files() const;
   [[nodiscard]] u64 syncs() const { return syncs_; }
@@ -26,6 +31,7 @@ class MemoryDisk {
  private:
   std::map<bitcask::FileId, std::vector<std::byte>> contents_;
   u64 syncs_ = 0;
+  u64 capacity_ = UINT64_MAX;
 };
 
 /// One node with its disk, and the effects that are not done yet.
@@ -37,12 +43,27 @@ struct Seat {
   std::vector<bitcask::DiskOp> operations;      // not done yet
   std::vector<std::vector<std::byte>> written;  // the bytes of Writes among them
   std::vector<node::Halt> halts;
-  std::vector<node::Event> events;  // all, since the seat was made
-  u64 allocations = 0;              // in its node's steps, if count_allocations is set
-  std::size_t largest_step = 0;     // the most bytes of frames and replies in one step
-  bool disk_stopped = false;        // operations stay undone
-  bool cut_off = false;             // frames to and from it are lost
+  std::vector<node::Event> events;       // all, since the seat was made
+  u64 allocations = 0;                   // in its node's steps, if count_allocations is set
+  std::size_t largest_step = 0;          // the most bytes of frames and replies in one step
+  std::map<std::string_view, u64> sent;  // bytes, by kind of frame
+  u64 bytes_written = 0;
+  bool disk_stopped = false;  // operations stay undone
+  bool cut_off = false;       // frames to and from it are lost
 };
+
+template <class Wanted>
+std::size_t events_of(const Seat& seat) {
+  return static_cast<std::size_t>(std::ranges::count_if(seat.events, [](const node::Event& event) {
+    const auto* own = std::get_if<node::NodeEvent>(&event);
+    return own != nullptr && std::holds_alternative<Wanted>(*own);
+  }));
+}
+
+/// What BenchCluster::ask() returns for a value.
+inline std::string bulk(const std::string& value) {
+  return "$" + std::to_string(value.size()) + value;
+}
 
 /// Returns the number of calls of operator new so far. Always zero unless a test replaces it.
 extern u64 (*count_allocations)();
@@ -50,13 +71,16 @@ extern u64 (*count_allocations)();
 class BenchCluster {
  public:
   /// Nodes 1 to `count`, bootstrapped and booted.
-  explicit BenchCluster(u32 count, u64 segment_bytes = 1ULL << 20);
+  explicit BenchCluster(u32 count, u64 segment_bytes = 1ULL << 20,
+                        const std::function<void(Seat&)>& prepare = {});
 
   Seat& seat(u32 node) { return seats_.at(node - 1); }
   node::Node& node(u32 node) { return *seat(node).node; }
 
   /// Starts a new incarnation on the same disk. Unfinished operations are lost.
   void boot(u32 node);
+  /// The same, and it gets new streams to the others.
+  void restart(u32 node);
   void step(u32 node, const node::Input& input);
   /// Does everything that can be done without time passing.
   void settle();
@@ -71,6 +95,8 @@ class BenchCluster {
   /// The same, without waiting.
   node::RequestId request(u32 node, std::vector<std::string_view> words);
   [[nodiscard]] std::string reply(node::RequestId request) const;
+  /// Frees all replies and events so far.
+  void forget();
 
  private:
   friend struct SeatDriver;

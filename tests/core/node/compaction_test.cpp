@@ -12,20 +12,6 @@ namespace {
 
 constexpr u64 kSmallSegment = 256ULL << 10;
 
-u64 directory_bytes(Seat& seat) {
-  u64 bytes = 0;
-  for (const auto& [file, content] : seat.disk.contents()) bytes += content.size();
-  return bytes;
-}
-
-template <class Wanted>
-std::size_t events_of(const Seat& seat) {
-  return static_cast<std::size_t>(std::ranges::count_if(seat.events, [](const node::Event& event) {
-    const auto* own = std::get_if<node::NodeEvent>(&event);
-    return own != nullptr && std::holds_alternative<Wanted>(*own);
-  }));
-}
-
 /// Overwrites, appends to and deletes a few keys, and notes what they must hold.
 class Writes {
  public:
@@ -43,10 +29,13 @@ class Writes {
         expected_[key] += "+more";
       } else {
         const std::string value(1 + random_.below(4000), static_cast<char>('a' + i % 26));
-        REQUIRE(cluster_.ask(node, {"SET", key, value}) == "+OK");
-        expected_[key] = value;
+        set(node, key, value);
       }
     }
+  }
+  void set(u32 node, const std::string& key, const std::string& value) {
+    REQUIRE(cluster_.ask(node, {"SET", key, value}) == "+OK");
+    expected_[key] = value;
   }
   void check(u32 node) {
     CHECK(cluster_.ask(node, {"DBSIZE"}) == ":" + std::to_string(expected_.size()));
@@ -76,7 +65,7 @@ TEST_CASE("a single node gives back the space of what was overwritten") {
   CHECK(events_of<node::SnapshotTaken>(cluster.seat(1)) > 5);
   CHECK(events_of<node::Restored>(cluster.seat(1)) == 6);
   // "at most 3 times the live data and four segments"
-  CHECK(directory_bytes(cluster.seat(1)) < 3 * 40 * 4000 + 4 * kSmallSegment);
+  CHECK(cluster.seat(1).disk.used() < 3 * 40 * 4000 + 4 * kSmallSegment);
 }
 
 TEST_CASE("what was deleted stays deleted after a start from a snapshot") {
@@ -100,15 +89,18 @@ TEST_CASE("a node that is told to merge gives back what was overwritten") {
   cluster.elect();
   Writes writes{cluster};
   writes.run(1, 400);
+  // A quarter of these files is dead, which is too little for a merge that nobody asks for.
+  for (int i = 0; i < 100; ++i)
+    writes.set(1, "cold" + std::to_string(i * 3 / 4), std::string(30'000, 'c'));
   cluster.run(seconds(1));
   REQUIRE(!cluster.node(1).is_compacting());
-  const u64 before = directory_bytes(cluster.seat(1));
+  const u64 before = cluster.seat(1).disk.used();
   cluster.step(1, node::Compact{});
   CHECK(cluster.node(1).is_compacting());
   cluster.run(seconds(1));
   CHECK(!cluster.node(1).is_compacting());
   CHECK(cluster.node(1).store().snapshot() == cluster.node(1).applied_index());
-  CHECK(directory_bytes(cluster.seat(1)) < before);
+  CHECK(cluster.seat(1).disk.used() < before);
   writes.check(1);
 }
 
@@ -132,6 +124,21 @@ TEST_CASE("a follower that lacks what the log has lost gets a snapshot") {
   cluster.boot(away);
   cluster.run(seconds(1));
   writes.check(away);
+}
+
+TEST_CASE("a snapshot with many keys does not wait for heartbeats") {
+  BenchCluster cluster{3};
+  const u32 leader = cluster.elect();
+  const u32 away = 1 + leader % 3;
+  cluster.run(milliseconds(100));
+  cluster.seat(away).cut_off = true;
+  cluster.step(leader, node::PeerDown{.peer = {away}, .epoch = 1});
+  cluster.run(seconds(1));
+  for (int i = 0; i < 2000; ++i) cluster.ask(leader, {"SET", std::to_string(i), "v"});
+  cluster.seat(away).cut_off = false;
+  cluster.restart(away);
+  cluster.run(milliseconds(400));
+  CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) == 1);
 }
 
 TEST_CASE("a node that was asked to stop starts from a snapshot, answers, and ends") {

@@ -162,6 +162,15 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
       kind_and_body(frame_of(InstallSnapshotReply{
           .term = Term{3}, .last_included_index = LogIndex{7}, .next_part = 2, .installed = true})),
       "14 03000000000000000700000000000000020000000000000001");
+  check(kind_and_body(frame_of(Repair{.index = {}, .key = as_bytes("abc")})),
+        "16 000000000000000003000000616263");
+  check(kind_and_body(frame_of(RepairReply{LogIndex{7}, true, Term{3}, 9, 2, as_bytes("abc")})),
+        "17 070000000000000001030000000000000009000000000000000203000000616263");
+  check(kind_and_body(frame_of(Rebuild{.token = 9, .last_term = Term{3}, .members = 5})),
+        "18 090000000000000003000000000000000500000000000000");
+  check(kind_and_body(frame_of(RebuildReply{9, Term{3}, LogIndex{7}})),
+        "19 090000000000000003000000000000000700000000000000");
+  check(kind_and_body(frame_of(Room{.full = true})), "24 01");
   CHECK(kinds.size() == kFrameKinds.size());
 }
 

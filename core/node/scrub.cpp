@@ -1,0 +1,90 @@
+#include "core/node/scrub.hpp"
+
+#include <algorithm>
+
+#include "core/node/limits.hpp"
+
+namespace snowflk::node {
+namespace {
+
+bool is_listed(const bitcask::ManifestFile& hint, const bitcask::Store& store) {
+  const auto& listed = store.manifest().hints;
+  return std::ranges::find(listed, hint) != listed.end();
+}
+
+}  // namespace
+
+void Scrub::go_on(Instant now, Duration interval, const bitcask::Keydir& keys,
+                  const bitcask::Store& store, bitcask::Output out) {
+  constexpr Duration kPerRead = milliseconds(5);
+  constexpr Duration kPerByte{100};
+  // Snapshots and merges may have removed files meanwhile.
+  while (!hints_.empty() && !is_listed(hints_.back(), store)) {
+    hints_.pop_back();
+    hint_at_ = 0;
+  }
+  while (!places_.empty() && store.was_merged(bitcask::RecordLocation::unpack(places_.back()))) {
+    places_.pop_back();
+    wrong_ = 0;
+  }
+  u64 length = 0;
+  if (!hints_.empty()) {
+    const bitcask::ManifestFile& hint = hints_.back();
+    if (hint_at_ == 0) decoder_ = bitcask::HintDecoder{hint.number};
+    length = std::min(store.portion_bytes(), hint.bytes - hint_at_);
+    reader_.begin({bitcask::FileKind::hint, hint.number}, hint_at_, length, out);
+  } else if (!places_.empty()) {
+    const auto place = bitcask::RecordLocation::unpack(places_.back());
+    length = place.length;
+    reader_.begin(bitcask::data_file(place.segment), place.offset, length, out);
+  } else if (table_ < keys.tables()) {
+    if (table_ == 0) hints_ = store.counted().hints;
+    keys.for_each_in(table_++, [&](Bytes, u64 slot) {
+      if (machine::Records::is_placed(slot)) places_.push_back(slot);
+    });
+  } else {
+    table_ = 0;
+    passes_ += 1;
+    return pause(now + interval);
+  }
+  pause(now + kPerRead + kPerByte * static_cast<i64>(length));
+}
+
+Scrub::Finding Scrub::on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              const bitcask::Keydir& keys, const bitcask::Store& store,
+                              bitcask::Output out) {
+  if (!reader_.on_read(id, bytes, out) || reader_.busy()) return Finding::none;
+  if (hints_.empty()) return check_record(keys, store);
+  const bool counts = is_listed(hints_.back(), store);
+  const Finding finding = check_hint();
+  return counts ? finding : Finding::none;
+}
+
+Scrub::Finding Scrub::check_hint() {
+  const Bytes read = reader_.bytes();
+  hint_at_ += read.size();
+  const bool good = !read.empty() && decoder_.feed(read, [](Bytes, u64) {}, [](Bytes) {});
+  if (good && hint_at_ < hints_.back().bytes) return Finding::none;
+  const bool whole = good && decoder_.at_end();
+  hints_.pop_back();
+  hint_at_ = 0;
+  decoder_ = bitcask::HintDecoder{};
+  return whole ? Finding::none : Finding::hint;
+}
+
+Scrub::Finding Scrub::check_record(const bitcask::Keydir& keys, const bitcask::Store& store) {
+  const u64 place = places_.back();
+  const auto record = store.check_record(bitcask::RecordLocation::unpack(place), reader_.bytes());
+  if (!record && record.error() == bitcask::ReadFault::checksum) {
+    if (++wrong_ < limits::kReadAttemptsMax) return Finding::none;
+    bool live = false;
+    keys.for_each_in(table_ - 1, [&](Bytes, u64 slot) { live = live || slot == place; });
+    if (live) return Finding::record;
+  }
+  places_.pop_back();
+  wrong_ = 0;
+  return Finding::none;
+}
+
+}  // namespace snowflk::node

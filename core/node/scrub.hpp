@@ -1,0 +1,53 @@
+// Reads the hints and all live records slowly, to find damage while the peers still have copies.
+//
+// One read is under way at a time: at most 200 a second, and 10 MB.
+#pragma once
+
+#include <vector>
+
+#include "core/bitcask/hint.hpp"
+#include "core/bitcask/range_reader.hpp"
+#include "core/bitcask/store.hpp"
+#include "core/machine/records.hpp"
+
+namespace snowflk::node {
+
+/// A copyable value.
+class Scrub {
+ public:
+  enum class Finding : u8 { none, hint, record };
+
+  /// Nothing is read before `until`.
+  void pause(Instant until) { next_at_ = until; }
+  [[nodiscard]] Instant deadline() const { return reader_.busy() ? kNever : next_at_; }
+  /// Begins the next read. `interval`: the pause after a pass. REQUIRES: now >= deadline().
+  void go_on(Instant now, Duration interval, const bitcask::Keydir& keys,
+             const bitcask::Store& store, bitcask::Output out);
+  /// Ignores a read that belongs to another part.
+  Finding on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+                  const bitcask::Keydir& keys, const bitcask::Store& store, bitcask::Output out);
+
+  /// REQUIRES: on_read has found a record.
+  [[nodiscard]] bitcask::RecordLocation rotten() const {
+    return bitcask::RecordLocation::unpack(places_.back());
+  }
+  /// How many passes are complete.
+  [[nodiscard]] u64 passes() const { return passes_; }
+
+ private:
+  Finding check_hint();
+  Finding check_record(const bitcask::Keydir& keys, const bitcask::Store& store);
+
+  Instant next_at_ = kNever;
+  u64 passes_ = 0;
+  bitcask::RangeReader reader_;
+  std::size_t table_ = 0;                     // the next one of the keydir
+  std::vector<u64> places_;                   // of the table before it; the last one is next
+  u32 wrong_ = 0;                             // readings of that place
+  std::vector<bitcask::ManifestFile> hints_;  // the last one is next
+  u64 hint_at_ = 0;
+  bitcask::HintDecoder decoder_;
+  SNOWFLK_STATE(next_at_, passes_, reader_, table_, places_, wrong_, hints_, hint_at_, decoder_);
+};
+
+}  // namespace snowflk::node

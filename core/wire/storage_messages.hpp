@@ -1,0 +1,89 @@
+// What nodes tell each other of their disks: damage, and lack of room. Bodies as in frame.hpp.
+#pragma once
+
+#include <string_view>
+#include <tuple>
+
+#include "core/base/describe.hpp"
+#include "core/base/types.hpp"
+#include "core/wire/limits.hpp"
+
+namespace snowflk::wire {
+
+/// Asks for a copy of what is damaged at the sender (core/node/patcher.hpp).
+struct Repair {
+  static constexpr std::string_view kName = "repair";
+  static constexpr u8 kFrameKind = 16;
+  static constexpr u16 kSince = 4;
+  LogIndex index;  // of an entry; 0: the value of `key` is wanted
+  Bytes key;
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &Repair::index}, Field{"key", &Repair::key}};
+  }
+  [[nodiscard]] constexpr bool is_possible() const { return index.value == 0 || key.empty(); }
+};
+
+struct RepairReply {
+  static constexpr std::string_view kName = "repair_reply";
+  static constexpr u8 kFrameKind = 17;
+  static constexpr u16 kSince = 4;
+  LogIndex index{};    // as asked
+  bool found = false;  // the sender has an intact copy
+  Term entry_term{};   // these three are 0 for a value
+  u64 time_ms = 0;
+  u8 entry_kind = 0;
+  Bytes data{};  // the entry's payload, or the value
+  static constexpr auto fields() {
+    return std::tuple{
+        Field{"index", &RepairReply::index},           Field{"found", &RepairReply::found},
+        Field{"entry_term", &RepairReply::entry_term}, Field{"time_ms", &RepairReply::time_ms},
+        Field{"entry_kind", &RepairReply::entry_kind}, Field{"data", &RepairReply::data}};
+  }
+  [[nodiscard]] constexpr bool is_possible() const { return data.size() <= kEntryBytesMax; }
+};
+
+/// Asks the leader for a snapshot that can replace the sender's damaged log
+/// (core/node/rebuild.hpp).
+struct Rebuild {
+  static constexpr std::string_view kName = "rebuild";
+  static constexpr u8 kFrameKind = 18;
+  static constexpr u16 kSince = 4;
+  u64 token = 0;    // drawn for each repair
+  Term last_term;   // in which the sender may have acknowledged entries
+  u64 members = 0;  // as in Hello: a damaged manifest cannot confirm them
+  static constexpr auto fields() {
+    return std::tuple{Field{"token", &Rebuild::token}, Field{"last_term", &Rebuild::last_term},
+                      Field{"members", &Rebuild::members}};
+  }
+  [[nodiscard]] static constexpr bool is_possible() { return true; }
+};
+
+/// The end of the leader's log when it first heard of that token.
+struct RebuildReply {
+  static constexpr std::string_view kName = "rebuild_reply";
+  static constexpr u8 kFrameKind = 19;
+  static constexpr u16 kSince = 4;
+  u64 token = 0;
+  Term last_log_term;
+  LogIndex last_log_index;
+  static constexpr auto fields() {
+    return std::tuple{Field{"token", &RebuildReply::token},
+                      Field{"last_log_term", &RebuildReply::last_log_term},
+                      Field{"last_log_index", &RebuildReply::last_log_index}};
+  }
+  [[nodiscard]] constexpr bool is_possible() const {
+    return last_log_term.value > 0 && last_log_index.value > 0;
+  }
+};
+
+/// Whether the sender's disk is full. It repeats this for as long as the disk is.
+struct Room {
+  static constexpr std::string_view kName = "room";
+  static constexpr u8 kFrameKind = 24;
+  static constexpr u16 kSince = 4;
+  bool full = false;
+  static constexpr auto fields() { return std::tuple{Field{"full", &Room::full}}; }
+  [[nodiscard]] static constexpr bool is_possible() { return true; }
+};
+
+}  // namespace snowflk::wire

@@ -1,0 +1,28 @@
+// Asks a real node, again and again if need be.
+#pragma once
+
+#include "tests/cluster/support.hpp"
+
+namespace snowflk::real::test {
+
+inline constexpr Duration kEnough = seconds(20);
+
+/// The answer of `node` to one command, as text; empty: none came.
+inline std::string ask(const LocalNode& node, std::initializer_list<std::string_view> words) {
+  auto client = RespClient::connect({"127.0.0.1", node.port}, seconds(1));
+  if (!client) return {};
+  const auto answer = client->call(words, seconds(5));
+  return answer ? answer->text : std::string{};
+}
+
+inline bool answers(const LocalNode& node, std::initializer_list<std::string_view> words,
+                    std::string_view text) {
+  return wait_until(kEnough, [&] { return ask(node, words) == text; });
+}
+
+inline bool tells(const LocalNode& node, std::string_view part) {
+  return wait_until(kEnough,
+                    [&] { return ask(node, {"INFO", "raft"}).find(part) != std::string::npos; });
+}
+
+}  // namespace snowflk::real::test

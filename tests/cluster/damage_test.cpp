@@ -1,0 +1,109 @@
+// Real files that are damaged and repaired, inspected, backed up and restored.
+#include <filesystem>
+#include <fstream>
+
+#include "tests/catch.hpp"
+#include "tests/cluster/asking.hpp"
+#include "tests/tools/command.hpp"
+
+namespace snowflk::real::test {
+namespace {
+
+const std::vector<std::string> kSmallFiles{"segment_size: 64KiB", "batch_size: 16KiB"};
+
+/// Changes a byte of `text` wherever the directory has it.
+void spoil(const std::string& directory, const std::string& text) {
+  bool found = false;
+  for (const auto& file : std::filesystem::directory_iterator{directory}) {
+    const auto at = testing::read_whole(file.path()).find(text);
+    if (at == std::string::npos) continue;
+    std::fstream{file.path(), std::ios::in | std::ios::out}
+        .seekp(static_cast<std::streamoff>(at))
+        .put('?');
+    found = true;
+  }
+  REQUIRE(found);
+}
+
+}  // namespace
+
+TEST_CASE("real nodes repair each other's logs") {
+  const testing::Scratch scratch;
+  TestCluster cluster{{"segment_size: 1MiB", "batch_size: 64KiB"}};
+  INFO(cluster.logs());
+  auto& nodes = cluster.nodes();
+  for (const LocalNode& node : nodes) {
+    REQUIRE(answers(node, {"SET", node.config, node.log}, "OK"));
+  }
+  for (const LocalNode& node : nodes)
+    REQUIRE(answers(node, {"GET", nodes[2].config}, nodes[2].log));
+  for (LocalNode& node : nodes) cluster.kill(node);
+  for (LocalNode& node : nodes) {
+    spoil(node.data, node.log);
+    CHECK(testing::snowflk(scratch, "inspect " + node.data).exit == 3);
+    cluster.start(node);
+  }
+  for (const LocalNode& node : nodes) {
+    CHECK(answers(node, {"GET", node.config}, node.log));
+    CHECK(ask(node, {"INFO", "bitcask"}).contains("bitcask_repairs:1"));
+  }
+}
+
+TEST_CASE("a backup of a busy node is restored as a new cluster") {
+  const testing::Scratch scratch;
+  TestCluster cluster{kSmallFiles};
+  INFO(cluster.logs());
+  auto& nodes = cluster.nodes();
+  REQUIRE(answers(nodes[0], {"SET", "old\n", "precious"}, "OK"));
+  Load load{nodes, 2};
+  REQUIRE(wait_until(kEnough, [&] { return load.progress() > 100; }));
+  const LocalNode& source = cluster.leader();
+  for (const std::string name : {"a", "b", "c"}) {
+    REQUIRE(answers(source, {"SET", "last", name}, "OK"));
+    const auto ran = testing::snowflk(scratch, "backup " + source.data + " " + name);
+    REQUIRE(ran.err.empty());
+    REQUIRE(ran.exit == 0);
+  }
+  load.stop();
+  REQUIRE(answers(source, {"SET", "last", "too late"}, "OK"));
+  for (LocalNode& node : nodes) cluster.kill(node);
+
+  testing::check_refused(scratch, "backup " + source.data + " a", "it is not empty");
+  testing::check_refused(scratch, "restore c new", "another --cluster-id");
+  testing::check_refused(scratch, "restore c new --cluster-id 77 --node-id 4",
+                         "none of the members");
+  CHECK(testing::snowflk(scratch, "serve --data-dir c --config " + source.config)
+            .err.contains("is a backup"));
+  CHECK(
+      testing::snowflk(scratch, "inspect --records a").out.contains(R"(rule=intact key="old\n")"));
+  spoil(scratch.path("a"), "precious");
+  const auto verified = testing::snowflk(scratch, "inspect --verify --json a");
+  CHECK(verified.exit == 3);
+  CHECK(verified.out.contains(R"("class":"rotten","rule":"read-back-differs")"));
+  CHECK(testing::snowflk(scratch, "restore a new --cluster-id 77").exit == 3);
+  CHECK(!std::filesystem::exists(scratch.path("new/meta.0")));
+
+  const auto restore = [&](LocalNode& node, const std::string& backup) {
+    std::filesystem::remove_all(node.data);
+    REQUIRE(testing::snowflk(scratch, "restore " + backup + " " + node.data +
+                                          " --cluster-id 77 --node-id " +
+                                          std::to_string(node.id.value))
+                .exit == 0);
+    std::string config = testing::read_whole(node.config);
+    std::ofstream{node.config} << config.insert(config.find("cluster_id:"), "cluster_id: 77 #");
+    cluster.start(node);
+  };
+  restore(nodes[0], "c");
+  restore(nodes[1], "c");
+  restore(nodes[2], "b");
+  CHECK(tells(nodes[0], "waits for member 3. All must be restored from the same backup"));
+  cluster.kill(nodes[2]);
+  restore(nodes[2], "c");
+  for (const LocalNode& node : nodes) {
+    CHECK(answers(node, {"GET", "last"}, "c"));
+    CHECK(answers(node, {"GET", "old\n"}, "precious"));
+    CHECK(answers(node, {"SET", "new", "value"}, "OK"));
+  }
+}
+
+}  // namespace snowflk::real::test

@@ -1,0 +1,102 @@
+// Full disks: writes are refused at once, reads and deletions go on, and room comes back.
+#include <string>
+
+#include "tests/catch.hpp"
+#include "tests/core/node/bench_cluster.hpp"
+
+namespace snowflk::test {
+namespace {
+
+constexpr u64 kSmallDisk = 6ULL << 20;
+
+std::string filler() { return std::string(20'000, 'f') + "."; }
+
+BenchCluster on_small_disks(u32 nodes, u64 segment_bytes = 1ULL << 20) {
+  return BenchCluster{nodes, segment_bytes, [](Seat& seat) {
+                        seat.options.reserves = true;
+                        seat.disk.set_capacity(kSmallDisk);
+                      }};
+}
+
+/// Writes keys 0, 1, 2 ... until no merge makes room for another. Returns how many.
+u32 fill_up(BenchCluster& cluster, const std::string& prefix = "") {
+  u32 keys = 0;
+  for (u32 refused = 0; refused < 2;) {
+    REQUIRE(keys < 1000);
+    const std::string answer =
+        cluster.ask(cluster.elect(), {"SET", prefix + std::to_string(keys), filler()});
+    refused = answer == "+OK" ? 0 : refused + 1;
+    if (refused == 0) keys += 1;
+    cluster.run(refused == 0 ? milliseconds(2) : seconds(2));
+  }
+  return keys;
+}
+
+bool refuses_at_once(BenchCluster& cluster, u32 node) {
+  const auto request = cluster.request(node, {"SET", "one", "more"});
+  cluster.settle();
+  return cluster.reply(request) == "-" + std::string{machine::kDiskFullText};
+}
+
+TEST_CASE("on full disks reads go on, and deletions make room for writes") {
+  const u32 nodes = GENERATE(1U, 3U);
+  const u64 segment_bytes = GENERATE(1ULL << 20, 64ULL << 20);  // The second exceeds the disk.
+  CAPTURE(nodes, segment_bytes);
+  BenchCluster cluster = on_small_disks(nodes, segment_bytes);
+  const u32 keys = fill_up(cluster);
+  // A sixth of the disk is the reserve, and a sixth of each batch is padding.
+  CHECK(keys * filler().size() > kSmallDisk * 3 / 5);
+  for (u32 restarts = 0; restarts < 20; ++restarts) {  // Each start takes a segment.
+    CAPTURE(restarts);
+    for (u32 node = 1; node <= nodes; ++node) {
+      REQUIRE(refuses_at_once(cluster, node));
+      REQUIRE(cluster.ask(node, {"GET", "7"}) == bulk(filler()));
+    }
+    for (u32 node = 1; node <= nodes; ++node) cluster.restart(node);
+    fill_up(cluster, std::to_string(restarts) + ".");  // A sealed segment may give back some room.
+  }
+  const u32 leader = cluster.elect();
+  const u64 written = cluster.seat(leader).bytes_written;
+  cluster.run(seconds(3));
+  CHECK(cluster.seat(leader).bytes_written == written);
+
+  for (u32 key = 0; key < keys; key += 2) {
+    REQUIRE(cluster.ask(leader, {"DEL", std::to_string(key)}) == ":1");
+    cluster.run(milliseconds(1));
+  }
+  cluster.run(seconds(2));
+  CHECK(fill_up(cluster, "new") > keys / 3);
+  CHECK(cluster.ask(nodes, {"GET", "7"}) == bulk(filler()));
+}
+
+TEST_CASE("a leader with a full disk gives way to a majority with room") {
+  BenchCluster cluster = on_small_disks(3);
+  const u32 first = cluster.elect();
+  for (u32 node = 1; node <= 3; ++node) {
+    if (node != first) cluster.seat(node).disk.set_capacity(UINT64_MAX);
+  }
+  for (u32 key = 0; key < 400; ++key) {
+    REQUIRE(cluster.ask(first, {"SET", std::to_string(key), filler()}) == "+OK");
+    cluster.run(milliseconds(2));
+  }
+  CHECK(cluster.elect() != first);
+  cluster.seat(first).disk.set_capacity(UINT64_MAX);
+  cluster.run(seconds(5));
+  CHECK(!cluster.node(first).is_full());
+  CHECK(cluster.ask(first, {"DBSIZE"}) == ":400");
+}
+
+TEST_CASE("a leader with room refuses writes when the majority has none") {
+  BenchCluster cluster = on_small_disks(3);
+  const u32 leader = cluster.elect();
+  cluster.seat(leader).disk.set_capacity(UINT64_MAX);
+  fill_up(cluster);
+  CHECK(refuses_at_once(cluster, leader));
+  CHECK(cluster.ask(leader, {"DEL", "1"}) == ":1");
+  cluster.seat(1 + leader % 3).disk.set_capacity(UINT64_MAX);
+  cluster.run(seconds(1));
+  CHECK(cluster.ask(leader, {"SET", "one", "more"}) == "+OK");
+}
+
+}  // namespace
+}  // namespace snowflk::test
