@@ -155,6 +155,10 @@ Gate add_line(std::string_view text, u64 number, HistoryEvents& events) {
   }
   const bool of_process = parts.size() >= 3 && parts[0].kind == Edn::Kind::number &&
                           parts[1].kind == Edn::Kind::keyword;
+  if (!of_process && parts.size() >= 3 && parts[0].kind == Edn::Kind::number &&
+      parse_event_type(parts[1].text)) {
+    return std::unexpected("expected a colon before the type of the event");
+  }
   if (!of_process) return {};
   const std::optional<i64> process = parse_integer(parts[0].text);
   const std::optional<EventType> type = parse_event_type(parts[1].text);

@@ -186,6 +186,8 @@ TEST_CASE("a history.txt and the lines of today's jepsen.log are judged") {
 TEST_CASE("an incomplete line or list is refused, and not passed over") {
   CHECK(verdict_of("0\t:invoke\t:write\t1\n0\t:ok\n") ==
         "2: expected :read, :write ... after the type of the event");
+  CHECK(verdict_of("0 :invoke :read nil\n0 ok :read 2\n") ==
+        "2: expected a colon before the type of the event");
   CHECK(verdict_of("()") == "1: expected events of clients, found none");
   CHECK(verdict_of(R"({"process":0,"type":"invoke","f":"TXN","args":["z","x","1"]})") ==
         "1: expected a supported command, found a step that is neither r nor w in TXN");
