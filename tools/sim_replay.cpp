@@ -230,6 +230,21 @@ std::expected<sim::chain::Window, std::string> parse_window(std::string_view tex
   return sim::chain::Window{.first = range->first, .last = range->last};
 }
 
+/// Warns if `file` is a recording whose run ended otherwise than `run`.
+void warn_of_another_run(const std::string& file, const Finished& run) {
+  const auto text = read_file(file);
+  if (!text || text->size() < 2) return;
+  std::string_view rest = *text;
+  const auto identity = sim::trace_file::parse_header(take_line(rest));
+  rest = std::string_view{*text}.substr(text->rfind('\n', text->size() - 2) + 1);
+  const auto ending = sim::trace_file::parse_ending(take_line(rest));
+  if (!identity || !ending || ended_alike(*identity, *ending, run)) return;
+  complain(
+      fmt::format("{}: the output shows a new run of its scenario and seed, which differs from the "
+                  "recording of build {} (verdict={})",
+                  file, identity->build, ending->verdict));
+}
+
 /// The files that a repeated run can write.
 struct Written {
   std::string chain;
@@ -256,6 +271,8 @@ Exit write_files(const std::string& file, const std::string& seed, const Written
   if (!written.page.empty()) files.push_back(page_file(written.page));
   Finished run;
   if (!run_into_files(named->loaded, named->seed, files, nullptr, run)) return Exit::environment;
+  warn_of_another_run(file, run);
+
   Output out;
   return print_result(named->loaded, run, false, out);
 }
