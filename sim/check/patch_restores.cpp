@@ -12,8 +12,9 @@ Finding patch_restores(const Seat& seat, const bitcask::DiskOp& op) {
   seat.disk.peek(write->file, write->offset, held);
   const std::vector<Harm> harms = seat.disk.harms();
   for (u64 at = 0; at < held.size(); ++at) {
-    if (held[at] == write->bytes[at] || held[at] == std::byte{0})
+    if (held[at] == write->bytes[at] || held[at] == std::byte{0}) {
       continue;  // A torn write leaves zeros.
+    }
     const u64 offset = write->offset + at;
     const auto covers = [&](const Harm& harm) {
       const bool changed = harm.kind == HarmKind::turned_bit || harm.kind == HarmKind::garbage;

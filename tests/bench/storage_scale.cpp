@@ -26,8 +26,9 @@ double fill_keydir(u64 keys) {
     for (u64 piece = 0; piece < pieces.size(); ++piece) {
       for (u64 at = 0; at < kPiece; ++at) names[at] = key_of(piece * kPiece + at);
       pieces[piece] = std::min(pieces[piece], seconds_of([&] {
-                                 for (const std::string& name : names)
+                                 for (const std::string& name : names) {
                                    keydir.put(as_bytes(name), piece);
+                                 }
                                }));
     }
     memory = keydir.memory();

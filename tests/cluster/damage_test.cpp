@@ -35,8 +35,9 @@ TEST_CASE("real nodes repair each other's logs") {
   for (const LocalNode& node : nodes) {
     REQUIRE(answers(node, {"SET", node.config, node.log}, "OK"));
   }
-  for (const LocalNode& node : nodes)
+  for (const LocalNode& node : nodes) {
     REQUIRE(answers(node, {"GET", nodes[2].config}, nodes[2].log));
+  }
   for (LocalNode& node : nodes) cluster.kill(node);
   for (LocalNode& node : nodes) {
     spoil(node.data, node.log);

@@ -90,8 +90,9 @@ TEST_CASE("a node that is told to merge gives back what was overwritten") {
   Writes writes{cluster};
   writes.run(1, 400);
   // A quarter of these files is dead, which is too little for a merge that nobody asks for.
-  for (int i = 0; i < 100; ++i)
+  for (int i = 0; i < 100; ++i) {
     writes.set(1, "cold" + std::to_string(i * 3 / 4), std::string(30'000, 'c'));
+  }
   cluster.run(seconds(1));
   REQUIRE(!cluster.node(1).is_compacting());
   const u64 before = cluster.seat(1).disk.used();

@@ -161,8 +161,9 @@ TEST_CASE("the one log equals a map with a log and snapshots") {
     both.disturb();
   }
   for (u32 node = 1; node <= 3; ++node) both.compare(node);
-  for (const auto& [what, count] : both.counts)
+  for (const auto& [what, count] : both.counts) {
     std::printf("%s=%zu ", what.c_str(), std::size_t{count});
+  }
   std::printf("\n");
 }
 

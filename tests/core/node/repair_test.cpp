@@ -199,8 +199,9 @@ TEST_CASE("a leader sends no snapshot from a hint that hides some of its rows") 
   cluster.run(seconds(1));
   for (auto& [file, bytes] : cluster.seat(leader).disk.contents()) {
     const bool is_last = file.number == cluster.node(leader).store().counted().hints.back().number;
-    if (file.kind == FileKind::hint && !is_last)
+    if (file.kind == FileKind::hint && !is_last) {
       bytes[6] = std::byte{1};  // the first chunk's length
+    }
   }
   cluster.run(seconds(3));  // What it had read before is forgotten.
   cluster.seat(away).cut_off = false;
