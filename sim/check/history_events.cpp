@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/model.hpp"
+#include "sim/encoding.hpp"
 
 namespace snowflk::sim {
 
@@ -205,6 +206,8 @@ std::expected<History, InputError> read_form(std::string_view text, std::size_t 
 }  // namespace
 
 std::expected<History, InputError> read_history(std::string_view text) {
+  if (is_utf16(text)) return std::unexpected(InputError{.line = 1, .what = kUtf16Refusal});
+  if (text.starts_with(kUtf8Mark)) text.remove_prefix(kUtf8Mark.size());
   const InputError none{.line = 1, .what = "expected events of clients, found none"};
   const std::size_t begin = text.find_first_not_of(" \t\r\n,");
   if (begin == std::string_view::npos) return std::unexpected(none);

@@ -162,6 +162,8 @@ std::string word_text(std::string_view word) {
 
 /// Seconds with three digits, or with six if the time is not a whole millisecond.
 std::string time_text(Instant at) {
+  // A history without times has the numbers of its lines there.
+  if (at.value > 0 && at.value < 1'000'000) return "time " + std::to_string(at.value);
   const bool is_whole = at.value % 1'000'000 == 0;
   const i64 unit = is_whole ? 1'000'000 : 1000;
   const i64 per_second = 1'000'000'000 / unit;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include "sim/encoding.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -23,11 +24,7 @@ std::size_t character_size(std::string_view text) {
 }
 
 std::optional<ParseError> wrong_encoding(std::string_view file) {
-  const bool has_mark = file.starts_with("\xff\xfe") || file.starts_with("\xfe\xff");
-  const bool has_zeros = file.size() > 1 && (file[0] == '\0') != (file[1] == '\0');
-  if (has_mark || has_zeros) {
-    return ParseError{.path = {}, .text = "the file is in UTF-16: save it as UTF-8"};
-  }
+  if (is_utf16(file)) return ParseError{.path = {}, .text = kUtf16Refusal};
   u32 line = 1;
   for (std::string_view rest = file; !rest.empty();) {
     const std::size_t size = character_size(rest);

@@ -312,4 +312,10 @@ TEST_CASE("a hundred thousand brackets are refused without recursion") {
   CHECK(verdict_of(tags) == "1: expected at most 64 nested brackets");
 }
 
+TEST_CASE("a history may begin with a byte order mark, and UTF-16 is named") {
+  const std::string events = "{:process 0 :type :invoke :f :write :value 1}\r\n";
+  CHECK(verdict_of("\xef\xbb\xbf" + events) == "linearizable");
+  CHECK(verdict_of("\xff\xfe" + events) == "1: the file is in UTF-16: save it as UTF-8");
+}
+
 }  // namespace snowflk::sim
