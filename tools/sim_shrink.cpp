@@ -105,8 +105,8 @@ Exit tell(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs
 /// Shrinks the schedule, and then again in the form that the file will have. There a wait counts
 /// from the step before it, and a message is named by its place among those that wait, so other
 /// steps may be needless.
-Shrunk smallest(const Recording& recording, const Failure& failure,
-                sim::search::ShrinkOptions options, Effort& effort) {
+Shrunk in_both_forms(const Recording& recording, const Failure& failure,
+                     sim::search::ShrinkOptions& options, Effort& effort) {
   Shrunk shrunk = sim::search::shrink(recording, failure, options, effort);
   std::size_t before = SIZE_MAX;
   while (shrunk.recording.scenario.script.size() < before) {
@@ -117,6 +117,23 @@ Shrunk smallest(const Recording& recording, const Failure& failure,
     if (effort.stopped()) return shrunk;
     shrunk = sim::search::shrink(written, failure, options, effort);
   }
+  options.runs_max -= std::min(options.runs_max, shrunk.runs);
+  return shrunk;
+}
+
+/// Starts again from the result, as the command would from its file, until that gains nothing.
+Shrunk smallest(const Recording& recording, const Failure& failure,
+                sim::search::ShrinkOptions options, Effort& effort) {
+  Shrunk shrunk = in_both_forms(recording, failure, options, effort);
+  while (shrunk.minimal && !effort.stopped()) {
+    const Recording& last = shrunk.recording;
+    const auto anew = sim::search::recorded_before(last.scenario, last.options, failure, effort);
+    if (!anew) break;
+    Shrunk next = in_both_forms(*anew, failure, options, effort);
+    if (next.recording.scenario.script.size() >= last.scenario.script.size()) break;
+    shrunk = std::move(next);
+  }
+  if (effort.stopped()) return shrunk;
   shrunk.recording = sim::search::with_leaders_named(shrunk.recording, effort);
   return shrunk;
 }
@@ -166,6 +183,11 @@ Exit run(const ShrinkArguments& arguments) {
   if (failure.none()) return refuse(fmt::format("{} passes", failed->origin));
   if (failure.kind == sim::ViolationKind::mistake) {
     return refuse(fmt::format("{}: {}", failed->loaded.name, failure.sentence));
+  }
+  if (failure.property == "expectation" || failure.property == "until") {
+    return refuse(
+        fmt::format("{}: no check fails, only what the scenario expects. That cannot be shrunk: {}",
+                    failed->origin, failure.sentence));
   }
   const auto recording = recorded(*failed, failure, effort);
   if (effort.stopped()) return tell_so_far(false);

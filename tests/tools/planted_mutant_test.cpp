@@ -85,8 +85,7 @@ TEST_CASE("if an assertion ends a run, every event before it can be shown") {
 TEST_CASE("sim explain needs every step of a schedule that sim shrink calls minimal") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B50";
-  CHECK(run_program(scratch, mutant, "sim swarm --generator 7 --seeds 2..2 --failures .").exit ==
-        4);
+  CHECK(run_program(scratch, mutant, "sim swarm --seeds 2..2 --failures .").exit == 4);
   // The output is a symbolic link, which stays one.
   scratch.file("target.json", "before");
   std::filesystem::create_symlink("target.json", scratch.path("small.json"));

@@ -96,6 +96,7 @@ TEST_CASE("an event that does not come in time is a violation of liveness") {
   const Scratch scratch;
   scratch.file("never.json", R"({"story": "Cut apart, nobody can lead.", "script": [
     {"cut": ["1<->2", "1<->3", "2<->3"]}, {"until": "leader", "within": "2s"}]})");
+  check_refused(scratch, "sim shrink never.json", "only what the scenario expects");
   const Ran ran = snowflk(scratch, "sim run never.json --failures none");
   CHECK(ran.exit == 4);
   CHECK(
