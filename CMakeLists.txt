@@ -17,6 +17,10 @@ endif()
 # No build type defines NDEBUG, so assertions stay on in release builds.
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g")
+# GCC clears small structs with "rep stos", which is slow to start: a twentieth of a simulation.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  add_compile_options(-mstringop-strategy=libcall)
+endif()
 
 if(SNOWFLK_SANITIZE)
   add_compile_options(-fsanitize=${SNOWFLK_SANITIZE} -fno-sanitize-recover=all

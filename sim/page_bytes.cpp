@@ -16,22 +16,16 @@ static_assert(kWordsPerSector == 64);  // so that a sector's map is one number
 
 u64 words_of(const std::byte* sector) {
   u64 map = 0;
-  for (unsigned word = 0; word < kWordsPerSector; ++word) {
-    u64 value = 0;
-    std::memcpy(&value, sector + word * kWordBytes, kWordBytes);
-    map |= u64{value != 0} << word;
+#pragma GCC unroll 8
+  for (unsigned word = kWordsPerSector; word > 0; --word) {
+    map = 2 * map + u64{load_le64(sector + (word - 1) * kWordBytes) != 0};
   }
   return map;
 }
 
 bool blank(const std::byte* sector) {
-  u64 any = 0;
-  for (unsigned word = 0; word < kWordsPerSector; ++word) {
-    u64 value = 0;
-    std::memcpy(&value, sector + word * kWordBytes, kWordBytes);
-    any |= value;
-  }
-  return any == 0;
+  static constexpr std::array<std::byte, kSectorBytes> kZeros{};
+  return std::memcmp(sector, kZeros.data(), kSectorBytes) == 0;
 }
 
 /// Copies the stored words of a sector from `row` to their places. Returns where they end in `row`.
@@ -70,6 +64,10 @@ PageBytes::PageBytes(Bytes bytes) {
   std::byte* to = packed.get() + sizeof map;
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
     const std::byte* at = bytes.data() + sector * kSectorBytes;
+    if (map.of_sector[sector] == UINT64_MAX) {
+      to = std::copy_n(at, kSectorBytes, to);
+      continue;
+    }
     for (u64 left = map.of_sector[sector]; left != 0; left &= left - 1) {
       const auto word = static_cast<unsigned>(std::countr_zero(left));
       std::memcpy(to, at + word * kWordBytes, kWordBytes);

@@ -36,9 +36,9 @@ class Prng {
   /// Uniform in [0, bound). REQUIRES: bound > 0. Unbiased: draws below 2^64 mod bound are rejected.
   constexpr u64 below(u64 bound) {
     SNOWFLK_ASSERT(bound > 0);
-    const u64 uneven = (0 - bound) % bound;  // 2^64 mod bound
     u64 draw = next();
-    while (draw < uneven) draw = next();
+    // Draws below 2^64 mod bound are rejected. The first test spares most of them the division.
+    while (draw < bound && draw < (0 - bound) % bound) draw = next();
     return draw % bound;
   }
 

@@ -84,7 +84,7 @@ void KeydirTable::add(u64 hash, Bytes key, u64 value) {
   u64 number = 2 * key.size();
   for (; number >= 0x80; number >>= 7) *end++ = static_cast<std::byte>(number | 0x80);
   *end++ = static_cast<std::byte>(number);
-  used_ = static_cast<u64>(std::ranges::copy(key, end).out - arena_.data());
+  used_ = static_cast<u64>(std::copy_n(key.data(), key.size(), end) - arena_.data());
 }
 
 std::optional<u64> KeydirTable::erase(u64 hash, Bytes key) {

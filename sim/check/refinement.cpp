@@ -48,12 +48,9 @@ KeyEvents key_events_of(const StepView& view) {
   return events;
 }
 
-/// An entry of `run` that has another term in `log`. It is enough to compare both ends: a node's
-/// log asserts that terms never decrease along it.
-std::optional<LogIndex> other_in_run(const raft::Log& log, const TermRuns::Run& run) {
-  if (!log.contains(run.first, run.term)) return run.first;
-  if (!log.contains(run.last, run.term)) return run.last;
-  return std::nullopt;
+/// It is enough to compare both ends: a node's log asserts that terms never decrease along it.
+inline bool has_run(const raft::Log& log, const TermRuns::Run& run) {
+  return log.contains(run.first, run.term) && log.contains(run.last, run.term);
 }
 
 /// Reads one step of one server as actions.
@@ -291,8 +288,9 @@ void Reading::compare() {
   constexpr std::size_t kRunsCompared = 8;
   const auto runs = server_.runs();
   for (const TermRuns::Run& run : runs.last(std::min(kRunsCompared, runs.size()))) {
-    if (const auto index = other_in_run(*view_.log, run)) {
-      return object("has entry " + number(*index) + " with a wrong term, which should be " +
+    if (!has_run(*view_.log, run)) {
+      const LogIndex index = view_.log->contains(run.first, run.term) ? run.last : run.first;
+      return object("has entry " + number(index) + " with a wrong term, which should be " +
                     number(run.term));
     }
   }
@@ -338,7 +336,7 @@ bool has_its_runs(const raft::Log& log, std::span<const TermRuns::Run> runs, std
   constexpr std::size_t kRunsAStep = 4;
   for (std::size_t i = 0; i < std::min(kRunsAStep, runs.size()); ++i) {
     if (next >= runs.size()) next = 0;
-    if (other_in_run(log, runs[next])) return false;
+    if (!has_run(log, runs[next])) return false;
     next += 1;
   }
   return true;
