@@ -161,6 +161,13 @@ void quit(Call& call) {
 }
 
 void merge(Call& call) {
+  const NodeStatus& node = call.server.node;
+  if (!node.running) {
+    return answer_error(call, "ERR this node cannot merge while it is " + std::string{node.phase});
+  }
+  if (node.version < wire::kSinceOf<wire::InstallSnapshot>) {
+    return answer_error(call, "ERR nodes merge only after all members are upgraded");
+  }
   call.merges = true;
   wire::append_simple(call.out, "Background append only file rewriting started");
 }

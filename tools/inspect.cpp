@@ -2,10 +2,13 @@
 //
 // Uses the node's own recovery and classification, so it prints what a start would decide. It
 // writes nothing. The directory of a running node may change while it is read.
+#include <filesystem>
 #include <memory>
 
 #include <CLI/CLI.hpp>
 
+#include "core/bitcask/directory_ids.hpp"
+#include "real/file_table.hpp"
 #include "tools/commands.hpp"
 #include "tools/inspect_report.hpp"
 #include "tools/output.hpp"
@@ -38,6 +41,20 @@ Exit exit_of(const Recovery& recovery) {
   return Exit::environment;
 }
 
+/// Says what keeps a node out of its cluster, even if all data are intact.
+void warn_of_membership(DataDirectory& directory, const bitcask::Meta& meta) {
+  std::error_code error;
+  if (std::filesystem::exists(directory.path() + "/" + real::kBackupMark, error)) {
+    return complain("this is a backup: a node starts only on what snowflk restore makes of it");
+  }
+  if (!meta.has_ids || meta.term == Term{}) return;
+  for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
+    const auto bytes = directory.read({bitcask::FileKind::ids, number}, 0, bitcask::kIdsFileBytes);
+    if (bytes && bitcask::decode_ids(*bytes)) return;
+  }
+  complain("no file ids.* is intact: the other members will not recognise this directory");
+}
+
 Exit run(const InspectArguments& arguments) {
   auto directory = DataDirectory::open(arguments.directory);
   if (!directory) return refuse(directory.error());
@@ -48,6 +65,7 @@ Exit run(const InspectArguments& arguments) {
   RecordsWanted wanted = arguments.verify ? RecordsWanted::damaged : RecordsWanted::none;
   if (arguments.records) wanted = RecordsWanted::all;
   const SnapshotReport snapshot = judge_snapshot(manifest, *directory, wanted);
+  warn_of_membership(*directory, recovery.meta());
   Output out;
   out.line(arguments.json ? inspect_as_json(recovery, judgement, snapshot)
                           : inspect_as_text(recovery, judgement, snapshot));

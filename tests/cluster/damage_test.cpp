@@ -77,6 +77,11 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
             .err.contains("is a backup"));
   CHECK(
       testing::snowflk(scratch, "inspect --records a").out.contains(R"(rule=intact key="old\n")"));
+  CHECK(testing::snowflk(scratch, "inspect a").err.contains("this is a backup"));
+  CHECK(testing::snowflk(scratch, "inspect " + source.data).err.empty());
+  for (const char* ids : {"/ids.0", "/ids.1"}) std::filesystem::remove(source.data + ids);
+  CHECK(
+      testing::snowflk(scratch, "inspect " + source.data).err.contains("no file ids.* is intact"));
   spoil(scratch.path("a"), "precious");
   const auto verified = testing::snowflk(scratch, "inspect --verify --json a");
   CHECK(verified.exit == 3);

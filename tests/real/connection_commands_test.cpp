@@ -267,4 +267,15 @@ TEST_CASE("RESET restores the defaults of a session") {
   CHECK(desk.raw("CLIENT GETNAME") == "$-1\r\n");
 }
 
+TEST_CASE("a node that cannot merge says why") {
+  Desk desk;
+  desk.node.version = 3;
+  CHECK(desk.text("BGREWRITEAOF") == "ERR nodes merge only after all members are upgraded");
+  desk.node.version = 4;
+  CHECK(desk.raw("BGREWRITEAOF").starts_with("+Background"));
+  desk.node.running = false;
+  desk.node.phase = "refusing";
+  CHECK(desk.text("BGREWRITEAOF") == "ERR this node cannot merge while it is refusing");
+}
+
 }  // namespace snowflk::real
