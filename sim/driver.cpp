@@ -22,6 +22,7 @@ void WorldDriver::record(std::span<const node::Event> events) {
 void WorldDriver::perform(const bitcask::DiskOp& op) {
   if (dead()) return;
   if (!world_.violation_) world_.violation_ = metadata_in_turn(seat_, op);
+  if (!world_.violation_) world_.violation_ = id_stored_twice(seat_, op);
   if (!world_.violation_) world_.violation_ = patch_restores(seat_, op);
   seat_.disk.issue(op, world_.schedule_, seat_.starts, world_.current());
 }

@@ -18,7 +18,7 @@ bool ask_to_replace(const World& world, Hands hands, NodeId node, u64 directory)
   const std::string shown = std::to_string(directory);
   for (const NodeId other : world.nodes()) {
     const bool serves = world.is_up(other) && world.node(other).phase() == node::Phase::running;
-    if (other == node || !serves || world.is_paused(other)) continue;
+    if (other == node || !serves || world.is_paused(other) || world.is_left_out(other)) continue;
     const std::array<std::string_view, 3> words{"RAFT.REPLACE", member, shown};
     hands.propose(other, words, kPatience);
     return true;

@@ -232,6 +232,59 @@ void fill_disks(Prng prng, WorldOptions& options) {
   options.node.compacts = options.node.reserves = true;
 }
 
+/// Snapshots fill many files, so that crashes and changes of the leader come in the middle of them.
+/// Some hints read as blank.
+void install_in_pieces(Prng prng, WorldOptions& options) {
+  leave_behind(prng, options);
+  FaultOptions& faults = options.faults;
+  options.nodes = 3;
+  options.chaos = seconds(8);
+  options.network.delay_min = options.network.delay_mean =
+      octaves(prng, milliseconds(1), milliseconds(6));
+  options.workload = {.clients = 6, .operations = 700, .think_mean = milliseconds(20)};
+  options.workload.keys = static_cast<u32>(octaves(prng, 60, 240));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 3'000, 8'000));
+  faults.process_crash_every = octaves(prng, seconds(2), seconds(8));
+  faults.down_mean = octaves(prng, milliseconds(100), seconds(1));
+  faults.relapse_mean = octaves(prng, milliseconds(200), milliseconds(800));
+  faults.kind_loss_every = maybe_every(prng, milliseconds(200), seconds(1));
+  faults.rot_nodes_max = 1;
+  faults.stale_read_every = maybe_every(prng, milliseconds(100), milliseconds(800));
+  options.node.repairs = true;
+}
+
+/// Many entries are larger than the segment that was made in advance. Answers of followers get
+/// lost, so they have more than their leader knows.
+void outgrow_segments(Prng prng, WorldOptions& options) {
+  options.nodes = 3;
+  options.chaos = seconds(3);
+  options.faults.one_way_every = octaves(prng, milliseconds(200), seconds(1));
+  options.faults.kind_loss_every = octaves(prng, milliseconds(100), milliseconds(400));
+  options.network.delay_min = options.network.delay_mean = microseconds(500);
+  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+  options.workload = {.clients = 2, .operations = 50, .think_mean = milliseconds(80)};
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 30'000, 59'000));
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = 16 << 10;
+  options.node.compacts = true;
+}
+
+/// Damaged nodes ask for a snapshot while leaders of several terms are in office.
+void rebuild_among_leaders(Prng prng, WorldOptions& options) {
+  options.nodes = 5;
+  damage_often(prng, options);
+  FaultOptions& faults = options.faults;
+  faults.stale_read_every = octaves(prng, milliseconds(100), milliseconds(400));
+  faults.coup_every = octaves(prng, milliseconds(500), seconds(2));
+  faults.one_way_every = octaves(prng, milliseconds(200), seconds(1));
+  faults.kind_loss_every = octaves(prng, milliseconds(100), milliseconds(400));
+  options.node.check_quorum = options.node.leader_stickiness = false;
+  options.workload.operations = 200;
+  options.workload.value_bytes = 200;
+}
+
+/// Each kind has one seed of so many.
+constexpr u64 kSeedsPerKind = 48;
 constexpr std::array kKinds{&restart_one_by_one,
                             &misdirect_reads,
                             &fail_reads,
@@ -243,7 +296,10 @@ constexpr std::array kKinds{&restart_one_by_one,
                             &mix_versions,
                             &leave_behind,
                             &damage_often,
-                            &fill_disks};
+                            &fill_disks,
+                            &install_in_pieces,
+                            &outgrow_segments,
+                            &rebuild_among_leaders};
 
 }  // namespace
 
@@ -264,7 +320,7 @@ WorldOptions calmed(WorldOptions options) {
 
 std::optional<std::size_t> kind_of(u64 seed, u32 nodes) {
   Prng prng = stream_of(seed, 0, Stream::swarm_kind);
-  const u64 kind = prng.below(kKinds.size() * 4);
+  const u64 kind = prng.below(kSeedsPerKind);
   if (kind >= kKinds.size() || nodes < 3) return std::nullopt;
   return kind;
 }

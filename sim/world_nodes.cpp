@@ -116,6 +116,7 @@ void World::read_ids(const Seat& at) {
   if (first_version(options_) < 0) {
     // The cluster was made by an earlier version, so each learns the others' ids.
     known.early = true;
+    known.generation = 3;  // Both files count as written.
     for (std::size_t other = 0; other < known.ids.size(); ++other) {
       if (other != place) known.ids[other] = 0;
     }

@@ -65,7 +65,8 @@ void add_merge_files(CLI::App& root, Action& action) {
   const auto at = std::make_shared<std::string>("127.0.0.1:6379");
   command.add_option("--at", *at, "The node's address for clients")->capture_default_str();
   command.footer(
-      "Nodes merge by themselves what is half dead. This merges files that are an eighth dead. The "
+      "Nodes merge by themselves at twice the live data. This merges files that are an eighth "
+      "dead. The "
       "node serves meanwhile. Redis clients say BGREWRITEAOF.");
   command.callback([at, &action] { action = [at] { return run(*at); }; });
 }

@@ -6,6 +6,7 @@
 
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
+#include "core/bitcask/disk.hpp"
 #include "core/bitcask/record.hpp"
 
 namespace snowflk::bitcask {
@@ -34,7 +35,10 @@ struct Recovered {
   LogIndex floor;                       // entries up to here were compacted
   std::vector<RecoveredEntry> entries;  // those after it
   std::vector<DerivedDurable> derived;  // ascending by (index, sub), without duplicates
-  SNOWFLK_STATE(term, vote, incarnation, has_ids, commit, floor, entries, derived);
+  /// Merged files and hints that the manifest does not list, ascending. The node discards them, or
+  /// goes on with an install.
+  std::vector<FoundFile> unlisted;
+  SNOWFLK_STATE(term, vote, incarnation, has_ids, commit, floor, entries, derived, unlisted);
 };
 
 /// How bytes that were read differ from what was written.

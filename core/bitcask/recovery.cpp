@@ -233,8 +233,9 @@ void Recovery::after_manifest(Output out) {
     row.bytes = size_of({FileKind::segment, row.segment}).value_or(0);
   }
   if (const auto missing = missing_file()) {
-    return refuse(*missing, rules::kSegmentMissing, "the manifest lists it, but it is missing",
-                  out);
+    const char* what = found(*missing) ? "the manifest lists it with another size"
+                                       : "the manifest lists it, but it is missing";
+    return refuse(*missing, rules::kSegmentMissing, what, out);
   }
   step_ = RecoveryStep::segments;
   current_ = 0;

@@ -73,7 +73,9 @@ class Recovery {
   [[nodiscard]] u64 next_segment() const { return next_segment_; }
   /// Segments that hold nothing that counts.
   [[nodiscard]] const std::vector<u64>& useless() const { return useless_; }
-  /// Files that neither the metadata nor the manifest names.
+  /// Merged files and hints that the manifest does not list, ascending.
+  [[nodiscard]] std::vector<FoundFile> unlisted_of_snapshots() const;
+  /// Other files that neither the metadata nor the manifest names.
   [[nodiscard]] const std::vector<FileId>& stale() const { return stale_; }
   [[nodiscard]] bool found(FileId file) const { return size_of(file).has_value(); }
 

@@ -116,12 +116,19 @@ void Recovery::note_stale() {
     const bool manifest = found.file.kind == FileKind::manifest;
     if (manifest && found.file.number != meta_.manifest) stale_.push_back(found.file);
     if (found.file.kind == FileKind::manifest_new) stale_.push_back(found.file);
+  }
+}
+
+std::vector<FoundFile> Recovery::unlisted_of_snapshots() const {
+  std::vector<FoundFile> unlisted;
+  for (const FoundFile& found : files_) {
     const bool listed = found.file.kind == FileKind::merged ? is_in(manifest_.merged, found.file)
                                                             : is_in(manifest_.hints, found.file);
     const bool of_snapshot =
         found.file.kind == FileKind::merged || found.file.kind == FileKind::hint;
-    if (of_snapshot && !listed) stale_.push_back(found.file);
+    if (of_snapshot && !listed) unlisted.push_back(found);
   }
+  return unlisted;
 }
 
 // Reads the payloads of the tail's batches into buffer_, in the order of sources.

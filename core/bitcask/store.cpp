@@ -163,7 +163,8 @@ void Store::begin_incarnation(Output out) {
                          .commit = std::max(snapshot, LogIndex{judgement.commit}),
                          .floor = log.floor,
                          .entries = std::move(log.entries),
-                         .derived = std::move(log.derived)};
+                         .derived = std::move(log.derived),
+                         .unlisted = recovery_.unlisted_of_snapshots()};
   rotation_.start(std::move(recovery_.manifest()), recovery_.next_segment());
   for (const u64 segment : recovery_.useless()) rotation_.doom(segment);
   rotation_.forget_doomed(
@@ -354,13 +355,9 @@ void Store::add_derived(LogIndex index, u32 sub, Bytes key, Bytes value) {
 }
 
 u64 Store::durable_ticket() const {
-  u64 first = UINT64_MAX;
-  const u64 waiting[] = {writer_.flight().first_ticket, writer_.gather().first_ticket(),
-                         meta_.first_waiting_ticket()};
-  for (const u64 ticket : waiting) {
-    if (ticket != 0) first = std::min(first, ticket);
-  }
-  return first == UINT64_MAX ? ticket_ : first - 1;
+  // Where nothing waits, the first ticket is 0, and the one before it wraps to the largest number.
+  return std::min(std::min(ticket_, writer_.flight().first_ticket - 1),
+                  std::min(writer_.gather().first_ticket() - 1, meta_.first_waiting_ticket() - 1));
 }
 
 }  // namespace snowflk::bitcask

@@ -15,6 +15,7 @@ const Recovered& Store::recovered() const {
 void Store::forget_recovered() {
   recovered_.entries = {};
   recovered_.derived = {};
+  recovered_.unlisted = {};
 }
 
 bool Store::can_append(u64 bytes) const {
@@ -55,7 +56,7 @@ std::expected<void, ReadFault> Store::check_payload(LogIndex index, Bytes read,
   const EntryPlace& place = entries_.at(index);
   SNOWFLK_ASSERT(payload.size() == place.size);
   if (read.size() < place.size) return std::unexpected(ReadFault::too_short);
-  std::ranges::copy(read.first(place.size), payload.begin());
+  std::copy_n(read.data(), place.size, payload.data());  // GCC 12's ranges::copy goes byte by byte.
   mask_payload(payload, place.segment(), place.offset());
   if (crc32c(payload) != place.crc) return std::unexpected(ReadFault::checksum);
   return {};

@@ -7,6 +7,18 @@
 namespace snowflk::bitcask {
 namespace {
 
+/// Whether the batch follows the one before it, or is followed by the next. If not, the disk may
+/// show a batch of another place here, and a patch would overwrite the right one.
+bool is_in_place(const SegmentScan& scan, std::size_t at) {
+  const auto follows = [&](std::size_t later) {
+    const Piece& first = scan.pieces[later - 1];
+    const Piece& second = scan.pieces[later];
+    return first.headed() && second.headed() && first.header.sequence + 1 == second.header.sequence;
+  };
+  if (at > 0) return follows(at);
+  return std::ranges::count_if(scan.pieces, &Piece::headed) == 1 || follows(1);
+}
+
 std::vector<BatchExtent> extents_of(const Recovery& recovery) {
   std::vector<BatchExtent> batches;
   for (const JudgedPiece& judged : recovery.judgement().pieces) {
@@ -20,7 +32,7 @@ std::vector<BatchExtent> extents_of(const Recovery& recovery) {
                        .seed = segment_seed(scan.header),
                        .first = {piece.header.first_index},
                        .count = piece.header.count,
-                       .damaged = damaged});
+                       .damaged = damaged && is_in_place(scan, judged.piece)});
   }
   return batches;
 }

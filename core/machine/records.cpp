@@ -45,15 +45,21 @@ std::optional<Bytes> Records::value_of(Bytes key, const Operands& operands) cons
   return value;
 }
 
+/// `slot`: what a key had before. Returns whether it had one.
+bool Records::count_dead(std::optional<u64> slot) {
+  if (slot && is_placed(*slot)) dead_bytes_ += bitcask::RecordLocation::unpack(*slot).length;
+  return slot.has_value();
+}
+
 void Records::put(Bytes key, Bytes value, bitcask::RecordLocation location) {
-  keydir_.put(key, location.pack());
+  count_dead(keydir_.put(key, location.pack()));
   if (tracks_) note(key, location.pack());
   cache_.put(location, value);
 }
 
 Derived Records::put_computed(LogIndex index, Bytes key, Bytes value) {
   const u64 handle = pending_.add(index, 0, key, value);
-  keydir_.put(key, kComputed | handle);
+  count_dead(keydir_.put(key, kComputed | handle));
   if (tracks_) note(key, kComputed | handle);
   return Derived{
       .index = index, .sub = 0, .key = pending_.key(handle), .value = pending_.value(handle)};
@@ -74,7 +80,7 @@ void Records::derived_durable(LogIndex index, u32 sub, bitcask::RecordLocation l
 }
 
 bool Records::erase(Bytes key) {
-  const bool existed = keydir_.erase(key).has_value();
+  const bool existed = count_dead(keydir_.erase(key));
   if (existed && tracks_) note(key, kErased);
   return existed;
 }
@@ -90,7 +96,7 @@ void BulkPuts::flush() {
   records_.keydir_.prefetch(keys);
   records_.changes_.prefetch(keys);
   for (std::size_t at = 0; at < keys.size(); ++at) {
-    records_.keydir_.put(keys[at], places_[at]);
+    records_.count_dead(records_.keydir_.put(keys[at], places_[at]));
     if (records_.tracks_) records_.note(keys[at], places_[at]);
   }
 }

@@ -98,6 +98,9 @@ class Records {
   [[nodiscard]] const PendingDerived& pending() const { return pending_; }
   [[nodiscard]] const ValueCache& cache() const { return cache_; }
 
+  /// The bytes of all records that were overwritten or deleted so far.
+  [[nodiscard]] u64 dead_bytes() const { return dead_bytes_; }
+
   /// Calls visit(Bytes key, Found) for each key, in the keydir's order. For checks.
   template <class Visit>
   void for_each(Visit&& visit) const {
@@ -108,6 +111,7 @@ class Records {
   friend class BulkPuts;
   [[nodiscard]] Found resolve(u64 slot) const;
   void note(Bytes key, u64 slot);
+  bool count_dead(std::optional<u64> slot);
 
   bitcask::Keydir keydir_;
   ValueCache cache_;
@@ -117,8 +121,9 @@ class Records {
   u64 changes_computed_ = 0;  // of them, values that are not on disk yet
   bitcask::Keydir frozen_;    // what changes_ was then
   u64 frozen_computed_ = 0;
+  u64 dead_bytes_ = 0;
   SNOWFLK_STATE(keydir_, cache_, pending_, tracks_, changes_, changes_computed_, frozen_,
-                frozen_computed_);
+                frozen_computed_, dead_bytes_);
 };
 
 /// Takes the many keys of one command, in groups. Their values stay out of the cache: they would

@@ -80,8 +80,10 @@ void Node::start(const Now& now, Effects& effects) {
   }
   // The version may have come with a snapshot, or a crash came before the metadata said so.
   store_.need_format(meta_format_of(versions_.begun_by(store_.last_index()).second));
+  checkpoint_search_.begin(recovered.unlisted);
   store_.forget_recovered();
   seen_snapshots_ = store_.snapshots();
+  expect_repairs(now.monotonic);
   pause_scrub(now.monotonic);
   phase_ = Phase::running;
   introduce_to_all(effects);

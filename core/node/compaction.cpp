@@ -14,6 +14,8 @@ constexpr std::size_t kSegmentsMin = 2;
 constexpr u64 kEntriesMax = 1ULL << 18;
 /// Sealed segments that stay in the log for followers that are a little behind.
 constexpr std::size_t kSegmentsForFollowers = 1;
+/// The same while peers may ask for repairs. Each start seals a segment.
+constexpr std::size_t kSegmentsForRepairs = 3;
 /// A follower that lacks more than so many sealed segments gets a snapshot.
 constexpr std::size_t kSegmentsForOne = 8;
 /// Keys that have changed since the last snapshot: what is noted of them takes memory.
@@ -84,10 +86,12 @@ Snapshots::Kept Node::kept_of_log(Instant now) const {
   if (options_.voters.size() == 1) return {.after = applier_.applied()};
   Snapshots::Kept kept{.after = applier_.applied(),
                        .segments = is_full() ? 0 : kSegmentsForFollowers};
-  if (snapshot_sender_.active()) kept.after = std::min(kept.after, snapshot_sender_.index());
-  if (raft_->role() != raft::Role::leader || store_.sealed_segments() > kSegmentsForOne) {
-    return kept;
+  if (now < expects_repairs_until_ && !is_full() && told_ == Told::nothing) {
+    kept.segments = kSegmentsForRepairs;
   }
+  if (snapshot_sender_.active()) kept.after = std::min(kept.after, snapshot_sender_.index());
+  const bool is_long = store_.sealed_segments() > kSegmentsForOne + helped_segments_;
+  if (raft_->role() != raft::Role::leader || is_long) return kept;
   for (const NodeId voter : options_.voters) {
     const raft::Progress& progress = raft_->progress(voter);
     const bool answers = now - progress.last_contact < options_.election_timeout_max * 2;
@@ -108,6 +112,12 @@ void Node::compact(const Now& now, Effects& effects) {
   if (!compacts()) return;
   const bitcask::Output out = store_output();
   machine::Records& records = applier_.replica().records();
+  if (expects_repairs_until_ == kNever && !raft_->leader().nobody()) expect_repairs(now.monotonic);
+  // The log grows during an install. Without it, the follower would need one snapshot after
+  // another.
+  if (snapshot_sender_.active() || store_.sealed_segments() < helped_segments_) {
+    helped_segments_ = store_.sealed_segments();
+  }
   const Snapshots::Kept kept = kept_of_log(now.monotonic);
   const u64 room = is_full() ? reserve_.bytes() : UINT64_MAX;
   if (snapshot_is_due(kept) && store_.can_edit()) snapshots_.begin(records, store_, room / 16);
@@ -126,11 +136,13 @@ void Node::compact(const Now& now, Effects& effects) {
              merges_.ready().empty()) {
     told_ = Told::nothing;  // The last merge has found nothing to do.
   }
-  if (idle && merged_after_ != store_.snapshots()) {
+  // Deletions take too little of the log to cause a snapshot.
+  const bool has_garbage = store_.is_quiet() && merges_.is_outdated(records);
+  if (idle && (merged_after_ != store_.snapshots() || has_garbage)) {
     merged_after_ = store_.snapshots();
-    merges_.begin(store_, told_ == Told::merge || is_full(), room / 4 * 3);
+    merges_.begin(records, store_, told_ == Told::merge || is_full(), room / 4 * 3);
   }
-  compacts_on_ = merges_.go_on(records, store_, out) || compacts_on_;
+  compacts_on_ = merges_.go_on(now.monotonic, records, store_, out) || compacts_on_;
   if (store_.snapshots() == seen_snapshots_) return;
   seen_snapshots_ = store_.snapshots();
   raft_->compact(store_.floor());

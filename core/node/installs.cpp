@@ -41,7 +41,7 @@ void Node::send_snapshot(const Now& now, Effects& effects) {
     if (next == voters.end()) next = std::find_if(voters.begin(), after, waits);
     if (next != voters.end() && waits(*next)) {
       last_helped_ = *next;
-      snapshot_sender_.begin(*next, now.monotonic, store_);
+      snapshot_sender_.begin(*next, roster_.own(), now.monotonic, store_);
     }
   }
   if (!snapshot_sender_.active()) return;
@@ -108,6 +108,7 @@ void Node::on_snapshot_part(const Now&, NodeId from, const wire::InstallSnapshot
 }
 
 void Node::take_part(NodeId from, const wire::InstallSnapshot& message) {
+  if (checkpoint_search_.active()) return;  // The leader sends it again.
   snapshot_receiver_.take(from, message.last_included_index, message.last_included_term,
                           {.number = message.part, .done = message.done, .data = message.data},
                           store_);
@@ -121,6 +122,10 @@ bool Node::has_entry(LogIndex index, Term term) const {
 }
 
 void Node::take_snapshot(const Now& now, Effects& effects) {
+  if (checkpoint_search_.active()) {
+    const auto found = checkpoint_search_.go_on(store_, store_output());
+    if (found) snapshot_receiver_.resume(*found);
+  }
   if (!snapshot_receiver_.active()) return;
   const bool useless = raft_ && has_entry(snapshot_receiver_.index(), snapshot_receiver_.term());
   if (useless && snapshot_receiver_.can_drop()) return snapshot_receiver_.drop(store_);

@@ -55,7 +55,7 @@ void Node::store_ids() {
 
 void Node::on_ids_durable(const Now& now, Effects& effects) {
   roster_.written();
-  store_.set_has_ids();
+  if (roster_.has_stored_id()) store_.set_has_ids();
   const bool waited = phase_ == Phase::waiting;
   follow_store(now, effects);
   if (waited && phase_ == Phase::running) return;  // It has introduced itself as it started.

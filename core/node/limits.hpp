@@ -40,4 +40,7 @@ inline constexpr u32 kWrongReadingsMin = 2;
 static_assert(machine::kCommandBytesMax <= wire::kEntryBytesMax);
 static_assert(wire::kEntryBytesMax <= bitcask::kBatchBytesMax);
 
+/// For so many of the longest election timeouts a node expects that a peer asks for a repair.
+inline constexpr i64 kRepairWaitTimeouts = 4;
+
 }  // namespace snowflk::limits

@@ -11,22 +11,21 @@ namespace snowflk::node {
 namespace {
 
 constexpr unsigned kTablesPerStep = 4;
-/// Of one merge: what it keeps in memory is bounded.
-constexpr std::size_t kMovesMax = 1U << 19;
-constexpr u64 kLiveBytesMax = 64ULL << 20;
 constexpr std::size_t kMovesAtOnce = 1024;
-
-/// The size of a new file for so many bytes of records.
-u64 merged_bytes(u64 records) {
-  return bitcask::align_up(bitcask::kMergedHeaderBytes + records, bitcask::kBlockBytes);
-}
+/// A merge writes at most 125 MB a second. It makes up for a short delay, such as a late timer.
+constexpr Duration kTimePerByte{8};
+constexpr Duration kDelayMax = milliseconds(10);
 
 }  // namespace
 
-void Merges::begin(const bitcask::Store& store, bool thorough, u64 room) {
+void Merges::begin(const machine::Records& records, const bitcask::Store& store, bool thorough,
+                   u64 room) {
   SNOWFLK_ASSERT(step_ == MergeStep::idle);
-  thorough_ = thorough;
-  room_ = room;
+  rules_ = {.thorough = thorough,
+            .room = room,
+            .small_bytes = 16 * store.portion_bytes(),
+            .next_number = store.next_number()};
+  rules_.small_bytes = std::min(rules_.small_bytes, store.sizes().most / 4);
   uses_.clear();
   const bitcask::Manifest& manifest = store.manifest();
   const auto is_merged = [&](u64 number) {
@@ -40,13 +39,16 @@ void Merges::begin(const bitcask::Store& store, bool thorough, u64 room) {
     const u64 number = file.number | bitcask::kMergedBit;
     if (!is_merged(number)) uses_.push_back({.number = number, .bytes = file.bytes});
   }
-  std::ranges::sort(uses_, {}, &Use::number);
+  std::ranges::sort(uses_, {}, &FileUse::number);
+  // Files of twice the live data stay below three times, until a sixth of their bytes has died.
+  outdated_at_ = records.dead_bytes();
+  for (const FileUse& use : uses_) outdated_at_ += use.bytes / 8;
   table_ = 0;
   if (!uses_.empty()) step_ = MergeStep::measuring;
 }
 
-Merges::Use* Merges::use_of(u64 number) {
-  const auto found = std::ranges::lower_bound(uses_, number, {}, &Use::number);
+FileUse* Merges::use_of(u64 number) {
+  const auto found = std::ranges::lower_bound(uses_, number, {}, &FileUse::number);
   return found == uses_.end() || found->number != number ? nullptr : &*found;
 }
 
@@ -54,7 +56,7 @@ void Merges::measure(const bitcask::Keydir& keys) {
   keys.for_each_in(table_, [&](Bytes, u64 slot) {
     if (!machine::Records::is_placed(slot)) return;
     const auto location = bitcask::RecordLocation::unpack(slot);
-    Use* const use = use_of(location.segment);
+    FileUse* const use = use_of(location.segment);
     if (use == nullptr) return;
     use->live += location.length;
     use->records += 1;
@@ -62,39 +64,10 @@ void Merges::measure(const bitcask::Keydir& keys) {
   table_ += 1;
 }
 
-/// Takes the files that give back most, as many as one merge can empty. What is copied takes at
-/// most half of what it took before, or seven eighths, so that merges come to an end.
-void Merges::choose() {
-  const auto gives_back = [&](u64 after, u64 before) {
-    return thorough_ ? 8 * after <= 7 * before : 2 * after <= before;
-  };
-  std::vector<Use*> worth;
-  for (Use& use : uses_) {
-    use.chosen = use.live == 0;
-    if (use.live > 0 && gives_back(use.live, use.bytes)) worth.push_back(&use);
-  }
-  std::ranges::sort(worth, {}, [](const Use* use) { return std::pair{use->live, use->number}; });
-  u64 bytes = 0;
-  u64 live = 0;
-  u64 records = 0;
-  std::size_t chosen = 0;
-  for (; chosen < worth.size(); ++chosen) {
-    const Use& use = *worth[chosen];
-    const bool fits = live + use.live <= kLiveBytesMax && records + use.records <= kMovesMax;
-    if ((chosen != 0 && !fits) || live + use.live > room_) break;
-    bytes += use.bytes;
-    live += use.live;
-    records += use.records;
-  }
-  if (!gives_back(merged_bytes(live), bytes)) return;
-  for (std::size_t at = 0; at < chosen; ++at) worth[at]->chosen = true;
-  moves_.reserve(std::min<u64>(records, kMovesMax));
-}
-
 void Merges::mark(const bitcask::Keydir& keys) {
   keys.for_each_in(table_, [&](Bytes, u64 slot) {
-    if (!machine::Records::is_placed(slot) || moves_.size() >= kMovesMax) return;
-    const Use* const use = use_of(bitcask::RecordLocation::unpack(slot).segment);
+    if (!machine::Records::is_placed(slot) || moves_.size() >= kMergedRecordsMax) return;
+    const FileUse* const use = use_of(bitcask::RecordLocation::unpack(slot).segment);
     if (use == nullptr || !use->chosen) return;
     moves_.push_back({.from = slot});
     std::ranges::push_heap(moves_, {}, &Move::from);
@@ -111,14 +84,15 @@ bool Merges::sort() {
   return next_ == 0;
 }
 
-bool Merges::go_on(machine::Records& records, bitcask::Store& store, bitcask::Output out) {
+bool Merges::go_on(Instant now, machine::Records& records, bitcask::Store& store,
+                   bitcask::Output out) {
   const bitcask::Keydir& keys = records.keydir();
   switch (step_) {
     case MergeStep::idle: return false;
     case MergeStep::measuring:
       for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) measure(keys);
       if (table_ < keys.tables()) return true;
-      choose();
+      moves_.reserve(std::min(choose_files(uses_, rules_), kMergedRecordsMax));
       table_ = 0;
       moves_.clear();
       keys_.clear();
@@ -129,7 +103,7 @@ bool Merges::go_on(machine::Records& records, bitcask::Store& store, bitcask::Ou
       if (table_ < keys.tables() || !sort()) return true;
       start_copying(store, out);
       return false;
-    case MergeStep::copying: copy(store, out); return false;
+    case MergeStep::copying: copy(now, store, out); return false;
     case MergeStep::checking: return false;
     case MergeStep::moving: return move(records);
   }
@@ -151,7 +125,7 @@ void Merges::start_copying(bitcask::Store& store, bitcask::Output out) {
   step_ = MergeStep::copying;
 }
 
-void Merges::copy(const bitcask::Store& store, bitcask::Output out) {
+void Merges::copy(Instant now, const bitcask::Store& store, bitcask::Output out) {
   if (reading_ || file_.step() == bitcask::FileStep::busy) return;
   if (file_.step() == bitcask::FileStep::full) {
     step_ = MergeStep::idle;  // Another merge begins when it is due again.
@@ -164,6 +138,10 @@ void Merges::copy(const bitcask::Store& store, bitcask::Output out) {
     return ask_back(out);
   }
   if (!portion_.empty()) {
+    pauses_ = now < next_copy_;
+    if (pauses_) return;
+    next_copy_ =
+        std::max(next_copy_, now - kDelayMax) + kTimePerByte * static_cast<i64>(portion_.size());
     written_crc_ = crc32c(portion_, written_crc_);
     file_.write(portion_, out);
   } else if (next_ < moves_.size()) {
@@ -293,8 +271,8 @@ bool Merges::move(machine::Records& records) {
 /// `made`: a file was made. The chosen files that hold no other records are useless.
 void Merges::finish(bool made) {
   if (made) ready_.made.push_back({.number = file_.file().number, .bytes = file_.size()});
-  const bool all = moves_.size() < kMovesMax;
-  for (const Use& use : uses_) {
+  const bool all = moves_.size() < kMergedRecordsMax;
+  for (const FileUse& use : uses_) {
     if (use.chosen && (all || use.live == 0)) ready_.useless.push_back(use.number);
   }
   file_.close();

@@ -1,6 +1,6 @@
 // Merges: copies the records that still count out of files that mostly hold others.
 //
-// A file is worth it when at least half of it is dead. Its live records are those that the keydir
+// merge_choice.hpp says which files are worth it. Their live records are those that the keydir
 // names, so a merge knows records, never commands. They are copied into a new file, which is synced
 // and read back before a key is pointed there. The old file is removed by the next snapshot; until
 // then, a start uses it.
@@ -15,6 +15,7 @@
 #include "core/bitcask/store.hpp"
 #include "core/machine/records.hpp"
 #include "core/node/fetch.hpp"
+#include "core/node/merge_choice.hpp"
 #include "core/node/snapshots.hpp"
 
 namespace snowflk::node {
@@ -45,11 +46,16 @@ class Merges {
   [[nodiscard]] MergeStep step() const { return step_; }
   /// The disk may still read what it writes.
   [[nodiscard]] bool busy() const { return file_.busy(); }
-  /// Looks for files that are worth merging. `thorough`: an eighth of dead records is enough, not
-  /// half. `room`: the most bytes to copy. REQUIRES: step() is idle.
-  void begin(const bitcask::Store& store, bool thorough, u64 room);
+  /// Looks for files that are worth merging; see MergeRules. REQUIRES: step() is idle.
+  void begin(const machine::Records& records, const bitcask::Store& store, bool thorough, u64 room);
+  /// Whether so much has died since begin() that another look is worth it.
+  [[nodiscard]] bool is_outdated(const machine::Records& records) const {
+    return records.dead_bytes() > outdated_at_;
+  }
   /// Does a bounded piece of the work. Returns whether there is more to do at once.
-  bool go_on(machine::Records& records, bitcask::Store& store, bitcask::Output out);
+  bool go_on(Instant now, machine::Records& records, bitcask::Store& store, bitcask::Output out);
+  /// kNever: it waits for nothing but the disk.
+  [[nodiscard]] Instant deadline() const { return pauses_ ? next_copy_ : kNever; }
   /// Takes the result of a disk read. Returns not_asked for a read that belongs to another part.
   Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                   machine::Records& records, bitcask::Store& store, bitcask::Output out);
@@ -66,15 +72,6 @@ class Merges {
   }
 
  private:
-  /// A file with records.
-  struct Use {
-    u64 number = 0;  // as in a RecordLocation
-    u64 bytes = 0;
-    u64 live = 0;
-    u64 records = 0;
-    bool chosen = false;
-    SNOWFLK_STATE(number, bytes, live, records, chosen);
-  };
   struct Move {
     u64 from = 0;  // packed locations
     u64 to = 0;    // 0: not copied
@@ -83,13 +80,12 @@ class Merges {
     SNOWFLK_STATE(from, to, key_at, key_bytes);
   };
 
-  [[nodiscard]] Use* use_of(u64 number);
+  [[nodiscard]] FileUse* use_of(u64 number);
   void measure(const bitcask::Keydir& keys);
-  void choose();
   void mark(const bitcask::Keydir& keys);
   bool sort();
   void start_copying(bitcask::Store& store, bitcask::Output out);
-  void copy(const bitcask::Store& store, bitcask::Output out);
+  void copy(Instant now, const bitcask::Store& store, bitcask::Output out);
   void ask(const bitcask::Store& store, bitcask::Output out);
   Fetched take(Bytes bytes, const bitcask::Keydir& keys, bitcask::Store& store,
                bitcask::Output out);
@@ -102,10 +98,12 @@ class Merges {
   void give_up(bitcask::Store& store);
 
   MergeStep step_ = MergeStep::idle;
-  bool thorough_ = false;
-  u64 room_ = 0;
-  std::vector<Use> uses_;  // ascending by number
-  std::size_t table_ = 0;  // the next one to visit
+  MergeRules rules_;
+  u64 outdated_at_ = UINT64_MAX;  // of Records::dead_bytes()
+  Instant next_copy_{INT64_MIN};  // by the rate limit
+  bool pauses_ = false;           // until then
+  std::vector<FileUse> uses_;     // ascending by number
+  std::size_t table_ = 0;         // the next one to visit
   std::vector<Move> moves_;
   std::vector<std::byte> keys_;  // of moves_
   std::size_t next_ = 0;         // the next of moves_
@@ -119,8 +117,9 @@ class Merges {
   u32 written_crc_ = 0;  // of all bytes written
   u32 read_crc_ = 0;     // of all that were read back
   MergedFiles ready_;
-  SNOWFLK_STATE(step_, thorough_, room_, uses_, table_, moves_, keys_, next_, window_end_, read_,
-                reading_, tries_, rotten_, file_, portion_, written_crc_, read_crc_, ready_);
+  SNOWFLK_STATE(step_, rules_, outdated_at_, next_copy_, pauses_, uses_, table_, moves_, keys_,
+                next_, window_end_, read_, reading_, tries_, rotten_, file_, portion_, written_crc_,
+                read_crc_, ready_);
 };
 
 }  // namespace snowflk::node

@@ -107,6 +107,7 @@ void Node::forget_chores() {
   compacts_on_ = false;
   snapshot_sender_ = SnapshotSender{};
   snapshot_receiver_ = SnapshotReceiver{options_.segment_bytes};
+  checkpoint_search_ = {};
   patcher_ = Patcher{};
   scrub_ = Scrub{};
 }
@@ -201,6 +202,7 @@ void Node::on(const Now& now, const ReadDone& input, Effects& effects) {
   if (const auto copy = copies_.on_read(input.id, input.bytes, store_output())) {
     return send_on_stream(copy->to, copy->reply, effects);
   }
+  checkpoint_search_.on_read(input.id, input.bytes, store_output());
   if (phase_ == Phase::running) {
     on_fetched(input, effects);
   } else if (!patcher_.on_read(input.id, input.bytes, store_output())) {
@@ -301,8 +303,8 @@ Instant Node::deadline() const {
   const Instant stop = std::min(stop_deadline_, hand_over_deadline_);
   return std::min({stop, raft_->deadline(), store, parking_.deadline(), forwards_.deadline(),
                    proposals_.deadline(), reads_.deadline(), snapshots_.deadline(),
-                   snapshot_sender_.deadline(), snapshot_receiver_.deadline(), scrub_.deadline(),
-                   room_deadline()});
+                   merges_.deadline(), snapshot_sender_.deadline(), snapshot_receiver_.deadline(),
+                   scrub_.deadline(), room_deadline()});
 }
 
 void Node::check_invariants() {

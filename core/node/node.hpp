@@ -106,8 +106,9 @@ class Node {
   [[nodiscard]] std::size_t proposed() const { return proposals_.size(); }
   /// Whether a snapshot or a merge is under way, or still to come after a Compact.
   [[nodiscard]] bool is_compacting() const {
-    return told_ != Told::nothing || is_snapshotting() || is_merging();
+    return was_told_to_merge() || is_snapshotting() || is_merging();
   }
+  [[nodiscard]] bool was_told_to_merge() const { return told_ != Told::nothing; }
   [[nodiscard]] bool is_snapshotting() const { return snapshots_.step() != SnapshotStep::idle; }
   [[nodiscard]] bool is_merging() const { return merges_.step() != MergeStep::idle; }
   /// Whether it sends, receives or installs a snapshot.
@@ -208,6 +209,7 @@ class Node {
                               Effects& effects);
   void on_repair(const Now& now, NodeId from, const wire::Repair& request, Effects& effects);
   void on_rebuild(const Now& now, NodeId from, const wire::Rebuild& request, Effects& effects);
+  void expect_repairs(Instant now);
   void pause_scrub(Instant now);
   void scrub(Instant now);
   void on_scrubbed(const ReadDone& input, Effects& effects);
@@ -341,15 +343,18 @@ class Node {
   LogIndex told_at_;  // the last entry applied then
   SnapshotSender snapshot_sender_;
   SnapshotReceiver snapshot_receiver_;
-  NodeId last_helped_;        // to whom the last snapshot was sent
-  bool compacts_on_ = false;  // there is more to do at once
-  bool installing_ = false;   // the node starts again from what snapshot_receiver_ has
+  CheckpointSearch checkpoint_search_;
+  NodeId last_helped_;               // to whom the last snapshot was sent
+  std::size_t helped_segments_ = 0;  // of the log, which that follower may still lack
+  bool compacts_on_ = false;         // there is more to do at once
+  bool installing_ = false;          // the node starts again from what snapshot_receiver_ has
 
   bitcask::Listing listing_;
   Patcher patcher_;
   Rebuild rebuild_;
   std::optional<bitcask::Rot> last_rot_;  // for which a repair began
   Copies copies_;
+  Instant expects_repairs_until_;
   Rebuilds rebuilds_;
   Scrub scrub_;
   bitcask::Reserve reserve_;
@@ -371,8 +376,9 @@ class Node {
                 ids_writer_, introduce_at_, ids_files_, versions_, peers_, gate_, pending_sends_,
                 proposals_, forwards_, awaits_leader_, parking_, reads_, restore_, snapshots_,
                 merges_, compacts_on_, merged_after_, seen_snapshots_, told_, told_at_,
-                snapshot_sender_, last_helped_, snapshot_receiver_, installing_, listing_, patcher_,
-                rebuild_, last_rot_, copies_, rebuilds_, scrub_, reserve_, full_,
+                snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_,
+                checkpoint_search_, installing_, listing_, patcher_, rebuild_, last_rot_, copies_,
+                expects_repairs_until_, rebuilds_, scrub_, reserve_, full_,
                 SNOWFLK_NOT_STATE(raft_output_), disk_,
                 SNOWFLK_NOT_STATE(store_events_, writer_, entry_infos_, entries_, error_,
                                   introduction_));

@@ -103,8 +103,17 @@ void Node::on_frame_while_damaged(const Now& now, NodeId from, const wire::Body&
 
 // ---- Its peers ---------------------------------------------------------------------------------
 
+/// Nodes find damage in their logs when they start, and often start together. So a node keeps more
+/// of its log after a start or a peer's question, until it has known a leader for a while.
+void Node::expect_repairs(Instant now) {
+  if (!options_.repairs) return;
+  const Duration wait = options_.election_timeout_max * limits::kRepairWaitTimeouts;
+  expects_repairs_until_ = raft_ && !raft_->leader().nobody() ? now + wait : kNever;
+}
+
 void Node::on_repair(const Now& now, NodeId from, const wire::Repair& request, Effects& effects) {
   pause_scrub(now.monotonic);
+  expect_repairs(now.monotonic);
   const raft::Log* log = raft_ ? &raft_->log() : nullptr;
   const auto copy =
       request.index == LogIndex{}

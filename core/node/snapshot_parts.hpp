@@ -13,8 +13,12 @@
 
 namespace snowflk::node {
 
+/// The low half of a part's number counts from 0. The high half names its series: as long as a
+/// sender only adds hints, its snapshots begin with the same parts. Series 0 makes no such promise.
+constexpr u64 first_of_series(u64 part) { return part >> 32 << 32; }
+
 struct SnapshotPart {
-  u64 number = 0;  // 0, 1, 2 ...
+  u64 number = 0;
   bool done = false;
   Bytes data;
 };

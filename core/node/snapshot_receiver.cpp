@@ -1,6 +1,7 @@
 #include "core/node/snapshot_receiver.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/bitcask/merged_file.hpp"
 #include "core/bitcask/record.hpp"
@@ -10,26 +11,37 @@ namespace snowflk::node {
 void SnapshotReceiver::drop(bitcask::Store& store) {
   SNOWFLK_ASSERT(can_drop());
   if (!active()) return;
-  for (const bitcask::ManifestFile& file : merged_) {
-    store.discard({bitcask::FileKind::merged, file.number});
-  }
+  if (received_.file != 0) store.discard({bitcask::FileKind::hint, received_.file});
+  for (const bitcask::FoundFile& made : received_.files()) store.discard(made.file);
   if (file_.step() != bitcask::FileStep::closed) store.discard(file_.file());
   hint_.drop(store);
   *this = SnapshotReceiver{file_bytes_};
 }
 
+void SnapshotReceiver::resume(const InstallCheckpoint& checkpoint) {
+  SNOWFLK_ASSERT(!active());
+  received_ = checkpoint;
+  next_part_ = checkpoint.next_part;
+}
+
+/// Rows of two series never mix: one could revive a key that the other no longer names.
+bool SnapshotReceiver::continues_with(NodeId from, LogIndex index, u64 part) const {
+  if (from != received_.from || first_of_series(part) != first_of_series(next_part_)) return false;
+  if (first_of_series(part) != 0) return index >= received_.index;
+  return index == received_.index && part != 0;
+}
+
 void SnapshotReceiver::take(NodeId from, LogIndex index, Term term, const SnapshotPart& part,
                             bitcask::Store& store) {
   if (complete_ || busy()) return;
-  // A leader that has begun again may send other parts.
-  const bool begins = part.number == 0 && next_part_ != 0;
-  if (from != from_ || index != index_ || begins) {
+  if (!continues_with(from, index, part.number)) {
     if (!can_drop()) return;  // The leader sends it again.
     drop(store);
-    from_ = from;
-    index_ = index;
-    term_ = term;
+    received_.from = from;
+    next_part_ = first_of_series(part.number);
   }
+  received_.index = index;
+  received_.term = term;
   owes_answer_ = true;
   if (part.number != next_part_) return;
   next_part_ += 1;
@@ -63,7 +75,7 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
       const auto location = bitcask::RecordLocation::of(number, offset, static_cast<u32>(bytes));
       keys_.put(row->key, location.pack());
     } else {
-      keys_.erase(row->key);
+      keys_.put(row->key, bitcask::HintEncoder::kErased);
     }
     taken_ += left.size() - rest.size();
     left = rest;
@@ -78,8 +90,9 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
   switch (file_.step()) {
     case bitcask::FileStep::busy: return false;
     case bitcask::FileStep::synced:
-      merged_.push_back({.number = file_.file().number, .bytes = file_.size()});
+      received_.merged.push_back({.number = file_.file().number, .bytes = file_.size()});
       file_.close();
+      writing_ = Writing::hint;
       return true;
     case bitcask::FileStep::full:
       if (retry_at_ == kNever) retry_at_ = now + bitcask::Rotation::kRetry;
@@ -111,21 +124,41 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
   return false;
 }
 
+/// Writes a hint, and then a checkpoint unless the hint is the last one.
+bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::Output out) {
+  if (!hint_.done()) return hint_.go_on(now, {.keys = keys_, .state = state_}, store, out);
+  const bitcask::ManifestFile written = hint_.listed();
+  hint_.begin();
+  keys_.clear();
+  if (writing_ == Writing::checkpoint) {
+    const u64 former = std::exchange(received_.file, written.number);
+    if (former != 0) store.discard({bitcask::FileKind::hint, former});
+    state_.clear();
+    writing_ = Writing::records;
+    return true;
+  }
+  received_.hints.push_back(written);
+  complete_ = done_;
+  if (complete_) return false;
+  // The file has ended within a part. Rows that come twice, in their order, do no harm.
+  received_.next_part = next_part_ - 1;
+  state_ = encode_checkpoint(received_);
+  writing_ = Writing::checkpoint;
+  return true;
+}
+
 bool SnapshotReceiver::go_on(Instant now, bitcask::Store& store, bitcask::Output out) {
   if (!active() || complete_) return false;
-  if (!done_ || !part_.empty() || file_.step() != bitcask::FileStep::closed) {
-    return write_records(now, store, out);
-  }
-  if (!hint_.done()) return hint_.go_on(now, {.keys = keys_, .state = state_}, store, out);
-  complete_ = true;
-  return false;
+  if (done_ && file_.step() == bitcask::FileStep::closed) writing_ = Writing::hint;
+  if (writing_ == Writing::records) return write_records(now, store, out);
+  return write_hint(now, store, out);
 }
 
 bitcask::SnapshotEdit SnapshotReceiver::edit() const {
-  return {.index = index_,
-          .hints = {hint_.listed()},
+  return {.index = received_.index,
+          .hints = received_.hints,
           .replaces_hints = true,
-          .merged = merged_,
+          .merged = received_.merged,
           .useless = {}};
 }
 

@@ -1,5 +1,5 @@
-// Takes a leader's snapshot: writes its records into merged files of this node, and then a hint
-// that names them. Nothing of it counts before the manifest changes.
+// Takes a leader's snapshot: writes its records into merged files of this node. Each file gets a
+// hint that names them, and then a checkpoint. Nothing of it counts before the manifest changes.
 #pragma once
 
 #include <vector>
@@ -8,6 +8,7 @@
 #include "core/bitcask/keydir.hpp"
 #include "core/bitcask/store.hpp"
 #include "core/node/hint_file.hpp"
+#include "core/node/install_checkpoint.hpp"
 #include "core/node/snapshot_parts.hpp"
 
 namespace snowflk::node {
@@ -18,17 +19,19 @@ class SnapshotReceiver {
   /// `file_bytes`: the size of the files with records; a larger record gets a larger one.
   explicit SnapshotReceiver(u64 file_bytes = 0) : file_bytes_(file_bytes) {}
 
-  [[nodiscard]] bool active() const { return !from_.nobody(); }
-  [[nodiscard]] NodeId from() const { return from_; }
+  [[nodiscard]] bool active() const { return !received_.from.nobody(); }
+  [[nodiscard]] NodeId from() const { return received_.from; }
   /// The last entry that the snapshot includes.
-  [[nodiscard]] LogIndex index() const { return index_; }
-  [[nodiscard]] Term term() const { return term_; }
+  [[nodiscard]] LogIndex index() const { return received_.index; }
+  [[nodiscard]] Term term() const { return received_.term; }
   /// The part that comes next. REQUIRES: active().
   [[nodiscard]] u64 next_part() const { return next_part_; }
   /// Whether it is still busy with the part before.
   [[nodiscard]] bool busy() const { return !part_.empty() || done_; }
 
-  /// Takes a part. One of another snapshot begins anew.
+  /// Goes on where an earlier incarnation has stopped. REQUIRES: !active().
+  void resume(const InstallCheckpoint& checkpoint);
+  /// Takes a part. One of another sender or series begins anew.
   void take(NodeId from, LogIndex index, Term term, const SnapshotPart& part,
             bitcask::Store& store);
   /// Does a bounded piece of the work. Returns whether there is more to do at once.
@@ -58,13 +61,16 @@ class SnapshotReceiver {
   }
 
  private:
+  enum class Writing : u8 { records, hint, checkpoint };
+
+  [[nodiscard]] bool continues_with(NodeId from, LogIndex index, u64 part) const;
+  bool write_hint(Instant now, bitcask::Store& store, bitcask::Output out);
   void add_rows(bitcask::Store& store);
   bool write_records(Instant now, bitcask::Store& store, bitcask::Output out);
 
   u64 file_bytes_;
-  NodeId from_;
-  LogIndex index_;
-  Term term_;
+  InstallCheckpoint received_;
+  Writing writing_ = Writing::records;
   u64 next_part_ = 0;
   std::vector<std::byte> part_;  // what is left of it
   std::size_t taken_ = 0;        // of part_
@@ -72,14 +78,13 @@ class SnapshotReceiver {
   bool owes_answer_ = false;
   bool complete_ = false;
   std::vector<std::byte> state_;
-  bitcask::Keydir keys_;
+  bitcask::Keydir keys_;  // that came since the last hint
   bitcask::FileWriter file_;
   std::vector<std::byte> portion_;
-  std::vector<bitcask::ManifestFile> merged_;
   HintFile hint_;
   Instant retry_at_ = kNever;  // on a full disk
-  SNOWFLK_STATE(file_bytes_, from_, index_, term_, next_part_, part_, taken_, done_, owes_answer_,
-                complete_, state_, keys_, file_, portion_, merged_, hint_, retry_at_);
+  SNOWFLK_STATE(file_bytes_, received_, writing_, next_part_, part_, taken_, done_, owes_answer_,
+                complete_, state_, keys_, file_, portion_, hint_, retry_at_);
 };
 
 }  // namespace snowflk::node

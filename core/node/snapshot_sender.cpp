@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/hash.hpp"
 #include "core/node/snapshot_parts.hpp"
 
 namespace snowflk::node {
@@ -12,7 +13,7 @@ constexpr std::size_t kValuesAtOnce = 64;
 
 }  // namespace
 
-void SnapshotSender::begin(NodeId to, Instant now, bitcask::Store& store) {
+void SnapshotSender::begin(NodeId to, u64 directory, Instant now, bitcask::Store& store) {
   SNOWFLK_ASSERT(!active());
   SNOWFLK_ASSERT(store.snapshot() != LogIndex{});
   store.hold_files();
@@ -29,7 +30,8 @@ void SnapshotSender::begin(NodeId to, Instant now, bitcask::Store& store) {
   }
   std::ranges::sort(numbers_);
   heard_at_ = now;
-  rewind();
+  const u64 series = mix64(directory ^ store.portion_bytes()) + hints_.front().number;
+  go_to(series << 32);
 }
 
 void SnapshotSender::end(bitcask::Store& store) {
@@ -38,17 +40,18 @@ void SnapshotSender::end(bitcask::Store& store) {
   *this = SnapshotSender{};
 }
 
-/// Starts from the first part.
-void SnapshotSender::rewind() {
+/// Reads the hints from their start, and skips the rows before `part`.
+void SnapshotSender::go_to(u64 part) {
   hint_ = 0;
   read_ = {};
   reading_ = false;
-  tries_ = {};
   rows_.clear();
   keys_.clear();
   asked_ = added_ = 0;
   part_.clear();
-  number_ = 0;
+  cutting_ = first_of_series(part);
+  cut_bytes_ = 0;
+  number_ = part;
   ready_ = done_ = sent_ = false;
   again_at_ = kNever;
 }
@@ -56,9 +59,11 @@ void SnapshotSender::rewind() {
 void SnapshotSender::wants(u64 part, Instant now) {
   heard_at_ = now;
   if (part == number_ || !ready_) return;  // It was lost, or this is an old answer.
-  if (part != number_ + 1) return rewind();
+  if (part != 0 && first_of_series(part) != first_of_series(number_)) return;
+  if (part != number_ + 1) return go_to(part);
   number_ = part;
-  ready_ = sent_ = false;
+  tries_ = {};
+  ready_ = done_ = sent_ = false;
   again_at_ = kNever;
   part_.clear();
 }
@@ -70,16 +75,16 @@ std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration patience
   for (std::size_t before = SIZE_MAX; !ready_ && before != added_;) {
     before = added_;
     ask_for_values(store, out);
-    add_values(store.portion_bytes());
+    add_values();
   }
   if (!ready_ && added_ == rows_.size() && !reading_) {
+    if (hint_ == hints_.size() && cutting_ < number_) go_to(0);  // There is no such part.
     if (hint_ < hints_.size()) {
+      heard_at_ = now;
       read_hint(store, out);
-    } else if (part_.empty()) {
+    } else {
       part_ = state_;
       ready_ = done_ = true;
-    } else {
-      ready_ = true;
     }
   }
   if (!ready_ || (sent_ && now < again_at_)) return std::nullopt;
@@ -100,28 +105,35 @@ void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out)
   reading_ = true;
 }
 
-Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store, bitcask::Output out) {
+void SnapshotSender::add_row(Bytes key, u64 place, u64 part_bytes) {
+  if (cutting_ >= number_) {
+    rows_.push_back(
+        {.key_at = keys_.size(), .key_bytes = key.size(), .place = place, .part = cutting_});
+    keys_.insert(keys_.end(), key.begin(), key.end());
+  }
+  const bool deleted = place == bitcask::HintEncoder::kErased;
+  cut_bytes_ +=
+      deleted ? kSnapshotRowHeadBytes + key.size() : bitcask::RecordLocation::unpack(place).length;
+  if (cut_bytes_ < part_bytes) return;
+  cutting_ += 1;
+  cut_bytes_ = 0;
+}
+
+Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store) {
   rows_.clear();
   keys_.clear();
   asked_ = added_ = 0;
   const bool good =
       !bytes.empty() &&
       decoder_.feed(
-          bytes,
-          [&](Bytes key, u64 place) {
-            rows_.push_back({.key_at = keys_.size(), .key_bytes = key.size(), .place = place});
-            keys_.insert(keys_.end(), key.begin(), key.end());
-          },
+          bytes, [&](Bytes key, u64 place) { add_row(key, place, store.portion_bytes()); },
           [&](Bytes state) { state_.assign(state.begin(), state.end()); });
   // A chunk whose length is damaged never ends, and hides those after it.
   const bool ends = read_.offset + bytes.size() == hints_[hint_].bytes;
   if (!good || (ends && !decoder_.at_end())) {
     const auto fault = bytes.empty() ? bitcask::ReadFault::too_short : bitcask::ReadFault::checksum;
     const ReadVerdict verdict = tries_.missed(fault);
-    // Nothing of a hint is sent twice in vain: its rows may come again.
-    rows_.clear();
-    read_.offset = 0;
-    if (verdict == ReadVerdict::again) read_hint(store, out);
+    go_to(number_);
     if (verdict == ReadVerdict::rot) return Fetched::rot;
     return verdict == ReadVerdict::again ? Fetched::taken : Fetched::failed;
   }
@@ -129,7 +141,7 @@ Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store, bitc
   if (ends) {
     hint_ += 1;
     read_.offset = 0;
-    tries_ = {};
+    if (std::exchange(cut_bytes_, 0) != 0) cutting_ += 1;
   }
   return Fetched::taken;
 }
@@ -150,8 +162,8 @@ void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output
   }
 }
 
-void SnapshotSender::add_values(u64 part_bytes) {
-  for (; added_ < asked_ && rows_[added_].arrived && !ready_; ++added_) {
+void SnapshotSender::add_values() {
+  for (; added_ < asked_ && rows_[added_].arrived && rows_[added_].part == number_; ++added_) {
     Row& row = rows_[added_];
     if (row.key_bytes == SIZE_MAX) continue;
     const bool deleted = row.place == bitcask::HintEncoder::kErased;
@@ -159,8 +171,8 @@ void SnapshotSender::add_values(u64 part_bytes) {
             .value = deleted ? std::nullopt : std::optional<Bytes>{row.value}},
            part_);
     row.value = std::vector<std::byte>{};
-    ready_ = part_.size() >= part_bytes;
   }
+  ready_ = (added_ < rows_.size() ? rows_[added_].part : cutting_) > number_;
 }
 
 Fetched SnapshotSender::on_read(bitcask::DiskReadId id,
@@ -170,8 +182,7 @@ Fetched SnapshotSender::on_read(bitcask::DiskReadId id,
   if (reading_ && id == read_.id) {
     reading_ = false;
     return take_hint(
-        bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{}, store,
-        out);
+        bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{}, store);
   }
   for (std::size_t at = added_; at < asked_; ++at) {
     Row& row = rows_[at];

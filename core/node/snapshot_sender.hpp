@@ -4,6 +4,9 @@
 // Reads the hints of the snapshot in their order, and for each key the record that they name. Parts
 // go one at a time: the follower says which one it wants next. While this lasts, the store removes
 // no file, and the log keeps all entries after the snapshot.
+//
+// The hints alone decide where a part ends. So the sender can go to any part without reading the
+// values before it, also after its own restart.
 #pragma once
 
 #include <optional>
@@ -26,15 +29,15 @@ class SnapshotSender {
   /// The last entry that the snapshot includes.
   [[nodiscard]] LogIndex index() const { return index_; }
 
-  /// REQUIRES: !active(); the store has a snapshot.
-  void begin(NodeId to, Instant now, bitcask::Store& store);
+  /// `directory`: the id of this node's. REQUIRES: !active(); the store has a snapshot.
+  void begin(NodeId to, u64 directory, Instant now, bitcask::Store& store);
   void end(bitcask::Store& store);
   /// Reads what the next part needs. Returns a part that is to be sent now, perhaps once more.
   std::optional<SnapshotPart> go_on(Instant now, Duration patience, const bitcask::Store& store,
                                     bitcask::Output out);
   /// The follower waits for this part.
   void wants(u64 part, Instant now);
-  /// When the follower last answered.
+  /// Since when it waits for the follower.
   [[nodiscard]] Instant heard_at() const { return heard_at_; }
   [[nodiscard]] Instant deadline() const { return again_at_; }
 
@@ -52,18 +55,20 @@ class SnapshotSender {
     std::size_t key_at = 0;  // in keys_
     std::size_t key_bytes = 0;
     u64 place = 0;
+    u64 part = 0;
     bitcask::DiskReadId id{};
     ReadTries tries{};
     bool arrived = false;
     std::vector<std::byte> value{};
-    SNOWFLK_STATE(key_at, key_bytes, place, id, tries, arrived, value);
+    SNOWFLK_STATE(key_at, key_bytes, place, part, id, tries, arrived, value);
   };
 
-  void rewind();
+  void go_to(u64 part);
+  void add_row(Bytes key, u64 place, u64 part_bytes);
   void read_hint(const bitcask::Store& store, bitcask::Output out);
-  Fetched take_hint(Bytes bytes, const bitcask::Store& store, bitcask::Output out);
+  Fetched take_hint(Bytes bytes, const bitcask::Store& store);
   void ask_for_values(const bitcask::Store& store, bitcask::Output out);
-  void add_values(u64 part_bytes);
+  void add_values();
 
   NodeId to_;
   LogIndex index_;
@@ -80,6 +85,8 @@ class SnapshotSender {
   std::vector<std::byte> keys_;
   std::vector<std::byte> state_;
   std::vector<std::byte> part_;
+  u64 cutting_ = 0;     // the part that the next row of a hint belongs to
+  u64 cut_bytes_ = 0;   // of its rows so far
   u64 number_ = 0;      // of the part
   bool ready_ = false;  // the part is complete
   bool done_ = false;   // it is the last one
@@ -88,8 +95,8 @@ class SnapshotSender {
   Instant heard_at_;
   bitcask::RecordLocation rotten_;
   SNOWFLK_STATE(to_, index_, hints_, numbers_, hint_, read_, reading_, tries_, decoder_, rows_,
-                asked_, added_, keys_, state_, part_, number_, ready_, done_, sent_, again_at_,
-                heard_at_, rotten_);
+                asked_, added_, keys_, state_, part_, cutting_, cut_bytes_, number_, ready_, done_,
+                sent_, again_at_, heard_at_, rotten_);
 };
 
 }  // namespace snowflk::node

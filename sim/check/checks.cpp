@@ -30,8 +30,8 @@ Checks::Checks(const WorldOptions& options)
   }
 }
 
-void Checks::keep(Finding finding) {
-  if (!violation_ && finding) violation_ = std::move(finding);
+inline void Checks::keep(Finding&& finding) {
+  if (finding && !violation_) violation_ = std::move(finding);
 }
 
 void Checks::observe(const StepView& view) {
@@ -54,6 +54,7 @@ void Checks::observe(const StepView& view) {
   keep(leader_has_room_.observe(view));
   keep(pre_vote_rules_.observe(view));
   keep(clean_stops_.observe(view));
+  keep(snapshot_rules_.observe(view));
   if (!view.events.empty()) observe_events(view);
   // Last: it also finds most of what the others find, and they name the broken promise.
   keep(refinement_.observe(view));

@@ -20,6 +20,7 @@
 #include "sim/check/lost_time.hpp"
 #include "sim/check/promises_kept.hpp"
 #include "sim/check/refinement.hpp"
+#include "sim/check/snapshot_rules.hpp"
 #include "sim/check/spinning_node.hpp"
 #include "sim/check/stamps_never_fall.hpp"
 #include "sim/check/state_digest.hpp"
@@ -53,7 +54,7 @@ class Checks {
   [[nodiscard]] bool search_was_cut() const { return search_was_cut_; }
 
  private:
-  void keep(Finding finding);
+  void keep(Finding&& finding);
   void observe_events(const StepView& view);
   Finding compare_keydirs(const World& world) const;
 
@@ -80,6 +81,7 @@ class Checks {
   MatchIndexRises match_index_rises_;
   LeaderHasRoom leader_has_room_;
   CleanStops clean_stops_;
+  SnapshotRules snapshot_rules_;
   Refinement refinement_;
   CommittedLog committed_log_;
   u64 starting_entries_ = 0;

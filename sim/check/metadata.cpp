@@ -1,6 +1,7 @@
 #include "sim/check/metadata.hpp"
 
 #include <array>
+#include <vector>
 
 namespace snowflk::sim {
 namespace {
@@ -30,6 +31,28 @@ Finding metadata_in_turn(const Seat& seat, const bitcask::DiskOp& op) {
                                std::to_string(next->generation) + " to " +
                                bitcask::file_name(write->file) +
                                " before the previous one was durable"};
+}
+
+Finding id_stored_twice(const Seat& seat, const bitcask::DiskOp& op) {
+  const auto* write = std::get_if<bitcask::Write>(&op.action);
+  if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
+  const Disk& disk = seat.disk;
+  if (seat.node.raft() == nullptr || disk.counters().lies != 0 || !disk.harms().empty())
+    return std::nullopt;
+  std::vector<bitcask::FoundFile> files;
+  disk.list(files);
+  std::erase_if(files, [](const auto& found) { return found.file.kind != bitcask::FileKind::ids; });
+  if (files.size() != 1 || !node::knows_ids(seat.node.options())) return std::nullopt;
+  std::vector<std::byte> bytes(files.front().size);
+  disk.peek(files.front().file, 0, bytes);
+  const auto ids = bitcask::decode_ids(bytes);
+  if (!ids || !ids->early) return std::nullopt;
+  // The world keeps the ids with which it began, without a file (World::read_ids).
+  if (seat.node.roster().own() == bitcask::directory_id(seat.id.value)) return std::nullopt;
+  return Violation{
+      .property = "id_stored_twice",
+      .kind = ViolationKind::liveness,
+      .sentence = "node " + text_of(seat.id) + " takes part with its id in one file only"};
 }
 
 bool is_too_new_for(const Seat& seat, u16 version) {

@@ -10,6 +10,9 @@ namespace snowflk::sim {
 /// leave no proof of which is the newest. `op`: what the node asks of its disk next.
 Finding metadata_in_turn(const Seat& seat, const bitcask::DiskOp& op);
 
+/// An upgraded node that stores a term or a vote has both files with ids.
+Finding id_stored_twice(const Seat& seat, const bitcask::DiskOp& op);
+
 /// Whether a program of `version` would refuse the node's directory as too new.
 bool is_too_new_for(const Seat& seat, u16 version);
 

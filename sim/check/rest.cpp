@@ -36,15 +36,20 @@ class Trial {
       unless(serves_again(node), fmt::format("n{} takes no write", node.value));
     }
     // By then each request was answered or refused, and the last batch has its witness.
-    run_for(std::max(options().request_timeout, options().park_timeout) + kSettling);
+    const i64 repairs = options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
+    run_for(std::max({options().request_timeout, options().park_timeout,
+                      options().election_timeout_max * repairs}) +
+            kSettling);
     keeps_nothing();
     keeps_older_programs_out();
+    for (const NodeId node : world_.nodes()) stays_small(node);
     idles();
     for (const NodeId node : world_.nodes()) {
       writes_once(node);
       reads(node);
     }
     keeps_nothing();
+    if (options().compacts) gives_space_back();
     return finding_;
   }
 
@@ -117,6 +122,47 @@ class Trial {
              fmt::format("the directory of n{} has {} files besides data and hints", node.value,
                          others));
     }
+  }
+
+  void gives_space_back() {
+    constexpr std::size_t kDeletedMax = 256;
+    const NodeId asked = world_.nodes().front();
+    std::vector<std::string> call{"DEL"};
+    world_.node(asked).replica().records().keydir().for_each([&](Bytes key, u64) {
+      if (call.size() <= kDeletedMax) call.emplace_back(as_text(key));
+    });
+    if (call.size() == 1 || !ask(asked, std::vector<std::string_view>(call.begin(), call.end())))
+      return;
+    run_for(heartbeat_ * 2 + kSettling);
+    for (const NodeId node : world_.nodes()) stays_small(node);
+  }
+
+  void stays_small(NodeId id) {
+    const node::Node& node = world_.node(id);
+    // An error may have ended a merge or a removal. The next snapshot or start makes up for it.
+    const DiskCounters& errors = disk(id);
+    const bool failed =
+        errors.read_errors + errors.bad_sector_reads + errors.no_space + errors.ordered_errors != 0;
+    if (!node.can_compact() || failed || !world_.seat(id).disk.harms().empty()) return;
+    const bitcask::Manifest& manifest = node.store().counted();
+    std::vector<bitcask::FoundFile> files;
+    world_.seat(id).disk.list(files);
+    const auto found = static_cast<std::size_t>(std::ranges::count_if(files, [](const auto& one) {
+      return one.file.kind == bitcask::FileKind::merged || one.file.kind == bitcask::FileKind::hint;
+    }));
+    const std::size_t listed = manifest.merged.size() + manifest.hints.size();
+    unless(found == listed,
+           fmt::format("n{} has {} merged files and hints, and lists {}", id.value, found, listed));
+    u64 live = 0;
+    node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
+      if (machine::Records::is_placed(slot)) live += bitcask::RecordLocation::unpack(slot).length;
+    });
+    u64 old = 0;
+    for (const auto& file : manifest.merged) old += file.bytes;
+    for (const auto& row : manifest.segments) old += row.compacted && !row.doomed ? row.bytes : 0;
+    unless(
+        old <= 3 * live + options().segment_bytes,
+        fmt::format("n{} keeps {} bytes besides its log for {} live bytes", id.value, old, live));
   }
 
   /// They would skip the commands of the version that the log has begun.

@@ -246,6 +246,13 @@ Term leading_term(const World& world) {
   return leader.nobody() ? Term{} : world.node(leader).raft()->hard_state().current_term;
 }
 
+bool all_follow(const World& world, NodeId leader) {
+  return std::ranges::all_of(world.nodes(), [&](NodeId node) {
+    const raft::Raft* raft = world.node(node).raft();
+    return !is_in_core(world, node) || (raft != nullptr && raft->leader() == leader);
+  });
+}
+
 /// A sum that changes when a node starts again, as after a repair.
 u64 incarnations(const World& world) {
   u64 sum = 0;
@@ -256,6 +263,7 @@ u64 incarnations(const World& world) {
 /// The cluster is at rest, so each node that takes part must answer a read. The reads are repeated
 /// - if they began soon after the healing: a node that had heard no heartbeat for a while may still
 ///   ask for an election;
+/// - if a node had not yet heard the leader, as right after an install;
 /// - if the leader changes: its disk may keep a fault, and then it must step down;
 /// - if one of them has found damage, which was repaired.
 bool final_reads(RunState& run, VirtualTime limit) {
@@ -269,13 +277,14 @@ bool final_reads(RunState& run, VirtualTime limit) {
     const Term term = leading_term(run.world);
     const u64 started = incarnations(run.world);
     const bool soon = run.world.now() < settled;
+    const bool followed = all_follow(run.world, leader);
     run.change().begin_final_reads(std::max(Duration{0}, limit - run.world.now()));
     if (!find_rest(run, limit)) return false;
     if (options.safety_only || !core_leads || core_size(run.world) != core) return true;
     const auto read = unanswered(run.world);
     if (!read) return true;
     const bool repaired = options.node.repairs && incarnations(run.world) != started;
-    const bool changed = repaired || leading_term(run.world) != term;
+    const bool changed = repaired || !followed || leading_term(run.world) != term;
     if (soon || (changed && run.world.now() < limit)) continue;
     run.fail(ViolationKind::liveness, "serving",
              fmt::format("the cluster was at rest, but n{} did not answer operation {}",

@@ -105,9 +105,7 @@ void bench_workload() {
 
 // ---- The cost of an event as the run gets longer -----------------------------------------------
 
-/// Only the network has faults: a restarted node reads its whole log, and that is measured
-/// separately. Clients think for a long time. Every entry stays on each disk and in the history,
-/// because nothing is merged yet, so memory grows with the number of entries.
+/// Only the network has faults: restarts are measured separately. Clients think for a long time.
 WorldOptions long_run() {
   WorldOptions options;
   options.nodes = 5;
@@ -127,7 +125,8 @@ WorldOptions long_run() {
 
 class LongRun {
  public:
-  LongRun() : options_(long_run()), world_(options_), checks_(options_) {}
+  explicit LongRun(const WorldOptions& options)
+      : options_(options), world_(options_), checks_(options_) {}
 
   void run_to(u64 inputs) {
     while (world_.counters().inputs < inputs) step();
@@ -160,7 +159,9 @@ class LongRun {
 };
 
 void bench_length() {
-  LongRun run;
+  WorldOptions options = long_run();
+  options.node.compacts = true;
+  LongRun run{options};
   double first = 0;
   double megabytes = heap_megabytes();
   u64 from = 0;

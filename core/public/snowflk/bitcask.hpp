@@ -53,7 +53,7 @@ class Bitcask {
   /// How many keys there are.
   [[nodiscard]] std::uint64_t size();
   /// Gives back the space of everything that was overwritten or erased. It is not needed: files
-  /// that are half dead are merged anyway.
+  /// that are mostly dead are merged anyway.
   void merge();
 
  private:

@@ -87,6 +87,20 @@ TEST_CASE("beside the key, a key costs at most 24 bytes, however many there are"
   CHECK(worst_hundredths <= 2400);
 }
 
+TEST_CASE("a copy of a keydir continues like the keydir itself") {
+  Keydir original(3);
+  for (u64 round = 0; round < 200; ++round) {
+    Keydir copy = original;
+    for (Keydir* keydir : {&original, &copy}) {
+      for (u64 i = 20 * round; i < 20 * (round + 1); ++i) {
+        keydir->put(as_bytes(key_of(i)), i);
+        if (i % 2 == 0) keydir->erase(as_bytes(key_of(i / 2)));
+      }
+    }
+    REQUIRE(copy.memory() == original.memory());
+  }
+}
+
 TEST_CASE("an empty key and a long key are keys like others") {
   Keydir keydir;
   const std::string longest(kKeyBytesMax, 'k');

@@ -193,6 +193,11 @@ bool BenchCluster::complete_disk(u32 node) {
 }
 
 bool BenchCluster::deliver() {
+  for (Seat& each : seats_) {
+    if (each.bytes_written < each.cut_off_at_written) continue;
+    each.cut_off = true;
+    each.cut_off_at_written = UINT64_MAX;
+  }
   if (flying_.empty()) return false;
   std::vector<Flying> arriving;
   std::swap(arriving, flying_);

@@ -22,8 +22,7 @@ class Writes {
       const std::string key = "k" + std::to_string(random_.below(40));
       const u64 die = random_.below(8);
       if (die == 0) {
-        cluster_.ask(node, {"DEL", key});
-        expected_.erase(key);
+        erase(node, key);
       } else if (die < 3) {
         cluster_.ask(node, {"APPEND", key, "+more"});
         expected_[key] += "+more";
@@ -36,6 +35,10 @@ class Writes {
   void set(u32 node, const std::string& key, const std::string& value) {
     REQUIRE(cluster_.ask(node, {"SET", key, value}) == "+OK");
     expected_[key] = value;
+  }
+  void erase(u32 node, const std::string& key) {
+    cluster_.ask(node, {"DEL", key});
+    expected_.erase(key);
   }
   void check(u32 node) {
     CHECK(cluster_.ask(node, {"DBSIZE"}) == ":" + std::to_string(expected_.size()));
@@ -66,6 +69,19 @@ TEST_CASE("a single node gives back the space of what was overwritten") {
   CHECK(events_of<node::Restored>(cluster.seat(1)) == 6);
   // "at most 3 times the live data and four segments"
   CHECK(cluster.seat(1).disk.used() < 3 * 40 * 4000 + 4 * kSmallSegment);
+}
+
+TEST_CASE("a node gives back the space of deleted values without further writes") {
+  BenchCluster cluster{1, kSmallSegment};
+  cluster.elect();
+  for (const char* key : {"a", "b", "c", "d"})
+    cluster.ask(1, {"SET", key, std::string(900'000, 'v')});
+  cluster.ask(1, {"SET", "small", "v"});
+  cluster.run(seconds(1));
+  const u64 before = cluster.seat(1).disk.used();
+  REQUIRE(cluster.ask(1, {"DEL", "a", "b", "c"}) == ":3");
+  cluster.run(seconds(1));
+  CHECK(cluster.seat(1).disk.used() < before - 2'500'000);
 }
 
 TEST_CASE("what was deleted stays deleted after a start from a snapshot") {
@@ -125,6 +141,98 @@ TEST_CASE("a follower that lacks what the log has lost gets a snapshot") {
   cluster.boot(away);
   cluster.run(seconds(1));
   writes.check(away);
+}
+
+/// A cluster with 3 MB of values, of which a follower has received two thirds.
+struct HalfInstalled {
+  static constexpr u64 kBytes = 3'000'000;
+  BenchCluster cluster{3, kSmallSegment};
+  u32 leader = cluster.elect();
+  u32 away = 1 + leader % 3;
+  Writes writes{cluster};
+
+  HalfInstalled() {
+    cluster.run(milliseconds(100));
+    cluster.seat(away).cut_off = true;
+    cluster.run(seconds(2));
+    for (int i = 0; i < 100; ++i)
+      writes.set(leader, "cold" + std::to_string(i), std::string(kBytes / 100, 'c'));
+    cluster.run(seconds(3));
+    cluster.seat(away).cut_off = false;
+    cluster.seat(away).cut_off_at_written = cluster.seat(away).bytes_written + kBytes * 2 / 3;
+    cluster.run(seconds(4));
+    REQUIRE(cluster.node(away).is_installing());
+  }
+  void finish() {
+    cluster.run(seconds(3));  // The leader begins again, with its newest snapshot.
+    cluster.seat(away).cut_off = false;
+    cluster.restart(away);
+    cluster.run(seconds(4));
+    CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) == 1);
+    writes.check(away);
+    const auto merged = std::ranges::count_if(
+        cluster.seat(away).disk.files(),
+        [](const auto& found) { return found.file.kind == bitcask::FileKind::merged; });
+    CHECK(merged == std::ssize(cluster.node(away).store().counted().merged));
+  }
+  /// Restarts the leader until `wanted` leads.
+  void elect(u32 wanted) {
+    do {
+      cluster.restart(cluster.elect());
+      cluster.run(seconds(1));
+    } while (cluster.elect() != wanted);
+    leader = wanted;
+  }
+  u64 sent() { return cluster.seat(leader).sent["install_snapshot"]; }
+};
+
+TEST_CASE_METHOD(HalfInstalled, "an install goes on after a restart on either side") {
+  if (GENERATE(false, true)) elect(leader);
+  // The leader's snapshot is a newer one by then.
+  for (int i = 0; i < 3; ++i) writes.erase(leader, "cold" + std::to_string(i));
+  writes.run(leader, 100);
+  const u64 before = sent();
+  finish();
+  CHECK(sent() - before < kBytes * 6 / 10);
+}
+
+TEST_CASE_METHOD(HalfInstalled, "half of an earlier snapshot revives no deleted key") {
+  if (GENERATE(false, true)) elect(1 + away % 3);
+  for (int i = 0; i < 10; ++i) writes.erase(leader, "cold" + std::to_string(i));
+  writes.run(leader, 3000);  // Then no hint names the deleted keys.
+  finish();
+}
+
+TEST_CASE_METHOD(HalfInstalled, "an install begins anew if a file of its checkpoint is lost") {
+  auto& files = cluster.seat(away).disk.contents();
+  files.erase(files.lower_bound({bitcask::FileKind::merged, 0}));
+  finish();
+  CHECK(events_of<node::Refusing>(cluster.seat(away)) == 0);
+}
+
+TEST_CASE_METHOD(HalfInstalled, "what was written during an install needs no second snapshot") {
+  writes.run(leader, 1500);
+  REQUIRE(cluster.node(leader).store().sealed_segments() > 16);
+  cluster.seat(away).cut_off = false;
+  cluster.run(seconds(4));
+  CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) == 1);
+  writes.check(away);
+  CHECK(cluster.node(leader).store().sealed_segments() == 1);
+}
+
+TEST_CASE("a merge keeps to its rate") {
+  BenchCluster cluster{1, 4ULL << 20};
+  cluster.elect();
+  Writes writes{cluster};
+  for (int i = 0; i < 200; ++i) writes.set(1, std::to_string(i * 3 / 4), std::string(100'000, 'c'));
+  cluster.run(seconds(1));
+  const u64 before = cluster.seat(1).bytes_written;
+  cluster.step(1, node::Compact{});
+  cluster.run(milliseconds(20));
+  CHECK(cluster.seat(1).bytes_written - before < 4'000'000);
+  cluster.run(milliseconds(200));
+  CHECK(cluster.seat(1).bytes_written - before > 10'000'000);
+  CHECK(!cluster.node(1).is_compacting());
 }
 
 TEST_CASE("a snapshot with many keys does not wait for heartbeats") {

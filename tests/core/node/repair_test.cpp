@@ -125,6 +125,21 @@ TEST_CASE("a flipped bit anywhere in a batch is patched without a snapshot") {
   }
 }
 
+TEST_CASE("a damaged batch that shows up in the place of another is not patched there") {
+  BenchCluster cluster = with_values(4);
+  stored_value(cluster, 2, 1) ^= std::byte{1};
+  const auto place = cluster.node(2).replica().records().find(as_bytes("key1")).location;
+  std::byte* const batch =
+      cluster.seat(2).disk.contents().at(bitcask::data_file(place.segment)).data() +
+      place.offset / bitcask::kBlockBytes * bitcask::kBlockBytes;
+  std::copy_n(batch, bitcask::kBlockBytes, batch + bitcask::kBlockBytes);
+  std::fill_n(batch, bitcask::kBlockBytes, std::byte{0});
+  cluster.restart(2);
+  cluster.run(seconds(2));
+  CHECK(events_of<node::CopyReceived>(cluster.seat(2)) == 0);
+  check_values(cluster, 2, 4);
+}
+
 TEST_CASE("a single node repairs damage that has hit no data") {
   BenchCluster cluster = with_values(3, 1);
   (&stored_value(cluster, 1, 1))[1500] ^= std::byte{1};

@@ -1,0 +1,40 @@
+// Which files a merge empties: by their dead share, their size and their age.
+#pragma once
+
+#include <span>
+
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+
+namespace snowflk::node {
+
+/// Of one merge: what it keeps in memory is bounded.
+inline constexpr u64 kMergedRecordsMax = 1U << 19;
+
+/// A file with records.
+struct FileUse {
+  u64 number = 0;  // as in a RecordLocation
+  u64 bytes = 0;
+  u64 live = 0;  // bytes of the records that count
+  u64 records = 0;
+  bool chosen = false;
+  SNOWFLK_STATE(number, bytes, live, records, chosen);
+};
+
+struct MergeRules {
+  bool thorough = false;  // every file is worth it of which an eighth is dead
+  u64 room = UINT64_MAX;  // the most bytes to copy
+  u64 small_bytes = 0;    // a file below this size is small
+  u64 next_number = 0;    // of files. The age of one is how many were made after it
+  SNOWFLK_STATE(thorough, room, small_bytes, next_number);
+};
+
+/// The size of a new file for so many bytes of records.
+u64 merged_bytes(u64 records);
+
+/// Sets `chosen` for as many files as one merge can empty (docs/STORAGE.md has the rules). Each
+/// merge leaves fewer bytes or fewer files, so merges come to an end. Returns the number of records
+/// to copy.
+u64 choose_files(std::span<FileUse> files, const MergeRules& rules);
+
+}  // namespace snowflk::node

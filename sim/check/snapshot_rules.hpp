@@ -1,0 +1,25 @@
+// What a snapshot may drop, and what it may replace. A node that breaks these rules loses data only
+// after further faults, so they are checked by themselves.
+#pragma once
+
+#include <vector>
+
+#include "sim/check/step_view.hpp"
+
+namespace snowflk::sim {
+
+class SnapshotRules {
+ public:
+  Finding observe(const StepView& view);
+
+ private:
+  struct SinceStart {
+    LogIndex floor;
+    bool may_drop = false;  // it has known a leader, was told to merge, or its disk was full
+  };
+  static Finding after_events(const StepView& view, SinceStart& since);
+
+  std::vector<SinceStart> nodes_;
+};
+
+}  // namespace snowflk::sim

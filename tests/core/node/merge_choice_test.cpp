@@ -1,0 +1,47 @@
+// Which files a merge empties.
+#include "core/node/merge_choice.hpp"
+
+#include <string>
+#include <vector>
+
+#include "tests/catch.hpp"
+
+namespace snowflk::test {
+namespace {
+
+/// Files of a megabyte, of which so many percent are live. Returns an x for each that is chosen.
+std::string chosen_of(const std::vector<u64>& percents, node::MergeRules rules = {}) {
+  std::vector<node::FileUse> files(percents.size());
+  for (std::size_t at = 0; at < files.size(); ++at) {
+    files[at] = {.number = at, .bytes = 1'000'000, .live = percents[at] * 10'000, .records = 1};
+  }
+  rules.next_number += files.size();
+  node::choose_files(files, rules);
+  std::string marks;
+  for (const node::FileUse& file : files) marks += file.chosen ? 'x' : '.';
+  return marks;
+}
+
+TEST_CASE("the emptiest files are merged until all take twice the live data") {
+  CHECK(chosen_of({40, 30, 45, 60}) == ".x..");
+  CHECK(chosen_of({40, 30, 100, 100}) == "....");
+  CHECK(chosen_of({0, 10, 100, 100}) == "xx..");
+}
+
+TEST_CASE("an old file is merged once it is half dead") {
+  CHECK(chosen_of({40, 60, 100}, {.next_number = 100}) == "x..");
+}
+
+TEST_CASE("many small files are joined") {
+  const node::MergeRules rules{.small_bytes = 2'000'000};
+  CHECK(chosen_of(std::vector<u64>(15, 100), rules) == std::string(15, '.'));
+  CHECK(chosen_of(std::vector<u64>(16, 100), rules) == std::string(16, 'x'));
+}
+
+TEST_CASE("a thorough merge takes what gives back an eighth and fits into the room") {
+  CHECK(chosen_of({80, 90, 70}, {.thorough = true}) == "x.x");
+  CHECK(chosen_of({80, 90, 70}, {.thorough = true, .room = 750'000}) == "..x");
+}
+
+}  // namespace
+}  // namespace snowflk::test
