@@ -42,7 +42,7 @@ Disk::Read Disk::finish_read(u64 slot) {
   if (order && order->bytes == 0) {
     counters_.ordered_errors += 1;
   } else if (content == nullptr || happens(errors_, options_.read_error_ppm)) {
-    counters_.read_errors += 1;
+    if (content != nullptr) counters_.read_errors += 1;  // A file that was removed is no fault.
   } else {
     job.bytes.clear();
     content->append_to(job.bytes, job.asked.offset, job.asked.length);

@@ -86,7 +86,9 @@ TEST_CASE("each mutant says what it breaks, and has a witness that exists") {
     const std::string text = text_of(kTop / witness.substr(0, colon));
     CHECK(!text.empty());
     if (colon == std::string::npos) continue;
-    CHECK(text.find("TEST_CASE(\"" + witness.substr(colon + 2)) != std::string::npos);
+    const std::size_t title = text.find('"' + witness.substr(colon + 2));
+    REQUIRE(title != std::string::npos);
+    CHECK(text.substr(text.rfind('\n', title)).starts_with("\nTEST_CASE"));
   }
 }
 
