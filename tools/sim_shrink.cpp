@@ -184,11 +184,6 @@ Exit run(const ShrinkArguments& arguments) {
   if (failure.kind == sim::ViolationKind::mistake) {
     return refuse(fmt::format("{}: {}", failed->loaded.name, failure.sentence));
   }
-  if (failure.property == "expectation" || failure.property == "until") {
-    return refuse(
-        fmt::format("{}: no check fails, only what the scenario expects. That cannot be shrunk: {}",
-                    failed->origin, failure.sentence));
-  }
   const auto recording = recorded(*failed, failure, effort);
   if (effort.stopped()) return tell_so_far(false);
   effort.clear();

@@ -96,7 +96,6 @@ TEST_CASE("an event that does not come in time is a violation of liveness") {
   const Scratch scratch;
   scratch.file("never.json", R"({"story": "Cut apart, nobody can lead.", "script": [
     {"cut": ["1<->2", "1<->3", "2<->3"]}, {"until": "leader", "within": "2s"}]})");
-  check_refused(scratch, "sim shrink never.json", "only what the scenario expects");
   const Ran ran = snowflk(scratch, "sim run never.json --failures none");
   CHECK(ran.exit == 4);
   CHECK(
@@ -289,6 +288,13 @@ TEST_CASE("a command never writes over its input, nor two outputs into one file"
   refused("sim check s.json --export knossos --to s.json",
           "--to: s.json is the input, and would be overwritten");
   CHECK(snowflk(scratch, "sim run s.json --seed 1 --trace t --history h").exit == 0);
+}
+
+TEST_CASE("sim shrink says why it cannot keep a failed expectation") {
+  const Scratch scratch;
+  scratch.file("s.json", R"({"story": "Nobody leads yet.", "recorded": true, "heal": false,
+    "script": [{"expect": {"leader": 1}}]})");
+  check_refused(scratch, "sim shrink s.json", "the file holds no expectations");
 }
 
 TEST_CASE("sim shrink takes 1 to 1024 jobs") {
