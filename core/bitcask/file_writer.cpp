@@ -4,12 +4,13 @@
 
 namespace snowflk::bitcask {
 
-void FileWriter::create(FileId file, u64 bytes, Output out) {
+void FileWriter::create(FileId file, u64 bytes, Output out, u64 headroom) {
   SNOWFLK_ASSERT(step_ != FileStep::busy);
   file_ = file;
   size_ = bytes;
   position_ = 0;
-  created_by_ = out.disk.issue(Lane::background, Create{.file = file, .size = bytes});
+  created_by_ = out.disk.issue(Lane::background, Create{.file = file, .size = bytes + headroom});
+  oversized_ = headroom != 0;
   waits_for_ = created_by_;
   step_ = FileStep::busy;
   next_ = FileStep::open;
@@ -35,8 +36,12 @@ void FileWriter::sync(Output out) {
   next_ = FileStep::synced;
 }
 
-void FileWriter::on_done(u64 up_to) {
-  if (step_ == FileStep::busy && up_to >= waits_for_) step_ = next_;
+void FileWriter::on_done(u64 up_to, Output out) {
+  if (step_ != FileStep::busy || up_to < waits_for_) return;
+  step_ = next_;
+  if (!oversized_) return;
+  out.disk.issue(Lane::background, Unlink{.file = file_});  // The disk may not hold both.
+  create(file_, size_, out);
 }
 
 bool FileWriter::on_refused(u64 sequence, DiskError error) {

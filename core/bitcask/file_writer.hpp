@@ -34,8 +34,9 @@ constexpr std::string_view name_of(FileStep step) {
 /// A copyable value.
 class FileWriter {
  public:
-  /// Creates the file with its whole size. REQUIRES: step() is not busy.
-  void create(FileId file, u64 bytes, Output out);
+  /// Creates the file with its whole size, if the disk has `headroom` bytes more. REQUIRES: step()
+  /// is not busy.
+  void create(FileId file, u64 bytes, Output out, u64 headroom = 0);
   /// Writes `portion` after what was written before. Takes its bytes, and leaves it empty.
   /// REQUIRES: step() is open; the portion fits.
   void write(std::vector<std::byte>& portion, Output out);
@@ -52,7 +53,7 @@ class FileWriter {
   [[nodiscard]] u64 position() const { return position_; }
 
   /// The background lane is done up to `up_to`.
-  void on_done(u64 up_to);
+  void on_done(u64 up_to, Output out);
   /// True if the disk was full. False: the operation is another's, or its failure ends the
   /// incarnation.
   bool on_refused(u64 sequence, DiskError error);
@@ -65,8 +66,9 @@ class FileWriter {
   u64 position_ = 0;
   u64 created_by_ = 0;  // the operation
   u64 waits_for_ = 0;
+  bool oversized_ = false;        // it was created with the headroom
   std::vector<std::byte> bytes_;  // of the portion that is written
-  SNOWFLK_STATE(step_, next_, file_, size_, position_, created_by_, waits_for_, bytes_);
+  SNOWFLK_STATE(step_, next_, file_, size_, position_, created_by_, waits_for_, oversized_, bytes_);
 };
 
 }  // namespace snowflk::bitcask

@@ -61,7 +61,9 @@ void Rotation::create_next(Output out) {
     const u64 file = (missing_meta_ & 1U) != 0 ? 0 : 1;
     issue(Create{.file = {FileKind::meta, file}, .size = kMetaBytes}, out);
   } else if (step_ == RotationStep::creating_segment) {
-    issue(Create{.file = {FileKind::segment, header_.segment}, .size = header_.bytes}, out);
+    oversized_ = headroom_ != 0;
+    issue(Create{.file = {FileKind::segment, header_.segment}, .size = header_.bytes + headroom_},
+          out);
   } else {
     SNOWFLK_ASSERT(step_ == RotationStep::creating_manifest);
     issue(Create{.file = {FileKind::manifest_new, manifest_.generation},
@@ -125,7 +127,12 @@ void Rotation::on_done(u64 up_to, MetaWriter& meta, Output out) {
       missing_meta_ &= missing_meta_ - 1;
       if (missing_meta_ == 0 && !making_) return write_next_manifest(out);
       return begin(missing_meta_ != 0 ? step_ : RotationStep::creating_segment, out);
-    case RotationStep::creating_segment: return begin(RotationStep::writing_segment, out);
+    case RotationStep::creating_segment:
+      if (!oversized_) return begin(RotationStep::writing_segment, out);
+      oversized_ = false;
+      ignorable_.push_back(issue(Unlink{.file = {FileKind::segment, header_.segment}}, out));
+      issue(Create{.file = {FileKind::segment, header_.segment}, .size = header_.bytes}, out);
+      return;
     case RotationStep::writing_segment: list_segment(); return write_next_manifest(out);
     case RotationStep::creating_manifest: return begin(RotationStep::writing_manifest, out);
     case RotationStep::writing_manifest: return begin(RotationStep::renaming_manifest, out);

@@ -45,6 +45,8 @@ class Rotation {
   void settle_for(u64 bytes) { least_bytes_ = bytes; }
   /// Metadata files to make before the next edit, as bits.
   void set_missing_meta(unsigned missing) { missing_meta_ = missing; }
+  /// A segment is made only if the disk has so many bytes more.
+  void set_headroom(u64 bytes) { headroom_ = bytes; }
   /// Whether nothing is under way, and no segment is ready.
   [[nodiscard]] bool can_make() const { return step_ == RotationStep::idle && !ready(); }
   /// Whether a segment may be used.
@@ -143,13 +145,16 @@ class Rotation {
   std::vector<std::byte> header_bytes_;
   std::vector<std::byte> manifest_bytes_;
   std::vector<FileId> stale_;
+  u64 headroom_ = 0;
+  bool oversized_ = false;  // the new segment was created with the headroom
   bool held_ = false;
   bool removes_later_ = false;     // files wait for their removal
   std::vector<Removal> removals_;  // of doomed segments that are still listed
   std::vector<u64> ignorable_;     // removals: it does not matter whether they succeed
   SNOWFLK_STATE(step_, manifest_, next_segment_, header_, making_, spare_, least_bytes_,
                 base_index_, missing_meta_, waits_for_, lacks_space_, retry_at_, header_bytes_,
-                manifest_bytes_, stale_, held_, removes_later_, removals_, ignorable_);
+                manifest_bytes_, stale_, headroom_, oversized_, held_, removes_later_, removals_,
+                ignorable_);
 };
 
 }  // namespace snowflk::bitcask

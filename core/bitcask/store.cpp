@@ -185,6 +185,7 @@ void Store::make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned mis
                          Output out) {
   const u64 needed = segment_bytes_for(body_bytes);
   const u64 bytes = std::max(std::min(usual, sizes_.most), needed);
+  rotation_.set_headroom(state_ == StoreState::ready ? sizes_.headroom : 0);
   rotation_.make(next_header(bytes), base_index, missing_meta, out);
   rotation_.settle_for(std::max(sizes_.least, needed));
 }

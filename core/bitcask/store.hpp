@@ -69,7 +69,8 @@ struct SegmentSizes {
   u64 most = UINT64_MAX;      // of a new segment
   u64 least = UINT64_MAX;     // of one that is made instead, if there is no room
   u64 gathered = UINT64_MAX;  // of entries that wait for their batch
-  SNOWFLK_STATE(most, least, gathered);
+  u64 headroom = 0;  // that a new segment or merged file must leave for a snapshot or a start
+  SNOWFLK_STATE(most, least, gathered, headroom);
 };
 
 /// What is left of a damaged directory.
@@ -200,7 +201,10 @@ class Store {
 
   // ---- A full disk --------------------------------------------------------------------------
 
-  void set_sizes(const SegmentSizes& sizes) { sizes_ = sizes; }
+  void set_sizes(const SegmentSizes& sizes) {
+    sizes_ = sizes;
+    if (state_ == StoreState::ready) rotation_.set_headroom(sizes.headroom);
+  }
   [[nodiscard]] const SegmentSizes& sizes() const { return sizes_; }
   /// Whether the disk has refused a file of the log, even a small one.
   [[nodiscard]] bool lacks_space() const { return rotation_.lacks_space(); }

@@ -18,8 +18,10 @@ void Node::size_segments() {
   }
   const u64 small =
       std::max(bitcask::align_up(reserved / 16, bitcask::kBlockBytes), bitcask::kSegmentBytesMin);
-  store_.set_sizes(
-      {.most = is_full() ? small : reserved, .least = small, .gathered = reserved / 4});
+  store_.set_sizes({.most = is_full() ? small : reserved,
+                    .least = small,
+                    .gathered = reserved / 4,
+                    .headroom = is_full() ? reserved / 8 : 0});
 }
 
 void Node::on_no_space() {

@@ -20,8 +20,9 @@ constexpr u64 kCheckpointBytesMax = 16ULL << 20;
 std::vector<bitcask::FoundFile> InstallCheckpoint::files() const {
   std::vector<bitcask::FoundFile> all;
   all.reserve(merged.size() + hints.size());
-  for (const auto& one : merged)
+  for (const auto& one : merged) {
     all.push_back({{bitcask::FileKind::merged, one.number}, one.bytes});
+  }
   for (const auto& one : hints) all.push_back({{bitcask::FileKind::hint, one.number}, one.bytes});
   return all;
 }

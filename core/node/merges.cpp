@@ -118,7 +118,8 @@ void Merges::start_copying(bitcask::Store& store, bitcask::Output out) {
   next_ = 0;
   window_end_ = 0;
   const u64 number = store.take_number();
-  file_.create({bitcask::FileKind::merged, number}, merged_bytes(bytes), out);
+  file_.create({bitcask::FileKind::merged, number}, merged_bytes(bytes), out,
+               store.sizes().headroom);
   portion_.clear();
   bitcask::encode_merged_header({.identity = store.identity(), .number = number}, portion_);
   written_crc_ = read_crc_ = 0;
@@ -128,8 +129,9 @@ void Merges::start_copying(bitcask::Store& store, bitcask::Output out) {
 void Merges::copy(Instant now, const bitcask::Store& store, bitcask::Output out) {
   if (reading_ || file_.step() == bitcask::FileStep::busy) return;
   if (file_.step() == bitcask::FileStep::full) {
-    step_ = MergeStep::idle;  // Another merge begins when it is due again.
-    return;
+    // Files without live records still go. That may make room for the next merge.
+    for (FileUse& use : uses_) use.chosen = use.live == 0;
+    return finish(false);
   }
   if (file_.step() == bitcask::FileStep::synced) {
     step_ = MergeStep::checking;

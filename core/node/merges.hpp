@@ -66,7 +66,7 @@ class Merges {
   [[nodiscard]] const MergedFiles& ready() const { return ready_; }
   MergedFiles take_ready();
 
-  void on_done(u64 up_to) { file_.on_done(up_to); }
+  void on_done(u64 up_to, bitcask::Output out) { file_.on_done(up_to, out); }
   bool on_refused(u64 sequence, bitcask::DiskError error) {
     return file_.on_refused(sequence, error);
   }

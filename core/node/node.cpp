@@ -161,9 +161,9 @@ void Node::on(const Now& now, const DiskDone& input, Effects& effects) {
     on_ids_durable(now, effects);
   }
   if (input.lane == bitcask::Lane::background) {
-    snapshots_.on_done(input.up_to);
-    merges_.on_done(input.up_to);
-    snapshot_receiver_.on_done(input.up_to);
+    snapshots_.on_done(input.up_to, store_output());
+    merges_.on_done(input.up_to, store_output());
+    snapshot_receiver_.on_done(input.up_to, store_output());
     reserve_.on_done(input.up_to, store_output());
     size_segments();
   } else {

@@ -106,7 +106,7 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
       file_.create({bitcask::FileKind::merged, number},
                    std::max(std::min(file_bytes_, store.sizes().most),
                             bitcask::align_up(least, bitcask::kBlockBytes)),
-                   out);
+                   out, store.sizes().headroom);
       portion_.clear();
       bitcask::encode_merged_header({.identity = store.identity(), .number = number}, portion_);
       return false;

@@ -52,9 +52,9 @@ class SnapshotReceiver {
   [[nodiscard]] bool lacks_space() const {
     return file_.step() == bitcask::FileStep::full || hint_.lacks_space();
   }
-  void on_done(u64 up_to) {
-    file_.on_done(up_to);
-    hint_.on_done(up_to);
+  void on_done(u64 up_to, bitcask::Output out) {
+    file_.on_done(up_to, out);
+    hint_.on_done(up_to, out);
   }
   bool on_refused(u64 sequence, bitcask::DiskError error) {
     return file_.on_refused(sequence, error) || hint_.on_refused(sequence, error);

@@ -76,7 +76,7 @@ class Snapshots {
   /// When it tries again on a full disk; kNever: it waits for nothing but the disk.
   [[nodiscard]] Instant deadline() const { return file_.deadline(); }
 
-  void on_done(u64 up_to) { file_.on_done(up_to); }
+  void on_done(u64 up_to, bitcask::Output out) { file_.on_done(up_to, out); }
   bool on_refused(u64 sequence, bitcask::DiskError error) {
     return file_.on_refused(sequence, error);
   }

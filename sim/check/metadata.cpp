@@ -37,8 +37,9 @@ Finding id_stored_twice(const Seat& seat, const bitcask::DiskOp& op) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
   const Disk& disk = seat.disk;
-  if (seat.node.raft() == nullptr || disk.counters().lies != 0 || !disk.harms().empty())
+  if (seat.node.raft() == nullptr || disk.counters().lies != 0 || !disk.harms().empty()) {
     return std::nullopt;
+  }
   std::vector<bitcask::FoundFile> files;
   disk.list(files);
   std::erase_if(files, [](const auto& found) { return found.file.kind != bitcask::FileKind::ids; });

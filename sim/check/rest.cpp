@@ -131,8 +131,9 @@ class Trial {
     world_.node(asked).replica().records().keydir().for_each([&](Bytes key, u64) {
       if (call.size() <= kDeletedMax) call.emplace_back(as_text(key));
     });
-    if (call.size() == 1 || !ask(asked, std::vector<std::string_view>(call.begin(), call.end())))
+    if (call.size() == 1 || !ask(asked, std::vector<std::string_view>(call.begin(), call.end()))) {
       return;
+    }
     run_for(heartbeat_ * 2 + kSettling);
     for (const NodeId node : world_.nodes()) stays_small(node);
   }

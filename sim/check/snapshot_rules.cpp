@@ -60,8 +60,9 @@ Finding SnapshotRules::observe(const StepView& view) {
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   SinceStart& since = nodes_[view.node.value - 1];
   Finding finding = after_events(view, since);
-  if (!node.raft()->leader().nobody() || node.is_full() || node.was_told_to_merge())
+  if (!node.raft()->leader().nobody() || node.is_full() || node.was_told_to_merge()) {
     since.may_drop = true;
+  }
   return finding;
 }
 

@@ -74,8 +74,9 @@ TEST_CASE("a single node gives back the space of what was overwritten") {
 TEST_CASE("a node gives back the space of deleted values without further writes") {
   BenchCluster cluster{1, kSmallSegment};
   cluster.elect();
-  for (const char* key : {"a", "b", "c", "d"})
+  for (const char* key : {"a", "b", "c", "d"}) {
     cluster.ask(1, {"SET", key, std::string(900'000, 'v')});
+  }
   cluster.ask(1, {"SET", "small", "v"});
   cluster.run(seconds(1));
   const u64 before = cluster.seat(1).disk.used();
@@ -155,8 +156,9 @@ struct HalfInstalled {
     cluster.run(milliseconds(100));
     cluster.seat(away).cut_off = true;
     cluster.run(seconds(2));
-    for (int i = 0; i < 100; ++i)
+    for (int i = 0; i < 100; ++i) {
       writes.set(leader, "cold" + std::to_string(i), std::string(kBytes / 100, 'c'));
+    }
     cluster.run(seconds(3));
     cluster.seat(away).cut_off = false;
     cluster.seat(away).cut_off_at_written = cluster.seat(away).bytes_written + kBytes * 2 / 3;

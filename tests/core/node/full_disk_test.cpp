@@ -69,6 +69,23 @@ TEST_CASE("on full disks reads go on, and deletions make room for writes") {
   CHECK(cluster.ask(nodes, {"GET", "7"}) == bulk(filler()));
 }
 
+TEST_CASE("deletions leave room for the snapshot that frees their own log") {
+  const u32 at_once = GENERATE(1U, 20U, 100U);
+  CAPTURE(at_once);
+  BenchCluster cluster = on_small_disks(1);
+  const u32 keys = fill_up(cluster);
+  const std::string absent(3'000, 'k');
+  for (u32 key = 0; key < keys; key += 5) {
+    for (u32 i = 0; i < at_once; ++i) cluster.request(1, {"DEL", std::to_string(key), absent});
+    cluster.settle();
+  }
+  cluster.run(seconds(10));
+  CHECK(!cluster.node(1).is_compacting());
+  cluster.restart(1);
+  cluster.elect();
+  CHECK(cluster.ask(1, {"DEL", "1"}) == ":1");
+}
+
 TEST_CASE("a leader with a full disk gives way to a majority with room") {
   BenchCluster cluster = on_small_disks(3);
   const u32 first = cluster.elect();
