@@ -76,7 +76,7 @@ void note_classes(Shares& shares, const World& world) {
   }
 }
 
-/// What the faults have caused, over all seeds.
+/// What the faults have caused in seeds 1 to kSeeds, whatever worlds they draw.
 struct Effects {
   u64 torn_tails = 0;
   u64 truncations = 0;
@@ -103,13 +103,15 @@ TEST_CASE("Each class of faults occurs in at least a quarter of the seeds that e
   u64 drawn = 0;
   for (u64 seed = 1; drawn < kSeeds; ++seed) {
     WorldOptions options = swarm_options(seed);
-    if (kind_of(seed, options.nodes)) continue;  // These have few classes each.
-    drawn += 1;
+    const bool has_few_classes = kind_of(seed, options.nodes).has_value();
+    if (has_few_classes && seed > kSeeds) continue;
     options.check_expensive_invariants = false;
     World world{options};
     while (const auto record = world.step(VirtualTime{options.chaos.value})) {
-      note_effects(effects, *record);
+      if (seed <= kSeeds) note_effects(effects, *record);
     }
+    if (has_few_classes) continue;
+    drawn += 1;
     note_classes(shares, world);
     note_messages(shares, world, options);
     note_disks(shares, world, options.disk);
