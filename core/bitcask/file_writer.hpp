@@ -1,7 +1,7 @@
 // Writes a new file from its start, a portion at a time, through the background lane.
 //
 // The file's name and its bytes are durable after sync(). Until a manifest lists the file, a start
-// removes it.
+// removes it, unless the checkpoint of an install names it.
 #pragma once
 
 #include <vector>

@@ -41,6 +41,7 @@ void Merges::begin(const machine::Records& records, const bitcask::Store& store,
   }
   std::ranges::sort(uses_, {}, &FileUse::number);
   // Files of twice the live data stay below three times, until a sixth of their bytes has died.
+  // An eighth leaves a margin.
   outdated_at_ = records.dead_bytes();
   for (const FileUse& use : uses_) outdated_at_ += use.bytes / 8;
   table_ = 0;

@@ -344,7 +344,7 @@ class Node {
   SnapshotSender snapshot_sender_;
   SnapshotReceiver snapshot_receiver_;
   CheckpointSearch checkpoint_search_;
-  std::size_t helped_segments_ = 0;  // of the log, which that follower may still lack
+  std::size_t helped_segments_ = 0;  // of the log, which last_helped_ may still lack
   NodeId last_helped_;               // to whom the last snapshot was sent
   bool compacts_on_ = false;         // there is more to do at once
   bool installing_ = false;          // the node starts again from what snapshot_receiver_ has

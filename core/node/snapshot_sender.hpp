@@ -29,7 +29,7 @@ class SnapshotSender {
   /// The last entry that the snapshot includes.
   [[nodiscard]] LogIndex index() const { return index_; }
 
-  /// `directory`: the id of this node's. REQUIRES: !active(); the store has a snapshot.
+  /// `directory`: Roster::own(). REQUIRES: !active(); the store has a snapshot.
   void begin(NodeId to, u64 directory, Instant now, bitcask::Store& store);
   void end(bitcask::Store& store);
   /// Reads what the next part needs. Returns a part that is to be sent now, perhaps once more.
