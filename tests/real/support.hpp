@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include <set>
 #include "real/clock.hpp"
 #include "real/config.hpp"
 #include "real/fd.hpp"
@@ -26,13 +27,17 @@ namespace snowflk::real::test {
   return true;
 }();
 
-/// A port of the loopback that nobody listens on now.
+/// A port of the loopback that nobody listens on, and that no earlier call has returned.
 inline u16 free_port() {
+  static std::set<u16> given;
   const auto endpoints = Endpoint::find({.host = "127.0.0.1", .port = 0});
-  const auto fd = endpoints->front().listen();
-  REQUIRE(fd);
-  const std::string name = local_name(fd->get());
-  return static_cast<u16>(std::stoul(name.substr(name.rfind(':') + 1)));
+  for (;;) {
+    const auto fd = endpoints->front().listen();
+    REQUIRE(fd);
+    const std::string name = local_name(fd->get());
+    const auto port = static_cast<u16>(std::stoul(name.substr(name.rfind(':') + 1)));
+    if (given.insert(port).second) return port;
+  }
 }
 
 /// A connection without any protocol, for clients and strangers.
