@@ -196,6 +196,7 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.compacts = options.node.compacts;
   made.repairs = options.node.repairs;
   made.reserves = options.node.reserves;
+  made.copies_hints = options.node.copies_hints;
   made.scrub_interval = options.node.scrub_interval;
   made.check_expensive_invariants = options.check_expensive_invariants;
   return made;

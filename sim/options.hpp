@@ -187,6 +187,7 @@ struct NodeTimes {
   bool compacts = false;
   bool repairs = false;
   bool reserves = false;
+  bool copies_hints = false;
   Duration scrub_interval{};
   static constexpr auto fields() {
     return std::tuple{
@@ -221,6 +222,8 @@ struct NodeTimes {
         Field{"repairs", &NodeTimes::repairs, "Nodes repair damaged data from their peers"},
         Field{"reserves", &NodeTimes::reserves,
               "Nodes keep room on their disks for deletions and merges"},
+        Field{"copies_hints", &NodeTimes::copies_hints,
+              "Nodes keep a copy of each hint, from which they rebuild a lost one"},
         Field{"scrub_interval_ns", &NodeTimes::scrub_interval,
               "Pause between two readings of all data by a node that repairs; 0s: there are none"}};
   }

@@ -322,6 +322,7 @@ WorldOptions draw_eighth(u64 seed) {
   options.node.repairs = prng.chance({options.node.compacts ? 3U : 1U, 4});
   options.node.reserves = prng.chance({1, 2}) && options.node.compacts;
   options.node.scrub_interval = maybe_every(prng, seconds(1), seconds(8));
+  options.node.copies_hints = prng.chance({1, 2});
   options.network.bytes_per_second /= 2;  // so that these clients still fill a narrow link
   return is_calm(seed) ? options : draw_kind(seed, options);
 }

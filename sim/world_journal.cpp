@@ -29,6 +29,7 @@ WorldOptions options_like(const node::Options& node) {
   options.node.compacts = node.compacts;
   options.node.repairs = node.repairs;
   options.node.reserves = node.reserves;
+  options.node.copies_hints = node.copies_hints;
   options.node.scrub_interval = node.scrub_interval;
   return options;
 }

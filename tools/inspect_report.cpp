@@ -89,7 +89,7 @@ std::string reason_of(const Recovery& recovery, const SnapshotReport& snapshot) 
 }
 
 const char* counted_in(bitcask::FileId file) {
-  return file.kind == FileKind::hint ? "rows" : "live";
+  return file.kind == FileKind::hint || file.kind == FileKind::hint_copy ? "rows" : "live";
 }
 
 Json snapshot_as_json(const bitcask::Manifest& manifest, const SnapshotReport& snapshot) {

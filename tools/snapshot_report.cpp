@@ -26,7 +26,12 @@ class SnapshotJudge {
       : directory_(directory), wanted_(wanted) {}
 
   SnapshotReport run(const bitcask::Manifest& manifest) {
-    for (const bitcask::ManifestFile& hint : manifest.hints) read_hint(hint);
+    for (const bitcask::ManifestFile& hint : manifest.hints) judge_hint(hint);
+    const u64 counted = manifest.key_count.keys;
+    if (report_.damaged_hint.empty() && counted != 0 && counted != keys_.size()) {
+      report_.damaged_hint =
+          fmt::format("the hints have {} keys, but the manifest counts {}", keys_.size(), counted);
+    }
     if (!report_.damaged_hint.empty()) return std::move(report_);  // Nobody knows what is live.
     report_.keys = keys_.size();
     keys_.for_each([&](Bytes key, u64 place) {
@@ -46,9 +51,21 @@ class SnapshotJudge {
     Bytes key;
   };
 
-  void read_hint(const bitcask::ManifestFile& hint) {
-    SnapshotReport::Judged judged{.file = {bitcask::FileKind::hint, hint.number},
-                                  .bytes = hint.bytes};
+  /// Rows may be taken twice: the later ones count.
+  void judge_hint(const bitcask::ManifestFile& hint) {
+    const bool intact = read_hint(bitcask::FileKind::hint, hint);
+    const bool has_copy =
+        directory_.size_of({bitcask::FileKind::hint_copy, hint.number}).has_value();
+    const bool copy_is_intact = has_copy && read_hint(bitcask::FileKind::hint_copy, hint);
+    if (!intact && !copy_is_intact && report_.damaged_hint.empty()) {
+      report_.damaged_hint =
+          bitcask::file_name({bitcask::FileKind::hint, hint.number}) + ": the snapshot is damaged";
+    }
+  }
+
+  /// Returns whether the file is intact.
+  bool read_hint(bitcask::FileKind kind, const bitcask::ManifestFile& hint) {
+    SnapshotReport::Judged judged{.file = {kind, hint.number}, .bytes = hint.bytes};
     bitcask::HintDecoder decoder{hint.number};
     const auto take_row = [&](Bytes key, u64 place) {
       judged.count += 1;
@@ -64,10 +81,8 @@ class SnapshotJudge {
     const bool intact = read && decoder.at_end();
     judged.classification = intact ? kIntactBytes : kWrongBytes;
     if (!directory_.size_of(judged.file)) judged.classification = kMissingFile;
-    if (!intact && report_.damaged_hint.empty()) {
-      report_.damaged_hint = file_name(judged.file) + ": the snapshot is damaged";
-    }
     report_.files.push_back(judged);
+    return intact;
   }
 
   void judge_file(bitcask::FileId file, std::vector<Live>& records) {

@@ -1,6 +1,7 @@
 // The names of the store's files: making and parsing them.
 #include "core/bitcask/disk.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 
@@ -20,9 +21,9 @@ struct Numbered {
   std::string_view prefix;
   std::string_view suffix;
 };
-constexpr std::array kNumbered{Numbered{FileKind::segment, "seg-", ".log"},
-                               Numbered{FileKind::merged, "merged-", ".dat"},
-                               Numbered{FileKind::hint, "hint-", ".idx"}};
+constexpr std::array kNumbered{
+    Numbered{FileKind::segment, "seg-", ".log"}, Numbered{FileKind::merged, "merged-", ".dat"},
+    Numbered{FileKind::hint, "hint-", ".idx"}, Numbered{FileKind::hint_copy, "keys-", ".dat"}};
 
 std::string decimal(u64 number) {
   std::array<char, 24> text{};
@@ -88,7 +89,8 @@ std::string file_name(FileId file) {
     case FileKind::reserve: return std::string(kReservePrefix) + decimal(file.number);
     case FileKind::segment:
     case FileKind::merged:
-    case FileKind::hint: break;
+    case FileKind::hint:
+    case FileKind::hint_copy: break;
   }
   for (const Numbered& some : kNumbered) {
     if (some.kind != file.kind) continue;
@@ -104,6 +106,11 @@ std::optional<FileId> parse_file_name(std::string_view name) {
   const bool twice = file->kind == FileKind::meta || file->kind == FileKind::ids;
   if (twice && file->number > 1) return std::nullopt;
   return file;
+}
+
+bool has_file(std::span<const FoundFile> files, FileId file, u64 size) {
+  const auto found = std::ranges::find(files, file, &FoundFile::file);
+  return found != files.end() && found->size == size;
 }
 
 }  // namespace snowflk::bitcask

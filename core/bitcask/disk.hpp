@@ -23,9 +23,10 @@ enum class FileKind : u8 {
   segment = 2,
   manifest_new = 3,
   ids = 4,
-  merged = 5,   // records that a merge has copied
-  hint = 6,     // where the values of keys are
-  reserve = 7,  // keeps room on the disk
+  merged = 5,     // records that a merge has copied
+  hint = 6,       // where the values of keys are
+  reserve = 7,    // keeps room on the disk
+  hint_copy = 8,  // has the number and the bytes of its hint
 };
 constexpr std::string_view name_of(FileKind kind) {
   switch (kind) {
@@ -37,12 +38,13 @@ constexpr std::string_view name_of(FileKind kind) {
     case FileKind::merged: return "merged";
     case FileKind::hint: return "hint";
     case FileKind::reserve: return "reserve";
+    case FileKind::hint_copy: return "hint_copy";
   }
   return "?";
 }
 
 /// meta.0 and meta.1; MANIFEST.<generation>; seg-<id:016x>.log; ids.0 and ids.1;
-/// merged-<id:016x>.dat; hint-<id:016x>.idx; RESERVE.<bytes>.
+/// merged-<id:016x>.dat; hint-<id:016x>.idx; keys-<id:016x>.dat; RESERVE.<bytes>.
 struct FileId {
   static constexpr std::string_view kName = "file";
   FileKind kind = FileKind::meta;
@@ -55,7 +57,8 @@ struct FileId {
 
 /// Whether files of this kind count from one counter, whose numbers are never used twice.
 constexpr bool is_numbered(FileKind kind) {
-  return kind == FileKind::segment || kind == FileKind::merged || kind == FileKind::hint;
+  return kind == FileKind::segment || kind == FileKind::merged || kind == FileKind::hint ||
+         kind == FileKind::hint_copy;
 }
 
 /// The name of `file` in its directory.
@@ -69,6 +72,9 @@ struct FoundFile {
   u64 size = 0;
   SNOWFLK_STATE(file, size);
 };
+
+/// Whether `file` is among `files`, with this size.
+bool has_file(std::span<const FoundFile> files, FileId file, u64 size);
 
 /// Each lane is a FIFO. Before an operation that must follow one of the other lane, the core waits
 /// for that one to complete.

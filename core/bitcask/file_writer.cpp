@@ -36,6 +36,13 @@ void FileWriter::sync(Output out) {
   next_ = FileStep::synced;
 }
 
+void FileWriter::rename(FileId to, Output out) {
+  SNOWFLK_ASSERT(step_ == FileStep::synced);
+  out.disk.issue(Lane::background, Rename{.from = std::exchange(file_, to), .to = to});
+  waits_for_ = out.disk.issue(Lane::background, SyncDirectory{});
+  step_ = FileStep::busy;
+}
+
 void FileWriter::on_done(u64 up_to, Output out) {
   if (step_ != FileStep::busy || up_to < waits_for_) return;
   step_ = next_;

@@ -42,6 +42,8 @@ class FileWriter {
   void write(std::vector<std::byte>& portion, Output out);
   /// REQUIRES: step() is open.
   void sync(Output out);
+  /// Gives the file another name, durably. REQUIRES: step() is synced.
+  void rename(FileId to, Output out);
   /// Forgets the file. REQUIRES: step() is not busy.
   void close() { step_ = FileStep::closed; }
 

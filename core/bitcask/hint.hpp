@@ -77,6 +77,10 @@ class HintDecoder {
     if (waiting_.size() > kChunkHeadBytes && all_zero(waiting_)) waiting_.resize(kChunkHeadBytes);
     return true;
   }
+  /// The same for a reader that needs no content. `ends`: the file ends with these bytes.
+  bool check(Bytes bytes, bool ends) {
+    return !bytes.empty() && feed(bytes, [](Bytes, u64) {}, [](Bytes) {}) && (!ends || at_end());
+  }
   /// Whether all bytes so far were whole chunks, and zeros after them. Zeros alone are what a lost
   /// write leaves.
   [[nodiscard]] bool at_end() const { return has_chunk_ && all_zero(waiting_); }

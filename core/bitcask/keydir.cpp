@@ -1,12 +1,10 @@
 // The keydir: finds a key's table, and splits tables that are large.
 #include "core/bitcask/keydir.hpp"
 
-#include <algorithm>
-#include <array>
 #include <utility>
 
+#include <numeric>
 #include "core/base/assert.hpp"
-#include "core/base/hash.hpp"
 
 namespace snowflk::bitcask {
 namespace {
@@ -24,12 +22,11 @@ u32 Keydir::table_of(u64 hash) const {
 }
 
 std::optional<u64> Keydir::find(Bytes key) const {
-  const u64 hash = hash64(key, salt_);
+  const u64 hash = hash_of(key);
   return tables_[table_of(hash)].find(hash, key);
 }
 
-std::optional<u64> Keydir::put(Bytes key, u64 value) {
-  const u64 hash = hash64(key, salt_);
+std::optional<u64> Keydir::put(u64 hash, Bytes key, u64 value) {
   const u32 table = table_of(hash);
   const auto before = tables_[table].put(hash, key, value);
   if (before) return before;
@@ -39,27 +36,33 @@ std::optional<u64> Keydir::put(Bytes key, u64 value) {
 }
 
 bool Keydir::replace(Bytes key, u64 expected, u64 value) {
-  const u64 hash = hash64(key, salt_);
+  const u64 hash = hash_of(key);
   return tables_[table_of(hash)].replace(hash, key, expected, value);
 }
 
 std::optional<u64> Keydir::erase(Bytes key) {
-  const u64 hash = hash64(key, salt_);
+  const u64 hash = hash_of(key);
   const auto before = tables_[table_of(hash)].erase(hash, key);
   if (before) size_ -= 1;
   return before;
 }
 
-void Keydir::prefetch(std::span<const Bytes> keys) const {
-  SNOWFLK_ASSERT(keys.size() <= kGroupMax);
-  std::array<u64, kGroupMax> all{};
-  const auto hashes = std::span{all}.first(keys.size());
-  std::ranges::transform(keys, hashes.begin(), [&](Bytes key) { return hash64(key, salt_); });
+void Keydir::prefetch(std::span<const u64> hashes) const {
   for (const u64 hash : hashes) tables_[table_of(hash)].prefetch_slot(hash);
   for (const u64 hash : hashes) tables_[table_of(hash)].prefetch_entry(hash);
 }
 
 void Keydir::clear() { *this = Keydir{salt_}; }
+
+void Keydir::reserve(u64 keys, u64 key_bytes) {
+  SNOWFLK_ASSERT(size_ == 0);
+  depth_ = 0;
+  while (!KeydirTable::holds(keys >> depth_, key_bytes)) depth_ += 1;
+  tables_.assign(std::size_t{1} << depth_, KeydirTable{depth_, salt_});
+  for (KeydirTable& table : tables_) table.reserve(keys >> depth_, key_bytes);
+  directory_.resize(tables_.size());
+  std::iota(directory_.begin(), directory_.end(), 0U);
+}
 
 void Keydir::split(u32 table) {
   const u32 upper = static_cast<u32>(tables_.size());

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/hash.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/keydir_table.hpp"
@@ -22,15 +23,20 @@ class Keydir {
 
   [[nodiscard]] std::optional<u64> find(Bytes key) const;
   /// Returns the previous value. REQUIRES: key.size() <= kKeyBytesMax.
-  std::optional<u64> put(Bytes key, u64 value);
+  std::optional<u64> put(Bytes key, u64 value) { return put(hash_of(key), key, value); }
   /// Puts `value` only if the present value is `expected`. Returns whether it did.
   bool replace(Bytes key, u64 expected, u64 value);
   /// Returns the value that was erased.
   std::optional<u64> erase(Bytes key);
   void clear();
-  /// These keys are used next. Their waits for memory overlap then. REQUIRES: at most kGroupMax.
-  void prefetch(std::span<const Bytes> keys) const;
-  static constexpr std::size_t kGroupMax = 32;
+  /// Makes the tables for so many keys of this mean size. REQUIRES: size() is 0.
+  void reserve(u64 keys, u64 key_bytes);
+
+  /// For many keys at once. Directories with the same salt have the same hashes.
+  [[nodiscard]] u64 hash_of(Bytes key) const { return hash64(key, salt_); }
+  std::optional<u64> put(u64 hash, Bytes key, u64 value);
+  /// The keys with these hashes are used next. Their waits for memory overlap then.
+  void prefetch(std::span<const u64> hashes) const;
 
   /// The keys lie in so many tables, which can be visited one at a time. A key may meanwhile move
   /// to a later table, and never to an earlier one.

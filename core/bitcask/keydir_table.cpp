@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include <bit>
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
 
@@ -19,6 +20,8 @@ constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash) & ~kPlaceMask; }
 constexpr u64 place_in(u32 slot) { return slot & kPlaceMask; }
 /// Little, because unused bytes count as the memory of the keys.
 constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
+/// The hash does not give each table the same number of keys.
+constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
 
 }  // namespace
 
@@ -111,6 +114,15 @@ KeydirTable KeydirTable::empty_with(u64 slots, u64 arena_bytes) const {
   table.slots_.assign(slots, kNoEntry);
   table.arena_.resize(arena_bytes);
   return table;
+}
+
+bool KeydirTable::holds(u64 keys, u64 key_bytes) {
+  return with_margin(keys) < kKeysMax && with_margin(keys) * (sizeof(u64) + key_bytes) < kArenaMax;
+}
+
+void KeydirTable::reserve(u64 keys, u64 key_bytes) {
+  *this = empty_with(std::bit_ceil(std::max(kSlotsMin, with_margin(keys) * 4 / 3)),
+                     with_margin(keys) * (sizeof(u64) + key_bytes));
 }
 
 void KeydirTable::grow_arena(u64 entry_bytes) {

@@ -31,6 +31,10 @@ class KeydirTable {
   std::optional<u64> erase(u64 hash, Bytes key);
   /// Gives away the keys whose next bit of the hash is set.
   KeydirTable split();
+  /// Whether a table has room for about so many keys of this mean size.
+  static bool holds(u64 keys, u64 key_bytes);
+  /// Makes that room. REQUIRES: size() is 0.
+  void reserve(u64 keys, u64 key_bytes);
   /// These bring a key's slot, and then its entry, into the processor's cache.
   void prefetch_slot(u64 hash) const;
   void prefetch_entry(u64 hash) const;

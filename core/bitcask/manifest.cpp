@@ -17,7 +17,7 @@ constexpr u32 kManifestMagic = 0x4e414d46;  // "FMAN"
 /// Version 0 has no snapshot.
 constexpr u16 kManifestFormat = 1;
 // envelope 16 | generation 8 | cluster 8 | node 4 | count 4 | snapshot 8 | merged files 4 | hints 4
-// | reserved 8 | members 4 | reserved 4
+// | keys 4 | mean key bytes 4 | members 4 | reserved 4
 constexpr u64 kManifestFieldBytes = 72;
 static_assert(kEnvelopeBytes + 2 * 8 + 2 * 4 + 3 * 8 + 2 * 4 == kManifestFieldBytes);
 // A member is an id of 4 bytes; all of them are padded to 8.
@@ -120,6 +120,8 @@ void encode_manifest(const Manifest& manifest, std::vector<std::byte>& out) {
   store_le<u64>(at + 40, manifest.snapshot.value);
   store_le<u32>(at + 48, static_cast<u32>(manifest.merged.size()));
   store_le<u32>(at + 52, static_cast<u32>(manifest.hints.size()));
+  store_le<u32>(at + 56, manifest.key_count.keys);
+  store_le<u32>(at + 60, manifest.key_count.mean_bytes);
   store_le<u32>(at + 64, static_cast<u32>(manifest.members.size()));
   for (std::size_t i = 0; i < manifest.members.size(); ++i) {
     store_le<u32>(at + kManifestFieldBytes + i * sizeof(u32), manifest.members[i].value);
@@ -157,7 +159,8 @@ std::expected<Manifest, HeaderFault> decode_manifest(Bytes bytes) {
       .identity = {.cluster = {load_le<u64>(at + 24)}, .node = {load_le<u32>(at + 32)}},
       .members = {},
       .segments = {},
-      .snapshot = {has_snapshot ? load_le<u64>(at + 40) : 0}};
+      .snapshot = {has_snapshot ? load_le<u64>(at + 40) : 0},
+      .key_count = {.keys = load_le<u32>(at + 56), .mean_bytes = load_le<u32>(at + 60)}};
   for (u64 i = 0; i < members; ++i) {
     manifest.members.push_back({load_le<u32>(at + kManifestFieldBytes + i * sizeof(u32))});
   }

@@ -5,6 +5,7 @@
 #include <expected>
 #include <vector>
 
+#include <algorithm>
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/segment.hpp"
@@ -48,6 +49,13 @@ struct LogStart {
   friend bool operator==(const LogStart&, const LogStart&) = default;
 };
 
+/// The keys of a snapshot.
+struct KeyCount {
+  u32 keys = 0;  // 0: none, or not known
+  u32 mean_bytes = 0;
+  SNOWFLK_STATE(keys, mean_bytes);
+};
+
 struct Manifest {
   /// A decoded manifest with more is refused.
   static constexpr u64 kMembersMax = 64;
@@ -66,7 +74,13 @@ struct Manifest {
   BatchId witnessed{};  // durable when the snapshot was listed, as all batches before it
   std::vector<ManifestFile> merged{};  // ascending by number
   std::vector<ManifestFile> hints{};   // in the order in which they must be read
-  SNOWFLK_STATE(generation, identity, members, segments, snapshot, start, witnessed, merged, hints);
+  KeyCount key_count{};
+  SNOWFLK_STATE(generation, identity, members, segments, snapshot, start, witnessed, merged, hints,
+                key_count);
+
+  [[nodiscard]] bool lists(const ManifestFile& hint) const {
+    return std::ranges::find(hints, hint) != hints.end();
+  }
 };
 
 /// Replaces `out` by the manifest's bytes.

@@ -250,7 +250,8 @@ std::optional<FileId> Recovery::missing_file() const {
   }
   for (const ManifestFile& file : manifest_.hints) {
     const FileId id{FileKind::hint, file.number};
-    if (size_of(id) != file.bytes) return id;
+    const FileId copy{FileKind::hint_copy, file.number};
+    if (size_of(id) != file.bytes && size_of(copy) != file.bytes) return id;
   }
   return std::nullopt;
 }

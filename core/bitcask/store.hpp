@@ -62,6 +62,7 @@ struct SnapshotEdit {
   std::vector<u64> useless;          // data_file() of each: its records lie elsewhere by now
   LogIndex needed{UINT64_MAX};       // entries after this one stay in the log
   std::size_t segments_kept = 0;     // and so many sealed segments
+  KeyCount key_count{};
 };
 
 /// Bounds for a disk with little room, in bytes. A batch that needs a larger segment gets one.
@@ -167,6 +168,8 @@ class Store {
   [[nodiscard]] const Manifest& manifest() const { return rotation_.manifest(); }
   /// How many segments the log takes, besides the one that is written.
   [[nodiscard]] std::size_t sealed_segments() const { return starts_.size() - 1; }
+  /// The usual size of a new segment.
+  [[nodiscard]] u64 segment_bytes() const { return std::min(options_.segment_bytes, sizes_.most); }
   /// So many bytes of a snapshot or a merge are handled at once: 256 KiB with segments of 64 MiB.
   [[nodiscard]] u64 portion_bytes() const {
     return std::max(kBlockBytes, options_.segment_bytes / 256);

@@ -32,6 +32,7 @@ void Store::edit(const SnapshotEdit& snapshot, Output out) {
   const SegmentStart* const start = last_start(starts_, covered, snapshot.segments_kept);
   rotation_.edit(
       [&](Manifest& manifest) {
+        manifest.key_count = snapshot.key_count;
         manifest.snapshot = snapshot.index;
         manifest.witnessed = {.incarnation = writer_.segment().incarnation,
                               .sequence = writer_.durable_batch()};
@@ -81,6 +82,7 @@ void Store::install(const SnapshotEdit& snapshot, Output out) {
           rotation_.add_stale({FileKind::merged, file.number});
         }
         for (ManifestSegment& row : manifest.segments) row.doomed = true;
+        manifest.key_count = snapshot.key_count;
         manifest.snapshot = snapshot.index;
         manifest.start = {.last_index = snapshot.index};
         manifest.witnessed = {};

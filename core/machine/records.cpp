@@ -87,24 +87,25 @@ bool Records::erase(Bytes key) {
 
 void BulkPuts::put(u32 offset, u32 length, Bytes key) {
   keys_[count_] = key;
+  hashes_[count_] = records_.keydir_.hash_of(key);
   places_[count_] = bitcask::RecordLocation::of(segment_, offset_ + offset, length).pack();
   if (++count_ == keys_.size()) flush();
 }
 
 void BulkPuts::flush() {
-  const auto keys = std::span{keys_}.first(std::exchange(count_, 0));
-  records_.keydir_.prefetch(keys);
-  records_.changes_.prefetch(keys);
-  for (std::size_t at = 0; at < keys.size(); ++at) {
-    records_.count_dead(records_.keydir_.put(keys[at], places_[at]));
-    if (records_.tracks_) records_.note(keys[at], places_[at]);
+  const auto hashes = std::span{hashes_}.first(std::exchange(count_, 0));
+  records_.keydir_.prefetch(hashes);
+  records_.changes_.prefetch(hashes);
+  for (std::size_t at = 0; at < hashes.size(); ++at) {
+    records_.count_dead(records_.keydir_.put(hashes[at], keys_[at], places_[at]));
+    if (records_.tracks_) records_.note(hashes[at], keys_[at], places_[at]);
   }
 }
 
 // ---- Snapshots ---------------------------------------------------------------------------------
 
-void Records::note(Bytes key, u64 slot) {
-  const auto before = changes_.put(key, slot);
+void Records::note(u64 hash, Bytes key, u64 slot) {
+  const auto before = changes_.put(hash, key, slot);
   if (before && waits_for_disk(*before)) changes_computed_ -= 1;
   if (waits_for_disk(slot)) changes_computed_ += 1;
 }

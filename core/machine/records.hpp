@@ -91,6 +91,8 @@ class Records {
 
   /// The record of `key` was copied. Returns false if the key has another value by now.
   bool relocate(Bytes key, const bitcask::RecordLocation& from, const bitcask::RecordLocation& to);
+  /// As Keydir::reserve(), before the first load().
+  void reserve(u64 keys, u64 key_bytes) { keydir_.reserve(keys, key_bytes); }
   /// Takes a row of a hint.
   void load(Bytes key, u64 place);
 
@@ -110,7 +112,8 @@ class Records {
  private:
   friend class BulkPuts;
   [[nodiscard]] Found resolve(u64 slot) const;
-  void note(Bytes key, u64 slot);
+  void note(Bytes key, u64 slot) { note(changes_.hash_of(key), key, slot); }
+  void note(u64 hash, Bytes key, u64 slot);
   bool count_dead(std::optional<u64> slot);
 
   bitcask::Keydir keydir_;
@@ -138,12 +141,15 @@ class BulkPuts {
   void flush();
 
  private:
+  static constexpr std::size_t kGroupMax = 32;
+
   Records& records_;
   u64 segment_;
   u64 offset_;
   std::size_t count_ = 0;
-  std::array<Bytes, bitcask::Keydir::kGroupMax> keys_{};
-  std::array<u64, bitcask::Keydir::kGroupMax> places_{};
+  std::array<Bytes, kGroupMax> keys_{};
+  std::array<u64, kGroupMax> hashes_{};
+  std::array<u64, kGroupMax> places_{};
 };
 
 }  // namespace snowflk::machine

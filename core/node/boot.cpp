@@ -82,6 +82,7 @@ void Node::start(const Now& now, Effects& effects) {
   store_.need_format(meta_format_of(versions_.begun_by(store_.last_index()).second));
   checkpoint_search_.begin(recovered.unlisted);
   store_.forget_recovered();
+  if (restore_.used_copy()) renew_snapshot(effects);
   seen_snapshots_ = store_.snapshots();
   expect_repairs(now.monotonic);
   pause_scrub(now.monotonic);

@@ -27,7 +27,7 @@ constexpr u64 kChangesMax = 1ULL << 20;
 bool Node::restored() {
   if (!restore_.begun()) {
     if (compacts()) applier_.replica().records().track();
-    restore_.begin(store_, store_output());
+    restore_.begin(store_, listing_.files(), applier_.replica().records(), store_output());
   }
   return restore_.done();
 }
@@ -128,7 +128,7 @@ void Node::compact(const Now& now, Effects& effects) {
     snapshots_.freeze(applier_.applied(), snapshot_state(), merges_.take_ready(), records);
   }
   // Each snapshot lets segments leave the log, and only these can be merged.
-  const bool idle = !is_merging() && !is_snapshotting() && store_.can_edit();
+  const bool idle = !is_merging() && snapshots_.step() == SnapshotStep::idle && store_.can_edit();
   if (idle && told_ == Told::snapshot && store_.snapshot() >= told_at_) {
     told_ = Told::merge;
     merged_after_ = UINT64_MAX;
@@ -143,6 +143,9 @@ void Node::compact(const Now& now, Effects& effects) {
     merges_.begin(records, store_, told_ == Told::merge || is_full(), room / 4 * 3);
   }
   compacts_on_ = merges_.go_on(now.monotonic, records, store_, out) || compacts_on_;
+  if (options_.copies_hints) {
+    hint_copies_.go_on(listing_.files(), !is_full() && !snapshots_.is_distrusted(), store_, out);
+  }
   if (store_.snapshots() == seen_snapshots_) return;
   seen_snapshots_ = store_.snapshots();
   raft_->compact(store_.floor());

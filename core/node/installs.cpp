@@ -160,7 +160,7 @@ void Node::install(const Now& now, Effects& effects) {
     installing_ = false;
     return reopen(now, effects);
   }
-  if (snapshots_.busy() || merges_.busy() || !store_.at_rest()) return;
+  if (snapshots_.busy() || merges_.busy() || hint_copies_.busy() || !store_.at_rest()) return;
   if (phase_ == Phase::refusing) {
     if (!listing_.is_settled(disk_)) return;
     patcher_ = Patcher{};  // Its files are about to go.

@@ -11,6 +11,7 @@ namespace snowflk::node {
 namespace {
 
 constexpr u64 kLiveBytesMax = 64ULL << 20;
+constexpr u64 kPostponedBytesMin = 32ULL << 10;
 /// So many small files are joined, however much of them is live.
 constexpr i64 kSmallFilesMax = 16;
 /// A file is old when the node has made so many times as many files as it has. Its records seem to
@@ -67,6 +68,23 @@ u64 choose_files(std::span<FileUse> files, const MergeRules& rules) {
   if (!gives_back && (!joins || taken.size() < 2)) return 0;
   for (FileUse* file : taken) file->chosen = true;
   return sum.records;
+}
+
+bool postpone_copies(std::span<FileUse> files, const MergeRules& rules) {
+  if (rules.thorough || rules.slack == 0) return false;
+  u64 bytes = 0;
+  u64 live = 0;
+  u64 copied = 0;
+  for (const FileUse& file : files) {
+    if (file.live == 0) continue;
+    if (file.chosen && file.bytes < rules.small_bytes) return false;
+    bytes += file.bytes;
+    live += file.live;
+    copied += file.chosen ? file.live : 0;
+  }
+  if (copied < kPostponedBytesMin || bytes > 2 * live + rules.slack) return false;
+  for (FileUse& file : files) file.chosen = file.live == 0;
+  return true;
 }
 
 }  // namespace snowflk::node

@@ -26,7 +26,8 @@ struct MergeRules {
   u64 room = UINT64_MAX;  // the most bytes to copy
   u64 small_bytes = 0;    // a file below this size is small
   u64 next_number = 0;    // of files. The age of one is how many were made after it
-  SNOWFLK_STATE(thorough, room, small_bytes, next_number);
+  u64 slack = 0;          // bytes that a busy node may keep beyond twice the live data
+  SNOWFLK_STATE(thorough, room, small_bytes, next_number, slack);
 };
 
 /// The size of a new file for so many bytes of records.
@@ -36,5 +37,9 @@ u64 merged_bytes(u64 records);
 /// merge leaves fewer bytes or fewer files, so merges come to an end. Returns the number of records
 /// to copy.
 u64 choose_files(std::span<FileUse> files, const MergeRules& rules);
+
+/// Takes back the choice of files with live records, if they are much to copy and the slack allows.
+/// While clients write, many of them die by themselves. Returns whether it did.
+bool postpone_copies(std::span<FileUse> files, const MergeRules& rules);
 
 }  // namespace snowflk::node

@@ -24,7 +24,9 @@ void Merges::begin(const machine::Records& records, const bitcask::Store& store,
   rules_ = {.thorough = thorough,
             .room = room,
             .small_bytes = 16 * store.portion_bytes(),
-            .next_number = store.next_number()};
+            .next_number = store.next_number(),
+            .slack = store.is_quiet() ? 0 : store.segment_bytes()};
+  postponed_ = false;
   rules_.small_bytes = std::min(rules_.small_bytes, store.sizes().most / 4);
   uses_.clear();
   const bitcask::Manifest& manifest = store.manifest();
@@ -94,6 +96,7 @@ bool Merges::go_on(Instant now, machine::Records& records, bitcask::Store& store
       for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) measure(keys);
       if (table_ < keys.tables()) return true;
       moves_.reserve(std::min(choose_files(uses_, rules_), kMergedRecordsMax));
+      postponed_ = postpone_copies(uses_, rules_);
       table_ = 0;
       moves_.clear();
       keys_.clear();

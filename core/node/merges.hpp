@@ -48,9 +48,9 @@ class Merges {
   [[nodiscard]] bool busy() const { return file_.busy(); }
   /// Looks for files that are worth merging; see MergeRules. REQUIRES: step() is idle.
   void begin(const machine::Records& records, const bitcask::Store& store, bool thorough, u64 room);
-  /// Whether so much has died since begin() that another look is worth it.
+  /// Whether another look is worth it: much has died since begin(), or copies were postponed.
   [[nodiscard]] bool is_outdated(const machine::Records& records) const {
-    return records.dead_bytes() > outdated_at_;
+    return postponed_ || records.dead_bytes() > outdated_at_;
   }
   /// Does a bounded piece of the work. Returns whether there is more to do at once.
   bool go_on(Instant now, machine::Records& records, bitcask::Store& store, bitcask::Output out);
@@ -102,8 +102,9 @@ class Merges {
   u64 outdated_at_ = UINT64_MAX;  // of Records::dead_bytes()
   Instant next_copy_{INT64_MIN};  // by the rate limit
   bool pauses_ = false;           // until then
-  std::vector<FileUse> uses_;     // ascending by number
-  std::size_t table_ = 0;         // the next one to visit
+  bool postponed_ = false;
+  std::vector<FileUse> uses_;  // ascending by number
+  std::size_t table_ = 0;      // the next one to visit
   std::vector<Move> moves_;
   std::vector<std::byte> keys_;  // of moves_
   std::size_t next_ = 0;         // the next of moves_
@@ -117,9 +118,9 @@ class Merges {
   u32 written_crc_ = 0;  // of all bytes written
   u32 read_crc_ = 0;     // of all that were read back
   MergedFiles ready_;
-  SNOWFLK_STATE(step_, rules_, outdated_at_, next_copy_, pauses_, uses_, table_, moves_, keys_,
-                next_, window_end_, read_, reading_, tries_, rotten_, file_, portion_, written_crc_,
-                read_crc_, ready_);
+  SNOWFLK_STATE(step_, rules_, outdated_at_, next_copy_, pauses_, postponed_, uses_, table_, moves_,
+                keys_, next_, window_end_, read_, reading_, tries_, rotten_, file_, portion_,
+                written_crc_, read_crc_, ready_);
 };
 
 }  // namespace snowflk::node

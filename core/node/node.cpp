@@ -110,6 +110,7 @@ void Node::forget_chores() {
   checkpoint_search_ = {};
   patcher_ = Patcher{};
   scrub_ = Scrub{};
+  hint_copies_ = HintCopies{};
 }
 
 void Node::on(const Now& now, const DeadlinePassed&, Effects& effects) {
@@ -163,6 +164,7 @@ void Node::on(const Now& now, const DiskDone& input, Effects& effects) {
   if (input.lane == bitcask::Lane::background) {
     snapshots_.on_done(input.up_to, store_output());
     merges_.on_done(input.up_to, store_output());
+    hint_copies_.on_done(input.up_to, store_output());
     snapshot_receiver_.on_done(input.up_to, store_output());
     reserve_.on_done(input.up_to, store_output());
     size_segments();
@@ -186,6 +188,7 @@ void Node::on(const Now& now, const DiskRefused& input, Effects& effects) {
     return halt(HaltKind::disk_failed, "the ids of the members' directories could not be stored",
                 effects);
   }
+  if (no_room && hint_copies_.on_refused(input.sequence, input.error)) return;
   const bool handled = input.lane == bitcask::Lane::background &&
                        (snapshots_.on_refused(input.sequence, input.error) ||
                         merges_.on_refused(input.sequence, input.error) ||
@@ -204,6 +207,9 @@ void Node::on(const Now& now, const ReadDone& input, Effects& effects) {
   }
   checkpoint_search_.on_read(input.id, input.bytes, store_output());
   if (phase_ == Phase::running) {
+    if (hint_copies_.on_read(input.id, input.bytes, store_, store_output())) {
+      renew_snapshot(effects);
+    }
     on_fetched(input, effects);
   } else if (!patcher_.on_read(input.id, input.bytes, store_output())) {
     on_restored(input, effects);

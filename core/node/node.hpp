@@ -35,6 +35,7 @@
 #include "core/node/durability_gate.hpp"
 #include "core/node/effects_writer.hpp"
 #include "core/node/forwards.hpp"
+#include "core/node/hint_copies.hpp"
 #include "core/node/merges.hpp"
 #include "core/node/parking.hpp"
 #include "core/node/patcher.hpp"
@@ -109,7 +110,9 @@ class Node {
     return was_told_to_merge() || is_snapshotting() || is_merging();
   }
   [[nodiscard]] bool was_told_to_merge() const { return told_ != Told::nothing; }
-  [[nodiscard]] bool is_snapshotting() const { return snapshots_.step() != SnapshotStep::idle; }
+  [[nodiscard]] bool is_snapshotting() const {
+    return snapshots_.step() != SnapshotStep::idle || hint_copies_.active();
+  }
   [[nodiscard]] bool is_merging() const { return merges_.step() != MergeStep::idle; }
   /// Whether it sends, receives or installs a snapshot.
   [[nodiscard]] bool is_installing() const {
@@ -121,6 +124,8 @@ class Node {
   [[nodiscard]] bool can_compact() const;
   /// Whether its disk has no room but that of the reserve.
   [[nodiscard]] bool is_full() const { return reserve_.is_released(); }
+  /// The files of its directory; valid until the next step.
+  [[nodiscard]] std::span<const bitcask::FoundFile> files() const { return listing_.files(); }
   /// How often the scrub has read all data since the node last started.
   [[nodiscard]] u64 scrubs() const { return scrub_.passes(); }
   /// Whether it reads its directory. SNOWFLK_STATE does not list all that it knows then.
@@ -357,6 +362,7 @@ class Node {
   Instant expects_repairs_until_;
   Rebuilds rebuilds_;
   Scrub scrub_;
+  HintCopies hint_copies_;
   bitcask::Reserve reserve_;
   std::optional<FullDisk> full_;
 
@@ -378,7 +384,7 @@ class Node {
                 merges_, compacts_on_, merged_after_, seen_snapshots_, told_, told_at_,
                 snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_,
                 checkpoint_search_, installing_, listing_, patcher_, rebuild_, last_rot_, copies_,
-                expects_repairs_until_, rebuilds_, scrub_, reserve_, full_,
+                expects_repairs_until_, rebuilds_, scrub_, hint_copies_, reserve_, full_,
                 SNOWFLK_NOT_STATE(raft_output_), disk_,
                 SNOWFLK_NOT_STATE(store_events_, writer_, entry_infos_, entries_, error_,
                                   introduction_));

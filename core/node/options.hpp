@@ -57,6 +57,8 @@ struct Options {
   /// Whether it repairs damage from its peers, and whether it keeps room for a full disk. Likewise.
   bool repairs = true;
   bool reserves = true;
+  /// Whether it keeps a copy of each hint (core/node/hint_copies.hpp). Likewise.
+  bool copies_hints = true;
 
   bool check_expensive_invariants = false;  // the O(n) parts, on in the simulator
 };

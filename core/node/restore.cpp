@@ -2,31 +2,61 @@
 
 #include <algorithm>
 
+#include <utility>
 #include "core/trace/codec.hpp"
 
 namespace snowflk::node {
 
-void Restore::begin(const bitcask::Store& store, bitcask::Output out) {
+void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundFile> files,
+                    machine::Records& records, bitcask::Output out) {
   SNOWFLK_ASSERT(!begun_);
   begun_ = true;
-  hints_ = store.counted().hints;
-  snapshot_ = store.counted().snapshot;
+  const bitcask::Manifest& manifest = store.counted();
+  snapshot_ = manifest.snapshot;
+  keys_ = manifest.key_count.keys;
+  u64 all_bytes = 0;
+  for (const auto& [number, bytes] : manifest.hints) {
+    const bool has_copy = has_file(files, {bitcask::FileKind::hint_copy, number}, bytes);
+    hints_.push_back({.number = number, .bytes = bytes, .has_copy = has_copy});
+    if (!has_file(files, {bitcask::FileKind::hint, number}, bytes)) turn_to_copy(hints_.back());
+    all_bytes += bytes;
+  }
+  // A count that the hints cannot hold must not take memory.
+  const u64 key_bytes = manifest.key_count.mean_bytes;
+  if (keys_ != 0 && keys_ <= all_bytes / (key_bytes + 1)) records.reserve(keys_, key_bytes);
   if (!hints_.empty()) read_file(out);
+}
+
+bool Restore::turn_to_copy(Hint& hint) {
+  if (!std::exchange(hint.has_copy, false)) return false;
+  hint.kind = bitcask::FileKind::hint_copy;
+  used_copy_ = true;
+  tries_ = {};
+  return true;
+}
+
+/// One of the hints has lost whole chunks at its end, which no checksum shows.
+Fetched Restore::read_all_copies(bitcask::Output out) {
+  bool any = false;
+  for (Hint& hint : hints_) any = turn_to_copy(hint) || any;
+  if (!any) return Fetched::rot;
+  next_ = 0;
+  read_file(out);
+  return Fetched::taken;
 }
 
 /// Reads the file from its start. Its rows may be taken twice: the later ones count.
 void Restore::read_file(bitcask::Output out) {
   const u64 number = hints_[next_].number;
   decoder_ = bitcask::HintDecoder{number};
-  read_ = {.id = {}, .file = {bitcask::FileKind::hint, number}, .offset = 0, .length = 0};
+  read_ = {.id = {}, .file = {hints_[next_].kind, number}, .offset = 0, .length = 0};
   ask(out);
 }
 
 Fetched Restore::missed(bitcask::ReadFault fault, bitcask::Output out) {
-  switch (tries_.missed(fault)) {
-    case ReadVerdict::again: break;
-    case ReadVerdict::failed: return Fetched::failed;
-    case ReadVerdict::rot: return Fetched::rot;
+  const ReadVerdict verdict = tries_.missed(fault);
+  if (verdict != ReadVerdict::again && !turn_to_copy(hints_[next_])) {
+    return verdict == ReadVerdict::rot ? Fetched::rot : Fetched::failed;
   }
   read_file(out);
   return Fetched::taken;
@@ -54,6 +84,7 @@ Fetched Restore::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::D
   if (!decoder_.at_end() || (is_last && index_ != snapshot_)) {
     return missed(bitcask::ReadFault::checksum, out);
   }
+  if (is_last && keys_ != 0 && keys_ != replica.records().size()) return read_all_copies(out);
   next_ += 1;
   tries_ = {};
   if (!is_last) read_file(out);

@@ -15,8 +15,10 @@ namespace snowflk::node {
 /// A copyable value.
 class Restore {
  public:
-  /// Begins to read the hints that the store's manifest lists. REQUIRES: the store is ready.
-  void begin(const bitcask::Store& store, bitcask::Output out);
+  /// Begins to read the hints that the store's manifest lists. `files`: those of the directory.
+  /// REQUIRES: the store is ready.
+  void begin(const bitcask::Store& store, std::span<const bitcask::FoundFile> files,
+             machine::Records& records, bitcask::Output out);
   [[nodiscard]] bool begun() const { return begun_; }
   /// Whether the state machine is as the snapshot has it. Without a snapshot, that is at once.
   [[nodiscard]] bool done() const { return begun_ && next_ == hints_.size(); }
@@ -28,6 +30,8 @@ class Restore {
   [[nodiscard]] bitcask::FileId rotten() const { return read_.file; }
 
   // REQUIRES of all: done(). Without a snapshot, all are zero or empty.
+  /// Whether a hint was lost or damaged, so that its copy was read (hint_copies.hpp).
+  [[nodiscard]] bool used_copy() const { return used_copy_; }
   [[nodiscard]] LogIndex index() const { return index_; }
   [[nodiscard]] WallTime stamp() const { return stamp_; }
   [[nodiscard]] LogIndex version_since() const { return version_since_; }
@@ -37,6 +41,16 @@ class Restore {
   [[nodiscard]] const std::vector<u64>& directories() const { return directories_; }
 
  private:
+  struct Hint {
+    u64 number = 0;
+    u64 bytes = 0;
+    bitcask::FileKind kind = bitcask::FileKind::hint;  // of the file that is read
+    bool has_copy = false;                             // that was not tried yet
+    SNOWFLK_STATE(number, bytes, kind, has_copy);
+  };
+
+  bool turn_to_copy(Hint& hint);
+  Fetched read_all_copies(bitcask::Output out);
   void ask(bitcask::Output out);
   void read_file(bitcask::Output out);
   Fetched missed(bitcask::ReadFault fault, bitcask::Output out);
@@ -44,8 +58,10 @@ class Restore {
   [[nodiscard]] bool take_state(Bytes bytes, machine::Replica& replica);
 
   bool begun_ = false;
+  bool used_copy_ = false;
+  u32 keys_ = 0;       // that the manifest counts
   LogIndex snapshot_;  // that the manifest names
-  std::vector<bitcask::ManifestFile> hints_;
+  std::vector<Hint> hints_;
   std::size_t next_ = 0;  // the hint that is read
   bitcask::DiskRead read_;
   ReadTries tries_;
@@ -57,8 +73,8 @@ class Restore {
   std::vector<raft::TermRun> terms_;
   LogIndex as_of_;
   std::vector<u64> directories_;
-  SNOWFLK_STATE(begun_, snapshot_, hints_, next_, read_, tries_, decoder_, index_, stamp_,
-                version_since_, version_, terms_, as_of_, directories_);
+  SNOWFLK_STATE(begun_, used_copy_, keys_, snapshot_, hints_, next_, read_, tries_, decoder_,
+                index_, stamp_, version_since_, version_, terms_, as_of_, directories_);
 };
 
 }  // namespace snowflk::node

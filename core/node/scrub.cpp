@@ -5,21 +5,13 @@
 #include "core/node/limits.hpp"
 
 namespace snowflk::node {
-namespace {
-
-bool is_listed(const bitcask::ManifestFile& hint, const bitcask::Store& store) {
-  const auto& listed = store.manifest().hints;
-  return std::ranges::find(listed, hint) != listed.end();
-}
-
-}  // namespace
 
 void Scrub::go_on(Instant now, Duration interval, const bitcask::Keydir& keys,
                   const bitcask::Store& store, bitcask::Output out) {
   constexpr Duration kPerRead = milliseconds(5);
   constexpr Duration kPerByte{100};
   // Snapshots and merges may have removed files meanwhile.
-  while (!hints_.empty() && !is_listed(hints_.back(), store)) {
+  while (!hints_.empty() && !store.manifest().lists(hints_.back())) {
     hints_.pop_back();
     hint_at_ = 0;
   }
@@ -56,7 +48,7 @@ Scrub::Finding Scrub::on_read(bitcask::DiskReadId id,
                               bitcask::Output out) {
   if (!reader_.on_read(id, bytes, out) || reader_.busy()) return Finding::none;
   if (hints_.empty()) return check_record(keys, store);
-  const bool counts = is_listed(hints_.back(), store);
+  const bool counts = store.manifest().lists(hints_.back());
   const Finding finding = check_hint();
   return counts ? finding : Finding::none;
 }
@@ -64,13 +56,13 @@ Scrub::Finding Scrub::on_read(bitcask::DiskReadId id,
 Scrub::Finding Scrub::check_hint() {
   const Bytes read = reader_.bytes();
   hint_at_ += read.size();
-  const bool good = !read.empty() && decoder_.feed(read, [](Bytes, u64) {}, [](Bytes) {});
-  if (good && hint_at_ < hints_.back().bytes) return Finding::none;
-  const bool whole = good && decoder_.at_end();
+  const bool ends = hint_at_ == hints_.back().bytes;
+  const bool good = decoder_.check(read, ends);
+  if (good && !ends) return Finding::none;
   hints_.pop_back();
   hint_at_ = 0;
   decoder_ = bitcask::HintDecoder{};
-  return whole ? Finding::none : Finding::hint;
+  return good ? Finding::none : Finding::hint;
 }
 
 Scrub::Finding Scrub::check_record(const bitcask::Keydir& keys, const bitcask::Store& store) {

@@ -11,6 +11,12 @@ namespace {
 constexpr u64 kRowsMin = 1024;
 constexpr std::size_t kHintsMax = 16;
 
+bitcask::KeyCount count_keys(const bitcask::Keydir& keys) {
+  if (keys.size() == 0 || keys.size() > UINT32_MAX) return {};
+  return {.keys = static_cast<u32>(keys.size()),
+          .mean_bytes = static_cast<u32>(keys.key_bytes_bound() / keys.size())};
+}
+
 }  // namespace
 
 void Snapshots::begin(const machine::Records& records, const bitcask::Store& store, u64 room) {
@@ -30,6 +36,7 @@ void Snapshots::freeze(LogIndex index, std::vector<std::byte>&& state, MergedFil
   SNOWFLK_ASSERT(wants_state_);
   wants_state_ = false;
   index_ = index;
+  key_count_ = count_keys(records.keydir());
   state_ = std::move(state);
   merged_ = std::move(merged);
   records.freeze();
@@ -77,7 +84,8 @@ bool Snapshots::go_on(Instant now, const Kept& kept, machine::Records& records,
                   .merged = merged_.made,
                   .useless = merged_.useless,
                   .needed = kept.after,
-                  .segments_kept = kept.segments},
+                  .segments_kept = kept.segments,
+                  .key_count = key_count_},
                  out);
       merged_ = {};
       distrusted_ = distrusted_ && !writes_all_;

@@ -85,6 +85,7 @@ class Snapshots {
   SnapshotStep step_ = SnapshotStep::idle;
   bool wants_state_ = false;
   LogIndex index_;
+  bitcask::KeyCount key_count_;
   std::vector<std::byte> state_;
   MergedFiles merged_;
   HintFile file_;
@@ -92,8 +93,8 @@ class Snapshots {
   bool writes_all_ = false;
   bool distrusted_ = false;
   u64 rows_ = 0;  // of the hints that count and were written since the start
-  SNOWFLK_STATE(step_, wants_state_, index_, state_, merged_, file_, hints_, writes_all_,
-                distrusted_, rows_);
+  SNOWFLK_STATE(step_, wants_state_, index_, key_count_, state_, merged_, file_, hints_,
+                writes_all_, distrusted_, rows_);
 };
 
 }  // namespace snowflk::node

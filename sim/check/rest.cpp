@@ -154,6 +154,7 @@ class Trial {
     const std::size_t listed = manifest.merged.size() + manifest.hints.size();
     unless(found == listed,
            fmt::format("n{} has {} merged files and hints, and lists {}", id.value, found, listed));
+    if (options().copies_hints && !node.is_full()) has_copies(id, files);
     u64 live = 0;
     node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
       if (machine::Records::is_placed(slot)) live += bitcask::RecordLocation::unpack(slot).length;
@@ -164,6 +165,23 @@ class Trial {
     unless(
         old <= 3 * live + options().segment_bytes,
         fmt::format("n{} keeps {} bytes besides its log for {} live bytes", id.value, old, live));
+  }
+
+  void has_copies(NodeId id, std::span<const bitcask::FoundFile> files) {
+    const auto content = [&](bitcask::FileId file, u64 size) {
+      std::vector<std::byte> bytes(size);
+      bytes.resize(world_.seat(id).disk.peek(file, 0, bytes));
+      return bytes;
+    };
+    std::vector<bitcask::ManifestFile> copies;
+    for (const auto& [file, size] : files) {
+      if (file.kind != bitcask::FileKind::hint_copy) continue;
+      copies.push_back({file.number, size});
+      unless(content(file, size) == content({bitcask::FileKind::hint, file.number}, size),
+             fmt::format("{} of n{} is no copy of a hint", file_name(file), id.value));
+    }
+    unless(std::ranges::is_permutation(copies, world_.node(id).store().counted().hints),
+           fmt::format("n{} does not keep exactly one copy of each hint", id.value));
   }
 
   /// They would skip the commands of the version that the log has begun.

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include <utility>
 #include "core/node/node.hpp"
 #include "sim/check/frames_seen.hpp"
 
@@ -12,6 +13,7 @@ namespace {
 
 /// As docs/STORAGE.md promises.
 constexpr std::size_t kSealedForRepairs = 3;
+constexpr std::size_t kSealedForFollower = 8;
 
 Violation broken_rule(const StepView& view, const char* property, ViolationKind kind,
                       std::string_view what) {
@@ -48,18 +50,33 @@ Finding judge_answer(const StepView& view, Bytes frame) {
   return std::nullopt;
 }
 
+Finding judge_refusal(const StepView& view) {
+  const bitcask::Rot* rot = view.state->store().rot();
+  if (rot == nullptr || rot->file.kind != bitcask::FileKind::hint) return std::nullopt;
+  bool begins = false;
+  for_each_event(view,
+                 Overloaded{[&](const node::Refusing&) { begins = true; }, [](const auto&) {}});
+  const bitcask::FileId copy{bitcask::FileKind::hint_copy, rot->file.number};
+  if (!begins || std::ranges::count(view.state->files(), copy, &bitcask::FoundFile::file) == 0) {
+    return std::nullopt;
+  }
+  return broken_rule(view, "hint_copy_is_used", ViolationKind::liveness,
+                     "refuses for a hint whose copy it has not tried");
+}
+
 }  // namespace
 
 Finding SnapshotRules::observe(const StepView& view) {
   if (view.state == nullptr || !view.state->options().compacts) return std::nullopt;
   const node::Node& node = *view.state;
-  if (node.raft() == nullptr) return std::nullopt;
+  if (node.raft() == nullptr) return judge_refusal(view);
   for (const node::Send& send : view.sends) {
     if (Finding finding = judge_answer(view, send.frame)) return finding;
   }
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   SinceStart& since = nodes_[view.node.value - 1];
   Finding finding = after_events(view, since);
+  if (!finding) finding = keeps_log_for_followers(view, since);
   if (!node.raft()->leader().nobody() || node.is_full() || node.was_told_to_merge()) {
     since.may_drop = true;
   }
@@ -84,6 +101,30 @@ Finding SnapshotRules::after_events(const StepView& view, SinceStart& since) {
   if (must_keep && store.floor() > since.floor && store.sealed_segments() < kSealedForRepairs) {
     return broken_rule(view, "log_kept_for_repairs", ViolationKind::liveness,
                        "has dropped entries before it knew a leader");
+  }
+  return std::nullopt;
+}
+
+Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart& since) {
+  const node::Node& node = *view.state;
+  const std::size_t sealed = node.store().sealed_segments();
+  const bool sends_part = std::ranges::any_of(view.sends, [](const node::Send& send) {
+    return message_if<wire::InstallSnapshot>(send.frame).has_value();
+  });
+  if (sends_part || sealed < since.sealed_for_install) since.sealed_for_install = sealed;
+  const LogIndex floor = node.store().manifest().start.last_index;
+  const LogIndex before = std::exchange(since.next_floor, floor);
+  // The step itself may have sealed a segment.
+  const bool is_long = sealed >= kSealedForFollower + since.sealed_for_install;
+  if (floor == before || is_long || view.role != raft::Role::leader) return std::nullopt;
+  for (const NodeId voter : node.options().voters) {
+    const raft::Progress& progress = node.raft()->progress(voter);
+    const bool answers = view.clock - progress.last_contact < node.options().election_timeout_max;
+    const bool needs = progress.match_index >= before && progress.match_index < floor;
+    if (voter != view.node && answers && needs && progress.state != raft::ProgressState::snapshot) {
+      return broken_rule(view, "log_kept_for_followers", ViolationKind::liveness,
+                         "drops entries that node " + text_of(voter) + " is about to get");
+    }
   }
   return std::nullopt;
 }

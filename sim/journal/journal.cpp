@@ -28,12 +28,16 @@ void carry_head(Archive& archive, Head& head) {
   carry_options(archive, head.options);
   carry(archive, head.begins_anew);
   if constexpr (Archive::kLoads) {  // Earlier builds wrote no more.
-    head.options.repairs = head.options.reserves = false;
+    head.options.repairs = head.options.reserves = head.options.copies_hints = false;
     if (archive.ended()) return;
   }
   carry(archive, head.options.repairs);
   carry(archive, head.options.reserves);
   carry(archive, head.options.scrub_interval);
+  if constexpr (Archive::kLoads) {
+    if (archive.ended()) return;
+  }
+  carry(archive, head.options.copies_hints);
 }
 
 // An input has no list of its members. `files` holds the list of a Booted that is read.

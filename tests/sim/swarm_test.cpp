@@ -215,7 +215,7 @@ TEST_CASE("generator version 8 only adds to what version 7 draws") {
     eighth.faults.mistake_every = Duration{0};
     if (eighth.node.compacts) compacting += 1;
     eighth.node.compacts = false;
-    eighth.node.repairs = eighth.node.reserves = false;
+    eighth.node.repairs = eighth.node.reserves = eighth.node.copies_hints = false;
     eighth.node.scrub_interval = Duration{0};
     CHECK(eighth.network.bytes_per_second == seventh.network.bytes_per_second / 2);
     eighth.network.bytes_per_second = seventh.network.bytes_per_second;

@@ -101,6 +101,23 @@ TEST_CASE("a copy of a keydir continues like the keydir itself") {
   }
 }
 
+TEST_CASE("a keydir that was made for its keys hardly grows") {
+  const u64 keys = GENERATE(23'000U, 24'000U, 40'000U);
+  Keydir grown(3);
+  for (u64 i = 0; i < keys; ++i) grown.put(as_bytes(std::to_string(1'000'000 + i)), i);
+  Keydir made(3);
+  made.reserve(keys, grown.key_bytes_bound() / keys);
+  const u64 memory = made.memory();
+  const std::size_t tables = made.tables();
+  grown.for_each([&](Bytes key, u64 value) { made.put(key, value); });
+  CHECK(made.tables() == tables);
+  CHECK(made.memory() < memory + memory / 50);
+  CHECK(made.memory() <= keys * (7 + 24));
+  u64 found = 0;
+  grown.for_each([&](Bytes key, u64 value) { found += made.find(key) == value ? 1U : 0U; });
+  CHECK(found == keys);
+}
+
 TEST_CASE("an empty key and a long key are keys like others") {
   Keydir keydir;
   const std::string longest(kKeyBytesMax, 'k');

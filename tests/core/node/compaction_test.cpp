@@ -222,6 +222,26 @@ TEST_CASE_METHOD(HalfInstalled, "what was written during an install needs no sec
   CHECK(cluster.node(leader).store().sealed_segments() == 1);
 }
 
+TEST_CASE_METHOD(HalfInstalled, "a checkpoint that names impossible things does no harm") {
+  const std::size_t word = GENERATE(0U, 1U, 2U, 3U, 4U, 6U, 7U);
+  CAPTURE(word);
+  u32 changed = 0;
+  for (auto& [file, bytes] : cluster.seat(away).disk.contents()) {
+    if (file.kind != bitcask::FileKind::hint) continue;
+    std::vector<std::byte> state;
+    bitcask::HintDecoder{file.number}.feed(
+        bytes, [](Bytes, u64) {}, [&](Bytes read) { state.assign(read.begin(), read.end()); });
+    if (!node::decode_checkpoint(state)) continue;
+    bitcask::store_le<u64>(state.data() + word * sizeof(u64), UINT64_MAX);
+    bytes.clear();
+    bitcask::HintEncoder{file.number}.state(state, bytes);
+    changed += 1;
+  }
+  REQUIRE(changed > 0);
+  cluster.restart(away);
+  finish();
+}
+
 TEST_CASE("a merge keeps to its rate") {
   BenchCluster cluster{1, 4ULL << 20};
   cluster.elect();

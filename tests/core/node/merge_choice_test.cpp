@@ -17,6 +17,7 @@ std::string chosen_of(const std::vector<u64>& percents, node::MergeRules rules =
   }
   rules.next_number += files.size();
   node::choose_files(files, rules);
+  node::postpone_copies(files, rules);
   std::string marks;
   for (const node::FileUse& file : files) marks += file.chosen ? 'x' : '.';
   return marks;
@@ -26,6 +27,12 @@ TEST_CASE("the emptiest files are merged until all take twice the live data") {
   CHECK(chosen_of({40, 30, 45, 60}) == ".x..");
   CHECK(chosen_of({40, 30, 100, 100}) == "....");
   CHECK(chosen_of({0, 10, 100, 100}) == "xx..");
+}
+
+TEST_CASE("a busy node copies only when its slack is used up") {
+  CHECK(chosen_of({0, 30, 30}, {.slack = 1'000'000}) == "x..");
+  CHECK(chosen_of({0, 20, 20}, {.slack = 1'000'000}) == "xxx");
+  CHECK(chosen_of({0, 30, 30}, {.thorough = true, .slack = 1'000'000}) == "xxx");
 }
 
 TEST_CASE("an old file is merged once it is half dead") {

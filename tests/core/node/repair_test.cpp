@@ -236,6 +236,8 @@ TEST_CASE("a node gets a snapshot for a file that is lost or blank") {
   const auto file = first_file(seat, kind);
   std::ranges::fill(file->second, std::byte{0});
   if (!blank) seat.disk.contents().erase(file);
+  std::erase_if(seat.disk.contents(),
+                [](const auto& one) { return one.first.kind == FileKind::hint_copy; });
   seat.disk.contents().erase({FileKind::meta, 1});
   cluster.restart(damaged);
   cluster.run(seconds(5));

@@ -1,0 +1,51 @@
+// Keeps a copy of each hint that counts, so that a node can rebuild lost hints without a peer.
+//
+// The records alone are not enough for that: they do not say which of them took effect, nor what
+// was deleted. A copy is checked as it is made, and gets its name once it is whole and durable. No
+// manifest lists it, and nothing waits for it.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "core/bitcask/file_writer.hpp"
+#include "core/bitcask/hint.hpp"
+#include "core/bitcask/range_reader.hpp"
+#include "core/bitcask/store.hpp"
+
+namespace snowflk::node {
+
+/// A copyable value.
+class HintCopies {
+ public:
+  /// Whether a copy is being made.
+  [[nodiscard]] bool active() const { return file_.step() != bitcask::FileStep::closed; }
+  /// The disk may still read what it writes.
+  [[nodiscard]] bool busy() const { return file_.busy(); }
+
+  /// Removes the copies of former hints, and goes on with the next one that is missing. `files`:
+  /// those of the directory. If the disk refuses a copy, it is tried again after the next snapshot.
+  void go_on(std::span<const bitcask::FoundFile> files, bool may_begin, bitcask::Store& store,
+             bitcask::Output out);
+  /// Returns whether the read has shown that a hint is damaged.
+  bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+               bitcask::Store& store, bitcask::Output out);
+  void on_done(u64 up_to, bitcask::Output out) { file_.on_done(up_to, out); }
+  bool on_refused(u64 sequence, bitcask::DiskError error) {
+    return file_.on_refused(sequence, error);
+  }
+
+ private:
+  void plan(std::span<const bitcask::FoundFile> files, bitcask::Store& store);
+  void copy(const bitcask::Store& store, bitcask::Output out);
+  void end_copy();
+
+  u64 planned_after_ = UINT64_MAX;              // so many snapshots
+  std::vector<bitcask::ManifestFile> lacking_;  // hints without a copy; the last one is copied
+  bitcask::RangeReader reader_;
+  bitcask::HintDecoder decoder_;
+  bitcask::FileWriter file_;
+  SNOWFLK_STATE(planned_after_, lacking_, reader_, decoder_, file_);
+};
+
+}  // namespace snowflk::node
