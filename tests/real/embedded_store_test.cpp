@@ -107,6 +107,50 @@ TEST_CASE("of many puts at once, the last one of each key counts, also in a snap
   }
 }
 
+TEST_CASE("gets and erases see many puts that were never synced") {
+  const Scratch scratch;
+  Bitcask store{scratch.path() + "/store"};
+  const auto value_of = [](int i) { return std::to_string(i) + std::string(1000, 'v'); };
+  for (int i = 0; i < 5000; ++i) {
+    store.put(std::to_string(i), value_of(i));
+    if (i > 3000) REQUIRE(store.get(std::to_string(i - i % 1500)) == value_of(i - i % 1500));
+  }
+  for (int i = 1; i < 5000; ++i) store.erase(std::to_string(i));
+  CHECK(store.get("4999") == std::nullopt);
+  CHECK(content_of(store) == Content{{"0", value_of(0)}});
+}
+
+TEST_CASE("a store that is replaced by another one syncs") {
+  const Scratch scratch;
+  Bitcask store{scratch.path() + "/first"};
+  store.put("name", "value");
+  store = Bitcask{scratch.path() + "/second"};
+  CHECK(Bitcask{scratch.path() + "/first"}.get("name") == "value");
+}
+
+TEST_CASE("an embedded store does without its hints, and reports a value that it cannot read") {
+  const Scratch scratch;
+  const std::string path = scratch.path() + "/store";
+  const auto files_with = [&](std::string_view extension) {
+    std::vector<std::filesystem::path> files{std::filesystem::directory_iterator{path}, {}};
+    std::erase_if(files, [&](const auto& file) { return file.extension() != extension; });
+    REQUIRE_FALSE(files.empty());
+    return files;
+  };
+  const std::string value(1000, 'v');
+  {
+    Bitcask store{path};
+    for (int i = 0; i < 1000; ++i) store.put(std::to_string(i), value);
+    store.merge();
+  }
+  for (const auto& file : files_with(".idx")) std::filesystem::remove(file);
+  Bitcask store{path};
+  store.merge();
+  CHECK(store.get("0") == value);
+  for (const auto& file : files_with(".dat")) std::filesystem::resize_file(file, 0);
+  CHECK_THROWS_WITH(store.get("999"), Catch::Contains("is damaged at byte"));
+}
+
 TEST_CASE("what was synced survives the end of the process") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";

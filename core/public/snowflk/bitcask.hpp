@@ -32,20 +32,21 @@ class Bitcask {
   /// Opens the store in `directory`, and makes it if it is missing. After a crash, all that was
   /// synced is there.
   explicit Bitcask(const std::string& directory);
-  /// Syncs, but tells of no error: call sync() to learn of them.
+  /// Syncs, and completes a snapshot that is under way. Call sync() first to learn of errors.
   ~Bitcask();
   Bitcask(const Bitcask&) = delete;
   Bitcask& operator=(const Bitcask&) = delete;
   Bitcask(Bitcask&&) noexcept;
   Bitcask& operator=(Bitcask&&) noexcept;
 
-  /// Nothing if there is no such key. Sees all puts and erases before it, and so writes them first.
+  /// Nothing if there is no such key. Sees all puts and erases before it, durable or not.
   [[nodiscard]] std::optional<std::string> get(std::string_view key);
   /// `key`: at most 64 KiB. `value`: at most 1 MiB. Puts are gathered, and written together.
   void put(std::string_view key, std::string_view value);
   void erase(std::string_view key);
-  /// Returns once all puts and erases are durable. The puts since the last sync(), get() or erase()
-  /// become durable together, if they take less than 1 MiB.
+  /// Returns once all puts and erases are durable. The puts since the last sync() or erase() become
+  /// durable together, if they are at most 16,384 and take less than 1 MiB. fold(), size() and
+  /// merge() sync too.
   void sync();
 
   /// Calls `visit` for each key, in no order. `visit` must not change the store.
