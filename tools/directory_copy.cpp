@@ -15,12 +15,18 @@
 namespace snowflk::tools {
 namespace {
 
-std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest) {
+std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
+                                          const DataDirectory& directory) {
   using bitcask::FileKind;
   std::vector<bitcask::FileId> files;
   for (const auto& row : manifest.segments) files.push_back({FileKind::segment, row.segment});
   for (const auto& file : manifest.merged) files.push_back({FileKind::merged, file.number});
-  for (const auto& file : manifest.hints) files.push_back({FileKind::hint, file.number});
+  for (const auto& file : manifest.hints) {
+    const bitcask::FileId hint{FileKind::hint, file.number};
+    const bitcask::FileId copy{FileKind::hint_copy, file.number};
+    if (directory.size_of(hint) || !directory.size_of(copy)) files.push_back(hint);
+    if (directory.size_of(copy)) files.push_back(copy);
+  }
   return files;
 }
 
@@ -36,7 +42,7 @@ std::expected<CopySource, std::string> source_in(DataDirectory directory) {
     return std::unexpected{file_name(named)};
   }
   std::erase_if(manifest->segments, [](const auto& row) { return row.doomed; });
-  for (const bitcask::FileId file : listed_files(*manifest)) {
+  for (const bitcask::FileId file : listed_files(*manifest, directory)) {
     if (!directory.size_of(file)) return std::unexpected{file_name(file)};
   }
   return CopySource{std::move(directory), choice.meta, std::move(*manifest)};
@@ -56,7 +62,7 @@ class Copier {
     if (!typed) fail(typed.error().text);
     perform(bitcask::SyncDirectory{});
     find_end();
-    for (const bitcask::FileId file : listed_files(source_.manifest)) copy(file);
+    for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
     write_metadata();
     verify();
     if (owner_ && !problem_) hand_over();

@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/bitcask/disk.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/asking.hpp"
 #include "tests/tools/command.hpp"
@@ -82,6 +83,19 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   for (const char* ids : {"/ids.0", "/ids.1"}) std::filesystem::remove(source.data + ids);
   CHECK(
       testing::snowflk(scratch, "inspect " + source.data).err.contains("no file ids.* is intact"));
+  // Either file of a hint is enough. The newest ones may have had no copy yet.
+  const std::vector<std::filesystem::path> files{
+      std::filesystem::directory_iterator{scratch.path("c")}, {}};
+  for (const auto& file : files) {
+    const auto hint = bitcask::parse_file_name(file.filename().native());
+    if (!hint || hint->kind != bitcask::FileKind::hint) continue;
+    std::filesystem::rename(
+        file,
+        file.parent_path() / bitcask::file_name({bitcask::FileKind::hint_copy, hint->number}));
+  }
+  const auto without_hints = testing::snowflk(scratch, "inspect --verify c");
+  CHECK(without_hints.exit == 0);
+  CHECK(without_hints.out.contains("class=rotten"));
   spoil(scratch.path("a"), "precious");
   const auto verified = testing::snowflk(scratch, "inspect --verify --json a");
   CHECK(verified.exit == 3);
