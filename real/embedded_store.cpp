@@ -106,14 +106,10 @@ struct Bitcask::State {
     driver.tend(begun);
   }
 
-  void finish_submitted() {
-    wait_for(asked);
-    if (const std::string error = driver.take_error(); !error.empty()) throw BitcaskError{error};
-  }
-
   void finish() {
     submit();
-    finish_submitted();
+    wait_for(asked);
+    if (const std::string error = driver.take_error(); !error.empty()) throw BitcaskError{error};
   }
 
   /// The last of the words that is this key. Only a caller who reads pays for the index.
@@ -180,7 +176,7 @@ std::optional<std::string> Bitcask::get(std::string_view key) {
     if (state_->erases) return std::nullopt;
     return std::string{as_text(state_->words[*word + 1])};
   }
-  state_->finish_submitted();
+  state_->wait_for(state_->asked);
   const machine::Found found = state_->records().find(as_bytes(key));
   if (found.where == machine::Found::Where::absent) return std::nullopt;
   return std::string{state_->value_of(found)};

@@ -46,7 +46,7 @@ class Bitcask {
   void erase(std::string_view key);
   /// Returns once all puts and erases are durable. The puts since the last sync() or erase() become
   /// durable together, if they are at most 16,384 and take less than 1 MiB. fold(), size() and
-  /// merge() sync too.
+  /// merge() sync too. If it throws for a full disk, some of the puts were dropped: repeat them.
   void sync();
 
   /// Calls `visit` for each key, in no order. `visit` must not change the store.
