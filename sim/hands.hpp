@@ -111,6 +111,12 @@ class Hands {
   }
   /// The next operation of this kind fails.
   void fail_next(NodeId id, DiskActionKind action) { disk(id).fail_next(action); }
+  /// From now on the disk holds only so many bytes more than it does.
+  void leave_room(NodeId id, u64 bytes) {
+    DiskOptions options = disk(id).options();
+    options.capacity_bytes = disk(id).used_bytes() + bytes;
+    disk(id).set_options(options);
+  }
   void fill_disk(NodeId id, bool full);
   /// Flips a bit of the payload of the durable entry at `index`. False: that byte is not on disk.
   bool rot_entry(NodeId id, LogIndex index, u64 byte = 0);

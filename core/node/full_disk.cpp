@@ -87,6 +87,15 @@ bool Node::can_give_way(Instant now) const {
   return static_cast<std::size_t>(fit) >= raft::majority(options_.voters.size());
 }
 
+/// The next leader commits nothing before a majority has its whole log, even on full disks. So the
+/// uncommitted entries must fit into a reserve. At worst, each of them takes a block more.
+bool Node::strains_reserve(Instant now) const {
+  if (reserve_.bytes() == 0 || options_.voters.size() == 1) return false;
+  const u64 entries = raft_->log().last_index() - raft_->commit_index();
+  const u64 padding = is_full() || peers_.any_is_full(now) ? entries * bitcask::kBlockBytes : 0;
+  return raft_->uncommitted_bytes() + padding > reserve_.bytes() / 4;
+}
+
 /// A full node lets the others stand first. It does not wait for ever: they may be unable to win.
 bool Node::yields_election(Instant now) {
   constexpr u32 kTurn = 3;

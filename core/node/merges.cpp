@@ -107,7 +107,7 @@ bool Merges::go_on(Instant now, machine::Records& records, bitcask::Store& store
       if (table_ < keys.tables() || !sort()) return true;
       start_copying(store, out);
       return false;
-    case MergeStep::copying: copy(now, store, out); return false;
+    case MergeStep::copying: copy(now, store, out); return step_ == MergeStep::measuring;
     case MergeStep::checking: return false;
     case MergeStep::moving: return move(records);
   }
@@ -135,7 +135,14 @@ void Merges::copy(Instant now, const bitcask::Store& store, bitcask::Output out)
   if (file_.step() == bitcask::FileStep::full) {
     // Files without live records still go. That may make room for the next merge.
     for (FileUse& use : uses_) use.chosen = use.live == 0;
-    return finish(false);
+    if (std::ranges::any_of(uses_, &FileUse::chosen)) return finish(false);
+    // A smaller merge may fit.
+    rules_.room = std::min(rules_.room, file_.size()) * 2 / 3;
+    file_.close();
+    for (FileUse& use : uses_) use.live = use.records = 0;
+    table_ = 0;
+    step_ = MergeStep::measuring;
+    return;
   }
   if (file_.step() == bitcask::FileStep::synced) {
     step_ = MergeStep::checking;

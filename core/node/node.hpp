@@ -231,6 +231,7 @@ class Node {
   [[nodiscard]] bool is_newly_full(Instant now) const;
   [[nodiscard]] bool can_give_way(Instant now) const;
   bool yields_election(Instant now);
+  [[nodiscard]] bool strains_reserve(Instant now) const;
   bool spends_reserve_on(Instant now, u64 bytes);
 
   // introductions.cpp

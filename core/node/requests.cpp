@@ -103,6 +103,7 @@ Node::Admitted Node::admit_write(const Now& now, const Origin& origin, Bytes com
     answer_error(origin, machine::ErrorKind::refused, machine::kBusyText, effects);
     return Admitted::done;
   }
+  if (strains_reserve(now.monotonic)) return Admitted::wait;
   if (!has_room(command.size())) return Admitted::wait;
   forwards_.overtake(origin);
   propose(now, origin, raft::EntryKind::command, command, effects);

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/check/little_room.hpp"
 #include "sim/check/metadata.hpp"
 #include "sim/hands.hpp"
 #include "sim/world.hpp"
@@ -49,6 +50,7 @@ class Trial {
       reads(node);
     }
     keeps_nothing();
+    if (!finding_) finding_ = judge_little_room(world_);
     if (options().compacts) gives_space_back();
     return finding_;
   }

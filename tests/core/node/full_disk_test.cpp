@@ -86,6 +86,41 @@ TEST_CASE("deletions leave room for the snapshot that frees their own log") {
   CHECK(cluster.ask(1, {"DEL", "1"}) == ":1");
 }
 
+TEST_CASE("a merge that does not fit is done in smaller ones") {
+  BenchCluster cluster = on_small_disks(1);
+  const u32 keys = fill_up(cluster);
+  const auto erase = [&](u32 from, u32 every) {
+    for (u32 key = from; key < keys; key += every) cluster.request(1, {"DEL", std::to_string(key)});
+    cluster.run(seconds(3));
+  };
+  erase(keys * 9 / 10, 1);
+  erase(0, 3);
+  REQUIRE_FALSE(cluster.node(1).is_full());
+  erase(1, 6);
+  cluster.step(1, node::Compact{});
+  cluster.run(seconds(3));
+  const bitcask::Manifest& manifest = cluster.node(1).store().counted();
+  u64 bytes = 0;
+  for (const auto& file : manifest.merged) bytes += file.bytes;
+  for (const auto& row : manifest.segments) bytes += row.compacted && !row.doomed ? row.bytes : 0;
+  CHECK(bytes < cluster.node(1).replica().records().size() * filler().size() * 5 / 4);
+}
+
+TEST_CASE("a leader holds no more uncommitted entries than a full follower can take") {
+  BenchCluster cluster = on_small_disks(3);
+  const u32 leader = cluster.elect();
+  cluster.run(milliseconds(200));
+  cluster.seat(leader).cut_off = true;
+  for (u32 key = 0; key < 60; ++key) {
+    cluster.request(leader, {"SET", std::to_string(key), filler()});
+    cluster.settle();
+  }
+  CHECK(cluster.node(leader).raft()->uncommitted_bytes() < (256U << 10) + 2 * filler().size());
+  cluster.seat(leader).cut_off = false;
+  cluster.run(milliseconds(500));
+  CHECK(cluster.ask(leader, {"DBSIZE"}) == ":60");
+}
+
 TEST_CASE("a leader with a full disk gives way to a majority with room") {
   BenchCluster cluster = on_small_disks(3);
   const u32 first = cluster.elect();

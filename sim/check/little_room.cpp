@@ -1,0 +1,117 @@
+#include "sim/check/little_room.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "sim/hands.hpp"
+#include "sim/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// 0: the node has none.
+u64 reserve_of(const node::Node& node) {
+  u64 bytes = 0;
+  for (const auto& [file, size] : node.files()) {
+    if (file.kind == bitcask::FileKind::reserve && file.number == size) bytes = size;
+  }
+  return bytes;
+}
+
+class RoomTrial {
+ public:
+  /// Each disk has room for so many halves of its reserve.
+  RoomTrial(const World& world, u64 halves) : world_(world) {
+    for (const NodeId id : world_.nodes()) {
+      reserve_ = std::min(reserve_, reserve_of(world_.node(id)));
+    }
+    for (const NodeId id : world_.nodes()) Hands{world_}.leave_room(id, reserve_ * halves / 2);
+  }
+
+  Finding merges() {
+    std::vector<std::string> call{"DEL", "rest"};
+    u64 seen = 0;
+    world_.node(world_.leader()).replica().records().keydir().for_each([&](Bytes key, u64) {
+      if (++seen % 4 == 0 && seen <= 1024) call.emplace_back(as_text(key));
+    });
+    ask(call, seconds(1));
+    for (const NodeId id : world_.nodes()) Hands{world_}.give(id, ScriptedInput::compact);
+    run_for(seconds(2));
+    for (const NodeId id : world_.nodes()) {
+      if (has_cheap_merge(world_.node(id))) {
+        return broken(fmt::format("n{} left out a merge for which it had room", id.value));
+      }
+    }
+    return std::nullopt;
+  }
+
+  /// The deletions free nothing, and their own log takes more than the reserve.
+  Finding deletes() {
+    const std::vector<std::string> call{"DEL", std::string(3'000, '-')};
+    for (u64 sent = 0; sent < 2 * reserve_; sent += call.back().size()) ask(call, microseconds(10));
+    run_for(world_.options().node.request_timeout + seconds(2));
+    for (int tried = 0; tried < 10; ++tried) {
+      if (ask({"DEL", "rest"}, seconds(1))) return std::nullopt;
+    }
+    return broken("deletions have stopped the cluster");
+  }
+
+ private:
+  static Violation broken(std::string_view what) {
+    return {.property = "little_room",
+            .kind = ViolationKind::liveness,
+            .sentence = fmt::format("on nearly full disks, {}", what)};
+  }
+
+  /// Whether a small copy would give back a third of a file.
+  [[nodiscard]] bool has_cheap_merge(const node::Node& node) const {
+    std::map<u64, u64> live;
+    node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
+      if (!machine::Records::is_placed(slot)) return;
+      const auto place = bitcask::RecordLocation::unpack(slot);
+      live[place.segment] += place.length;
+    });
+    return std::ranges::any_of(node.store().counted().segments, [&](const auto& row) {
+      const u64 copied = node::merged_bytes(live[row.segment]);
+      return row.compacted && !row.doomed && copied <= reserve_ / 2 && 3 * copied <= 2 * row.bytes;
+    });
+  }
+
+  void run_for(Duration span) {
+    const VirtualTime end = world_.now() + span;
+    while (world_.step(end)) {
+    }
+  }
+
+  /// Whether the command has succeeded after `span`.
+  bool ask(const std::vector<std::string>& call, Duration span) {
+    const std::vector<std::string_view> words{call.begin(), call.end()};
+    const NodeId to = world_.leader().nobody() ? world_.nodes().front() : world_.leader();
+    const OperationId asked =
+        Hands{world_}.propose(to, words, world_.options().node.request_timeout);
+    run_for(span);
+    return world_.history().operation(asked).outcome == Outcome::ok;
+  }
+
+  World world_;
+  u64 reserve_ = UINT64_MAX;  // the smallest one
+};
+
+}  // namespace
+
+Finding judge_little_room(const World& world) {
+  if (world.options().disk.capacity_bytes == 0 || world.leader().nobody()) return std::nullopt;
+  const bool all_are_fit = std::ranges::all_of(world.nodes(), [&](NodeId id) {
+    return world.node(id).can_compact() && reserve_of(world.node(id)) != 0 &&
+           world.seat(id).disk.harms().empty();
+  });
+  if (!all_are_fit) return std::nullopt;
+  if (Finding finding = RoomTrial{world, 1}.merges()) return finding;
+  return RoomTrial{world, 0}.deletes();
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,14 @@
+// Whether a healthy cluster gets by on disks that stay nearly full (docs/STORAGE.md).
+#pragma once
+
+#include "sim/check/step_view.hpp"
+
+namespace snowflk::sim {
+
+class World;
+
+/// Tries a merge and many deletions on copies of `world`, if its disks were small during the run.
+/// REQUIRES: the cluster is at rest.
+Finding judge_little_room(const World& world);
+
+}  // namespace snowflk::sim
