@@ -20,22 +20,26 @@ bool misses_something(std::string_view rule) {
   return std::ranges::find(kRules, rule) != kRules.end();
 }
 
-bool is_next_segment(bitcask::FileId file, bitcask::FileId of) {
-  return file.kind == FileKind::segment && of.kind == FileKind::segment &&
-         file.number == of.number + 1;
+/// Hints and merged files take numbers between those of segments.
+bool is_next_segment(bitcask::FileId file, bitcask::FileId of, const Disk& disk) {
+  if (file.kind != FileKind::segment || of.kind != FileKind::segment || file <= of) return false;
+  std::vector<bitcask::FoundFile> files;
+  disk.list(files);
+  return std::ranges::none_of(files,
+                              [&](const auto& one) { return of < one.file && one.file < file; });
 }
 
 /// Whether the harm can explain why a node refuses: because of what it found at `rot` or, if that
 /// is null, because of its metadata. Compares files, not bytes: if a header is lost, or lies where
 /// another batch was, the rest of its segment is read differently.
-bool explains(const Harm& harm, const bitcask::Rot* rot) {
+bool explains(const Harm& harm, const bitcask::Rot* rot, const Disk& disk) {
   if (harm.kind == HarmKind::wiped) return true;
   if (rot == nullptr) return harm.file.kind == FileKind::meta;
   // A stale page is stale only once, and a running node reads it again.
   const bool served = rot->rule == bitcask::rules::kReadBack;
   if (served && harm.kind == HarmKind::stale_once) return false;
   if (harm.file == rot->file) return true;
-  if (is_next_segment(harm.file, rot->file) && rot->rule == bitcask::rules::kWitnessedLost) {
+  if (rot->rule == bitcask::rules::kWitnessedLost && is_next_segment(harm.file, rot->file, disk)) {
     return true;  // The loss shows at the end of the segment before it.
   }
   return misses_something(rot->rule) && harm.file.kind == FileKind::segment &&
@@ -70,7 +74,8 @@ std::string refusal_reason(const World& world, NodeId node) {
 std::vector<Harm> excuses(const World& world, NodeId node) {
   const Seat& seat = world.seat(node);
   std::vector<Harm> harms = seat.disk.harms();
-  std::erase_if(harms, [&](const Harm& harm) { return !explains(harm, seat.node.store().rot()); });
+  std::erase_if(
+      harms, [&](const Harm& harm) { return !explains(harm, seat.node.store().rot(), seat.disk); });
   return harms;
 }
 
