@@ -106,7 +106,7 @@ TEST_CASE("a keydir that was made for its keys hardly grows") {
   Keydir grown(3);
   for (u64 i = 0; i < keys; ++i) grown.put(as_bytes(std::to_string(1'000'000 + i)), i);
   Keydir made(3);
-  made.reserve(keys, grown.key_bytes_bound() / keys);
+  made.reserve(keys, 8);  // Seven digits, and a byte for the length.
   const u64 memory = made.memory();
   const std::size_t tables = made.tables();
   grown.for_each([&](Bytes key, u64 value) { made.put(key, value); });
