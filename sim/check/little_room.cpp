@@ -36,7 +36,8 @@ class RoomTrial {
     std::vector<std::string> call{"DEL", "rest"};
     u64 seen = 0;
     world_.node(world_.leader()).replica().records().keydir().for_each([&](Bytes key, u64) {
-      if (++seen % 4 == 0 && seen <= 1024) call.emplace_back(as_text(key));
+      seen += 1;
+      if (seen % 4 == 0 && seen <= 1024) call.emplace_back(as_text(key));
     });
     ask(call, seconds(1));
     for (const NodeId id : world_.nodes()) Hands{world_}.give(id, ScriptedInput::compact);
