@@ -1,5 +1,5 @@
 // Drives a node without peers on the caller's thread, for snowflk::Bitcask. Its disk works only
-// within these calls. All of them throw BitcaskError once the node has halted or found damage.
+// within these calls. Each step throws BitcaskError once the node has halted or found damage.
 #pragma once
 
 #include <functional>

@@ -2,7 +2,7 @@
 //
 // The records alone are not enough for that: they do not say which of them took effect, nor what
 // was deleted. A copy is checked as it is made, and gets its name once it is whole and durable. No
-// manifest lists it, and nothing waits for it.
+// manifest lists it, and no write waits for it.
 #pragma once
 
 #include <span>
