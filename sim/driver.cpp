@@ -41,8 +41,9 @@ void WorldDriver::send_news(const node::Send& send) {
   std::vector<std::byte> frame;
   // The number makes all frames differ, because a recorded frame is found by its bytes.
   const u64 number = u64{seat_.starts} << 32 | seat_.frames_sent / kFramesPerNews;
-  append_news({.cluster = ClusterId{kClusterIdOfWorlds}, .self = seat_.id}, seat_.version, number,
-              frame);
+  const node::Options& own = seat_.node.options();
+  append_news({.cluster = own.cluster, .self = own.self, .minor = own.version}, seat_.version,
+              number, frame);
   node::Send news = send;
   news.frame = frame;
   put_on_wire(news);

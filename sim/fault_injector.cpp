@@ -287,7 +287,7 @@ bool FaultInjector::upgrade(const Fault& fault, StepRecord& record) {
   if (!at.running) return false;
   // An earlier version stores no ids. Until its first start is complete, its directory says
   // nothing, and a later version would take it for a new one.
-  if (at.version < 0 && at.node.phase() != node::Phase::running) return false;
+  if (!has_ids(at.node.options().version) && at.node.phase() != node::Phase::running) return false;
   const i64 versions = i64{world_.faults_.options().upgrade_ahead_max} + 1;
   // A scenario may have set a version outside this range. Then any version in it is a change.
   const bool among_them = at.version >= 0 && at.version < versions;

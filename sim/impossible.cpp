@@ -61,13 +61,14 @@ std::optional<raft::Contradiction> contradiction_in(Impossible kind) {
   return std::nullopt;
 }
 
-bool write_impossible(Impossible kind, const node::Node& hearer, i64 version, NodeId from,
-                      Bytes sent, std::vector<std::byte>& frame) {
+bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, Bytes sent,
+                      std::vector<std::byte>& frame) {
   frame.clear();
   const Raft* raft = hearer.raft();
   const auto minor = wire::frame_minor(sent);
   if (raft == nullptr || !minor) return false;
-  if (!understand(version_of_sender(sent), version)) return false;  // It is refused anyway.
+  const u16 own = hearer.options().version;
+  if (!understand(*minor, own)) return false;  // It is refused anyway.
   if (hearer.roster().refuses(from) || hearer.versions().refuses(from)) return false;
   wire::Sender sender{.cluster = peek_cluster(sent), .self = from, .minor = *minor};
   raft::RequestVote request;
@@ -80,7 +81,7 @@ bool write_impossible(Impossible kind, const node::Node& hearer, i64 version, No
       return hearer.store().can_append(0) && replace_committed(*raft, sender, frame);
     case Impossible::answers_what_was_not_asked: answer_unasked(*raft, sender, frame); return true;
     case Impossible::leaps_in_terms: request.term.value += Raft::kTermLeapMax; break;
-    case Impossible::distant_version: sender.minor = minor_of(version + 2); break;
+    case Impossible::distant_version: sender.minor = minor_of(own, 2); break;
   }
   wire::encode(sender, raft::Message{request}, frame);
   return true;

@@ -49,8 +49,8 @@ inline constexpr auto kImpossibleWords = [] {
 std::optional<raft::Contradiction> contradiction_in(Impossible kind);
 
 /// Writes such a message to `frame`, in place of `sent`, which `from` has sent to `hearer`. False:
-/// the state of `hearer` allows none of this kind. `version` is that of `hearer`.
-bool write_impossible(Impossible kind, const node::Node& hearer, i64 version, NodeId from,
-                      Bytes sent, std::vector<std::byte>& frame);
+/// the state of `hearer` allows none of this kind.
+bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, Bytes sent,
+                      std::vector<std::byte>& frame);
 
 }  // namespace snowflk::sim

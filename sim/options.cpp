@@ -107,6 +107,9 @@ std::optional<std::string> invalid_starts(const WorldOptions& options) {
 }
 
 std::optional<std::string> invalid_versions(const WorldOptions& options) {
+  if (options.node.minor < kOldestMinor || options.node.minor > wire::kFrameMinor) {
+    return "the minor of the nodes is not 4 or 5";
+  }
   if (options.versions.size() > options.nodes) return "there are more versions than nodes";
   for (const i64 version : options.versions) {
     if (version < -kVersionsAway || version > kVersionsAway) {
@@ -188,9 +191,10 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.applies_per_step_max = options.node.applies_per_step_max;
   made.reply_bytes_per_step_max = options.node.reply_bytes_per_step_max;
   // A cluster that was made by an earlier version learns the ids of its directories.
-  const i64 first = first_version(options);
-  made.introduces = options.node.introductions || first < 0;
-  if (!options.node.introductions) made.first_version = minor_of(first);
+  const u16 first = minor_of(options.node.minor, first_version(options));
+  made.introduces = options.node.introductions || !has_ids(first);
+  made.version = minor_of(options.node.minor, 0);
+  if (!options.node.introductions) made.first_version = first;
   made.check_quorum = options.node.check_quorum;
   made.leader_stickiness = options.node.leader_stickiness;
   made.compacts = options.node.compacts;

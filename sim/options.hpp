@@ -19,6 +19,8 @@
 namespace snowflk::sim {
 
 inline constexpr u32 kNodesMax = 9;
+/// The minor of worlds that name none. It stays, so that older scenarios keep their meaning.
+inline constexpr u32 kOldestMinor = 4;
 
 /// Datagrams and streams of each ordered pair, and of each client with each node.
 struct NetworkOptions {
@@ -189,6 +191,7 @@ struct NodeTimes {
   bool reserves = false;
   bool copies_hints = false;
   Duration scrub_interval{};
+  u32 minor = kOldestMinor;  // to wire::kFrameMinor
   static constexpr auto fields() {
     return std::tuple{
         Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
@@ -225,7 +228,10 @@ struct NodeTimes {
         Field{"copies_hints", &NodeTimes::copies_hints,
               "Nodes keep a copy of each hint, from which they rebuild a lost one"},
         Field{"scrub_interval_ns", &NodeTimes::scrub_interval,
-              "Pause between two readings of all data by a node that repairs; 0s: there are none"}};
+              "Pause between two readings of all data by a node that repairs; 0s: there are none"},
+        Field{"minor", &NodeTimes::minor,
+              "The minor version of the wire format that the nodes run, 4 or 5; the versions of "
+              "single nodes count from it"}};
   }
 };
 
@@ -283,7 +289,7 @@ inline constexpr u64 kClusterIdOfWorlds = 0x736e6f77666c6bULL;
 /// The options of node `self` in such a world. REQUIRES: 1 <= self <= nodes.
 node::Options node_options(const WorldOptions& options, NodeId self);
 
-/// The version that the cluster uses at first: that of its oldest node, and at most this build's.
+/// The version that the cluster uses at first: that of its oldest node, and at most 0.
 i64 first_version(const WorldOptions& options);
 
 }  // namespace snowflk::sim

@@ -12,7 +12,7 @@ namespace snowflk::sim {
 
 /// The newest generator version. What a seed draws in a version never changes; new draws need a new
 /// version.
-inline constexpr u32 kGeneratorVersion = 8;
+inline constexpr u32 kGeneratorVersion = 9;
 
 enum class Stream : u8 {
   schedule = 1,  // the order of events at one instant
@@ -55,6 +55,7 @@ enum class Stream : u8 {
   swarm_seventh = 58,
   swarm_eighth = 59,
   swarm_kind = 62,
+  swarm_ninth = 63,
   priorities = 60,    // per run
   crash_points = 61,  // per event
 };

@@ -336,7 +336,8 @@ WorldOptions draw_of(u64 seed, u32 generator) {
     case 5: return draw_fifth(seed);
     case 6: return draw_sixth(seed);
     case 7: return draw_seventh(seed);
-    default: return draw_eighth(seed);
+    case 8: return draw_eighth(seed);
+    default: return draw_ninth(seed, draw_eighth(seed), is_calm(seed));
   }
 }
 
@@ -364,7 +365,7 @@ bool draws(u32 generator, Mode mode) {
 WorldOptions swarm_options(u64 seed, u32 generator, Mode mode) {
   SNOWFLK_ASSERT(draws(generator, mode));
   const auto options = [&] {
-    if (mode == Mode::lite) return draw_lite(seed);
+    if (mode == Mode::lite) return draw_lite(seed, generator);
     if (mode == Mode::beyond) return draw_beyond(seed, generator);
     return draw_of(seed, generator);
   }();

@@ -48,7 +48,10 @@ std::optional<std::size_t> kind_of(u64 seed, u32 nodes);
 /// That world; if it is of no kind, `options` as they are.
 WorldOptions draw_kind(u64 seed, const WorldOptions& options);
 
+/// What generator version 9 makes of the world `options` of version 8. `calm`: it has no faults.
+WorldOptions draw_ninth(u64 seed, WorldOptions options, bool calm);
+
 /// Few and mild faults in a small world that is soon over.
-WorldOptions draw_lite(u64 seed);
+WorldOptions draw_lite(u64 seed, u32 generator);
 
 }  // namespace snowflk::sim

@@ -4,10 +4,11 @@ namespace snowflk::sim {
 
 // Only crashes, loss, delay and partitions: faults that are left out cost no time, and two seconds
 // are enough for these four to show what they can.
-WorldOptions draw_lite(u64 seed) {
+WorldOptions draw_lite(u64 seed, u32 generator) {
   Prng prng = stream_of(seed, 0, Stream::swarm_lite);
   WorldOptions options;
   options.seed = seed;
+  if (generator >= 9) options.node.minor = wire::kFrameMinor;
   constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 5, 2};
   options.nodes = kSizes[prng.below(std::size(kSizes))];
   options.chaos = octaves(prng, milliseconds(500), milliseconds(1500));

@@ -25,7 +25,7 @@ u32 right_checksum(Bytes frame) {
 
 }  // namespace
 
-i64 version_of_kind(Bytes frame) {
+i64 version_of_kind(u32 base, Bytes frame) {
   if (frame.size() < wire::kFrameHeaderBytes) return -kVersionsAway;
   const u32 kind = trace::loaded<u32>(frame.data() + kKindOffset);
   for (i64 version = 1; version <= kVersionsAway; ++version) {
@@ -35,7 +35,7 @@ i64 version_of_kind(Bytes frame) {
   const bool known =
       kind <= UINT8_MAX &&
       wire::visit_kind(wire::FrameKind{static_cast<u8>(kind)}, [&]<class T>(std::type_identity<T>) {
-        since = i64{wire::kSinceOf<T>} - i64{wire::kFrameMinor};
+        since = i64{wire::kSinceOf<T>} - i64{base};
       });
   return known ? std::max(since, -kVersionsAway) : -kVersionsAway;
 }
@@ -43,7 +43,7 @@ i64 version_of_kind(Bytes frame) {
 void append_news(wire::Sender sender, i64 version, u64 number, std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(version > 0);
   SNOWFLK_ASSERT(version <= kVersionsAway);
-  const wire::FrameHeader header{.minor = minor_of(version),
+  const wire::FrameHeader header{.minor = sender.minor,
                                  .cluster = sender.cluster,
                                  .kind = kind_of_news(version, number % 2 != 0),
                                  .from = sender.self,

@@ -9,7 +9,7 @@ namespace {
 /// ignores the frame.
 bool is_known_news(const Seat& at, const Message& message) {
   if (at.version <= 0 || message.damaged) return false;
-  const i64 version = version_of_kind(message.bytes);
+  const i64 version = version_of_kind(wire::kFrameMinor, message.bytes);
   return version > 0 && version <= at.version;
 }
 

@@ -26,6 +26,7 @@ WorldOptions options_like(const node::Options& node) {
   options.node.segment_bytes = node.segment_bytes;
   options.node.batch_bytes_max = node.batch_bytes_max;
   options.node.value_cache_bytes = node.value_cache_bytes;
+  options.node.minor = node.version;
   options.node.compacts = node.compacts;
   options.node.repairs = node.repairs;
   options.node.reserves = node.reserves;

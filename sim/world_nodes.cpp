@@ -68,8 +68,8 @@ void World::boot(Seat& at, StepRecord& record) {
   node::Options options = node_options(options_, at.id);
   // If the node has taken part before, an empty directory means lost data.
   options.bootstrap = !at.has_started || at.bootstraps;
-  options.version = minor_of(at.next_version);
-  if (at.next_version < 0) options.repairs = options.reserves = false;
+  options.version = minor_of(options_.node.minor, at.next_version);
+  if (!has_ids(options.version)) options.repairs = options.reserves = false;
   // The directory of a node that has not taken part yet may not name its members.
   if (at.has_started && !at.wiped && faults_.misleads(at.id)) at.misled = at.comes_back = true;
   if (at.misled) mislead(options);
@@ -109,11 +109,12 @@ void World::read_ids(const Seat& at) {
   }
   if (bitcask::decode_ids(ids_) || at.wiped || options_.node.introductions) return;
   const std::size_t place = at.id.value - 1;
-  if (place < options_.versions.size() && options_.versions[place] < 0) return;  // It had no id.
+  const i64 version = place < options_.versions.size() ? options_.versions[place] : 0;
+  if (!has_ids(minor_of(options_.node.minor, version))) return;
   const node::Options& options = at.node.options();
   bitcask::DirectoryIds known =
       bitcask::agreed_ids({.cluster = options.cluster, .node = at.id}, options.voters);
-  if (first_version(options_) < 0) {
+  if (!has_ids(minor_of(options_.node.minor, first_version(options_)))) {
     // The cluster was made by an earlier version, so each learns the others' ids.
     known.early = true;
     known.generation = 3;  // Both files count as written.
@@ -132,16 +133,16 @@ void World::deliver_frame(Seat& at, Message& message, StepRecord& record) {
                        .damaged = message.damaged};
   Bytes bytes = message.bytes;
   if (!frame.damaged && message.impossible != Impossible::none &&
-      write_impossible(message.impossible, at.node, at.version, message.from, bytes, forged_)) {
+      write_impossible(message.impossible, at.node, message.from, bytes, forged_)) {
     frame.impossible = message.impossible;
     network_.count_impossible();
     bytes = forged_;
   }
   if (!frame.damaged) {
     // Frames of the node's own version are of known kinds, so most need no second look.
-    frame.ahead = version_of_sender(bytes) - at.version;
-    frame.foreign =
-        !understand(frame.ahead, 0) || (frame.ahead != 0 && version_of_kind(bytes) > at.version);
+    frame.ahead = version_of_sender(options_.node.minor, bytes) - at.version;
+    frame.foreign = !understand(frame.ahead, 0) ||
+                    (frame.ahead != 0 && version_of_kind(options_.node.minor, bytes) > at.version);
   }
   record.what = frame;
   record.cause = message.cause;

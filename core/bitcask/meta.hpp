@@ -22,7 +22,7 @@ inline constexpr u64 kMetaFiles = 2;
 
 /// The newest format of this program. Format 0 is that of directories whose log any version can
 /// read; later ones came with the versions that core/node/versions.hpp tells apart.
-inline constexpr u16 kMetaFormat = 1;
+inline constexpr u16 kMetaFormat = 2;
 
 struct Meta {
   u64 generation = 0;  // 1, 2, 3 …

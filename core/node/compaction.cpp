@@ -66,7 +66,7 @@ std::vector<std::byte> Node::snapshot_state() const {
 
 bool Node::can_compact() const {
   return phase_ == Phase::running && compacts() &&
-         versions_.in_use(raft_->commit_index()) >= wire::kFrameMinor;
+         versions_.in_use(raft_->commit_index()) >= wire::kSinceOf<wire::InstallSnapshot>;
 }
 
 bool Node::snapshot_is_due(const Snapshots::Kept& kept) const {

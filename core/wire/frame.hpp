@@ -45,7 +45,7 @@ namespace snowflk::wire {
 
 inline constexpr u32 kFrameMagic = 0x4b464e53;  // "SNFK" as it lies on the wire
 inline constexpr u16 kFrameMajor = 0;           // 0: the format may change without an upgrade path
-inline constexpr u16 kFrameMinor = 4;
+inline constexpr u16 kFrameMinor = 5;
 inline constexpr u16 kFirstMinor = 3;  // the last one in which clusters did not tell minors apart
 
 /// The number of a kind of frame. It has no enumerators: see kKindOf.

@@ -9,11 +9,13 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr wire::Sender kSender{.cluster = ClusterId{kClusterIdOfWorlds}, .self = NodeId{2}};
+constexpr u16 kBase = kOldestMinor;
+constexpr wire::Sender kSender{
+    .cluster = ClusterId{kClusterIdOfWorlds}, .self = NodeId{2}, .minor = kBase};
 
 std::vector<std::byte> vote(i64 version = 0) {
   wire::Sender sender = kSender;
-  sender.minor = minor_of(version);
+  sender.minor = minor_of(kBase, version);
   std::vector<std::byte> frame;
   wire::encode(sender,
                raft::Message{raft::RequestVote{
@@ -23,7 +25,7 @@ std::vector<std::byte> vote(i64 version = 0) {
 }
 
 std::optional<wire::FrameFault> fault_of(Bytes frame, i64 reader = 0) {
-  const auto read = wire::decode(kSender.cluster, frame, minor_of(reader));
+  const auto read = wire::decode(kSender.cluster, frame, minor_of(kBase, reader));
   return read ? std::nullopt : std::optional{read.error()};
 }
 
@@ -86,7 +88,7 @@ TEST_CASE("a frame tells the version of its sender, and only neighbours read it"
     for (const i64 reader : {-2, -1, 0, 1, 2}) {
       INFO(sender << " to " << reader);
       const std::vector<std::byte> frame = vote(sender);
-      CHECK(version_of_sender(frame) == sender);
+      CHECK(version_of_sender(kBase, frame) == sender);
       CHECK(fault_of(frame, reader).has_value() == !understand(sender, reader));
       if (!understand(sender, reader)) CHECK(fault_of(frame, reader) == wire::FrameFault::version);
     }
@@ -94,20 +96,22 @@ TEST_CASE("a frame tells the version of its sender, and only neighbours read it"
 }
 
 TEST_CASE("a frame of a kind that a version has added is refused by the versions before it") {
-  CHECK(version_of_kind(vote()) == -kVersionsAway);
+  CHECK(version_of_kind(kBase, vote()) == -kVersionsAway);
   for (i64 version = 1; version <= kVersionsAway; ++version) {
     for (const u64 number : {0U, 1U, 2U, 3U}) {
       std::vector<std::byte> news;
-      append_news(kSender, version, number, news);
-      CHECK(version_of_kind(news) == version);
-      CHECK(version_of_sender(news) == version);
+      wire::Sender sender = kSender;
+      sender.minor = minor_of(kBase, version);
+      append_news(sender, version, number, news);
+      CHECK(version_of_kind(kBase, news) == version);
+      CHECK(version_of_sender(kBase, news) == version);
       CHECK(fault_of(news, version - 1) == wire::FrameFault::kind);
     }
   }
   const std::vector<std::byte> ids(sizeof(u64));
   std::vector<std::byte> introduction;
   wire::encode(kSender, wire::Introduction{.term = {}, .as_of = {}, .ids = ids}, introduction);
-  CHECK(version_of_kind(introduction) == 0);
+  CHECK(version_of_kind(kBase, introduction) == 0);
   CHECK_FALSE(fault_of(introduction));
   CHECK_FALSE(fault_of(introduction, 1));
   CHECK(fault_of(introduction, -1) == wire::FrameFault::kind);
