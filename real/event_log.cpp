@@ -21,6 +21,8 @@ Level level_of(const node::NodeEvent& event) {
                                [](const node::MemberRefused&) { return Level::debug; },
                                [](const node::NotKnown&) { return Level::debug; },
                                [](const node::MemberTooOld&) { return Level::debug; },
+                               [](const node::StatesCompared&) { return Level::debug; },
+                               [](const node::OlderCopy&) { return Level::error; },
                                [](const node::VersionBegun&) { return Level::info; },
                                [](const node::Restored&) { return Level::info; },
                                [](const node::SnapshotTaken&) { return Level::debug; },

@@ -151,6 +151,7 @@ void raft_section(const ServerView& server, std::string& text) {
   add(text, "raft_state", node.phase);
   if (!node.refusing_reason.empty()) add(text, "raft_refusing_reason", node.refusing_reason);
   if (!node.membership_note.empty()) add(text, "raft_membership", node.membership_note);
+  if (!node.divergence_note.empty()) add(text, "raft_divergence", node.divergence_note);
   for (const auto& [member, directory] : node.refused) {
     add(text, "raft_refused_" + std::to_string(member.value), directory);
   }
@@ -165,6 +166,7 @@ void raft_section(const ServerView& server, std::string& text) {
   add(text, "raft_last_log_index", node.last_index.value);
   add(text, "raft_commit_index", node.commit_index.value);
   add(text, "raft_last_applied_index", node.applied_index.value);
+  add(text, "raft_compared_index", node.compared_index.value);
 }
 
 void bitcask_section(const ServerView& server, std::string& text) {

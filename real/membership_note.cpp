@@ -27,6 +27,10 @@ std::string version_note(const node::Node& node) {
 std::string membership_note(const node::Node& node) {
   const node::Roster& roster = node.roster();
   if (node.phase() == node::Phase::waiting) {
+    if (roster.is_reused() && !roster.begun()) {
+      return "this node takes no part: its data directory is an older copy, or has lost its ids. "
+             "To admit it, see snowflk member replace";
+    }
     if (const NodeId by = roster.refused_by(); !by.nobody()) {
       return "this node takes no part: its data directory is new, and the cluster of member " +
              std::to_string(by.value) +
@@ -57,10 +61,25 @@ std::string membership_note(const node::Node& node) {
   }
   if (!refused.empty()) {
     return node::text_of(refused) + (refused.size() == 1 ? " does" : " do") +
-           " not count: the cluster knows another data directory. The disk may have been lost (see "
-           "snowflk member replace)";
+           " not count: the cluster knows another data directory. The disk may have been lost, or "
+           "set back to an older copy (see snowflk member replace)";
   }
   return version_note(node);
+}
+
+std::string divergence_note(const node::Node& node) {
+  const node::ComparisonResult& result = node.comparison().result();
+  if (result.agreement == node::Agreement::all) return {};
+  const std::string members = node::text_of(result.differing);
+  if (result.agreement == node::Agreement::outvoted) {
+    return "the state of " + members + " differs from that of the majority, and is rebuilt";
+  }
+  const std::string what =
+      result.agreement == node::Agreement::leader_differs
+          ? "the leader's state differs from that of the majority (" + members + ")"
+          : "the states of the members differ, and no majority confirms the leader's (" + members +
+                ")";
+  return what + ". All go on serving, and nothing is overwritten: see SERVER.md";
 }
 
 }  // namespace snowflk::real

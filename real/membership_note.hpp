@@ -9,5 +9,7 @@ namespace snowflk::real {
 
 /// Empty: all members count.
 std::string membership_note(const node::Node& node);
+/// Whose state differed in the last comparison, in a sentence; empty: nobody's.
+std::string divergence_note(const node::Node& node);
 
 }  // namespace snowflk::real

@@ -159,6 +159,15 @@ void Server::tell_membership() {
   membership_note_ = std::move(note);
 }
 
+/// Logs whose state differs, when that changes.
+void Server::tell_divergence() {
+  std::string note = divergence_note(node_);
+  if (note == divergence_note_) return;
+  if (!note.empty()) log(LogLevel::error, "{}", note);
+  if (note.empty()) log(LogLevel::warn, "the members that have answered have equal states");
+  divergence_note_ = std::move(note);
+}
+
 void Server::turn() {
   const auto ready = poller_.wait(unfinished_ ? Duration{0} : wakes_at() - monotonic_now());
   now_ = real::now();
@@ -196,6 +205,7 @@ void Server::finish_turn() {
   tell_damage();
   join_once_judged();
   tell_membership();
+  tell_divergence();
   const Instant end = now_.monotonic + kTurnMax;
   unfinished_ = true;
   while (unfinished_) {
@@ -295,6 +305,8 @@ NodeStatus Server::status() const {
   status.running = node_.phase() == node::Phase::running;
   status.refusing_reason = node_.refusing_reason();
   status.membership_note = membership_note_;
+  status.divergence_note = divergence_note_;
+  status.compared_index = node_.comparison().confirmed();
   status.upkeep = driver_->upkeep;
   status.scrubs = node_.scrubs();
   status.repairing = node_.is_repairing();

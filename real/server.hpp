@@ -42,6 +42,7 @@ class Server final : private StepTarget, private StatusSource {
   void boot();
   void join_once_judged();
   void tell_membership();
+  void tell_divergence();
   void tell_damage();
   void turn();
   void dispatch(const Ready& ready);
@@ -67,6 +68,7 @@ class Server final : private StepTarget, private StatusSource {
   bool joined_ = false;      // the directory was checked, and links are open
   Refusals refusals_;
   std::string membership_note_;  // as it was logged last
+  std::string divergence_note_;  // likewise
   std::string damage_;           // likewise
   u64 stops_ = 0;                // how often it was asked to stop
 };

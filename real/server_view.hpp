@@ -45,6 +45,8 @@ struct NodeStatus {
   bool running = false;    // if not, most fields below have no meaning
   std::string refusing_reason;
   std::string membership_note;                  // who does not take part; empty: all do
+  std::string divergence_note;                  // whose state differs; empty: nobody's
+  LogIndex compared_index;                      // after which a majority last had this node's state
   std::vector<std::pair<NodeId, u64>> refused;  // members with another directory, and its id
   raft::Role role = raft::Role::follower;
   Term term;

@@ -140,6 +140,8 @@ class Disk {
   std::optional<FileLost> lose_ids(Prng& prng);
   /// Removes all files, for good. False: there are none. REQUIRES: as lose_file().
   bool wipe();
+  /// All files become those of `copy`, an earlier copy of this disk. REQUIRES: as lose_file().
+  void roll_back(const Disk& copy);
   /// Removes all blemishes and brings lost files back; rot and wipes stay. False: there was nothing
   /// to undo.
   bool lift_faults();

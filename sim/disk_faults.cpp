@@ -31,6 +31,7 @@ constexpr bool can_be_lifted(HarmKind kind) {
     case HarmKind::turned_bit:
     case HarmKind::garbage:
     case HarmKind::lost_file:
+    case HarmKind::rolled_back:
     case HarmKind::wiped: return false;
     case HarmKind::bad_sector:
     case HarmKind::stale_read:
@@ -293,6 +294,17 @@ bool Disk::wipe() {
   harms_.clear();
   note_harm(HarmKind::wiped, {}, 0, 0, 0);
   return true;
+}
+
+void Disk::roll_back(const Disk& copy) {
+  names_ = copy.names_;
+  durable_names_ = copy.durable_names_;
+  unsynced_names_ = copy.unsynced_names_;
+  inodes_ = copy.inodes_;
+  lost_ = copy.lost_;
+  blemishes_ = copy.blemishes_;
+  harms_ = copy.harms_;
+  note_harm(HarmKind::rolled_back, {}, 0, 0, 0);
 }
 
 // If a new file has taken the name since, the old one is gone for good.

@@ -12,6 +12,9 @@ void WorldDriver::record(std::span<const node::Event> events) {
   for (const node::Event& event : events) {
     const auto* own = std::get_if<node::NodeEvent>(&event);
     if (own == nullptr) continue;
+    // It starts in a term of which it has not heard, as a new directory does.
+    const bool waits = std::holds_alternative<node::Waiting>(*own);
+    if (waits && seat_.node.roster().is_reused()) seat_.forgot = true;
     if (!std::holds_alternative<node::Started>(*own)) continue;
     seat_.has_started = true;
     seat_.began_anew = std::exchange(seat_.forgot, false);

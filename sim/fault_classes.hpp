@@ -76,6 +76,9 @@ struct FaultOptions {
   u32 lost_ids_ppm = 0;
   u32 left_out_stalled_ppm = 0;
   Duration mistake_every;
+  // Since version 9. These hit only the nodes that rot may hit (sim/tampering.hpp).
+  Duration roll_back_every;
+  Duration diverge_every;
   // NOLINTNEXTLINE(readability-function-size): one row an option.
   static constexpr auto fields() {
     return std::tuple{
@@ -194,7 +197,12 @@ struct FaultOptions {
               "drawn fault"},
         Field{"mistake_every_ns", &FaultOptions::mistake_every,
               "Mean time between two mistakes of an operator, who orders the replacement of a "
-              "healthy member"}};
+              "healthy member"},
+        Field{"roll_back_every_ns", &FaultOptions::roll_back_every,
+              "Mean time between two steps of an operator who copies a follower's directory, later "
+              "sets it back to that copy, and admits it again"},
+        Field{"diverge_every_ns", &FaultOptions::diverge_every,
+              "Mean time between two silent changes of a node's state"}};
   }
 };
 
@@ -230,6 +238,8 @@ enum class FaultClass : u8 {
   kind_loss,
   stop,
   mistake,
+  roll_back,
+  diverge,
 };
 
 /// Whom the faults of a class hit. Half of those with `one_node` or `each_node` are aimed at the
@@ -283,6 +293,8 @@ inline constexpr std::array kFaultRows = [] {
       FaultRow{kind_loss, &O::kind_loss_every, Hits::cluster, &O::cut_mean},
       FaultRow{stop, &O::stop_every, Hits::each_node},
       FaultRow{mistake, &O::mistake_every, Hits::one_node},
+      FaultRow{roll_back, &O::roll_back_every, Hits::damaged_node},
+      FaultRow{diverge, &O::diverge_every, Hits::damaged_node},
   };
 }();
 inline constexpr unsigned kFaultClassCount = kFaultRows.size();

@@ -6,6 +6,7 @@
 #include "sim/lost_vote.hpp"
 #include "sim/replacement.hpp"
 #include "sim/swizzle.hpp"
+#include "sim/tampering.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -61,6 +62,8 @@ bool FaultInjector::begin(const Fault& fault, StepRecord& record) {
     case FaultClass::upgrade: return upgrade(fault, record);
     case FaultClass::kind_loss: return lose_one_kind(fault, record);
     case FaultClass::stop: return stop(fault, record);
+    case FaultClass::roll_back: return use_older_copy(fault, record);
+    case FaultClass::diverge: return plant_divergence(fault, record);
     // These only prepare later events, and are counted when those happen.
     case FaultClass::effect_crash: return lay_trap(fault);
     case FaultClass::swizzle: Swizzle{world_}.begin(fault); return false;
@@ -455,10 +458,56 @@ bool FaultInjector::replace(const Fault& fault) {
 void FaultInjector::order_by_mistake(const Fault& fault) {
   const bool mistyped = world_.faults_.place_stream(fault.kind).chance({1, 2});
   const u64 directory = directory_of(world_, fault.node) + (mistyped ? 1 : 0);
-  if (world_.seat(fault.node).wiped) return;  // That could be the right order.
+  const Seat& at = world_.seat(fault.node);
+  if (at.wiped || at.rolled_back) return;  // That could be the right order.
   if (ask_to_replace(world_, Hands{world_}, fault.node, directory)) {
     world_.faults_.count(fault.kind);
   }
+}
+
+// ---- Faults that no checksum shows ----------------------------------------------------------
+
+/// An older copy that nobody notices can break any promise (docs/SERVER.md). So can one that gets a
+/// request for a vote of a term that it has forgotten.
+bool FaultInjector::would_notice_copy(const Seat& at) const {
+  if (!at.copy) return false;
+  const raft::Raft& leader = *world_.node(world_.leader()).raft();
+  const bool same_term = at.copy->term == leader.hard_state().current_term;
+  if (!same_term && world_.options().network.straggler_ppm != 0) return false;
+  const bool was_replaced = at.copy->id != at.node.roster().own();
+  return was_replaced || at.copy->last_index < leader.progress(at.id).match_index;
+}
+
+// The operator does the next of three things: copy, roll back, admit.
+bool FaultInjector::use_older_copy(const Fault& fault, StepRecord& record) {
+  Seat& at = hit(fault, record);
+  if (waits_for_replacement(world_, at.id)) {
+    ask_to_replace(world_, Hands{world_}, at.id, directory_of(world_, at.id));
+    return false;
+  }
+  if (!all_follow_one_leader() || world_.leader() == at.id) return false;
+  if (!audits(at.node.options()) || !audits(world_.node(world_.leader()).options())) return false;
+  if (!would_notice_copy(at) || world_.faults_.place_stream(fault.kind).chance({1, 4})) {
+    copy_directory(at);
+    record.what = NodeTampered{.how = Tampering::copy};
+    return true;
+  }
+  record.what = NodeTampered{.how = Tampering::roll_back};
+  end_incarnation(at, CrashKind::process, record);
+  roll_back(at);
+  return true;
+}
+
+bool FaultInjector::plant_divergence(const Fault& fault, StepRecord& record) {
+  constexpr Duration kPatience = seconds(3);
+  Seat& at = hit(fault, record);
+  if (!at.running || kv::served().type() != nullptr) return false;
+  if (planted_in(at) == Planted::absent && !any_has_diverged(world_)) {
+    Hands{world_}.propose(at.id, kPlantingCommand, kPatience);
+    return false;
+  }
+  record.what = NodeTampered{.how = Tampering::diverge};
+  return diverge(at);
 }
 
 }  // namespace snowflk::sim

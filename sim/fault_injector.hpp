@@ -57,6 +57,9 @@ class FaultInjector {
   void replace_later(const Fault& fault);
   bool replace(const Fault& fault);
   void order_by_mistake(const Fault& fault);
+  [[nodiscard]] bool would_notice_copy(const Seat& at) const;
+  bool use_older_copy(const Fault& fault, StepRecord& record);
+  bool plant_divergence(const Fault& fault, StepRecord& record);
 
   /// The seat that the fault hits; the record names it.
   Seat& hit(const Fault& fault, StepRecord& record);

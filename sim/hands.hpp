@@ -33,6 +33,8 @@ class Hands {
   /// The node crashes at a named effect, and does not come back by itself.
   void lay_trap(const Trap& trap) { world_.traps_.lay(trap); }
   void take_away(const Trap& trap) { world_.traps_.take_away(trap); }
+  /// For sim/tampering.hpp.
+  Seat& seat(NodeId id) { return world_.place(id); }
   /// `id` goes on as `node`. REQUIRES: its options are those of the node that is there.
   void put_node(NodeId id, const node::Node& node) { world_.place(id).node = node; }
   /// `id` stays in `fault` from now on, also when the others are healed. REQUIRES: `fault` is not

@@ -250,6 +250,22 @@ struct NodeWiped {
   static constexpr auto fields() { return std::tuple{}; }
 };
 
+/// What is done to a node behind its back (sim/tampering.hpp).
+enum class Tampering : u8 { copy, roll_back, diverge };
+constexpr std::string_view name_of(Tampering how) {
+  switch (how) {
+    case Tampering::copy: return "copy";
+    case Tampering::roll_back: return "roll_back";
+    case Tampering::diverge: return "diverge";
+  }
+  return "?";
+}
+struct NodeTampered {
+  static constexpr std::string_view kName = "node_tampered";
+  Tampering how = Tampering::copy;
+  static constexpr auto fields() { return std::tuple{Field{"how", &NodeTampered::how}}; }
+};
+
 /// The process has ended, if it ran; the next one has another version.
 struct NodeUpgraded {
   static constexpr std::string_view kName = "node_upgraded";
@@ -382,7 +398,7 @@ using Happening =
                  StreamReset, DiskOpFinished, ReadFinished, DiskStalled, DiskFilled, DiskRotted,
                  ClockJumped, Invoked, Returned, RequestArrived, ClientLeft, ConnectionLost,
                  ClusterShaped, Swizzled, DriftChanged, DiskBlemished, FileLost, NodeWiped,
-                 NodeLeftOut, NodeUpgraded, KindLost, InputGiven>;
+                 NodeLeftOut, NodeUpgraded, KindLost, InputGiven, NodeTampered>;
 
 /// What became of a frame that the step sent.
 enum class Fate : u8 {

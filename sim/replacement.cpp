@@ -6,7 +6,8 @@
 namespace snowflk::sim {
 
 bool waits_for_replacement(const World& world, NodeId node) {
-  return world.is_up(node) && world.seat(node).wiped &&
+  const Seat& seat = world.seat(node);
+  return world.is_up(node) && (seat.wiped || seat.rolled_back) &&
          world.node(node).phase() == node::Phase::waiting;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <vector>
 
 #include "core/base/state.hpp"
@@ -12,6 +13,15 @@
 #include "sim/schedule.hpp"
 
 namespace snowflk::sim {
+
+/// A node's disk as it once was, and what the node knew then.
+struct DirectoryCopy {
+  Disk disk;
+  u64 id = 0;
+  Term term;
+  LogIndex last_index;
+  SNOWFLK_STATE(disk, id, term, last_index);
+};
 
 struct Seat {
   NodeId id;
@@ -36,6 +46,9 @@ struct Seat {
   bool misled = false;       // this start names other members than the cluster has
   bool forgot = false;       // it has not taken part since its directory was lost
   bool began_anew = false;   // it last took part for the first time since then
+  bool rolled_back = false;  // ever
+  bool diverged = false;     // its state was ever changed behind its back
+  std::optional<DirectoryCopy> copy = std::nullopt;
   LastingFault lasting = LastingFault::none;
   bool disk_full = false;
   bool clients_cut = false;
@@ -53,9 +66,9 @@ struct Seat {
   }
   SNOWFLK_STATE(id, node, clock, disk, entropy, starts, version, next_version, newest_version,
                 frames_sent, running, paused, awake_since, comes_back, given_up, mended,
-                has_started, wiped, bootstraps, misled, forgot, began_anew, lasting, disk_full,
-                clients_cut, timers_held, deadline, deadline_cause, wake_at, wake_number, backlog,
-                client_backlog);
+                has_started, wiped, bootstraps, misled, forgot, began_anew, rolled_back, diverged,
+                copy, lasting, disk_full, clients_cut, timers_held, deadline, deadline_cause,
+                wake_at, wake_number, backlog, client_backlog);
 };
 
 }  // namespace snowflk::sim

@@ -212,6 +212,8 @@ StepView World::view(const StepRecord& record) const {
   }
   view.applied = node.applied_index();
   view.began_anew = seat(record.node).began_anew;
+  view.rolled_back = seat(record.node).rolled_back;
+  view.any_diverged = !view.events.empty() && std::ranges::any_of(seats_, &Seat::diverged);
   view.woken_in_vain =
       std::holds_alternative<DeadlineReached>(record.what) && view.deadline <= view.clock;
   if (const auto* given = std::get_if<InputGiven>(&record.what)) {

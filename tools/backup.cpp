@@ -1,4 +1,7 @@
 // `snowflk backup` and `snowflk restore`: a copy of a node's data, and a new cluster from it.
+#include <fcntl.h>
+#include <sys/file.h>
+
 #include <algorithm>
 #include <memory>
 
@@ -47,6 +50,23 @@ std::expected<NewOwner, std::string> owner_of(const CopyArguments& arguments,
   return owner;
 }
 
+bool is_in_use(const std::string& directory) {
+  const real::Fd lock{::open((directory + "/LOCK").c_str(), O_RDONLY | O_CLOEXEC)};
+  return lock.open() && ::flock(lock.get(), LOCK_SH | LOCK_NB) != 0;
+}
+
+/// A directory does not show how far the cluster is. But a leader runs, and has voted for itself.
+void warn_unless_it_may_lead(const CopySource& source, LogIndex last) {
+  if (source.manifest.members.size() < 2) return;
+  const NodeId node = source.meta.identity.node;
+  const bool runs = is_in_use(source.directory.path());
+  if (runs && source.meta.vote == node) return;
+  complain(fmt::format(
+      "warning: node {} {}, so it may be behind. The backup ends at entry {}, and lacks later "
+      "writes: compare that with raft_commit_index of the leader, or back up the leader",
+      node.value, runs ? "is a follower" : "does not run", last.value));
+}
+
 Exit run(const CopyArguments& arguments) {
   auto source = CopySource::open(arguments.from);
   if (!source) return refuse(source.error());
@@ -58,6 +78,7 @@ Exit run(const CopyArguments& arguments) {
   }
   const auto made = copy_directory(*source, arguments.to, owner);
   if (!made) return refuse(made.error());
+  if (!owner) warn_unless_it_may_lead(*source, made->last_index);
   const bitcask::Identity whose = owner ? owner->identity : source->meta.identity;
   const std::string_view form =
       arguments.json ? R"({{"cluster":{},"node":{},"entries":{},"files":{},"bytes":{}}})"

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/base/hash.hpp"
 #include "core/bitcask/directory_ids.hpp"
 #include "core/bitcask/merged_file.hpp"
 #include "real/clock.hpp"
@@ -46,6 +47,28 @@ std::expected<CopySource, std::string> source_in(DataDirectory directory) {
     if (!directory.size_of(file)) return std::unexpected{file_name(file)};
   }
   return CopySource{std::move(directory), choice.meta, std::move(*manifest)};
+}
+
+/// Tells logs of equal length apart: by the last entry, whose stamp no other cluster has, or else
+/// by the snapshot that includes it.
+u64 hash_of_end(bitcask::Recovery& recovery, DataDirectory& directory) {
+  const bitcask::BuiltLog& log = recovery.log();
+  if (!log.entries.empty()) {
+    const WallTime time = log.tail.empty() ? log.places.back().time : log.tail.back().row.time;
+    const u32 crc = log.tail.empty() ? log.places.back().crc : log.tail.back().row.crc;
+    return mix64(mix64(log.entries.back().term.value ^ u64{crc} << 32) ^
+                 static_cast<u64>(time.value));
+  }
+  if (recovery.manifest().hints.empty()) return 0;
+  const bitcask::ManifestFile& last = recovery.manifest().hints.back();
+  u64 hash = 0;
+  for (const auto kind : {bitcask::FileKind::hint, bitcask::FileKind::hint_copy}) {
+    directory.read_range({kind, last.number}, 0, last.bytes, [&](u64, Bytes bytes) {
+      hash = hash64(bytes, hash);
+      return true;
+    });
+  }
+  return hash;
 }
 
 class Copier {
@@ -188,6 +211,7 @@ class Copier {
       if (!damage.empty()) blame_source(Exit::safety, damage);
     }
     made_.last_index = recovery.log().last_index();
+    if (owner_) end_hash_ = hash_of_end(recovery, *copied);
   }
 
   /// The directory gets a new id. What its log says of the old cluster's directories does not
@@ -199,7 +223,8 @@ class Copier {
     ids.begun = owner_->members.size() == 1;
     ids.as_of = made_.last_index;
     for (const NodeId member : owner_->members) {
-      ids.ids.push_back(member == ids.identity.node ? bitcask::directory_id(real::entropy()) : 0);
+      const bool own = member == ids.identity.node;
+      ids.ids.push_back(own ? bitcask::restored_id(real::entropy(), end_hash_) : 0);
     }
     std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
     bitcask::encode_ids(ids, bytes);
@@ -217,6 +242,7 @@ class Copier {
   const std::optional<NewOwner>& owner_;
   std::map<bitcask::FileId, u64> ends_;  // of segments that may still grow
   CopyMade made_;
+  u64 end_hash_ = 0;
   std::optional<FileProblem> problem_;  // the first
 };
 

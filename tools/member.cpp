@@ -96,9 +96,9 @@ CLI::App& add(CLI::App& members, const char* name, const char* help, int members
 void add_member(CLI::App& root, Action& action) {
   auto& members = *root.add_subcommand("member", "Change who counts in a running cluster");
   members.require_subcommand(1);
-  auto& replaces = add(members, "replace",
-                       "Admit a member whose disk was lost, with the new directory that it has", 1,
-                       replace, action);
+  auto& replaces =
+      add(members, "replace", "Admit a member whose disk was lost, or set back to an older copy", 1,
+          replace, action);
   replaces.footer(
       "Start the member with --bootstrap on its new disk first. A majority of the others must be "
       "up.\n\n"

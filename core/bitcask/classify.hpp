@@ -110,6 +110,8 @@ inline constexpr std::string_view kGap = "gap-in-the-log";
 inline constexpr std::string_view kCommitFloor = "committed-entry-missing";
 inline constexpr std::string_view kTwoVotes = "two-votes-in-a-term";
 inline constexpr std::string_view kReadBack = "read-back-differs";
+/// No file shows this damage: the other members have another state (core/node/comparison.hpp).
+inline constexpr std::string_view kStateDiffers = "state-differs";
 }  // namespace rules
 
 }  // namespace snowflk::bitcask

@@ -17,6 +17,8 @@ static_assert(kEnvelopeBytes + 4 * 8 + 4 * 4 == kHeaderBytes);
 static_assert(kHeaderBytes + kIdsMax * 8 <= kUnitBytes, "the content is written all or not at all");
 constexpr u32 kBegun = 1;
 constexpr u32 kEarly = 2;
+constexpr u32 kReused = 4;
+constexpr u32 kDiffers = 8;
 
 std::optional<DirectoryIds> decode_file(Bytes file) {
   const auto opened = open_envelope(kIdsMagic, file);
@@ -32,6 +34,8 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
       .identity = {.cluster = {load_le<u64>(at + 24)}, .node = {load_le<u32>(at + 32)}},
       .begun = (flags & kBegun) != 0,
       .early = (flags & kEarly) != 0,
+      .reused = (flags & kReused) != 0,
+      .differs = (flags & kDiffers) != 0,
       .lost_votes = {load_le<u64>(at + 48)},
       .as_of = {load_le<u64>(at + 56)},
       .ids = {}};
@@ -54,7 +58,8 @@ void encode_ids(const DirectoryIds& ids, MutableBytes file) {
   store_le<u64>(at + 16, ids.generation);
   store_le<u64>(at + 24, ids.identity.cluster.value);
   store_le<u32>(at + 32, ids.identity.node.value);
-  store_le<u32>(at + 36, (ids.begun ? kBegun : 0U) | (ids.early ? kEarly : 0U));
+  store_le<u32>(at + 36, (ids.begun ? kBegun : 0U) | (ids.early ? kEarly : 0U) |
+                             (ids.reused ? kReused : 0U) | (ids.differs ? kDiffers : 0U));
   store_le<u32>(at + 40, static_cast<u32>(ids.ids.size()));
   store_le<u64>(at + 48, ids.lost_votes.value);
   store_le<u64>(at + 56, ids.as_of.value);
@@ -74,6 +79,15 @@ std::optional<DirectoryIds> decode_ids(Bytes files) {
 }
 
 u64 directory_id(u64 entropy) { return (mix64(entropy) >> 1) | 1; }
+
+// The lowest bit is 0, unlike that of all other ids. The high half is of the backup.
+u64 restored_id(u64 entropy, u64 backup) {
+  return (mix64(backup) >> 33 << 32) | (mix64(entropy) >> 34 << 2) | 2;
+}
+
+bool are_of_different_backups(u64 one, u64 other) {
+  return one % 2 == 0 && other % 2 == 0 && one >> 32 != other >> 32;
+}
 
 DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members) {
   DirectoryIds agreed{.generation = 1,

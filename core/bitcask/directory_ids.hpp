@@ -29,11 +29,16 @@ struct DirectoryIds {
   bool begun = false;
   /// The directory was made by a version that knew no ids.
   bool early = false;
+  /// The directory got this id when it already had a term and a log, which may be older than those
+  /// that the node has had.
+  bool reused = false;
+  /// The node's state differs from that of the majority, and must be rebuilt.
+  bool differs = false;
   /// The directory replaces one that may have voted in terms up to this one. 0: it replaces none.
   Term lost_votes;
   LogIndex as_of;        // of the last entry that has replaced a member
   std::vector<u64> ids;  // by member, ascending; 0: not known yet
-  SNOWFLK_STATE(generation, identity, begun, early, lost_votes, as_of, ids);
+  SNOWFLK_STATE(generation, identity, begun, early, reused, differs, lost_votes, as_of, ids);
   friend bool operator==(const DirectoryIds&, const DirectoryIds&) = default;
 };
 
@@ -45,6 +50,10 @@ std::optional<DirectoryIds> decode_ids(Bytes files);
 
 /// The id of a new directory. It is not 0, and an i64 holds it.
 u64 directory_id(u64 entropy);
+/// The same for a directory that is restored. The id shows a part of `backup`, a hash of the log.
+u64 restored_id(u64 entropy, u64 backup);
+/// Whether both are ids of restored directories, and show different hashes.
+bool are_of_different_backups(u64 one, u64 other);
 
 /// The ids of a cluster that has begun, for simulated clusters: that of a member follows from its
 /// number.

@@ -45,6 +45,19 @@ class Keydir {
   void for_each_in(std::size_t table, Visit&& visit) const {
     tables_[table].for_each(visit);
   }
+  /// Visits the keys whose hashes begin with the `bits` bits of `prefix`. Directories with the same
+  /// salt and the same keys visit the same ones. REQUIRES: bits < 64, prefix < 2^bits.
+  template <class Visit>
+  void for_each_with_prefix(unsigned bits, u64 prefix, Visit&& visit) const {
+    const u64 first = bits < depth_ ? prefix << (depth_ - bits) : prefix >> (bits - depth_);
+    const u64 rows = bits < depth_ ? u64{1} << (depth_ - bits) : 1;
+    for (u64 row = first; row < first + rows; ++row) {
+      if (row > first && directory_[row] == directory_[row - 1]) continue;
+      tables_[directory_[row]].for_each([&](Bytes key, u64 value) {
+        if (bits == 0 || hash_of(key) >> (64 - bits) == prefix) visit(key, value);
+      });
+    }
+  }
   /// At least the bytes of all keys.
   [[nodiscard]] u64 key_bytes_bound() const;
 

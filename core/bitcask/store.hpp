@@ -268,6 +268,8 @@ class Store {
   /// The bytes at `location` were durable and are damaged: the store writes no more and refuses.
   void refuse_rotten(const RecordLocation& location, Output out);
   void refuse_rotten(FileId file, u64 offset, Output out);
+  /// The same for data that are wrong as a whole. `why` becomes the reason().
+  void refuse_all(std::string_view rule, std::string why);
 
   void check_invariants() const;
 

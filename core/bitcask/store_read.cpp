@@ -106,6 +106,13 @@ void Store::refuse_rotten(FileId file, u64 offset, Output out) {
   out.events.emplace_back(RotFound{.segment = file.number, .offset = offset});
 }
 
+void Store::refuse_all(std::string_view rule, std::string why) {
+  if (stopped()) return;
+  state_ = StoreState::refusing;
+  rot_ = Rot{.file = {}, .offset = 0, .rule = rule, .what = why};
+  reason_ = std::move(why);
+}
+
 // Cheap enough for every step.
 void Store::check_invariants() const {
   SNOWFLK_ASSERT(durable_ticket() <= ticket_);

@@ -25,6 +25,9 @@ class Replica {
             const Given& given, const Outcome& outcome);
   /// Passes over an entry that has no command. REQUIRES: head.index == applied().next().
   void skip(const EntryHead& head) { chain(head, Bytes{}, Bytes{}); }
+  /// The digest forgets all entries so far. Replicas with equal states then have equal digests,
+  /// even if an earlier version gave them different replies.
+  void restart_digest() { digest_ = 0; }
   /// Continues from a snapshot: the entry that was applied last, the digest after it, and what the
   /// machine had saved. The records were loaded before. False: the machine refuses its part.
   [[nodiscard]] bool restore(LogIndex applied, u64 digest, Bytes saved) {

@@ -15,6 +15,7 @@ void Node::apply_committed(Effects& effects) {
     if (!entry) return;
     budget_.spend_entry();
     finish_apply(*entry, effects);
+    comparison_.on_applied(replica(), store_, store_output());
   }
 }
 

@@ -5,6 +5,7 @@
 
 #include "core/base/hash.hpp"
 #include "core/machine/reply.hpp"
+#include "core/wire/audit_messages.hpp"
 
 namespace snowflk::node {
 namespace {
@@ -27,6 +28,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   reply_.clear();
   order_.reset();
   if (entry.kind != raft::EntryKind::command) {
+    if (raft::version_of(entry.kind) >= wire::Compare::kSince) replica_.restart_digest();
     replica_.skip(head);
     return AppliedEntry{
         .index = index, .term = entry.term, .payload_hash = hash64(Bytes{}, 0), .reply = {}};

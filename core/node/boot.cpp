@@ -7,6 +7,9 @@
 namespace snowflk::node {
 namespace {
 
+constexpr std::string_view kStateDiffersText =
+    "the state of this node differs from that of the majority: it waits for the leader's snapshot";
+
 /// `terms`: of the entries up to the snapshot.
 raft::Log log_of(const bitcask::Recovered& recovered, const std::vector<raft::TermRun>& terms) {
   std::vector<raft::EntryInfo> entries;
@@ -25,11 +28,17 @@ void Node::follow_store(const Now& now, Effects& effects) {
   switch (store_.state()) {
     case bitcask::StoreState::opening: return;
     case bitcask::StoreState::ready:
-      if (installing_) return;
+      if (installing_ || reopens_ || phase_ == Phase::stopped) return;
+      if (roster_.differs()) {
+        store_.refuse_all(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
+        return refuse(effects);
+      }
       if (phase_ == Phase::booting && knows_ids(options_) && !store_.recovered().has_ids) {
         roster_.is_early();
       }
       if (phase_ == Phase::booting && !roster_.begun()) {
+        const bool has_term = store_.recovered().term != Term{};
+        if (audits(options_) && has_term) roster_.has_lost_ids();
         phase_ = Phase::waiting;
         effects.events.emplace_back(NodeEvent{Waiting{}});
         wait_for_cluster(now, effects);
@@ -54,7 +63,8 @@ void Node::start(const Now& now, Effects& effects) {
   incarnation_ = recovered.incarnation;
   stored_hard_state_ = {.current_term = recovered.term, .voted_for = recovered.vote};
   raft::HardState hard_state = stored_hard_state_;
-  if (hard_state.current_term.value == 0 && roster_.lost_votes().value != 0) {
+  const bool may_have_forgotten = hard_state.current_term.value == 0 || roster_.is_reused();
+  if (may_have_forgotten && hard_state.current_term < roster_.lost_votes()) {
     // The directory that this one replaces may have voted. Such a vote counts as one for the node
     // itself, so it stands only in later terms. Once that is stored, the node knows all its votes.
     hard_state = {.current_term = roster_.lost_votes(), .voted_for = options_.self};
@@ -95,11 +105,15 @@ void Node::start(const Now& now, Effects& effects) {
 void Node::refuse(Effects& effects) {
   refusing_reason_ = store_.reason();
   phase_ = Phase::refusing;
+  leave_raft(effects);
+  effects.events.emplace_back(NodeEvent{Refusing{}});
+}
+
+void Node::leave_raft(Effects& effects) {
   raft_.reset();
   gate_.clear();
   pending_sends_.clear();
   expire(kNever, effects);  // Answers all who wait: nothing else will.
-  effects.events.emplace_back(NodeEvent{Refusing{}});
 }
 
 void Node::halt(HaltKind kind, std::string_view reason, Effects& effects) {

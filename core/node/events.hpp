@@ -157,10 +157,31 @@ struct RoomChanged {
   static constexpr auto fields() { return std::tuple{Field{"full", &RoomChanged::full}}; }
 };
 
-using NodeEvent =
-    std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting, NotKnown,
-                 VersionBegun, MemberTooOld, Restored, SnapshotTaken, SnapshotReceived, FilesMerged,
-                 CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged>;
+/// A comparison of the members' states after the entry at `index` has another result than the one
+/// before it (comparison.hpp).
+struct StatesCompared {
+  static constexpr std::string_view kName = "states_compared";
+  LogIndex index;
+  u64 differing = 0;      // how many members; 0: all agree again
+  bool disputed = false;  // no majority agrees with the leader
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &StatesCompared::index},
+                      Field{"differing", &StatesCompared::differing},
+                      Field{"disputed", &StatesCompared::disputed}};
+  }
+};
+
+/// The directory is an older copy of the one that `told_by` knows. It gives up its id.
+struct OlderCopy {
+  static constexpr std::string_view kName = "older_copy";
+  NodeId told_by;
+  static constexpr auto fields() { return std::tuple{Field{"told_by", &OlderCopy::told_by}}; }
+};
+
+using NodeEvent = std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting,
+                               NotKnown, VersionBegun, MemberTooOld, Restored, SnapshotTaken,
+                               SnapshotReceived, FilesMerged, CopyReceived, SnapshotWanted,
+                               Repaired, SnapshotDamaged, RoomChanged, StatesCompared, OlderCopy>;
 using Event = std::variant<NodeEvent, raft::Event, bitcask::Event>;
 
 }  // namespace snowflk::node

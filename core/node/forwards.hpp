@@ -2,6 +2,9 @@
 //
 // If the stream to the leader breaks, this node cannot tell whether the leader has the command, so
 // its outcome is unknown. Only a command that the other node has refused is forwarded again.
+//
+// The commands of a client take effect in their order. So all that are here went to one stream, and
+// a refused one is sent again only if all later ones were refused too.
 #pragma once
 
 #include <algorithm>
@@ -9,8 +12,8 @@
 
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
-#include "core/node/limits.hpp"
 #include "core/node/origin.hpp"
+#include "core/node/parking.hpp"
 
 namespace snowflk::node {
 
@@ -19,66 +22,64 @@ struct Forwarded {
   NodeId leader;
   u64 epoch = 0;
   Origin origin;
-  std::vector<std::byte> command;  // empty: it is too large to be kept
+  std::vector<std::byte> command;
   Instant deadline;
-  bool overtaken = false;  // A later command of its client is under way, or was carried out.
-  SNOWFLK_STATE(id, leader, epoch, origin, command, deadline, overtaken);
+  bool refused = false;    // It waits for the answers to later commands of its client.
+  bool overtaken = false;  // A later command of its client may have been carried out.
+  SNOWFLK_STATE(id, leader, epoch, origin, command, deadline, refused, overtaken);
 };
 
 class Forwards {
  public:
   [[nodiscard]] bool empty() const { return waiting_.empty(); }
   [[nodiscard]] std::size_t size() const { return waiting_.size(); }
-  /// Returns the id that the answer will carry.
-  ForwardId add(NodeId leader, u64 epoch, const Origin& origin, Bytes command, Instant deadline) {
-    overtake(origin);
-    last_.value += 1;
-    Forwarded& forwarded = waiting_.extend();
-    forwarded.id = last_;
-    forwarded.leader = leader;
-    forwarded.epoch = epoch;
-    forwarded.origin = origin;
-    const bool kept = command.size() <= limits::kKeptCommandBytesMax;
-    forwarded.command.assign(command.begin(), kept ? command.end() : command.begin());
-    forwarded.deadline = deadline;
-    forwarded.overtaken = false;
-    return last_;
-  }
-  /// To be called before a command of `origin` is proposed or sent.
-  void overtake(const Origin& origin) {
-    if (origin.kind != Origin::Kind::client) return;
-    for (std::size_t at = waiting_.size(); at > 0; --at) {
-      Forwarded& before = waiting_[at - 1];
-      if (!before.origin.is_client(origin.client)) continue;
-      before.overtaken = true;  // Those before it are so already.
-      return;
-    }
-  }
+  /// Returns the id that the answer will carry. REQUIRES: !has_others(origin, leader, epoch).
+  ForwardId add(NodeId leader, u64 epoch, const Origin& origin, Bytes command, Instant deadline);
+  /// Whether the client has commands here that one for `leader` on the stream `epoch` could
+  /// overtake. That one must wait then.
+  [[nodiscard]] bool has_others(const Origin& origin, NodeId leader, u64 epoch) const;
 
   /// The order of requests while they are parked: a command that is refused goes before all that
   /// came after it.
   [[nodiscard]] static u64 rank_of(const Forwarded& forwarded) { return forwarded.id.value * 2; }
   [[nodiscard]] u64 next_rank() const { return last_.value * 2 + 1; }
 
-  /// Calls answer(forwarded) for the command with `id` and removes it. Does nothing if no client
-  /// waits for it any more.
-  template <class Answer>
-  void answered(NodeId leader, ForwardId id, Answer answer) {
-    for (std::size_t at = 0; at < waiting_.size(); ++at) {
-      const Forwarded& forwarded = waiting_[at];
-      if (forwarded.id != id || forwarded.leader != leader) continue;
-      answer(forwarded);
-      return remove(id);
-    }
+  /// The command that waits for this answer; null: none does. Borrowed until the next change.
+  [[nodiscard]] const Forwarded* find(NodeId leader, ForwardId id) const;
+  /// The command has its outcome, and is removed. Earlier ones of its client can no longer be sent
+  /// again: calls give_up(forwarded) for those that were refused.
+  template <class GiveUp>
+  void answered(ForwardId id, GiveUp give_up) {
+    const ClientId client = with(id).origin.client;
+    remove_if([&](Forwarded& one) {
+      if (one.id >= id || !one.origin.is_client(client)) return one.id == id;
+      one.overtaken = true;
+      if (one.refused) give_up(one);
+      return one.refused;
+    });
+  }
+  /// The command was refused because another node leads. It stays until no later command of its
+  /// client is unanswered. Then calls again(forwarded) for the client's refused commands, in order.
+  template <class Again>
+  void refused(ForwardId id, Again again) {
+    const ClientId client = with(id).origin.client;
+    with(id).refused = true;
+    has_refused_ = true;
+    if (awaits_later(client, id)) return;
+    remove_if([&](const Forwarded& one) {
+      if (!one.refused || !one.origin.is_client(client)) return false;
+      again(one);
+      return true;
+    });
   }
 
-  /// The streams to `peer` up to `epoch` are broken: calls unknown(forwarded) for each command that
+  /// The streams to `peer` up to `epoch` are broken: calls give_up(forwarded) for each command that
   /// was sent on them.
-  template <class Unknown>
-  void broken(NodeId peer, u64 epoch, Unknown unknown) {
-    waiting_.remove_if([&](const Forwarded& forwarded) {
+  template <class GiveUp>
+  void broken(NodeId peer, u64 epoch, GiveUp give_up) {
+    remove_if([&](const Forwarded& forwarded) {
       if (forwarded.leader != peer || forwarded.epoch > epoch) return false;
-      unknown(forwarded);
+      give_up(forwarded);
       return true;
     });
   }
@@ -91,24 +92,24 @@ class Forwards {
     superseded_until_ = waiting_.empty() ? kNever : until;
   }
 
-  template <class Unknown>
-  void expire(Instant now, Unknown unknown) {
+  template <class GiveUp>
+  void expire(Instant now, GiveUp give_up) {
     while (!waiting_.empty() && waiting_.front().deadline <= now) {
-      unknown(waiting_.front());
+      give_up(waiting_.front());
+      release_if_large(waiting_.front().command);
       waiting_.pop_front();
     }
     if (superseded_until_ > now) return;
     superseded_until_ = kNever;
-    waiting_.remove_if([&](const Forwarded& forwarded) {
+    remove_if([&](const Forwarded& forwarded) {
       if (forwarded.leader == leader_) return false;
-      unknown(forwarded);
+      give_up(forwarded);
       return true;
     });
   }
 
   void forget(ClientId client) {
-    waiting_.remove_if(
-        [&](const Forwarded& forwarded) { return forwarded.origin.is_client(client); });
+    remove_if([&](const Forwarded& forwarded) { return forwarded.origin.is_client(client); });
   }
 
   [[nodiscard]] Instant deadline() const {
@@ -117,13 +118,26 @@ class Forwards {
   }
 
  private:
-  void remove(ForwardId id);
+  [[nodiscard]] Forwarded& with(ForwardId id);
+  [[nodiscard]] bool awaits_later(ClientId client, ForwardId id) const;
+  template <class Unwanted>
+  void remove_if(Unwanted unwanted) {
+    has_refused_ = false;
+    waiting_.remove_if([&](Forwarded& one) {
+      const bool goes = unwanted(one);
+      if (goes) release_if_large(one.command);
+      if (!goes && one.refused) has_refused_ = true;
+      return goes;
+    });
+  }
 
   Ring<Forwarded> waiting_;
   NodeId leader_;                      // the newest one known
   Instant superseded_until_ = kNever;  // until when older leaders may answer
   ForwardId last_;
-  SNOWFLK_STATE(waiting_, leader_, superseded_until_, last_);
+  ForwardId run_;             // all commands from this one on went to the same stream
+  bool has_refused_ = false;  // false: none of them is refused
+  SNOWFLK_STATE(waiting_, leader_, superseded_until_, last_, run_, has_refused_);
 };
 
 }  // namespace snowflk::node

@@ -69,15 +69,24 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
             const Instant until = now.monotonic + options_.election_timeout_max;
             peers_.set_full_until(input.from, room.full ? until : Instant{});
           },
+          [&](const wire::Compare& question) { on_compare(input.from, question); },
+          [&](const wire::CompareReply& reply) {
+            comparison_.on_reply(now.monotonic, input.from, reply);
+          },
+          [&](const wire::Compared& table) { on_compared(now, input.from, table, effects); },
+          [&](const wire::Acknowledged& said) { on_acknowledged(input.from, said, effects); },
           [](const wire::RepairReply&) {},  // These two come late.
           [](const wire::RebuildReply&) {},
           [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.
           [](const wire::Ping&) {},
           [](const wire::Introduction&) {},
           [](const wire::Replicates&) {},
-          [&](const auto& message) {
+          [&]<class Message>(const Message& message) {
             raft_->on(now.monotonic, input.from, message, {}, raft_output_);
             absorb(now, nullptr, effects);
+            if constexpr (std::is_same_v<Message, raft::AppendEntriesReply>) {
+              doubt_refusal(input.from, message, effects);
+            }
           },
       },
       frame->body);
@@ -126,27 +135,39 @@ void Node::on_forward_reply(const Now& now, NodeId from, const wire::ForwardRepl
                             Effects& effects) {
   SNOWFLK_MAYBE(raft_ && now.monotonic >= raft_->deadline());
   // Nobody may wait for it: the client was answered already, or asked an earlier incarnation.
-  forwards_.answered(from, ForwardId{reply.id}, [&](const Forwarded& forwarded) {
-    const auto read = machine::decode_reply(reply.reply);
-    if (!read) {
-      return answer_error(forwarded.origin, machine::ErrorKind::unknown,
-                          machine::kOutcomeUnknownText, effects);
-    }
-    if (as_text(read->head().bytes) == machine::kMalformedText) {
-      // This node has checked the command, so the other one is too old for it.
-      return answer_error(forwarded.origin, machine::ErrorKind::refused,
-                          "ERR the leader is too old for this command: upgrade it", effects);
-    }
-    // The commands of a client take effect in their order.
-    const bool can_wait = !forwarded.overtaken && !forwarded.command.empty() && !parking_.full();
-    if (!can_wait || !needs_other_leader(read->head())) {
-      return answer(forwarded.origin, reply.reply, effects);
-    }
+  const Forwarded* forwarded = forwards_.find(from, ForwardId{reply.id});
+  if (forwarded == nullptr) return;
+  const auto read = machine::decode_reply(reply.reply);
+  if (read && needs_other_leader(read->head()) && !forwarded->overtaken) {
     awaits_leader_ = true;
-    parking_.add(forwarded.origin, forwarded.command,
-                 std::min(now.monotonic + options_.park_timeout, forwarded.deadline),
-                 Forwards::rank_of(forwarded));
-  });
+    return forwards_.refused(forwarded->id, [&](const Forwarded& again) {
+      parking_.add_again(again.origin, again.command,
+                         std::min(now.monotonic + options_.park_timeout, again.deadline),
+                         Forwards::rank_of(again));
+    });
+  }
+  const Origin origin = forwarded->origin;
+  forwards_.answered(forwarded->id,
+                     [&](const Forwarded& before) { give_up_forward(before, effects); });
+  if (!read) {
+    answer_error(origin, machine::ErrorKind::unknown, machine::kOutcomeUnknownText, effects);
+  } else if (as_text(read->head().bytes) == machine::kMalformedText) {
+    // This node has checked the command, so the other one is too old for it.
+    answer_error(origin, machine::ErrorKind::refused,
+                 "ERR the leader is too old for this command: upgrade it", effects);
+  } else {
+    answer(origin, reply.reply, effects);
+  }
+}
+
+/// The command gets no answer from a leader.
+void Node::give_up_forward(const Forwarded& forwarded, Effects& effects) {
+  if (forwarded.refused) {
+    answer_error(forwarded.origin, machine::ErrorKind::refused, machine::kNoLeaderText, effects);
+  } else {
+    answer_error(forwarded.origin, machine::ErrorKind::unknown, machine::kOutcomeUnknownText,
+                 effects);
+  }
 }
 
 }  // namespace snowflk::node

@@ -14,7 +14,7 @@ namespace snowflk::node {
 
 /// Whether this node leads, and `voter` waits for a snapshot such as that up to `snapshot`.
 bool Node::is_served_by(NodeId voter, LogIndex snapshot) const {
-  if (raft_->role() != raft::Role::leader) return false;
+  if (raft_->role() != raft::Role::leader || comparison_.is_disputed()) return false;
   const LogIndex needed = rebuilds_.needed_by(voter);
   if (needed != LogIndex{}) return snapshot >= needed;
   return raft_->progress(voter).state == raft::ProgressState::snapshot;
@@ -158,6 +158,7 @@ void Node::install(const Now& now, Effects& effects) {
   if (store_.installed()) {
     if (!listing_.is_settled(disk_)) return;
     installing_ = false;
+    roster_.set_differs(false);
     return reopen(now, effects);
   }
   if (snapshots_.busy() || merges_.busy() || hint_copies_.busy() || !store_.at_rest()) return;

@@ -14,6 +14,7 @@ void Node::wait_for_cluster(const Now& now, Effects& effects) {
 void Node::introduce(NodeId to, Effects& effects) {
   if (phase_ != Phase::running && phase_ != Phase::waiting) return;
   if (!knows_ids(options_) || !roster_.has_stored_id()) return;
+  if (phase_ == Phase::waiting && roster_.begun()) return;  // It cannot tell its term yet.
   const u64 epoch = peers_.epoch(to);
   if (to == options_.self || epoch == 0) return;
   writer_.send(effects, to, Channel::stream, epoch, [&](std::vector<std::byte>& arena) {
@@ -31,6 +32,9 @@ void Node::introduce_to_all(Effects& effects) {
 
 void Node::on_introduction(const Now& now, NodeId from, const wire::Introduction& said,
                            Effects& effects) {
+  if (phase_ == Phase::running && audits(options_) && roster_.is_replaced(said)) {
+    return give_up_directory(from, effects);
+  }
   const bool refused = roster_.begun() && roster_.refuses(from);
   const NodeId refused_by = roster_.refused_by();
   const bool answers = roster_.hear(from, said);
@@ -41,7 +45,37 @@ void Node::on_introduction(const Now& now, NodeId from, const wire::Introduction
     effects.events.emplace_back(NodeEvent{NotKnown{.by = roster_.refused_by()}});
   }
   if (answers) introduce(from, effects);
+  if (said.begun) comparison_.hurry(now.monotonic);
   follow_store(now, effects);
+}
+
+/// A refusal may show that the follower lacks what it has acknowledged, or may just be late. Only
+/// the follower can tell.
+void Node::doubt_refusal(NodeId from, const raft::AppendEntriesReply& reply, Effects& effects) {
+  const Term term = raft_->hard_state().current_term;
+  if (reply.success || reply.term != term || raft_->role() != raft::Role::leader) return;
+  if (!audits(options_) || versions_.of(from) < wire::Acknowledged::kSince) return;
+  const LogIndex match = raft_->progress(from).match_index;
+  if (match == LogIndex{} || (reply.conflict_index >= match && reply.match_index > match)) return;
+  send_on_stream(
+      from,
+      wire::Acknowledged{.term = term, .index = match, .entry_term = raft_->log().term_at(match)},
+      effects);
+}
+
+/// Only the leader of a later term can have removed the entry. So the message may be of any age.
+void Node::on_acknowledged(NodeId from, const wire::Acknowledged& said, Effects& effects) {
+  if (said.term < raft_->hard_state().current_term) return;
+  if (!has_entry(said.index, said.entry_term)) give_up_directory(from, effects);
+}
+
+/// The node takes part in nothing more. It starts again once its new id is durable (settle()).
+void Node::give_up_directory(NodeId told_by, Effects& effects) {
+  effects.events.emplace_back(NodeEvent{OlderCopy{.told_by = told_by}});
+  roster_.give_up(random_.next());
+  phase_ = Phase::booting;
+  reopens_ = true;
+  leave_raft(effects);
 }
 
 void Node::store_ids() {

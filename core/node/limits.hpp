@@ -10,8 +10,7 @@ namespace snowflk::limits {
 
 /// Requests that wait for a leader, for a stream to it, or for room in the log.
 inline constexpr std::size_t kParkedRequestsMax = 4096;
-/// A forwarded command that is not larger is kept until it is answered: if the other node does not
-/// lead any more, it waits for the next leader. The client of a larger one gets the refusal.
+/// The memory of a command that is not larger is kept for the next one that is forwarded or parked.
 inline constexpr std::size_t kKeptCommandBytesMax = 16U << 10;
 /// Requests that wait for an index, for apply or for a value from disk.
 inline constexpr std::size_t kPendingReadsMax = 16384;

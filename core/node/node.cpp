@@ -44,6 +44,7 @@ Node::Node(const Options& options)
       budget_(options.applies_per_step_max, options.reply_bytes_per_step_max),
       roster_({.cluster = options.cluster, .node = options.self}, options.voters),
       versions_(options.voters, options.self, options.version, options.first_version),
+      comparison_(options),
       peers_(options.voters),
       snapshot_receiver_(options.segment_bytes) {
   SNOWFLK_ASSERT(!invalid(options));
@@ -86,6 +87,8 @@ void Node::reopen(const Now& now, Effects& effects) {
   if (phase_ == Phase::refusing) effects.events.emplace_back(NodeEvent{Repaired{}});
   phase_ = Phase::booting;
   refusing_reason_.clear();
+  reopens_ = false;
+  comparison_ = Comparison{options_};
   bitcask::StoreOptions anew = store_options(options_, random_.next());
   anew.first_number = store_.next_number();
   store_ = bitcask::Store(anew);
@@ -125,19 +128,18 @@ void Node::on(const Now& now, const DeadlinePassed&, Effects& effects) {
   absorb(now, nullptr, effects);
 }
 
-void Node::on(const Now&, const PeerUp& input, Effects& effects) {
+void Node::on(const Now& now, const PeerUp& input, Effects& effects) {
   peers_.up(input.peer, input.epoch);
   if (peers_.epoch(input.peer) != input.epoch) return;
   roster_.forget(input.peer);
+  comparison_.hurry(now.monotonic);
   if (phase_ == Phase::waiting || options_.introduces) introduce(input.peer, effects);
 }
 
 void Node::on(const Now&, const PeerDown& input, Effects& effects) {
   peers_.down(input.peer, input.epoch);
-  forwards_.broken(input.peer, input.epoch, [&](const Forwarded& forwarded) {
-    answer_error(forwarded.origin, machine::ErrorKind::unknown, machine::kOutcomeUnknownText,
-                 effects);
-  });
+  forwards_.broken(input.peer, input.epoch,
+                   [&](const Forwarded& forwarded) { give_up_forward(forwarded, effects); });
 }
 
 void Node::on(const Now& now, const ClientRequest& input, Effects& effects) {
@@ -207,6 +209,7 @@ void Node::on(const Now& now, const ReadDone& input, Effects& effects) {
   }
   checkpoint_search_.on_read(input.id, input.bytes, store_output());
   if (phase_ == Phase::running) {
+    if (comparison_.on_read(input.id, input.bytes, store_, store_output())) return;
     if (hint_copies_.on_read(input.id, input.bytes, store_, store_output())) {
       renew_snapshot(effects);
     }
@@ -236,6 +239,10 @@ void Node::on(const Now& now, const Campaign&, Effects& effects) {
 /// it has started.
 void Node::settle(const Now& now, bool ran, Effects& effects) {
   if (phase_ == Phase::booting && now.monotonic >= stop_deadline_) return leave(effects);
+  if (reopens_ && phase_ == Phase::booting && !roster_.owes_reason() &&
+      listing_.is_settled(disk_)) {
+    reopen(now, effects);
+  }
   if (is_repairing()) repair(now, effects);
   if (installing_ && phase_ != Phase::stopped) install(now, effects);
   if (phase_ != Phase::running) return;
@@ -255,6 +262,7 @@ void Node::settle(const Now& now, bool ran, Effects& effects) {
   if (phase_ != Phase::running) return;
   watch_disk(now, effects);
   if (stopping_) stop_leading(now, effects);
+  compare_states(now, effects);
   if (stopping_ && ran) leave_if_stopping(now.monotonic, effects);
 }
 
@@ -266,10 +274,7 @@ void Node::expire(Instant now, Effects& effects) {
     answer_error(parked.origin, machine::ErrorKind::refused,
                  full ? machine::kDiskErrorText : machine::kNoLeaderText, effects);
   });
-  forwards_.expire(now, [&](const Forwarded& forwarded) {
-    answer_error(forwarded.origin, machine::ErrorKind::unknown, machine::kOutcomeUnknownText,
-                 effects);
-  });
+  forwards_.expire(now, [&](const Forwarded& forwarded) { give_up_forward(forwarded, effects); });
   proposals_.expire(now, [&](const Proposal& proposal) {
     answer_error(proposal.origin, machine::ErrorKind::unknown, machine::kOutcomeUnknownText,
                  effects);
@@ -287,7 +292,10 @@ void Node::finish(const Now& now, Effects& effects) {
     store_.flush(now.monotonic, commit, store_output());
     follow_store(now, effects);
   }
-  if ((phase_ == Phase::running || phase_ == Phase::waiting) && knows_ids(options_)) store_ids();
+  const bool owes_ids = phase_ != Phase::stopped && roster_.owes_reason();
+  if ((phase_ == Phase::running || phase_ == Phase::waiting || owes_ids) && knows_ids(options_)) {
+    store_ids();
+  }
   for (const bitcask::DiskOp& op : disk_.operations()) listing_.issued(op);
   effects.disk.assign(disk_.operations().begin(), disk_.operations().end());
   effects.reads.assign(disk_.reads().begin(), disk_.reads().end());
@@ -310,7 +318,7 @@ Instant Node::deadline() const {
   return std::min({stop, raft_->deadline(), store, parking_.deadline(), forwards_.deadline(),
                    proposals_.deadline(), reads_.deadline(), snapshots_.deadline(),
                    merges_.deadline(), snapshot_sender_.deadline(), snapshot_receiver_.deadline(),
-                   scrub_.deadline(), room_deadline()});
+                   scrub_.deadline(), comparison_.deadline(), room_deadline()});
 }
 
 void Node::check_invariants() {

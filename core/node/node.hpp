@@ -14,6 +14,7 @@
 //   compaction.cpp     takes snapshots, merges files, and continues from a snapshot
 //   installs.cpp       sends a snapshot to a follower, and installs that of a leader
 //   repairs.cpp        finds damage, repairs it from the peers, and helps them with theirs
+//   comparisons.cpp    compares the state with those of the other members
 //   full_disk.cpp      which writes go on, and who leads, when disks are full
 //
 // A copyable value: no pointer to itself, no reference to a driver, no callback.
@@ -30,6 +31,7 @@
 #include "core/bitcask/store.hpp"
 #include "core/node/applier.hpp"
 #include "core/node/boundary.hpp"
+#include "core/node/comparison.hpp"
 #include "core/node/copies.hpp"
 #include "core/node/disk_watch.hpp"
 #include "core/node/durability_gate.hpp"
@@ -97,6 +99,7 @@ class Node {
   [[nodiscard]] Incarnation incarnation() const { return incarnation_; }
   [[nodiscard]] const Roster& roster() const { return roster_; }
   [[nodiscard]] const Versions& versions() const { return versions_; }
+  [[nodiscard]] const Comparison& comparison() const { return comparison_; }
   /// How many requests of clients and peers it has accepted and not answered.
   [[nodiscard]] std::size_t unanswered() const { return under_way() + parking_.size(); }
   /// Of those, how many are in its log, at the leader, or reads: they do not wait for a leader.
@@ -176,6 +179,7 @@ class Node {
   void follow_store(const Now& now, Effects& effects);
   void start(const Now& now, Effects& effects);
   void refuse(Effects& effects);
+  void leave_raft(Effects& effects);
   void halt(HaltKind kind, std::string_view reason, Effects& effects);
   void stop_leading(const Now& now, Effects& effects);
   void leave_if_stopping(Instant now, Effects& effects);
@@ -220,6 +224,11 @@ class Node {
   void on_scrubbed(const ReadDone& input, Effects& effects);
   void renew_snapshot(Effects& effects);
 
+  // comparisons.cpp
+  void compare_states(const Now& now, Effects& effects);
+  void on_compare(NodeId from, const wire::Compare& question);
+  void on_compared(const Now& now, NodeId from, const wire::Compared& table, Effects& effects);
+
   // full_disk.cpp
   void size_segments();
   void on_no_space();
@@ -240,6 +249,9 @@ class Node {
   void introduce_to_all(Effects& effects);
   void on_introduction(const Now& now, NodeId from, const wire::Introduction& said,
                        Effects& effects);
+  void doubt_refusal(NodeId from, const raft::AppendEntriesReply& reply, Effects& effects);
+  void on_acknowledged(NodeId from, const wire::Acknowledged& said, Effects& effects);
+  void give_up_directory(NodeId told_by, Effects& effects);
   void store_ids();
   void on_ids_durable(const Now& now, Effects& effects);
 
@@ -278,6 +290,7 @@ class Node {
   void on_forward(const Now& now, NodeId from, const wire::Forward& forward, Effects& effects);
   void on_forward_reply(const Now& now, NodeId from, const wire::ForwardReply& reply,
                         Effects& effects);
+  void give_up_forward(const Forwarded& forwarded, Effects& effects);
 
   // requests.cpp
   Admitted admit(const Now& now, const Origin& origin, Bytes command, Effects& effects);
@@ -330,7 +343,9 @@ class Node {
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;  // once more, while the node waits
   unsigned ids_files_ = 0;         // which exist, as bits
+  bool reopens_ = false;           // it has given up its id, and starts again soon
   Versions versions_;
+  Comparison comparison_;
   Peers peers_;
   DurabilityGate gate_;
   PendingSends pending_sends_;
@@ -380,10 +395,10 @@ class Node {
                 hand_over_deadline_, random_, incarnation_, last_read_, last_stamp_, store_, raft_,
                 stored_hard_state_, applier_, refused_room_, write_watch_, read_watch_,
                 disk_reads_begun_, disk_reads_ended_, SNOWFLK_NOT_STATE(budget_), roster_,
-                ids_writer_, introduce_at_, ids_files_, versions_, peers_, gate_, pending_sends_,
-                proposals_, forwards_, awaits_leader_, parking_, reads_, restore_, snapshots_,
-                merges_, compacts_on_, merged_after_, seen_snapshots_, told_, told_at_,
-                snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_,
+                ids_writer_, introduce_at_, ids_files_, reopens_, versions_, comparison_, peers_,
+                gate_, pending_sends_, proposals_, forwards_, awaits_leader_, parking_, reads_,
+                restore_, snapshots_, merges_, compacts_on_, merged_after_, seen_snapshots_, told_,
+                told_at_, snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_,
                 checkpoint_search_, installing_, listing_, patcher_, rebuild_, last_rot_, copies_,
                 expects_repairs_until_, rebuilds_, scrub_, hint_copies_, reserve_, full_,
                 SNOWFLK_NOT_STATE(raft_output_), disk_,

@@ -68,6 +68,9 @@ constexpr bool knows_ids(const Options& options) {
   return options.version >= wire::kSinceOf<wire::Introduction>;
 }
 
+/// Whether the node's version compares states and notices older copies of directories.
+constexpr bool audits(const Options& options) { return options.version >= wire::Compare::kSince; }
+
 /// Says in a sentence why `options` cannot start a node; nothing if they can.
 std::optional<std::string> invalid(const Options& options);
 

@@ -11,6 +11,11 @@
 
 namespace snowflk::node {
 
+/// A queue keeps the memory of its commands for later ones. This frees it if it is much.
+inline void release_if_large(std::vector<std::byte>& command) {
+  if (command.capacity() > limits::kKeptCommandBytesMax) command = std::vector<std::byte>{};
+}
+
 struct Parked {
   Origin origin;
   std::vector<std::byte> command;
@@ -25,9 +30,9 @@ class Parking {
   [[nodiscard]] bool empty() const { return parked_.empty(); }
   [[nodiscard]] std::size_t size() const { return parked_.size(); }
 
-  /// Keeps a copy of `command`, behind those of the same or a lower rank. REQUIRES: !full().
+  /// Keeps a copy of `command`, behind those of the same or a lower rank. A new request is refused
+  /// if the queue is full(); one that was accepted before is not.
   void add(const Origin& origin, Bytes command, Instant deadline, u64 rank = 0) {
-    SNOWFLK_ASSERT(!full());
     Parked& parked = parked_.extend();
     parked.origin = origin;
     parked.command.assign(command.begin(), command.end());
@@ -38,10 +43,31 @@ class Parking {
     }
   }
 
+  /// The same for a command that was admitted before. It goes before the later ones of its client.
+  void add_again(const Origin& origin, Bytes command, Instant deadline, u64 rank) {
+    add(origin, command, deadline, rank);
+    for (std::size_t at = 0; at < parked_.size() && parked_[at].rank <= rank; ++at) {
+      const Origin& other = parked_[at].origin;
+      if (!other.is_client(origin.client) || other.request <= origin.request) continue;
+      // Its own place is behind this one. It takes this place, and this rank.
+      std::size_t own = at;
+      while (!parked_[own].origin.is_client(origin.client) ||
+             parked_[own].origin.request != origin.request) {
+        own += 1;
+      }
+      parked_[own].rank = parked_[at].rank;
+      for (; own > at; --own) std::swap(parked_[own - 1], parked_[own]);
+      return;
+    }
+  }
+
   /// Calls admit(parked) for each in the order in which they came, until one must go on waiting.
   template <class Admit>
   void retry(Admit admit) {
-    while (!parked_.empty() && admit(parked_.front())) parked_.pop_front();
+    while (!parked_.empty() && admit(parked_.front())) {
+      release_if_large(parked_.front().command);
+      parked_.pop_front();
+    }
   }
 
   /// Calls refuse(parked) for each whose deadline has passed.

@@ -14,6 +14,7 @@ void Patcher::begin(const bitcask::Store& store, Instant start) {
   const bitcask::Rot& rot = *store.rot();
   step_ = Step::pausing;
   again_at_ = start;
+  if (rot.rule == bitcask::rules::kStateDiffers) return give_up();
   for (const bitcask::BatchExtent& batch : survey.batches) {
     if (batch.damaged) batches_.push_back(batch);
   }

@@ -22,7 +22,7 @@ bool Node::is_repairing() const {
 void Node::repair(const Now& now, Effects& effects) {
   if (stopping_) return leave(effects);
   if (installing_) return;
-  const bool settled = listing_.is_settled(disk_);
+  const bool settled = listing_.is_settled(disk_) && !roster_.owes_reason();
   if (store_.survey() == nullptr) {
     if (store_.is_surveying() || !settled) return;
     forget_chores();
@@ -62,8 +62,10 @@ void Node::ask_for_rebuild(Instant now, Effects& effects) {
   rebuild_.ask_at = now + options_.election_timeout_min;
   const bitcask::Survey* survey = store_.survey();
   SNOWFLK_ASSERT(survey != nullptr);
-  // A directory without a term has not yet stored that it must not vote up to lost_votes().
-  const Term term = survey->meta.term == Term{} ? roster_.lost_votes().next() : survey->meta.term;
+  // A new directory may not have stored yet that it must not vote up to lost_votes().
+  const bool unstored = survey->meta.term == Term{} ||
+                        (roster_.is_reused() && survey->meta.term < roster_.lost_votes());
+  const Term term = unstored ? roster_.lost_votes().next() : survey->meta.term;
   const wire::Rebuild request{
       .token = rebuild_.token, .last_term = term, .members = wire::members_hash(options_.voters)};
   for (const NodeId peer : options_.voters) send_on_stream(peer, request, effects);

@@ -105,7 +105,7 @@ Node::Admitted Node::admit_write(const Now& now, const Origin& origin, Bytes com
   }
   if (strains_reserve(now.monotonic)) return Admitted::wait;
   if (!has_room(command.size())) return Admitted::wait;
-  forwards_.overtake(origin);
+  if (forwards_.has_others(origin, options_.self, 0)) return Admitted::wait;
   propose(now, origin, raft::EntryKind::command, command, effects);
   return Admitted::done;
 }
@@ -149,7 +149,7 @@ Node::Admitted Node::forward(const Now& now, const Origin& origin, Bytes command
   if (awaits_leader_) return Admitted::wait;
   const u64 epoch = peers_.epoch(leader);
   SNOWFLK_MAYBE(epoch == 0);  // There may be no stream to the leader, or none yet.
-  if (epoch == 0) return Admitted::wait;
+  if (epoch == 0 || forwards_.has_others(origin, leader, epoch)) return Admitted::wait;
   if (const u16 version = versions_.of(leader); version != 0 && version < judged.since) {
     answer_error(origin, machine::ErrorKind::refused, why_too_new(judged), effects);
     return Admitted::done;

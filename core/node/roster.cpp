@@ -27,6 +27,7 @@ void Roster::open(std::optional<bitcask::DirectoryIds> found, u64 entropy) {
   if (ours) {
     durable_ = std::move(*found);
     wanted_ = durable_;
+    if (wanted_.reused && !wanted_.begun) owed_writes_ = 1;  // A crash may have come between both.
     return;
   }
   wanted_.ids[self_] = bitcask::directory_id(entropy);
@@ -37,6 +38,26 @@ void Roster::is_early() {
   if (has_stored_id()) return;
   wanted_.early = true;
   wanted_.begun = true;
+}
+
+void Roster::has_lost_ids() {
+  if (durable_.generation == 0 && !wanted_.begun) wanted_.reused = true;
+}
+
+void Roster::give_up(u64 entropy) {
+  wanted_.ids.assign(members_.size(), 0);
+  wanted_.ids[self_] = bitcask::directory_id(entropy);
+  wanted_.begun = wanted_.early = false;
+  wanted_.reused = true;
+  owed_writes_ = bitcask::kIdsFiles;
+}
+
+/// A member that has applied all replacements that this node knows of has the right id for it.
+bool Roster::is_replaced(const wire::Introduction& said) const {
+  if (!begun() || !said.begun || said.ids.size() != members_.size() * sizeof(u64)) return false;
+  if (said.as_of == LogIndex{} || said.as_of < wanted_.as_of) return false;
+  const u64 known = trace::loaded<u64>(said.ids.data() + self_ * sizeof(u64));
+  return known != 0 && known != own();
 }
 
 bool Roster::refuses(NodeId member) const {
@@ -128,9 +149,11 @@ bool Roster::hear(NodeId from, const wire::Introduction& said) {
     if (wanted_.ids[at] == 0 && said.early) wanted_.ids[at] = shown;
     return !said.begun;
   }
-  if (!said.begun && said.as_of != wanted_.as_of) {
-    heard =
-        {};  // Only one of the two was restored from a backup, or they were from different ones.
+  // All directories of a new cluster are empty, or all are restored from one backup.
+  const bool same_log = said.as_of == wanted_.as_of && !wanted_.reused &&
+                        !bitcask::are_of_different_backups(shown, own());
+  if (!said.begun && !same_log) {
+    heard = {};
   } else if (!said.begun) {
     wanted_.ids[at] = shown;  // It may have lost its disk again before the cluster has begun.
     begin_if_all_agree();
@@ -160,8 +183,8 @@ void Roster::begin_if_all_agree() {
 
 const bitcask::DirectoryIds* Roster::unwritten() {
   const bool same = wanted_.ids == durable_.ids && wanted_.begun == durable_.begun &&
-                    wanted_.as_of == durable_.as_of;
-  if (same && !lacks_second_copy()) return nullptr;
+                    wanted_.as_of == durable_.as_of && wanted_.differs == durable_.differs;
+  if (same && !lacks_second_copy() && owed_writes_ == 0) return nullptr;
   wanted_.generation = durable_.generation + 1;
   writing_ = wanted_;
   return &writing_;
@@ -169,6 +192,7 @@ const bitcask::DirectoryIds* Roster::unwritten() {
 
 void Roster::written() {
   durable_ = writing_;
+  if (owed_writes_ > 0 && durable_.ids[self_] == own()) owed_writes_ -= 1;
   if (!wanted_.begun) begin_if_all_agree();
 }
 

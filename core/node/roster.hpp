@@ -12,6 +12,8 @@
 //   directory does not count yet. Once they have applied it, they tell the node, which then takes
 //   part in later terms than its old directory can have voted in.
 // - A directory from before there were ids takes part at once. Its id is stored at first sight.
+// - An older copy of a directory has the right id, but has forgotten entries and votes. When the
+//   node learns that, it gives up the id. From then on it counts as a new directory.
 #pragma once
 
 #include <optional>
@@ -35,6 +37,21 @@ class Roster {
   void open(std::optional<bitcask::DirectoryIds> found, u64 entropy);
   /// The directory was made before there were ids. No effect if open() was given some.
   void is_early();
+  /// The directory has a term, but its ids are lost. No effect if open() was given some.
+  void has_lost_ids();
+  /// The directory is an older copy: it gets a new id, made from `entropy`, and waits.
+  void give_up(u64 entropy);
+  /// Whether the directory got its id when it already had a term and a log.
+  [[nodiscard]] bool is_reused() const { return wanted_.reused; }
+  /// Whether `said` proves that another directory has replaced this one.
+  [[nodiscard]] bool is_replaced(const wire::Introduction& said) const;
+  /// Whether the node must be rebuilt before it takes part (comparison.hpp). It outlasts a restart.
+  [[nodiscard]] bool differs() const { return wanted_.differs; }
+  void set_differs(bool differs) { wanted_.differs = differs; }
+  /// Whether a reason not to take part is still to be written, in whatever phase the node is.
+  [[nodiscard]] bool owes_reason() const {
+    return owed_writes_ > 0 || (wanted_.differs && !durable_.differs);
+  }
   /// The node's version knows no ids: it takes part at once, and refuses nobody.
   void know_none() { durable_.begun = wanted_.begun = true; }
   /// Whether the id of this node's directory is durable.
@@ -43,7 +60,9 @@ class Roster {
   }
 
   /// Whether the node may vote, lead and follow.
-  [[nodiscard]] bool begun() const { return durable_.begun && !lacks_second_copy(); }
+  [[nodiscard]] bool begun() const {
+    return durable_.begun && wanted_.begun && !lacks_second_copy();
+  }
   /// Whether what `member` says does not count.
   [[nodiscard]] bool refuses(NodeId member) const;
   /// A member that has begun knows another directory for this node; nobody: none does.
@@ -104,7 +123,8 @@ class Roster {
   bitcask::DirectoryIds wanted_;
   bitcask::DirectoryIds writing_;
   std::vector<Heard> heard_;  // by member
-  SNOWFLK_STATE(members_, self_, durable_, wanted_, writing_, heard_);
+  u64 owed_writes_ = 0;       // until no file has the id that was given up
+  SNOWFLK_STATE(members_, self_, durable_, wanted_, writing_, heard_, owed_writes_);
 };
 
 }  // namespace snowflk::node

@@ -37,6 +37,7 @@
 #include "core/base/types.hpp"
 #include "core/raft/messages.hpp"
 #include "core/trace/codec.hpp"
+#include "core/wire/audit_messages.hpp"
 #include "core/wire/frame_fault.hpp"
 #include "core/wire/limits.hpp"
 #include "core/wire/storage_messages.hpp"
@@ -91,8 +92,8 @@ inline constexpr std::size_t kEntryRowKind = 12;
 inline constexpr std::size_t kEntryRowTime = 13;
 
 // ---- Bodies --------------------------------------------------------------------------------
-// Raft's messages are in core/raft/messages.hpp, those about disks in storage_messages.hpp. The
-// number 15 is reserved for timeout_now.
+// Raft's messages are in core/raft/messages.hpp, those about disks in storage_messages.hpp, those
+// that check a member's data in audit_messages.hpp. The number 15 is reserved for timeout_now.
 
 /// The first frame on a link, in both directions: who sends (the header's `from`), and to whom.
 struct Hello {
@@ -218,9 +219,9 @@ struct InstallSnapshotReply {
 };
 
 /// The messages between nodes that are not Raft's.
-using Message =
-    std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates, InstallSnapshot,
-                 InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply, Room>;
+using Message = std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates,
+                             InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild,
+                             RebuildReply, Room, Compare, CompareReply, Compared, Acknowledged>;
 
 /// An entry on the wire: Raft's row, the time at which its leader made it, and its payload.
 struct Entry {

@@ -8,7 +8,9 @@
 #include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/log_replay.hpp"
 #include "sim/check/refusals.hpp"
+#include "sim/check/true_alarms.hpp"
 #include "sim/check/witness.hpp"
+#include "sim/tampering.hpp"
 #include "sim/world.hpp"
 
 namespace snowflk::sim {
@@ -71,6 +73,7 @@ void Checks::observe_events(const StepView& view) {
   keep(state_digest_.observe(view));
   keep(stamps_never_fall_.observe(view));
   keep(contradictions_.observe(view));
+  keep(true_alarms(view));
   committed_log_.observe(view);
 }
 
@@ -109,7 +112,11 @@ Finding Checks::compare_keydirs(const World& world) const {
     SNOWFLK_ASSERT(applied <= committed_log_.entries().size());
     if (!replay.advance_to(committed_log_, applied)) return std::nullopt;  // the witness reports it
     const Instant now{world.now().value};
-    if (Finding finding = keydir_matches_map(world.seat(id), replay.map(), now)) return finding;
+    // The convergence judges the key that the world has changed.
+    const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};
+    if (Finding finding = keydir_matches_map(world.seat(id), replay.map(), now, spared)) {
+      return finding;
+    }
   }
   return std::nullopt;
 }

@@ -6,6 +6,7 @@
 
 #include "core/machine/reply.hpp"
 #include "core/node/node.hpp"
+#include "sim/check/frames_seen.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -107,6 +108,13 @@ Finding CleanStops::answers(const StepView& view) const {
   for (const node::Reply& reply : view.replies) {
     const auto decoded = machine::decode_reply(reply.reply);
     if (!decoded || decoded->head().kind != machine::ReplyKind::error) continue;
+    const bool passes_on = peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply>;
+    if (passes_on && as_text(decoded->head().bytes) == machine::kNoLeaderText) {
+      return unanswered(
+          fmt::format("node {} passed the refusal of a former leader on to a client at {}, and did "
+                      "not wait for the next leader",
+                      view.node.value, text_of(view.at)));
+    }
     if (decoded->head().error != machine::ErrorKind::unknown) continue;
     return unanswered(
         fmt::format("node {} could not tell a client the outcome of a command at {}, though nodes "

@@ -7,23 +7,28 @@ namespace {
 
 class Comparison {
  public:
-  Comparison(const Seat& seat, const Model::Map& map, Instant at)
-      : seat_(seat), map_(map), at_(at) {}
+  Comparison(const Seat& seat, const Model::Map& map, Instant at, std::string_view spared)
+      : seat_(seat), map_(map), at_(at), spared_(spared) {}
 
   Finding run() {
     const machine::Records& records = seat_.node.replica().records();
     records.for_each([&](Bytes key, const machine::Found& found) {
-      if (!finding_) check(as_text(key), found);
+      if (!finding_ && counts(as_text(key))) check(as_text(key), found);
     });
     if (finding_) return finding_;
     for (const auto& [key, value] : map_) {
       const auto found = records.find(as_bytes(key));
-      if (found.where == machine::Found::Where::absent) return wrong(key, "has no value");
+      if (found.where == machine::Found::Where::absent && counts(key))
+        return wrong(key, "has no value");
     }
     return std::nullopt;
   }
 
  private:
+  [[nodiscard]] bool counts(std::string_view key) const {
+    return spared_.empty() || key != spared_;
+  }
+
   void check(std::string_view key, const machine::Found& found) {
     const auto expected = map_.find(key);
     if (expected == map_.end()) {
@@ -71,14 +76,16 @@ class Comparison {
   const Seat& seat_;
   const Model::Map& map_;
   Instant at_;
+  std::string_view spared_;
   Finding finding_;
   std::vector<std::byte> bytes_;
 };
 
 }  // namespace
 
-Finding keydir_matches_map(const Seat& seat, const Model::Map& map, Instant at) {
-  return Comparison{seat, map, at}.run();
+Finding keydir_matches_map(const Seat& seat, const Model::Map& map, Instant at,
+                           std::string_view spared) {
+  return Comparison{seat, map, at, spared}.run();
 }
 
 }  // namespace snowflk::sim

@@ -13,6 +13,8 @@
 namespace snowflk::sim {
 
 /// `map`: the state at the node's applied index. `at`: the time for the sentence.
-Finding keydir_matches_map(const Seat& seat, const Model::Map& map, Instant at);
+/// `spared`: a key that is not compared; empty: all are.
+Finding keydir_matches_map(const Seat& seat, const Model::Map& map, Instant at,
+                           std::string_view spared = {});
 
 }  // namespace snowflk::sim

@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/tampering.hpp"
+
 namespace snowflk::sim {
 namespace {
 
@@ -34,6 +36,7 @@ bool is_next_segment(bitcask::FileId file, bitcask::FileId of, const Disk& disk)
 /// another batch was, the rest of its segment is read differently.
 bool explains(const Harm& harm, const bitcask::Rot* rot, const Disk& disk) {
   if (harm.kind == HarmKind::wiped) return true;
+  if (harm.kind == HarmKind::rolled_back) return rot == nullptr;
   if (rot == nullptr) return harm.file.kind == FileKind::meta;
   // A stale page is stale only once, and a running node reads it again.
   const bool served = rot->rule == bitcask::rules::kReadBack;
@@ -47,7 +50,8 @@ bool explains(const Harm& harm, const bitcask::Rot* rot, const Disk& disk) {
 }
 
 std::string phrase(const Harm& harm) {
-  if (harm.kind == HarmKind::wiped) return std::string{phrase_of(harm.kind)};
+  const bool of_all = harm.kind == HarmKind::wiped || harm.kind == HarmKind::rolled_back;
+  if (of_all) return std::string{phrase_of(harm.kind)};
   const std::string file = bitcask::file_name(harm.file);
   if (harm.kind == HarmKind::lost_file) return fmt::format("{}: {}", file, phrase_of(harm.kind));
   return fmt::format("{} at byte {}: {}", file, harm.offset, phrase_of(harm.kind));
@@ -58,7 +62,8 @@ std::string phrase(const Harm& harm) {
 bool refuses(const World& world, NodeId node) {
   const Seat& seat = world.seat(node);
   // The cluster knows another directory of this node.
-  const bool stranger = seat.wiped && seat.node.phase() == node::Phase::waiting;
+  const bool stranger =
+      (seat.wiped || seat.rolled_back) && seat.node.phase() == node::Phase::waiting;
   const bool is_over =
       seat.mended || seat.node.store().installed();  // The damaged files may be gone.
   const bool found_rot = seat.node.phase() == node::Phase::refusing && !is_over;
@@ -83,6 +88,8 @@ Finding unexcused_refusal(const World& world) {
   for (u32 id = 1; id <= world.size(); ++id) {
     if (!refuses(world, NodeId{id}) || !excuses(world, NodeId{id}).empty()) continue;
     const bitcask::Rot* rot = world.node(NodeId{id}).store().rot();
+    const bool is_outvoted = rot != nullptr && rot->rule == bitcask::rules::kStateDiffers;
+    if (is_outvoted && any_has_diverged(world)) continue;
     return Violation{
         .property = "refusal_without_rot",
         .kind = ViolationKind::liveness,

@@ -65,10 +65,12 @@ class Trial {
   [[nodiscard]] const DiskCounters& disk(NodeId node) const {
     return world_.seat(node).disk.counters();
   }
-  /// How many operations its disk has done. Reads count too, unless there is a scrub.
+  /// How many operations its disk has done. Reads count too, unless there is a scrub, or they
+  /// are for a comparison of the members' states.
   [[nodiscard]] u64 disk_work(NodeId node) const {
     const bool scrubs = options().repairs && options().scrub_interval != Duration{0};
-    return disk(node).writes + disk(node).syncs + (scrubs ? 0 : disk(node).reads);
+    const u64 reads = disk(node).reads - world_.node(node).comparison().hash().reads();
+    return disk(node).writes + disk(node).syncs + (scrubs ? 0 : reads);
   }
   bool step(VirtualTime end) {
     const auto record = world_.step(end);

@@ -44,8 +44,10 @@ struct StepView {
   Instant deadline = kNever;      // when it must be stepped at the latest, by that clock
   bool told_to_campaign = false;  // a script ordered an election without a pre-vote
   bool told_to_stop = false;
-  bool undisturbed = false;  // so far no process crashed, no link was cut, and no order was forced
-  bool began_anew = false;   // if it has started in this step: with a new directory
+  bool undisturbed = false;   // so far no process crashed, no link was cut, and no order was forced
+  bool began_anew = false;    // if it has started in this step: with a new directory
+  bool rolled_back = false;   // its directory was ever set back to an older copy
+  bool any_diverged = false;  // the state of some node was ever changed behind its back
   bool woken_in_vain = false;         // a deadline woke it, and the next has passed too
   const raft::Log* log = nullptr;     // null until the node runs
   const node::Node* state = nullptr;  // null in tests that need no node

@@ -20,6 +20,7 @@
 #include "sim/check/rest.hpp"
 #include "sim/replacement.hpp"
 #include "sim/scenario/run_state.hpp"
+#include "sim/tampering.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -104,10 +105,34 @@ std::string unrest(const RunState& run) {
     if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
     if (!is_in_core(world, NodeId{id})) continue;
     if (auto why = behind(world, NodeId{id}, *world.node(leader).raft()); !why.empty()) return why;
+    if (planted_in(world.seat(NodeId{id})) != planted_in(world.seat(leader))) {
+      return fmt::format("n{} and the leader have different states", id);
+    }
   }
   if (!world.clients().done()) return "clients still wait for answers";
   if (!all_answered(run)) return "a proposal of the script has no answer";
   return {};
+}
+
+/// As docs/SERVER.md tells an operator: if the leader reports that no majority confirms its state,
+/// the members with a rare state are stopped until the others have caught up.
+bool end_dispute(RunState& run) {
+  const World& world = run.world;
+  const NodeId leader = world.leader();
+  if (leader.nobody() || !world.node(leader).comparison().is_disputed()) return true;
+  std::vector<NodeId> rare;
+  for (const NodeId node : world.nodes()) {
+    const auto equal = std::ranges::count_if(world.nodes(), [&](NodeId other) {
+      return planted_in(world.seat(other)) == planted_in(world.seat(node));
+    });
+    const bool is_wrong = planted_in(world.seat(node)) != Planted::right;
+    if (equal * 2 < world.size() && (node == leader || is_wrong)) rare.push_back(node);
+  }
+  rare.resize(std::min<std::size_t>(rare.size(), (world.size() - 1) / 2));
+  for (const NodeId node : rare) run.hands().crash(node, CrashKind::process);
+  if (!run.run_for(world.options().node.election_timeout_max * 16)) return false;
+  for (const NodeId node : rare) run.hands().restart(node);
+  return run.settle();
 }
 
 bool find_rest(RunState& run, VirtualTime limit) {
@@ -123,7 +148,7 @@ bool find_rest(RunState& run, VirtualTime limit) {
                            unrest(run)));
       return false;
     }
-    if (!run.run_for(kPause)) return false;
+    if (!run.run_for(kPause) || !end_dispute(run)) return false;
   }
   return true;
 }
@@ -156,7 +181,7 @@ bool is_excused(RunState& run) {
 }
 
 /// An operator admits the new directories of nodes that have lost theirs and were started as if
-/// they were new. Without a majority of the others, that is impossible.
+/// they were new, and older copies. Without a majority of the others, that is impossible.
 bool admit_new_directories(RunState& run, VirtualTime limit) {
   constexpr Duration kPause = milliseconds(500);
   for (const NodeId node : run.world.nodes()) {
@@ -316,6 +341,13 @@ bool converge(RunState& run) {
   if (!run.settle()) return false;  // nodes that read wrong data from their disks start again
   if (!admit_new_directories(run, limit)) return false;
   if (!find_rest(run, limit)) return false;
+  const auto waits_as_copy = [&](NodeId node) {
+    return run.world.seat(node).rolled_back && waits_for_replacement(run.world, node);
+  };
+  // An older copy may have learned only now what it is.
+  if (std::ranges::any_of(run.world.nodes(), waits_as_copy)) {
+    if (!admit_new_directories(run, limit) || !find_rest(run, limit)) return false;
+  }
   if (!majority_is_possible(run.world)) {
     return is_excused(run);
   }

@@ -8,6 +8,7 @@
 #include "sim/replacement.hpp"
 #include "sim/scenario/shapes.hpp"
 #include "sim/scenario/verbs.hpp"
+#include "sim/tampering.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -86,6 +87,33 @@ bool do_wipe(RunState& run, const Step& step) {
     run.hands().crash(node, CrashKind::process);
     if (!run.settle()) return false;
     run.hands().wipe(node);
+  }
+  return true;
+}
+
+bool do_copy(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) copy_directory(run.hands().seat(node));
+  return true;
+}
+
+bool do_roll_back(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    if (!run.world.seat(node).copy) {
+      return run.mistake(step, fmt::format("{} was never copied", run.bindings.print(node)));
+    }
+    run.hands().crash(node, CrashKind::process);
+    if (!run.settle()) return false;
+    roll_back(run.hands().seat(node));
+  }
+  return true;
+}
+
+bool do_diverge(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    if (diverge(run.hands().seat(node))) continue;
+    return run.mistake(step, fmt::format("{} must run, merge no files, and have applied "
+                                         "MSET planted wrong planted right",
+                                         run.bindings.print(node)));
   }
   return true;
 }
@@ -287,6 +315,25 @@ constexpr std::array kVerbsOfNodes{
             .is_fault = always,
             .story = "wipe",
             .act = do_wipe},
+    VerbRow{
+        .verb = Verb::copy,
+        .key = {"copy", kNodes, &Step::nodes,
+                "Copies the directories of these nodes, as a snapshot of a virtual machine does"},
+        .story = "directory is copied",
+        .act = do_copy},
+    VerbRow{.verb = Verb::roll_back,
+            .key = {"roll_back", kNodes, &Step::nodes,
+                    "Kills these processes and sets their directories back to the last copy"},
+            .is_fault = always,
+            .story = "set back to an older copy",
+            .act = do_roll_back},
+    VerbRow{.verb = Verb::diverge,
+            .key = {"diverge", kNodes, &Step::nodes,
+                    "These nodes silently get another value of the key that the command MSET "
+                    "planted wrong planted right has written"},
+            .is_fault = always,
+            .story = "state changes in silence",
+            .act = do_diverge},
     VerbRow{.verb = Verb::replace,
             .key = {"replace", kNodes, &Step::nodes,
                     "Another node is asked to admit the new directories of these nodes, as with "

@@ -1,6 +1,7 @@
 #include "sim/search/recorder.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 
 #include <fmt/format.h>
@@ -133,6 +134,10 @@ void Recorder::add_to_node(const World& world, const StepRecord& record) {
     add(record, Verb::leave_out, record.node).how = name_of(left_out->fault);
   }
   if (std::holds_alternative<NodeWiped>(record.what)) add(record, Verb::wipe, record.node);
+  if (const auto* tampered = std::get_if<NodeTampered>(&record.what)) {
+    constexpr std::array kVerbs{Verb::copy, Verb::roll_back, Verb::diverge};
+    add(record, kVerbs.at(static_cast<std::size_t>(tampered->how)), record.node);
+  }
 }
 
 void Recorder::add_to_disk(const StepRecord& record) {

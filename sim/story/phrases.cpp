@@ -116,8 +116,19 @@ std::string of_node(const node::NodeEvent& event, const node::Node& node) {
           [](const node::FrameRejected& e) {
             return fmt::format("refuses a message from {}: {}", n(e.from), why(e.fault));
           },
-          [](const node::Refusing&) {
-            return std::string{"refuses to vote, stand or serve: its log is damaged"};
+          [&](const node::Refusing&) {
+            return fmt::format("refuses to vote, stand or serve: {}", node.roster().differs()
+                                                                          ? "its state differs"
+                                                                          : "its log is damaged");
+          },
+          [](const node::StatesCompared& e) {
+            const char* found = e.differing == 0 ? "all that have answered agree again"
+                                : e.disputed     ? "no majority confirms the leader's"
+                                                 : "a minority differs";
+            return fmt::format("compares the states after entry {}: {}", e.index.value, found);
+          },
+          [](const node::OlderCopy& e) {
+            return fmt::format("learns from {} that its directory is an older copy", n(e.told_by));
           },
           [](const node::MemberRefused& e) {
             return fmt::format("refuses {}, whose directory is another one", n(e.member));
@@ -316,6 +327,11 @@ std::string phrase(const Happening& happening) {
             return fmt::format("loses power, and a file is gone: {}", bitcask::file_name(e.file));
           },
           [](const NodeWiped&) { return std::string{"is killed, and its directory is emptied"}; },
+          [](const NodeTampered& e) {
+            if (e.how == Tampering::copy) return std::string{"its directory is copied"};
+            if (e.how == Tampering::diverge) return std::string{"its state changes in silence"};
+            return std::string{"is killed, and its directory is set back to an older copy"};
+          },
           [](const NodeLeftOut& e) { return std::string{phrase_of(e.fault)}; },
           [](const NodeUpgraded& e) { return of_upgrade(e); },
           [](const InputGiven& e) {

@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "core/bitcask/disk.hpp"
+#include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/asking.hpp"
 #include "tests/tools/command.hpp"
@@ -51,6 +52,23 @@ TEST_CASE("real nodes repair each other's logs") {
   }
 }
 
+namespace {
+
+/// Starts the node from a backup, as a member of a new cluster. REQUIRES: it is down.
+void restore(const testing::Scratch& scratch, TestCluster& cluster, LocalNode& node,
+             const std::string& backup) {
+  std::filesystem::remove_all(node.data);
+  REQUIRE(testing::snowflk(scratch, "restore " + backup + " " + node.data +
+                                        " --cluster-id 77 --members 1,2,3 --node-id " +
+                                        std::to_string(node.id.value))
+              .exit == 0);
+  std::string config = testing::read_whole(node.config);
+  std::ofstream{node.config} << config.insert(config.find("cluster_id:"), "cluster_id: 77 #");
+  cluster.start(node);
+}
+
+}  // namespace
+
 TEST_CASE("a backup of a busy node is restored as a new cluster") {
   const testing::Scratch scratch;
   TestCluster cluster{kSmallFiles};
@@ -69,6 +87,8 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   load.stop();
   REQUIRE(answers(source, {"SET", "last", "too late"}, "OK"));
   for (LocalNode& node : nodes) cluster.kill(node);
+  CHECK(testing::snowflk(scratch, "backup " + source.data + " d")
+            .err.contains("does not run, so it may be behind"));
 
   testing::check_refused(scratch, "backup " + source.data + " a", "it is not empty");
   testing::check_refused(scratch, "restore c new", "another --cluster-id");
@@ -103,27 +123,42 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   CHECK(testing::snowflk(scratch, "restore a new --cluster-id 77").exit == 3);
   CHECK(!std::filesystem::exists(scratch.path("new/meta.0")));
 
-  const auto restore = [&](LocalNode& node, const std::string& backup) {
-    std::filesystem::remove_all(node.data);
-    REQUIRE(testing::snowflk(scratch, "restore " + backup + " " + node.data +
-                                          " --cluster-id 77 --node-id " +
-                                          std::to_string(node.id.value))
-                .exit == 0);
-    std::string config = testing::read_whole(node.config);
-    std::ofstream{node.config} << config.insert(config.find("cluster_id:"), "cluster_id: 77 #");
-    cluster.start(node);
-  };
-  restore(nodes[0], "c");
-  restore(nodes[1], "c");
-  restore(nodes[2], "b");
+  restore(scratch, cluster, nodes[0], "c");
+  restore(scratch, cluster, nodes[1], "c");
+  restore(scratch, cluster, nodes[2], "b");
   CHECK(tells(nodes[0], "waits for member 3. All must be restored from the same backup"));
   cluster.kill(nodes[2]);
-  restore(nodes[2], "c");
+  restore(scratch, cluster, nodes[2], "c");
   for (const LocalNode& node : nodes) {
     CHECK(answers(node, {"GET", "last"}, "c"));
     CHECK(answers(node, {"GET", "old\n"}, "precious"));
     CHECK(answers(node, {"SET", "new", "value"}, "OK"));
   }
+}
+
+TEST_CASE("nodes that are restored from different backups of equal length begin no cluster") {
+  const testing::Scratch scratch;
+  std::vector<std::string> lengths;
+  for (const std::string name : {"a", "b"}) {
+    {
+      Bitcask store{scratch.path("store-" + name)};
+      store.put("key", name);
+      store.sync();
+    }
+    const std::string out = testing::snowflk(scratch, "backup store-" + name + " " + name).out;
+    lengths.push_back(out.substr(0, out.find(" files=")));
+  }
+  REQUIRE(lengths[0] == lengths[1]);
+
+  TestCluster cluster{kSmallFiles};
+  INFO(cluster.logs());
+  auto& nodes = cluster.nodes();
+  for (LocalNode& node : nodes) cluster.kill(node);
+  for (LocalNode& node : nodes) restore(scratch, cluster, node, node.id.value == 3 ? "b" : "a");
+  CHECK(tells(nodes[0], "waits for member 3. All must be restored from the same backup"));
+  cluster.kill(nodes[2]);
+  restore(scratch, cluster, nodes[2], "a");
+  CHECK(answers(nodes[2], {"GET", "key"}, "a"));
 }
 
 }  // namespace snowflk::real::test

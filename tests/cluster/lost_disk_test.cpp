@@ -46,4 +46,30 @@ TEST_CASE("a node that has lost its disk loses no acknowledged write, and can be
   CHECK(answers(nodes[1], {"SET", "k", "newest"}, "OK"));
 }
 
+TEST_CASE("a follower on an older copy of its directory says so, and catches up once admitted") {
+  TestCluster cluster{{"segment_size: 1MiB"}};
+  INFO(cluster.logs());
+  REQUIRE(answers(cluster.leader(), {"SET", "k", "old"}, "OK"));
+  LocalNode& follower = cluster.follower();
+  const std::string copy = follower.data + ".copy";
+  cluster.kill(follower);
+  std::filesystem::copy(follower.data, copy);
+  cluster.start(follower);
+  const LocalNode& leader = cluster.leader();
+  REQUIRE(answers(leader, {"SET", "k", "new"}, "OK"));
+  REQUIRE(answers(follower, {"GET", "k"}, "new"));
+  cluster.kill(follower);
+  std::filesystem::remove_all(follower.data);
+  std::filesystem::rename(copy, follower.data);
+  cluster.start(follower);
+
+  const std::string member = std::to_string(follower.id.value);
+  CHECK(tells(follower, "its data directory is an older copy"));
+  CHECK(tells(leader, "raft_membership:member " + member + " does not count"));
+  const std::string replace = program() + " member replace " + member +
+                              " --at 127.0.0.1:" + std::to_string(leader.port) + " >/dev/null";
+  CHECK(wait_until(kEnough, [&] { return std::system(replace.c_str()) == 0; }));
+  CHECK(answers(follower, {"GET", "k"}, "new"));
+}
+
 }  // namespace snowflk::real::test

@@ -1,6 +1,7 @@
 // Which directories the members know: how a cluster begins, and whom it refuses.
 #include "core/node/roster.hpp"
 
+#include <array>
 #include <map>
 
 #include "tests/catch.hpp"
@@ -83,6 +84,28 @@ TEST_CASE("a disk that is lost before the cluster begins is replaced by the next
   members.lose_disk(2);
   members.talk();
   for (const u32 id : {1U, 2U, 3U}) CHECK(members.rosters.at(id).begun());
+}
+
+TEST_CASE("restored directories begin a cluster unless their ids show different backups") {
+  const auto begins = [](const std::array<u64, 3>& ids) {
+    Members members;
+    for (const u32 id : {1U, 2U, 3U}) {
+      bitcask::DirectoryIds& disk = members.disks[id];
+      disk.generation = 1;
+      disk.identity = {.cluster = ClusterId{7}, .node = NodeId{id}};
+      disk.as_of = LogIndex{9};
+      disk.ids.resize(ids.size());
+      disk.ids[id - 1] = ids.at(id - 1);
+      members.start(id);
+    }
+    members.talk();
+    return members.rosters.at(1).begun();
+  };
+  using bitcask::restored_id;
+  CHECK(begins({restored_id(1, 50), restored_id(2, 50), restored_id(3, 50)}));
+  CHECK_FALSE(begins({restored_id(1, 50), restored_id(2, 50), restored_id(3, 51)}));
+  // An earlier version has restored one of them.
+  CHECK(begins({restored_id(1, 50), restored_id(2, 50), bitcask::directory_id(3)}));
 }
 
 TEST_CASE("a member that comes back with another directory is refused, and does not take part") {

@@ -45,6 +45,21 @@ TEST_CASE("a version is needed as soon as the log names it, and used when that i
   CHECK_FALSE(versions.refuses(NodeId{2}));
 }
 
+TEST_CASE("a cluster of minors 4 and 5 takes snapshots") {
+  test::BenchCluster cluster(3, 64ULL << 10, [](test::Seat& seat) {
+    if (seat.options.self == NodeId{3}) seat.options.version = 4;
+  });
+  const u32 leader = cluster.elect();
+  for (u32 i = 0; i < 40; ++i) {
+    REQUIRE(cluster.ask(leader, {"SET", "k", std::string(10'000, 'v')}) == "+OK");
+  }
+  cluster.run(seconds(2));
+  for (const u32 id : {1U, 2U, 3U}) {
+    CHECK(cluster.node(id).versions().needed() == 4);
+    CHECK(cluster.node(id).store().floor() > LogIndex{});
+  }
+}
+
 TEST_CASE("a wrong member cannot be given up") {
   test::BenchCluster cluster(3);
   const u32 leader = cluster.elect();

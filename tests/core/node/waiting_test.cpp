@@ -27,9 +27,9 @@ struct Answers {
 };
 
 bool takes_answer(Forwards& forwards, NodeId from, ForwardId id) {
-  bool taken = false;
-  forwards.answered(from, id, [&](const Forwarded&) { taken = true; });
-  return taken;
+  if (forwards.find(from, id) == nullptr) return false;
+  forwards.answered(id, [](const Forwarded&) {});
+  return true;
 }
 
 }  // namespace
@@ -100,22 +100,61 @@ TEST_CASE("if a stream breaks, only the commands that were sent on it have an un
   CHECK_FALSE(takes_answer(forwards, NodeId{2}, young));  // It was answered before.
 }
 
-TEST_CASE("an answer tells whether a later command of its client is under way or done") {
+TEST_CASE("refused commands of a client are sent again in order, once all later ones are refused") {
   Forwards forwards;
   const ForwardId first = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
-  const ForwardId other = forwards.add(NodeId{2}, 1, client(20), {}, Instant{100});
-  const ForwardId later = forwards.add(NodeId{3}, 1, client(10), {}, Instant{100});
-  std::vector<bool> overtaken;
-  const auto into = [&](const Forwarded& it) { overtaken.push_back(it.overtaken); };
-  forwards.answered(NodeId{3}, later, into);
-  forwards.answered(NodeId{2}, first, into);
-  forwards.answered(NodeId{2}, other, into);
-  CHECK(overtaken == std::vector<bool>{false, true, false});
+  forwards.add(NodeId{2}, 1, client(20), {}, Instant{100});
+  const ForwardId later = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
+  std::vector<ForwardId> again;
+  const auto into = [&](const Forwarded& it) { again.push_back(it.id); };
+  CHECK_FALSE(forwards.has_others(client(10), NodeId{2}, 1));
+  forwards.refused(first, into);
+  CHECK(again.empty());
+  CHECK(forwards.has_others(client(10), NodeId{2}, 1));
+  CHECK_FALSE(forwards.has_others(client(20), NodeId{2}, 1));
+  forwards.refused(later, into);
+  CHECK(again == std::vector{first, later});
+  CHECK(forwards.size() == 1);
+}
 
-  const ForwardId last = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
-  forwards.overtake(client(10));  // This node leads now and proposes the next command itself.
-  forwards.answered(NodeId{2}, last, into);
-  CHECK(overtaken.back());
+TEST_CASE("a command is not sent again if a later one of its client may have been carried out") {
+  Forwards forwards;
+  const ForwardId refused = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
+  const ForwardId open = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
+  const ForwardId other = forwards.add(NodeId{2}, 1, client(20), {}, Instant{100});
+  const ForwardId done = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
+  forwards.refused(refused, [](const Forwarded&) { FAIL("a later command is unanswered"); });
+  std::vector<ForwardId> given_up;
+  forwards.answered(done, [&](const Forwarded& it) { given_up.push_back(it.id); });
+  CHECK(given_up == std::vector{refused});
+  CHECK(forwards.find(NodeId{2}, open)->overtaken);
+  CHECK_FALSE(forwards.find(NodeId{2}, other)->overtaken);
+}
+
+TEST_CASE("a client's command goes to another leader only when its earlier ones are answered") {
+  Forwards forwards;
+  const ForwardId first = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
+  CHECK(forwards.has_others(client(10), NodeId{3}, 1));
+  CHECK(forwards.has_others(client(10), NodeId{2}, 2));
+  CHECK_FALSE(forwards.has_others(client(20), NodeId{3}, 1));
+  forwards.add(NodeId{3}, 1, client(20), {}, Instant{100});
+  CHECK(forwards.has_others(client(20), NodeId{2}, 1));
+  CHECK(takes_answer(forwards, NodeId{2}, first));
+  CHECK_FALSE(forwards.has_others(client(10), NodeId{3}, 1));
+}
+
+TEST_CASE("a command that was refused twice waits before the later ones of its client") {
+  const auto request = [](u64 number) { return Origin::of_client(ClientId{1}, RequestId{number}); };
+  Parking parking;
+  parking.add(request(3), {}, Instant{100}, 5);
+  parking.add_again(request(1), {}, Instant{100}, 8);
+  parking.add_again(request(2), {}, Instant{100}, 10);
+  std::vector<u64> order;
+  parking.retry([&](const Parked& parked) {
+    order.push_back(parked.origin.request.value);
+    return true;
+  });
+  CHECK(order == std::vector<u64>{1, 2, 3});
 }
 
 TEST_CASE("a command that was refused waits before those that came after it") {
@@ -124,7 +163,7 @@ TEST_CASE("a command that was refused waits before those that came after it") {
   std::vector<Forwarded> sent;
   for (const u64 id : {1U, 2U}) {
     const ForwardId forward = forwards.add(NodeId{2}, 1, client(id), {}, Instant{100});
-    forwards.answered(NodeId{2}, forward, [&](const Forwarded& it) { sent.push_back(it); });
+    forwards.refused(forward, [&](const Forwarded& it) { sent.push_back(it); });
   }
   parking.add(client(3), {}, Instant{100}, forwards.next_rank());
   for (const Forwarded& forwarded : sent) {

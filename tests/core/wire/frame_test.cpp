@@ -171,11 +171,21 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
   check(kind_and_body(frame_of(RebuildReply{9, Term{3}, LogIndex{7}})),
         "19 090000000000000003000000000000000700000000000000");
   check(kind_and_body(frame_of(Room{.full = true})), "24 01");
+  check(kind_and_body(frame_of(Compare{LogIndex{7}, 9})), "25 07000000000000000900000000000000");
+  check(kind_and_body(frame_of(CompareReply{LogIndex{7}, 9, 5})),
+        "26 070000000000000009000000000000000500000000000000");
+  check(kind_and_body(frame_of(Compared{LogIndex{7}, 9, ids})),
+        "27 07000000000000000900000000000000080000000505050505050505");
+  check(kind_and_body(frame_of(Acknowledged{Term{3}, LogIndex{7}, Term{2}})),
+        "28 030000000000000007000000000000000200000000000000");
   CHECK(kinds.size() == kFrameKinds.size());
 }
 
 TEST_CASE("a whole frame has the encoding that other versions know") {
-  CHECK(hex(frame_of(Ping{.token = 9, .answer = true})) ==
+  std::vector<std::byte> frame;
+  encode({.cluster = kCluster, .self = NodeId{3}, .minor = 4}, Ping{.token = 9, .answer = true},
+         frame);
+  CHECK(hex(frame) ==
         "534e464b000004004d00000000000000020000000300000009000000124af0dc090000000000000001");
 }
 

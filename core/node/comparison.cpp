@@ -1,0 +1,153 @@
+#include "core/node/comparison.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "core/raft/quorum.hpp"
+
+namespace snowflk::node {
+namespace {
+
+// In longest election timeouts.
+constexpr i64 kRoundSoon = 1;
+constexpr i64 kRoundInterval = 10;
+constexpr i64 kRoundLength = 4;  // after the leader's own answer
+/// For each so many bytes of a hash, the pauses are that much longer again.
+constexpr u64 kBytesPerPause = 1U << 20;
+
+/// `hashes`: by member; 0: no answer.
+ComparisonResult read_table(std::span<const u64> hashes, std::span<const NodeId> members,
+                            std::size_t leader) {
+  u64 common = 0;  // the hash of a majority
+  u64 any = 0;
+  for (const u64 hash : hashes) {
+    if (hash == 0) continue;
+    any = hash;
+    const auto equal = static_cast<std::size_t>(std::ranges::count(hashes, hash));
+    if (equal >= raft::majority(members.size())) common = hash;
+  }
+  ComparisonResult result;
+  if (std::ranges::all_of(hashes, [&](u64 hash) { return hash == 0 || hash == any; })) {
+    return result;
+  }
+  for (std::size_t at = 0; at < members.size(); ++at) {
+    if (hashes[at] != 0 && hashes[at] != common) result.differing.push_back(members[at]);
+  }
+  if (common == 0 || hashes[leader] == 0) {
+    result.agreement = Agreement::no_majority;
+  } else {
+    result.agreement = hashes[leader] == common ? Agreement::outvoted : Agreement::leader_differs;
+  }
+  return result;
+}
+
+}  // namespace
+
+Comparison::Comparison(const Options& options)
+    : members_(options.voters), self_(options.self), timeout_(options.election_timeout_max) {}
+
+std::size_t Comparison::place_of(NodeId member) const {
+  return static_cast<std::size_t>(std::ranges::find(members_, member) - members_.begin());
+}
+
+Duration Comparison::pause(i64 timeouts) const {
+  return timeout_ * (timeouts * static_cast<i64>(1 + hash_.bytes() / kBytesPerPause));
+}
+
+// ---- The leader --------------------------------------------------------------------------------
+
+std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex last_index) {
+  if (term != term_) {
+    term_ = term;
+    round_ = {};
+    due_at_ = term == Term{} ? kNever : now + pause(kRoundSoon);
+  }
+  if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
+  round_ = last_index;
+  due_at_ = kNever;
+  awaited_ = 0;
+  hurried_ = false;
+  table_.assign(members_.size() * sizeof(u64), std::byte{0});
+  return wire::Compare{.index = round_, .slice = slice_};
+}
+
+void Comparison::on_reply(Instant now, NodeId from, const wire::CompareReply& reply) {
+  if (reply.index != round_ || reply.slice != slice_ || (awaited_ & bit_of(from)) == 0) return;
+  awaited_ &= ~bit_of(from);
+  trace::store(table_.data() + place_of(from) * sizeof(u64), reply.hash);
+  if (from == self_) due_at_ = now + pause(kRoundLength);
+}
+
+std::optional<wire::Compared> Comparison::conclude(Instant now) {
+  if (round_ == LogIndex{} || (awaited_ != 0 && now < due_at_)) return std::nullopt;
+  due_at_ = now + pause(hurried_ ? kRoundSoon : kRoundInterval);
+  return wire::Compared{.index = std::exchange(round_, {}), .slice = slice_, .hashes = table_};
+}
+
+void Comparison::hurry(Instant now) {
+  hurried_ = true;
+  if (term_ != Term{} && round_ == LogIndex{}) due_at_ = std::min(due_at_, now + pause(kRoundSoon));
+}
+
+// ---- Each member -------------------------------------------------------------------------------
+
+void Comparison::on_question(NodeId from, const wire::Compare& question) {
+  task_ = {.step = Step::waiting, .asker = from, .index = question.index, .slice = question.slice};
+}
+
+/// Entries may overtake the question. The state after its entry is gone then.
+void Comparison::begin_hash(const machine::Replica& replica, const bitcask::Store& store,
+                            bitcask::Output out) {
+  task_.step = replica.applied() == task_.index ? Step::hashing : Step::missed;
+  if (task_.step == Step::hashing) hash_.begin(replica, task_.slice, store, out);
+}
+
+std::optional<wire::CompareReply> Comparison::take_answer() {
+  if (task_.step == Step::hashing) {
+    const auto hash = hash_.result();
+    if (!hash) return std::nullopt;
+    task_.hash = *hash;
+  } else if (task_.step != Step::missed) {
+    return std::nullopt;
+  }
+  task_.step = Step::answered;
+  return wire::CompareReply{.index = task_.index, .slice = task_.slice, .hash = task_.hash};
+}
+
+bool Comparison::on_table(NodeId leader, const wire::Compared& table) {
+  if (table.hashes.size() != members_.size() * sizeof(u64)) return false;
+  std::array<u64, raft::kVotersMax> all{};
+  const std::span<u64> hashes = std::span{all}.first(members_.size());
+  u32 answered = 0;
+  for (std::size_t at = 0; at < hashes.size(); ++at) {
+    hashes[at] = trace::loaded<u64>(table.hashes.data() + at * sizeof(u64));
+    if (hashes[at] != 0) answered |= 1U << at;
+  }
+  // An answer from before this node was restarted or rebuilt says nothing about its state.
+  const u64 own = hashes[place_of(self_)];
+  const bool is_ours = task_.index == table.index && task_.slice == table.slice;
+  if (own != 0 && (!is_ours || own != task_.hash)) return false;
+
+  ComparisonResult result = read_table(hashes, members_, place_of(leader));
+  result.index = table.index;
+  if (result.agreement != Agreement::all) {
+    suspects_ = answered;
+  } else if ((suspects_ & ~answered) == 0) {
+    suspects_ = 0;
+  }
+  slice_ = suspects_ == 0 ? table.slice + 1 : table.slice;
+  const auto equal = static_cast<std::size_t>(std::ranges::count(hashes, own));
+  if (own != 0 && equal >= raft::majority(members_.size())) confirmed_ = table.index;
+  const bool changed =
+      result.agreement != result_.agreement || result.differing != result_.differing;
+  result_ = std::move(result);
+  return changed;
+}
+
+bool Comparison::is_outvoted() const {
+  return result_.agreement == Agreement::outvoted &&
+         std::ranges::binary_search(result_.differing, self_);
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,63 @@
+#include "core/node/state_hash.hpp"
+
+#include "core/base/hash.hpp"
+
+namespace snowflk::node {
+
+void StateHash::begin(const machine::Replica& replica, u64 slice, const bitcask::Store& store,
+                      bitcask::Output out) {
+  const machine::Records& records = replica.records();
+  std::vector<std::byte> saved;
+  replica.machine().save(saved);
+  sum_ = hash64(saved, mix64(replica.digest()) ^ records.size());
+  bytes_ = saved.size();
+  failed_ = false;
+  unread_.clear();
+  reader_ = {};
+  unsigned bits = 0;
+  while (records.size() >> bits > kSliceKeys) bits += 1;
+  records.keydir().for_each_with_prefix(bits, slice % (u64{1} << bits), [&](Bytes key, u64) {
+    const machine::Found found = records.find(key);
+    if (found.where == machine::Found::Where::memory) return add(key, found.value);
+    unread_.push_back(found.location);
+  });
+  read_next(store, out);
+}
+
+void StateHash::add(Bytes key, Bytes value) {
+  sum_ += hash64(value, hash64(key, 0));
+  bytes_ += key.size() + value.size();
+}
+
+void StateHash::read_next(const bitcask::Store& store, bitcask::Output out) {
+  if (unread_.empty()) return;
+  const bitcask::RecordLocation& place = unread_.back();
+  failed_ = store.was_merged(place);
+  if (failed_) return;
+  reads_ += 1;
+  reader_.begin(bitcask::data_file(place.segment), place.offset, place.length, out);
+}
+
+/// Damage is left to the scrub, which looks only while the cluster can do without this node.
+bool StateHash::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+                        const bitcask::Store& store, bitcask::Output out) {
+  if (!reader_.on_read(id, bytes, out)) return false;
+  if (reader_.busy()) {
+    reads_ += 1;
+    return true;
+  }
+  const auto record = store.check_record(unread_.back(), reader_.bytes());
+  failed_ = !record;
+  if (failed_) return true;
+  add(record->key, record->value);
+  unread_.pop_back();
+  read_next(store, out);
+  return true;
+}
+
+std::optional<u64> StateHash::result() const {
+  if (failed_) return 0;
+  return unread_.empty() ? std::optional{sum_ | 1} : std::nullopt;
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,74 @@
+// How a leader finds members whose data are not what they should be. Bodies as in frame.hpp.
+#pragma once
+
+#include <string_view>
+#include <tuple>
+
+#include "core/base/describe.hpp"
+#include "core/base/types.hpp"
+
+namespace snowflk::wire {
+
+/// Asks for a hash of the state after an entry (core/node/comparison.hpp).
+struct Compare {
+  static constexpr std::string_view kName = "compare";
+  static constexpr u8 kFrameKind = 25;
+  static constexpr u16 kSince = 5;
+  LogIndex index{};
+  u64 slice = 0;  // of the keys, whose values count (core/node/state_hash.hpp)
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &Compare::index}, Field{"slice", &Compare::slice}};
+  }
+  [[nodiscard]] constexpr bool is_possible() const { return index.value > 0; }
+};
+
+struct CompareReply {
+  static constexpr std::string_view kName = "compare_reply";
+  static constexpr u8 kFrameKind = 26;
+  static constexpr u16 kSince = 5;
+  LogIndex index{};  // these two: as asked
+  u64 slice = 0;
+  u64 hash = 0;  // 0: the sender could not compute it
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &CompareReply::index}, Field{"slice", &CompareReply::slice},
+                      Field{"hash", &CompareReply::hash}};
+  }
+  [[nodiscard]] constexpr bool is_possible() const { return index.value > 0; }
+};
+
+/// All answers that the leader has got.
+struct Compared {
+  static constexpr std::string_view kName = "compared";
+  static constexpr u8 kFrameKind = 27;
+  static constexpr u16 kSince = 5;
+  LogIndex index{};
+  u64 slice = 0;
+  Bytes hashes{};  // a u64 for each member, ascending; 0: none
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &Compared::index}, Field{"slice", &Compared::slice},
+                      Field{"hashes", &Compared::hashes}};
+  }
+  [[nodiscard]] constexpr bool is_possible() const {
+    return index.value > 0 && !hashes.empty() && hashes.size() % sizeof(u64) == 0;
+  }
+};
+
+/// The last entry that the receiver has acknowledged to the leader of `term`. The leader sends it
+/// when a refusal suggests that the receiver has lost that entry (core/node/roster.hpp).
+struct Acknowledged {
+  static constexpr std::string_view kName = "acknowledged";
+  static constexpr u8 kFrameKind = 28;
+  static constexpr u16 kSince = 5;
+  Term term{};
+  LogIndex index{};
+  Term entry_term{};
+  static constexpr auto fields() {
+    return std::tuple{Field{"term", &Acknowledged::term}, Field{"index", &Acknowledged::index},
+                      Field{"entry_term", &Acknowledged::entry_term}};
+  }
+  [[nodiscard]] constexpr bool is_possible() const {
+    return index.value > 0 && entry_term.value > 0 && entry_term <= term;
+  }
+};
+
+}  // namespace snowflk::wire
