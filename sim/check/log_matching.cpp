@@ -18,6 +18,8 @@ Violation violation(const StepView& view, LogIndex index, Term term, NodeId othe
 }  // namespace
 
 Finding LogMatching::observe(const StepView& view) {
+  // A node may append entries and stop in the same step. Those that last are checked at its start.
+  const bool has_log = view.log != nullptr;
   Finding finding;
   const auto keep_first = [&](Finding found) {
     if (!finding) finding = std::move(found);
@@ -25,11 +27,11 @@ Finding LogMatching::observe(const StepView& view) {
   for_each_event(view,
                  Overloaded{
                      [&](const raft::EntriesAppended& some) {
-                       if (some.count == 0) return;
+                       if (!has_log || some.count == 0) return;
                        keep_first(appended(view, some.first, some.first + (some.count - 1)));
                      },
                      [&](const node::Started& started) {
-                       if (view.log == nullptr) return;
+                       if (!has_log) return;
                        keep_first(appended(view, view.log->first_index(), started.last_index));
                      },
                      [&](const node::Applied& entry) { keep_first(applied(view, entry)); },

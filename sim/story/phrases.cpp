@@ -87,6 +87,9 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
           },
           [&](const raft::EntriesAppended& e) {
             const LogIndex last{e.first.value + e.count - 1};
+            if (actor.state->raft() == nullptr) {  // It has stopped in the same step.
+              return fmt::format("appends entries up to {}", last.value);
+            }
             return fmt::format("appends {} ({})", phrase_entries(actor, e.first, last),
                                phrase_terms(actor.state->raft()->log(), e.first, last));
           },

@@ -84,7 +84,7 @@ void Story::observe_events(const StepRecord& record, const Actor& actor, Sentenc
   }
   const Told wanted = style_.every_operation ? Told::all : Told::decisive;
   add(told, refusals_.phrase(record, *actor.state, wanted));
-  if (log) add(told, log_line(*actor.state->raft()));
+  if (log && actor.state->raft() != nullptr) add(told, log_line(*actor.state->raft()));
   for (const node::Halt& halt : record.effects->halt) {
     add(told, fmt::format("halts: {}", halt.reason), Tone::fault);
   }
