@@ -155,12 +155,22 @@ bool is_excused(RunState& run) {
   return !run.violation;
 }
 
+/// Whether the node is on its way up with a new directory.
+bool starts_anew(const World& world, NodeId node) {
+  const Seat& seat = world.seat(node);
+  if (!seat.wiped || !seat.bootstraps || seat.given_up) return false;
+  return !world.is_up(node) || seat.node.phase() == node::Phase::booting;
+}
+
 /// An operator admits the new directories of nodes that have lost theirs and were started as if
 /// they were new. Without a majority of the others, that is impossible.
 bool admit_new_directories(RunState& run, VirtualTime limit) {
   constexpr Duration kPause = milliseconds(500);
   for (const NodeId node : run.world.nodes()) {
     if (run.world.is_left_out(node)) continue;
+    while (starts_anew(run.world, node) && run.world.now() < limit) {
+      if (!run.run_for(kPause)) return false;
+    }
     while (waits_for_replacement(run.world, node) && majority_is_possible(run.world)) {
       if (run.world.now() >= limit) return true;  // find_rest() says what is missing.
       ask_to_replace(run.world, run.hands(), node, directory_of(run.world, node));
