@@ -147,9 +147,13 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   if (scenario.under_way) add("under_way", "true");
   if (!scenario.by_hand.empty()) add("by_hand", json_texts(scenario.by_hand));
   if (!scenario.heal) add("heal", "false");
+  if (options.converge_within != quiet.converge_within) {
+    add("converge_within", value_text("converge_within", options.converge_within));
+  }
   add_group(options.network, quiet.network);
   add_group(options.disk, quiet.disk);
   add_group(options.clock, quiet.clock);
+  if (options.workload.clients > 0) add_group(options.workload, WorkloadOptions{});
   add_group(options.node, quiet.node);
   if (!scenario.start.empty()) add("start", start_text(scenario.start));
   if (std::ranges::any_of(scenario.versions, [](i64 version) { return version != 0; })) {

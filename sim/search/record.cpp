@@ -204,6 +204,15 @@ std::optional<Recording> with_other_draws(const Recording& recording, const Worl
   return make(found->index);
 }
 
+/// The script has all requests up to the healing. After it, the run's clients read every key, and
+/// the cluster may fail to answer them.
+Recording with_final_reads(const Recording& recording, const WorldOptions& recorded) {
+  Recording read = recording;
+  read.options.workload = recorded.workload;
+  read.options.workload.operations = 0;
+  return read;
+}
+
 /// Records the run up to `limit` events as a schedule.
 Recording record(const scenario::Scenario& scenario, const WorldOptions& options, Reads reads,
                  u64 limit, bool until_healing, Effort& effort) {
@@ -275,19 +284,30 @@ std::expected<Recording, std::string> record_failure(const scenario::Scenario& s
     if (!whole) return std::nullopt;
     return try_out(*whole, effort).failure.is_like(failure) ? whole : std::nullopt;
   };
-  // Most runs fail without the exact duration of their reads.
-  for (const Reads reads : {Reads::by_themselves, Reads::by_hand}) {
-    const Recording told = record(scenario, options, reads, limit, until_healing, effort);
+  const auto in_any_form = [&](const Recording& told) -> std::optional<Recording> {
     // Either the streams between nodes open and close as recorded, or they exist whenever they can.
     const Recording streaming = with_streams_by_themselves(told);
     for (const Recording* each : {&told, &streaming}) {
       const Recording due = with_due_wakes(*each, effort);
-      if (auto whole = fails_alike(due)) return *std::move(whole);
+      if (auto whole = fails_alike(due)) return whole;
       if (due.scenario.script.size() == each->scenario.script.size()) continue;  // equal
-      if (auto whole = fails_alike(*each)) return *std::move(whole);
+      if (auto whole = fails_alike(*each)) return whole;
+    }
+    return std::nullopt;
+  };
+  // Most runs fail without the exact duration of their reads.
+  for (const Reads reads : {Reads::by_themselves, Reads::by_hand}) {
+    std::vector<Recording> tellings{record(scenario, options, reads, limit, until_healing, effort)};
+    if (until_healing && options.workload.clients > 0) {
+      tellings.push_back(with_final_reads(tellings.front(), options));
+    }
+    for (const Recording& told : tellings) {
+      if (auto whole = in_any_form(told)) return *std::move(whole);
     }
     if (!until_healing) continue;
-    if (auto other = with_other_draws(told, options, failure, effort)) return *std::move(other);
+    for (const Recording& told : tellings) {
+      if (auto other = with_other_draws(told, options, failure, effort)) return *std::move(other);
+    }
   }
   return std::unexpected(
       "the run cannot be written as a schedule: repeated step by step, it ends differently");

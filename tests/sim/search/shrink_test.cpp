@@ -59,6 +59,23 @@ TEST_CASE("a recording of a failed run fails in the same way, without any draws"
   CHECK(try_out(failed.recording).failure.is_like(failed.failure));
 }
 
+TEST_CASE("a run that fails in the reads after the healing is recorded with its clients") {
+  const auto scenario = scenario::parse(R"({
+    "story": "There is no time to read all keys.", "nodes": 3, "duration": "500ms",
+    "converge_within": "500ms", "network": {"delay_min": "4ms"},
+    "workload": {"clients": 1, "operations": 2, "keys": 90}})");
+  REQUIRE(scenario.has_value());
+  const Failure failure = try_out(*scenario, 1).failure;
+  REQUIRE(failure.sentence.contains("clients still wait"));
+  Effort effort;
+  const auto recorded =
+      record_failure(*scenario, scenario::run_options(*scenario, 1), failure, effort);
+  REQUIRE(recorded.has_value());
+  const auto written = scenario::parse(text_of(*recorded, failure));
+  REQUIRE(written.has_value());
+  CHECK(try_out(*written, written->seed).failure.sentence == failure.sentence);
+}
+
 TEST_CASE("a shrunk recording fails in the same way, and each of its steps is necessary") {
   const Failed failed;
   const Shrunk shrunk = shrink(failed);
