@@ -49,6 +49,7 @@ Level level_of(const raft::Event& event) {
 Level level_of(const bitcask::Event& event) {
   return std::visit(Overloaded{[](const bitcask::SegmentOpened&) { return Level::info; },
                                [](const bitcask::TornTailDropped&) { return Level::warn; },
+                               [](const bitcask::FileMended&) { return Level::warn; },
                                [](const bitcask::RotFound&) { return Level::error; },
                                // It comes often while it lasts; the server logs it (refusals.hpp).
                                [](const bitcask::NoSpace&) { return Level::debug; },

@@ -105,7 +105,7 @@ void World::read_ids(const Seat& at) {
     const std::size_t before = ids_.size();
     ids_.resize(before + bitcask::kIdsFileBytes);
     const bitcask::FileId name{bitcask::FileKind::ids, file};
-    ids_.resize(before + at.disk.peek(name, 0, MutableBytes{ids_}.subspan(before)));
+    at.disk.peek(name, 0, MutableBytes{ids_}.subspan(before));
   }
   if (bitcask::decode_ids(ids_) || at.wiped || options_.node.introductions) return;
   const std::size_t place = at.id.value - 1;
@@ -117,7 +117,6 @@ void World::read_ids(const Seat& at) {
   if (!has_ids(minor_of(options_.node.minor, first_version(options_)))) {
     // The cluster was made by an earlier version, so each learns the others' ids.
     known.early = true;
-    known.generation = 3;  // Both files count as written.
     for (std::size_t other = 0; other < known.ids.size(); ++other) {
       if (other != place) known.ids[other] = 0;
     }

@@ -43,6 +43,11 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
   return found;
 }
 
+Bytes content_of(Bytes files, u64 number) {
+  const Bytes rest = files.subspan(std::min<u64>(number * kIdsFileBytes, files.size()));
+  return rest.first(std::min<u64>(kIdsFileBytes, rest.size()));
+}
+
 }  // namespace
 
 void encode_ids(const DirectoryIds& ids, MutableBytes file) {
@@ -66,8 +71,8 @@ void encode_ids(const DirectoryIds& ids, MutableBytes file) {
 
 std::optional<DirectoryIds> decode_ids(Bytes files) {
   std::optional<DirectoryIds> newest;
-  for (u64 offset = 0; offset < files.size(); offset += kIdsFileBytes) {
-    auto found = decode_file(files.subspan(offset, std::min(kIdsFileBytes, files.size() - offset)));
+  for (u64 number = 0; number < kIdsFiles; ++number) {
+    auto found = decode_file(content_of(files, number));
     if (found && (!newest || found->generation > newest->generation)) newest = std::move(found);
   }
   return newest;
@@ -87,26 +92,60 @@ DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members) {
   return agreed;
 }
 
-void IdsWriter::write(const DirectoryIds& ids, bool exists, Output out) {
-  SNOWFLK_ASSERT(!busy());
-  const FileId file{FileKind::ids, ids.generation % kIdsFiles};
-  bytes_.resize(kIdsFileBytes);
-  encode_ids(ids, bytes_);
-  first_operation_ = 0;
-  const auto issue = [&](const DiskAction& action) {
-    last_operation_ = out.disk.issue(Lane::background, action);
-    if (first_operation_ == 0) first_operation_ = last_operation_;
-  };
-  if (!exists) issue(Create{.file = file, .size = kIdsFileBytes});
-  issue(Write{.file = file, .offset = 0, .bytes = bytes_});
-  issue(Sync{.file = file});
-  if (!exists) issue(SyncDirectory{});
+void IdsWriter::open(std::span<const FoundFile> files, Bytes contents) {
+  const auto newest = decode_ids(contents);
+  for (u64 number = 0; number < kIdsFiles; ++number) {
+    const FileId file{FileKind::ids, number};
+    const bool exists = std::ranges::find(files, file, &FoundFile::file) != files.end();
+    const bool whole = has_file(files, file, kIdsFileBytes);
+    const auto held = exists ? decode_file(content_of(contents, number)) : std::nullopt;
+    if (whole) whole_ |= 1U << number;
+    if (!whole || !held) faulty_ |= 1U << number;
+    if (!held || held != newest) continue;
+    source_ = number;
+    unconfirmed_ = true;
+    bytes_.resize(kIdsFileBytes);
+    encode_ids(*held, bytes_);
+  }
 }
 
-bool IdsWriter::on_done(u64 up_to) {
+bool IdsWriter::confirm(Output out) {
+  if (unconfirmed_ && !busy()) write_both(out);
+  return !unconfirmed_;
+}
+
+void IdsWriter::write(const DirectoryIds& ids, Output out) {
+  SNOWFLK_ASSERT(!unconfirmed_);
+  SNOWFLK_ASSERT(!busy());
+  bytes_.resize(kIdsFileBytes);
+  encode_ids(ids, bytes_);
+  write_both(out);
+}
+
+// One file is durable before the other is touched.
+void IdsWriter::write_both(Output out) {
+  first_operation_ = out.disk.issued(Lane::background) + 1;
+  const auto issue = [&](const DiskAction& action) {
+    last_operation_ = out.disk.issue(Lane::background, action);
+  };
+  for (const u64 number : {1 - source_, source_}) {
+    const FileId file{FileKind::ids, number};
+    const bool creates = (whole_ >> number & 1U) == 0;
+    if (creates) issue(Create{.file = file, .size = kIdsFileBytes});
+    issue(Write{.file = file, .offset = 0, .bytes = bytes_});
+    issue(Sync{.file = file});
+    if (creates) issue(SyncDirectory{});
+    whole_ |= 1U << number;
+  }
+}
+
+bool IdsWriter::on_done(u64 up_to, Output out) {
   if (!busy() || up_to < last_operation_) return false;
   last_operation_ = 0;
-  return true;
+  if (!unconfirmed_) return true;
+  unconfirmed_ = false;
+  report_mended(FileKind::ids, faulty_, out);
+  return false;
 }
 
 }  // namespace snowflk::bitcask

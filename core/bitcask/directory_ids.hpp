@@ -4,11 +4,11 @@
 // id, and the members notice that the node has lost its votes and its log. core/node/roster.hpp
 // says what follows from it.
 //
-// Generation g is in file g mod 2, so the one before stays intact. If the newest is lost, the node
-// learns its content again from the others.
+// Each generation goes into both files, one after the other, so one of them may be lost.
 #pragma once
 
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "core/base/state.hpp"
@@ -53,21 +53,33 @@ DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members);
 /// Writes one generation at a time. Owns its bytes meanwhile.
 class IdsWriter {
  public:
+  /// `files`: those of the directory. `contents`: as for decode_ids.
+  void open(std::span<const FoundFile> files, Bytes contents);
+  /// Whether the ids that open() has found are durable in both files. The first call writes them
+  /// again: perhaps only one file holds them, or only a cache.
+  bool confirm(Output out);
+
   [[nodiscard]] bool busy() const { return last_operation_ != 0; }
-  /// Writes `ids` into its file. `exists`: whether that file is there already. REQUIRES: !busy().
-  void write(const DirectoryIds& ids, bool exists, Output out);
-  /// The background lane is done up to `up_to`. True if that has made the ids durable.
-  bool on_done(u64 up_to);
+  /// Writes `ids` into both files. REQUIRES: confirm() has returned true; !busy().
+  void write(const DirectoryIds& ids, Output out);
+  /// The background lane is done up to `up_to`. True if that has made the ids of write() durable.
+  bool on_done(u64 up_to, Output out);
   /// Whether operation `sequence` of the background lane was issued here.
   [[nodiscard]] bool owns(u64 sequence) const {
     return busy() && first_operation_ <= sequence && sequence <= last_operation_;
   }
 
  private:
+  void write_both(Output out);
+
   std::vector<std::byte> bytes_;
+  bool unconfirmed_ = false;  // bytes_ were only read
+  u64 source_ = 0;            // the file that they were read from; it is written last
+  unsigned whole_ = 0;        // the files that exist with their size, as bits
+  unsigned faulty_ = 0;       // those that open() found damaged, short or missing
   u64 first_operation_ = 0;
   u64 last_operation_ = 0;  // 0: nothing is being written
-  SNOWFLK_STATE(bytes_, first_operation_, last_operation_);
+  SNOWFLK_STATE(bytes_, unconfirmed_, source_, whole_, faulty_, first_operation_, last_operation_);
 };
 
 }  // namespace snowflk::bitcask

@@ -6,6 +6,7 @@
 
 #include "core/base/describe.hpp"
 #include "core/base/types.hpp"
+#include "core/bitcask/disk.hpp"
 
 namespace snowflk::bitcask {
 
@@ -56,8 +57,17 @@ struct NoSpace {
   static constexpr std::string_view kName = "no_space";
   static constexpr auto fields() { return std::tuple{}; }
 };
+/// A file that exists twice was damaged, short or missing. It was written anew from its twin.
+struct FileMended {
+  static constexpr std::string_view kName = "file_mended";
+  FileKind kind = FileKind::meta;
+  u64 number = 0;
+  static constexpr auto fields() {
+    return std::tuple{Field{"kind", &FileMended::kind}, Field{"number", &FileMended::number}};
+  }
+};
 
-using Event =
-    std::variant<BatchWritten, BatchDurable, SegmentOpened, TornTailDropped, RotFound, NoSpace>;
+using Event = std::variant<BatchWritten, BatchDurable, SegmentOpened, TornTailDropped, RotFound,
+                           NoSpace, FileMended>;
 
 }  // namespace snowflk::bitcask

@@ -85,6 +85,12 @@ bool MetaWriter::on_done(u64 up_to) {
   return true;
 }
 
+void MetaWriter::write_again(Output out) {
+  SNOWFLK_ASSERT(at_rest());
+  touch(0);
+  flush(out);
+}
+
 bool MetaWriter::owns(u64 sequence) const {
   return first_operation_ != 0 && first_operation_ <= sequence && sequence <= last_operation_;
 }

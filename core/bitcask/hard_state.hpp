@@ -32,6 +32,8 @@ class MetaWriter {
 
   /// Writes the next generation if something has changed and none is in flight.
   void flush(Output out);
+  /// Writes the next generation even if nothing has changed. REQUIRES: at_rest().
+  void write_again(Output out);
   /// The log lane is done up to `up_to`. True if that made a generation durable.
   bool on_done(u64 up_to);
   /// Whether operation `sequence` of the log lane was issued here.

@@ -43,17 +43,15 @@ bool conflicting(const MetaSlots& slots, const Meta& best) {
   });
 }
 
-// A later generation would be in the other slot of both files. So if one file still has an older
-// generation there, no later one was ever durable. A file whose other slot was never written proves
-// the same if it holds the first generation. A file that is missing, or was created again, proves
-// nothing.
-bool proven_newest(const MetaSlots& slots, const Meta& best) {
-  return std::ranges::any_of(slots.slots, [&](const auto& file) {
-    const auto& later = file[(best.generation + 1) % 2];
-    if (later) return later->generation < best.generation;
-    const bool holds_first = best.generation == 1 && file[1].has_value();
-    return holds_first && later.error() == HeaderFault::blank;
-  });
+// The generation after `generation` would be in the other slot of both files. So if one file still
+// has the one before it there, no later one was ever durable. A file whose other slot was never
+// written proves the same if it holds the first generation. A file that is missing, was created
+// again, or has missed more than one generation, proves nothing.
+bool proves_newest(const MetaSlots& slots, u64 file, u64 generation) {
+  const auto& later = slots.slots[file][(generation + 1) % 2];
+  if (later) return later->generation + 1 == generation;
+  const bool holds_first = generation == 1 && slots.slots[file][1].has_value();
+  return holds_first && later.error() == HeaderFault::blank;
 }
 
 }  // namespace
@@ -114,7 +112,15 @@ MetaChoice choose_meta(const MetaSlots& slots) {
     return {.kind = damaged ? MetaChoice::Kind::damaged : MetaChoice::Kind::blank, .meta = {}};
   }
   if (conflicting(slots, *best)) return {.kind = MetaChoice::Kind::conflict, .meta = *best};
-  return {.kind = MetaChoice::Kind::found, .meta = *best, .proven = proven_newest(slots, *best)};
+  const bool proven =
+      proves_newest(slots, 0, best->generation) || proves_newest(slots, 1, best->generation);
+  return {.kind = MetaChoice::Kind::found, .meta = *best, .proven = proven};
+}
+
+bool is_sound(const MetaSlots& slots, u64 file, u64 newest) {
+  return std::ranges::any_of(slots.slots[file], [&](const auto& slot) {
+    return slot && slot->generation + 1 >= newest && proves_newest(slots, file, slot->generation);
+  });
 }
 
 }  // namespace snowflk::bitcask

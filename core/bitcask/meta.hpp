@@ -67,10 +67,14 @@ struct MetaChoice {
   Kind kind = Kind::blank;
   Meta meta;  // if found or conflict: the newest
   /// No later generation can have been durable: in some file the slot where it would be is
-  /// readable, and holds an older one. Otherwise the term and vote of a later generation may be
+  /// readable, and holds the one before. Otherwise the term and vote of a later generation may be
   /// lost.
   bool proven = false;
 };
 MetaChoice choose_meta(const MetaSlots& slots);
+
+/// Whether `file` would do if the other one were lost. A crash may have left it one generation
+/// behind `newest`.
+bool is_sound(const MetaSlots& slots, u64 file, u64 newest);
 
 }  // namespace snowflk::bitcask

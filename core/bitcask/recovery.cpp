@@ -155,13 +155,26 @@ void Recovery::next_meta(Output out) {
   after_meta(out);
 }
 
-void Recovery::after_meta(Output out) {
+void Recovery::note_meta_files(const MetaChoice& choice) {
+  const bool is_new = choice.kind == MetaChoice::Kind::blank;
   for (u64 file = 0; file < kMetaFiles; ++file) {
     const auto& slots = slots_.slots[file];
     const bool whole = size_of({FileKind::meta, file}) == kMetaBytes;
-    if (!whole && !slots[0] && !slots[1]) missing_meta_ |= 1U << file;
+    if (!slots[0] && !slots[1] && !(is_new && whole)) missing_meta_ |= 1U << file;
+    if (!is_new && !is_sound(slots_, file, choice.meta.generation)) faulty_meta_ |= 1U << file;
   }
+}
+
+void Recovery::fail_outdated() {
+  fail(
+      "the newest metadata may be lost in both files, and this node's last vote with it, so it "
+      "must not start under its old identity",
+      meta_unreadable_);
+}
+
+void Recovery::after_meta(Output out) {
   const MetaChoice choice = choose_meta(slots_);
+  note_meta_files(choice);
   SNOWFLK_MAYBE(choice.proven);
   SNOWFLK_MAYBE(missing_meta_ != 0);
   switch (choice.kind) {
@@ -178,12 +191,7 @@ void Recovery::after_meta(Output out) {
     case MetaChoice::Kind::blank: return begin_blank(out);
     case MetaChoice::Kind::found: break;
   }
-  if (!choice.proven) {
-    return fail(
-        "the newest metadata may be lost in both files, and this node's last vote with it, so it "
-        "must not start under its old identity",
-        meta_unreadable_);
-  }
+  if (!choice.proven) return fail_outdated();
   meta_ = choice.meta;
   const Identity ours{.cluster = options_.cluster, .node = options_.node};
   if (meta_.identity != ours) {
@@ -213,6 +221,11 @@ void Recovery::begin_blank(Output out) {
 void Recovery::read_manifest(Output out) {
   const FileId file{FileKind::manifest, meta_.manifest};
   const auto size = size_of(file);
+  const auto is_later = [&](const FoundFile& other) {
+    return other.file.kind == file.kind && other.file.number > file.number;
+  };
+  // The only metadata file may be an old copy. A repair would go on with its term and its vote.
+  if (!size && missing_meta_ != 0 && std::ranges::any_of(files_, is_later)) return fail_outdated();
   if (!size) return refuse(file, rules::kManifest, "the metadata names it, but it is missing", out);
   if (*size > kManifestBytesMax) {
     return refuse(file, rules::kManifest, "it is longer than a manifest can be", out);

@@ -64,15 +64,19 @@ class Recovery {
 
   /// The metadata that counts; generation 0: a new directory.
   [[nodiscard]] const Meta& meta() const { return meta_; }
-  /// Metadata files that must be made, as bits.
+  /// Metadata files that must be made, as bits: nothing in them is of use.
   [[nodiscard]] unsigned missing_meta() const { return missing_meta_; }
+  /// Metadata files that could not stand in for the other one, as bits.
+  [[nodiscard]] unsigned faulty_meta() const { return faulty_meta_; }
   [[nodiscard]] Manifest& manifest() { return manifest_; }
   [[nodiscard]] const LogJudgement& judgement() const { return judgement_; }
   [[nodiscard]] BuiltLog& log() { return log_; }
   [[nodiscard]] Bytes tail_payload(const TailEntry& entry) const;
   [[nodiscard]] u64 next_segment() const { return next_segment_; }
-  /// Segments that hold nothing that counts.
+  /// Segments that hold nothing that counts, or could count again after a power cut.
   [[nodiscard]] const std::vector<u64>& useless() const { return useless_; }
+  /// Segments that are useless only once the next rehome is durable.
+  [[nodiscard]] const std::vector<u64>& replaced() const { return replaced_; }
   /// Merged files and hints that the manifest does not list, ascending.
   [[nodiscard]] std::vector<FoundFile> unlisted_of_snapshots() const;
   /// Other files that neither the metadata nor the manifest names.
@@ -98,6 +102,8 @@ class Recovery {
   void end_of_meta_file(u64 file);
   void next_meta(Output out);
   void after_meta(Output out);
+  void note_meta_files(const MetaChoice& choice);
+  void fail_outdated();
   void begin_blank(Output out);
   void read_manifest(Output out);
   [[nodiscard]] std::optional<FileId> missing_file() const;
@@ -131,6 +137,7 @@ class Recovery {
   Meta meta_;
   bool meta_unreadable_ = false;  // the disk could not read one of the slots
   unsigned missing_meta_ = 0;
+  unsigned faulty_meta_ = 0;
   Manifest manifest_;
   std::vector<SegmentScan> scans_;
   SegmentScanner scanner_;
@@ -140,14 +147,15 @@ class Recovery {
   BuiltLog log_;
   u64 next_segment_ = 1;
   std::vector<u64> useless_;
+  std::vector<u64> replaced_;
   std::vector<FileId> stale_;
   // What recovery derives from the bytes it reads is no state: those bytes are compared as the
   // disk's, and a running node does not use the results.
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), files_, step_, reason_, rot_, disk_failed_, reading_,
                 read_, read_end_, file_ended_, slot_by_slot_, tries_, unreadable_slots_, buffer_,
                 current_, SNOWFLK_NOT_STATE(slots_), meta_, meta_unreadable_, missing_meta_,
-                manifest_, SNOWFLK_NOT_STATE(scans_, scanner_), scanning_, unlisted_,
-                SNOWFLK_NOT_STATE(judgement_, log_), next_segment_, useless_, stale_);
+                faulty_meta_, manifest_, SNOWFLK_NOT_STATE(scans_, scanner_), scanning_, unlisted_,
+                SNOWFLK_NOT_STATE(judgement_, log_), next_segment_, useless_, replaced_, stale_);
 };
 
 }  // namespace snowflk::bitcask

@@ -108,8 +108,16 @@ void Recovery::after_segments(Output out) {
 void Recovery::note_stale() {
   std::vector<bool> used(scans_.size());
   for (const std::size_t kept : judgement_.kept) used[judgement_.pieces[kept].segment] = true;
+  // A rehome that is not witnessed may be in the cache alone. If a power cut takes it, the batches
+  // that it has replaced count again.
+  std::vector<bool> may_count(scans_.size());
+  for (const JudgedPiece& judged : judgement_.pieces) {
+    const BatchId batch{scans_[judged.segment].header.incarnation, judged.sequence};
+    const bool dead = judged.classification.verdict == Verdict::dead;
+    if (dead && batch > judgement_.witnessed) may_count[judged.segment] = true;
+  }
   for (std::size_t s = 0; s < scans_.size(); ++s) {
-    if (!used[s]) useless_.push_back(scans_[s].header.segment);
+    if (!used[s]) (may_count[s] ? replaced_ : useless_).push_back(scans_[s].header.segment);
   }
   for (const u64 segment : unlisted_) stale_.push_back({FileKind::segment, segment});
   for (const FoundFile& found : files_) {

@@ -84,7 +84,14 @@ void Store::after_meta(Output out) {
   // The manifest may have waited while recovered metadata was written again, and flush() does not
   // write metadata while the store opens.
   if (rotation_.step() == RotationStep::naming_manifest) meta_.flush(out);
-  if (state_ == StoreState::opening && rotation_.ready()) write_rehome(out);
+  if (state_ == StoreState::opening && rotation_.ready()) {
+    // A second generation fills both slots of a faulty file. It also leaves a lost file so far
+    // behind that it proves nothing about a vote if it comes back. The rehome follows in its lane.
+    if (recovery_.faulty_meta() != 0) meta_.write_again(out);
+    write_rehome(out);
+  }
+  const bool rehomed = state_ == StoreState::opening && writer_.durable_batch() != 0;
+  if (rehomed && rotation_.can_edit()) become_ready(out);
   if (edited_ != 0 && meta_.durable().manifest >= edited_) after_edit();
 }
 
@@ -97,10 +104,26 @@ void Store::after_batch(u64 up_to, Output out) {
   out.events.emplace_back(BatchDurable{.sequence = flight.sequence, .last = durable_index_});
   writer_.land();
   witness_at_.reset();
-  if (state_ == StoreState::opening) {
-    state_ = StoreState::ready;
-    recovery_ = Recovery{};
-  }
+  if (state_ == StoreState::opening) after_rehome(out);
+}
+
+// The start waits for this manifest. Otherwise a node that always ends right after its start would
+// fill its disk.
+void Store::after_rehome(Output out) {
+  if (recovery_.replaced().empty()) return become_ready(out);
+  rotation_.edit(
+      [&](Manifest&) {
+        for (const u64 segment : recovery_.replaced()) rotation_.doom(segment);
+      },
+      out);
+}
+
+void Store::become_ready(Output out) {
+  state_ = StoreState::ready;
+  counted_ = rotation_.manifest();
+  snapshots_ = snapshot() == LogIndex{} ? 0 : 1;
+  report_mended(FileKind::meta, recovery_.faulty_meta(), out);
+  recovery_ = Recovery{};
 }
 
 void Store::on_refused(Lane lane, u64 sequence, DiskError error, Output out) {
@@ -201,8 +224,6 @@ void Store::write_rehome(Output out) {
   starts_.push_back(
       {.segment = writer_.segment().segment,
        .start = {.incarnation = writer_.segment().incarnation, .last_index = durable_index_}});
-  counted_ = rotation_.manifest();
-  snapshots_ = snapshot() == LogIndex{} ? 0 : 1;
   entries_.assign(log.floor, std::move(log.places));
   cache_.set_durable(durable_index_);
   writer_.set_written_last(log.trunc_from == 0 ? durable_index_ : LogIndex{log.trunc_from});

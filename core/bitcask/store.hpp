@@ -278,6 +278,8 @@ class Store {
   void write_rehome(Output out);
   void after_batch(u64 up_to, Output out);
   void after_meta(Output out);
+  void after_rehome(Output out);
+  void become_ready(Output out);
   void make_next_segment(Output out);
   bool find_room(Output out);
   void cut(LogIndex commit, Output out);

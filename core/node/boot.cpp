@@ -25,7 +25,7 @@ void Node::follow_store(const Now& now, Effects& effects) {
   switch (store_.state()) {
     case bitcask::StoreState::opening: return;
     case bitcask::StoreState::ready:
-      if (installing_) return;
+      if (installing_ || !ids_writer_.confirm(store_output())) return;
       if (phase_ == Phase::booting && knows_ids(options_) && !store_.recovered().has_ids) {
         roster_.is_early();
       }

@@ -45,8 +45,8 @@ struct RequestId {
 // ---- What happened -------------------------------------------------------------------------
 
 /// The first input of an incarnation, and only the first. `files`: all files of the node's
-/// directory. `ids`: the contents of ids.0 and ids.1, one after the other; no bytes for a file that
-/// is not there.
+/// directory. `ids`: the contents of ids.0 and ids.1, 4096 bytes each, with zeros for what is not
+/// there. Ids that come from no file count as durable.
 struct Booted {
   u64 entropy = 0;
   std::span<const bitcask::FoundFile> files;

@@ -2,9 +2,11 @@
 //
 // The records alone are not enough for that: they do not say which of them took effect, nor what
 // was deleted. A copy is checked as it is made, and gets its name once it is whole and durable. No
-// manifest lists it, and no write waits for it.
+// manifest lists it, and no write waits for it. The copies that a start finds are compared with
+// their hints, and made anew if they differ.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -14,6 +16,26 @@
 #include "core/bitcask/store.hpp"
 
 namespace snowflk::node {
+
+/// Compares hints with their copies, a portion at a time. A copyable value.
+class CopyCheck {
+ public:
+  void add(const bitcask::ManifestFile& hint) { hints_.push_back(hint); }
+  /// Reads on. Returns a hint that counts and differs from its copy.
+  std::optional<bitcask::ManifestFile> go_on(const bitcask::Store& store, bitcask::Output out);
+  void on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+               bitcask::Output out);
+  /// The reads that are under way will not be reported.
+  void forget_reads();
+
+ private:
+  std::vector<bitcask::ManifestFile> hints_;  // the last one is compared
+  u64 offset_ = 0;                            // of the portion that is read
+  u64 length_ = 0;                            // 0: there is none
+  bitcask::RangeReader hint_;
+  bitcask::RangeReader copy_;
+  SNOWFLK_STATE(hints_, offset_, length_, hint_, copy_);
+};
 
 /// A copyable value.
 class HintCopies {
@@ -34,8 +56,11 @@ class HintCopies {
   bool on_refused(u64 sequence, bitcask::DiskError error) {
     return file_.on_refused(sequence, error);
   }
+  /// The store is opened again. REQUIRES: the disk has ended all operations.
+  void forget_work();
 
  private:
+  void survey(std::span<const bitcask::FoundFile> files, const bitcask::Store& store);
   void plan(std::span<const bitcask::FoundFile> files, bitcask::Store& store);
   void copy(const bitcask::Store& store, bitcask::Output out);
   void end_copy();
@@ -45,7 +70,10 @@ class HintCopies {
   bitcask::RangeReader reader_;
   bitcask::HintDecoder decoder_;
   bitcask::FileWriter file_;
-  SNOWFLK_STATE(planned_after_, lacking_, reader_, decoder_, file_);
+  bool surveyed_ = false;
+  CopyCheck check_;
+  std::vector<bitcask::ManifestFile> faulty_;  // whose copies the start found missing or damaged
+  SNOWFLK_STATE(planned_after_, lacking_, reader_, decoder_, file_, surveyed_, check_, faulty_);
 };
 
 }  // namespace snowflk::node

@@ -73,6 +73,11 @@ std::optional<InstallCheckpoint> CheckpointSearch::go_on(bitcask::Store& store,
   if (reader_.busy()) return std::nullopt;
   auto found = at_ < unlisted_.size() ? claim() : std::nullopt;
   if (!found && read_next(out)) return std::nullopt;
+  if (found) {
+    // It may be in the cache alone, and the one before it is removed next, in the same lane.
+    const bitcask::FileId file{bitcask::FileKind::hint, found->file};
+    out.disk.issue(bitcask::Lane::background, bitcask::Sync{.file = file});
+  }
   for (const bitcask::FoundFile& useless : unlisted_) store.discard(useless.file);
   *this = {};
   return found;

@@ -48,9 +48,7 @@ void Node::store_ids() {
   if (ids_writer_.busy()) return;
   const bitcask::DirectoryIds* ids = roster_.unwritten();
   if (ids == nullptr) return;
-  const unsigned file = 1U << (ids->generation % bitcask::kIdsFiles);
-  ids_writer_.write(*ids, (ids_files_ & file) != 0, store_output());
-  ids_files_ |= file;
+  ids_writer_.write(*ids, store_output());
 }
 
 void Node::on_ids_durable(const Now& now, Effects& effects) {

@@ -64,11 +64,8 @@ void Node::on(const Now& now, const Booted& input, Effects& effects) {
   SNOWFLK_ASSERT(phase_ == Phase::booting);
   random_ = Prng(input.entropy, options_.self.value, 1);
   store_ = bitcask::Store(store_options(options_, input.entropy));
-  for (const bitcask::FoundFile& found : input.files) {
-    const bool whole = found.size == bitcask::kIdsFileBytes;
-    if (found.file.kind == bitcask::FileKind::ids && whole) ids_files_ |= 1U << found.file.number;
-  }
   if (knows_ids(options_)) {
+    ids_writer_.open(input.files, input.ids);
     roster_.open(bitcask::decode_ids(input.ids), input.entropy);
   } else {
     roster_.know_none();
@@ -110,7 +107,7 @@ void Node::forget_chores() {
   checkpoint_search_ = {};
   patcher_ = Patcher{};
   scrub_ = Scrub{};
-  hint_copies_ = HintCopies{};
+  hint_copies_.forget_work();
 }
 
 void Node::on(const Now& now, const DeadlinePassed&, Effects& effects) {
@@ -158,7 +155,7 @@ void Node::on(const Now&, const ClientGone& input, Effects&) {
 
 void Node::on(const Now& now, const DiskDone& input, Effects& effects) {
   listing_.on_done(input.lane, input.up_to);
-  if (input.lane == bitcask::Lane::background && ids_writer_.on_done(input.up_to)) {
+  if (input.lane == bitcask::Lane::background && ids_writer_.on_done(input.up_to, store_output())) {
     on_ids_durable(now, effects);
   }
   if (input.lane == bitcask::Lane::background) {

@@ -329,7 +329,6 @@ class Node {
   Roster roster_;
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;  // once more, while the node waits
-  unsigned ids_files_ = 0;         // which exist, as bits
   Versions versions_;
   Peers peers_;
   DurabilityGate gate_;
@@ -380,13 +379,12 @@ class Node {
                 hand_over_deadline_, random_, incarnation_, last_read_, last_stamp_, store_, raft_,
                 stored_hard_state_, applier_, refused_room_, write_watch_, read_watch_,
                 disk_reads_begun_, disk_reads_ended_, SNOWFLK_NOT_STATE(budget_), roster_,
-                ids_writer_, introduce_at_, ids_files_, versions_, peers_, gate_, pending_sends_,
-                proposals_, forwards_, awaits_leader_, parking_, reads_, restore_, snapshots_,
-                merges_, compacts_on_, merged_after_, seen_snapshots_, told_, told_at_,
-                snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_,
-                checkpoint_search_, installing_, listing_, patcher_, rebuild_, last_rot_, copies_,
-                expects_repairs_until_, rebuilds_, scrub_, hint_copies_, reserve_, full_,
-                SNOWFLK_NOT_STATE(raft_output_), disk_,
+                ids_writer_, introduce_at_, versions_, peers_, gate_, pending_sends_, proposals_,
+                forwards_, awaits_leader_, parking_, reads_, restore_, snapshots_, merges_,
+                compacts_on_, merged_after_, seen_snapshots_, told_, told_at_, snapshot_sender_,
+                last_helped_, helped_segments_, snapshot_receiver_, checkpoint_search_, installing_,
+                listing_, patcher_, rebuild_, last_rot_, copies_, expects_repairs_until_, rebuilds_,
+                scrub_, hint_copies_, reserve_, full_, SNOWFLK_NOT_STATE(raft_output_), disk_,
                 SNOWFLK_NOT_STATE(store_events_, writer_, entry_infos_, entries_, error_,
                                   introduction_));
 };

@@ -161,7 +161,7 @@ void Roster::begin_if_all_agree() {
 const bitcask::DirectoryIds* Roster::unwritten() {
   const bool same = wanted_.ids == durable_.ids && wanted_.begun == durable_.begun &&
                     wanted_.as_of == durable_.as_of;
-  if (same && !lacks_second_copy()) return nullptr;
+  if (same) return nullptr;
   wanted_.generation = durable_.generation + 1;
   writing_ = wanted_;
   return &writing_;

@@ -38,12 +38,10 @@ class Roster {
   /// The node's version knows no ids: it takes part at once, and refuses nobody.
   void know_none() { durable_.begun = wanted_.begun = true; }
   /// Whether the id of this node's directory is durable.
-  [[nodiscard]] bool has_stored_id() const {
-    return durable_.ids[self_] != 0 && !lacks_second_copy();
-  }
+  [[nodiscard]] bool has_stored_id() const { return durable_.ids[self_] != 0; }
 
   /// Whether the node may vote, lead and follow.
-  [[nodiscard]] bool begun() const { return durable_.begun && !lacks_second_copy(); }
+  [[nodiscard]] bool begun() const { return durable_.begun; }
   /// Whether what `member` says does not count.
   [[nodiscard]] bool refuses(NodeId member) const;
   /// A member that has begun knows another directory for this node; nobody: none does.
@@ -92,9 +90,6 @@ class Roster {
   };
   /// The place of `member` among the members; nothing: it is none.
   [[nodiscard]] std::optional<std::size_t> place_of(NodeId member) const;
-  /// An early directory has all that it needs in the first generation. It waits for the second, so
-  /// that it can lose one of the two files.
-  [[nodiscard]] bool lacks_second_copy() const { return durable_.early && durable_.generation < 2; }
   [[nodiscard]] bool knows_another(const Heard& heard) const;
   void begin_if_all_agree();
 

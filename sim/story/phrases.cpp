@@ -185,6 +185,10 @@ std::string of_store(const bitcask::Event& event) {
             return fmt::format("finds rot in what was durable (segment {}, offset {})", e.segment,
                                e.offset);
           },
+          [](const bitcask::FileMended& e) {
+            return fmt::format("has mended {} from its twin",
+                               bitcask::file_name({e.kind, e.number}));
+          },
           [](const bitcask::NoSpace&) { return std::string{"has no space for more entries"}; },
           [](const auto&) { return std::string{}; },
       },

@@ -15,7 +15,9 @@
 #include <set>
 #include <vector>
 
+#include "core/base/hash.hpp"
 #include "core/base/prng.hpp"
+#include "core/bitcask/directory_ids.hpp"
 #include "core/bitcask/disk.hpp"
 #include "core/bitcask/layout.hpp"
 #include "core/bitcask/memory_disk.hpp"
@@ -140,6 +142,30 @@ class CrashDisk {
     }
   }
 
+  /// A hash of the files, and of what a power cut may do to them.
+  [[nodiscard]] u64 digest() {
+    u64 hash = unsynced_names_.size();
+    for (const NameChange& change : unsynced_names_) {
+      hash = hash64(as_bytes(file_name(change.file)), hash);
+    }
+    for (const auto& [file, number] : names_) {
+      Inode& inode = inodes_[number];
+      hash = hash64(inode.cache, hash64(as_bytes(file_name(file)), hash));
+      inode.for_each_dirty([&](u64 at, u64) { hash = mix64(hash + at + 1); });
+      for (const u64 at : inode.lost) hash = mix64(hash + at + 2);
+    }
+    return hash;
+  }
+  /// What a driver reads before it starts a node: see node::Booted.
+  [[nodiscard]] FileBytes ids() const {
+    FileBytes both;
+    for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
+      const Bytes held = read({{}, {bitcask::FileKind::ids, number}, 0, bitcask::kIdsFileBytes});
+      both.insert(both.end(), held.begin(), held.end());
+      both.resize((number + 1) * bitcask::kIdsFileBytes);
+    }
+    return both;
+  }
   [[nodiscard]] std::map<FileId, FileBytes> files() const {
     std::map<FileId, FileBytes> files;
     for (const auto& [file, inode] : names_) files[file] = inodes_[inode].cache;

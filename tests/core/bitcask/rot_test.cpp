@@ -220,6 +220,53 @@ TEST_CASE("if both copies of the newest metadata are lost, the previous metadata
   CHECK_THAT(rig.store.reason(), Contains("the newest metadata may be lost in both files"));
 }
 
+TEST_CASE("a start mends a metadata file, so that the other one may be lost next") {
+  const u64 number = GENERATE(0U, 1U);
+  const std::string_view harm = GENERATE("none", "missing", "short", "slot 0", "slot 1", "old");
+  CAPTURE(number, harm);
+  const FileId file{FileKind::meta, number};
+  StoreRig before = three_batches();
+  const FileBytes old = before.disk.files().at(file);
+  for (const u64 term : {4U, 5U}) {
+    before.store.set_hard_state(Term{term}, NodeId{3});
+    before.settle();
+  }
+  Files files = before.disk.files();
+  if (harm == "missing") files.erase(file);
+  if (harm == "short") files[file].resize(kMetaSlotBytes);
+  if (harm == "slot 0") garble(files[file], 0, 64);
+  if (harm == "slot 1") garble(files[file], kMetaSlotBytes, 64);
+  if (harm == "old") files[file] = old;
+  const StoreRig mended = open(files);
+  std::vector<FileId> told;
+  for (const Event& event : mended.events) {
+    if (const auto* it = std::get_if<FileMended>(&event)) told.push_back({it->kind, it->number});
+  }
+  CHECK(told == (harm == "none" ? std::vector<FileId>{} : std::vector{file}));
+  files = mended.disk.files();
+  CHECK(files.at(kMeta0) == files.at(kMeta1));
+  files.erase({FileKind::meta, 1 - number});
+  const StoreRig alone = open(files);
+  REQUIRE(alone.store.state() == StoreState::ready);
+  CHECK(alone.store.recovered().term == Term{5});
+  CHECK(alone.store.recovered().vote == NodeId{3});
+}
+
+TEST_CASE("an old copy of the metadata does not stand in for both files") {
+  StoreRig rig = three_batches();
+  const FileBytes old = rig.disk.files().at(kMeta1);
+  rig.reopen();
+  rig.settle();
+  rig.store.set_hard_state(Term{4}, NodeId{3});
+  rig.settle();
+  Files files = rig.disk.files();
+  files[kMeta1] = old;
+  garble(files[kMeta0], 0, kMetaBytes);
+  const StoreRig opened = open(files);
+  CHECK(opened.store.state() == StoreState::failed);  // If it refused, a repair would follow.
+  CHECK_THAT(opened.store.reason(), Contains("the newest metadata may be lost in both files"));
+}
+
 TEST_CASE("a directory whose metadata is lost is not started under its old identity") {
   Files files = three_batches().disk.files();
   garble(files[kMeta0], 0, kMetaBytes);

@@ -1,5 +1,6 @@
 // A node writes three batches, takes snapshots and merges. It crashes after each disk operation, in
-// each way that the disk allows; then again while it recovers and merges, and so on.
+// each way that the disk allows; then again while it recovers, and so on. A power cut loses any
+// part of what was not synced. A kill leaves that in the cache, where the next start reads it.
 #include <cstdio>
 #include <set>
 #include <string>
@@ -26,30 +27,50 @@ struct Crashed {
   testing::CrashDisk disk;
   std::size_t least = 0;
   std::size_t most = 0;
+  u64 id = 0;  // of the directory, once the node has run with it
 };
 
-/// One incarnation of a single node. `after` sees the disk after each operation.
+constexpr u64 kLifeSegmentBytes = 64 << 10;
+
+/// Sees the disk after each operation.
+using Watcher = std::function<void(const Crashed&)>;
+
+/// One incarnation of a single node.
 class Life {
  public:
-  Life(Crashed from, std::function<void(const Crashed&)> after)
-      : at_(std::move(from)), after_(std::move(after)), node_(options()) {
-    std::vector<std::byte> ids(bitcask::kIdsFileBytes);
-    encode_ids(bitcask::agreed_ids({ClusterId{1}, NodeId{1}}, {NodeId{1}}), ids);
-    step(node::Booted{.entropy = 1, .files = at_.disk.list(), .ids = ids});
+  /// `only_start`: `after` sees the operations of the start, and then only the node at rest.
+  Life(Crashed from, Watcher after, bool only_start = false)
+      : at_(std::move(from)), after_(std::move(after)), only_start_(only_start), node_(options()) {
+    // A directory that has lost its id draws another one.
+    step(node::Booted{.entropy = at_.id + 1, .files = at_.disk.list(), .ids = at_.disk.ids()});
     settle();
     REQUIRE(node_.store().reason().empty());
     const std::string found = state();
     while (at_.most > at_.least && kStateAfter[at_.most] != found) at_.most -= 1;
     REQUIRE(found == kStateAfter[at_.most]);
     at_.least = at_.most;  // A client may have seen it.
+    if (after_) after_(at_);
   }
 
+  void watch(Watcher after) { after_ = std::move(after); }
   void write_next() {
-    std::vector<std::byte> command;
-    REQUIRE(kv::encode_command(kScript[at_.most++], command).has_value());
-    step(node::ClientRequest{.client = {1}, .request = {at_.most}, .command = command});
-    settle();
+    ask(kScript[at_.most++]);
     REQUIRE(at_.least == at_.most);
+  }
+  /// Writes what changes no value, until the next batch needs a new segment.
+  void fill_segment() {
+    constexpr u64 kBatches =
+        (kLifeSegmentBytes - bitcask::kSegmentHeaderBytes) / bitcask::kBlockBytes;
+    while (batches_ < kBatches) ask({"DEL", "absent"});
+    at_.least = at_.most;
+  }
+  /// Writes the next command, whose batch is the only one in its segment.
+  void write_alone() {
+    const u64 batches = batches_;
+    const std::size_t sealed = node_.store().sealed_segments();
+    write_next();
+    REQUIRE(batches_ == batches + 1);
+    REQUIRE(node_.store().sealed_segments() == sealed + 1);
   }
   void merge() {
     step(node::Compact{});
@@ -68,15 +89,31 @@ class Life {
     options.voters = {options.self};
     options.bootstrap = true;
     options.first_version = options.version;
-    options.segment_bytes = 64 << 10;
+    options.segment_bytes = kLifeSegmentBytes;
     options.batch_bytes_max = 16 << 10;
     options.value_cache_bytes = 0;
     options.repairs = options.reserves = false;
     return options;
   }
 
+  void ask(const std::vector<std::string_view>& words) {
+    std::vector<std::byte> command;
+    REQUIRE(kv::encode_command(words, command).has_value());
+    step(node::ClientRequest{.client = {1}, .request = {batches_}, .command = command});
+    settle();
+  }
+
   void step(const node::Input& input) {
     node_.step({}, input, effects_);
+    for (const node::Event& event : effects_.events) {
+      const auto* stored = std::get_if<bitcask::Event>(&event);
+      if (stored != nullptr && std::holds_alternative<bitcask::BatchWritten>(*stored)) ++batches_;
+    }
+    if (!ran_ && node_.phase() == node::Phase::running) {
+      ran_ = true;
+      if (at_.id == 0) at_.id = node_.roster().own();
+      REQUIRE(node_.roster().own() == at_.id);
+    }
     at_.disk.submit(effects_.disk);
     at_.least += effects_.replies.size();
     reads_.insert(reads_.end(), effects_.reads.begin(), effects_.reads.end());
@@ -91,8 +128,9 @@ class Life {
         reads_.pop_back();
         step(node::ReadDone{.id = read.id, .bytes = at_.disk.read(read)});
       } else if (!at_.disk.idle(lane)) {
+        const bool watched = after_ && !(only_start_ && ran_);
         step(node::DiskDone{.lane = lane, .up_to = at_.disk.let_through(lane)});
-        if (after_) after_(at_);
+        if (watched) after_(at_);
       } else if (effects_.deadline == Instant{}) {
         step(node::DeadlinePassed{});
       } else {
@@ -119,56 +157,111 @@ class Life {
   }
 
   Crashed at_;
-  std::function<void(const Crashed&)> after_;
+  Watcher after_;
+  bool only_start_;
+  bool ran_ = false;
+  u64 batches_ = 0;
   node::Node node_;
   node::Effects effects_;
   std::vector<bitcask::DiskRead> reads_;
 };
 
+/// How much of a life after a crash may be cut short by the next one.
+enum class Reach : u8 { start, rest, merge };
+
+/// A plan lists crashes in their order: K kills the process, P cuts the power.
 class CrashSearch {
  public:
-  void live(Crashed from, unsigned crashes, bool writes) {
-    if (crashes == 0) {
-      const Life last{std::move(from), {}};
-      return;
-    }
-    Life life{std::move(from), [&](const Crashed& at) { crash(at, crashes - 1); }};
-    while (writes && life.at().most < kScript.size()) life.write_next();
-    life.merge();
+  explicit CrashSearch(Reach reach) : reach_(reach) {}
+
+  /// Tries the plan from each moment that it sees.
+  Watcher crashes(std::string_view plan) {
+    if (plan.empty()) return {};
+    return [this, plan](const Crashed& at) {
+      if (plan.front() == 'K') return kill(at, plan.substr(1));
+      cut_power(at, plan.substr(1));
+    };
   }
-  [[nodiscard]] std::size_t states() const { return seen_.size(); }
+  std::size_t states(std::string_view plan) const {
+    std::printf("crashes=%s states=%zu\n", std::string{plan}.c_str(), seen_.size());
+    return seen_.size();
+  }
 
  private:
-  void crash(Crashed at, unsigned more) {
-    at.disk.process_crash();
+  /// A sync that fails also ends the process. Its pages stay in the cache, and are never written.
+  void kill(const Crashed& at, std::string_view plan) {
+    live(at, plan);
+    for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
+      if (at.disk.idle(lane) || !std::holds_alternative<bitcask::Sync>(at.disk.next(lane).action)) {
+        continue;
+      }
+      Crashed failed = at;
+      failed.disk.fail_sync(lane);
+      live(std::move(failed), plan);
+    }
+  }
+
+  void cut_power(Crashed at, std::string_view plan) {
+    if (!is_new(at, plan.size(), tried_)) return;
     const std::size_t units = at.disk.unsynced_units();
     REQUIRE(units <= 12);
     for (std::size_t names = 0; names <= at.disk.unsynced_names(); ++names) {
       for (u32 kept = 0; kept < 1U << units; ++kept) {
         Crashed cut = at;
         cut.disk.cut(names, [&](std::size_t unit) { return (kept >> unit & 1U) != 0; });
-        u64 hash = more << 16 | at.least << 8 | at.most;
-        for (const auto& [file, size] : cut.disk.list()) {
-          hash = hash64(as_bytes(file_name(file)), hash);
-          hash = hash64(cut.disk.bytes_of(file), hash);
-        }
-        if (seen_.insert(hash).second) live(std::move(cut), more, false);
+        live(std::move(cut), plan);
       }
     }
   }
 
-  std::set<u64> seen_;
+  void live(Crashed from, std::string_view plan) {
+    if (!is_new(from, plan.size(), seen_)) return;
+    from.disk.process_crash();
+    Life life{std::move(from), crashes(plan), reach_ == Reach::start};
+    if (reach_ == Reach::merge && !plan.empty()) life.merge();
+  }
+
+  static bool is_new(Crashed& at, std::size_t crashes, std::set<u64>& known) {
+    const u64 claims = crashes << 16 | at.least << 8 | at.most;
+    return known.insert(at.disk.digest() ^ mix64(claims ^ mix64(at.id))).second;
+  }
+
+  Reach reach_;
+  std::set<u64> seen_;   // disks on which a node has started
+  std::set<u64> tried_;  // disks whose power was cut in every way
 };
+
+bool is_long_run() { return testing::cases_of(0, 0, 1) == 1; }
 
 TEST_CASE("every power cut of a node that writes, merges and recovers") {
   Life first{Crashed{}, {}};
   first.write_next();
   const Life second{first.at(), {}};  // It leaves that write in a segment that can be merged.
-  const unsigned depth = testing::cases_of(1, 2, 3);
-  CrashSearch search;
-  search.live(second.at(), depth, true);
-  std::printf("crashes=%u states=%zu\n", depth, search.states());
-  CHECK(search.states() > 100);
+  const std::string plan(testing::cases_of(1, 2, 3), 'P');
+  CrashSearch search{Reach::merge};
+  Life third{second.at(), search.crashes(plan)};
+  while (third.at().most < kScript.size()) third.write_next();
+  third.merge();
+  CHECK(search.states(plan) > 100);
+}
+
+TEST_CASE("every two kills and a power cut, with the last batch alone in its segment") {
+  const std::string_view plan = testing::cases_of(0, 1, 1) == 0 ? "KP" : "KKP";
+  CrashSearch search{is_long_run() ? Reach::rest : Reach::start};
+  Life life{Crashed{}, {}};
+  life.write_next();
+  life.fill_segment();
+  life.watch(search.crashes(plan));
+  life.write_alone();
+  if (is_long_run()) life.write_next();
+  CHECK(search.states(plan) > 50);
+}
+
+TEST_CASE("a new directory keeps the id with which it has run, after kills and a power cut") {
+  const std::string_view plan = is_long_run() ? "KKP" : "KP";
+  CrashSearch search{Reach::start};
+  const Life life{Crashed{}, search.crashes(plan), true};
+  CHECK(search.states(plan) > 100);
 }
 
 }  // namespace

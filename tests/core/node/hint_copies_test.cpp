@@ -83,6 +83,32 @@ TEST_CASE("a node keeps one copy of each hint, and no other") {
   CHECK(each_hint_equals_its_copy(seat));
 }
 
+TEST_CASE("a start mends the copy of a hint, and says so") {
+  BenchCluster cluster = with_copied_hints(1);
+  Seat& seat = cluster.seat(1);
+  for (const std::string_view harm : {"none", "removed", "flipped", "blank end", "short"}) {
+    CAPTURE(harm);
+    auto& disk = seat.disk.contents();
+    const bitcask::FileId copy{bitcask::FileKind::hint_copy,
+                               cluster.node(1).store().counted().hints.front().number};
+    const auto is_used = [](std::byte byte) { return byte != std::byte{0}; };
+    auto& bytes = disk.at(copy);
+    if (harm == "flipped") bytes[20] ^= std::byte{1};
+    if (harm == "blank end") *std::find_if(bytes.rbegin(), bytes.rend(), is_used) = std::byte{0};
+    if (harm == "short") bytes.resize(100);
+    if (harm == "removed") disk.erase(copy);
+    cluster.forget();
+    cluster.restart(1);
+    cluster.run(seconds(1));
+    CHECK(each_hint_equals_its_copy(seat));
+    const auto told = std::ranges::count_if(seat.events, [&](const node::Event& event) {
+      const auto* mended = std::get_if<bitcask::FileMended>(std::get_if<bitcask::Event>(&event));
+      return mended != nullptr && bitcask::FileId{mended->kind, mended->number} == copy;
+    });
+    CHECK(told == (harm == "none" ? 0 : 1));
+  }
+}
+
 TEST_CASE("a part of a copy does not count after a crash") {
   BenchCluster cluster = with_copied_hints(1);
   Seat& seat = cluster.seat(1);
