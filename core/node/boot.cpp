@@ -29,6 +29,7 @@ void Node::follow_store(const Now& now, Effects& effects) {
     case bitcask::StoreState::opening: return;
     case bitcask::StoreState::ready:
       if (installing_ || reopens_ || phase_ == Phase::stopped) return;
+      if (!ids_writer_.confirm(store_output())) return;
       if (roster_.differs()) {
         store_.refuse_all(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
         return refuse(effects);

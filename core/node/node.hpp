@@ -342,8 +342,7 @@ class Node {
   Roster roster_;
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;  // once more, while the node waits
-  unsigned ids_files_ = 0;         // which exist, as bits
-  bool reopens_ = false;           // it has given up its id, and starts again soon
+  bool reopens_ = false;  // it has given up its id, and starts again soon
   Versions versions_;
   Comparison comparison_;
   Peers peers_;
@@ -395,7 +394,7 @@ class Node {
                 hand_over_deadline_, random_, incarnation_, last_read_, last_stamp_, store_, raft_,
                 stored_hard_state_, applier_, refused_room_, write_watch_, read_watch_,
                 disk_reads_begun_, disk_reads_ended_, SNOWFLK_NOT_STATE(budget_), roster_,
-                ids_writer_, introduce_at_, ids_files_, reopens_, versions_, comparison_, peers_,
+                ids_writer_, introduce_at_, reopens_, versions_, comparison_, peers_,
                 gate_, pending_sends_, proposals_, forwards_, awaits_leader_, parking_, reads_,
                 restore_, snapshots_, merges_, compacts_on_, merged_after_, seen_snapshots_, told_,
                 told_at_, snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_,

@@ -27,7 +27,6 @@ void Roster::open(std::optional<bitcask::DirectoryIds> found, u64 entropy) {
   if (ours) {
     durable_ = std::move(*found);
     wanted_ = durable_;
-    if (wanted_.reused && !wanted_.begun) owed_writes_ = 1;  // A crash may have come between both.
     return;
   }
   wanted_.ids[self_] = bitcask::directory_id(entropy);
@@ -49,7 +48,6 @@ void Roster::give_up(u64 entropy) {
   wanted_.ids[self_] = bitcask::directory_id(entropy);
   wanted_.begun = wanted_.early = false;
   wanted_.reused = true;
-  owed_writes_ = bitcask::kIdsFiles;
 }
 
 /// A member that has applied all replacements that this node knows of has the right id for it.
@@ -184,7 +182,7 @@ void Roster::begin_if_all_agree() {
 const bitcask::DirectoryIds* Roster::unwritten() {
   const bool same = wanted_.ids == durable_.ids && wanted_.begun == durable_.begun &&
                     wanted_.as_of == durable_.as_of && wanted_.differs == durable_.differs;
-  if (same && !lacks_second_copy() && owed_writes_ == 0) return nullptr;
+  if (same) return nullptr;
   wanted_.generation = durable_.generation + 1;
   writing_ = wanted_;
   return &writing_;
@@ -192,7 +190,6 @@ const bitcask::DirectoryIds* Roster::unwritten() {
 
 void Roster::written() {
   durable_ = writing_;
-  if (owed_writes_ > 0 && durable_.ids[self_] == own()) owed_writes_ -= 1;
   if (!wanted_.begun) begin_if_all_agree();
 }
 

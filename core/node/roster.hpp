@@ -50,19 +50,15 @@ class Roster {
   void set_differs(bool differs) { wanted_.differs = differs; }
   /// Whether a reason not to take part is still to be written, in whatever phase the node is.
   [[nodiscard]] bool owes_reason() const {
-    return owed_writes_ > 0 || (wanted_.differs && !durable_.differs);
+    return (durable_.begun && !wanted_.begun) || (wanted_.differs && !durable_.differs);
   }
   /// The node's version knows no ids: it takes part at once, and refuses nobody.
   void know_none() { durable_.begun = wanted_.begun = true; }
   /// Whether the id of this node's directory is durable.
-  [[nodiscard]] bool has_stored_id() const {
-    return durable_.ids[self_] != 0 && !lacks_second_copy();
-  }
+  [[nodiscard]] bool has_stored_id() const { return durable_.ids[self_] != 0; }
 
   /// Whether the node may vote, lead and follow.
-  [[nodiscard]] bool begun() const {
-    return durable_.begun && wanted_.begun && !lacks_second_copy();
-  }
+  [[nodiscard]] bool begun() const { return durable_.begun && wanted_.begun; }
   /// Whether what `member` says does not count.
   [[nodiscard]] bool refuses(NodeId member) const;
   /// A member that has begun knows another directory for this node; nobody: none does.
@@ -111,9 +107,6 @@ class Roster {
   };
   /// The place of `member` among the members; nothing: it is none.
   [[nodiscard]] std::optional<std::size_t> place_of(NodeId member) const;
-  /// An early directory has all that it needs in the first generation. It waits for the second, so
-  /// that it can lose one of the two files.
-  [[nodiscard]] bool lacks_second_copy() const { return durable_.early && durable_.generation < 2; }
   [[nodiscard]] bool knows_another(const Heard& heard) const;
   void begin_if_all_agree();
 
@@ -123,8 +116,7 @@ class Roster {
   bitcask::DirectoryIds wanted_;
   bitcask::DirectoryIds writing_;
   std::vector<Heard> heard_;  // by member
-  u64 owed_writes_ = 0;       // until no file has the id that was given up
-  SNOWFLK_STATE(members_, self_, durable_, wanted_, writing_, heard_, owed_writes_);
+  SNOWFLK_STATE(members_, self_, durable_, wanted_, writing_, heard_);
 };
 
 }  // namespace snowflk::node

@@ -87,6 +87,9 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
           },
           [&](const raft::EntriesAppended& e) {
             const LogIndex last{e.first.value + e.count - 1};
+            if (actor.state->raft() == nullptr) {  // It has stopped in the same step.
+              return fmt::format("appends entries up to {}", last.value);
+            }
             return fmt::format("appends {} ({})", phrase_entries(actor, e.first, last),
                                phrase_terms(actor.state->raft()->log(), e.first, last));
           },
@@ -192,6 +195,10 @@ std::string of_store(const bitcask::Event& event) {
           [](const bitcask::RotFound& e) {
             return fmt::format("finds rot in what was durable (segment {}, offset {})", e.segment,
                                e.offset);
+          },
+          [](const bitcask::FileMended& e) {
+            return fmt::format("has mended {} from its twin",
+                               bitcask::file_name({e.kind, e.number}));
           },
           [](const bitcask::NoSpace&) { return std::string{"has no space for more entries"}; },
           [](const auto&) { return std::string{}; },
