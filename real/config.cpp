@@ -68,6 +68,8 @@ constexpr std::array kKeys{
         [](Config& c) -> Slot { return &c.journal; }},
     Key{"journal_size", "the size of that file; when it is full, it becomes FILE.old",
         [](Config& c) -> Slot { return SizeSlot{&c.journal_bytes}; }},
+    Key{"cut_signals", "whether SIGUSR1 cuts the node off from its peers until SIGUSR2: on or off",
+        [](Config& c) -> Slot { return &c.cut_signals; }},
 };
 
 }  // namespace

@@ -44,6 +44,7 @@ struct Limits {
   Duration slow_client_timeout = seconds(10);  // in which it reads none of its replies
   Duration client_idle_timeout = Duration{0};  // zero: no limit
   Duration peer_timeout = seconds(3);          // of silence; also the time for the first hello
+  u64 strangers_max = 64;  // connections to the peer port that have sent no hello so far
 };
 
 /// The core's own defaults are those of the paper, 150 to 300 ms, for dedicated machines. On a busy
@@ -68,6 +69,7 @@ struct Config {
   std::string log_level = "info";
   std::string journal;  // empty: none
   u64 journal_bytes = 64ULL << 20;
+  bool cut_signals = true;
   Limits limits;
   /// For each given key, the place of its value: "node.yml:3:7", "--node-id".
   std::map<std::string, std::string, std::less<>> origins;
@@ -83,7 +85,7 @@ struct CountSlot {
   u64* count;
 };
 using Slot = std::variant<ClusterId*, NodeId*, std::vector<Member>*, Address*, std::string*,
-                          Duration*, SizeSlot, CountSlot>;
+                          Duration*, SizeSlot, CountSlot, bool*>;
 
 struct Key {
   std::string_view name;

@@ -99,6 +99,13 @@ Result<std::vector<Member>> parse_members(std::string_view text) {
   return members;
 }
 
+/// Programs that write YAML may turn `on` into `true`.
+Result<bool> parse_switch(std::string_view text) {
+  if (text == "on" || text == "true") return true;
+  if (text == "off" || text == "false") return false;
+  return expected_text("on or off", text);
+}
+
 template <class T>
 std::expected<void, Failure> assign(T& to, Result<T> value) {
   if (!value) return std::unexpected{value.error()};
@@ -145,7 +152,8 @@ std::expected<void, Failure> set(Config& config, const Key& key, std::string_vie
           },
           [&](CountSlot slot) {
             return assign_number(*slot.count, whole_number(text), "a whole number", text);
-          }},
+          },
+          [&](bool* on) { return assign(*on, parse_switch(text)); }},
       key.slot(config));
 }
 
@@ -169,7 +177,8 @@ std::string show(const Config& config, const Key& key) {
                                [](std::string* string) { return *string; },
                                [](Duration* span) { return print(*span); },
                                [](SizeSlot slot) { return in_units(*slot.bytes, kSizes); },
-                               [](CountSlot slot) { return std::to_string(*slot.count); }},
+                               [](CountSlot slot) { return std::to_string(*slot.count); },
+                               [](bool* on) { return std::string{*on ? "on" : "off"}; }},
                     key.slot(copy));
 }
 

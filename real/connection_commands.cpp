@@ -21,8 +21,14 @@ bool is_known_user(Bytes user) { return as_text(user) == "default"; }
 constexpr std::string_view kWrongPass =
     "WRONGPASS invalid username-password pair or user is disabled.";
 
+/// Proxies use it as a health check, so a node that refuses all commands refuses this one too.
 void ping(Call& call) {
   if (call.args.size() > 2) return answer_error(call, kv::wrong_arity("ping").text);
+  const NodeStatus& node = call.server.node;
+  if (!node.refusing_reason.empty()) return answer_error(call, "MISCONF " + node.refusing_reason);
+  if (!node.running || !node.admitted) {
+    return answer_error(call, "CLUSTERDOWN this node does not count: see INFO raft");
+  }
   if (call.args.size() == 1) return wire::append_simple(call.out, "PONG");
   wire::append_bulk(call.out, call.args[1]);
 }

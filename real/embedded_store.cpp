@@ -36,19 +36,21 @@ node::Options options() {
   return options;
 }
 
-real::Directory opened(const std::string& path) {
+real::InlineDriver opened(const std::string& path) {
   auto directory = real::Directory::open(path, true);
   if (!directory) throw BitcaskError{directory.error().text};
+  const auto boot = directory->boot_files();
+  if (!boot) throw BitcaskError{boot.error().text};
   if (const auto ours = real::claim_type(*directory, {}); !ours) {
     throw BitcaskError{ours.error().text};
   }
-  return *std::move(directory);
+  return {options(), *std::move(directory), *boot};
 }
 
 }  // namespace
 
 struct Bitcask::State {
-  explicit State(const std::string& path) : driver(options(), opened(path)) {
+  explicit State(const std::string& path) : driver(opened(path)) {
     text.reserve(machine::kKeyBytesMax + machine::kValueBytesMax);
   }
 

@@ -16,6 +16,7 @@ namespace snowflk::real {
 struct Failure {
   std::string text;
   bool lasting = false;  // the same try will fail again
+  int error = 0;         // the errno, if a system call has failed
 };
 
 template <class T>
@@ -23,7 +24,8 @@ using Result = std::expected<T, Failure>;
 
 /// "cannot WHAT: ", and the system's text for `error`.
 inline Failure system_failure(std::string_view what, int error = errno) {
-  return Failure{"cannot " + std::string{what} + ": " + std::generic_category().message(error)};
+  return {.text = "cannot " + std::string{what} + ": " + std::generic_category().message(error),
+          .error = error};
 }
 
 /// Closes what it holds. Holds nothing when negative.

@@ -7,11 +7,10 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
+#include "core/bitcask/reserve.hpp"
 
 namespace snowflk::real {
 namespace {
-
-using bitcask::DiskError;
 
 unsigned at(bitcask::Lane lane) { return static_cast<unsigned>(lane); }
 
@@ -22,22 +21,34 @@ void ring(int eventfd) {
   SNOWFLK_ASSERT(wrote == static_cast<ssize_t>(sizeof one) || errno == EAGAIN);
 }
 
+bool is_probe(const bitcask::DiskAction& action) {
+  const auto* create = std::get_if<bitcask::Create>(&action);
+  return create != nullptr && create->file == bitcask::Reserve::kProbe;
+}
+
 }  // namespace
 
-Result<std::unique_ptr<FileDisk>> FileDisk::start(Directory directory, std::size_t open_max) {
+Result<std::unique_ptr<FileDisk>> FileDisk::start(const Directory& directory,
+                                                  std::size_t open_max) {
+  SNOWFLK_ASSERT(open_max >= kOpenMin);
   Fd ready{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   if (!ready.open()) return std::unexpected{system_failure("make an eventfd")};
-  return std::unique_ptr<FileDisk>{new FileDisk{std::move(directory), std::move(ready), open_max}};
+  std::unique_ptr<FileDisk> disk{new FileDisk{directory, std::move(ready), open_max}};
+  try {
+    disk->operations_thread_ = std::thread{&FileDisk::run_operations, disk.get()};
+    disk->reads_thread_ = std::thread{&FileDisk::run_reads, disk.get()};
+  } catch (const std::system_error& error) {
+    return std::unexpected{system_failure("start a thread", error.code().value())};
+  }
+  return disk;
 }
 
-FileDisk::FileDisk(Directory directory, Fd ready, std::size_t open_max)
-    : directory_(std::move(directory)),
+// One descriptor is left for the thread that reads.
+FileDisk::FileDisk(const Directory& directory, Fd ready, std::size_t open_max)
+    : directory_(directory),
       ready_(std::move(ready)),
-      open_max_(open_max),
-      reading_(directory_.fd(), open_max) {
-  operations_thread_ = std::thread{[this] { run_operations(); }};
-  reads_thread_ = std::thread{[this] { run_reads(); }};
-}
+      operations_open_max_(std::min(FileTable::kOpenMax, open_max / 2)),
+      reading_(directory, open_max - operations_open_max_ - 1) {}
 
 FileDisk::~FileDisk() {
   {
@@ -46,8 +57,8 @@ FileDisk::~FileDisk() {
   }
   work_.notify_one();
   read_work_.notify_one();
-  operations_thread_.join();
-  reads_thread_.join();
+  if (operations_thread_.joinable()) operations_thread_.join();
+  if (reads_thread_.joinable()) reads_thread_.join();
 }
 
 void FileDisk::submit(const bitcask::DiskRead& read) {
@@ -96,19 +107,14 @@ void FileDisk::collect(std::vector<DiskResult>& results) {
   for (std::size_t i = first; i < results.size(); ++i) {
     if (const auto* done = std::get_if<node::DiskDone>(&results[i])) {
       finish(done->lane, done->up_to);
-    } else if (const auto* refused = std::get_if<node::DiskRefused>(&results[i])) {
-      finish(refused->lane, refused->sequence);
+    } else if (const auto* failed = std::get_if<FailedOperation>(&results[i])) {
+      finish(failed->refused.lane, failed->refused.sequence);
     }
   }
 }
 
-std::string FileDisk::last_refused() {
-  const std::lock_guard lock{mutex_};
-  return last_refused_;
-}
-
 void FileDisk::run_operations() {
-  FileTable files{directory_.fd(), open_max_};
+  FileTable files{directory_, operations_open_max_};
   std::unique_lock lock{mutex_};
   auto& log = lanes_[at(bitcask::Lane::log)];
   auto& background = lanes_[at(bitcask::Lane::background)];
@@ -122,8 +128,10 @@ void FileDisk::run_operations() {
     const auto why_not = files.perform(op.action);
     lock.lock();
     if (why_not) {
-      last_refused_ = text_of(op.action);
-      post(node::DiskRefused{.lane = op.lane, .sequence = op.sequence, .error = *why_not});
+      post(FailedOperation{
+          .refused = {.lane = op.lane, .sequence = op.sequence, .error = disk_error_of(*why_not)},
+          .failure = *why_not,
+          .is_probe = is_probe(op.action)});
     } else {
       post(node::DiskDone{.lane = op.lane, .up_to = op.sequence});
     }
@@ -138,18 +146,27 @@ void FileDisk::run_reads() {
     const PendingRead pending = std::move(reads_.front());
     reads_.erase(reads_.begin());
     lock.unlock();
-    ReadResult result{.id = pending.read.id, .bytes = std::unexpected{DiskError::io}};
-    if (pending.file) {
-      std::vector<std::byte> bytes(pending.read.length);
-      const auto got = read_whole(pending.file->get(), bytes, pending.read.offset);
-      if (got) {
-        bytes.resize(*got);
-        result.bytes = std::move(bytes);
-      }
-    }
+    ReadResult result{
+        .id = pending.read.id, .file = pending.read.file, .bytes = read_from_disk(pending)};
     lock.lock();
     post(std::move(result));
   }
+}
+
+Result<std::vector<std::byte>> FileDisk::read_from_disk(const PendingRead& pending) const {
+  const bitcask::DiskRead& read = pending.read;
+  const auto failed = [&](int error) {
+    return std::unexpected{read_failure(directory_.path(), read.file, read.offset, error)};
+  };
+  FileTable own{directory_};
+  std::shared_ptr<Fd> file = pending.file.lock();
+  if (!file) file = own.open(read.file);
+  if (!file) return failed(errno);
+  std::vector<std::byte> bytes(read.length);
+  const auto got = read_whole(file->get(), bytes, read.offset);
+  if (!got) return failed(got.error());
+  bytes.resize(*got);
+  return bytes;
 }
 
 /// REQUIRES: mutex_ is held. The last DiskDone of a lane includes those before it.
@@ -173,7 +190,7 @@ std::optional<ReadResult> FileDisk::read_from_cache(const bitcask::DiskRead& rea
   const iovec into{.iov_base = bytes.data(), .iov_len = bytes.size()};
   const ssize_t got = ::preadv2(file->get(), &into, 1, static_cast<off_t>(read.offset), RWF_NOWAIT);
   if (got < 0 || static_cast<std::size_t>(got) != bytes.size()) return std::nullopt;
-  return ReadResult{.id = read.id, .bytes = std::move(bytes)};
+  return ReadResult{.id = read.id, .file = read.file, .bytes = std::move(bytes)};
 }
 
 }  // namespace snowflk::real

@@ -21,22 +21,32 @@ namespace snowflk::real {
 /// A finished read, which owns its bytes.
 struct ReadResult {
   bitcask::DiskReadId id;
-  std::expected<std::vector<std::byte>, bitcask::DiskError> bytes;
+  bitcask::FileId file;
+  Result<std::vector<std::byte>> bytes;
 };
 
-using DiskResult = std::variant<node::DiskDone, node::DiskRefused, ReadResult>;
+struct FailedOperation {
+  node::DiskRefused refused;
+  Failure failure;
+  bool is_probe = false;  // it only tries how much room there is
+};
+
+using DiskResult = std::variant<node::DiskDone, FailedOperation, ReadResult>;
 
 class FileDisk {
  public:
-  /// Keeps at most `open_max` files open for operations, and as many for reads.
-  static Result<std::unique_ptr<FileDisk>> start(Directory directory,
-                                                 std::size_t open_max = FileTable::kOpenMax);
+  static constexpr std::size_t kOpenMin = 16;
+  static constexpr std::size_t kOpenMax = 384;
+
+  /// Has at most `open_max` files open. `directory` outlives the value. REQUIRES: open_max is at
+  /// least kOpenMin.
+  static Result<std::unique_ptr<FileDisk>> start(const Directory& directory,
+                                                 std::size_t open_max = kOpenMax);
   /// Ends both threads. Operations that are not done by then may or may not happen.
   ~FileDisk();
   FileDisk(const FileDisk&) = delete;
   FileDisk& operator=(const FileDisk&) = delete;
 
-  [[nodiscard]] const Directory& directory() const { return directory_; }
   /// Readable while there are results to collect.
   [[nodiscard]] int ready_fd() const { return ready_.get(); }
 
@@ -47,11 +57,9 @@ class FileDisk {
   void kick();
   /// Appends all results so far to `results`, for each lane in its order.
   void collect(std::vector<DiskResult>& results);
-  /// Describes the last operation that has failed; empty if none has.
-  [[nodiscard]] std::string last_refused();
 
  private:
-  FileDisk(Directory directory, Fd ready, std::size_t open_max);
+  FileDisk(const Directory& directory, Fd ready, std::size_t open_max);
 
   void run_operations();
   void run_reads();
@@ -64,12 +72,13 @@ class FileDisk {
 
   struct PendingRead {
     bitcask::DiskRead read;
-    std::shared_ptr<Fd> file;
+    std::weak_ptr<Fd> file;  // Reads that wait must not keep files open: there may be thousands.
   };
+  [[nodiscard]] Result<std::vector<std::byte>> read_from_disk(const PendingRead& pending) const;
 
-  Directory directory_;
+  const Directory& directory_;
   Fd ready_;
-  std::size_t open_max_;
+  std::size_t operations_open_max_;
 
   // Only for the loop's thread:
   FileTable reading_;
@@ -86,7 +95,6 @@ class FileDisk {
   Queue<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
   Queue<PendingRead> reads_;
   std::vector<DiskResult> results_;
-  std::string last_refused_;
 
   std::thread operations_thread_;
   std::thread reads_thread_;

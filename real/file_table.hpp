@@ -1,69 +1,56 @@
-// A node's directory: its lock, its files, and the system calls for one disk operation at a time.
+// The open files of a node's directory, and the system calls for one disk operation at a time.
 //
 // It has no threads and no queue (see file_disk.hpp), and does not know what the bytes mean (see
 // core/bitcask).
 #pragma once
 
+#include <sys/types.h>
+
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "core/bitcask/disk.hpp"
+#include "real/directory.hpp"
 #include "real/fd.hpp"
 
 namespace snowflk::real {
 
-/// This empty file marks a backup. It lacks later votes and entries, so no node may start on it.
-inline constexpr const char* kBackupMark = "BACKUP";
+/// The files have what clients wrote, so only their owner may read them.
+inline constexpr mode_t kFileMode = 0600;
 
-/// A directory that no other process can use while the value lives.
-class Directory {
- public:
-  /// Opens `path` and locks it. `create`: makes a missing directory durably, with those above it,
-  /// and refuses one that holds only foreign files. If another process uses the directory, waits up
-  /// to `patience` for its end: after a kill, the kernel may take a while to finish its writes. The
-  /// failure says in a sentence what is wrong: it is missing, no directory, not permitted, or in
-  /// use.
-  static Result<Directory> open(const std::string& path, bool create,
-                                Duration patience = Duration{0});
+std::string path_of(const std::string& directory, bitcask::FileId file);
 
-  [[nodiscard]] int fd() const { return directory_.get(); }
-  [[nodiscard]] const std::string& path() const { return path_; }
-  /// All files of the log here, in the order of their kinds and numbers.
-  [[nodiscard]] Result<std::vector<bitcask::FoundFile>> files() const;
-  /// The contents of the files with the ids of the members' directories.
-  [[nodiscard]] std::vector<std::byte> ids() const;
+/// What the core is told of a failed operation.
+bitcask::DiskError disk_error_of(const Failure& failure);
 
- private:
-  Directory(std::string path, Fd directory, Fd lock)
-      : path_(std::move(path)), directory_(std::move(directory)), lock_(std::move(lock)) {}
+/// Whether the errno of a failed read says that the bytes cannot be had: the file is gone, or the
+/// disk cannot read it. Only then is the core told. Any other errno, such as EACCES or EMFILE, says
+/// nothing about the data, so the core must not draw conclusions from it.
+bool is_unreadable(int error);
 
-  std::string path_;
-  Fd directory_;
-  Fd lock_;
-};
+/// Reads until `into` is full or the file ends. Returns how many bytes, or the errno.
+std::expected<std::size_t, int> read_whole(int fd, MutableBytes into, u64 offset);
 
-/// Reads until `into` is full or the file ends. Returns how many bytes.
-std::expected<std::size_t, bitcask::DiskError> read_whole(int fd, MutableBytes into, u64 offset);
+/// "cannot read DIRECTORY/FILE at byte OFFSET: ", and the system's text for `error`.
+Failure read_failure(const std::string& directory, bitcask::FileId file, u64 offset, int error);
 
-/// Describes `action` for people: "make seg-0000000000000001.log of 67108864 bytes".
-std::string text_of(const bitcask::DiskAction& action);
-
-/// The files of one directory, which stay open between operations. For one thread.
+/// Keeps the files open that were used last. For one thread.
 class FileTable {
  public:
-  static constexpr std::size_t kOpenMax = 256;
+  static constexpr std::size_t kOpenMax = 32;
 
-  /// `directory` is borrowed for the life of the table. Keeps at most `open_max` files open.
-  explicit FileTable(int directory, std::size_t open_max = kOpenMax)
+  /// `directory` is borrowed for the life of the table. Keeps at most `open_max` files open, and
+  /// fewer if the process runs out of descriptors.
+  explicit FileTable(const Directory& directory, std::size_t open_max = kOpenMax)
       : directory_(directory), open_max_(open_max) {}
 
-  /// Does all of `action`, or returns the error. Continues a short write. Never repeats a failed
-  /// sync: the kernel may have marked the pages clean, so a second one could succeed without
-  /// writing them.
-  std::optional<bitcask::DiskError> perform(const bitcask::DiskAction& action);
+  /// Does all of `action`, or returns the failure, which names the file and the errno. Continues a
+  /// short write. Never repeats a failed sync: the kernel may have marked the pages clean, so a
+  /// second one could succeed without writing them. A sync of a file that somebody has removed
+  /// fails, because no start will find its bytes.
+  std::optional<Failure> perform(const bitcask::DiskAction& action);
 
   /// Opens `file` for reading and writing; null, with errno, if that fails.
   std::shared_ptr<Fd> open(bitcask::FileId file);
@@ -71,15 +58,25 @@ class FileTable {
   void forget(const bitcask::DiskAction& action);
 
  private:
-  std::optional<bitcask::DiskError> create(const bitcask::Create& create);
-  std::optional<bitcask::DiskError> write(const bitcask::Write& write);
-  std::optional<bitcask::DiskError> sync(const bitcask::Sync& sync);
-  std::optional<bitcask::DiskError> rename(const bitcask::Rename& rename);
-  std::optional<bitcask::DiskError> unlink(const bitcask::Unlink& unlink);
+  struct OpenFile {
+    std::shared_ptr<Fd> fd;
+    u64 used = 0;  // when, by uses_
+    bool unsynced = false;
+  };
 
-  int directory_;
+  OpenFile* take(bitcask::FileId file, int flags = 0);
+  void close_one();
+  // Each returns false, with errno, if it fails.
+  bool create(const bitcask::Create& create);
+  bool write(const bitcask::Write& write);
+  bool sync(const bitcask::Sync& sync);
+  bool rename(const bitcask::Rename& rename);
+  bool unlink(const bitcask::Unlink& unlink);
+
+  const Directory& directory_;
   std::size_t open_max_;
-  std::map<bitcask::FileId, std::shared_ptr<Fd>> open_;
+  u64 uses_ = 0;
+  std::map<bitcask::FileId, OpenFile> open_;
 };
 
 }  // namespace snowflk::real

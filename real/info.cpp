@@ -148,7 +148,8 @@ void raft_section(const ServerView& server, std::string& text) {
   const NodeStatus& node = server.node;
   add(text, "raft_cluster_id", server.config.options.cluster.value);
   add(text, "raft_node_id", u64{server.config.options.self.value});
-  add(text, "raft_state", node.phase);
+  add(text, "raft_state", node.running && node.cut_off ? "cut_off" : node.phase);
+  if (node.cut_off) add(text, "raft_cut_off", "SIGUSR1 has cut this node off; SIGUSR2 joins it");
   if (!node.refusing_reason.empty()) add(text, "raft_refusing_reason", node.refusing_reason);
   if (!node.membership_note.empty()) add(text, "raft_membership", node.membership_note);
   for (const auto& [member, directory] : node.refused) {

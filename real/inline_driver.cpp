@@ -18,12 +18,9 @@ constexpr Duration kTendingMin = microseconds(500);
 
 }  // namespace
 
-InlineDriver::InlineDriver(const node::Options& options, Directory directory)
-    : directory_(std::move(directory)), files_(directory_.fd()), node_(options) {
-  const auto found = directory_.files();
-  if (!found) throw BitcaskError{found.error().text};
-  const auto ids = directory_.ids();
-  step(node::Booted{.entropy = entropy(), .files = *found, .ids = ids});
+InlineDriver::InlineDriver(const node::Options& options, Directory directory, const BootFiles& boot)
+    : directory_(std::move(directory)), files_(directory_), node_(options) {
+  step(node::Booted{.entropy = entropy(), .files = boot.files, .ids = boot.ids});
   wait_until([this] {
     const raft::Raft* raft = node_.raft();
     return raft != nullptr && raft->role() == raft::Role::leader &&
@@ -53,6 +50,13 @@ void InlineDriver::step(const node::Input& input) {
   if (!effects_.halt.empty()) halted_ = effects_.halt.front().reason;
 }
 
+/// If the node halts at a failed call, that call is the reason: the node knows no file and no
+/// errno.
+void InlineDriver::step_after_failure(const node::Input& input, const Failure& failure) {
+  step(input);
+  if (!halted_.empty()) halted_ = failure.text;
+}
+
 /// Does the next operation of a lane, and tells the node. False: none waits.
 bool InlineDriver::operate(bitcask::Lane lane) {
   check_node();
@@ -61,9 +65,12 @@ bool InlineDriver::operate(bitcask::Lane lane) {
   const bitcask::DiskOp op = waiting.front();
   waiting.erase(waiting.begin());
   if (const auto* unlink = std::get_if<bitcask::Unlink>(&op.action)) mapped_.forget(unlink->file);
-  if (const auto refused = files_.perform(op.action)) {
+  if (const auto failure = files_.perform(op.action)) {
     refusals_ += 1;
-    step(node::DiskRefused{.lane = lane, .sequence = op.sequence, .error = *refused});
+    last_refusal_ = failure->text;
+    step_after_failure(
+        node::DiskRefused{.lane = lane, .sequence = op.sequence, .error = disk_error_of(*failure)},
+        *failure);
   } else {
     step(node::DiskDone{.lane = lane, .up_to = op.sequence});
   }
@@ -82,13 +89,28 @@ void InlineDriver::begin_write() {
 }
 
 /// Fewer bytes than asked for, if the file ends before.
-std::expected<Bytes, bitcask::DiskError> InlineDriver::read(const bitcask::DiskRead& read) {
+Result<Bytes> InlineDriver::read(const bitcask::DiskRead& read) {
+  const auto failed = [&](int error) {
+    return std::unexpected{read_failure(directory_.path(), read.file, read.offset, error)};
+  };
   if (buffer_.size() < read.length) buffer_.resize(read.length);
   const auto file = files_.open(read.file);
-  if (!file) return std::unexpected{bitcask::DiskError::io};
+  if (!file) return failed(errno);
   const auto got = read_whole(file->get(), MutableBytes{buffer_}.first(read.length), read.offset);
-  if (!got) return std::unexpected{got.error()};
+  if (!got) return failed(got.error());
   return Bytes{buffer_}.first(*got);
+}
+
+void InlineDriver::answer(const bitcask::DiskRead& wanted) {
+  const Result<Bytes> bytes = read(wanted);
+  if (bytes) return step(node::ReadDone{.id = wanted.id, .bytes = *bytes});
+  if (!is_unreadable(bytes.error().error)) {
+    halted_ = bytes.error().text;
+    throw BitcaskError{halted_};
+  }
+  step_after_failure(
+      node::ReadDone{.id = wanted.id, .bytes = std::unexpected{bitcask::DiskError::io}},
+      bytes.error());
 }
 
 bool InlineDriver::advance() { return operate(bitcask::Lane::log) || advance_besides_log(); }
@@ -97,7 +119,7 @@ bool InlineDriver::advance_besides_log() {
   if (!reads_.empty()) {
     const bitcask::DiskRead next = reads_.front();
     reads_.erase(reads_.begin());
-    step(node::ReadDone{.id = next.id, .bytes = read(next)});
+    answer(next);
     return true;
   }
   if (operate(bitcask::Lane::background)) return true;
@@ -111,7 +133,7 @@ void InlineDriver::wait_until(const std::function<bool()>& done) {
   while (!done()) {
     if (advance()) continue;
     if (refusals_ - before > kRefusedFilesMax) {
-      throw BitcaskError{std::string{machine::kDiskFullText}};
+      throw BitcaskError{std::string{machine::kDiskFullText} + " (" + last_refusal_ + ")"};
     }
     const i64 left = (effects_.deadline - monotonic_now()).value / 1'000'000;
     ::poll(nullptr, 0, static_cast<int>(std::clamp<i64>(left, 1, 100)));
@@ -131,8 +153,9 @@ Bytes InlineDriver::value_at(const bitcask::RecordLocation& place) {
                                  .offset = place.offset,
                                  .length = place.length};
   const auto mapped = mapped_.read(wanted, files_);
-  const Bytes bytes = mapped ? *mapped : read(wanted).value_or(Bytes{});
-  const auto record = node_.store().check_record(place, bytes);
+  const Result<Bytes> bytes = mapped ? Result<Bytes>{*mapped} : read(wanted);
+  if (!bytes) throw BitcaskError{bytes.error().text};
+  const auto record = node_.store().check_record(place, *bytes);
   if (record) return record->value;
   throw BitcaskError{file_name(wanted.file) + " is damaged at byte " +
                      std::to_string(place.offset)};

@@ -16,7 +16,7 @@ namespace snowflk::real {
 class InlineDriver {
  public:
   /// Returns once the node leads and has applied its log.
-  InlineDriver(const node::Options& options, Directory directory);
+  InlineDriver(const node::Options& options, Directory directory, const BootFiles& boot);
 
   [[nodiscard]] const node::Node& node() const { return node_; }
   void step(const node::Input& input);
@@ -47,7 +47,9 @@ class InlineDriver {
   void check_node() const;
   bool operate(bitcask::Lane lane);
   bool advance_besides_log();
-  std::expected<Bytes, bitcask::DiskError> read(const bitcask::DiskRead& read);
+  void step_after_failure(const node::Input& input, const Failure& failure);
+  Result<Bytes> read(const bitcask::DiskRead& read);
+  void answer(const bitcask::DiskRead& wanted);
 
   Directory directory_;
   FileTable files_;
@@ -61,6 +63,7 @@ class InlineDriver {
   std::string error_;
   u64 answered_ = 0;
   u64 refusals_ = 0;
+  std::string last_refusal_;
 };
 
 }  // namespace snowflk::real

@@ -11,7 +11,6 @@ namespace {
 
 constexpr Duration kPatienceMin = milliseconds(20);
 constexpr Duration kPatienceMax = seconds(1);
-constexpr std::size_t kStrangersMax = 64;  // accepted, without a hello so far
 constexpr std::size_t kInputMax = 2 * std::size_t{wire::kFrameBytesMax};
 
 std::string fault_text(wire::FrameFault fault) {
@@ -167,7 +166,7 @@ void Links::on_listener(Instant now) {
     if (cut_off_) continue;  // This closes it.
     const auto strangers =
         std::ranges::count_if(links_, [](const auto& entry) { return entry.second.peer.nobody(); });
-    if (strangers >= static_cast<std::ptrdiff_t>(kStrangersMax)) continue;  // This closes it.
+    if (static_cast<u64>(strangers) >= config_.limits.strangers_max) continue;  // This closes it.
     adopt(std::move(*fd), false, now);
   }
 }
@@ -201,7 +200,7 @@ void Links::on_ready(const Ready& ready, Instant now) {
   if (!ready.readable) return;  // There is room to write: settle() sends.
   const auto health = link.stream.receive(kInputMax);
   read_frames(link, now);
-  if (health == Stream::Health::closed) end(link, "it closed the connection");
+  if (health == Stream::Health::closed) end(link, link.stream.why_closed());
 }
 
 void Links::read_frames(Link& link, Instant now) {
@@ -382,7 +381,7 @@ bool Links::settle(Instant now) {
       continue;
     }
     // Frames from before the end are still sent: the other end may log why.
-    if (link.flush() == Stream::Health::closed) end(link, "it closed the connection");
+    if (link.flush() == Stream::Health::closed) end(link, link.stream.why_closed());
     if (!link.ending.empty()) ending_.push_back(number);
   }
   bool stepped = false;

@@ -31,6 +31,7 @@ class Links {
   void open();
   /// As if the network around this node were cut: no peer reaches it, and it reaches none.
   void cut_off(bool cut);
+  [[nodiscard]] bool is_cut_off() const { return cut_off_; }
 
   // ---- Events of the poller -----------------------------------------------------------------
   void on_listener(Instant now);

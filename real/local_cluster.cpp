@@ -161,7 +161,7 @@ void LocalCluster::remove_files() {
   for (const auto& node : nodes_) {
     std::filesystem::remove(node.config, ignored);
     std::filesystem::remove(node.log, ignored);
-    for (const char* const end : {"", ".old", ".1", ".1.old", ".2", ".3"}) {
+    for (const char* const end : {"", ".new", ".old", ".1", ".1.old", ".2", ".3"}) {
       std::filesystem::remove(node.journal + end, ignored);
     }
     std::filesystem::remove_all(node.data, ignored);

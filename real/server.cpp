@@ -1,13 +1,13 @@
 #include "real/server.hpp"
 
 #include <signal.h>
-#include <sys/resource.h>
 #include <sys/signalfd.h>
 
 #include <algorithm>
 
 #include "core/base/assert.hpp"
 #include "real/clock.hpp"
+#include "real/descriptors.hpp"
 #include "real/log.hpp"
 #include "real/membership_note.hpp"
 #include "real/type_file.hpp"
@@ -17,48 +17,34 @@ namespace {
 
 constexpr Duration kTurnMax = milliseconds(5);
 constexpr Duration kDirectoryPatience = seconds(3);  // for a server that was just killed
-
-/// Raises the limit of open files as far as needed. Returns how many files of the log may stay open
-/// for operations; as many again may stay open for reads. If the limit is low, these are fewer.
-Result<std::size_t> reserve_descriptors(const Config& config) {
-  constexpr u64 kOwn = 28;  // standard streams, listeners, links
-  constexpr u64 kFilesMin = 8;
-  const u64 others = config.limits.connections_max + kOwn;
-  const u64 needed = others + 2 * kFilesMin;
-  const u64 wanted = others + 2 * FileTable::kOpenMax;
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) {
-    return std::unexpected{system_failure("ask for the limit of open files")};
-  }
-  if (limit.rlim_cur >= wanted) return FileTable::kOpenMax;
-  if (limit.rlim_max < needed) {
-    return std::unexpected{Failure{
-        "connections_max is " + std::to_string(config.limits.connections_max) + ", for which " +
-        std::to_string(needed) + " open files are needed; the limit (ulimit -Hn) is " +
-        std::to_string(limit.rlim_max)}};
-  }
-  limit.rlim_cur = std::max(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, wanted));
-  if (::setrlimit(RLIMIT_NOFILE, &limit) != 0) {
-    return std::unexpected{system_failure("raise the limit of open files")};
-  }
-  return std::min<std::size_t>(FileTable::kOpenMax, (limit.rlim_cur - others) / 2);
-}
+constexpr Duration kDirectoryLookInterval = milliseconds(500);
 
 /// Turns the signals that a server takes into a descriptor to read. They are blocked before the
 /// first thread starts, because all threads must inherit that.
 Result<Fd> take_signals() {
   sigset_t set;
   ::sigemptyset(&set);
-  ::sigaddset(&set, SIGTERM);
-  ::sigaddset(&set, SIGINT);
-  ::sigaddset(&set, SIGUSR1);
-  ::sigaddset(&set, SIGUSR2);
-  if (::pthread_sigmask(SIG_BLOCK, &set, nullptr) != 0) {
-    return std::unexpected{system_failure("block signals")};
+  for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2}) ::sigaddset(&set, signal);
+  if (const int error = ::pthread_sigmask(SIG_BLOCK, &set, nullptr); error != 0) {
+    return std::unexpected{system_failure("block signals", error)};
   }
+  ::signal(SIGXFSZ, SIG_IGN);  // A file beyond `ulimit -f` is then a failed call like any other.
   Fd fd{::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)};
   if (!fd.open()) return std::unexpected{system_failure("make a signalfd")};
   return fd;
+}
+
+/// Whether the node has removed `file` itself. A read that was under way then fails, and the node
+/// reads elsewhere.
+bool has_dropped(const node::Node& node, bitcask::FileId file) {
+  if (node.raft() == nullptr || !bitcask::is_numbered(file.kind)) return false;
+  const bitcask::Manifest& manifest = node.store().manifest();
+  const auto has_number = [&](const bitcask::ManifestFile& it) { return it.number == file.number; };
+  return std::ranges::none_of(manifest.merged, has_number) &&
+         std::ranges::none_of(manifest.hints, has_number) &&
+         std::ranges::none_of(manifest.segments, [&](const bitcask::ManifestSegment& row) {
+           return row.segment == file.number && !row.doomed;
+         });
 }
 
 }  // namespace
@@ -69,40 +55,63 @@ Server::Server(Config config, Poller poller)
       now_(real::now()),
       node_(config_.options) {}
 
-Result<std::unique_ptr<Server>> Server::start(Config config, StepWatcher* watcher) {
+Result<std::unique_ptr<Server>> Server::start(Config config, std::unique_ptr<StepWatcher> watcher) {
   auto poller = Poller::make();
   if (!poller) return std::unexpected{poller.error()};
   std::unique_ptr<Server> server{new Server{std::move(config), std::move(*poller)}};
-  server->watcher_ = watcher;
-  if (auto opened = server->open_all(); !opened) return std::unexpected{opened.error()};
+  server->watcher_ = std::move(watcher);
+  if (auto opened = server->open_all(); !opened) {
+    server->undo_start();
+    return std::unexpected{opened.error()};
+  }
   return server;
 }
 
+/// The type is claimed last, because undo_start() cannot take that back.
 std::expected<void, Failure> Server::open_all() {
-  const auto open_files = reserve_descriptors(config_);
-  if (!open_files) return std::unexpected{open_files.error()};
+  const auto descriptors = reserve_descriptors(config_.limits);
+  if (!descriptors) return std::unexpected{descriptors.error()};
+  config_.limits.strangers_max = descriptors->strangers;
   auto signals = take_signals();
   if (!signals) return std::unexpected{signals.error()};
   signals_ = std::move(*signals);
+  if (auto added = poller_.add(signals_.get(), {.source = Source::signals}); !added) return added;
 
-  auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryPatience);
+  auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryPatience,
+                                   config_.journal);
   if (!directory) return std::unexpected{directory.error()};
-  const auto claimed = claim_type(*directory, kv::served().description());
-  if (!claimed) return std::unexpected{claimed.error()};
-  auto disk = FileDisk::start(std::move(*directory), *open_files);
+  directory_ = std::move(*directory);
+  auto found = directory_->boot_files();
+  if (!found) return std::unexpected{found.error()};
+  boot_files_ = std::move(*found);
+  auto disk = FileDisk::start(*directory_, descriptors->files);
   if (!disk) return std::unexpected{disk.error()};
   disk_ = std::move(*disk);
+  if (auto added = poller_.add(disk_->ready_fd(), {.source = Source::disk}); !added) return added;
 
+  if (auto opened = open_ports(); !opened) return opened;
+  driver_.emplace(EffectsDriver{.links = *links_, .clients = *clients_, .disk = *disk_});
+  if (watcher_) {
+    if (auto opened = watcher_->open(); !opened) return opened;
+  }
+  const auto claimed = claim_type(*directory_, kv::served().description());
+  if (!claimed) return std::unexpected{claimed.error()};
+  return {};
+}
+
+std::expected<void, Failure> Server::open_ports() {
   auto links = Links::start(config_, poller_, *this);
   if (!links) return std::unexpected{links.error()};
   links_ = std::move(*links);
   auto clients = Clients::start(config_, poller_, *this, *this, now_);
   if (!clients) return std::unexpected{clients.error()};
   clients_ = std::move(*clients);
-  driver_.emplace(EffectsDriver{.links = *links_, .clients = *clients_, .disk = *disk_});
+  return {};
+}
 
-  if (auto added = poller_.add(signals_.get(), {.source = Source::signals}); !added) return added;
-  return poller_.add(disk_->ready_fd(), {.source = Source::disk});
+void Server::undo_start() {
+  watcher_.reset();  // Its file may lie in the directory.
+  if (directory_) directory_->undo_open();
 }
 
 // ---- The loop --------------------------------------------------------------------------------
@@ -111,26 +120,24 @@ ServerEnd Server::run() {
   boot();
   while (!driver_->halted) turn();
   const node::Halt& halt = *driver_->halted;
-  log(LogLevel::info, "stops: {}",
+  const bool failed = halt.kind != node::HaltKind::stopped;
+  log(halt.kind == node::HaltKind::disk_failed ? LogLevel::error : LogLevel::info, "stops: {}",
       halt.reason.empty() ? name_of(halt.kind) : std::string_view{halt.reason});
+  if (failed && !joined_) undo_start();
   return {.kind = halt.kind, .reason = halt.reason};
 }
 
 void Server::boot() {
   now_ = real::now();
-  const auto files = disk_->directory().files();
-  if (!files) {
-    driver_->halted = node::Halt{.kind = node::HaltKind::disk_failed, .reason = files.error().text};
-    return;
-  }
-  if (config_.options.bootstrap && !files->empty()) {
+  const BootFiles found = std::exchange(boot_files_, {});
+  if (!found.warning.empty()) log(LogLevel::error, "{}", found.warning);
+  if (config_.options.bootstrap && !found.files.empty()) {
     log(LogLevel::warn,
         "{} holds a log already, so --bootstrap has no effect. Leave it out of scripts that start "
         "nodes: without it, a node whose disk is lost says so and stops",
         config_.data_dir);
   }
-  const auto ids = disk_->directory().ids();
-  step(node::Booted{.entropy = entropy(), .files = *files, .ids = ids});
+  step(node::Booted{.entropy = entropy(), .files = found.files, .ids = found.ids});
   finish_turn();
 }
 
@@ -139,6 +146,7 @@ void Server::boot() {
 void Server::join_once_judged() {
   if (joined_ || driver_->halted || node_.phase() == node::Phase::booting) return;
   joined_ = true;
+  look_at_ = now_.monotonic;
   log(LogLevel::info, "serves clients at {} and peers at {}", clients_->listening_at(),
       links_->listening_at());
   links_->open();
@@ -162,6 +170,7 @@ void Server::tell_membership() {
 void Server::turn() {
   const auto ready = poller_.wait(unfinished_ ? Duration{0} : wakes_at() - monotonic_now());
   now_ = real::now();
+  if (look_at_ <= now_.monotonic) look_at_directory();
   for (const auto& each : ready) dispatch(each);
   if (driver_->deadline <= now_.monotonic) step(node::DeadlinePassed{});
   links_->on_time(now_.monotonic);
@@ -170,7 +179,7 @@ void Server::turn() {
 }
 
 Instant Server::wakes_at() const {
-  return std::min({driver_->deadline, links_->deadline(), clients_->deadline()});
+  return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), look_at_});
 }
 
 void Server::dispatch(const Ready& ready) {
@@ -209,9 +218,9 @@ void Server::finish_turn() {
 
 void Server::step(const node::Input& input) {
   if (driver_->halted) return;
-  if (watcher_ != nullptr) watcher_->before(node_, now_, input);
+  if (watcher_) watcher_->before(node_, now_, input);
   node_.step(now_, input, effects_);
-  if (watcher_ != nullptr) watcher_->after(effects_);
+  if (watcher_) watcher_->after(node_, effects_);
   node::perform(effects_, *driver_);
 }
 
@@ -220,8 +229,14 @@ void Server::step(const node::Input& input) {
 void Server::on_signal() {
   signalfd_siginfo signal{};
   if (::read(signals_.get(), &signal, sizeof signal) != static_cast<ssize_t>(sizeof signal)) return;
+  if (signal.ssi_signo == SIGHUP) {
+    return log(LogLevel::info, "SIGHUP is ignored: a node is configured at its start");
+  }
   if (signal.ssi_signo == SIGUSR1 || signal.ssi_signo == SIGUSR2) {
     const bool cut = signal.ssi_signo == SIGUSR1;
+    if (!config_.cut_signals) {
+      return log(LogLevel::info, "{} is ignored: cut_signals is off", cut ? "SIGUSR1" : "SIGUSR2");
+    }
     log(LogLevel::warn, "{}", cut ? "cut off from all peers by SIGUSR1" : "joined by SIGUSR2");
     return links_->cut_off(cut);
   }
@@ -240,34 +255,47 @@ void Server::on_disk() {
   disk_->collect(disk_results_);
   for (const auto& result : disk_results_) {
     std::visit(Overloaded{[&](const node::DiskDone& done) { step(done); },
-                          [&](const node::DiskRefused& refused) {
-                            step(refused);
-                            tell_refusal(refused);
+                          [&](const FailedOperation& it) {
+                            const bool full = it.refused.error == bitcask::DiskError::no_space;
+                            step_after_failure(it.refused, it.failure, full && it.is_probe);
                           },
-                          [&](const ReadResult& read) {
-                            if (read.bytes) {
-                              step(node::ReadDone{.id = read.id, .bytes = Bytes{*read.bytes}});
-                            } else {
-                              step(node::ReadDone{.id = read.id,
-                                                  .bytes = std::unexpected{read.bytes.error()}});
-                            }
-                          }},
+                          [&](const ReadResult& read) { on_read(read); }},
                result);
   }
 }
 
-void Server::tell_refusal(const node::DiskRefused& refused) {
-  const bool full = refused.error == bitcask::DiskError::no_space;
-  // That is how the node learns how much room there is.
-  if (full && disk_->last_refused().contains(bitcask::file_name(bitcask::Reserve::kProbe))) return;
-  std::string what = "the disk failed to " + disk_->last_refused() + " in " + config_.data_dir +
-                     ": " + (full ? "no space left" : "I/O error");
-  if (driver_->halted) {
-    what += ". The node stops; its next start recovers what is durable";
-  } else if (full) {
-    what += "; it will be tried again";
+void Server::on_read(const ReadResult& read) {
+  if (read.bytes) return step(node::ReadDone{.id = read.id, .bytes = Bytes{*read.bytes}});
+  const Failure& failure = read.bytes.error();
+  if (!is_unreadable(failure.error)) return halt_for_disk(failure.text);
+  step_after_failure(
+      node::ReadDone{.id = read.id, .bytes = std::unexpected{bitcask::DiskError::io}}, failure,
+      failure.error == ENOENT && has_dropped(node_, read.file));
+}
+
+/// If the node halts at a failed call, that call is the reason: the node knows no file and no
+/// errno. If it goes on, the call is logged, unless it `is_usual`.
+void Server::step_after_failure(const node::Input& input, const Failure& failure, bool is_usual) {
+  if (driver_->halted) return;
+  step(input);
+  if (driver_->halted && driver_->halted->kind == node::HaltKind::disk_failed) {
+    driver_->halted->reason = failure.text;
+  } else if (!is_usual) {
+    const auto line = refusals_.tell(now_.monotonic, failure.text);
+    if (line) log(LogLevel::error, "{}", *line);
   }
-  if (const auto line = refusals_.tell(now_.monotonic, what)) log(LogLevel::error, "{}", *line);
+}
+
+/// Open files outlive their names, so a node that only reads would not notice.
+void Server::look_at_directory() {
+  look_at_ = now_.monotonic + kDirectoryLookInterval;
+  if (!directory_->lacks_metadata()) return;
+  halt_for_disk("the directory " + config_.data_dir + " was removed or emptied");
+}
+
+void Server::halt_for_disk(std::string reason) {
+  if (driver_->halted) return;
+  driver_->halted = node::Halt{.kind = node::HaltKind::disk_failed, .reason = std::move(reason)};
 }
 
 FilesStatus Server::files() const {
@@ -293,6 +321,8 @@ NodeStatus Server::status() const {
   status.phase = name_of(node_.phase());
   status.loading = node_.phase() == node::Phase::booting;
   status.running = node_.phase() == node::Phase::running;
+  status.admitted = !node_.roster().is_refused();
+  status.cut_off = links_->is_cut_off();
   status.refusing_reason = node_.refusing_reason();
   status.membership_note = membership_note_;
   status.upkeep = driver_->upkeep;

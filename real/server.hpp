@@ -24,10 +24,10 @@ struct ServerEnd {
 
 class Server final : private StepTarget, private StatusSource {
  public:
-  /// Opens the directory and both ports. REQUIRES: settle(config) has succeeded. From here on
-  /// SIGTERM and SIGINT are blocked, and make run() return.
-  /// `watcher`: null, or it must outlive the server.
-  static Result<std::unique_ptr<Server>> start(Config config, StepWatcher* watcher = nullptr);
+  /// Opens the directory and both ports, or leaves all as it was. REQUIRES: settle(config) has
+  /// succeeded. From here on SIGTERM and SIGINT are blocked, and make run() return. `watcher` may
+  /// be null.
+  static Result<std::unique_ptr<Server>> start(Config config, std::unique_ptr<StepWatcher> watcher);
 
   /// Serves until it is asked to stop, or cannot go on.
   ServerEnd run();
@@ -39,6 +39,8 @@ class Server final : private StepTarget, private StatusSource {
   [[nodiscard]] NodeStatus status() const override;
 
   std::expected<void, Failure> open_all();
+  std::expected<void, Failure> open_ports();
+  void undo_start();
   void boot();
   void join_once_judged();
   void tell_membership();
@@ -47,7 +49,10 @@ class Server final : private StepTarget, private StatusSource {
   void dispatch(const Ready& ready);
   void on_signal();
   void on_disk();
-  void tell_refusal(const node::DiskRefused& refused);
+  void on_read(const ReadResult& read);
+  void step_after_failure(const node::Input& input, const Failure& failure, bool is_usual);
+  void look_at_directory();
+  void halt_for_disk(std::string reason);
   void finish_turn();
   [[nodiscard]] Instant wakes_at() const;
 
@@ -57,14 +62,17 @@ class Server final : private StepTarget, private StatusSource {
   node::Now now_;
   node::Node node_;
   node::Effects effects_;
-  StepWatcher* watcher_ = nullptr;
+  std::optional<Directory> directory_;
+  BootFiles boot_files_;  // until the node has taken them
+  std::unique_ptr<StepWatcher> watcher_;
   std::unique_ptr<FileDisk> disk_;  // must end before node_: its thread reads node_'s bytes
   std::unique_ptr<Links> links_;
   std::unique_ptr<Clients> clients_;
   std::optional<EffectsDriver> driver_;
   std::vector<DiskResult> disk_results_;
-  bool unfinished_ = false;  // the last turn left work
-  bool joined_ = false;      // the directory was checked, and links are open
+  bool unfinished_ = false;   // the last turn left work
+  bool joined_ = false;       // the directory was checked, and links are open
+  Instant look_at_ = kNever;  // when to look whether the directory is still there
   Refusals refusals_;
   std::string membership_note_;  // as it was logged last
   std::string damage_;           // likewise

@@ -43,6 +43,8 @@ struct NodeStatus {
   std::string_view phase;  // booting, running, refusing, stopped
   bool loading = false;    // it reads its directory
   bool running = false;    // if not, most fields below have no meaning
+  bool admitted = true;    // if not, the cluster knows another directory of this node
+  bool cut_off = false;    // from its peers, by SIGUSR1
   std::string refusing_reason;
   std::string membership_note;                  // who does not take part; empty: all do
   std::vector<std::pair<NodeId, u64>> refused;  // members with another directory, and its id

@@ -48,7 +48,7 @@ Stream::Health Stream::receive(std::size_t most) {
     const std::size_t room = std::min(kReceiveBytes, most - input.size());
     const ssize_t got = ::recv(fd_.get(), scratch.data(), room, 0);
     if (got == 0) return Health::closed;
-    if (got < 0) return try_again() ? Health::open : Health::closed;
+    if (got < 0) return try_again() ? Health::open : fail();
     const auto count = static_cast<std::size_t>(got);
     input.append(std::span{scratch}.first(count));
     received_ += count;
@@ -62,7 +62,7 @@ Stream::Health Stream::flush() {
     const Bytes waiting = output.unread();
     const ssize_t took = ::send(fd_.get(), waiting.data(), waiting.size(), MSG_NOSIGNAL);
     if (took < 0 && errno == EINTR) continue;
-    if (took < 0 && !try_again()) return Health::closed;
+    if (took < 0 && !try_again()) return fail();
     if (took < 0) break;
     sent_ += static_cast<u64>(took);
     output.consume(static_cast<std::size_t>(took));
@@ -70,6 +70,16 @@ Stream::Health Stream::flush() {
   output.shrink_if_empty();
   watch(watches_input_, !output.empty());
   return Health::open;
+}
+
+Stream::Health Stream::fail() {
+  error_ = errno;
+  return Health::closed;
+}
+
+std::string Stream::why_closed() const {
+  if (error_ == 0 || error_ == ECONNRESET || error_ == EPIPE) return "it closed the connection";
+  return system_failure("use the connection", error_).text;
 }
 
 void Stream::want_input(bool wanted) { watch(wanted, watches_output_); }

@@ -42,6 +42,8 @@ class Stream {
   Health receive(std::size_t most);
   /// Sends as much of `output` as the other end takes. The poller reports when it takes more.
   Health flush();
+  /// Why one of these two has returned closed, as a sentence.
+  [[nodiscard]] std::string why_closed() const;
   /// Turns reading on or off. Off: the other end cannot send when the kernel's buffers are full.
   void want_input(bool wanted);
 
@@ -59,12 +61,14 @@ class Stream {
   Stream(Fd fd, Poller& poller, Token token)
       : fd_(std::move(fd)), poller_(&poller), token_(token) {}
   void watch(bool readable, bool writable);
+  Health fail();
 
   Fd fd_;
   Poller* poller_;
   Token token_;
   u64 sent_ = 0;
   u64 received_ = 0;
+  int error_ = 0;  // of the call that has failed
   bool watches_input_ = true;
   bool watches_output_ = false;
 };

@@ -116,14 +116,23 @@ if(TARGET test_tools)
   add_dependencies(test_tools snowflk)
 endif()
 # These run one after another, and under the thread sanitizer as well. For faults in memory, bytes
-# that no client sends matter most.
-if(SNOWFLK_SANITIZE MATCHES "address")
-  set(not_by_address EXCLUDE
-      "faults_test|lost_disk_test|stock_tools_test|kept_data_test|typed_test|journal_test")
+# that no client sends matter most. A sanitizer replaces system calls itself, and takes memory and
+# descriptors, so two tests run without one only.
+if(SNOWFLK_SANITIZE)
+  set(left_out "failing_calls_test|soak_test")
+  if(SNOWFLK_SANITIZE MATCHES "address")
+    string(APPEND left_out
+      "|faults_test|lost_disk_test|stock_tools_test|kept_data_test|typed_test|journal_test")
+  endif()
 endif()
-snowflk_tests(cluster LINK snowflk_local_cluster SERIAL ${not_by_address})
+snowflk_tests(cluster LINK snowflk_local_cluster SERIAL EXCLUDE ${left_out})
 if(TARGET test_cluster)
   add_dependencies(test_cluster snowflk counter profiles)
+  if(NOT SNOWFLK_SANITIZE)
+    add_library(failing_calls MODULE cluster/failing_calls.cc)
+    target_link_libraries(failing_calls PRIVATE snowflk_core_options snowflk_warnings)
+    add_dependencies(test_cluster failing_calls)
+  endif()
 endif()
 
 add_test(NAME cluster/named_nodes

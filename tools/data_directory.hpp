@@ -3,6 +3,7 @@
 
 #include <expected>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,8 @@ namespace snowflk::tools {
 
 class DataDirectory {
  public:
-  /// Opens all files at once. They stay readable even if a running node removes them.
+  /// Opens all files at once, so they stay readable even if a running node removes them. If there
+  /// are more than the limit of open files allows, the others are opened for each read.
   static std::expected<DataDirectory, FileProblem> open(const std::string& path);
 
   [[nodiscard]] const std::string& path() const { return path_; }
@@ -34,18 +36,23 @@ class DataDirectory {
     return true;
   }
 
+  /// The first read that the system has failed. What was concluded since then may be wrong, so it
+  /// must not be told as damage.
+  [[nodiscard]] const std::optional<FileProblem>& failure() const { return failure_; }
+
   bitcask::MetaChoice meta();
   /// What a start would find.
   bitcask::Recovery recover();
 
  private:
   struct File {
-    real::Fd fd;
+    real::Fd fd;  // may be closed
     u64 size = 0;
   };
   std::string path_;
   std::map<bitcask::FileId, File> files_;
   std::vector<std::byte> buffer_;
+  std::optional<FileProblem> failure_;
 };
 
 }  // namespace snowflk::tools

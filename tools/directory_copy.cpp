@@ -30,8 +30,8 @@ std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
   return files;
 }
 
-/// The error names a file that is damaged or missing.
-std::expected<CopySource, std::string> source_in(DataDirectory directory) {
+/// Takes `directory` if it succeeds. The error names a file that is damaged or missing.
+std::expected<CopySource, std::string> source_in(DataDirectory& directory) {
   const bitcask::MetaChoice choice = directory.meta();
   if (choice.kind != bitcask::MetaChoice::Kind::found) return std::unexpected{"the metadata"};
   const bitcask::FileId named{bitcask::FileKind::manifest, choice.meta.manifest};
@@ -51,13 +51,13 @@ std::expected<CopySource, std::string> source_in(DataDirectory directory) {
 class Copier {
  public:
   Copier(CopySource& source, const real::Directory& to, const std::optional<NewOwner>& owner)
-      : source_(source), to_(to), files_(to.fd()), owner_(owner) {}
+      : source_(source), to_(to), files_(to), owner_(owner) {}
 
   /// The mark comes first and goes last, so that no node starts on a part of the copy.
   std::expected<CopyMade, FileProblem> run() {
     const real::Fd mark{
         ::openat(to_.fd(), real::kBackupMark, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
-    if (!mark.open()) fail(real::system_failure("write to it").text);
+    if (!mark.open()) fail(real::system_failure(std::string{"make "} + real::kBackupMark).text);
     const auto typed = real::claim_type(to_, real::read_type(source_.directory.path()));
     if (!typed) fail(typed.error().text);
     perform(bitcask::SyncDirectory{});
@@ -75,14 +75,12 @@ class Copier {
     if (!problem_) problem_ = {Exit::environment, to_.path() + ": " + what};
   }
   void blame_source(Exit exit, const std::string& what) {
+    if (!problem_) problem_ = source_.directory.failure();
     if (!problem_) problem_ = {exit, source_.directory.path() + ": " + what};
   }
   bool perform(const bitcask::DiskAction& action) {
     if (problem_) return false;
-    if (const auto error = files_.perform(action)) {
-      const bool full = error == bitcask::DiskError::no_space;
-      fail("cannot " + real::text_of(action) + (full ? ": no space left" : ": I/O error"));
-    }
+    if (const auto failure = files_.perform(action)) problem_ = {Exit::environment, failure->text};
     return !problem_;
   }
   void write_file(bitcask::FileId file, Bytes bytes) {
@@ -183,6 +181,7 @@ class Copier {
     bitcask::Recovery recovery = copied->recover();
     const SnapshotReport snapshot =
         judge_snapshot(recovery.manifest(), *copied, RecordsWanted::damaged);
+    problem_ = copied->failure();
     for (const std::string& damage :
          {recovery.reason(), snapshot.damaged_hint, snapshot.damaged_record}) {
       if (!damage.empty()) blame_source(Exit::safety, damage);
@@ -206,7 +205,7 @@ class Copier {
     write_file({bitcask::FileKind::ids, 1}, bytes);
     if (!perform(bitcask::SyncDirectory{})) return;
     if (::unlinkat(to_.fd(), real::kBackupMark, 0) != 0) {
-      fail(real::system_failure("finish it").text);
+      fail(real::system_failure(std::string{"remove "} + real::kBackupMark).text);
     }
     perform(bitcask::SyncDirectory{});
   }
@@ -238,9 +237,10 @@ std::expected<CopySource, FileProblem> CopySource::open(const std::string& path)
   for (int tried = 1;; ++tried) {
     auto directory = DataDirectory::open(path);
     if (!directory) return std::unexpected{directory.error()};
-    auto source = source_in(*std::move(directory));
+    auto source = source_in(*directory);
     if (source) return *std::move(source);
     if (tried < kTries) continue;
+    if (directory->failure()) return std::unexpected{*directory->failure()};
     return std::unexpected{
         FileProblem{Exit::safety, path + ": " + source.error() + " is damaged or missing"}};
   }

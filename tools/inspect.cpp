@@ -52,6 +52,7 @@ void warn_of_membership(DataDirectory& directory, const bitcask::Meta& meta) {
     const auto bytes = directory.read({bitcask::FileKind::ids, number}, 0, bitcask::kIdsFileBytes);
     if (bytes && bitcask::decode_ids(*bytes)) return;
   }
+  if (directory.failure()) return;
   complain("no file ids.* is intact: the other members will not recognise this directory");
 }
 
@@ -66,6 +67,7 @@ Exit run(const InspectArguments& arguments) {
   if (arguments.records) wanted = RecordsWanted::all;
   const SnapshotReport snapshot = judge_snapshot(manifest, *directory, wanted);
   warn_of_membership(*directory, recovery.meta());
+  if (directory->failure()) return refuse(*directory->failure());
   Output out;
   out.line(arguments.json ? inspect_as_json(recovery, judgement, snapshot)
                           : inspect_as_text(recovery, judgement, snapshot));

@@ -48,7 +48,8 @@ u32 number_in(std::string_view info, std::string_view name) {
 
 Standing standing_in(std::string_view info) {
   const auto has = [&](std::string_view line) { return info.find(line) != info.npos; };
-  if (!has("\nraft_state:running")) return has("refusing") ? Standing::refusing : Standing::booting;
+  const bool runs = has("\nraft_state:running") || has("\nraft_state:cut_off");
+  if (!runs) return has("refusing") ? Standing::refusing : Standing::booting;
   if (has("\nraft_role:leader")) return Standing::leader;
   if (has("\nraft_role:candidate")) return Standing::candidate;
   if (has("\nraft_role:pre_candidate")) return Standing::pre_candidate;

@@ -118,7 +118,7 @@ Exit serve(const ServeOptions& options) {
   if (std::filesystem::exists(place) && !std::filesystem::is_directory(place)) {
     return refuse(fmt::format("{} is not a directory", config.data_dir));
   }
-  if (!config.options.bootstrap && !std::filesystem::exists(config.data_dir)) {
+  if (!config.options.bootstrap && place.type() == std::filesystem::file_type::not_found) {
     complain(fmt::format("there is no directory {}; a new node is started with --bootstrap, once",
                          config.data_dir));
     return Exit::usage;
@@ -126,14 +126,9 @@ Exit serve(const ServeOptions& options) {
   real::start_log(config.log_level, config.options.self);
   std::unique_ptr<JournalFile> journal;
   if (!config.journal.empty()) {
-    auto made = JournalFile::create(config.journal, config.journal_bytes, config.options);
-    if (!made) {
-      complain(made.error().text);
-      return made.error().lasting ? Exit::usage : Exit::environment;
-    }
-    journal = std::move(*made);
+    journal = std::make_unique<JournalFile>(config.journal, config.journal_bytes, config.options);
   }
-  auto server = real::Server::start(std::move(config), journal.get());
+  auto server = real::Server::start(std::move(config), std::move(journal));
   if (!server) {
     complain(server.error().text);
     return server.error().lasting ? Exit::usage : Exit::environment;

@@ -16,8 +16,7 @@ using testing::Scratch;
 class Recorded {
  public:
   Recorded() {
-    const auto first = static_cast<u16>(20'000 + ::getpid() % 500 * 20);
-    const auto ports = free_ports(first, 2);
+    const auto ports = free_ports(first_port(), 2);
     REQUIRE(ports);
     port_ = ports->front();
     std::ofstream{config()} << "cluster_id: 7\nnode_id: 1\npeers:\n"
@@ -58,6 +57,7 @@ class Recorded {
     return end ? end->exit_code : -1;
   }
   [[nodiscard]] std::string journal() const { return directory_.path() + "/journal"; }
+  [[nodiscard]] std::string log() const { return testing::read_whole(directory_.path() + "/log"); }
 
  private:
   [[nodiscard]] std::string config() const { return directory_.path() + "/node.yml"; }
@@ -126,6 +126,32 @@ TEST_CASE("a start keeps the journals of earlier ones, and every other file") {
   server.start(false);
   CHECK(server.ended_with() == 1);
   CHECK(testing::read_whole(server.journal()) == "precious");
+}
+
+TEST_CASE("a journal that is truncated begins anew, and the node goes on") {
+  Recorded server;
+  server.set(300, 4000);
+  const std::string old = testing::read_whole(server.journal() + ".old");
+  std::filesystem::resize_file(server.journal(), 0);
+  server.set(3, 20);
+  server.kill();
+  CHECK(server.log().contains("/journal was truncated: it begins anew"));
+  CHECK((testing::read_whole(server.journal() + ".old") == old));
+  const Scratch scratch;
+  CHECK(testing::snowflk(scratch, "sim replay " + server.journal()).exit == 0);
+  CHECK(testing::read_whole(server.journal()).contains("key:2"));
+}
+
+TEST_CASE("a start takes a journal that has lost its contents") {
+  Recorded server;
+  server.set(1, 20);
+  for (const u64 zeros : {0U, 100'000U}) {
+    server.kill();
+    std::filesystem::resize_file(server.journal(), 0);
+    std::filesystem::resize_file(server.journal(), zeros);
+    server.start(false);
+    server.set(1, 20);
+  }
 }
 
 TEST_CASE("a damaged journal is read up to the damage, or refused") {

@@ -169,13 +169,24 @@ TEST_CASE("the directory of another cluster is refused before the node says that
   CHECK(contents(bench.log).find("serves clients") == std::string::npos);
 }
 
-TEST_CASE("a directory or a port that is in use gives exit code 2") {
+TEST_CASE("a directory, a port or a journal that is in use gives exit code 2") {
   Bench bench;
-  auto first = bench.start_with("--bootstrap");
+  const std::string journal = bench.directory.path() + "/journal";
+  auto recorded = bench.words();
+  recorded.insert(recorded.end(), {"--bootstrap", "--journal", journal, "--journal-size", "1MiB"});
+  auto first = bench.start(recorded);
   REQUIRE(bench.serves());
-  auto second = bench.start_with("--bootstrap");
+  auto second = bench.start(recorded);
+  Bench other;
+  auto elsewhere = other.words();
+  elsewhere.insert(elsewhere.end(), {"--bootstrap", "--journal", journal});
+  auto same_journal = other.start(elsewhere);
   CHECK(end_of(second) == "with exit code 2");
   CHECK(contents(bench.log).find("another server uses the directory") != std::string::npos);
+  CHECK(end_of(same_journal) == "with exit code 2");
+  CHECK(contents(other.log).contains("another server writes the journal"));
+  CHECK(std::filesystem::exists(journal));
+  CHECK(!std::filesystem::exists(journal + ".1"));
   auto words = bench.words();
   words.back() += "2";
   words.emplace_back("--bootstrap");

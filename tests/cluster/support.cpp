@@ -26,12 +26,10 @@ LocalCluster made(const std::string& directory, std::vector<std::string> extra_l
     };
     if (std::ranges::none_of(extra_lines, has_its_key)) extra_lines.emplace_back(usual);
   }
-  // Below the ports that the kernel gives to connections, and apart from other runs.
-  const auto first = static_cast<u16>(20'000 + ::getpid() % 500 * 20);
   auto cluster = LocalCluster::make({.program = program(program_name),
                                      .directory = directory,
                                      .nodes = 3,
-                                     .first_port = first,
+                                     .first_port = first_port(),
                                      .extra_lines = std::move(extra_lines)});
   REQUIRE(cluster);
   return std::move(*cluster);
@@ -106,6 +104,8 @@ std::string get(LocalNode& node, std::string_view key) {
 }  // namespace
 
 std::string program(const std::string& name) { return SNOWFLK_BINARY_DIR "/bin/" + name; }
+
+u16 first_port() { return static_cast<u16>(20'000 + ::getpid() % 500 * 20); }
 
 TemporaryDirectory::TemporaryDirectory() {
   path_ = (std::filesystem::temp_directory_path() / "snowflk-cluster-XXXXXX").string();

@@ -17,6 +17,10 @@ namespace snowflk::real::test {
 /// The path of a program that was built.
 std::string program(const std::string& name = "snowflk");
 
+/// Where to look for free ports: below those that the kernel gives to connections, and apart from
+/// other runs.
+u16 first_port();
+
 /// Waits until enough() is true, for at most `patience`. Returns the last enough().
 template <class Enough>
 bool wait_until(Duration patience, Enough&& enough);

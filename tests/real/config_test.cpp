@@ -198,6 +198,15 @@ TEST_CASE("the text that is shown for a key sets it to the same value") {
   CHECK(show(config, key("peers")) == "1=127.0.0.1:7001,2=127.0.0.1:7002,3=[::1]:7003");
 }
 
+TEST_CASE("a switch is on or off") {
+  Config config;
+  REQUIRE(read_yaml(config, "cut_signals: off\n", "node.yml"));
+  CHECK(!config.cut_signals);
+  REQUIRE(set(config, key("cut_signals"), "true"));
+  CHECK(config.cut_signals);
+  CHECK(set(config, key("cut_signals"), "2").error().text == "expected on or off, found '2'");
+}
+
 TEST_CASE("a key has a flag and an environment variable") {
   CHECK(flag_of(key("node_id")) == "--node-id");
   CHECK(variable_of(key("node_id")) == "SNOWFLK_NODE_ID");

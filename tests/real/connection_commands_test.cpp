@@ -104,6 +104,18 @@ TEST_CASE("an invalid HELLO changes nothing") {
   CHECK(desk.session().name.empty());
 }
 
+TEST_CASE("PING is refused by a node that refuses all commands") {
+  Desk desk;
+  const std::string uncounted = "-CLUSTERDOWN this node does not count: see INFO raft\r\n";
+  desk.node.admitted = false;
+  CHECK(desk.raw("PING") == uncounted);
+  desk.node.admitted = true;
+  desk.node.running = false;
+  CHECK(desk.raw("PING hi") == uncounted);
+  desk.node.refusing_reason = "a file is damaged";
+  CHECK(desk.raw("PING") == "-MISCONF a file is damaged\r\n");
+}
+
 TEST_CASE("PING, ECHO, SELECT, AUTH and QUIT answer as Redis does") {
   Desk desk;
   CHECK(desk.raw("ping") == "+PONG\r\n");

@@ -169,6 +169,24 @@ TEST_CASE("what was synced survives the end of the process") {
   CHECK(content_of(store) == Content{{"kept", "1"}});
 }
 
+TEST_CASE("an embedded store whose directory was removed syncs nothing") {
+  const Scratch scratch;
+  const std::string path = scratch.path() + "/store";
+  Bitcask store{path};
+  store.put("a", "1");
+  store.merge();
+  std::filesystem::remove_all(path);
+  store.put("b", "2");
+  std::string error;
+  try {
+    store.sync();
+  } catch (const BitcaskError& thrown) {
+    error = thrown.what();
+  }
+  CHECK(error.contains(path + "/"));
+  CHECK(error.ends_with(": No such file or directory"));
+}
+
 TEST_CASE("an embedded store says what is wrong") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";

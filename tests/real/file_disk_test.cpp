@@ -42,7 +42,8 @@ struct Place {
 
 struct Harness {
   Place place;
-  std::unique_ptr<FileDisk> disk = std::move(*FileDisk::start(*Directory::open(place.path, false)));
+  Directory directory = *Directory::open(place.path, false);
+  std::unique_ptr<FileDisk> disk = *FileDisk::start(directory, FileDisk::kOpenMin);
   u64 issued[bitcask::kLaneCount] = {};
   u64 read = 0;
 
@@ -72,8 +73,8 @@ struct Harness {
       for (const auto& result : results) {
         const auto* done = std::get_if<node::DiskDone>(&result);
         if (done != nullptr && done->lane == lane && done->up_to == up_to) return true;
-        const auto* refused = std::get_if<node::DiskRefused>(&result);
-        if (refused != nullptr && refused->sequence == up_to) return true;
+        const auto* failed = std::get_if<FailedOperation>(&result);
+        if (failed != nullptr && failed->refused.sequence == up_to) return true;
       }
       return false;
     });
@@ -101,8 +102,8 @@ TEST_CASE("what is written, synced and read back is the same") {
   CHECK(read.id == bitcask::DiskReadId{1});
   REQUIRE(read.bytes);
   CHECK(as_text(*read.bytes) == text);
-  CHECK(disk.disk->directory().files()->size() == 1);
-  CHECK(disk.disk->directory().files()->front().size == 65536);
+  CHECK(disk.directory.files()->size() == 1);
+  CHECK(disk.directory.files()->front().size == 65536);
 }
 
 TEST_CASE("a new file reads as zeros, even if it replaces another one") {
@@ -129,7 +130,9 @@ TEST_CASE("a read past the end of a file returns the bytes before the end") {
 TEST_CASE("a read of a missing file is an error, not an empty result") {
   Harness disk;
   disk.submit_read(kSegment, 0, 10);
-  CHECK(disk.collect_read().bytes.error() == DiskError::io);
+  CHECK(disk.collect_read().bytes.error().text == "cannot read " +
+                                                      path_of(disk.place.path, kSegment) +
+                                                      " at byte 0: No such file or directory");
 }
 
 TEST_CASE("after a rename, reads see the file that has the name now") {
@@ -147,7 +150,7 @@ TEST_CASE("after a rename, reads see the file that has the name now") {
   disk.submit_read(kManifest, 0, 3);
   CHECK(as_text(*disk.collect_read().bytes) == "new");
   disk.collect_done(disk.submit(bitcask::Unlink{.file = kManifest}));
-  CHECK(disk.disk->directory().files()->empty());
+  CHECK(disk.directory.files()->empty());
 }
 
 TEST_CASE("the operations of both lanes are done, each lane in its order") {
@@ -183,11 +186,13 @@ TEST_CASE("a write to a full disk is refused with no_space, and later operations
   const auto results = disk.collect_done(disk.submit(bitcask::SyncDirectory{}));
   bool seen = false;
   for (const auto& result : results) {
-    const auto* refused = std::get_if<node::DiskRefused>(&result);
-    if (refused == nullptr) continue;
+    const auto* failed = std::get_if<FailedOperation>(&result);
+    if (failed == nullptr) continue;
     seen = true;
-    CHECK(refused->sequence == refused_at);
-    CHECK(refused->error == DiskError::no_space);
+    CHECK(failed->refused.sequence == refused_at);
+    CHECK(failed->refused.error == DiskError::no_space);
+    CHECK(failed->failure.text ==
+          "cannot write 3 bytes to " + name + " at byte 0: No space left on device");
   }
   CHECK(seen);
 }
@@ -198,17 +203,64 @@ TEST_CASE("a file that cannot be created in full size leaves nothing behind") {
   const auto results =
       disk.collect_done(disk.submit(bitcask::Create{.file = kSegment, .size = too_large}));
   REQUIRE(results.size() == 1);
-  CHECK(std::holds_alternative<node::DiskRefused>(results[0]));
-  CHECK(disk.disk->last_refused() ==
-        "make " + bitcask::file_name(kSegment) + " of 1152921504606846976 bytes");
-  CHECK(disk.disk->directory().files()->empty());
+  CHECK(std::get<FailedOperation>(results[0])
+            .failure.text.starts_with("cannot make " + path_of(disk.place.path, kSegment) +
+                                      " of 1152921504606846976 bytes: "));
+  CHECK(disk.directory.files()->empty());
 }
 
 TEST_CASE("a sync of a file that is gone is refused as an I/O error") {
   Harness disk;
+  SECTION("it was never there") {}
+  SECTION("it was removed while it was open") {
+    disk.collect_done(disk.submit(bitcask::Create{.file = kSegment, .size = 4096}));
+    std::filesystem::remove(path_of(disk.place.path, kSegment));
+  }
   const auto results = disk.collect_done(disk.submit(bitcask::Sync{.file = kSegment}));
   REQUIRE(results.size() == 1);
-  CHECK(std::get<node::DiskRefused>(results[0]).error == DiskError::io);
+  CHECK(std::get<FailedOperation>(results[0]).refused.error == DiskError::io);
+}
+
+TEST_CASE("few files stay open, however many are made and read") {
+  Harness disk;
+  const auto open_files = [] {
+    return std::distance(std::filesystem::directory_iterator{"/proc/self/fd"}, {});
+  };
+  const auto most = open_files() + std::ptrdiff_t{FileDisk::kOpenMin};
+  constexpr u64 kFiles = 100;
+  for (u64 number = 1; number <= kFiles; ++number) {
+    disk.submit(bitcask::Create{.file = {FileKind::segment, number}, .size = number});
+  }
+  disk.collect_done(kFiles);
+  CHECK(open_files() <= most);
+  // The page cache does not have so many bytes, so all reads wait for the thread.
+  for (u64 number = 1; number <= kFiles; ++number) {
+    disk.submit_read({FileKind::segment, number}, 0, 4096);
+  }
+  CHECK(open_files() <= most);
+  for (const auto& result : disk.collect_until([](auto& got) { return got.size() == kFiles; })) {
+    const auto& read = std::get<ReadResult>(result);
+    CHECK(read.bytes.value().size() == read.file.number);
+  }
+}
+
+TEST_CASE("a file that waits for its sync stays open") {
+  const Place place;
+  const auto directory = Directory::open(place.path, false);
+  FileTable files{*directory, 2};
+  REQUIRE(!files.perform(bitcask::Create{.file = kManifest, .size = 0}));
+  REQUIRE(!files.perform(bitcask::Write{.file = kManifest, .offset = 0, .bytes = as_bytes("a")}));
+  const std::weak_ptr<Fd> written = files.open(kManifest);
+  const auto make_others = [&] {
+    for (u64 number = 1; number <= 2; ++number) {
+      REQUIRE(!files.perform(bitcask::Create{.file = {FileKind::segment, number}, .size = 0}));
+    }
+  };
+  make_others();
+  CHECK(!written.expired());
+  REQUIRE(!files.perform(bitcask::Sync{.file = kManifest}));
+  make_others();
+  CHECK(written.expired());
 }
 
 TEST_CASE("two servers never share a directory") {
