@@ -30,6 +30,9 @@ Level level_of(const node::NodeEvent& event) {
                                [](const node::Repaired&) { return Level::warn; },
                                [](const node::SnapshotDamaged&) { return Level::error; },
                                [](const node::RoomChanged&) { return Level::warn; },
+                               [](const node::InstallGivenUp&) { return Level::warn; },
+                               [](const node::MemberLacksRoom&) { return Level::warn; },
+                               [](const node::DataDropped&) { return Level::warn; },
                                [](const node::SnapshotReceived&) { return Level::info; }},
                     event);
 }

@@ -111,9 +111,11 @@ void stats_section(const ServerView& server, std::string& text) {
 std::string follower_line(const ServerView& server, const FollowerStatus& follower) {
   const Address address = clients_reach(server.config, follower.id);
   const i64 silent = (server.now.monotonic - follower.last_heard).value / 1'000'000'000;
+  const i64 behind =
+      (server.now.wall.value - follower.lacks_since.value_or(server.now.wall).value) / 1'000;
   return "ip=" + address.host + ",port=" + std::to_string(address.port) +
          ",state=online,offset=" + std::to_string(follower.match.value) +
-         ",lag=" + std::to_string(silent);
+         ",lag=" + std::to_string(std::max(silent, behind));
 }
 
 void replication_section(const ServerView& server, std::string& text) {

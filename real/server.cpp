@@ -278,13 +278,7 @@ FilesStatus Server::files() const {
                     .merged = manifest.merged.size(),
                     .hints = manifest.hints.size(),
                     .compacting = node_.is_compacting()};
-  for (const auto& segment : manifest.segments) {
-    if (segment.doomed) continue;
-    files.segments += 1;
-    files.bytes += segment.bytes;
-  }
-  for (const auto& file : manifest.merged) files.bytes += file.bytes;
-  for (const auto& file : manifest.hints) files.bytes += file.bytes;
+  for (const auto& segment : manifest.segments) files.segments += segment.doomed ? 0U : 1U;
   return files;
 }
 
@@ -307,8 +301,9 @@ NodeStatus Server::status() const {
   status.frames_passed_over = links_->frames_passed_over();
   for (const auto& member : config_.peers) status.peers_up += links_->is_up(member.id) ? 1U : 0U;
   const raft::Raft* raft = node_.raft();
+  if (raft != nullptr) status.files = files();
+  status.files.bytes = node_.file_bytes();
   if (raft == nullptr) return status;
-  status.files = files();
   status.role = raft->role();
   status.term = raft->hard_state().current_term;
   status.voted_for = raft->hard_state().voted_for;
@@ -325,8 +320,10 @@ NodeStatus Server::status() const {
   for (const auto& member : config_.peers) {
     if (!links_->is_up(member.id)) continue;
     const auto& progress = raft->progress(member.id);
-    status.followers.push_back(
-        {.id = member.id, .match = progress.match_index, .last_heard = progress.last_contact});
+    status.followers.push_back({.id = member.id,
+                                .match = progress.match_index,
+                                .last_heard = progress.last_contact,
+                                .lacks_since = node_.laggards().of(member.id).lacks_since});
   }
   return status;
 }

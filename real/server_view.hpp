@@ -1,6 +1,7 @@
 // The state of the server that INFO, ROLE, CONFIG GET and CLIENT LIST show.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,7 @@ struct FollowerStatus {
   NodeId id;
   LogIndex match;  // its log is known to equal the leader's up to here
   Instant last_heard;
+  std::optional<WallTime> lacks_since{};  // the stamp of the first committed entry that it lacks
 };
 
 /// What the node's directory holds.
@@ -26,7 +28,7 @@ struct FilesStatus {
   u64 segments = 0;
   u64 merged = 0;
   u64 hints = 0;
-  u64 bytes = 0;
+  u64 bytes = 0;            // of all files, listed or not
   bool compacting = false;  // a snapshot or a merge is under way
 };
 

@@ -31,6 +31,7 @@ constexpr bool can_be_lifted(HarmKind kind) {
     case HarmKind::turned_bit:
     case HarmKind::garbage:
     case HarmKind::lost_file:
+    case HarmKind::dropped:
     case HarmKind::wiped: return false;
     case HarmKind::bad_sector:
     case HarmKind::stale_read:

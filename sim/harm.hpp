@@ -17,7 +17,8 @@ enum class HarmKind : u8 {
   misdirected_read,
   misdirected_write,
   lost_file,
-  wiped,  // all files
+  wiped,    // all files
+  dropped,  // by the node itself, for room; the check drop_leaves_majority judges that
 };
 constexpr std::string_view phrase_of(HarmKind kind) {
   switch (kind) {
@@ -30,6 +31,7 @@ constexpr std::string_view phrase_of(HarmKind kind) {
     case HarmKind::misdirected_write: return "was hit by a misdirected write";
     case HarmKind::lost_file: return "the file is lost";
     case HarmKind::wiped: return "all files are gone";
+    case HarmKind::dropped: return "the node has dropped its data for room";
   }
   return "";
 }

@@ -31,7 +31,7 @@ std::optional<std::string> invalid_network(const NetworkOptions& network) {
 }
 
 std::optional<std::string> invalid_disk(const DiskOptions& disk) {
-  for (const Duration mean : {disk.write_mean, disk.sync_mean, disk.read_mean}) {
+  for (const Duration mean : {disk.write_mean, disk.sync_mean, disk.read_mean, disk.weak_delay}) {
     if (mean < Duration{0}) return "a mean time of the disk is negative";
     if (mean > seconds(10)) return "a mean time of the disk is more than 10 seconds";
   }
@@ -157,6 +157,7 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   if (options.faults.left_out_max * 2 >= options.nodes && options.faults.left_out_max > 0) {
     return "so many nodes would be left out that no majority is left";
   }
+  if (options.disk.weak_nodes > options.nodes) return "weak_nodes is more than nodes";
   if (auto why = invalid_network(options.network)) return why;
   if (auto why = invalid_disk(options.disk)) return why;
   if (auto why = invalid_faults(options.faults)) return why;
@@ -170,6 +171,14 @@ i64 first_version(const WorldOptions& options) {
   i64 first = 0;
   for (const i64 version : options.versions) first = std::min(first, version);
   return first;
+}
+
+DiskOptions disk_options(const WorldOptions& options, NodeId self) {
+  DiskOptions disk = options.disk;
+  if (self.value + disk.weak_nodes <= options.nodes) return disk;
+  if (disk.weak_capacity_bytes != 0) disk.capacity_bytes = disk.weak_capacity_bytes;
+  disk.write_mean = disk.write_mean + disk.weak_delay;
+  return disk;
 }
 
 node::Options node_options(const WorldOptions& options, NodeId self) {

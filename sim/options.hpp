@@ -89,6 +89,10 @@ struct DiskOptions {
   u64 capacity_bytes = 0;
   u32 garbage_ppm = 0;     // only beyond the bounds of what a cluster must recover from
   u32 lying_sync_ppm = 0;  // no swarm draws it
+  // Since generator version 9.
+  u32 weak_nodes = 0;
+  u64 weak_capacity_bytes = 0;
+  Duration weak_delay{};
   // For recorded schedules; not a field. At a crash, the first operation that waits on a held lane
   // counts as in execution.
   bool waiting_is_under_way = false;
@@ -110,7 +114,13 @@ struct DiskOptions {
         Field{"garbage_ppm", &DiskOptions::garbage_ppm,
               "Share of unsynced sectors that a power cut leaves as garbage"},
         Field{"lying_sync_ppm", &DiskOptions::lying_sync_ppm,
-              "Share of syncs that report success and make nothing durable"}};
+              "Share of syncs that report success and make nothing durable"},
+        Field{"weak_nodes", &DiskOptions::weak_nodes,
+              "How many nodes, the last ones, have a weak disk until the healing"},
+        Field{"weak_capacity_bytes", &DiskOptions::weak_capacity_bytes,
+              "Space for all files on a weak disk; 0: as on the others"},
+        Field{"weak_delay_ns", &DiskOptions::weak_delay,
+              "What a weak disk adds to the mean time of a write"}};
   }
 };
 
@@ -288,6 +298,9 @@ inline constexpr u64 kClusterIdOfWorlds = 0x736e6f77666c6bULL;
 
 /// The options of node `self` in such a world. REQUIRES: 1 <= self <= nodes.
 node::Options node_options(const WorldOptions& options, NodeId self);
+
+/// The options of its disk, until the healing.
+DiskOptions disk_options(const WorldOptions& options, NodeId self);
 
 /// The version that the cluster uses at first: that of its oldest node, and at most 0.
 i64 first_version(const WorldOptions& options);

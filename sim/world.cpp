@@ -27,7 +27,7 @@ World::World(const WorldOptions& options)
     seats_.push_back(Seat{.id = NodeId{id},
                           .node = node::Node{node_options(options, NodeId{id})},
                           .clock = Clock{origin, drift, wall},
-                          .disk = Disk{options.seed, NodeId{id}, options.disk},
+                          .disk = Disk{options.seed, NodeId{id}, disk_options(options, NodeId{id})},
                           .entropy = stream_of(options.seed, id, Stream::entropy),
                           .awake_since = {},
                           .deadline_cause = {},

@@ -103,6 +103,7 @@ inline constexpr std::string_view kSegmentSize = "segment-has-another-size";
 inline constexpr std::string_view kSegmentHeader = "segment-header-lost";
 inline constexpr std::string_view kUnlisted = "unlisted-segment-holds-bytes";
 inline constexpr std::string_view kManifest = "manifest-lost";
+inline constexpr std::string_view kDropped = "dropped-for-room";  // data_drop.hpp
 inline constexpr std::string_view kSequence = "batch-out-of-sequence";
 inline constexpr std::string_view kChain = "chain-broken";
 inline constexpr std::string_view kKeptMissing = "kept-batch-missing";

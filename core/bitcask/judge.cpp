@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
+#include "core/bitcask/data_drop.hpp"
 
 namespace snowflk::bitcask {
 namespace {
@@ -258,7 +259,15 @@ class Judge {
 
 }  // namespace
 
+Rot dropped_data() {
+  return {.file = kDroppedManifest,
+          .offset = 0,
+          .rule = rules::kDropped,
+          .what = "the node has dropped its data to make room for the leader's snapshot"};
+}
+
 std::string sentence(const Rot& rot) {
+  if (rot.rule == rules::kDropped) return rot.what + " (rule " + std::string(rot.rule) + ")";
   return file_name(rot.file) + " at offset " + std::to_string(rot.offset) + ": " + rot.what +
          " (rule " + std::string(rot.rule) + ")";
 }

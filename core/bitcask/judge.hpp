@@ -31,6 +31,8 @@ struct Rot {
   u32 bytes = 0;     // of a record that was read back; else 0
   SNOWFLK_STATE(file, offset, rule, what, bytes);
 };
+/// What stands for the damage of a directory whose data were dropped (data_drop.hpp).
+Rot dropped_data();
 /// Describes `rot` in one sentence.
 std::string sentence(const Rot& rot);
 

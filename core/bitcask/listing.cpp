@@ -2,7 +2,20 @@
 
 #include <algorithm>
 
+#include "core/bitcask/reserve.hpp"
+
 namespace snowflk::bitcask {
+
+void Listing::open(std::span<const FoundFile> files) {
+  files_.clear();
+  bytes_ = 0;
+  for (const FoundFile& found : files) add(found);
+}
+
+void Listing::add(const FoundFile& found) {
+  files_.push_back(found);
+  if (found.file != Reserve::kProbe) bytes_ += found.size;
+}
 
 void Listing::issued(const DiskOp& op) {
   if (op.lane != Lane::background) return;
@@ -20,6 +33,7 @@ u64 Listing::remove(FileId file) {
   if (found == files_.end()) return 0;
   const u64 size = found->size;
   files_.erase(found);
+  if (file != Reserve::kProbe) bytes_ -= size;
   return size;
 }
 
@@ -32,7 +46,7 @@ void Listing::on_done(Lane lane, u64 up_to) {
     const u64 size = change.removed ? remove(*change.removed) : change.size;
     if (!change.added) continue;
     remove(*change.added);
-    files_.push_back({.file = *change.added, .size = size});
+    add({.file = *change.added, .size = size});
   }
 }
 

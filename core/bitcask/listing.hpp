@@ -16,7 +16,7 @@ namespace snowflk::bitcask {
 /// A copyable value.
 class Listing {
  public:
-  void open(std::span<const FoundFile> files) { files_.assign(files.begin(), files.end()); }
+  void open(std::span<const FoundFile> files);
   /// To be called for each operation, in order.
   void issued(const DiskOp& op);
   void on_done(Lane lane, u64 up_to);
@@ -27,6 +27,8 @@ class Listing {
     return ended_[0] == disk.issued(Lane::log) && ended_[1] == disk.issued(Lane::background);
   }
   [[nodiscard]] std::span<const FoundFile> files() const { return files_; }
+  /// Of all files but the probe of the reserve, which is there only for a moment.
+  [[nodiscard]] u64 bytes() const { return bytes_; }
 
  private:
   /// Only the background lane changes names.
@@ -37,13 +39,15 @@ class Listing {
     u64 size = 0;  // of a new file; a renamed one keeps its own
     SNOWFLK_STATE(sequence, removed, added, size);
   };
+  void add(const FoundFile& found);
   /// Returns the size that the file had.
   u64 remove(FileId file);
 
   std::vector<FoundFile> files_;
+  u64 bytes_ = 0;
   Ring<Change> changes_;  // under way
   std::array<u64, kLaneCount> ended_{};
-  SNOWFLK_STATE(files_, changes_, ended_);
+  SNOWFLK_STATE(files_, bytes_, changes_, ended_);
 };
 
 }  // namespace snowflk::bitcask

@@ -6,6 +6,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/maybe.hpp"
+#include "core/bitcask/data_drop.hpp"
 
 namespace snowflk::bitcask {
 namespace {
@@ -57,6 +58,7 @@ void Recovery::refuse(const Rot& rot, Output out) {
   step_ = RecoveryStep::refused;
   reason_ = sentence(rot);
   rot_ = rot;
+  if (rot.rule == rules::kDropped) return;
   out.events.emplace_back(RotFound{.segment = rot.file.number, .offset = rot.offset});
 }
 
@@ -213,6 +215,7 @@ void Recovery::begin_blank(Output out) {
 void Recovery::read_manifest(Output out) {
   const FileId file{FileKind::manifest, meta_.manifest};
   const auto size = size_of(file);
+  if (!size && found(kDroppedManifest)) return refuse(dropped_data(), out);
   if (!size) return refuse(file, rules::kManifest, "the metadata names it, but it is missing", out);
   if (*size > kManifestBytesMax) {
     return refuse(file, rules::kManifest, "it is longer than a manifest can be", out);

@@ -11,6 +11,7 @@ namespace {
 constexpr u64 kReserveBytesMin = 4 * kSegmentBytesMin;
 constexpr u64 kReserveWantedMin = 16 * kSegmentBytesMin;
 constexpr Duration kProbePause = milliseconds(100);
+constexpr Duration kTightFor = seconds(1);
 
 }  // namespace
 
@@ -51,11 +52,23 @@ bool Reserve::release(Output out) {
   return true;
 }
 
-void Reserve::probe(Output out) {
-  const u64 room = released_ ? tried_ + tried_ / 4 : 4 * tried_;
-  waits_for_ = issue(Create{.file = kProbe, .size = room}, out);
+/// Returns the operation that is refused if there is less room.
+u64 Reserve::try_room(u64 bytes, Output out) {
+  const u64 created_by = issue(Create{.file = kProbe, .size = bytes}, out);
   issue(Unlink{.file = kProbe}, out);
+  return created_by;
+}
+
+void Reserve::probe(Output out) {
+  waits_for_ = try_room(released_ ? tried_ + tried_ / 4 : 4 * tried_, out);
   step_ = Step::probing;
+}
+
+void Reserve::look_ahead(Instant now, bool wanted, u64 used, Output out) {
+  if (look_.tight && now >= look_.until) look_ = {};
+  if (!wanted || look_.tight || released_ || bytes_ == 0 || !operations_.empty()) return;
+  if (look_.used != 0 && std::max(used, look_.used) - std::min(used, look_.used) < bytes_) return;
+  look_ = {.operation = try_room(4 * bytes_, out), .used = used, .until = now + kTightFor};
 }
 
 bool Reserve::go_on(Instant now, Output out) {
@@ -92,6 +105,7 @@ void Reserve::on_done(u64 up_to, Output out) {
 bool Reserve::on_refused(u64 sequence) {
   const bool tries = step_ == Step::probing || step_ == Step::taking;
   if (tries && sequence == waits_for_) step_ = Step::refused;
+  if (sequence == look_.operation) look_.tight = true;
   return std::erase(operations_, sequence) != 0;
 }
 

@@ -32,12 +32,26 @@ class Reserve {
   bool go_on(Instant now, Output out);
   [[nodiscard]] Instant deadline() const { return step_ == Step::waiting ? retry_at_ : kNever; }
 
+  /// Finds out early that the disk gets full. `wanted`: somebody needs to know. `used`: the bytes
+  /// of the directory. It looks again when they have changed by a reserve.
+  void look_ahead(Instant now, bool wanted, u64 used, Output out);
+  /// Whether such a look has found less room than four reserves, within the last second.
+  [[nodiscard]] bool is_tight() const { return look_.tight; }
+
   void on_done(u64 up_to, Output out);
   /// Whether that operation of the background lane was issued here. No such failure matters.
   bool on_refused(u64 sequence);
 
  private:
   enum class Step : u8 { idle, waiting, probing, taking, refused };
+  struct Look {
+    u64 operation = 0;
+    u64 used = 0;  // 0: there was no look
+    Instant until{};
+    bool tight = false;
+    SNOWFLK_STATE(operation, used, until, tight);
+  };
+  u64 try_room(u64 bytes, Output out);
   u64 issue(const DiskAction& action, Output out);
   void wait(Instant until);
   void probe(Output out);
@@ -51,8 +65,9 @@ class Reserve {
   u64 waits_for_ = 0;
   std::vector<u64> operations_;  // under way
   std::vector<FileId> stale_;    // other reserves
+  Look look_;
   SNOWFLK_STATE(step_, wanted_, bytes_, tried_, released_, retry_at_, waits_for_, operations_,
-                stale_);
+                stale_, look_);
 };
 
 }  // namespace snowflk::bitcask

@@ -161,20 +161,25 @@ void Rotation::on_meta_durable(const MetaWriter& meta, Output out) {
 // Removes files that no manifest lists, and doomed segments. If a crash undoes that, the next start
 // removes them.
 void Rotation::remove_files(Output out) {
-  removes_later_ = held_;
-  if (held_) return;
+  removes_later_ = false;
+  const auto stays = [&](FileId file) {
+    const bool held = std::ranges::binary_search(held_, file);
+    withholds_ = withholds_ || held;
+    return held;
+  };
   const auto unlink = [&](FileId file) {
     ignorable_.push_back(out.disk.issue(Lane::background, Unlink{.file = file}));
   };
   SNOWFLK_MAYBE(stale_.empty());
   const FileId current{FileKind::manifest, manifest_.generation};
   for (const FileId file : stale_) {
-    if (file != current) unlink(file);
+    if (file != current && !stays(file)) unlink(file);
   }
-  stale_.clear();
+  std::erase_if(stale_, [&](FileId file) { return !stays(file); });
   for (const ManifestSegment& row : manifest_.segments) {
     const auto known = std::ranges::find(removals_, row.segment, &Removal::segment);
-    if (!row.doomed || known != removals_.end()) continue;
+    if (!row.doomed || known != removals_.end() || stays({FileKind::segment, row.segment}))
+      continue;
     unlink({FileKind::segment, row.segment});
     removals_.push_back({.segment = row.segment});
   }
@@ -205,7 +210,7 @@ bool Rotation::on_refused(u64 sequence, DiskError error, Output out) {
 }
 
 void Rotation::flush(Instant now, Output out) {
-  if (removes_later_ && !held_ && step_ == RotationStep::idle) remove_files(out);
+  if (removes_later_ && can_edit()) remove_files(out);
   if (!lacks_space_) return;
   if (!retry_at_) retry_at_ = now + kRetry;
   if (now >= *retry_at_) create_next(out);

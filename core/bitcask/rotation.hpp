@@ -8,6 +8,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "core/base/assert.hpp"
@@ -103,8 +104,14 @@ class Rotation {
     add_stale(file);
     removes_later_ = true;
   }
-  /// While held, no file with records and no hint is removed.
-  void hold(bool held) { held_ = held; }
+  /// None of `files` is removed before the next call. They are ascending.
+  void hold(std::vector<FileId> files) {
+    removes_later_ = removes_later_ || withholds_;
+    withholds_ = false;
+    held_ = std::move(files);
+  }
+  /// Whether a file is there only because it is held.
+  [[nodiscard]] bool withholds() const { return withholds_; }
   /// Drops rows of doomed segments whose file is gone, as `gone(segment)` says.
   template <class Gone>
   void forget_doomed(Gone&& gone) {
@@ -147,14 +154,15 @@ class Rotation {
   std::vector<FileId> stale_;
   u64 headroom_ = 0;
   bool oversized_ = false;  // the new segment was created with the headroom
-  bool held_ = false;
+  std::vector<FileId> held_;
+  bool withholds_ = false;
   bool removes_later_ = false;     // files wait for their removal
   std::vector<Removal> removals_;  // of doomed segments that are still listed
   std::vector<u64> ignorable_;     // removals: it does not matter whether they succeed
   SNOWFLK_STATE(step_, manifest_, next_segment_, header_, making_, spare_, least_bytes_,
                 base_index_, missing_meta_, waits_for_, lacks_space_, retry_at_, header_bytes_,
-                manifest_bytes_, stale_, headroom_, oversized_, held_, removes_later_, removals_,
-                ignorable_);
+                manifest_bytes_, stale_, headroom_, oversized_, held_, withholds_, removes_later_,
+                removals_, ignorable_);
 };
 
 }  // namespace snowflk::bitcask

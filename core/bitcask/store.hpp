@@ -181,8 +181,14 @@ class Store {
   /// `file` was made, and no manifest will list it: it is removed soon.
   void discard(FileId file) { rotation_.discard(file); }
   /// Until release_files(), no file of the snapshot is removed, even if it counts no more.
-  void hold_files() { rotation_.hold(true); }
-  void release_files() { rotation_.hold(false); }
+  void hold_files();
+  void release_files() { rotation_.hold({}); }
+  /// Whether one of them counts no more.
+  [[nodiscard]] bool withholds_files() const { return rotation_.withholds(); }
+  /// The bytes of the last `count` sealed segments. REQUIRES: count <= sealed_segments().
+  [[nodiscard]] u64 bytes_of_sealed(std::size_t count) const;
+  /// The bytes of the listed files, without the segments that are still written. Also of a survey.
+  [[nodiscard]] u64 stored_bytes() const;
   /// Whether no other change of the manifest is under way.
   [[nodiscard]] bool can_edit() const { return edited_ == 0 && rotation_.can_edit(); }
   /// How many segments a snapshot up to `covered` would let leave the log, if so many sealed ones
@@ -268,6 +274,8 @@ class Store {
   /// The bytes at `location` were durable and are damaged: the store writes no more and refuses.
   void refuse_rotten(const RecordLocation& location, Output out);
   void refuse_rotten(FileId file, u64 offset, Output out);
+  /// The same for a directory whose data are about to be dropped (data_drop.hpp).
+  void refuse_dropped();
 
   void check_invariants() const;
 

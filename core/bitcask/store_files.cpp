@@ -1,5 +1,6 @@
 // The store's snapshots: which files count, and where the log begins.
 #include <algorithm>
+#include <utility>
 
 #include "core/base/assert.hpp"
 #include "core/bitcask/store.hpp"
@@ -93,6 +94,37 @@ void Store::install(const SnapshotEdit& snapshot, Output out) {
   edited_ = rotation_.manifest().generation;
   installing_ = true;
   witness_at_.reset();
+}
+
+void Store::hold_files() {
+  std::vector<FileId> files;
+  for (const ManifestSegment& row : counted_.segments) {
+    if (!row.doomed) files.push_back({FileKind::segment, row.segment});
+  }
+  for (const ManifestFile& file : counted_.merged) files.push_back({FileKind::merged, file.number});
+  for (const ManifestFile& hint : counted_.hints) files.push_back({FileKind::hint, hint.number});
+  std::ranges::sort(files);
+  rotation_.hold(std::move(files));
+}
+
+u64 Store::bytes_of_sealed(std::size_t count) const {
+  u64 bytes = 0;
+  const auto& rows = manifest().segments;
+  for (const SegmentStart& start : std::span{starts_}.last(count + 1).first(count)) {
+    const auto row = std::ranges::lower_bound(rows, start.segment, {}, &ManifestSegment::segment);
+    if (row != rows.end()) bytes += row->bytes;
+  }
+  return bytes;
+}
+
+u64 Store::stored_bytes() const {
+  u64 bytes = 0;
+  for (const ManifestSegment& row : manifest().segments) {
+    if (!row.doomed && (survey_ || row.segment < writer_.segment().segment)) bytes += row.bytes;
+  }
+  for (const ManifestFile& file : manifest().merged) bytes += file.bytes;
+  for (const ManifestFile& hint : manifest().hints) bytes += hint.bytes;
+  return bytes;
 }
 
 bool Store::at_rest() const {

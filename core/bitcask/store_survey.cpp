@@ -46,6 +46,7 @@ Manifest manifest_of_all(const Recovery& recovery, const std::vector<NodeId>& me
     if (file.number == 0 || file.number >= kMergedBit) continue;
     if (file.kind == FileKind::segment) {
       all.segments.push_back({.segment = file.number, .incarnation = meta.incarnation});
+      all.segments.back().bytes = size;
     }
     if (file.kind == FileKind::merged) all.merged.push_back({file.number, size});
     if (file.kind == FileKind::hint) all.hints.push_back({file.number, size});
@@ -54,6 +55,13 @@ Manifest manifest_of_all(const Recovery& recovery, const std::vector<NodeId>& me
 }
 
 }  // namespace
+
+void Store::refuse_dropped() {
+  state_ = StoreState::refusing;
+  survey_.reset();
+  rot_ = dropped_data();
+  reason_ = sentence(*rot_);
+}
 
 void Store::begin_survey(std::span<const FoundFile> files, Output out) {
   SNOWFLK_ASSERT(state_ == StoreState::refusing);

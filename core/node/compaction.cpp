@@ -16,8 +16,6 @@ constexpr u64 kEntriesMax = 1ULL << 18;
 constexpr std::size_t kSegmentsForFollowers = 1;
 /// The same while peers may ask for repairs. Each start seals a segment.
 constexpr std::size_t kSegmentsForRepairs = 3;
-/// A follower that lacks more than so many sealed segments gets a snapshot.
-constexpr std::size_t kSegmentsForOne = 8;
 /// Keys that have changed since the last snapshot: what is noted of them takes memory.
 constexpr u64 kChangesMax = 1ULL << 20;
 
@@ -89,16 +87,7 @@ Snapshots::Kept Node::kept_of_log(Instant now) const {
   if (now < expects_repairs_until_ && !is_full() && told_ == Told::nothing) {
     kept.segments = kSegmentsForRepairs;
   }
-  if (snapshot_sender_.active()) kept.after = std::min(kept.after, snapshot_sender_.index());
-  const bool is_long = store_.sealed_segments() > kSegmentsForOne + helped_segments_;
-  if (raft_->role() != raft::Role::leader || is_long) return kept;
-  for (const NodeId voter : options_.voters) {
-    const raft::Progress& progress = raft_->progress(voter);
-    const bool answers = now - progress.last_contact < options_.election_timeout_max * 2;
-    if (answers && progress.state != raft::ProgressState::snapshot) {
-      kept.after = std::min(kept.after, progress.match_index);
-    }
-  }
+  kept.after = kept_for_followers(now);
   return kept;
 }
 
@@ -113,11 +102,7 @@ void Node::compact(const Now& now, Effects& effects) {
   const bitcask::Output out = store_output();
   machine::Records& records = applier_.replica().records();
   if (expects_repairs_until_ == kNever && !raft_->leader().nobody()) expect_repairs(now.monotonic);
-  // The log grows during an install. Without it, the follower would need one snapshot after
-  // another.
-  if (snapshot_sender_.active() || store_.sealed_segments() < helped_segments_) {
-    helped_segments_ = store_.sealed_segments();
-  }
+  bound_what_is_kept(now.monotonic, effects);
   const Snapshots::Kept kept = kept_of_log(now.monotonic);
   const u64 room = is_full() ? reserve_.bytes() : UINT64_MAX;
   if (snapshot_is_due(kept) && store_.can_edit()) snapshots_.begin(records, store_, room / 16);
@@ -146,6 +131,7 @@ void Node::compact(const Now& now, Effects& effects) {
   if (options_.copies_hints) {
     hint_copies_.go_on(listing_.files(), !is_full() && !snapshots_.is_distrusted(), store_, out);
   }
+  if (idle && !is_merging() && merges_.ready().empty()) laggards_.merged();
   if (store_.snapshots() == seen_snapshots_) return;
   seen_snapshots_ = store_.snapshots();
   raft_->compact(store_.floor());

@@ -157,10 +157,48 @@ struct RoomChanged {
   static constexpr auto fields() { return std::tuple{Field{"full", &RoomChanged::full}}; }
 };
 
+/// Why a leader gives up an install.
+enum class Hindrance : u8 {
+  silent,    // the follower does not answer
+  too_slow,  // the log has outgrown its bound
+  own_room,  // the leader needs the room
+  no_room,   // the follower has none
+};
+constexpr std::string_view name_of(Hindrance hindrance) {
+  switch (hindrance) {
+    case Hindrance::silent: return "silent";
+    case Hindrance::too_slow: return "too_slow";
+    case Hindrance::own_room: return "own_room";
+    case Hindrance::no_room: return "no_room";
+  }
+  return "?";
+}
+/// The leader stops sending its snapshot to `member`. It tries again later.
+struct InstallGivenUp {
+  static constexpr std::string_view kName = "install_given_up";
+  NodeId member;
+  Hindrance why = Hindrance::silent;
+  static constexpr auto fields() {
+    return std::tuple{Field{"member", &InstallGivenUp::member}, Field{"why", &InstallGivenUp::why}};
+  }
+};
+/// `member` has no room to catch up. While that lasts, the leader keeps nothing for it.
+struct MemberLacksRoom {
+  static constexpr std::string_view kName = "member_lacks_room";
+  NodeId member;
+  static constexpr auto fields() { return std::tuple{Field{"member", &MemberLacksRoom::member}}; }
+};
+/// The node drops its data to make room for a snapshot. It counts nowhere until it has that.
+struct DataDropped {
+  static constexpr std::string_view kName = "data_dropped";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
 using NodeEvent =
     std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting, NotKnown,
                  VersionBegun, MemberTooOld, Restored, SnapshotTaken, SnapshotReceived, FilesMerged,
-                 CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged>;
+                 CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged,
+                 InstallGivenUp, MemberLacksRoom, DataDropped>;
 using Event = std::variant<NodeEvent, raft::Event, bitcask::Event>;
 
 }  // namespace snowflk::node

@@ -69,6 +69,8 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
             const Instant until = now.monotonic + options_.election_timeout_max;
             peers_.set_full_until(input.from, room.full ? until : Instant{});
           },
+          [&](const wire::Behind& told) { on_behind(now.monotonic, input.from, told, effects); },
+          [&](const wire::NoRoom& said) { on_no_room(now.monotonic, input.from, said, effects); },
           [](const wire::RepairReply&) {},  // These two come late.
           [](const wire::RebuildReply&) {},
           [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.

@@ -104,10 +104,13 @@ bool Node::yields_election(Instant now) {
 
 /// While the others go on with all writes, a full follower spends a quarter of its reserve to keep
 /// up. The rest is for its merges.
+bool Node::has_spent_its_share(Instant now) const {
+  return full_ && majority_has_room(now) && full_->spent >= reserve_.bytes() / 4;
+}
+
 bool Node::spends_reserve_on(Instant now, u64 bytes) {
-  if (!full_ || !majority_has_room(now)) return true;
-  if (full_->spent >= reserve_.bytes() / 4) return false;
-  full_->spent += bytes;
+  if (has_spent_its_share(now)) return false;
+  if (full_ && majority_has_room(now)) full_->spent += bytes;
   return true;
 }
 

@@ -23,17 +23,22 @@ bool Node::is_served_by(NodeId voter, LogIndex snapshot) const {
 void Node::send_snapshot(const Now& now, Effects& effects) {
   const bool leads = raft_->role() == raft::Role::leader;
   rebuilds_.expire(now.monotonic, raft_->hard_state().current_term);
+  if (leads) watch_followers(now, effects);
   const Duration patience = options_.election_timeout_max * 8;
-  if (snapshot_sender_.active() &&
-      (!is_served_by(snapshot_sender_.to(), snapshot_sender_.index()) ||
-       now.monotonic - snapshot_sender_.heard_at() > patience)) {
+  if (snapshot_sender_.active() && !is_served_by(snapshot_sender_.to(), snapshot_sender_.index())) {
     snapshot_sender_.end(store_);
+  }
+  if (snapshot_sender_.active() && snapshot_sender_.is_ignored(now.monotonic, patience)) {
+    give_up_install(now.monotonic, Hindrance::silent, effects);
   }
   const bool has_one = store_.snapshot() != LogIndex{} && !snapshots_.is_distrusted();
   if (leads && !snapshot_sender_.active() && has_one) {
     // In turn: one that never answers must not keep the others waiting.
     const auto waits = [&](NodeId voter) {
-      return peers_.epoch(voter) != 0 && is_served_by(voter, store_.snapshot());
+      if (peers_.epoch(voter) == 0 || !is_served_by(voter, store_.snapshot())) return false;
+      const bool answers = rebuilds_.needed_by(voter) != LogIndex{} ||
+                           now.monotonic - raft_->progress(voter).last_contact < patience;
+      return answers && laggards_.may_begin(voter, now.monotonic, store_.is_quiet());
     };
     const auto& voters = options_.voters;
     const auto after = std::ranges::upper_bound(voters, last_helped_);
@@ -127,6 +132,8 @@ void Node::take_snapshot(const Now& now, Effects& effects) {
     if (found) snapshot_receiver_.resume(*found);
   }
   if (!snapshot_receiver_.active()) return;
+  // A node that has dropped its data has room for its reserve again, and so for large files.
+  if (!raft_ && is_full() && !needs_reserve()) reserve_.go_on(now.monotonic, store_output());
   const bool useless = raft_ && has_entry(snapshot_receiver_.index(), snapshot_receiver_.term());
   if (useless && snapshot_receiver_.can_drop()) return snapshot_receiver_.drop(store_);
   compacts_on_ = snapshot_receiver_.go_on(now.monotonic, store_, store_output()) || compacts_on_;

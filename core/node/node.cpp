@@ -45,7 +45,8 @@ Node::Node(const Options& options)
       roster_({.cluster = options.cluster, .node = options.self}, options.voters),
       versions_(options.voters, options.self, options.version, options.first_version),
       peers_(options.voters),
-      snapshot_receiver_(options.segment_bytes) {
+      snapshot_receiver_(options.segment_bytes),
+      laggards_(options.voters) {
   SNOWFLK_ASSERT(!invalid(options));
 }
 
@@ -108,6 +109,7 @@ void Node::forget_chores() {
   snapshot_sender_ = SnapshotSender{};
   snapshot_receiver_ = SnapshotReceiver{options_.segment_bytes};
   checkpoint_search_ = {};
+  shortage_ = {};
   patcher_ = Patcher{};
   scrub_ = Scrub{};
   hint_copies_ = HintCopies{};
@@ -178,6 +180,9 @@ void Node::on(const Now& now, const DiskDone& input, Effects& effects) {
 
 void Node::on(const Now& now, const DiskRefused& input, Effects& effects) {
   listing_.on_refused(input.lane, input.sequence);
+  if (data_drop_.owns_disk()) {
+    return halt(HaltKind::disk_failed, "the disk failed while the node dropped its data", effects);
+  }
   if (input.lane == bitcask::Lane::background && reserve_.on_refused(input.sequence)) return;
   const bool no_room =
       input.lane == bitcask::Lane::background && input.error == bitcask::DiskError::no_space;

@@ -13,6 +13,7 @@
 //   answers.cpp        applies committed entries, serves reads, answers clients and peers
 //   compaction.cpp     takes snapshots, merges files, and continues from a snapshot
 //   installs.cpp       sends a snapshot to a follower, and installs that of a leader
+//   catching_up.cpp    what a leader keeps for a follower; how a follower makes room to catch up
 //   repairs.cpp        finds damage, repairs it from the peers, and helps them with theirs
 //   full_disk.cpp      which writes go on, and who leads, when disks are full
 //
@@ -25,6 +26,7 @@
 #include <vector>
 
 #include "core/base/state.hpp"
+#include "core/bitcask/data_drop.hpp"
 #include "core/bitcask/listing.hpp"
 #include "core/bitcask/reserve.hpp"
 #include "core/bitcask/store.hpp"
@@ -36,6 +38,7 @@
 #include "core/node/effects_writer.hpp"
 #include "core/node/forwards.hpp"
 #include "core/node/hint_copies.hpp"
+#include "core/node/laggards.hpp"
 #include "core/node/merges.hpp"
 #include "core/node/parking.hpp"
 #include "core/node/patcher.hpp"
@@ -47,6 +50,7 @@
 #include "core/node/restore.hpp"
 #include "core/node/roster.hpp"
 #include "core/node/scrub.hpp"
+#include "core/node/shortage.hpp"
 #include "core/node/snapshot_receiver.hpp"
 #include "core/node/snapshot_sender.hpp"
 #include "core/node/snapshots.hpp"
@@ -124,6 +128,14 @@ class Node {
   [[nodiscard]] bool can_compact() const;
   /// Whether its disk has no room but that of the reserve.
   [[nodiscard]] bool is_full() const { return reserve_.is_released(); }
+  /// Whether its disk is full, or would soon be with what it keeps for followers.
+  [[nodiscard]] bool is_short_of_room() const { return is_full() || reserve_.is_tight(); }
+  [[nodiscard]] const SnapshotSender& snapshot_sender() const { return snapshot_sender_; }
+  [[nodiscard]] const Laggards& laggards() const { return laggards_; }
+  /// The bytes of files().
+  [[nodiscard]] u64 file_bytes() const { return listing_.bytes(); }
+  /// Whether all its disk operations have ended.
+  [[nodiscard]] bool disk_is_settled() const { return listing_.is_settled(disk_); }
   /// The files of its directory; valid until the next step.
   [[nodiscard]] std::span<const bitcask::FoundFile> files() const { return listing_.files(); }
   /// How often the scrub has read all data since the node last started.
@@ -205,6 +217,18 @@ class Node {
   void begin_install(Effects& effects);
   void install(const Now& now, Effects& effects);
 
+  // catching_up.cpp
+  [[nodiscard]] bool may_keep_log_after(LogIndex index) const;
+  [[nodiscard]] LogIndex kept_for_followers(Instant now) const;
+  void bound_what_is_kept(Instant now, Effects& effects);
+  void give_up_install(Instant now, Hindrance why, Effects& effects);
+  void watch_followers(const Now& now, Effects& effects);
+  [[nodiscard]] LogIndex held_without(NodeId follower, Instant now) const;
+  void on_no_room(Instant now, NodeId from, const wire::NoRoom& said, Effects& effects);
+  void on_behind(Instant now, NodeId from, const wire::Behind& told, Effects& effects);
+  [[nodiscard]] bool can_do_without_data(const wire::Behind& told) const;
+  void drop_data(const Now& now, Effects& effects);
+
   // repairs.cpp
   void repair(const Now& now, Effects& effects);
   void begin_repair(Instant now);
@@ -232,6 +256,7 @@ class Node {
   [[nodiscard]] bool can_give_way(Instant now) const;
   bool yields_election(Instant now);
   [[nodiscard]] bool strains_reserve(Instant now) const;
+  [[nodiscard]] bool has_spent_its_share(Instant now) const;
   bool spends_reserve_on(Instant now, u64 bytes);
 
   // introductions.cpp
@@ -350,6 +375,9 @@ class Node {
   SnapshotSender snapshot_sender_;
   SnapshotReceiver snapshot_receiver_;
   CheckpointSearch checkpoint_search_;
+  Laggards laggards_;
+  Shortage shortage_;
+  bitcask::DataDrop data_drop_;
   std::size_t helped_segments_ = 0;  // of the log, which last_helped_ may still lack
   NodeId last_helped_;               // to whom the last snapshot was sent
   bool compacts_on_ = false;         // there is more to do at once
@@ -383,10 +411,10 @@ class Node {
                 ids_writer_, introduce_at_, ids_files_, versions_, peers_, gate_, pending_sends_,
                 proposals_, forwards_, awaits_leader_, parking_, reads_, restore_, snapshots_,
                 merges_, compacts_on_, merged_after_, seen_snapshots_, told_, told_at_,
-                snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_,
-                checkpoint_search_, installing_, listing_, patcher_, rebuild_, last_rot_, copies_,
-                expects_repairs_until_, rebuilds_, scrub_, hint_copies_, reserve_, full_,
-                SNOWFLK_NOT_STATE(raft_output_), disk_,
+                snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_, laggards_,
+                shortage_, data_drop_, checkpoint_search_, installing_, listing_, patcher_,
+                rebuild_, last_rot_, copies_, expects_repairs_until_, rebuilds_, scrub_,
+                hint_copies_, reserve_, full_, SNOWFLK_NOT_STATE(raft_output_), disk_,
                 SNOWFLK_NOT_STATE(store_events_, writer_, entry_infos_, entries_, error_,
                                   introduction_));
 };

@@ -47,10 +47,15 @@ class Peers {
   [[nodiscard]] bool any_is_full(Instant now) const {
     return std::ranges::any_of(streams_, [&](const Stream& one) { return now < one.full_until; });
   }
-  /// How many peers are connected and not full.
+  /// `peer` waits to be rebuilt, and takes no entries until then.
+  void set_out_until(NodeId peer, Instant until) {
+    if (Stream* stream = find(peer)) stream->out_until = until;
+  }
+  /// How many peers are connected, and neither full nor out.
   [[nodiscard]] std::size_t with_room(Instant now) const {
-    return static_cast<std::size_t>(std::ranges::count_if(
-        streams_, [&](const Stream& one) { return one.stands && now >= one.full_until; }));
+    return static_cast<std::size_t>(std::ranges::count_if(streams_, [&](const Stream& one) {
+      return one.stands && now >= std::max(one.full_until, one.out_until);
+    }));
   }
 
  private:
@@ -59,7 +64,8 @@ class Peers {
     u64 newest = 0;
     bool stands = false;
     Instant full_until{};
-    SNOWFLK_STATE(peer, newest, stands, full_until);
+    Instant out_until{};
+    SNOWFLK_STATE(peer, newest, stands, full_until, out_until);
   };
 
   Stream* find(NodeId peer) {

@@ -22,6 +22,7 @@ bool Node::is_repairing() const {
 void Node::repair(const Now& now, Effects& effects) {
   if (stopping_) return leave(effects);
   if (installing_) return;
+  if (data_drop_.active()) return drop_data(now, effects);
   const bool settled = listing_.is_settled(disk_);
   if (store_.survey() == nullptr) {
     if (store_.is_surveying() || !settled) return;
@@ -71,6 +72,7 @@ void Node::ask_for_rebuild(Instant now, Effects& effects) {
 
 Instant Node::repair_deadline() const {
   if (installing_) return store_.deadline();
+  if (data_drop_.active()) return kNever;
   if (!is_repairing() || !patcher_.has_begun() || patcher_.done()) return kNever;
   if (compacts_on_) return Instant{0};
   return std::min({patcher_.deadline(), rebuild_.ask_at, snapshot_receiver_.deadline()});
@@ -81,7 +83,7 @@ void Node::on_frame_while_damaged(const Now& now, NodeId from, const wire::Body&
                                   Effects& effects) {
   const auto* said = std::get_if<wire::Introduction>(&body);
   if (said != nullptr && roster_.begun()) roster_.hear(from, *said);
-  if (roster_.refuses(from) || !patcher_.has_begun() || installing_) return;
+  if (roster_.refuses(from) || !patcher_.has_begun() || installing_ || data_drop_.active()) return;
   std::visit(Overloaded{
                  [&](const wire::Repair& request) { on_repair(now, from, request, effects); },
                  [&](const wire::RepairReply& reply) {
@@ -96,6 +98,7 @@ void Node::on_frame_while_damaged(const Now& now, NodeId from, const wire::Body&
                    rebuild_.sender_term = part.term;
                    take_part(from, part);
                  },
+                 [&](const wire::Behind& told) { on_behind(now.monotonic, from, told, effects); },
                  [](const auto&) {},
              },
              body);
@@ -123,6 +126,7 @@ void Node::on_repair(const Now& now, NodeId from, const wire::Repair& request, E
 }
 
 void Node::on_rebuild(const Now& now, NodeId from, const wire::Rebuild& request, Effects& effects) {
+  peers_.set_out_until(from, now.monotonic + options_.election_timeout_max);
   pause_scrub(now.monotonic);
   if (raft_->role() != raft::Role::leader || !can_compact()) return;
   if (request.members != wire::members_hash(options_.voters)) return;

@@ -26,6 +26,12 @@ class SnapshotReceiver {
   [[nodiscard]] Term term() const { return received_.term; }
   /// The part that comes next. REQUIRES: active().
   [[nodiscard]] u64 next_part() const { return next_part_; }
+  /// Of the files that are complete.
+  [[nodiscard]] u64 bytes() const {
+    u64 sum = 0;
+    for (const bitcask::FoundFile& made : received_.files()) sum += made.size;
+    return sum;
+  }
   /// Whether it is still busy with the part before.
   [[nodiscard]] bool busy() const { return !part_.empty() || done_; }
 

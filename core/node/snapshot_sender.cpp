@@ -24,12 +24,15 @@ void SnapshotSender::begin(NodeId to, u64 directory, Instant now, bitcask::Store
   numbers_.clear();
   for (const bitcask::ManifestSegment& row : manifest.segments) {
     if (!row.doomed) numbers_.push_back(row.segment);
+    if (!row.doomed && row.compacted) bytes_ += row.bytes;
   }
   for (const bitcask::ManifestFile& file : manifest.merged) {
     numbers_.push_back(file.number | bitcask::kMergedBit);
+    bytes_ += file.bytes;
   }
+  for (const bitcask::ManifestFile& hint : hints_) bytes_ += hint.bytes;
   std::ranges::sort(numbers_);
-  heard_at_ = now;
+  begun_at_ = heard_at_ = now;
   const u64 series = mix64(directory ^ store.portion_bytes()) + hints_.front().number;
   go_to(series << 32);
 }

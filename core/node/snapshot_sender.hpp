@@ -3,7 +3,7 @@
 //
 // Reads the hints of the snapshot in their order, and for each key the record that they name. Parts
 // go one at a time: the follower says which one it wants next. While this lasts, the store removes
-// no file, and the log keeps all entries after the snapshot.
+// no file of that snapshot, and the log keeps all entries after it (catching_up.cpp has the bound).
 //
 // The hints alone decide where a part ends. So the sender can go to any part without reading the
 // values before it, also after its own restart.
@@ -28,6 +28,8 @@ class SnapshotSender {
   [[nodiscard]] NodeId to() const { return to_; }
   /// The last entry that the snapshot includes.
   [[nodiscard]] LogIndex index() const { return index_; }
+  /// Of the snapshot's files that are no part of the log.
+  [[nodiscard]] u64 bytes() const { return bytes_; }
 
   /// `directory`: Roster::own(). REQUIRES: !active(); the store has a snapshot.
   void begin(NodeId to, u64 directory, Instant now, bitcask::Store& store);
@@ -37,8 +39,11 @@ class SnapshotSender {
                                     bitcask::Output out);
   /// The follower waits for this part.
   void wants(u64 part, Instant now);
-  /// Since when it waits for the follower.
-  [[nodiscard]] Instant heard_at() const { return heard_at_; }
+  /// Whether the follower has not answered for `patience`. After the last part it starts again, and
+  /// may also take as long as the transfer did.
+  [[nodiscard]] bool is_ignored(Instant now, Duration patience) const {
+    return now - heard_at_ > (done_ ? patience + (heard_at_ - begun_at_) : patience);
+  }
   [[nodiscard]] Instant deadline() const { return again_at_; }
 
   Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
@@ -72,6 +77,8 @@ class SnapshotSender {
 
   NodeId to_;
   LogIndex index_;
+  u64 bytes_ = 0;
+  Instant begun_at_;
   std::vector<bitcask::ManifestFile> hints_;
   std::vector<u64> numbers_;  // of the files with records, ascending
   std::size_t hint_ = 0;      // the one that is read
@@ -94,9 +101,9 @@ class SnapshotSender {
   Instant again_at_ = kNever;
   Instant heard_at_;
   bitcask::RecordLocation rotten_;
-  SNOWFLK_STATE(to_, index_, hints_, numbers_, hint_, read_, reading_, tries_, decoder_, rows_,
-                asked_, added_, keys_, state_, part_, cutting_, cut_bytes_, number_, ready_, done_,
-                sent_, again_at_, heard_at_, rotten_);
+  SNOWFLK_STATE(to_, index_, bytes_, begun_at_, hints_, numbers_, hint_, read_, reading_, tries_,
+                decoder_, rows_, asked_, added_, keys_, state_, part_, cutting_, cut_bytes_,
+                number_, ready_, done_, sent_, again_at_, heard_at_, rotten_);
 };
 
 }  // namespace snowflk::node

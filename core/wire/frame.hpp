@@ -218,9 +218,9 @@ struct InstallSnapshotReply {
 };
 
 /// The messages between nodes that are not Raft's.
-using Message =
-    std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates, InstallSnapshot,
-                 InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply, Room>;
+using Message = std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates,
+                             InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild,
+                             RebuildReply, Room, Behind, NoRoom>;
 
 /// An entry on the wire: Raft's row, the time at which its leader made it, and its payload.
 struct Entry {

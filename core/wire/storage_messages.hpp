@@ -86,4 +86,35 @@ struct Room {
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
+/// A leader repeats this to a follower that needs a snapshot, or that is full and lacks entries.
+struct Behind {
+  static constexpr std::string_view kName = "behind";
+  static constexpr u8 kFrameKind = 31;
+  static constexpr u16 kSince = 5;
+  /// A committed entry that a majority without the follower has. Its members answer, and have room.
+  /// 0: there is no such majority.
+  LogIndex held_index;
+  Term held_term;
+  u64 bytes = 0;  // of the leader's data
+  static constexpr auto fields() {
+    return std::tuple{Field{"held_index", &Behind::held_index},
+                      Field{"held_term", &Behind::held_term}, Field{"bytes", &Behind::bytes}};
+  }
+  [[nodiscard]] constexpr bool is_possible() const {
+    return (held_index.value == 0) == (held_term.value == 0) && bytes < 1ULL << 56;
+  }
+};
+
+/// Answers Behind: for a while, the sender has had no room for the entries that it lacks.
+struct NoRoom {
+  static constexpr std::string_view kName = "no_room";
+  static constexpr u8 kFrameKind = 32;
+  static constexpr u16 kSince = 5;
+  bool for_snapshot = false;  // nor for the snapshot that it was receiving
+  static constexpr auto fields() {
+    return std::tuple{Field{"for_snapshot", &NoRoom::for_snapshot}};
+  }
+  [[nodiscard]] static constexpr bool is_possible() { return true; }
+};
+
 }  // namespace snowflk::wire

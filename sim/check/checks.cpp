@@ -55,6 +55,7 @@ void Checks::observe(const StepView& view) {
   keep(pre_vote_rules_.observe(view));
   keep(clean_stops_.observe(view));
   keep(snapshot_rules_.observe(view));
+  keep(kept_for_others_.observe(view));
   if (!view.events.empty()) observe_events(view);
   // Last: it also finds most of what the others find, and they name the broken promise.
   keep(refinement_.observe(view));

@@ -14,6 +14,7 @@
 #include "sim/check/election_safety.hpp"
 #include "sim/check/figure2_rules.hpp"
 #include "sim/check/fresh_read_ids.hpp"
+#include "sim/check/kept_for_others.hpp"
 #include "sim/check/leader_append_only.hpp"
 #include "sim/check/leader_completeness.hpp"
 #include "sim/check/log_matching.hpp"
@@ -82,6 +83,7 @@ class Checks {
   LeaderHasRoom leader_has_room_;
   CleanStops clean_stops_;
   SnapshotRules snapshot_rules_;
+  KeptForOthers kept_for_others_;
   Refinement refinement_;
   CommittedLog committed_log_;
   u64 starting_entries_ = 0;

@@ -13,6 +13,9 @@
 namespace snowflk::sim {
 namespace {
 
+/// In halves of a reserve.
+constexpr u64 kAmpleRoom = 1'000;
+
 /// 0: the node has none.
 u64 reserve_of(const node::Node& node) {
   u64 bytes = 0;
@@ -30,6 +33,32 @@ class RoomTrial {
       reserve_ = std::min(reserve_, reserve_of(world_.node(id)));
     }
     for (const NodeId id : world_.nodes()) Hands{world_}.leave_room(id, reserve_ * halves / 2);
+  }
+
+  /// One follower's disk gets full first, so it falls behind. Then all that filled it is deleted.
+  Finding strands() {
+    const NodeId behind{1 + world_.leader().value % world_.size()};
+    const std::string value(50'000, 'v');
+    std::vector<std::string> deletion{"DEL"};
+    const auto write = [&](u64 bytes) {
+      for (u64 sent = 0; sent < bytes; sent += value.size()) {
+        deletion.push_back("filler" + std::to_string(deletion.size()));
+        ask({"SET", deletion.back(), value}, milliseconds(5));
+      }
+    };
+    const u64 reserve = reserve_of(world_.node(behind));
+    write(3 * reserve + world_.node(behind).file_bytes() / 2);
+    run_for(milliseconds(200));
+    Hands{world_}.leave_room(behind, 0);
+    write(2 * reserve);
+    if (!ask(deletion, seconds(1))) return broken("one full follower has stopped a deletion");
+    const LogIndex deleted = world_.node(world_.leader()).applied_index();
+    for (int waited = 0; waited < 30; ++waited) {
+      if (world_.node(behind).applied_index() >= deleted) return std::nullopt;
+      for (const NodeId id : world_.nodes()) Hands{world_}.give(id, ScriptedInput::compact);
+      run_for(world_.options().node.election_timeout_max * 3);
+    }
+    return broken(fmt::format("n{} stays behind, though its keys were deleted", behind.value));
   }
 
   Finding merges() {
@@ -105,14 +134,21 @@ class RoomTrial {
 }  // namespace
 
 Finding judge_little_room(const World& world) {
-  if (world.options().disk.capacity_bytes == 0 || world.leader().nobody()) return std::nullopt;
+  const DiskOptions& disk = world.options().disk;
+  const bool were_small = disk.capacity_bytes != 0 || disk.weak_capacity_bytes != 0;
+  if (!were_small || world.leader().nobody()) return std::nullopt;
   const bool all_are_fit = std::ranges::all_of(world.nodes(), [&](NodeId id) {
     return world.node(id).can_compact() && reserve_of(world.node(id)) != 0 &&
            world.seat(id).disk.harms().empty();
   });
   if (!all_are_fit) return std::nullopt;
   if (Finding finding = RoomTrial{world, 1}.merges()) return finding;
-  return RoomTrial{world, 0}.deletes();
+  if (Finding finding = RoomTrial{world, 0}.deletes()) return finding;
+  const node::Node& leader = world.node(world.leader());
+  const bool can_drop =
+      world.size() >= 3 && world.options().node.repairs &&
+      leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::Behind>;
+  return can_drop ? RoomTrial{world, kAmpleRoom}.strands() : std::nullopt;
 }
 
 }  // namespace snowflk::sim

@@ -7,7 +7,8 @@ namespace snowflk::sim {
 
 class World;
 
-/// Tries a merge and many deletions on copies of `world`, if its disks were small during the run.
+/// Tries a merge, many deletions and a full follower on copies of `world`, if its disks were small
+/// during the run.
 /// REQUIRES: the cluster is at rest.
 Finding judge_little_room(const World& world);
 

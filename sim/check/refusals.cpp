@@ -47,7 +47,8 @@ bool explains(const Harm& harm, const bitcask::Rot* rot, const Disk& disk) {
 }
 
 std::string phrase(const Harm& harm) {
-  if (harm.kind == HarmKind::wiped) return std::string{phrase_of(harm.kind)};
+  if (harm.kind == HarmKind::wiped || harm.kind == HarmKind::dropped)
+    return std::string{phrase_of(harm.kind)};
   const std::string file = bitcask::file_name(harm.file);
   if (harm.kind == HarmKind::lost_file) return fmt::format("{}: {}", file, phrase_of(harm.kind));
   return fmt::format("{} at byte {}: {}", file, harm.offset, phrase_of(harm.kind));
@@ -73,9 +74,12 @@ std::string refusal_reason(const World& world, NodeId node) {
 
 std::vector<Harm> excuses(const World& world, NodeId node) {
   const Seat& seat = world.seat(node);
+  const bitcask::Rot* rot = seat.node.store().rot();
+  if (rot != nullptr && rot->rule == bitcask::rules::kDropped) {
+    return {Harm{.kind = HarmKind::dropped, .file = rot->file}};
+  }
   std::vector<Harm> harms = seat.disk.harms();
-  std::erase_if(
-      harms, [&](const Harm& harm) { return !explains(harm, seat.node.store().rot(), seat.disk); });
+  std::erase_if(harms, [&](const Harm& harm) { return !explains(harm, rot, seat.disk); });
   return harms;
 }
 

@@ -112,12 +112,22 @@ Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart&
     return message_if<wire::InstallSnapshot>(send.frame).has_value();
   });
   if (sends_part || sealed < since.sealed_for_install) since.sealed_for_install = sealed;
+  if (node.snapshot_sender().active()) {
+    const u64 filled = node.snapshot_sender().bytes() / node.store().segment_bytes();
+    since.sealed_for_install = std::min<std::size_t>(since.sealed_for_install, filled);
+  }
+  if (message_if<wire::NoRoom>(view.heard)) since.no_room_at[view.heard_from] = view.clock;
   const LogIndex floor = node.store().manifest().start.last_index;
   const LogIndex before = std::exchange(since.next_floor, floor);
   // The step itself may have sealed a segment.
   const bool is_long = sealed >= kSealedForFollower + since.sealed_for_install;
   if (floor == before || is_long || view.role != raft::Role::leader) return std::nullopt;
+  if (node.is_short_of_room()) return std::nullopt;
   for (const NodeId voter : node.options().voters) {
+    const auto said = since.no_room_at.find(voter);
+    if (said != since.no_room_at.end() &&
+        view.clock - said->second < node.options().election_timeout_max)
+      continue;
     const raft::Progress& progress = node.raft()->progress(voter);
     const bool answers = view.clock - progress.last_contact < node.options().election_timeout_max;
     const bool needs = progress.match_index >= before && progress.match_index < floor;

@@ -34,7 +34,12 @@ WorldOptions without_draws(WorldOptions options) {
   options.disk.write_error_ppm = options.disk.sync_error_ppm = options.disk.read_error_ppm = 0;
   options.disk.short_ppm = 0;
   // The script has the refusals. A capacity that is never reached keeps the check little_room on.
-  if (options.disk.capacity_bytes != 0) options.disk.capacity_bytes = 1'000'000'000;
+  if (options.disk.capacity_bytes != 0 || options.disk.weak_capacity_bytes != 0) {
+    options.disk.capacity_bytes = 1'000'000'000;
+  }
+  options.disk.weak_nodes = 0;
+  options.disk.weak_capacity_bytes = 0;
+  options.disk.weak_delay = Duration{0};
   options.faults = FaultOptions{};
   options.workload.clients = 0;
   options.workload.operations = 0;

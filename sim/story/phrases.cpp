@@ -162,6 +162,15 @@ std::string of_node(const node::NodeEvent& event, const node::Node& node) {
           [](const node::RoomChanged& e) {
             return std::string{e.full ? "has a full disk, and uses its reserve" : "has room again"};
           },
+          [](const node::InstallGivenUp& e) {
+            return fmt::format("gives up the install of {} ({})", n(e.member), name_of(e.why));
+          },
+          [](const node::MemberLacksRoom& e) {
+            return fmt::format("hears that {} has no room to catch up", n(e.member));
+          },
+          [](const node::DataDropped&) {
+            return std::string{"drops its data to make room for a snapshot"};
+          },
           [](const node::SnapshotReceived& e) {
             return fmt::format(
                 "has received the snapshot of {}, up to entry {}, and starts from it", n(e.from),

@@ -173,6 +173,9 @@ TEST_CASE("INFO of a leader has a line for each follower, and the fields that to
   const std::string info = desk.text("INFO");
   CHECK(has_line(info, "connected_slaves:1"));
   CHECK(has_line(info, "slave0:ip=127.0.0.1,port=6001,state=online,offset=9,lag=2"));
+  // It answers, but lacks an entry that is older.
+  desk.node.followers[0].lacks_since = WallTime{-6000};
+  CHECK(has_line(desk.text("INFO"), "slave0:ip=127.0.0.1,port=6001,state=online,offset=9,lag=7"));
   for (const auto* field : {"hz:", "executable:/", "config_file:", "instantaneous_ops_per_sec:",
                             "keyspace_hits:", "keyspace_misses:", "expired_keys:", "run_id:0123"}) {
     INFO(field);

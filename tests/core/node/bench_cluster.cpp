@@ -182,6 +182,10 @@ bool BenchCluster::complete_disk(u32 node) {
       write->bytes = written[i];
     }
     const bitcask::DiskOp& op = operations[i];
+    if (served.fails_before && served.fails_before(op.action)) {
+      served.disk_stopped = true;
+      break;
+    }
     if (served.disk.perform(op.action)) {
       results.emplace_back(node::DiskDone{.lane = op.lane, .up_to = op.sequence});
     } else {

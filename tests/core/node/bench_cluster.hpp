@@ -51,6 +51,8 @@ struct Seat {
   bool disk_stopped = false;            // operations stay undone
   bool cut_off = false;                 // frames to and from it are lost
   u64 cut_off_at_written = UINT64_MAX;  // it is cut off when bytes_written passes this
+  /// Is asked before each operation. If it says yes, the disk stops there, until a restart.
+  std::function<bool(const bitcask::DiskAction&)> fails_before;
 };
 
 template <class Wanted>
@@ -58,6 +60,14 @@ std::size_t events_of(const Seat& seat) {
   return static_cast<std::size_t>(std::ranges::count_if(seat.events, [](const node::Event& event) {
     const auto* own = std::get_if<node::NodeEvent>(&event);
     return own != nullptr && std::holds_alternative<Wanted>(*own);
+  }));
+}
+
+/// How many installs its node has given up for this reason.
+inline std::size_t given_up(const Seat& seat, node::Hindrance why) {
+  return static_cast<std::size_t>(std::ranges::count_if(seat.events, [&](const node::Event& event) {
+    const auto* given = std::get_if<node::InstallGivenUp>(std::get_if<node::NodeEvent>(&event));
+    return given != nullptr && given->why == why;
   }));
 }
 

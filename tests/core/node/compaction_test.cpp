@@ -185,6 +185,16 @@ struct HalfInstalled {
     } while (cluster.elect() != wanted);
     leader = wanted;
   }
+  /// The install goes on, and then waits for the follower's disk.
+  void stall() {
+    cluster.seat(away).disk_stopped = true;
+    cluster.seat(away).cut_off = false;
+    cluster.run(milliseconds(300));
+    REQUIRE(cluster.node(leader).is_installing());
+  }
+  void overwrite(int key) {
+    writes.set(leader, "cold" + std::to_string(key % 100), std::string(kBytes / 100, 'o'));
+  }
   u64 sent() { return cluster.seat(leader).sent["install_snapshot"]; }
 };
 
@@ -213,12 +223,63 @@ TEST_CASE_METHOD(HalfInstalled, "an install begins anew if a file of its checkpo
 }
 
 TEST_CASE_METHOD(HalfInstalled, "what was written during an install needs no second snapshot") {
-  writes.run(leader, 1500);
+  stall();
+  for (int i = 0; i < 120; ++i) overwrite(i);
   REQUIRE(cluster.node(leader).store().sealed_segments() > 16);
-  cluster.seat(away).cut_off = false;
+  cluster.seat(away).disk_stopped = false;
   cluster.run(seconds(4));
   CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) == 1);
   writes.check(away);
+  CHECK(cluster.node(leader).store().sealed_segments() == 1);
+}
+
+TEST_CASE_METHOD(HalfInstalled, "an install that is slower than the clients is given up") {
+  stall();
+  const u64 before = cluster.seat(leader).disk.used();
+  u64 most = 0;
+  for (int i = 0; i < 500; ++i) {
+    overwrite(i);
+    cluster.run(milliseconds(1));
+    most = std::max(most, cluster.seat(leader).disk.used());
+  }
+  // As much log as the snapshot has bytes, eight segments, and the two that cause a snapshot.
+  CHECK(most <= 2 * before + 10 * kSmallSegment);
+  CHECK(given_up(cluster.seat(leader), node::Hindrance::too_slow) == 1);
+  CHECK(!cluster.node(leader).is_installing());
+  CHECK(cluster.node(leader).file_bytes() == cluster.seat(leader).disk.used());
+  CHECK(cluster.node(leader).laggards().of({away}).lacks_since < WallTime{4'000});
+
+  cluster.seat(away).disk_stopped = false;
+  cluster.run(seconds(1));
+  writes.check(away);
+  CHECK(!cluster.node(leader).laggards().of({away}).lacks_since);
+}
+
+TEST_CASE_METHOD(HalfInstalled, "a leader keeps no file for an install that came after it began") {
+  stall();
+  const auto hints = [&] {
+    return std::ranges::count_if(cluster.seat(leader).disk.files(), [](const auto& found) {
+      return found.file.kind == bitcask::FileKind::hint;
+    });
+  };
+  const auto before = hints();
+  for (int i = 0; i < 60; ++i) {  // After 16 hints, a snapshot replaces them all.
+    writes.set(leader, "small", "v");
+    cluster.step(leader, node::Compact{});
+    cluster.run(milliseconds(5));
+  }
+  REQUIRE(cluster.node(leader).is_installing());
+  CHECK(hints() <= before + 17);
+  cluster.seat(away).disk_stopped = false;
+  cluster.run(seconds(1));
+  writes.check(away);
+}
+
+TEST_CASE_METHOD(HalfInstalled, "a leader keeps nothing for a follower that is silent") {
+  for (int i = 0; i < 100; ++i) overwrite(i);
+  cluster.run(seconds(1));
+  CHECK(given_up(cluster.seat(leader), node::Hindrance::silent) == 1);
+  CHECK(!cluster.node(leader).is_installing());
   CHECK(cluster.node(leader).store().sealed_segments() == 1);
 }
 

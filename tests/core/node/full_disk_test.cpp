@@ -150,5 +150,172 @@ TEST_CASE("a leader with room refuses writes when the majority has none") {
   CHECK(cluster.ask(leader, {"SET", "one", "more"}) == "+OK");
 }
 
+/// Three nodes with small reserves. The disk of one follower is small too.
+struct OneSmallDisk {
+  static constexpr u64 kSegment = 256ULL << 10;
+  static constexpr u64 kCapacity = 2ULL << 20;
+  BenchCluster cluster{3, kSegment, [](Seat& seat) {
+                         seat.options.reserves = true;
+                         seat.disk.set_capacity(kCapacity);
+                       }};
+  u32 leader = cluster.elect();
+  u32 small = 1 + leader % 3;
+  u32 third = 1 + small % 3;
+
+  OneSmallDisk() {
+    cluster.seat(leader).disk.set_capacity(UINT64_MAX);
+    cluster.seat(third).disk.set_capacity(UINT64_MAX);
+    cluster.run(seconds(2));
+  }
+  void write(u32 count, u32 keys) {
+    for (u32 i = 0; i < count; ++i) {
+      REQUIRE(cluster.ask(leader, {"SET", std::to_string(i % keys), filler()}) == "+OK");
+      cluster.run(milliseconds(2));
+    }
+  }
+  /// It falls behind, and hears nothing while all keys but 10 are deleted.
+  void strand(u32 keys) {
+    write(keys, keys);
+    cluster.seat(small).cut_off = true;
+    for (u32 key = 10; key < keys; ++key) cluster.request(leader, {"DEL", std::to_string(key)});
+    cluster.run(milliseconds(100));
+  }
+  std::size_t drops() { return events_of<node::DataDropped>(cluster.seat(small)); }
+  void check_all_serve() {
+    for (u32 node = 1; node <= 3; ++node) {
+      CHECK(cluster.ask(node, {"DBSIZE"}) == ":10");
+      CHECK(cluster.ask(node, {"GET", "7"}) == bulk(filler()));
+      CHECK(!cluster.node(node).is_full());
+    }
+  }
+};
+
+TEST_CASE_METHOD(OneSmallDisk, "a leader keeps nothing for a follower that has no room") {
+  write(600, 150);
+  cluster.run(seconds(1));
+  CHECK(events_of<node::MemberLacksRoom>(cluster.seat(leader)) > 0);
+  CHECK(given_up(cluster.seat(leader), node::Hindrance::no_room) == 1);
+  const u64 sent = cluster.seat(leader).sent["install_snapshot"];
+  write(150, 150);
+  cluster.run(seconds(3));
+  CHECK(cluster.seat(leader).sent["install_snapshot"] == sent);
+  CHECK(cluster.node(leader).store().sealed_segments() == 1);
+  CHECK(drops() == 0);  // The snapshot would not fit anyway.
+
+  cluster.seat(small).disk.set_capacity(UINT64_MAX);
+  cluster.run(seconds(1));
+  CHECK(cluster.ask(small, {"DBSIZE"}) == ":150");
+}
+
+TEST_CASE_METHOD(OneSmallDisk, "a leader gives up an install before its own disk is full") {
+  cluster.seat(small).disk.set_capacity(UINT64_MAX);
+  cluster.seat(small).cut_off = true;
+  cluster.run(seconds(1));
+  write(250, 250);
+  cluster.run(seconds(2));
+  cluster.seat(small).cut_off = false;
+  cluster.seat(small).disk_stopped = true;
+  cluster.run(milliseconds(200));
+  REQUIRE(cluster.node(leader).is_installing());
+  // The bound alone would allow 7 MB more.
+  cluster.seat(leader).disk.set_capacity(cluster.seat(leader).disk.used() + (6ULL << 20));
+  const auto changes = events_of<node::RoomChanged>(cluster.seat(leader));
+  write(400, 20);
+  CHECK(given_up(cluster.seat(leader), node::Hindrance::own_room) == 1);
+  CHECK(events_of<node::RoomChanged>(cluster.seat(leader)) == changes);
+}
+
+TEST_CASE_METHOD(OneSmallDisk, "a full follower drops its data for a snapshot that fits") {
+  // The leader's log still has what it lacks, or not.
+  const u32 keys = GENERATE(90U, 300U);
+  CAPTURE(keys);
+  strand(keys);
+  const raft::HardState before = cluster.node(small).raft()->hard_state();
+  cluster.seat(small).cut_off = false;
+  cluster.run(seconds(3));
+  CHECK(drops() == 1);
+  check_all_serve();
+  CHECK(cluster.node(small).raft()->hard_state() == before);
+  CHECK(!cluster.seat(small).disk.contents().contains(bitcask::kDroppedManifest));
+}
+
+TEST_CASE_METHOD(OneSmallDisk, "a follower keeps its data while the majority needs it") {
+  strand(300);
+  cluster.seat(small).cut_off = false;
+  cluster.seat(third).cut_off = true;
+  cluster.run(seconds(2));
+  REQUIRE(events_of<node::MemberLacksRoom>(cluster.seat(leader)) > 0);
+  REQUIRE(drops() == 0);
+
+  // A majority that holds only what the follower has too may have dropped the rest since.
+  std::vector<std::byte> frame;
+  const raft::Log& log = cluster.node(small).raft()->log();
+  wire::encode({.cluster = ClusterId{7}, .self = NodeId{leader}},
+               wire::Behind{.held_index = log.last_index(),
+                            .held_term = log.last_term(),
+                            .bytes = cluster.node(leader).store().stored_bytes()},
+               frame);
+  for (int i = 0; i < 20; ++i) {
+    cluster.step(small, node::FrameReceived{.from = NodeId{leader}, .frame = frame});
+    cluster.run(milliseconds(30));
+  }
+  REQUIRE(drops() == 0);
+
+  cluster.seat(third).cut_off = false;
+  cluster.run(seconds(2));
+  CHECK(drops() == 1);
+  check_all_serve();
+}
+
+TEST_CASE_METHOD(OneSmallDisk, "a node that crashes while it drops its data has all or none") {
+  strand(300);
+  cluster.seat(small).cut_off = false;
+  const raft::HardState before = cluster.node(small).raft()->hard_state();
+  const LogIndex last = cluster.node(small).durable_index();
+  const BenchCluster stranded = cluster;
+  for (const int operations : {0, 1, 2, 3, 9, 60}) {
+    CAPTURE(operations);
+    cluster = stranded;
+    Seat& seat = cluster.seat(small);
+    int done = -1;
+    bool is_durable = false;
+    seat.fails_before = [&](const bitcask::DiskAction& action) {
+      const auto* rename = std::get_if<bitcask::Rename>(&action);
+      if (done < 0 && (rename == nullptr || rename->to != bitcask::kDroppedManifest)) return false;
+      is_durable = is_durable || std::holds_alternative<bitcask::SyncDirectory>(action);
+      if (std::holds_alternative<bitcask::Unlink>(action)) REQUIRE(is_durable);
+      return ++done == operations;
+    };
+    for (int waited = 0; waited < 3000 && !seat.disk_stopped; ++waited)
+      cluster.run(milliseconds(1));
+    REQUIRE(seat.disk_stopped);
+    seat.fails_before = nullptr;
+    seat.disk_stopped = false;
+    seat.cut_off = true;
+    cluster.restart(small);
+    cluster.run(milliseconds(10));
+    if (operations == 0) {
+      CHECK(cluster.node(small).durable_index() >= last);
+    } else {
+      CHECK(cluster.node(small).refusing_reason().contains("dropped its data"));
+    }
+    seat.cut_off = false;
+    cluster.run(seconds(2));
+    check_all_serve();
+    CHECK(cluster.node(small).raft()->hard_state() == before);
+  }
+}
+
+TEST_CASE_METHOD(OneSmallDisk, "a damaged node is no part of a majority with room") {
+  auto& files = cluster.seat(third).disk.contents();
+  std::erase_if(files,
+                [](const auto& one) { return one.first.kind == bitcask::FileKind::manifest; });
+  cluster.seat(third).disk.set_capacity(0);  // So it stays out.
+  cluster.restart(third);
+  fill_up(cluster);
+  CHECK(refuses_at_once(cluster, leader));
+  CHECK(cluster.ask(leader, {"DEL", "1"}) == ":1");
+}
+
 }  // namespace
 }  // namespace snowflk::test

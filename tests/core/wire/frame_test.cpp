@@ -171,6 +171,9 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
   check(kind_and_body(frame_of(RebuildReply{9, Term{3}, LogIndex{7}})),
         "19 090000000000000003000000000000000700000000000000");
   check(kind_and_body(frame_of(Room{.full = true})), "24 01");
+  check(kind_and_body(frame_of(Behind{LogIndex{7}, Term{3}, 9})),
+        "31 070000000000000003000000000000000900000000000000");
+  check(kind_and_body(frame_of(NoRoom{.for_snapshot = true})), "32 01");
   CHECK(kinds.size() == kFrameKinds.size());
 }
 

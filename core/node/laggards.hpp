@@ -1,0 +1,75 @@
+// What a leader knows of followers that are behind: since when, who has no room, and whose install
+// it has given up.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "core/base/assert.hpp"
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+
+namespace snowflk::node {
+
+/// A copyable value.
+class Laggards {
+ public:
+  struct Follower {
+    NodeId id;
+    std::optional<WallTime> lacks_since{};  // the stamp of the first committed entry that it lacks
+    Instant no_log_until{};                 // it has no room for entries
+    Instant no_snapshot_until{};            // nor for a snapshot
+    Instant paused_until{};                 // a busy leader begins no install before
+    SNOWFLK_STATE(id, lacks_since, no_log_until, no_snapshot_until, paused_until);
+  };
+
+  explicit Laggards(const std::vector<NodeId>& voters) {
+    for (const NodeId voter : voters) followers_.push_back({.id = voter});
+  }
+
+  /// REQUIRES of both: `voter` is one.
+  Follower& of(NodeId voter) { return followers_[place_of(voter)]; }
+  [[nodiscard]] const Follower& of(NodeId voter) const { return followers_[place_of(voter)]; }
+
+  /// Whether it is time to look at the followers again. What was known in other terms is forgotten.
+  bool is_due(Instant now, Duration every, Term term) {
+    if (term != term_) {
+      for (Follower& follower : followers_) follower = {.id = follower.id};
+    } else if (now < look_at_) {
+      return false;
+    }
+    term_ = term;
+    look_at_ = now + every;
+    return true;
+  }
+
+  /// An install was given up. The next one would keep the files that this one has kept.
+  void give_up(NodeId voter, Instant paused_until) {
+    of(voter).paused_until = paused_until;
+    awaits_merges_ = true;
+  }
+  /// No snapshot and no merge is due.
+  void merged() { awaits_merges_ = false; }
+  /// `quiet`: nothing is written, so an install keeps nothing.
+  [[nodiscard]] bool may_begin(NodeId voter, Instant now, bool quiet) const {
+    const Follower& follower = of(voter);
+    if (awaits_merges_ || now < follower.no_snapshot_until) return false;
+    return quiet || now >= follower.paused_until;
+  }
+
+ private:
+  [[nodiscard]] std::size_t place_of(NodeId voter) const {
+    const auto found = std::ranges::find(followers_, voter, &Follower::id);
+    SNOWFLK_ASSERT(found != followers_.end());
+    return static_cast<std::size_t>(found - followers_.begin());
+  }
+
+  std::vector<Follower> followers_;
+  Term term_;
+  Instant look_at_;
+  bool awaits_merges_ = false;
+  SNOWFLK_STATE(followers_, term_, look_at_, awaits_merges_);
+};
+
+}  // namespace snowflk::node
