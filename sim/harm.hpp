@@ -19,6 +19,7 @@ enum class HarmKind : u8 {
   lost_file,
   wiped,        // all files
   rolled_back,  // likewise
+  dropped,  // by the node itself, for room; the check drop_leaves_majority judges that
 };
 constexpr std::string_view phrase_of(HarmKind kind) {
   switch (kind) {
@@ -32,6 +33,7 @@ constexpr std::string_view phrase_of(HarmKind kind) {
     case HarmKind::lost_file: return "the file is lost";
     case HarmKind::wiped: return "all files are gone";
     case HarmKind::rolled_back: return "all files are an older copy";
+    case HarmKind::dropped: return "the node has dropped its data for room";
   }
   return "";
 }

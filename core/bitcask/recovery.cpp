@@ -6,6 +6,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/maybe.hpp"
+#include "core/bitcask/data_drop.hpp"
 
 namespace snowflk::bitcask {
 namespace {
@@ -57,6 +58,7 @@ void Recovery::refuse(const Rot& rot, Output out) {
   step_ = RecoveryStep::refused;
   reason_ = sentence(rot);
   rot_ = rot;
+  if (rot.rule == rules::kDropped) return;
   out.events.emplace_back(RotFound{.segment = rot.file.number, .offset = rot.offset});
 }
 
@@ -226,6 +228,7 @@ void Recovery::read_manifest(Output out) {
   };
   // The only metadata file may be an old copy. A repair would go on with its term and its vote.
   if (!size && missing_meta_ != 0 && std::ranges::any_of(files_, is_later)) return fail_outdated();
+  if (!size && found(kDroppedManifest)) return refuse(dropped_data(), out);
   if (!size) return refuse(file, rules::kManifest, "the metadata names it, but it is missing", out);
   if (*size > kManifestBytesMax) {
     return refuse(file, rules::kManifest, "it is longer than a manifest can be", out);

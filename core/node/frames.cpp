@@ -75,6 +75,8 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
           },
           [&](const wire::Compared& table) { on_compared(now, input.from, table, effects); },
           [&](const wire::Acknowledged& said) { on_acknowledged(input.from, said, effects); },
+          [&](const wire::Behind& told) { on_behind(now.monotonic, input.from, told, effects); },
+          [&](const wire::NoRoom& said) { on_no_room(now.monotonic, input.from, said, effects); },
           [](const wire::RepairReply&) {},  // These two come late.
           [](const wire::RebuildReply&) {},
           [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.

@@ -178,6 +178,9 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
         "27 07000000000000000900000000000000080000000505050505050505");
   check(kind_and_body(frame_of(Acknowledged{Term{3}, LogIndex{7}, Term{2}})),
         "28 030000000000000007000000000000000200000000000000");
+  check(kind_and_body(frame_of(Behind{LogIndex{7}, Term{3}, 9})),
+        "31 070000000000000003000000000000000900000000000000");
+  check(kind_and_body(frame_of(NoRoom{.for_snapshot = true})), "32 01");
   CHECK(kinds.size() == kFrameKinds.size());
 }
 
