@@ -31,6 +31,7 @@ std::optional<u64> Keydir::put(u64 hash, Bytes key, u64 value) {
   const auto before = tables_[table].put(hash, key, value);
   if (before) return before;
   size_ += 1;
+  key_bytes_ += KeydirTable::stored_bytes(key);
   if (tables_[table].large() && tables_[table].depth() < kDepthMax) split(table);
   return std::nullopt;
 }
@@ -43,7 +44,9 @@ bool Keydir::replace(Bytes key, u64 expected, u64 value) {
 std::optional<u64> Keydir::erase(Bytes key) {
   const u64 hash = hash_of(key);
   const auto before = tables_[table_of(hash)].erase(hash, key);
-  if (before) size_ -= 1;
+  if (!before) return std::nullopt;
+  size_ -= 1;
+  key_bytes_ -= KeydirTable::stored_bytes(key);
   return before;
 }
 
@@ -79,12 +82,6 @@ void Keydir::split(u32 table) {
     const bool high = ((row >> (depth_ - depth)) & 1) != 0;
     if (directory_[row] == table && high) directory_[row] = upper;
   }
-}
-
-u64 Keydir::key_bytes_bound() const {
-  u64 bytes = 0;
-  for (const KeydirTable& table : tables_) bytes += table.key_bytes_bound();
-  return bytes;
 }
 
 u64 Keydir::memory() const {

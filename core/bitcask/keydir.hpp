@@ -46,7 +46,7 @@ class Keydir {
     tables_[table].for_each(visit);
   }
   /// At least the bytes of all keys.
-  [[nodiscard]] u64 key_bytes_bound() const;
+  [[nodiscard]] u64 key_bytes_bound() const { return key_bytes_; }
 
   [[nodiscard]] u64 size() const { return size_; }
   /// Allocated bytes, used or not, including those of the keys.
@@ -65,10 +65,11 @@ class Keydir {
 
   u64 salt_ = 0;
   u64 size_ = 0;
+  u64 key_bytes_ = 0;
   unsigned depth_ = 0;          // directory_ has 2^depth_ rows, by the top bits of the hash
   std::vector<u32> directory_;  // into tables_; a table of smaller depth has several rows
   std::vector<KeydirTable> tables_;
-  SNOWFLK_STATE(salt_, size_, depth_, directory_, tables_);
+  SNOWFLK_STATE(salt_, size_, key_bytes_, depth_, directory_, tables_);
 };
 
 }  // namespace snowflk::bitcask

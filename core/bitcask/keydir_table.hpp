@@ -44,7 +44,12 @@ class KeydirTable {
   /// Whether it should be split.
   [[nodiscard]] bool large() const { return size_ >= kKeysMax || used_ >= kArenaMax; }
   [[nodiscard]] u64 memory() const;
-  [[nodiscard]] u64 key_bytes_bound() const { return used_ - dead_bytes_ - size_ * sizeof(u64); }
+  /// What a key takes in its entry, with the varint.
+  static u64 stored_bytes(Bytes key) {
+    u64 bytes = key.size() + 1;
+    for (u64 number = 2 * key.size(); number >= 0x80; number >>= 7) bytes += 1;
+    return bytes;
+  }
 
   /// Calls visit(key, value) in the order of the arena.
   template <class Visit>

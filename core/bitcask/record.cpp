@@ -11,28 +11,35 @@ namespace snowflk::bitcask {
 namespace {
 
 // A length of n units of 8 bytes is stored as a mantissa of 4 bits, above an implied 16, and an
-// exponent of 4 bits: n <= (16 + mantissa) << exponent. Below 16 units this reads a few bytes too
-// many, but one rule covers all lengths.
+// exponent of 4 bits: n <= (16 + mantissa) << exponent. No record needs the last exponent, so it
+// has another meaning: the mantissa is n itself, and 0 stands for kLengthMax.
 constexpr u32 kMantissaBits = 4;
 constexpr u32 kImplied = 1U << kMantissaBits;
+constexpr u32 kLastExponent = 15;
+constexpr u32 kSmallCodes = kLastExponent << kMantissaBits;
+constexpr u64 kCodeMask = (1U << kLengthBits) - 1;
 
 u32 length_code(u32 bytes) {
   const u32 units = static_cast<u32>(align_up(bytes, kRecordAlign) / kRecordAlign);
+  if (units < kImplied) return kSmallCodes | units;
   u32 exponent = 0;
   u32 mantissa = units;
   while (mantissa >= 2 * kImplied) {
     mantissa = (mantissa + 1) / 2;
     exponent += 1;
   }
-  if (mantissa < kImplied) mantissa = kImplied;
-  SNOWFLK_ASSERT(exponent < 16);
+  SNOWFLK_ASSERT(exponent <= kLastExponent);
+  if (exponent == kLastExponent) return kSmallCodes;
   return (exponent << kMantissaBits) | (mantissa - kImplied);
 }
 
 static_assert(kBatchBlocksMax * kBlockBytes <= RecordLocation::kLengthMax);
+static_assert(RecordLocation::kUnsizedLength == kImplied * kRecordAlign);
 
 u32 length_of_code(u32 code) {
-  return ((kImplied + (code & (kImplied - 1))) << (code >> kMantissaBits)) * kRecordAlign;
+  const u32 mantissa = code & (kImplied - 1);
+  if (code < kSmallCodes) return ((kImplied + mantissa) << (code >> kMantissaBits)) * kRecordAlign;
+  return mantissa == 0 ? RecordLocation::kLengthMax : mantissa * kRecordAlign;
 }
 
 }  // namespace
@@ -97,8 +104,10 @@ RecordLocation RecordLocation::of(u64 segment, u64 offset, u32 bytes) {
   SNOWFLK_ASSERT(offset % kRecordAlign == 0);
   SNOWFLK_ASSERT(offset < kSegmentBytesMax);
   SNOWFLK_ASSERT(bytes > 0);
-  return RecordLocation{
-      .segment = segment, .offset = offset, .length = length_of_code(length_code(bytes))};
+  const u32 length = length_of_code(length_code(bytes));
+  return RecordLocation{.segment = segment,
+                        .offset = offset,
+                        .length = length == kUnsizedLength ? length + kRecordAlign : length};
 }
 
 u64 RecordLocation::pack() const {
@@ -112,10 +121,14 @@ u64 RecordLocation::pack() const {
 RecordLocation RecordLocation::unpack(u64 packed) {
   SNOWFLK_ASSERT(packed >> 63 == 0);
   const u64 units = (packed >> kLengthBits) & ((1ULL << kOffsetBits) - 1);
-  const u32 code = static_cast<u32>(packed & ((1ULL << kLengthBits) - 1));
+  const u32 code = static_cast<u32>(packed & kCodeMask);
   return RecordLocation{.segment = packed >> (kOffsetBits + kLengthBits),
                         .offset = units * kRecordAlign,
                         .length = length_of_code(code)};
+}
+
+u64 without_small_length(u64 packed) {
+  return (packed & kCodeMask) > kSmallCodes ? packed & ~kCodeMask : packed;
 }
 
 }  // namespace snowflk::bitcask

@@ -71,8 +71,8 @@ std::expected<RecordView, RecordFault> decode_record(Bytes bytes, u32 mask = 0);
 /// Where a record is stored. It packs into 63 bits, so that a slot of the keydir has room for a
 /// mark.
 ///
-/// `length` is the number of bytes to read. It is packed into 8 bits, and so rounded up by at most
-/// a sixteenth; decode_record finds the record's exact end.
+/// `length` is the number of bytes to read. It is packed into 8 bits: exactly below 128 bytes, and
+/// otherwise rounded up by at most a sixteenth. decode_record finds the record's exact end.
 struct RecordLocation {
   u64 segment = 0;  // < 2^28
   u64 offset = 0;   // in the segment's file; a multiple of 8, < 2^30
@@ -83,12 +83,28 @@ struct RecordLocation {
   static constexpr u32 kLengthMax = (31U << 15) * kRecordAlign;  // 7.75 MiB
   static RecordLocation of(u64 segment, u64 offset, u32 bytes);
 
+  /// Hints before format 2 give this length to all records that are not longer. of() never does.
+  static constexpr u32 kUnsizedLength = 128;
+  [[nodiscard]] constexpr bool is_sized() const { return length != kUnsizedLength; }
+  /// Whether both name one record. Only one of them may be sized.
+  [[nodiscard]] constexpr bool begins_with(const RecordLocation& other) const {
+    return segment == other.segment && offset == other.offset;
+  }
+
   /// The top bit is never set. REQUIRES: made by of() or unpack().
   [[nodiscard]] u64 pack() const;
   static RecordLocation unpack(u64 packed);
 
   friend constexpr auto operator<=>(const RecordLocation&, const RecordLocation&) = default;
 };
+
+/// The location of a key whose value was damaged, and is gone. No file has the number 0.
+inline constexpr RecordLocation kDamageMark{.segment = 0, .offset = 0, .length = 136};
+
+/// The format of the metadata from which hints have the lengths of small records, and kDamageMark.
+inline constexpr u16 kSizedFormat = 2;
+/// A packed location as earlier formats have it: that of a small record is not sized.
+[[nodiscard]] u64 without_small_length(u64 packed);
 
 inline constexpr unsigned kSegmentBits = 28;
 inline constexpr unsigned kOffsetBits = 27;  // in units of kRecordAlign

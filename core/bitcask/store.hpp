@@ -227,6 +227,8 @@ class Store {
 
   // ---- What is known ------------------------------------------------------------------------
 
+  /// Programs that do not know this format of the metadata refuse the directory.
+  [[nodiscard]] u16 format() const { return meta_.durable().format; }
   /// Entries up to this one are no part of the log any more.
   [[nodiscard]] LogIndex floor() const { return entries_.floor(); }
 

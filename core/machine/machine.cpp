@@ -4,8 +4,8 @@
 
 namespace snowflk::machine {
 
-/// A location knows the length of its record only roughly: rounded up by at most a sixteenth, and
-/// to at least 128 bytes.
+/// A location knows the length of its record only roughly: rounded up by at most a sixteenth.
+/// One of up to 128 bytes may not be sized.
 u64 Query::value_bytes_at_least(Bytes key) const {
   const Found found = records_.find(key);
   if (found.where != Found::Where::file) return found.value.size();

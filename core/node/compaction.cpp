@@ -75,6 +75,7 @@ bool Node::snapshot_is_due(const Snapshots::Kept& kept) const {
   if (snapshots_.is_distrusted()) return true;
   if (rebuilds_.waits_for(store_.snapshot(), applier_.applied())) return true;
   if (told_ == Told::snapshot && store_.snapshot() < told_at_) return true;
+  if (!is_full() && snapshots_.wastes_space(replica().records(), store_)) return true;
   const std::size_t worth_it = store_.is_quiet() || is_full() ? 1 : kSegmentsMin;
   return store_.leaving_segments(kept.after, kept.segments) >= worth_it ||
          !merges_.ready().empty() || replica().records().changes() >= kChangesMax ||

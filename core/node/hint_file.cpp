@@ -8,15 +8,14 @@ namespace {
 constexpr unsigned kTablesAtOnce = 4;
 constexpr Duration kRetry = milliseconds(100);
 
-/// Enough for all rows. A chunk is closed when it is full, so it has one row at least.
-u64 size_of(const HintFile::Content& content) {
+}  // namespace
+
+// A chunk is closed when it is full, so it has one row at least.
+u64 HintFile::bytes_for(const Content& content) {
   const u64 rows = content.keys.size() * bitcask::kHintRowBytes + content.keys.key_bytes_bound();
   const u64 chunks = rows / bitcask::kChunkBytes + content.keys.tables() + 3;
-  const u64 bytes = rows + content.state.size() + chunks * bitcask::kChunkHeadBytes;
-  return bitcask::align_up(content.changes ? bytes + bytes / 4 : bytes, bitcask::kBlockBytes);
+  return rows + content.state.size() + chunks * bitcask::kChunkHeadBytes;
 }
-
-}  // namespace
 
 void HintFile::begin() {
   file_.close();
@@ -36,13 +35,18 @@ void HintFile::create(const Content& content, bitcask::Store& store, bitcask::Ou
   rows_ = 0;
   ended_ = false;
   retry_at_ = kNever;
-  file_.create({bitcask::FileKind::hint, number}, size_of(content), out);
+  u64 bytes = bytes_for(content);
+  if (content.changes && !store.is_quiet()) bytes += bytes / 4;  // for keys that are added
+  file_.create({bitcask::FileKind::hint, number}, bitcask::align_up(bytes, bitcask::kBlockBytes),
+               out);
 }
 
-void HintFile::add_table(const Content& content) {
+void HintFile::add_table(const Content& content, u16 format) {
   content.keys.for_each_in(table_, [&](Bytes key, u64 place) {
-    if (content.changes && !machine::Records::is_placed(place)) return;
-    encoder_.row(key, place, portion_);
+    const bool placed = machine::Records::is_placed(place);
+    if (content.changes && !placed) return;
+    const bool as_it_is = format >= bitcask::kSizedFormat || !placed;
+    encoder_.row(key, as_it_is ? place : bitcask::without_small_length(place), portion_);
     rows_ += 1;
   });
   table_ += 1;
@@ -61,7 +65,7 @@ bool HintFile::go_on(Instant now, const Content& content, bitcask::Store& store,
     case bitcask::FileStep::open: break;
   }
   for (unsigned i = 0; i < kTablesAtOnce && table_ < content.keys.tables(); ++i) {
-    if (portion_.size() < store.portion_bytes()) add_table(content);
+    if (portion_.size() < store.portion_bytes()) add_table(content, store.format());
   }
   if (table_ == content.keys.tables() && !ended_) {
     if (rows_ == 0 && content.state.empty()) encoder_.no_rows(portion_);

@@ -23,6 +23,9 @@ class HintFile {
     bool changes = false;
   };
 
+  /// Enough for all rows and the state.
+  static u64 bytes_for(const Content& content);
+
   [[nodiscard]] bool busy() const { return file_.busy(); }
   [[nodiscard]] bool lacks_space() const { return file_.step() == bitcask::FileStep::full; }
   /// Gives the file up. REQUIRES: !busy().
@@ -47,7 +50,7 @@ class HintFile {
 
  private:
   void create(const Content& content, bitcask::Store& store, bitcask::Output out);
-  void add_table(const Content& content);
+  void add_table(const Content& content, u16 format);
 
   bitcask::FileWriter file_;
   bitcask::HintEncoder encoder_{0};

@@ -23,11 +23,13 @@ std::vector<FileUse*> worth_merging(std::span<FileUse> files, const MergeRules& 
   std::vector<FileUse*> emptiest;
   u64 bytes = 0;
   u64 live = 0;
+  u64 hinted = 0;
   for (FileUse& file : files) {
     if (file.live == 0) continue;
     emptiest.push_back(&file);
     bytes += file.bytes;
     live += file.live;
+    hinted += file.hinted;
   }
   std::ranges::sort(emptiest, {}, [](const FileUse* file) {
     return std::pair{1024 * file->live / std::max<u64>(file->bytes, 1), file->number};
@@ -36,6 +38,7 @@ std::vector<FileUse*> worth_merging(std::span<FileUse> files, const MergeRules& 
   for (FileUse* file : emptiest) {
     const u64 age = rules.next_number - (file->number & ~bitcask::kMergedBit);
     u64 live_eighths = bytes > 2 * live || age > kOldTurnovers * files.size() ? 4 : 1;
+    if (rules.slack == 0 && bytes + hinted > 2 * live) live_eighths = 6;
     if (rules.thorough) live_eighths = 7;
     const bool is_joined = joins && file->bytes < rules.small_bytes;
     if (8 * file->live > live_eighths * file->bytes && !is_joined) continue;
@@ -49,6 +52,16 @@ std::vector<FileUse*> worth_merging(std::span<FileUse> files, const MergeRules& 
 
 u64 merged_bytes(u64 records) {
   return bitcask::align_up(bitcask::kMergedHeaderBytes + records, bitcask::kBlockBytes);
+}
+
+bool is_crowded(std::span<const FileUse> files) {
+  u64 bytes = 0;
+  u64 live = 0;
+  for (const FileUse& file : files) {
+    if (file.live != 0) bytes += file.bytes + file.hinted;
+    live += file.live;
+  }
+  return bytes > 2 * live;
 }
 
 u64 choose_files(std::span<FileUse> files, const MergeRules& rules) {

@@ -5,6 +5,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/crc32c.hpp"
+#include "core/bitcask/hint.hpp"
 #include "core/bitcask/merged_file.hpp"
 
 namespace snowflk::node {
@@ -56,22 +57,41 @@ FileUse* Merges::use_of(u64 number) {
 }
 
 void Merges::measure(const bitcask::Keydir& keys) {
-  keys.for_each_in(table_, [&](Bytes, u64 slot) {
+  keys.for_each_in(table_, [&](Bytes key, u64 slot) {
     if (!machine::Records::is_placed(slot)) return;
     const auto location = bitcask::RecordLocation::unpack(slot);
     FileUse* const use = use_of(location.segment);
     if (use == nullptr) return;
-    use->live += location.length;
+    use->live += location.is_sized() ? location.length : bitcask::record_bytes(key.size(), 0);
     use->records += 1;
+    use->hinted += 2 * (bitcask::kHintRowBytes + key.size());
+    use->unsized = use->unsized || !location.is_sized();
   });
   table_ += 1;
+}
+
+void Merges::measure_again() {
+  for (FileUse& use : uses_) use = {.number = use.number, .bytes = use.bytes};
+  table_ = 0;
+  step_ = MergeStep::measuring;
+}
+
+void Merges::choose() {
+  moves_.reserve(std::min(choose_files(uses_, rules_), kMergedRecordsMax));
+  postponed_ = postpone_copies(uses_, rules_) || (rules_.slack != 0 && is_crowded(uses_));
+  sizes_ = std::ranges::any_of(uses_, [](const FileUse& use) { return use.chosen && use.unsized; });
+  table_ = 0;
+  moves_.clear();
+  keys_.clear();
+  step_ = MergeStep::marking;
 }
 
 void Merges::mark(const bitcask::Keydir& keys) {
   keys.for_each_in(table_, [&](Bytes, u64 slot) {
     if (!machine::Records::is_placed(slot) || moves_.size() >= kMergedRecordsMax) return;
-    const FileUse* const use = use_of(bitcask::RecordLocation::unpack(slot).segment);
-    if (use == nullptr || !use->chosen) return;
+    const auto location = bitcask::RecordLocation::unpack(slot);
+    const FileUse* const use = use_of(location.segment);
+    if (use == nullptr || !use->chosen || (sizes_ && location.is_sized())) return;
     moves_.push_back({.from = slot});
     std::ranges::push_heap(moves_, {}, &Move::from);
   });
@@ -94,23 +114,41 @@ bool Merges::go_on(Instant now, machine::Records& records, bitcask::Store& store
     case MergeStep::idle: return false;
     case MergeStep::measuring:
       for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) measure(keys);
-      if (table_ < keys.tables()) return true;
-      moves_.reserve(std::min(choose_files(uses_, rules_), kMergedRecordsMax));
-      postponed_ = postpone_copies(uses_, rules_);
-      table_ = 0;
-      moves_.clear();
-      keys_.clear();
-      step_ = MergeStep::marking;
+      if (table_ == keys.tables()) choose();
       return true;
     case MergeStep::marking:
       for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) mark(keys);
       if (table_ < keys.tables() || !sort()) return true;
+      if (sizes_) {
+        step_ = MergeStep::sizing;
+        return true;
+      }
       start_copying(store, out);
       return false;
+    case MergeStep::sizing: return size(now, store, out);
     case MergeStep::copying: copy(now, store, out); return step_ == MergeStep::measuring;
     case MergeStep::checking: return false;
     case MergeStep::moving: return move(records);
   }
+  return false;
+}
+
+/// Returns whether there is more to do at once.
+bool Merges::size(Instant now, const bitcask::Store& store, bitcask::Output out) {
+  if (reading_) return false;
+  if (next_ == moves_.size()) {
+    start_moving();
+    return true;
+  }
+  if (!pauses(now, store.portion_bytes())) ask(store, out);
+  return false;
+}
+
+/// Whether the rate limit holds back so many bytes. If not, they count.
+bool Merges::pauses(Instant now, u64 bytes) {
+  pauses_ = now < next_copy_;
+  if (pauses_) return true;
+  next_copy_ = std::max(next_copy_, now - kDelayMax) + kTimePerByte * static_cast<i64>(bytes);
   return false;
 }
 
@@ -139,10 +177,7 @@ void Merges::copy(Instant now, const bitcask::Store& store, bitcask::Output out)
     // A smaller merge may fit.
     rules_.room = std::min(rules_.room, file_.size()) * 2 / 3;
     file_.close();
-    for (FileUse& use : uses_) use.live = use.records = 0;
-    table_ = 0;
-    step_ = MergeStep::measuring;
-    return;
+    return measure_again();
   }
   if (file_.step() == bitcask::FileStep::synced) {
     step_ = MergeStep::checking;
@@ -151,10 +186,7 @@ void Merges::copy(Instant now, const bitcask::Store& store, bitcask::Output out)
     return ask_back(out);
   }
   if (!portion_.empty()) {
-    pauses_ = now < next_copy_;
-    if (pauses_) return;
-    next_copy_ =
-        std::max(next_copy_, now - kDelayMax) + kTimePerByte * static_cast<i64>(portion_.size());
+    if (pauses(now, portion_.size())) return;
     written_crc_ = crc32c(portion_, written_crc_);
     file_.write(portion_, out);
   } else if (next_ < moves_.size()) {
@@ -214,16 +246,25 @@ Fetched Merges::take(Bytes bytes, const bitcask::Keydir& keys, bitcask::Store& s
     if (!record) return missed(location, record.error(), store, out);
     tries_ = {};
     if (keys.find(record->key) != move.from) continue;  // It has another value by now.
+    keep_key(move, record->key);
+    if (sizes_) {
+      move.to =
+          bitcask::RecordLocation::of(location.segment, location.offset, record->bytes).pack();
+      continue;
+    }
     const u64 offset = file_.position() + portion_.size();
     move.to = bitcask::RecordLocation::of(number, offset, record->bytes).pack();
-    move.key_at = keys_.size();
-    move.key_bytes = record->key.size();
-    keys_.insert(keys_.end(), record->key.begin(), record->key.end());
     const std::size_t from = portion_.size();
     bitcask::encode_record(record->key, record->value, portion_);
     bitcask::mask_records(MutableBytes{portion_}.subspan(from), number, offset);
   }
   return Fetched::taken;
+}
+
+void Merges::keep_key(Move& move, Bytes key) {
+  move.key_at = keys_.size();
+  move.key_bytes = key.size();
+  keys_.insert(keys_.end(), key.begin(), key.end());
 }
 
 Fetched Merges::missed(const bitcask::RecordLocation& location, bitcask::ReadFault fault,
@@ -254,17 +295,21 @@ Fetched Merges::check(Bytes bytes, bitcask::Store& store, bitcask::Output out) {
   } else if (read_crc_ != written_crc_) {
     give_up(store);
   } else {
-    step_ = MergeStep::moving;
-    next_ = 0;
+    start_moving();
   }
   return Fetched::taken;
 }
 
 /// The new file is not what was written. The old ones are as they were.
 void Merges::give_up(bitcask::Store& store) {
-  store.discard(file_.file());
+  if (!sizes_) store.discard(file_.file());
   file_.close();
   step_ = MergeStep::idle;
+}
+
+void Merges::start_moving() {
+  step_ = MergeStep::moving;
+  next_ = 0;
 }
 
 bool Merges::move(machine::Records& records) {
@@ -277,6 +322,10 @@ bool Merges::move(machine::Records& records) {
                      bitcask::RecordLocation::unpack(move.to));
   }
   if (next_ < moves_.size()) return true;
+  if (sizes_) {
+    measure_again();
+    return true;
+  }
   finish(true);
   return false;
 }

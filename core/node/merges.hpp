@@ -5,6 +5,9 @@
 // and read back before a key is pointed there. The old file is removed by the next snapshot; until
 // then, a start uses it.
 //
+// Hints of earlier formats lack the sizes of small records. A file that may be worth it is read for
+// them first, and then all files are measured again.
+//
 // All work goes in small pieces, and readers never wait: a record is the same in both places.
 #pragma once
 
@@ -24,6 +27,7 @@ enum class MergeStep : u8 {
   idle,
   measuring,  // how much of each file is live
   marking,    // which records are copied
+  sizing,     // reads them for their sizes instead
   copying,
   checking,  // reads the new file back
   moving,    // points the keys there
@@ -33,6 +37,7 @@ constexpr std::string_view name_of(MergeStep step) {
     case MergeStep::idle: return "idle";
     case MergeStep::measuring: return "measuring";
     case MergeStep::marking: return "marking";
+    case MergeStep::sizing: return "sizing";
     case MergeStep::copying: return "copying";
     case MergeStep::checking: return "checking";
     case MergeStep::moving: return "moving";
@@ -82,17 +87,23 @@ class Merges {
 
   [[nodiscard]] FileUse* use_of(u64 number);
   void measure(const bitcask::Keydir& keys);
+  void measure_again();
+  void choose();
   void mark(const bitcask::Keydir& keys);
   bool sort();
+  bool size(Instant now, const bitcask::Store& store, bitcask::Output out);
+  bool pauses(Instant now, u64 bytes);
   void start_copying(bitcask::Store& store, bitcask::Output out);
   void copy(Instant now, const bitcask::Store& store, bitcask::Output out);
   void ask(const bitcask::Store& store, bitcask::Output out);
   Fetched take(Bytes bytes, const bitcask::Keydir& keys, bitcask::Store& store,
                bitcask::Output out);
+  void keep_key(Move& move, Bytes key);
   Fetched missed(const bitcask::RecordLocation& location, bitcask::ReadFault fault,
                  bitcask::Store& store, bitcask::Output out);
   Fetched check(Bytes bytes, bitcask::Store& store, bitcask::Output out);
   void ask_back(bitcask::Output out);
+  void start_moving();
   bool move(machine::Records& records);
   void finish(bool made);
   void give_up(bitcask::Store& store);
@@ -103,6 +114,7 @@ class Merges {
   Instant next_copy_{INT64_MIN};  // by the rate limit
   bool pauses_ = false;           // until then
   bool postponed_ = false;
+  bool sizes_ = false;         // The records stay where they are, and get their sizes.
   std::vector<FileUse> uses_;  // ascending by number
   std::size_t table_ = 0;      // the next one to visit
   std::vector<Move> moves_;
@@ -118,9 +130,9 @@ class Merges {
   u32 written_crc_ = 0;  // of all bytes written
   u32 read_crc_ = 0;     // of all that were read back
   MergedFiles ready_;
-  SNOWFLK_STATE(step_, rules_, outdated_at_, next_copy_, pauses_, postponed_, uses_, table_, moves_,
-                keys_, next_, window_end_, read_, reading_, tries_, rotten_, file_, portion_,
-                written_crc_, read_crc_, ready_);
+  SNOWFLK_STATE(step_, rules_, outdated_at_, next_copy_, pauses_, postponed_, sizes_, uses_, table_,
+                moves_, keys_, next_, window_end_, read_, reading_, tries_, rotten_, file_,
+                portion_, written_crc_, read_crc_, ready_);
 };
 
 }  // namespace snowflk::node

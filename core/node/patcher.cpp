@@ -38,7 +38,7 @@ void Patcher::find_key(const bitcask::Keydir& keys) {
   if (table_ == keys.tables()) return give_up();
   keys.for_each_in(table_++, [&](Bytes key, u64 slot) {
     if (!machine::Records::is_placed(slot)) return;
-    if (bitcask::RecordLocation::unpack(slot) != place_) return;
+    if (!bitcask::RecordLocation::unpack(slot).begins_with(*place_)) return;
     key_.assign(key.begin(), key.end());
     step_ = Step::pausing;
   });

@@ -209,7 +209,9 @@ Fetched SnapshotSender::on_read(bitcask::DiskReadId id,
 bool SnapshotSender::rotten_is_in(const bitcask::Keydir& keys) const {
   return std::ranges::any_of(rows_, [&](const Row& row) {
     if (row.arrived || row.place != rotten_.pack()) return false;
-    return keys.find(Bytes{keys_}.subspan(row.key_at, row.key_bytes)) == row.place;
+    const auto slot = keys.find(Bytes{keys_}.subspan(row.key_at, row.key_bytes));
+    return slot && machine::Records::is_placed(*slot) &&
+           bitcask::RecordLocation::unpack(*slot).begins_with(rotten_);
   });
 }
 

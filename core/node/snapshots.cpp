@@ -10,6 +10,8 @@ namespace {
 /// With fewer rows and files, all hints together are read in no time.
 constexpr u64 kRowsMin = 1024;
 constexpr std::size_t kHintsMax = 16;
+/// Hints may always waste so much.
+constexpr u64 kHintSlackBytes = kHintsMax * bitcask::kBlockBytes;
 
 bitcask::KeyCount count_keys(const bitcask::Keydir& keys) {
   if (keys.size() == 0 || keys.size() > UINT32_MAX) return {};
@@ -19,13 +21,24 @@ bitcask::KeyCount count_keys(const bitcask::Keydir& keys) {
 
 }  // namespace
 
+bool Snapshots::wastes_space(const machine::Records& records, const bitcask::Store& store,
+                             u64 more) const {
+  if (!store.is_quiet() || lacked_room_) return false;
+  u64 bytes = more;
+  for (const bitcask::ManifestFile& hint : store.manifest().hints) bytes += hint.bytes;
+  const u64 needed = HintFile::bytes_for({.keys = records.keydir(), .state = state_});
+  return bytes > needed + needed / 4 + kHintSlackBytes;
+}
+
 void Snapshots::begin(const machine::Records& records, const bitcask::Store& store, u64 room) {
   SNOWFLK_ASSERT(step_ == SnapshotStep::idle);
   hints_.clear();
   file_.begin();
+  lacked_room_ = false;
   const u64 bytes = records.size() * bitcask::kHintRowBytes + records.keydir().key_bytes_bound();
   const bool worth_it = rows_ + records.changes() > 2 * records.size() + kRowsMin ||
-                        store.manifest().hints.size() >= kHintsMax;
+                        store.manifest().hints.size() >= kHintsMax ||
+                        wastes_space(records, store, state_.size());
   writes_all_ = distrusted_ || (worth_it && bytes < room);
   step_ = writes_all_ ? SnapshotStep::writing_all : SnapshotStep::placing;
   wants_state_ = !writes_all_;
@@ -52,6 +65,7 @@ bool Snapshots::go_on(Instant now, const Kept& kept, machine::Records& records,
         rows_ = file_.rows();
       } else if (file_.lacks_space() && !distrusted_) {
         writes_all_ = false;  // The changes alone take less.
+        lacked_room_ = true;
       } else {
         return file_.go_on(now, {.keys = records.keydir(), .state = {}, .changes = true}, store,
                            out);

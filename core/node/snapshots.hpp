@@ -56,6 +56,10 @@ class Snapshots {
   /// The hints are damaged: the next snapshot replaces them all.
   void distrust() { distrusted_ = true; }
   [[nodiscard]] bool is_distrusted() const { return distrusted_; }
+  /// Whether the node is at rest, and its hints with `more` bytes take a quarter more than one hint
+  /// with all keys. The next snapshot writes that one.
+  [[nodiscard]] bool wastes_space(const machine::Records& records, const bitcask::Store& store,
+                                  u64 more = 0) const;
   /// Begins a snapshot. `room`: it writes all keys only if they take fewer bytes, or if it must.
   /// REQUIRES: step() is idle.
   void begin(const machine::Records& records, const bitcask::Store& store, u64 room);
@@ -92,9 +96,10 @@ class Snapshots {
   std::vector<bitcask::ManifestFile> hints_;  // that are written
   bool writes_all_ = false;
   bool distrusted_ = false;
-  u64 rows_ = 0;  // of the hints that count and were written since the start
+  bool lacked_room_ = false;  // The last snapshot had none for all keys.
+  u64 rows_ = 0;              // of the hints that count and were written since the start
   SNOWFLK_STATE(step_, wants_state_, index_, key_count_, state_, merged_, file_, hints_,
-                writes_all_, distrusted_, rows_);
+                writes_all_, distrusted_, lacked_room_, rows_);
 };
 
 }  // namespace snowflk::node

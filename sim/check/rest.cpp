@@ -25,6 +25,7 @@ constexpr u64 kWithSnapshotMax = 30;       // syncs, if it also leads to a snaps
 constexpr u64 kFilesMax = 6;               // besides data and hints: two each of metadata, ids,
                                            // manifests
 constexpr i64 kIdleHeartbeats = 20;
+constexpr u64 kSmallHintsBytes = 144 << 10;  // that hints and their copies may take in any case
 
 class Trial {
  public:
@@ -157,9 +158,28 @@ class Trial {
     unless(found == listed,
            fmt::format("n{} has {} merged files and hints, and lists {}", id.value, found, listed));
     if (options().copies_hints && !node.is_full()) has_copies(id, files);
+    keeps_its_bound(id);
+  }
+
+  /// The size of the record, as the disk has it; 0: there is none.
+  [[nodiscard]] u64 true_size(NodeId id, u64 slot) const {
+    if (!machine::Records::is_placed(slot)) return 0;
+    const auto place = bitcask::RecordLocation::unpack(slot);
+    if (place == bitcask::kDamageMark) return 0;
+    std::vector<std::byte> bytes(place.length);
+    bytes.resize(world_.seat(id).disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
+    const auto record = world_.node(id).store().check_record(place, bytes);
+    return record ? record->bytes : 0;
+  }
+
+  void keeps_its_bound(NodeId id) {
+    const node::Node& node = world_.node(id);
+    const bitcask::Manifest& manifest = node.store().counted();
     u64 live = 0;
-    node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
-      if (machine::Records::is_placed(slot)) live += bitcask::RecordLocation::unpack(slot).length;
+    u64 keys = 0;
+    node.replica().records().keydir().for_each([&](Bytes key, u64 slot) {
+      live += true_size(id, slot);
+      keys += key.size();
     });
     u64 old = 0;
     for (const auto& file : manifest.merged) old += file.bytes;
@@ -167,6 +187,14 @@ class Trial {
     unless(
         old <= 3 * live + options().segment_bytes,
         fmt::format("n{} keeps {} bytes besides its log for {} live bytes", id.value, old, live));
+    if (node.is_full()) return;  // It may have no room to write its hints anew.
+    for (const auto& hint : manifest.hints) old += 2 * hint.bytes;
+    std::vector<std::byte> state;
+    node.replica().machine().save(state);
+    live += keys + state.size();
+    unless(old <= 3 * live + options().segment_bytes + kSmallHintsBytes,
+           fmt::format("n{} keeps {} bytes with its hints and their copies for {} live bytes",
+                       id.value, old, live));
   }
 
   void has_copies(NodeId id, std::span<const bitcask::FoundFile> files) {

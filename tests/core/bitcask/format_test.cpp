@@ -41,13 +41,31 @@ TEST_CASE("a location fits in 63 bits and covers the record, with at most a sixt
     Prng prng(seed, 0, 0);
     const u64 segment = prng.below(1ULL << kSegmentBits);
     const u64 offset = prng.below(kSegmentBytesMax / 8) * 8;
-    const u32 bytes = static_cast<u32>(1 + prng.below(RecordLocation::kLengthMax));
+    const u32 bytes =
+        static_cast<u32>(1 + prng.below(RecordLocation::kLengthMax >> prng.below(20)));
     const auto location = RecordLocation::of(segment, offset, bytes);
     RC_ASSERT(RecordLocation::unpack(location.pack()) == location);
     RC_ASSERT((location.pack() >> 63) == 0);
     RC_ASSERT(location.length >= bytes);
-    RC_ASSERT(location.length <= std::max<u64>(128, align_up(bytes, 8) + bytes / 16 + 8));
+    RC_ASSERT(location.is_sized());
+    const bool is_record = bytes <= 2U << 20;  // No key with its value is larger.
+    RC_ASSERT(!is_record || location.length <= align_up(bytes, 8) + bytes / 16 + 8);
   });
+}
+
+TEST_CASE("a location has the exact size of a small record, unless an earlier format has held it") {
+  for (u32 bytes = kRecordHeaderBytes; bytes < 128; bytes += kRecordAlign) {
+    const auto location = RecordLocation::of(5, 4096, bytes);
+    CHECK(RecordLocation::unpack(location.pack()).length == bytes);
+    const u64 earlier = without_small_length(location.pack());
+    CHECK(earlier == (5ULL << 35 | 512 << 8));
+    CHECK(RecordLocation::unpack(earlier) == RecordLocation{5, 4096, 128});
+    CHECK(RecordLocation::unpack(earlier).pack() == earlier);
+    CHECK_FALSE(RecordLocation::unpack(earlier).is_sized());
+  }
+  const u64 larger = RecordLocation::of(5, 4096, 1000).pack();
+  CHECK(larger == (5ULL << 35 | 512 << 8 | 0x30));
+  CHECK(without_small_length(larger) == larger);
 }
 
 // B20: an empty value is a value.

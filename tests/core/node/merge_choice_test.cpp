@@ -35,6 +35,19 @@ TEST_CASE("a busy node copies only when its slack is used up") {
   CHECK(chosen_of({0, 30, 30}, {.thorough = true, .slack = 1'000'000}) == "xxx");
 }
 
+TEST_CASE("at rest the hints count too, and a dead quarter is enough") {
+  const auto chosen = [](u64 hinted, u64 slack) {
+    std::vector<node::FileUse> files{
+        {.number = 1, .bytes = 1'000'000, .live = 700'000, .records = 1, .hinted = hinted},
+        {.number = 2, .bytes = 1'000'000, .live = 800'000, .records = 1, .hinted = hinted}};
+    node::choose_files(files, {.next_number = 3, .slack = slack});
+    return std::string{files[0].chosen ? 'x' : '.', files[1].chosen ? 'x' : '.'};
+  };
+  CHECK(chosen(1'000'000, 0) == "x.");
+  CHECK(chosen(1'000'000, 1) == "..");
+  CHECK(chosen(10'000, 0) == "..");
+}
+
 TEST_CASE("an old file is merged once it is half dead") {
   CHECK(chosen_of({40, 60, 100}, {.next_number = 100}) == "x..");
 }
