@@ -1,9 +1,11 @@
 // The engine inside another program: gathers the caller's changes into commands for a node that is
 // its whole cluster.
+#include <array>
 #include <vector>
 
 #include "core/kv/command.hpp"
 #include "core/kv/key_value.hpp"
+#include "core/trace/text.hpp"
 #include "real/clock.hpp"
 #include "real/inline_driver.hpp"
 #include "real/type_file.hpp"
@@ -43,6 +45,17 @@ real::Directory opened(const std::string& path) {
     throw BitcaskError{ours.error().text};
   }
   return *std::move(directory);
+}
+
+BitcaskError damage_of(std::string_view key, const bitcask::RecordLocation& location) {
+  std::string text;
+  if (location != bitcask::kDamageMark) {
+    text = file_name(bitcask::data_file(location.segment)) + " is damaged at byte " +
+           std::to_string(location.offset) + ": ";
+  }
+  text += "the value of key \"";
+  trace::append_escaped(text, as_bytes(key), "\\x");
+  return BitcaskError{text + "\" is damaged; erase or put the key"};
 }
 
 }  // namespace
@@ -85,8 +98,12 @@ struct Bitcask::State {
     text.clear();
     if (std::exchange(indexed, 0) != 0) index.clear();
     if (driver.node().is_full()) driver.tend(real::monotonic_now());  // There may be room again.
-    asked += 1;
     bytes_under_way += command.size();
+    ask();
+  }
+
+  void ask() {
+    asked += 1;
     driver.step(node::ClientRequest{.client = kCaller, .request = {asked}, .command = command});
   }
 
@@ -125,9 +142,27 @@ struct Bitcask::State {
     return driver.node().replica().records();
   }
 
-  std::string_view value_of(const machine::Found& found) {
-    const bool is_here = found.where == machine::Found::Where::memory;
-    return as_text(is_here ? found.value : driver.value_at(found.location));
+  /// Nothing: it is damaged.
+  std::optional<std::string_view> value_of(const machine::Found& found) {
+    if (found.where == machine::Found::Where::memory) return as_text(found.value);
+    const auto value = driver.value_at(found.location);
+    return value ? std::optional{as_text(*value)} : std::nullopt;
+  }
+
+  /// Lets the node find the damage too. If the record is in the log, its segment leaves the log, so
+  /// that the directory opens again. REQUIRES: all commands are answered.
+  void show_damage(std::string_view key) {
+    const std::string earlier = driver.take_error();
+    command.clear();
+    const auto encoded = kv::encode_command(std::array{std::string_view{"STRLEN"}, key}, command);
+    SNOWFLK_ASSERT(encoded.has_value());
+    ask();
+    const node::Node& node = driver.node();
+    driver.wait_until([&] {
+      if (driver.answered() != asked || node.phase() != node::Phase::running) return false;
+      return !node.store().is_retiring() || node.is_full();
+    });
+    driver.set_error(earlier);
   }
 
   real::InlineDriver driver;
@@ -179,16 +214,25 @@ std::optional<std::string> Bitcask::get(std::string_view key) {
   state_->wait_for(state_->asked);
   const machine::Found found = state_->records().find(as_bytes(key));
   if (found.where == machine::Found::Where::absent) return std::nullopt;
-  return std::string{state_->value_of(found)};
+  if (const auto value = state_->value_of(found)) return std::string{*value};
+  state_->show_damage(key);
+  throw damage_of(key, found.location);
 }
 
 void Bitcask::fold(const std::function<void(std::string_view, std::string_view)>& visit) {
   state_->finish();
   std::string value;  // `visit` may call get().
+  std::vector<std::pair<std::string, bitcask::RecordLocation>> damaged;
   state_->records().for_each([&](Bytes key, const machine::Found& found) {
-    value = state_->value_of(found);
-    visit(as_text(key), value);
+    if (const auto intact = state_->value_of(found)) {
+      value = *intact;
+      visit(as_text(key), value);
+    } else {
+      damaged.emplace_back(as_text(key), found.location);
+    }
   });
+  for (const auto& [key, location] : damaged) state_->show_damage(key);
+  if (!damaged.empty()) throw damage_of(damaged.front().first, damaged.front().second);
 }
 
 std::uint64_t Bitcask::size() {

@@ -29,6 +29,7 @@ Level level_of(const node::NodeEvent& event) {
                                [](const node::SnapshotWanted&) { return Level::warn; },
                                [](const node::Repaired&) { return Level::warn; },
                                [](const node::SnapshotDamaged&) { return Level::error; },
+                               [](const node::ValueLacked&) { return Level::error; },
                                [](const node::RoomChanged&) { return Level::warn; },
                                [](const node::SnapshotReceived&) { return Level::info; }},
                     event);

@@ -125,7 +125,8 @@ void InlineDriver::tend(Instant begun) {
   }
 }
 
-Bytes InlineDriver::value_at(const bitcask::RecordLocation& place) {
+std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& place) {
+  if (place == bitcask::kDamageMark) return std::nullopt;
   const bitcask::DiskRead wanted{.id = {},
                                  .file = bitcask::data_file(place.segment),
                                  .offset = place.offset,
@@ -133,9 +134,7 @@ Bytes InlineDriver::value_at(const bitcask::RecordLocation& place) {
   const auto mapped = mapped_.read(wanted, files_);
   const Bytes bytes = mapped ? *mapped : read(wanted).value_or(Bytes{});
   const auto record = node_.store().check_record(place, bytes);
-  if (record) return record->value;
-  throw BitcaskError{file_name(wanted.file) + " is damaged at byte " +
-                     std::to_string(place.offset)};
+  return record ? std::optional{record->value} : std::nullopt;
 }
 
 }  // namespace snowflk::real

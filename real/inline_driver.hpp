@@ -1,8 +1,9 @@
 // Drives a node without peers on the caller's thread, for snowflk::Bitcask. Its disk works only
-// within these calls. Each step throws BitcaskError once the node has halted or found damage.
+// within these calls. Each step throws BitcaskError once the node has halted or refuses.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,13 +31,14 @@ class InlineDriver {
   /// time they would fall ever further behind.
   void tend(Instant begun);
 
-  /// The value of that record; borrowed until the next call. Throws if it is damaged.
-  Bytes value_at(const bitcask::RecordLocation& place);
+  /// The value of that record; borrowed until the next call. Nothing: it is damaged.
+  std::optional<Bytes> value_at(const bitcask::RecordLocation& place);
 
   /// How many requests the node has answered.
   [[nodiscard]] u64 answered() const { return answered_; }
   /// The first error among the answers since the last call; empty: none.
   std::string take_error() { return std::exchange(error_, {}); }
+  void set_error(std::string error) { error_ = std::move(error); }
   /// How many operations the disk has refused.
   [[nodiscard]] u64 refusals() const { return refusals_; }
 

@@ -59,13 +59,15 @@ struct DiskCounters {
   u64 garbage = 0;           // sectors that a power cut left neither old nor new
   u64 blemishes = 0;         // since the last lift_faults()
   u64 bad_sector_reads = 0;  // reads that met a bad sector
+  u64 blemished_reads = 0;   // reads that met any blemish
   u64 lost_files = 0;        // since the last lift_faults()
   u64 wipes = 0;
   u64 lies = 0;     // syncs that reported success and made nothing durable
   u64 choices = 0;  // Disk::choices() at the last power cut with Unsynced::chosen
   SNOWFLK_STATE(bytes_written, writes, syncs, reads, write_errors, sync_errors, ordered_errors,
                 read_errors, short_writes, short_reads, writebacks, no_space, sectors_at_risk,
-                rotted, garbage, blemishes, bad_sector_reads, lost_files, wipes, lies, choices);
+                rotted, garbage, blemishes, bad_sector_reads, blemished_reads, lost_files, wipes,
+                lies, choices);
 };
 
 class Disk {

@@ -242,6 +242,7 @@ bool Disk::blemish_like(const DiskBlemished& told) {
 bool Disk::show_blemishes(bitcask::FileId file, u64 offset, MutableBytes bytes) {
   const Blemishes::Shown shown = blemishes_.show(names_.at(file), offset, bytes);
   if (shown.met) has_misled_ = true;
+  if (shown.met) counters_.blemished_reads += 1;
   if (!shown.readable) counters_.bad_sector_reads += 1;
   return shown.readable;
 }

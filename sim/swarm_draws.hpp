@@ -50,6 +50,7 @@ WorldOptions draw_kind(u64 seed, const WorldOptions& options);
 
 /// What generator version 9 makes of the world `options` of version 8. `calm`: it has no faults.
 WorldOptions draw_ninth(u64 seed, WorldOptions options, bool calm);
+void damage_a_lone_node(Prng prng, WorldOptions& options);
 
 /// Few and mild faults in a small world that is soon over.
 WorldOptions draw_lite(u64 seed, u32 generator);

@@ -9,7 +9,7 @@ namespace {
 /// Each kind has one seed of so many.
 constexpr u64 kSeedsPerNinthKind = 24;
 using NinthKind = void (*)(Prng, WorldOptions&);
-constexpr std::array<NinthKind, 0> kNinthKinds{};
+constexpr std::array<NinthKind, 1> kNinthKinds{&damage_a_lone_node};
 
 }  // namespace
 

@@ -5,11 +5,15 @@
 #include <algorithm>
 #include <filesystem>
 
+#include <fmt/format.h>
+
 #include "core/bitcask/directory_ids.hpp"
+#include "core/bitcask/hint.hpp"
 #include "core/bitcask/merged_file.hpp"
 #include "real/clock.hpp"
 #include "real/file_table.hpp"
 #include "real/type_file.hpp"
+#include "tools/output.hpp"
 #include "tools/snapshot_report.hpp"
 
 namespace snowflk::tools {
@@ -64,7 +68,7 @@ class Copier {
     find_end();
     for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
     write_metadata();
-    verify();
+    verify(may_mark());
     if (owner_ && !problem_) hand_over();
     if (problem_) return std::unexpected{*problem_};
     return made_;
@@ -173,7 +177,39 @@ class Copier {
     perform(bitcask::SyncDirectory{});
   }
 
-  void verify() {
+  /// A value that is damaged is lost only if no other member has it. Members that are restored one
+  /// by one might find other damage, and would differ.
+  [[nodiscard]] bool may_mark() const {
+    const auto& members = owner_ ? owner_->members : source_.manifest.members;
+    return members.size() == 1 && source_.meta.format >= bitcask::kSizedFormat;
+  }
+
+  /// Adds a hint that marks the keys whose values are damaged in the source.
+  void mark_damage() {
+    bitcask::Manifest& manifest = source_.manifest;
+    const SnapshotReport found =
+        judge_snapshot(manifest, source_.directory, RecordsWanted::damaged);
+    if (found.damaged_keys.empty()) return;
+    u64 number = 0;
+    for (const bitcask::FileId file : listed_files(manifest, source_.directory)) {
+      number = std::max(number, file.number + 1);
+    }
+    bitcask::HintEncoder encoder{number};
+    std::vector<std::byte> bytes;
+    for (const std::string& key : found.damaged_keys) {
+      encoder.row(as_bytes(key), bitcask::kDamageMark.pack(), bytes);
+    }
+    encoder.finish(bytes);
+    bytes.resize(bitcask::align_up(bytes.size(), bitcask::kBlockBytes));
+    write_file({bitcask::FileKind::hint, number}, bytes);
+    manifest.hints.push_back({.number = number, .bytes = bytes.size()});
+    made_.files += 1;
+    made_.bytes += bytes.size();
+    write_metadata();
+  }
+
+  /// `marks`: damaged values are marked, and the copy is verified again.
+  void verify(bool marks) {
     if (problem_) return;
     auto copied = DataDirectory::open(to_.path());
     if (!copied) {
@@ -183,11 +219,19 @@ class Copier {
     bitcask::Recovery recovery = copied->recover();
     const SnapshotReport snapshot =
         judge_snapshot(recovery.manifest(), *copied, RecordsWanted::damaged);
+    if (marks && recovery.reason().empty() && !snapshot.damaged_keys.empty()) {
+      mark_damage();
+      return verify(false);
+    }
     for (const std::string& damage :
          {recovery.reason(), snapshot.damaged_hint, snapshot.damaged_record}) {
       if (!damage.empty()) blame_source(Exit::safety, damage);
     }
     made_.last_index = recovery.log().last_index();
+    if (problem_ || snapshot.marked_keys.empty()) return;
+    complain(
+        fmt::format("{}: values that are marked as damaged: {}; snowflk inspect lists their keys",
+                    to_.path(), snapshot.marked_keys.size()));
   }
 
   /// The directory gets a new id. What its log says of the old cluster's directories does not

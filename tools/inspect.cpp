@@ -69,7 +69,7 @@ Exit run(const InspectArguments& arguments) {
   Output out;
   out.line(arguments.json ? inspect_as_json(recovery, judgement, snapshot)
                           : inspect_as_text(recovery, judgement, snapshot));
-  const bool intact = snapshot.damaged_hint.empty() && snapshot.damaged_record.empty();
+  const bool intact = snapshot.damaged_hint.empty() && snapshot.values_are_intact();
   return out.finish(intact ? exit_of(recovery) : Exit::safety);
 }
 

@@ -70,7 +70,7 @@ std::string piece_as_line(const SegmentScan& scan, const Piece& piece, const Jud
 std::string_view verdict_of(const Recovery& recovery, const SnapshotReport& snapshot) {
   if (!snapshot.damaged_hint.empty()) return "refuses";
   switch (recovery.step()) {
-    case RecoveryStep::done: return snapshot.damaged_record.empty() ? "starts" : "damaged";
+    case RecoveryStep::done: return snapshot.values_are_intact() ? "starts" : "damaged";
     case RecoveryStep::refused: return "refuses";
     case RecoveryStep::idle:
     case RecoveryStep::meta:
@@ -85,7 +85,12 @@ std::string_view verdict_of(const Recovery& recovery, const SnapshotReport& snap
 
 std::string reason_of(const Recovery& recovery, const SnapshotReport& snapshot) {
   if (!recovery.reason().empty()) return recovery.reason();
-  return snapshot.damaged_hint.empty() ? snapshot.damaged_record : snapshot.damaged_hint;
+  if (!snapshot.damaged_hint.empty()) return snapshot.damaged_hint;
+  if (!snapshot.damaged_record.empty() || snapshot.marked_keys.empty()) {
+    return snapshot.damaged_record;
+  }
+  return fmt::format("the value of key \"{:.60}\" is marked as damaged",
+                     snapshot.marked_keys.front());
 }
 
 const char* counted_in(bitcask::FileId file) {
@@ -103,7 +108,8 @@ Json snapshot_as_json(const bitcask::Manifest& manifest, const SnapshotReport& s
             {"keys", snapshot.keys},
             {"first_log_index", manifest.start.last_index.next().value},
             {"files", Json::array()},
-            {"records", Json::array()}};
+            {"records", Json::array()},
+            {"marked", snapshot.marked_keys}};
   for (const auto& file : snapshot.files) {
     json["files"].emplace_back(common(file))[counted_in(file.file)] = file.count;
   }
@@ -130,6 +136,9 @@ std::string snapshot_as_lines(const bitcask::Manifest& manifest, const SnapshotR
         fmt::format("\n{:<27}  offset={:<8} class={:<6} rule={} key=\"{}\"", file_name(record.file),
                     record.offset, name_of(record.classification.verdict),
                     record.classification.rule, record.key);
+  }
+  for (const std::string& key : snapshot.marked_keys) {
+    text += fmt::format("\nclass=rotten rule=marked-as-damaged key=\"{}\"", key);
   }
   return text;
 }

@@ -35,7 +35,11 @@ class SnapshotJudge {
     if (!report_.damaged_hint.empty()) return std::move(report_);  // Nobody knows what is live.
     report_.keys = keys_.size();
     keys_.for_each([&](Bytes key, u64 place) {
-      live_[bitcask::RecordLocation::unpack(place).segment].push_back({place, key});
+      if (place == bitcask::kDamageMark.pack()) {
+        trace::append_escaped(report_.marked_keys.emplace_back(), key, "\\x");
+      } else {
+        live_[bitcask::RecordLocation::unpack(place).segment].push_back({place, key});
+      }
     });
     for (const bitcask::ManifestSegment& row : manifest.segments) {
       if (row.compacted && !row.doomed) live_.try_emplace(row.segment);
@@ -111,6 +115,7 @@ class SnapshotJudge {
     if (intact && wanted_ != RecordsWanted::all) return true;
     std::string key;
     trace::append_escaped(key, live.key, "\\x");
+    if (!intact) report_.damaged_keys.emplace_back(as_text(live.key));
     if (!intact && report_.damaged_record.empty()) {
       report_.damaged_record = fmt::format("{} at offset {}: a value of key \"{:.60}\" is damaged",
                                            file_name(file), place.offset, key);

@@ -21,9 +21,15 @@ struct SnapshotReport {
   u64 keys = 0;
   std::vector<Judged> files;
   std::vector<Judged> records;
+  std::vector<std::string> damaged_keys;  // of the records that were read and are damaged
+  std::vector<std::string> marked_keys;   // with escapes. Their values were damaged, and are gone
   /// The first hint, and the first record, that is damaged, in a sentence; empty: none is.
   std::string damaged_hint;
   std::string damaged_record;
+
+  [[nodiscard]] bool values_are_intact() const {
+    return damaged_record.empty() && marked_keys.empty();
+  }
 };
 
 enum class RecordsWanted : u8 {

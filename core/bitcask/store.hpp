@@ -270,6 +270,12 @@ class Store {
   /// The bytes at `location` were durable and are damaged: the store writes no more and refuses.
   void refuse_rotten(const RecordLocation& location, Output out);
   void refuse_rotten(FileId file, u64 offset, Output out);
+  /// The record at `location` is damaged, and the store goes on. A repeated report has no effect.
+  void report_rotten(const RecordLocation& location, Output out);
+  /// If the log has this file, it is to leave the log soon. No further batch goes into it.
+  void retire(u64 number);
+  /// Whether the log still has such a file. REQUIRES: ready.
+  [[nodiscard]] bool is_retiring() const { return starts_.front().segment <= retired_; }
 
   void check_invariants() const;
 
@@ -321,10 +327,12 @@ class Store {
   SegmentSizes sizes_;
   bool surveying_ = false;
   std::optional<Survey> survey_;
+  RecordLocation reported_;  // last, by report_rotten()
+  u64 retired_ = 0;          // the last segment that retire() has named
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), state_, disk_failed_, reason_, rot_, recovery_,
                 recovered_, meta_, rotation_, writer_, entries_, cache_, ticket_, durable_index_,
                 witness_at_, derived_durable_, hurries_, starts_, counted_, snapshots_, edited_,
-                installing_, was_merged_, sizes_, surveying_, survey_);
+                installing_, was_merged_, sizes_, surveying_, survey_, reported_, retired_);
 };
 
 }  // namespace snowflk::bitcask

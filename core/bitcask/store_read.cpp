@@ -1,5 +1,6 @@
 // The store's reads: what is in memory, what must be read from disk, and how that is checked.
 #include <algorithm>
+#include <utility>
 
 #include "core/base/assert.hpp"
 #include "core/base/crc32c.hpp"
@@ -104,6 +105,18 @@ void Store::refuse_rotten(FileId file, u64 offset, Output out) {
              .what = "bytes read back fail their checksum"};
   reason_ = sentence(*rot_);
   out.events.emplace_back(RotFound{.segment = file.number, .offset = offset});
+}
+
+void Store::report_rotten(const RecordLocation& location, Output out) {
+  if (std::exchange(reported_, location) == location) return;
+  const u64 number = data_file(location.segment).number;
+  out.events.emplace_back(RotFound{.segment = number, .offset = location.offset});
+}
+
+void Store::retire(u64 number) {
+  if (data_file(number).kind != FileKind::segment || number <= retired_) return;
+  retired_ = number;
+  if (number == writer_.segment().segment) writer_.seal();
 }
 
 // Cheap enough for every step.

@@ -45,6 +45,11 @@ class Writer {
   void start(const SegmentHeader& segment, u64 load_max);
   /// Further batches go into `segment`. REQUIRES: nothing in flight.
   void rotate(const SegmentHeader& segment);
+  /// No further batch fits into the segment. Even without changes, a witness begins the next one.
+  void seal() {
+    position_ = segment_.bytes;
+    last_was_witness_ = false;
+  }
 
   [[nodiscard]] Gather& gather() { return gather_; }
   [[nodiscard]] const Gather& gather() const { return gather_; }

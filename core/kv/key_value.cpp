@@ -17,18 +17,26 @@ class KeyValue final : public machine::Machine {
   [[nodiscard]] machine::Judgement judge(Bytes command, u16 version) const override {
     const auto view = decode_command(command, version);
     if (!view) return {};
-    return {.access = is_read_only(*view) ? machine::Access::read : machine::Access::write,
-            .since = view->spec().since,
-            .order = order_of(*view),
-            .frees = view->spec().has(kFrees)};
+    const bool reads = is_read_only(*view);
+    return {
+        .access = reads ? machine::Access::read : machine::Access::write,
+        .since = view->spec().since,
+        .order = order_of(*view),
+        .frees = view->spec().has(kFrees),
+        .needs = !reads && sees_values(*view) ? std::optional{view->first().key} : std::nullopt};
   }
 
   Ran apply(Bytes command, u16 version, machine::Change& state) override {
     const auto view = decode_command(command, version);
     if (!view) return Ran::malformed;
     Change change{*view, state};
-    if (!change.has_values()) return Ran::waits;
-    run(change);
+    if (change.has_values()) {
+      run(change);
+    } else if (change.needs_damaged_value()) {
+      run_without_value(change);
+    } else {
+      return Ran::waits;
+    }
     return Ran::done;
   }
 
@@ -91,6 +99,13 @@ bool Query::has_values() const {
   command.for_each_key(
       [&](const CommandRecord& record) { all = state_.at_hand(record.key) && all; });
   return all;
+}
+
+bool Query::needs_damaged_value() const {
+  bool any = false;
+  command.for_each_key(
+      [&](const CommandRecord& record) { any = any || state_.is_damaged(record.key); });
+  return any;
 }
 
 }  // namespace snowflk::kv

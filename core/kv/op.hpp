@@ -92,6 +92,8 @@ constexpr const OpSpec* find_op(Op op) {
 static_assert([] {
   for (const OpSpec& spec : kOps) {
     if (find_op(spec.op) != &spec || spec.operands > kOperandsMax) return false;
+    // A node checks one value before it logs a write.
+    if (spec.has(kChanges) && spec.has(kSeesValues) && spec.keys != Keys::one) return false;
   }
   return true;
 }());

@@ -16,6 +16,8 @@ constexpr std::string_view kOverflow = "ERR increment or decrement would overflo
 constexpr std::string_view kValueTooLong =
     "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
 constexpr std::string_view kReplyTooLarge = "ERR reply is too large: ask for fewer keys at once";
+constexpr std::string_view kRanWithoutValue =
+    "ERR outcome unknown: the value was found damaged after the command was logged";
 
 template <Op op>
 using Given = std::conditional_t<spec_of(op).has(kChanges), Change, const Query>;
@@ -206,6 +208,21 @@ void run_from(Context& context) {
 
 void run(const Query& query) { run_from<0>(query); }
 void run(Change& change) { run_from<0>(change); }
+
+void run_without_value(Change& change) {
+  change.reply.error(machine::ErrorKind::unknown, kRanWithoutValue);
+  const CommandView& command = change.command;
+  if (is_read_only(command)) return;
+  SNOWFLK_ASSERT(command.key_count() == 1);
+  const CommandRecord record = command.first();
+  if (command.op() == Op::getdel) {
+    change.erase(record.key);
+  } else if (command.op() != Op::set || command.has(kIfEqual)) {
+    change.put_unknown(record.key);
+  } else if (!command.has(kIfAbsent)) {
+    change.put(record);
+  }
+}
 
 void Change::put_all() {
   constexpr u32 kBulkKeysMin = 256;

@@ -30,6 +30,8 @@ class Query {
   [[nodiscard]] bool values_exceed_reply() const;
   /// Whether all values that the command needs can be had at once. If not, they will be read.
   [[nodiscard]] bool has_values() const;
+  /// Whether one of them is damaged. REQUIRES: !has_values().
+  [[nodiscard]] bool needs_damaged_value() const;
 
  private:
   const machine::Query& state_;
@@ -51,6 +53,8 @@ class Change : public Query {
   void put_computed(Bytes key, Bytes value, Bytes more = {}) {
     state_.put_computed(key, value, more);
   }
+  /// The new value of `key` depends on a damaged one.
+  void put_unknown(Bytes key) { state_.put_unknown(key); }
   /// Deletes `key`. Returns whether it existed.
   bool erase(Bytes key) { return state_.erase(key); }
   /// The node carries out the command.
@@ -64,5 +68,8 @@ class Change : public Query {
 void run(const Query& query);
 /// Runs any command. REQUIRES: change.has_values().
 void run(Change& change);
+/// Runs a command that was logged before its value was found damaged. Afterwards the key is as
+/// run() would have left it, or damaged. REQUIRES: change.needs_damaged_value().
+void run_without_value(Change& change);
 
 }  // namespace snowflk::kv

@@ -15,6 +15,16 @@ u64 Query::value_bytes_at_least(Bytes key) const {
   return found.location.length <= 128 || record <= rest ? 0 : record - rest;
 }
 
+bool Query::is_damaged(Bytes key) const {
+  const Found found = records_.find(key);
+  return found.where == Found::Where::file && given_.operands.is_damaged(found.location);
+}
+
+void Change::put_unknown(Bytes key) {
+  const bool is_known = place_.derived && !place_.has_peers;
+  records_.put_unread(key, is_known ? *place_.derived : bitcask::kDamageMark);
+}
+
 void Change::put(u32 offset, u32 length, Bytes key, Bytes value) {
   const auto location = bitcask::RecordLocation::of(place_.segment, place_.offset + offset, length);
   records_.put(key, value, location);

@@ -38,6 +38,7 @@ struct EntryPlace {
   u64 offset = 0;  // of the payload's first byte; a multiple of 8
   /// The entry's derived record, if an earlier incarnation has written it.
   std::optional<bitcask::RecordLocation> derived = std::nullopt;
+  bool has_peers = false;  // They may lack that record.
 };
 
 /// The values that were read from disk for a command, and the list of those that it lacks.
@@ -67,6 +68,8 @@ class Query {
     given_.wanted.push_back(found.location);
     return false;
   }
+  /// Whether the key exists, and its value will never be at hand.
+  [[nodiscard]] bool is_damaged(Bytes key) const;
   /// Nothing if the key is absent. Borrowed until the records change. REQUIRES: at_hand(key).
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key) const {
     return records_.value_of(key, given_.operands);
@@ -121,6 +124,9 @@ class Change : public Query {
   /// Sets `key` to a computed value: `value` followed by `more`. REQUIRES: the command has computed
   /// none before.
   void put_computed(Bytes key, Bytes value, Bytes more = {});
+  /// The new value of `key` depends on a damaged one. It is the one that an earlier incarnation
+  /// has computed, or damaged too.
+  void put_unknown(Bytes key);
   /// Deletes `key`. Returns whether it existed.
   bool erase(Bytes key) { return records_.erase(key); }
   /// The command is an order to the node.
@@ -146,6 +152,7 @@ struct Judgement {
   u16 since = 0;  // the version of the wire that has added the command; 0: the first
   std::optional<Order> order = std::nullopt;
   bool frees = false;  // it only deletes, so it may use the reserve of a full disk
+  std::optional<Bytes> needs = std::nullopt;  // the key whose value a write needs; in the command
 };
 
 /// What came of an attempt to run a command.

@@ -9,6 +9,7 @@
 namespace snowflk::machine {
 
 void Operands::clear() {
+  damaged_.clear();
   if (held_.empty()) return;
   held_.clear();
   bytes_.clear();
@@ -29,6 +30,11 @@ std::optional<Bytes> Operands::find(bitcask::RecordLocation location) const {
   if (place == 0) return std::nullopt;
   const Held& held = held_[place - 1];
   return Bytes{bytes_}.subspan(held.from, held.size);
+}
+
+bool Operands::is_damaged(bitcask::RecordLocation location) const {
+  return location == bitcask::kDamageMark ||
+         std::ranges::find(damaged_, location) != damaged_.end();
 }
 
 /// The slot that holds `location`, or the empty slot where it belongs.

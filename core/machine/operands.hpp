@@ -21,6 +21,10 @@ class Operands {
   void add(bitcask::RecordLocation location, Bytes value);
   /// Borrowed until the next add() or clear().
   [[nodiscard]] std::optional<Bytes> find(bitcask::RecordLocation location) const;
+  /// The record at `location` was read, and is damaged.
+  void add_damaged(bitcask::RecordLocation location) { damaged_.push_back(location); }
+  /// Whether it is one of those, or bitcask::kDamageMark.
+  [[nodiscard]] bool is_damaged(bitcask::RecordLocation location) const;
   /// The bytes of all values.
   [[nodiscard]] u64 bytes() const { return bytes_.size(); }
 
@@ -37,7 +41,8 @@ class Operands {
   std::vector<Held> held_;
   std::vector<std::byte> bytes_;
   std::vector<u32> table_;  // open addressing; a place in held_ plus 1; 0: empty
-  SNOWFLK_STATE(held_, bytes_, table_);
+  std::vector<bitcask::RecordLocation> damaged_;
+  SNOWFLK_STATE(held_, bytes_, table_, damaged_);
 };
 
 }  // namespace snowflk::machine

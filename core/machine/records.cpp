@@ -65,6 +65,11 @@ Derived Records::put_computed(LogIndex index, Bytes key, Bytes value) {
       .index = index, .sub = 0, .key = pending_.key(handle), .value = pending_.value(handle)};
 }
 
+void Records::put_unread(Bytes key, bitcask::RecordLocation location) {
+  count_dead(keydir_.put(key, location.pack()));
+  if (tracks_) note(key, location.pack());
+}
+
 void Records::derived_durable(LogIndex index, u32 sub, bitcask::RecordLocation location) {
   const auto handle = pending_.find(index, sub);
   if (!handle) return;  // Recovery knew of it, or it is reported twice.

@@ -59,6 +59,8 @@ class Records {
 
   /// Points the key at its record in the log.
   void put(Bytes key, Bytes value, bitcask::RecordLocation location);
+  /// The same for a record whose value is not at hand, or for bitcask::kDamageMark.
+  void put_unread(Bytes key, bitcask::RecordLocation location);
   /// Keeps a value that entry `index` has computed until it is on disk. Borrowed until then.
   Derived put_computed(LogIndex index, Bytes key, Bytes value);
   /// Returns whether the key existed.

@@ -19,6 +19,7 @@ void Node::apply_committed(Effects& effects) {
 }
 
 void Node::finish_apply(const AppliedEntry& entry, Effects& effects) {
+  if (entry.lacked_value) effects.events.emplace_back(NodeEvent{ValueLacked{.index = entry.index}});
   effects.events.emplace_back(NodeEvent{Applied{.index = entry.index,
                                                 .term = entry.term,
                                                 .payload_hash = entry.payload_hash,
@@ -69,12 +70,15 @@ void Node::serve_reads(Effects& effects) {
 }
 
 /// A disk read is done. It was for an entry to apply, for a client's read, for a peer's append, for
-/// a merge, for a follower's snapshot or for the scrub.
+/// a merge, for a follower's snapshot, for a write that waits or for the scrub.
 void Node::on_fetched(const ReadDone& input, Effects& effects) {
   const bitcask::Output out = store_output();
   const Fetched to_apply = applier_.on_read(input.id, input.bytes, store_, out);
   if (to_apply == Fetched::failed) {
     return halt(HaltKind::disk_failed, "the disk could not read an entry of the log", effects);
+  }
+  if (to_apply == Fetched::rot && applier_.rot_is_in_value()) {
+    return on_rotten_value(applier_.rotten());
   }
   if (to_apply == Fetched::rot) return store_.refuse_rotten(applier_.rotten(), store_output());
   if (to_apply == Fetched::taken) return;
@@ -89,15 +93,20 @@ void Node::on_fetched(const ReadDone& input, Effects& effects) {
 
   machine::Records& records = applier_.replica().records();
   const Fetched to_merge = merges_.on_read(input.id, input.bytes, records, store_, store_output());
-  if (to_merge == Fetched::rot) store_.refuse_rotten(merges_.rotten(), store_output());
+  if (to_merge == Fetched::rot) on_rotten_value(merges_.rotten());
+  if (to_merge == Fetched::rot && serves_with_damage()) merges_.skip_rotten();
   if (to_merge != Fetched::not_asked) return;
 
   const Fetched to_install =
       snapshot_sender_.on_read(input.id, input.bytes, store_, store_output());
   if (to_install != Fetched::not_asked) return on_read_for_follower(to_install, effects);
 
+  const Fetched to_write = write_check_.on_read(input.id, input.bytes, store_, records, out);
+  if (to_write == Fetched::rot) on_rotten_value(write_check_.rotten());
+  if (to_write != Fetched::not_asked) return;
+
   const Fetched to_read = reads_.on_read(input.id, input.bytes, store_, records, store_output());
-  if (to_read == Fetched::rot) store_.refuse_rotten(reads_.rotten(), store_output());
+  if (to_read == Fetched::rot) on_rotten_value(reads_.rotten());
   if (to_read == Fetched::not_asked) on_scrubbed(input, effects);
 }
 

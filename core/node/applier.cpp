@@ -35,6 +35,8 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   if (!payload) return std::nullopt;
   const u64 payload_hash = hash64(*payload, 0);
   if (!apply_command(head, entry.size, *payload, store, out)) return std::nullopt;
+  const bool lacked_value = fetch_.damaged().has_value();
+  fetch_.clear();
   for (const machine::Derived& derived : derived_) {
     store.add_derived(derived.index, derived.sub, derived.key, derived.value);
   }
@@ -44,7 +46,8 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
                       .term = entry.term,
                       .payload_hash = payload_hash,
                       .reply = reply_,
-                      .replacement = replacement_in(order_)};
+                      .replacement = replacement_in(order_),
+                      .lacked_value = lacked_value};
 }
 
 /// False: a value that the command needs is not in memory yet.
@@ -63,7 +66,6 @@ bool Applier::apply_command(const machine::EntryHead& head, u32 size, Bytes payl
   if (ran == machine::Ran::malformed) {
     reply.error(machine::ErrorKind::command, machine::kMalformedText);
   }
-  fetch_.clear();
   return true;
 }
 
@@ -71,7 +73,8 @@ bool Applier::apply_command(const machine::EntryHead& head, u32 size, Bytes payl
 /// earlier incarnation has already written it.
 machine::EntryPlace Applier::place_of(LogIndex index, u32 size, const bitcask::Store& store) {
   const bitcask::RecordLocation payload = store.record_location(index, 0, std::max(size, 1U));
-  machine::EntryPlace place{.segment = payload.segment, .offset = payload.offset};
+  machine::EntryPlace place{
+      .segment = payload.segment, .offset = payload.offset, .has_peers = has_peers_};
   while (recovered_next_ < recovered_.size() && recovered_[recovered_next_].index < index) {
     recovered_next_ += 1;
   }

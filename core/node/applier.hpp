@@ -31,6 +31,7 @@ struct AppliedEntry {
   u64 payload_hash = 0;  // hash64(payload, 0)
   Bytes reply;           // only of a command. Borrowed until the next call that is not const.
   std::optional<Replacement> replacement = std::nullopt;
+  bool lacked_value = false;  // Its command needed a damaged one.
 };
 
 /// A copyable value.
@@ -41,8 +42,9 @@ class Applier {
       : replica_(type, options), version_(version) {}
 
   /// `recovered`: the values that earlier incarnations computed for entries, and wrote to disk.
-  void start(std::vector<bitcask::DerivedDurable>&& recovered) {
+  void start(std::vector<bitcask::DerivedDurable>&& recovered, bool has_peers) {
     recovered_ = std::move(recovered);
+    has_peers_ = has_peers;
   }
 
   /// Applies the next entry. Returns nothing if it is beyond `last`, or if the disk has not yet
@@ -55,6 +57,8 @@ class Applier {
                   const bitcask::Store& store, bitcask::Output out);
   /// The place of the rot. REQUIRES: on_read returned rot.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  /// Whether that is a value that a command needs, and not an entry.
+  [[nodiscard]] bool rot_is_in_value() const { return fetch_.is_damaged(rotten_); }
   /// These computed values are durable now, at these places.
   void derived_durable(std::span<const bitcask::DerivedDurable> derived);
 
@@ -74,13 +78,14 @@ class Applier {
   bitcask::RecordLocation rotten_;
   std::vector<bitcask::DerivedDurable> recovered_;  // ascending, of entries not applied yet
   std::size_t recovered_next_ = 0;
+  bool has_peers_ = false;
 
   // Reused from entry to entry.
   std::vector<std::byte> reply_;
   std::vector<machine::Derived> derived_;
   std::optional<machine::Order> order_;
   SNOWFLK_STATE(replica_, SNOWFLK_NOT_STATE(version_), ahead_, fetch_, rotten_, recovered_,
-                recovered_next_, SNOWFLK_NOT_STATE(reply_, derived_, order_));
+                recovered_next_, has_peers_, SNOWFLK_NOT_STATE(reply_, derived_, order_));
 };
 
 }  // namespace snowflk::node

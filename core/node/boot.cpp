@@ -70,7 +70,7 @@ void Node::start(const Now& now, Effects& effects) {
     effects.events.emplace_back(
         NodeEvent{Restored{.index = restore_.index(), .digest = state_digest()}});
   }
-  applier_.start(std::vector(recovered.derived));
+  applier_.start(std::vector(recovered.derived), options_.voters.size() > 1);
   last_stamp_ = restore_.stamp();
   versions_.restore(restore_.version_since(), restore_.version());
   roster_.restore(restore_.as_of(), restore_.directories());

@@ -76,7 +76,8 @@ bool Node::snapshot_is_due(const Snapshots::Kept& kept) const {
   if (rebuilds_.waits_for(store_.snapshot(), applier_.applied())) return true;
   if (told_ == Told::snapshot && store_.snapshot() < told_at_) return true;
   if (!is_full() && snapshots_.wastes_space(replica().records(), store_)) return true;
-  const std::size_t worth_it = store_.is_quiet() || is_full() ? 1 : kSegmentsMin;
+  const bool hurries = store_.is_quiet() || is_full() || store_.is_retiring();
+  const std::size_t worth_it = hurries ? 1 : kSegmentsMin;
   return store_.leaving_segments(kept.after, kept.segments) >= worth_it ||
          !merges_.ready().empty() || replica().records().changes() >= kChangesMax ||
          applier_.applied() - store_.snapshot() >= kEntriesMax;

@@ -49,6 +49,7 @@ std::optional<Copies::Answer> Copies::of_value(NodeId peer, const machine::Found
                                                bitcask::Output out) {
   if (found.where == machine::Found::Where::absent) return no_copy(peer, {});
   if (found.where == machine::Found::Where::memory) return with_copy(peer, {}, {}, found.value);
+  if (found.location == bitcask::kDamageMark) return no_copy(peer, {});
   return read({.peer = peer, .place = found.location}, out);
 }
 

@@ -157,10 +157,17 @@ struct RoomChanged {
   static constexpr auto fields() { return std::tuple{Field{"full", &RoomChanged::full}}; }
 };
 
+/// The command of the entry that is applied next needs a value that is damaged, and does without.
+struct ValueLacked {
+  static constexpr std::string_view kName = "value_lacked";
+  LogIndex index;
+  static constexpr auto fields() { return std::tuple{Field{"index", &ValueLacked::index}}; }
+};
+
 using NodeEvent =
     std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting, NotKnown,
                  VersionBegun, MemberTooOld, Restored, SnapshotTaken, SnapshotReceived, FilesMerged,
-                 CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged>;
+                 CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged, ValueLacked>;
 using Event = std::variant<NodeEvent, raft::Event, bitcask::Event>;
 
 }  // namespace snowflk::node

@@ -5,6 +5,22 @@
 
 namespace snowflk::node {
 
+std::string damage_text(const bitcask::RecordLocation& location) {
+  std::string text = "MISCONF the value of a key is damaged";
+  if (location != bitcask::kDamageMark) {
+    text += " (" + bitcask::file_name(bitcask::data_file(location.segment)) + " at offset " +
+            std::to_string(location.offset) + ")";
+  }
+  return text + ": delete or overwrite the key";
+}
+
+std::optional<bitcask::RecordLocation> Fetch::damaged() const {
+  for (const bitcask::RecordLocation& location : wanted_) {
+    if (is_damaged(location)) return location;
+  }
+  return std::nullopt;
+}
+
 void Fetch::ask(const bitcask::Store& store, bitcask::Output out) {
   for (const bitcask::RecordLocation& location : wanted_) {
     if (is_asked(location)) continue;
@@ -44,7 +60,9 @@ Fetched Fetch::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::Dis
   }
   rotten_ = location;
   asked_.erase(asked);
-  return verdict == ReadVerdict::rot ? Fetched::rot : Fetched::failed;
+  if (verdict == ReadVerdict::failed) return Fetched::failed;
+  operands_.add_damaged(location);
+  return Fetched::rot;
 }
 
 }  // namespace snowflk::node

@@ -1,6 +1,8 @@
 // Fetches the values that one command needs from the log.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "core/base/state.hpp"
@@ -17,6 +19,9 @@ enum class Fetched : u8 {
   failed,  // the disk could not read them, after several tries
 };
 
+/// What a client is told whose command needs the damaged value at `location`.
+std::string damage_text(const bitcask::RecordLocation& location);
+
 /// A copyable value. Reused: cleared, never freed.
 class Fetch {
  public:
@@ -25,6 +30,13 @@ class Fetch {
     wanted_.clear();
     return {operands_, wanted_};
   }
+  /// A damaged value that the attempt has wanted.
+  [[nodiscard]] std::optional<bitcask::RecordLocation> damaged() const;
+  /// Whether a value of this command was found damaged at `location`.
+  [[nodiscard]] bool is_damaged(const bitcask::RecordLocation& location) const {
+    return operands_.is_damaged(location);
+  }
+  [[nodiscard]] bool is_reading() const { return !asked_.empty(); }
   /// The attempt waits: asks the disk for the values that it wanted.
   void ask(const bitcask::Store& store, bitcask::Output out);
   /// Takes the result of a disk read. Returns not_asked for a read that belongs to another part.

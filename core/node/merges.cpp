@@ -128,6 +128,10 @@ bool Merges::go_on(Instant now, machine::Records& records, bitcask::Store& store
     case MergeStep::sizing: return size(now, store, out);
     case MergeStep::copying: copy(now, store, out); return step_ == MergeStep::measuring;
     case MergeStep::checking: return false;
+    case MergeStep::naming:
+      for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) name(keys);
+      if (table_ == keys.tables()) step_ = MergeStep::moving;
+      return true;
     case MergeStep::moving: return move(records);
   }
   return false;
@@ -278,6 +282,11 @@ Fetched Merges::missed(const bitcask::RecordLocation& location, bitcask::ReadFau
   return Fetched::rot;
 }
 
+void Merges::skip_rotten() {
+  moves_[next_++].to = bitcask::kDamageMark.pack();
+  tries_ = {};
+}
+
 /// Compares what was written with what the disk returns.
 Fetched Merges::check(Bytes bytes, bitcask::Store& store, bitcask::Output out) {
   if (bytes.empty()) {
@@ -308,8 +317,21 @@ void Merges::give_up(bitcask::Store& store) {
 }
 
 void Merges::start_moving() {
-  step_ = MergeStep::moving;
+  const bool damaged =
+      std::ranges::find(moves_, bitcask::kDamageMark.pack(), &Move::to) != moves_.end();
+  step_ = damaged ? MergeStep::naming : MergeStep::moving;
+  table_ = 0;
   next_ = 0;
+}
+
+/// The key in a damaged record may be damaged too, so the keydir tells it.
+void Merges::name(const bitcask::Keydir& keys) {
+  keys.for_each_in(table_, [&](Bytes key, u64 slot) {
+    const auto move = std::ranges::lower_bound(moves_, slot, {}, &Move::from);
+    if (move == moves_.end() || move->from != slot) return;
+    if (move->to == bitcask::kDamageMark.pack()) keep_key(*move, key);
+  });
+  table_ += 1;
 }
 
 bool Merges::move(machine::Records& records) {

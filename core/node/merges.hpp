@@ -30,6 +30,7 @@ enum class MergeStep : u8 {
   sizing,     // reads them for their sizes instead
   copying,
   checking,  // reads the new file back
+  naming,    // looks for the keys of damaged records
   moving,    // points the keys there
 };
 constexpr std::string_view name_of(MergeStep step) {
@@ -40,6 +41,7 @@ constexpr std::string_view name_of(MergeStep step) {
     case MergeStep::sizing: return "sizing";
     case MergeStep::copying: return "copying";
     case MergeStep::checking: return "checking";
+    case MergeStep::naming: return "naming";
     case MergeStep::moving: return "moving";
   }
   return "?";
@@ -66,6 +68,8 @@ class Merges {
                   machine::Records& records, bitcask::Store& store, bitcask::Output out);
   /// The place of the rot. REQUIRES: on_read returned rot.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  /// Goes on without that record. Its key gets bitcask::kDamageMark. REQUIRES: the same.
+  void skip_rotten();
 
   /// What the next snapshot is to list and to remove.
   [[nodiscard]] const MergedFiles& ready() const { return ready_; }
@@ -104,6 +108,7 @@ class Merges {
   Fetched check(Bytes bytes, bitcask::Store& store, bitcask::Output out);
   void ask_back(bitcask::Output out);
   void start_moving();
+  void name(const bitcask::Keydir& keys);
   bool move(machine::Records& records);
   void finish(bool made);
   void give_up(bitcask::Store& store);

@@ -14,6 +14,7 @@
 //   compaction.cpp     takes snapshots, merges files, and continues from a snapshot
 //   installs.cpp       sends a snapshot to a follower, and installs that of a leader
 //   repairs.cpp        finds damage, repairs it from the peers, and helps them with theirs
+//   damaged_values.cpp goes on with values that no peer can restore
 //   full_disk.cpp      which writes go on, and who leads, when disks are full
 //
 // A copyable value: no pointer to itself, no reference to a driver, no callback.
@@ -52,6 +53,7 @@
 #include "core/node/snapshots.hpp"
 #include "core/node/step_budget.hpp"
 #include "core/node/versions.hpp"
+#include "core/node/write_check.hpp"
 #include "core/raft/raft.hpp"
 #include "core/wire/frame.hpp"
 
@@ -220,6 +222,11 @@ class Node {
   void on_scrubbed(const ReadDone& input, Effects& effects);
   void renew_snapshot(Effects& effects);
 
+  // damaged_values.cpp
+  [[nodiscard]] bool serves_with_damage() const;
+  void on_rotten_value(const bitcask::RecordLocation& location);
+  std::optional<Admitted> check_value(const Origin& origin, Bytes key, Effects& effects);
+
   // full_disk.cpp
   void size_segments();
   void on_no_space();
@@ -339,6 +346,7 @@ class Node {
   bool awaits_leader_ = false;  // a node has refused a command, and no leader was heard since
   Parking parking_;
   Reads reads_;
+  WriteCheck write_check_;
 
   Restore restore_;
   Snapshots snapshots_;
@@ -381,8 +389,8 @@ class Node {
                 stored_hard_state_, applier_, refused_room_, write_watch_, read_watch_,
                 disk_reads_begun_, disk_reads_ended_, SNOWFLK_NOT_STATE(budget_), roster_,
                 ids_writer_, introduce_at_, ids_files_, versions_, peers_, gate_, pending_sends_,
-                proposals_, forwards_, awaits_leader_, parking_, reads_, restore_, snapshots_,
-                merges_, compacts_on_, merged_after_, seen_snapshots_, told_, told_at_,
+                proposals_, forwards_, awaits_leader_, parking_, reads_, write_check_, restore_,
+                snapshots_, merges_, compacts_on_, merged_after_, seen_snapshots_, told_, told_at_,
                 snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_,
                 checkpoint_search_, installing_, listing_, patcher_, rebuild_, last_rot_, copies_,
                 expects_repairs_until_, rebuilds_, scrub_, hint_copies_, reserve_, full_,

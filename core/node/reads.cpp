@@ -95,7 +95,10 @@ bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch)
   machine::ReplyWriter reply{reply_};
   const machine::Ran ran = replica.read(command, fetch.given(), reply);
   SNOWFLK_ASSERT(ran != machine::Ran::malformed);  // Judged when it was admitted.
-  return ran == machine::Ran::done;
+  if (ran == machine::Ran::done) return true;
+  const auto damaged = fetch.damaged();
+  if (damaged) reply.error(machine::ErrorKind::refused, damage_text(*damaged));
+  return damaged.has_value();
 }
 
 Fetched Reads::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,

@@ -83,6 +83,9 @@ Node::Admitted Node::admit_as_leader(const Now& now, const Origin& origin, Bytes
   if (replaces && !can_replace(roster_, *judged.order)) {
     return refuse("ERR no refused member shows this directory");
   }
+  if (judged.needs) {
+    if (const auto held = check_value(origin, *judged.needs, effects)) return *held;
+  }
   return admit_write(now, origin, command, effects);
 }
 
@@ -166,13 +169,16 @@ void Node::park(const Now& now, const Origin& origin, Bytes command, Effects& ef
   if (parking_.full()) {
     return answer_error(origin, machine::ErrorKind::refused, machine::kBusyText, effects);
   }
-  parking_.add(origin, command, now.monotonic + options_.park_timeout, forwards_.next_rank());
+  // Behind a write whose value is checked, it waits for the disk and not for a leader.
+  const Duration timeout = write_check_.active() ? options_.request_timeout : options_.park_timeout;
+  parking_.add(origin, command, now.monotonic + timeout, forwards_.next_rank());
 }
 
 void Node::retry_parked(const Now& now, Effects& effects) {
   parking_.retry([&](const Parked& parked) {
     return admit(now, parked.origin, parked.command, effects) == Admitted::done;
   });
+  if (parking_.empty()) write_check_.end();
 }
 
 }  // namespace snowflk::node

@@ -32,7 +32,9 @@ void Scrub::go_on(Instant now, Duration interval, const bitcask::Keydir& keys,
   } else if (table_ < keys.tables()) {
     if (table_ == 0) hints_ = store.counted().hints;
     keys.for_each_in(table_++, [&](Bytes, u64 slot) {
-      if (machine::Records::is_placed(slot)) places_.push_back(slot);
+      const bool has_record =
+          machine::Records::is_placed(slot) && slot != bitcask::kDamageMark.pack();
+      if (has_record) places_.push_back(slot);
     });
   } else {
     table_ = 0;

@@ -3,12 +3,19 @@
 #include "core/bitcask/layout.hpp"
 
 namespace snowflk::node {
+namespace {
+
+constexpr u32 kDeletedRow = UINT32_MAX;
+constexpr u32 kDamagedRow = UINT32_MAX - 1;
+
+}  // namespace
 
 void encode(const SnapshotRow& row, std::vector<std::byte>& out) {
   const std::size_t at = out.size();
   out.resize(at + kSnapshotRowHeadBytes);
   bitcask::store_le<u32>(out.data() + at, static_cast<u32>(row.key.size()));
-  const u32 value_bytes = row.value ? static_cast<u32>(row.value->size()) : UINT32_MAX;
+  const u32 no_value = row.damaged ? kDamagedRow : kDeletedRow;
+  const u32 value_bytes = row.value ? static_cast<u32>(row.value->size()) : no_value;
   bitcask::store_le<u32>(out.data() + at + 4, value_bytes);
   out.insert(out.end(), row.key.begin(), row.key.end());
   if (row.value) out.insert(out.end(), row.value->begin(), row.value->end());
@@ -18,11 +25,13 @@ std::optional<SnapshotRow> take_row(Bytes& part) {
   if (part.size() < kSnapshotRowHeadBytes) return std::nullopt;
   const u64 key_bytes = bitcask::load_le<u32>(part.data());
   const u32 value_bytes = bitcask::load_le<u32>(part.data() + 4);
-  const bool deleted = value_bytes == UINT32_MAX;
-  const u64 end = kSnapshotRowHeadBytes + key_bytes + (deleted ? 0 : value_bytes);
+  const bool has_value = value_bytes < kDamagedRow;
+  const u64 end = kSnapshotRowHeadBytes + key_bytes + (has_value ? value_bytes : 0);
   if (end > part.size()) return std::nullopt;
-  SnapshotRow row{.key = part.subspan(kSnapshotRowHeadBytes, key_bytes), .value = std::nullopt};
-  if (!deleted) row.value = part.subspan(kSnapshotRowHeadBytes + key_bytes, value_bytes);
+  SnapshotRow row{.key = part.subspan(kSnapshotRowHeadBytes, key_bytes),
+                  .value = std::nullopt,
+                  .damaged = value_bytes == kDamagedRow};
+  if (has_value) row.value = part.subspan(kSnapshotRowHeadBytes + key_bytes, value_bytes);
   part = part.subspan(end);
   return row;
 }

@@ -3,6 +3,7 @@
 //
 //   row = key_bytes u32 | value_bytes u32 (UINT32_MAX: the key was deleted) | key | value
 //
+// From minor 5 on, UINT32_MAX - 1 stands for a value that is marked as damaged.
 // The last part holds an encoded SnapshotState instead.
 #pragma once
 
@@ -25,7 +26,8 @@ struct SnapshotPart {
 
 struct SnapshotRow {
   Bytes key;
-  std::optional<Bytes> value;  // nothing: the key was deleted
+  std::optional<Bytes> value;  // nothing: the key was deleted, or is damaged
+  bool damaged = false;
 };
 
 inline constexpr std::size_t kSnapshotRowHeadBytes = 8;

@@ -64,7 +64,9 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
       drop(store);
       return;
     }
-    if (row->value) {
+    if (row->damaged) {
+      keys_.put(row->key, bitcask::kDamageMark.pack());
+    } else if (row->value) {
       const u64 bytes = bitcask::record_bytes(row->key.size(), row->value->size());
       const u64 offset = file_.position() + portion_.size();
       if (offset + bytes > file_.size()) break;

@@ -149,7 +149,8 @@ Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store) {
 void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output out) {
   for (; asked_ < rows_.size() && asked_ < added_ + kValuesAtOnce; ++asked_) {
     Row& row = rows_[asked_];
-    row.arrived = row.place == bitcask::HintEncoder::kErased;
+    row.arrived =
+        row.place == bitcask::HintEncoder::kErased || row.place == bitcask::kDamageMark.pack();
     if (row.arrived) continue;
     const auto location = bitcask::RecordLocation::unpack(row.place);
     // A merge has removed the file. So a later row has the key.
@@ -167,8 +168,10 @@ void SnapshotSender::add_values() {
     Row& row = rows_[added_];
     if (row.key_bytes == SIZE_MAX) continue;
     const bool deleted = row.place == bitcask::HintEncoder::kErased;
+    const bool damaged = row.place == bitcask::kDamageMark.pack();
     encode({.key = Bytes{keys_}.subspan(row.key_at, row.key_bytes),
-            .value = deleted ? std::nullopt : std::optional<Bytes>{row.value}},
+            .value = deleted || damaged ? std::nullopt : std::optional<Bytes>{row.value},
+            .damaged = damaged},
            part_);
     row.value = std::vector<std::byte>{};
   }

@@ -30,6 +30,9 @@ class Comparison {
       finding_ = wrong(key, "has a value");
     } else if (found.where == machine::Found::Where::memory) {
       if (as_text(found.value) != expected->second) finding_ = wrong(key, "has another value");
+    } else if (found.location == bitcask::kDamageMark) {
+      const DiskCounters& disk = seat_.disk.counters();
+      if (disk.rotted + disk.blemished_reads == 0) finding_ = wrong(key, "is marked as damaged");
     } else {
       check_file(key, found.location, expected->second);
     }
@@ -79,6 +82,16 @@ class Comparison {
 
 Finding keydir_matches_map(const Seat& seat, const Model::Map& map, Instant at) {
   return Comparison{seat, map, at}.run();
+}
+
+bool has_lost_value(const Seat& seat, std::string_view key) {
+  const machine::Found found = seat.node.replica().records().find(as_bytes(key));
+  if (found.where != machine::Found::Where::file) return false;
+  const bitcask::RecordLocation& place = found.location;
+  if (place == bitcask::kDamageMark) return true;
+  std::vector<std::byte> bytes(place.length);
+  bytes.resize(seat.disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
+  return !seat.node.store().check_record(place, bytes);
 }
 
 }  // namespace snowflk::sim

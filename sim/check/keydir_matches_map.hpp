@@ -3,7 +3,8 @@
 //
 // Values in files are read from the simulated disk at the place that the keydir names, and
 // validated as the node would do it. If the world damaged bytes there, a value may be unreadable,
-// but a value that passes validation must be the right one.
+// but a value that passes validation must be the right one. Only then may a key be
+// marked as damaged.
 #pragma once
 
 #include "sim/check/model.hpp"
@@ -14,5 +15,8 @@ namespace snowflk::sim {
 
 /// `map`: the state at the node's applied index. `at`: the time for the sentence.
 Finding keydir_matches_map(const Seat& seat, const Model::Map& map, Instant at);
+
+/// Whether the node has the key, but neither its memory nor its disk has the value.
+bool has_lost_value(const Seat& seat, std::string_view key);
 
 }  // namespace snowflk::sim

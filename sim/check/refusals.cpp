@@ -46,6 +46,14 @@ bool explains(const Harm& harm, const bitcask::Rot* rot, const Disk& disk) {
          harm.file.number < rot->file.number;
 }
 
+/// From minor 5 on, a single node serves all other keys if a value outside its log is damaged.
+bool stops_for_a_value(const node::Node& node) {
+  if (node.options().voters.size() > 1 || node.options().version < 5) return false;
+  const bitcask::Survey* survey = node.store().survey();
+  return survey != nullptr && survey->log_is_intact && !survey->rot_is_in_log &&
+         node.store().rot()->bytes != 0;
+}
+
 std::string phrase(const Harm& harm) {
   if (harm.kind == HarmKind::wiped) return std::string{phrase_of(harm.kind)};
   const std::string file = bitcask::file_name(harm.file);
@@ -73,6 +81,7 @@ std::string refusal_reason(const World& world, NodeId node) {
 
 std::vector<Harm> excuses(const World& world, NodeId node) {
   const Seat& seat = world.seat(node);
+  if (stops_for_a_value(seat.node)) return {};
   std::vector<Harm> harms = seat.disk.harms();
   std::erase_if(
       harms, [&](const Harm& harm) { return !explains(harm, seat.node.store().rot(), seat.disk); });

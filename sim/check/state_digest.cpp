@@ -26,12 +26,17 @@ Finding StateDigest::observe(const StepView& view) {
                            [&](const node::Restored& restored) {
                              keep_first(compare(view, restored.index, restored.digest));
                            },
+                           [&](const node::ValueLacked&) {
+                             if (view.state != nullptr && view.state->options().voters.size() == 1)
+                               lacked_value_ = true;
+                           },
                            [](const auto&) {},
                        });
   return finding;
 }
 
 Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
+  if (lacked_value_) return std::nullopt;
   if (states_.size() <= index.value) states_.resize(index.value + 1);
   State& known = states_[index.value];
   if (known.node.nobody()) known = State{.digest = digest, .node = view.node};

@@ -20,6 +20,8 @@ class StateDigest {
     NodeId node;  // the first node that had it; nobody: unknown
   };
   std::vector<State> states_;  // by index
+  /// A single node has applied an entry without its damaged value. The digest includes the reply.
+  bool lacked_value_ = false;
 };
 
 }  // namespace snowflk::sim

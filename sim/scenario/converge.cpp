@@ -16,6 +16,7 @@
 
 #include "core/base/quantity.hpp"
 #include "sim/check/certificate.hpp"
+#include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/refusals.hpp"
 #include "sim/check/rest.hpp"
 #include "sim/replacement.hpp"
@@ -227,14 +228,26 @@ bool serves_writes(RunState& run, VirtualTime limit) {
   return find_rest(run, limit);
 }
 
+/// Whether the read names a key whose value the only node has lost.
+bool reads_a_lost_value(const World& world, const Clients::FinalRead& read) {
+  if (world.size() > 1) return false;
+  std::vector<std::string_view> words;
+  world.history().words(world.history().operation(read.operation), words);
+  return std::any_of(words.begin() + 1, words.end(), [&](std::string_view key) {
+    return has_lost_value(world.seat(read.node), key);
+  });
+}
+
 /// The final read that must have an answer and has none. The exceptions:
 /// - an impatient client may leave while its answer is under way;
-/// - a read may find rot, and then that node stops answering others too.
+/// - a read may find rot, and then that node stops answering others too;
+/// - a single node refuses the read of a damaged value.
 std::optional<Clients::FinalRead> unanswered(const World& world) {
   const bool impatient = world.options().workload.patience < kPatience;
   for (const Clients::FinalRead& read : world.clients().final_reads()) {
     const Outcome outcome = world.history().operation(read.operation).outcome;
     if (outcome == Outcome::ok || !is_in_core(world, read.node)) continue;
+    if (outcome == Outcome::failed && reads_a_lost_value(world, read)) continue;
     if (outcome != Outcome::unknown || !impatient) return read;
   }
   return std::nullopt;

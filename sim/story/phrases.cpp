@@ -159,6 +159,9 @@ std::string of_node(const node::NodeEvent& event, const node::Node& node) {
           [](const node::SnapshotDamaged&) {
             return std::string{"finds its snapshot damaged, and takes a new one"};
           },
+          [](const node::ValueLacked& e) {
+            return fmt::format("lacks the damaged value that entry {} needs", e.index.value);
+          },
           [](const node::RoomChanged& e) {
             return std::string{e.full ? "has a full disk, and uses its reserve" : "has room again"};
           },

@@ -3,6 +3,7 @@
 #include <fstream>
 
 #include "core/bitcask/disk.hpp"
+#include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/asking.hpp"
 #include "tests/tools/command.hpp"
@@ -24,6 +25,19 @@ void spoil(const std::string& directory, const std::string& text) {
     found = true;
   }
   REQUIRE(found);
+}
+
+/// Starts `node` from a backup, as a member of cluster 77. `from` may end with options.
+void restore_as_77(const testing::Scratch& scratch, TestCluster& cluster, LocalNode& node,
+                   const std::string& from) {
+  std::filesystem::remove_all(node.data);
+  REQUIRE(testing::snowflk(scratch, "restore " + from + " " + node.data +
+                                        " --cluster-id 77 --node-id " +
+                                        std::to_string(node.id.value))
+              .exit == 0);
+  std::string config = testing::read_whole(node.config);
+  std::ofstream{node.config} << config.insert(config.find("cluster_id:"), "cluster_id: 77 #");
+  cluster.start(node);
 }
 
 }  // namespace
@@ -49,6 +63,51 @@ TEST_CASE("real nodes repair each other's logs") {
     CHECK(answers(node, {"GET", node.config}, node.log));
     CHECK(ask(node, {"INFO", "bitcask"}).contains("bitcask_repairs:1"));
   }
+}
+
+TEST_CASE("a damaged value of a single node stays marked in a backup and in a cluster made of it") {
+  const testing::Scratch scratch;
+  const std::string lone = scratch.path("lone");
+  {
+    Bitcask store{lone};
+    store.put("victim", "precious");
+    store.put("other", "fine");
+    store.put("filler", std::string(1'000'000, 'f'));
+  }
+  Bitcask{lone}.merge();  // The values leave the log.
+  spoil(lone, "precious");
+  const auto backup = testing::snowflk(scratch, "backup lone b");
+  REQUIRE(backup.exit == 0);
+  CHECK(backup.err.contains("marked as damaged: 1;"));
+  const auto inspected = testing::snowflk(scratch, "inspect b");
+  CHECK(inspected.exit == 3);
+  CHECK(inspected.out.contains(R"(rule=marked-as-damaged key="victim")"));
+  // Each member would have to find the same damage.
+  CHECK(testing::snowflk(scratch, "restore lone new --cluster-id 77 --members 1,2,3").exit == 3);
+
+  TestCluster cluster{kSmallFiles};
+  INFO(cluster.logs());
+  auto& nodes = cluster.nodes();
+  for (LocalNode& node : nodes) cluster.kill(node);
+  for (LocalNode& node : nodes) restore_as_77(scratch, cluster, node, "b --members 1,2,3");
+  const std::string refusal = "MISCONF the value of a key is damaged: delete or overwrite the key";
+  for (const LocalNode& node : nodes) {
+    CHECK(answers(node, {"GET", "other"}, "fine"));
+    CHECK(answers(node, {"GET", "victim"}, refusal));
+    CHECK(answers(node, {"APPEND", "victim", "x"}, refusal));
+  }
+  // The mark travels in a snapshot.
+  LocalNode& away = cluster.follower();
+  cluster.kill(away);
+  const LocalNode& leader = cluster.leader();
+  const auto info = [](const LocalNode& node) { return ask(node, {"INFO", "bitcask"}); };
+  for (int i = 0; i < 16; ++i)
+    REQUIRE(answers(leader, {"SET", "k", std::string(50'000, 'v')}, "OK"));
+  cluster.start(away);
+  CHECK(answers(away, {"GET", "victim"}, refusal));
+  CHECK(info(away).contains("bitcask_snapshots_installed:1"));
+  CHECK(answers(away, {"SET", "victim", "new"}, "OK"));
+  CHECK(answers(leader, {"GET", "victim"}, "new"));
 }
 
 TEST_CASE("a backup of a busy node is restored as a new cluster") {
@@ -104,14 +163,7 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   CHECK(!std::filesystem::exists(scratch.path("new/meta.0")));
 
   const auto restore = [&](LocalNode& node, const std::string& backup) {
-    std::filesystem::remove_all(node.data);
-    REQUIRE(testing::snowflk(scratch, "restore " + backup + " " + node.data +
-                                          " --cluster-id 77 --node-id " +
-                                          std::to_string(node.id.value))
-                .exit == 0);
-    std::string config = testing::read_whole(node.config);
-    std::ofstream{node.config} << config.insert(config.find("cluster_id:"), "cluster_id: 77 #");
-    cluster.start(node);
+    restore_as_77(scratch, cluster, node, backup);
   };
   restore(nodes[0], "c");
   restore(nodes[1], "c");

@@ -151,6 +151,38 @@ TEST_CASE("an embedded store does without its hints, and reports a value that it
   CHECK_THROWS_WITH(store.get("999"), Catch::Contains("is damaged at byte"));
 }
 
+TEST_CASE("a damaged value of an embedded store fails alone") {
+  const Scratch directory;
+  const std::string path = directory.path() + "/data";
+  const auto check_only_it_fails = [](Bitcask& store) {
+    CHECK_THROWS_WITH(store.get("bad"), Catch::Contains("the value of key \"bad\" is damaged"));
+    CHECK(store.get("7") == "good");
+    u64 visited = 0;
+    CHECK_THROWS_WITH(store.fold([&](std::string_view, std::string_view) { visited += 1; }),
+                      Catch::Contains("key \"bad\""));
+    CHECK(visited == 300);
+    CHECK(store.size() == 301);
+  };
+  {
+    Bitcask store{path};
+    store.put("bad", "needle");
+    for (int i = 0; i < 300; ++i) store.put(std::to_string(i), "good");  // So many are not cached.
+    store.sync();
+    std::fstream file{path + "/seg-0000000000000001.log"};
+    std::string head(64 << 10, '\0');
+    file.read(head.data(), std::ssize(head));
+    REQUIRE(head.contains("needle"));
+    file.seekp(static_cast<std::streamoff>(head.find("needle"))).put('N').flush();
+    check_only_it_fails(store);
+  }
+  Bitcask store{path};
+  check_only_it_fails(store);
+  store.merge();
+  check_only_it_fails(store);
+  store.put("bad", "mended");
+  CHECK(content_of(store).at("bad") == "mended");
+}
+
 TEST_CASE("what was synced survives the end of the process") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";

@@ -49,7 +49,8 @@ class Bitcask {
   /// merge() sync too. If it throws for a full disk, some of the puts were dropped: repeat them.
   void sync();
 
-  /// Calls `visit` for each key, in no order. `visit` must not change the store.
+  /// Calls `visit` for each key, in no order. `visit` must not change the store. If values are
+  /// damaged, it visits all others and then throws.
   void fold(const std::function<void(std::string_view key, std::string_view value)>& visit);
   /// How many keys there are.
   [[nodiscard]] std::uint64_t size();
