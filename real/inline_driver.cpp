@@ -147,7 +147,8 @@ void InlineDriver::tend(Instant begun) {
   }
 }
 
-Bytes InlineDriver::value_at(const bitcask::RecordLocation& place) {
+std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& place) {
+  if (place == bitcask::kDamageMark) return std::nullopt;
   const bitcask::DiskRead wanted{.id = {},
                                  .file = bitcask::data_file(place.segment),
                                  .offset = place.offset,
@@ -156,9 +157,7 @@ Bytes InlineDriver::value_at(const bitcask::RecordLocation& place) {
   const Result<Bytes> bytes = mapped ? Result<Bytes>{*mapped} : read(wanted);
   if (!bytes) throw BitcaskError{bytes.error().text};
   const auto record = node_.store().check_record(place, *bytes);
-  if (record) return record->value;
-  throw BitcaskError{file_name(wanted.file) + " is damaged at byte " +
-                     std::to_string(place.offset)};
+  return record ? std::optional{record->value} : std::nullopt;
 }
 
 }  // namespace snowflk::real

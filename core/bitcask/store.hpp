@@ -233,6 +233,8 @@ class Store {
 
   // ---- What is known ------------------------------------------------------------------------
 
+  /// Programs that do not know this format of the metadata refuse the directory.
+  [[nodiscard]] u16 format() const { return meta_.durable().format; }
   /// Entries up to this one are no part of the log any more.
   [[nodiscard]] LogIndex floor() const { return entries_.floor(); }
 
@@ -278,6 +280,12 @@ class Store {
   void refuse_all(std::string_view rule, std::string why);
   /// The same for a directory whose data are about to be dropped (data_drop.hpp).
   void refuse_dropped();
+  /// The record at `location` is damaged, and the store goes on. A repeated report has no effect.
+  void report_rotten(const RecordLocation& location, Output out);
+  /// If the log has this file, it is to leave the log soon. No further batch goes into it.
+  void retire(u64 number);
+  /// Whether the log still has such a file. REQUIRES: ready.
+  [[nodiscard]] bool is_retiring() const { return starts_.front().segment <= retired_; }
 
   void check_invariants() const;
 
@@ -331,10 +339,12 @@ class Store {
   SegmentSizes sizes_;
   bool surveying_ = false;
   std::optional<Survey> survey_;
+  RecordLocation reported_;  // last, by report_rotten()
+  u64 retired_ = 0;          // the last segment that retire() has named
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), state_, disk_failed_, reason_, rot_, recovery_,
                 recovered_, meta_, rotation_, writer_, entries_, cache_, ticket_, durable_index_,
                 witness_at_, derived_durable_, hurries_, starts_, counted_, snapshots_, edited_,
-                installing_, was_merged_, sizes_, surveying_, survey_);
+                installing_, was_merged_, sizes_, surveying_, survey_, reported_, retired_);
 };
 
 }  // namespace snowflk::bitcask

@@ -4,8 +4,8 @@
 
 namespace snowflk::machine {
 
-/// A location knows the length of its record only roughly: rounded up by at most a sixteenth, and
-/// to at least 128 bytes.
+/// A location knows the length of its record only roughly: rounded up by at most a sixteenth.
+/// One of up to 128 bytes may not be sized.
 u64 Query::value_bytes_at_least(Bytes key) const {
   const Found found = records_.find(key);
   if (found.where != Found::Where::file) return found.value.size();
@@ -13,6 +13,16 @@ u64 Query::value_bytes_at_least(Bytes key) const {
   const u64 record = u64{found.location.length} * 16 / 17;
   const u64 rest = bitcask::kRecordHeaderBytes + key.size() + bitcask::kRecordAlign;
   return found.location.length <= 128 || record <= rest ? 0 : record - rest;
+}
+
+bool Query::is_damaged(Bytes key) const {
+  const Found found = records_.find(key);
+  return found.where == Found::Where::file && given_.operands.is_damaged(found.location);
+}
+
+void Change::put_unknown(Bytes key) {
+  const bool is_known = place_.derived && !place_.has_peers;
+  records_.put_unread(key, is_known ? *place_.derived : bitcask::kDamageMark);
 }
 
 void Change::put(u32 offset, u32 length, Bytes key, Bytes value) {

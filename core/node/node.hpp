@@ -16,6 +16,7 @@
 //   catching_up.cpp    what a leader keeps for a follower; how a follower makes room to catch up
 //   repairs.cpp        finds damage, repairs it from the peers, and helps them with theirs
 //   comparisons.cpp    compares the state with those of the other members
+//   damaged_values.cpp goes on with values that no peer can restore
 //   full_disk.cpp      which writes go on, and who leads, when disks are full
 //
 // A copyable value: no pointer to itself, no reference to a driver, no callback.
@@ -58,6 +59,7 @@
 #include "core/node/snapshots.hpp"
 #include "core/node/step_budget.hpp"
 #include "core/node/versions.hpp"
+#include "core/node/write_check.hpp"
 #include "core/raft/raft.hpp"
 #include "core/wire/frame.hpp"
 
@@ -253,6 +255,11 @@ class Node {
   void on_compare(NodeId from, const wire::Compare& question);
   void on_compared(const Now& now, NodeId from, const wire::Compared& table, Effects& effects);
 
+  // damaged_values.cpp
+  [[nodiscard]] bool serves_with_damage() const;
+  void on_rotten_value(const bitcask::RecordLocation& location);
+  std::optional<Admitted> check_value(const Origin& origin, Bytes key, Effects& effects);
+
   // full_disk.cpp
   void size_segments();
   void on_no_space();
@@ -378,6 +385,7 @@ class Node {
   bool awaits_leader_ = false;  // a node has refused a command, and no leader was heard since
   Parking parking_;
   Reads reads_;
+  WriteCheck write_check_;
 
   Restore restore_;
   Snapshots snapshots_;
@@ -423,7 +431,7 @@ class Node {
                 stored_hard_state_, applier_, refused_room_, write_watch_, read_watch_,
                 disk_reads_begun_, disk_reads_ended_, SNOWFLK_NOT_STATE(budget_), roster_,
                 ids_writer_, introduce_at_, reopens_, versions_, comparison_, peers_,
-                gate_, pending_sends_, proposals_, forwards_, awaits_leader_, parking_, reads_,
+                gate_, pending_sends_, proposals_, forwards_, awaits_leader_, parking_, reads_, write_check_,
                 restore_, snapshots_, merges_, compacts_on_, merged_after_, seen_snapshots_, told_,
                 told_at_, snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_, laggards_, shortage_, data_drop_,
                 checkpoint_search_, installing_, listing_, patcher_, rebuild_, last_rot_, copies_,

@@ -19,7 +19,11 @@ void StateHash::begin(const machine::Replica& replica, u64 slice, const bitcask:
   records.keydir().for_each_with_prefix(bits, slice % (u64{1} << bits), [&](Bytes key, u64) {
     const machine::Found found = records.find(key);
     if (found.where == machine::Found::Where::memory) return add(key, found.value);
-    unread_.push_back(found.location);
+    if (found.location == bitcask::kDamageMark) {
+      sum_ += hash64(key, 1);
+    } else {
+      unread_.push_back(found.location);
+    }
   });
   read_next(store, out);
 }

@@ -49,6 +49,14 @@ bool explains(const Harm& harm, const bitcask::Rot* rot, const Disk& disk) {
          harm.file.number < rot->file.number;
 }
 
+/// From minor 5 on, a single node serves all other keys if a value outside its log is damaged.
+bool stops_for_a_value(const node::Node& node) {
+  if (node.options().voters.size() > 1 || node.options().version < 5) return false;
+  const bitcask::Survey* survey = node.store().survey();
+  return survey != nullptr && survey->log_is_intact && !survey->rot_is_in_log &&
+         node.store().rot()->bytes != 0;
+}
+
 std::string phrase(const Harm& harm) {
   const bool of_all = harm.kind == HarmKind::wiped || harm.kind == HarmKind::rolled_back || harm.kind == HarmKind::dropped;
   if (of_all) return std::string{phrase_of(harm.kind)};
@@ -82,6 +90,7 @@ std::vector<Harm> excuses(const World& world, NodeId node) {
   if (rot != nullptr && rot->rule == bitcask::rules::kDropped) {
     return {Harm{.kind = HarmKind::dropped, .file = rot->file}};
   }
+  if (stops_for_a_value(seat.node)) return {};
   std::vector<Harm> harms = seat.disk.harms();
   std::erase_if(harms, [&](const Harm& harm) { return !explains(harm, rot, seat.disk); });
   return harms;
