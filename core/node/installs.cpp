@@ -36,8 +36,9 @@ void Node::send_snapshot(const Now& now, Effects& effects) {
     // In turn: one that never answers must not keep the others waiting.
     const auto waits = [&](NodeId voter) {
       if (peers_.epoch(voter) == 0 || !is_served_by(voter, store_.snapshot())) return false;
-      const bool answers = rebuilds_.needed_by(voter) != LogIndex{} ||
-                           now.monotonic - raft_->progress(voter).last_contact < patience;
+      const Duration silence = now.monotonic - raft_->progress(voter).last_contact;
+      const bool answers =
+          rebuilds_.needed_by(voter) != LogIndex{} || silence < options_.election_timeout_max * 2;
       return answers && laggards_.may_begin(voter, now.monotonic, store_.is_quiet());
     };
     const auto& voters = options_.voters;

@@ -11,8 +11,8 @@ namespace {
 
 /// As docs/STORAGE.md promises.
 constexpr std::size_t kSealedForOthers = 8;
-/// A node takes a snapshot only when two segments can leave its log.
-constexpr std::size_t kSealedBeforeSnapshot = 1;
+/// One segment alone causes no snapshot, and the step itself may have sealed another.
+constexpr std::size_t kSealedBeforeSnapshot = 2;
 
 Violation keeps_too_much(const StepView& view, std::string_view what) {
   return {.property = "kept_for_others",

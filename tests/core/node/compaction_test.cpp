@@ -164,6 +164,7 @@ struct HalfInstalled {
     cluster.seat(away).cut_off_at_written = cluster.seat(away).bytes_written + kBytes * 2 / 3;
     cluster.run(seconds(4));
     REQUIRE(cluster.node(away).is_installing());
+    cluster.forget();
   }
   void finish() {
     cluster.run(seconds(3));  // The leader begins again, with its newest snapshot.
@@ -276,8 +277,10 @@ TEST_CASE_METHOD(HalfInstalled, "a leader keeps no file for an install that came
 }
 
 TEST_CASE_METHOD(HalfInstalled, "a leader keeps nothing for a follower that is silent") {
+  stall();
+  cluster.seat(away).cut_off = true;
   for (int i = 0; i < 100; ++i) overwrite(i);
-  cluster.run(seconds(1));
+  cluster.run(seconds(3));
   CHECK(given_up(cluster.seat(leader), node::Hindrance::silent) == 1);
   CHECK(!cluster.node(leader).is_installing());
   CHECK(cluster.node(leader).store().sealed_segments() == 1);

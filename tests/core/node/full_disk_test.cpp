@@ -178,7 +178,7 @@ struct OneSmallDisk {
     write(keys, keys);
     cluster.seat(small).cut_off = true;
     for (u32 key = 10; key < keys; ++key) cluster.request(leader, {"DEL", std::to_string(key)});
-    cluster.run(milliseconds(100));
+    cluster.run(milliseconds(400));
   }
   std::size_t drops() { return events_of<node::DataDropped>(cluster.seat(small)); }
   void check_all_serve() {
@@ -212,7 +212,7 @@ TEST_CASE_METHOD(OneSmallDisk, "a leader gives up an install before its own disk
   cluster.seat(small).cut_off = true;
   cluster.run(seconds(1));
   write(250, 250);
-  cluster.run(seconds(2));
+  cluster.run(milliseconds(200));
   cluster.seat(small).cut_off = false;
   cluster.seat(small).disk_stopped = true;
   cluster.run(milliseconds(200));
