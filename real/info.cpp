@@ -64,6 +64,7 @@ void server_section(const ServerView& server, std::string& text) {
   add(text, "hz", u64{10});  // how often the server looks for slow clients
   add(text, "executable", executable());
   add(text, "config_file", server.config.file);
+  add(text, "error_codes", "reserved");  // No error of a command begins like one of the node.
   // What the program replicates, for its C++ clients: a line each for the type and its commands.
   const std::string type = kv::served().description();
   for (std::size_t at = 0; at < type.size(); at = type.find('\n', at) + 1) {

@@ -6,7 +6,6 @@
 #include <array>
 
 #include "real/clock.hpp"
-#include "real/socket.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -20,7 +19,21 @@ std::unexpected<Failure> fail(std::string text) {
 Result<RespClient> RespClient::connect(const Address& address, Duration patience) {
   const auto endpoints = Endpoint::find(address);
   if (!endpoints) return std::unexpected{endpoints.error()};
-  auto fd = endpoints->front().dial();
+  return dial_any(*endpoints, patience);
+}
+
+Result<RespClient> RespClient::dial_any(std::span<const Endpoint> endpoints, Duration patience) {
+  const Instant end = monotonic_now() + patience;
+  Result<RespClient> client = fail("the host has no address");
+  for (; !client && !endpoints.empty(); endpoints = endpoints.subspan(1)) {
+    const Duration left = end - monotonic_now();
+    client = dial(endpoints.front(), left / std::ssize(endpoints));
+  }
+  return client;
+}
+
+Result<RespClient> RespClient::dial(const Endpoint& endpoint, Duration patience) {
+  auto fd = endpoint.dial();
   if (!fd) return std::unexpected{fd.error()};
   RespClient client{std::move(*fd)};
   const auto writable = client.wait_for(POLLOUT, monotonic_now() + patience);

@@ -9,12 +9,17 @@
 #include "core/wire/resp_reply.hpp"
 #include "real/config.hpp"
 #include "real/fd.hpp"
+#include "real/socket.hpp"
 
 namespace snowflk::real {
 
 class RespClient {
  public:
+  /// Connects to the first address of the host that accepts.
   static Result<RespClient> connect(const Address& address, Duration patience);
+  /// Tries `endpoints` in their order, each with an equal share of the time that is left.
+  static Result<RespClient> dial_any(std::span<const Endpoint> endpoints, Duration patience);
+  static Result<RespClient> dial(const Endpoint& endpoint, Duration patience);
 
   /// Sends a request and waits for its reply. After a failure, the outcome of the request is
   /// unknown and the connection can no longer be used.

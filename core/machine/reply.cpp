@@ -1,9 +1,12 @@
 // Writes and checks replies, and turns them into RESP.
 #include "core/machine/reply.hpp"
 
+#include <string>
+
 #include "core/base/assert.hpp"
 #include "core/base/describe.hpp"
 #include "core/bitcask/layout.hpp"
+#include "core/machine/error_codes.hpp"
 
 namespace snowflk::machine {
 
@@ -98,6 +101,16 @@ bool take_value(Bytes& rest, ReplyValue& value) {
   return true;
 }
 
+/// The error of a user's type can have any text. If it began like a refusal, clients would send a
+/// command again that was carried out.
+void write_error(const ReplyValue& value, std::vector<std::byte>& out) {
+  const std::string_view text = as_text(value.bytes);
+  if (value.error == ErrorKind::command && kind_told_by(text) != ErrorKind::command) {
+    return wire::append_error(out, std::string{"ERR "}.append(text));
+  }
+  wire::append_error(out, text);
+}
+
 void write_value(const ReplyValue& value, wire::Protocol protocol, std::vector<std::byte>& out) {
   switch (value.kind) {
     case ReplyKind::nil: wire::append_null(out, protocol); return;
@@ -105,7 +118,7 @@ void write_value(const ReplyValue& value, wire::Protocol protocol, std::vector<s
     case ReplyKind::integer: wire::append_integer(out, value.integer); return;
     case ReplyKind::bulk: wire::append_bulk(out, value.bytes); return;
     case ReplyKind::array: wire::append_array(out, value.count); return;
-    case ReplyKind::error: wire::append_error(out, as_text(value.bytes)); return;
+    case ReplyKind::error: write_error(value, out); return;
     case ReplyKind::simple: wire::append_simple(out, as_text(value.bytes)); return;
   }
 }

@@ -48,6 +48,19 @@ TEST_CASE("a reply is written in RESP2 or RESP3") {
   CHECK(resp(error, Protocol::resp2) == "-ERR two  lines\r\n");
 }
 
+TEST_CASE("the error of a command that was carried out never begins like an error of the node") {
+  const auto written = [](ErrorKind kind, const std::string& text) {
+    return resp(reply_of([&](ReplyWriter& w) { w.error(kind, text); }), wire::Protocol::resp2);
+  };
+  for (const std::string text : {"BUSY x", "BUSYKEY x", "ABORTED x", "LOADING x", "MISCONF x",
+                                 "CLUSTERDOWN x", "TIMEOUT x", "TIMEOUT no quorum for read"}) {
+    CHECK(written(ErrorKind::command, text) == "-ERR " + text + "\r\n");
+    CHECK(written(ErrorKind::refused, text) == "-" + text + "\r\n");
+    CHECK(written(ErrorKind::unknown, text) == "-" + text + "\r\n");
+  }
+  CHECK(written(ErrorKind::command, "WRONGTYPE x") == "-WRONGTYPE x\r\n");
+}
+
 TEST_CASE("an error is decoded with its kind") {
   for (const ErrorKind kind : {ErrorKind::command, ErrorKind::refused, ErrorKind::unknown}) {
     const auto reply = reply_of([&](ReplyWriter& w) { w.error(kind, "ERR x"); });
