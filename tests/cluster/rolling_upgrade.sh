@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Upgrades a cluster of three nodes from one version to another while clients write: node by node,
-# with one step back, then to the end. Whatever was acknowledged must still be there.
+# Upgrades a cluster of three nodes from one version to another while clients write and nodes merge:
+# node by node, with one step back before the last node. Whatever was acknowledged must still be
+# there, and each node must give files back in each mix of versions.
 #
 # usage: rolling_upgrade.sh OLD NEW
 #   OLD   the earlier version's snowflk
-#   NEW   this version's
+#   NEW   this version's, with a newer minor version of the wire format
 #
 # Exit: 0 it works, 1 it does not.
 set -u
@@ -33,6 +34,8 @@ fail() {
 port() { echo $((base + $1)); }
 ask() { redis-cli -p "$(port "$1")" "${@:2}" 2>&1; }
 says() { ask "${@:2}" | grep -q -- "$1"; }  # says TEXT NODE COMMAND...
+field() { ask "$2" INFO | tr -d '\r' | sed -n "s/^$1://p"; }  # field NAME NODE: of INFO
+exceeds() { [ "$(field "$2" "$3")" -gt "$1" ] 2>/dev/null; }  # exceeds NUMBER NAME NODE
 wait_for() {  # wait_for SECONDS COMMAND...: until it succeeds
   local until=$((SECONDS + $1))
   shift
@@ -54,13 +57,22 @@ start() {  # start NODE SNOWFLK
   nodes[$1]=$!
 }
 
+all_merge() {
+  local node before=()
+  for node in 1 2 3; do before[node]=$(field bitcask_files_emptied "$node"); done
+  for node in 1 2 3; do
+    wait_for 60 exceeds "${before[node]}" bitcask_files_emptied "$node" ||
+      fail "node $node does not merge"
+  done
+}
+
 change() {  # change NODE SNOWFLK: stop it, and start this version
   kill "${nodes[$1]}"
   wait "${nodes[$1]}" || fail "node $1 did not stop cleanly"
   start "$1" "$2"
   wait_for 20 says PONG "$1" PING || fail "node $1 does not come up"
   wait_for 20 says raft_peers_up:2 "$1" INFO raft || fail "node $1 does not find the others"
-  sleep 1
+  all_merge
   echo "node $1 runs $("$2" version): $(sort -u "$work"/written.* | wc -l) writes acknowledged"
 }
 
@@ -80,6 +92,18 @@ write() {
   done
 }
 
+# Overwrites a few large values and asks for merges, so that the nodes always have files to empty.
+churn() {
+  local i=0 value
+  value=$(printf '%08000d' 0)
+  while [ ! -e "$work/stop" ]; do
+    i=$((i + 1))
+    ask $((i % 3 + 1)) -r 4 SET "large.$((i % 5))" "$value"
+    ask $((i % 3 + 1)) BGREWRITEAOF
+    sleep 0.05
+  done >/dev/null
+}
+
 echo "old and new" >"$work/running"
 for i in 1 2 3; do start "$i" "$old"; done
 wait_for 20 says OK 1 SET first 1 || fail "the old cluster does not begin"
@@ -87,19 +111,24 @@ for i in 1 2; do
   write "$i" &
   writers+=($!)
 done
+churn &
+writers+=($!)
+all_merge
+old_minor=$(field raft_version 1)
 
 change 1 "$new"
 change 2 "$new"
-says 'ERR not all members know this command: upgrade member 3 first' 1 MSETNX a 1 b 2 ||
-  fail "a new command is not refused in a cluster of two versions: $(ask 1 MSETNX a 1 b 2)"
 change 2 "$old"
 change 2 "$new"
-change 3 "$new"
-wait_for 20 says 1 1 MSETNX a 1 b 2 || fail "the new version is not used: $(ask 1 MSETNX a 1 b 2)"
 for i in 1 2 3; do
-  wait_for 30 says 'bitcask_merged_files:[1-9]' "$i" INFO bitcask || fail "node $i does not merge"
+  ! exceeds "$old_minor" raft_version "$i" || fail "node $i uses the new version before node 3 has it"
 done
-echo "all nodes have merged files"
+change 3 "$new"
+for i in 1 2 3; do
+  wait_for 20 exceeds "$old_minor" raft_version "$i" || fail "node $i does not use the new version"
+done
+echo "the cluster has gone from minor version $old_minor to $(field raft_version 1)"
+all_merge
 echo "new" >"$work/running"
 sleep 1
 for i in 1 2 3; do change "$i" "$new"; done
@@ -115,8 +144,7 @@ for i in 1 2 3; do
   done < <(cat "$work"/written.* | awk -v i="$i" 'NR % 3 == i % 3')
 done
 # A node that stops closes its clients' connections, and for a moment nobody answers at its port.
-# The first versions also refused what clients asked while they stopped, and left forwarded writes
-# without an answer.
+# An old leader that stops also refuses some forwarded writes, or leaves them without an answer.
 cat "$work"/failed.* >"$work/failed" 2>/dev/null
 others=$(grep -vE -e ': (LOADING|Could not connect|Error: )' \
   -e '^old and new: (CLUSTERDOWN|TIMEOUT outcome)' "$work/failed")
