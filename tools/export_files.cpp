@@ -79,11 +79,14 @@ class ChromeFile final : public RunFile {
   std::vector<Place> places_;  // by event
 };
 
-/// Two lines an event, with vector clocks. ShiViz reads them with the expression in docs/PAGE.md.
+/// Two lines an event, with vector clocks. Of an uploaded file, ShiViz takes the first line for the
+/// expression that matches an event, and the second for what separates several runs.
 class ShivizFile final : public RunFile {
  public:
   using RunFile::RunFile;
-  void begin(const Loaded&, u64) override {}
+  void begin(const Loaded&, u64) override {
+    sink().buffer() += "(?<event>.*)\\n(?<host>\\S+) (?<clock>{.*})\n\n";
+  }
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (failed()) return;
     Clock& clock = clocks_[record.node.value];

@@ -35,12 +35,14 @@ TEST_CASE("a run can be written for Perfetto, ShiViz and Mermaid") {
   CHECK(begun > 10);
   CHECK(begun == ended);
 
-  // Each event has a line of text and one with its node and the clock, in which the node has
-  // counted this event.
+  // ShiViz takes two lines for its settings. Then each event has a line of text and one with its
+  // node and the clock, in which the node has counted this event.
   const auto lines = lines_of(read_whole(scratch.path("s.txt")));
-  REQUIRE(lines.size() == events * 2);
+  REQUIRE(lines.size() == 2 + events * 2);
+  CHECK(lines[0] == R"((?<event>.*)\n(?<host>\S+) (?<clock>{.*}))");
+  CHECK(lines[1].empty());
   std::map<std::string, int> counts;
-  for (std::size_t at = 1; at < lines.size(); at += 2) {
+  for (std::size_t at = 3; at < lines.size(); at += 2) {
     const std::string node = lines[at].substr(0, lines[at].find(' '));
     const auto clock = nlohmann::json::parse(lines[at].substr(node.size() + 1));
     CHECK(clock[node] == ++counts[node]);
