@@ -145,13 +145,19 @@ Exit run_check(const CheckArguments& arguments) {
   }
   const auto text = read_file(arguments.file);
   if (!text) return refuse(text.error());
-  auto history = with_clock("reading the history", [&] { return sim::read_history(*text); });
+  sim::SkippedLines skipped;
+  auto history =
+      with_clock("reading the history", [&] { return sim::read_history(*text, skipped); });
   if (history && arguments.initial) {
     history = sim::with_first_values(*history, *arguments.initial);
   }
   if (!history) {
     return refuse(
         fmt::format("{}:{}: {}", arguments.file, history.error().line, history.error().what));
+  }
+  if (skipped.count != 0) {
+    complain(fmt::format("{}:{}: this line holds no event of a client; skipped lines: {}",
+                         arguments.file, skipped.first, skipped.count));
   }
   if (!arguments.export_form.empty()) {
     const Exit exported = export_history(*history, arguments);

@@ -1,6 +1,8 @@
 #include "sim/check/edn.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <optional>
 
 #include "core/base/assert.hpp"
 
@@ -9,6 +11,34 @@ namespace {
 
 constexpr std::string_view kBlank = " \t\r\n,";
 constexpr std::string_view kEndsAtom = " \t\r\n,()[]{}\";";
+
+/// Appends the UTF-16 code unit of \uXXXX as UTF-8. False: `digits` are not four hex digits.
+bool append_code_unit(std::string_view digits, std::string& out) {
+  u32 code = 0;
+  const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), code, 16);
+  if (read.ptr - digits.data() != 4) return false;
+  const auto put = [&out](u32 byte) { out += static_cast<char>(byte); };
+  if (code >= 0x800) put(0xe0U | (code >> 12U));
+  if (code >= 0x80) put((code >= 0x800 ? 0x80U : 0xc0U) | ((code >> 6U) & 0x3fU));
+  put(code >= 0x80 ? 0x80U | (code & 0x3fU) : code);
+  return true;
+}
+
+/// The character that a backslash and `letter` stand for in a string.
+std::optional<char> unescaped(char letter) {
+  constexpr std::string_view kLetters = "nrtbf\"\\";
+  constexpr std::string_view kMeant = "\n\r\t\b\f\"\\";
+  const std::size_t at = kLetters.find(letter);
+  if (at == std::string_view::npos) return std::nullopt;
+  return kMeant[at];
+}
+
+/// The size of the text in quotes at the beginning of `text`, with both quotes.
+std::size_t quoted_size(std::string_view text) {
+  std::size_t at = 1;
+  while (at < text.size() && text[at] != '"') at += text[at] == '\\' ? 2U : 1U;
+  return std::min(at + 1, text.size());
+}
 
 }  // namespace
 
@@ -103,13 +133,12 @@ EdnReader::Result EdnReader::string() {
     }
     at += 1;
     if (at == rest_.size()) break;
-    switch (rest_[at]) {
-      case 'n': out.text += '\n'; break;
-      case 'r': out.text += '\r'; break;
-      case 't': out.text += '\t'; break;
-      case '"':
-      case '\\': out.text += rest_[at]; break;
-      default: return wrong("expected \\n, \\r, \\t, \\\\ or \\\" within a string");
+    if (const std::optional<char> meant = unescaped(rest_[at])) {
+      out.text += *meant;
+    } else if (rest_[at] == 'u' && append_code_unit(rest_.substr(at + 1, 4), out.text)) {
+      at += 4;
+    } else {
+      return wrong(R"(expected \n, \r, \t, \b, \f, \uXXXX, \\ or \" within a string)");
     }
   }
   if (at >= rest_.size()) return wrong("expected '\"' before the end of the file");
@@ -117,10 +146,14 @@ EdnReader::Result EdnReader::string() {
   return out;
 }
 
-/// #{set}, #tag value, #_ignored value.
+/// #{set}, #tag value, #_ignored value. Clojure also prints ##Inf, #'variable, #"expression" and
+/// #<object>, in errors above all; each of these is one symbol.
 EdnReader::Result EdnReader::dispatch(u32 depth) {
   advance(1);
   if (rest_.starts_with('{')) return list('}', Edn::Kind::sequence, depth);
+  if (rest_.starts_with('#') || rest_.starts_with('\'')) return atom();
+  if (rest_.starts_with('"')) return word(quoted_size(rest_));
+  if (rest_.starts_with('<')) return word(std::min(rest_.find('>'), rest_.size() - 1) + 1);
   if (rest_.starts_with('_')) {
     advance(1);
     if (auto left_out = value(depth + 1); !left_out) return left_out;
@@ -130,19 +163,30 @@ EdnReader::Result EdnReader::dispatch(u32 depth) {
   return value(depth + 1);
 }
 
-Edn EdnReader::atom() {
-  const std::size_t size =
-      std::max<std::size_t>(1, std::min(rest_.find_first_of(kEndsAtom), rest_.size()));
-  const std::string_view word = rest_.substr(0, size);
-  Edn out{.kind = Edn::Kind::symbol, .text = std::string{word}, .items = {}, .line = line_};
+/// The next `size` characters, as a symbol.
+Edn EdnReader::word(std::size_t size) {
+  Edn out{.kind = Edn::Kind::symbol,
+          .text = std::string{rest_.substr(0, size)},
+          .items = {},
+          .line = line_};
   advance(size);
-  const std::size_t digit = word.starts_with('-') || word.starts_with('+') ? 1 : 0;
-  if (word == "nil") out.kind = Edn::Kind::nil;
-  if (word == "true" || word == "false") out.kind = Edn::Kind::boolean;
-  if (word.size() > digit && word[digit] >= '0' && word[digit] <= '9') out.kind = Edn::Kind::number;
-  if (word.starts_with(':')) {
+  return out;
+}
+
+Edn EdnReader::atom() {
+  const std::size_t least = rest_.starts_with('\\') ? 2 : 1;  // \( is a character
+  Edn out = word(std::min(rest_.find_first_of(kEndsAtom, least), rest_.size()));
+  std::string& text = out.text;
+  const std::size_t digit = text.starts_with('-') || text.starts_with('+') ? 1 : 0;
+  if (text == "nil") out.kind = Edn::Kind::nil;
+  if (text == "true" || text == "false") out.kind = Edn::Kind::boolean;
+  if (text.size() > digit && text[digit] >= '0' && text[digit] <= '9') {
+    out.kind = Edn::Kind::number;
+    if (text.ends_with('N')) text.pop_back();  // 1N equals 1
+  }
+  if (text.starts_with(':')) {
     out.kind = Edn::Kind::keyword;
-    out.text.erase(0, 1);
+    text.erase(0, 1);
   }
   return out;
 }

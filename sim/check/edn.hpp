@@ -39,6 +39,8 @@ class EdnReader {
   bool more();
   /// The next value. REQUIRES: more().
   std::expected<Edn, EdnError> next();
+  /// The text after the last value.
+  [[nodiscard]] std::string_view rest() const { return rest_; }
 
  private:
   using Result = std::expected<Edn, EdnError>;
@@ -47,6 +49,7 @@ class EdnReader {
   Result string();
   Result dispatch(u32 depth);
   Edn atom();
+  Edn word(std::size_t size);
   void skip_blank();
   void advance(std::size_t count);
   [[nodiscard]] std::unexpected<EdnError> wrong(std::string what) const;

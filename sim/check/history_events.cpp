@@ -175,46 +175,55 @@ Gate add_plain_event(const PlainEvent& event, HistoryEvents& events) {
 
 namespace {
 
-/// Whether the text is a history.txt, whose lines begin with the number or the name of a process.
-bool is_jepsen_history(std::string_view text) {
-  const std::size_t name = text.find_first_of(" \t\r\n");
-  if (name == std::string_view::npos) return false;
-  const std::size_t type = text.find_first_not_of(" \t", name);
-  return type != std::string_view::npos && text[type] == ':';
-}
-
-/// Reads any of the formats. `begin`: the position of the first character that is not blank.
-std::expected<History, InputError> read_form(std::string_view text, std::size_t begin) {
-  const std::string_view rest = text.substr(begin);
-  const std::size_t inner = rest.find_first_not_of(" \t\r\n,{[(");
+/// Reads any of the formats.
+std::expected<History, InputError> read_form(std::string_view text, SkippedLines& skipped) {
+  const std::string_view rest = without_first_comments(text);
+  if (rest.empty()) return History{};
+  const std::size_t inner = rest.find_first_not_of(" \t\n,{[(");
   const char first = inner == std::string_view::npos ? '\0' : rest[inner];
-  const bool opened = rest[0] == '{' || rest[0] == '[' || rest[0] == '(';
-  if (!opened && (is_jepsen_log(rest) || is_jepsen_history(rest))) return read_jepsen_lines(text);
-  if (rest[0] == '#' || rest[0] == ';' || rest[0] == '(' ||
-      (opened && (first == ':' || first == '#'))) {
-    return read_edn(text);
+  const bool opened = rest[0] == '{' || rest[0] == '[';
+  if (rest[0] == '#' || rest[0] == '(' || (opened && std::string_view{":#;"}.contains(first))) {
+    return read_edn(text, skipped);
   }
+  // The lines of a log may begin with a bracket too.
+  if (!(opened && first == '"') && has_jepsen_lines(text)) return read_jepsen_lines(text, skipped);
   if (opened) return read_json(text);
-  u64 line = 1;
-  for (const char c : text.substr(0, begin)) line += c == '\n' ? 1U : 0U;
+  const auto before = std::ranges::count(text.substr(0, text.size() - rest.size()), '\n');
   return std::unexpected(
-      InputError{.line = line,
+      InputError{.line = static_cast<u64>(before) + 1,
                  .what = "expected events as JSON objects ({\"process\": ...}), as EDN maps "
                          "({:process ...}), or as lines of Jepsen (0 :invoke :write 1)"});
 }
 
+/// `text` with "\n" for each "\r\n", and for each other "\r".
+std::string with_plain_line_ends(std::string_view text) {
+  std::string plain;
+  plain.reserve(text.size());
+  char before = '\0';
+  for (const char c : text) {
+    if (c != '\n' || before != '\r') plain += c == '\r' ? '\n' : c;
+    before = c;
+  }
+  return plain;
+}
+
 }  // namespace
 
-std::expected<History, InputError> read_history(std::string_view text) {
+std::expected<History, InputError> read_history(std::string_view text, SkippedLines& skipped) {
   if (is_utf16(text)) return std::unexpected(InputError{.line = 1, .what = kUtf16Refusal});
   if (text.starts_with(kUtf8Mark)) text.remove_prefix(kUtf8Mark.size());
-  const InputError none{.line = 1, .what = "expected events of clients, found none"};
-  const std::size_t begin = text.find_first_not_of(" \t\r\n,");
-  if (begin == std::string_view::npos) return std::unexpected(none);
-  auto history = read_form(text, begin);
+  auto history = text.contains('\r') ? read_form(with_plain_line_ends(text), skipped)
+                                     : read_form(text, skipped);
   // An empty history would pass and so hide that nothing was recorded.
-  if (history && history->operations().empty()) return std::unexpected(none);
+  if (history && history->operations().empty()) {
+    return std::unexpected(InputError{.line = 1, .what = "expected events of clients, found none"});
+  }
   return history;
+}
+
+std::expected<History, InputError> read_history(std::string_view text) {
+  SkippedLines skipped;
+  return read_history(text, skipped);
 }
 
 }  // namespace snowflk::sim

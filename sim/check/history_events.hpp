@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/edn.hpp"
 #include "sim/check/history_text.hpp"
 
 namespace snowflk::sim {
@@ -70,11 +71,19 @@ Gate add_plain_event(const PlainEvent& event, HistoryEvents& events);
 /// The key of a register without a name.
 inline constexpr std::string_view kRegisterKey = "register";
 
+/// Sets the value of `event`, and its key if the value is [key value]. REQUIRES: its type, `f` and
+/// key are set.
+Gate set_event_value(const Edn& value, PlainEvent& event);
+/// Adds the event {:process ...}, or returns what was expected instead.
+Gate add_edn_event(const Edn& edn, HistoryEvents& events, SkippedLines& skipped);
+
+// In all of these, a line ends with '\n' alone.
 std::expected<History, InputError> read_json(std::string_view text);
-std::expected<History, InputError> read_edn(std::string_view text);
-/// Whether the text is a jepsen.log, of any age.
-bool is_jepsen_log(std::string_view text);
-/// The lines of such a log, or of a history.txt.
-std::expected<History, InputError> read_jepsen_lines(std::string_view text);
+std::expected<History, InputError> read_edn(std::string_view text, SkippedLines& skipped);
+/// The text from its first character on that is neither blank nor in a line of comment.
+std::string_view without_first_comments(std::string_view text);
+/// Whether the text is a history.txt, or a log with events.
+bool has_jepsen_lines(std::string_view text);
+std::expected<History, InputError> read_jepsen_lines(std::string_view text, SkippedLines& skipped);
 
 }  // namespace snowflk::sim

@@ -84,19 +84,40 @@ bool write_reply(const Json& json, std::string& out) {
   return std::ranges::all_of(json, [&](const Json& item) { return write_single(item, out); });
 }
 
-/// Events named read, write, cas, get, put or append, with a "value" and optionally a "key".
+/// The value as EDN has it. The recursion is bounded, because too_deep() has seen the text.
+Edn edn_of(const Json& json) {
+  Edn edn;
+  if (json.is_array()) {
+    edn.kind = Edn::Kind::sequence;
+    for (const Json& item : json) edn.items.push_back(edn_of(item));
+  } else if (const std::optional<std::string> text = string_in(json)) {
+    edn.kind = Edn::Kind::string;
+    edn.text = *text;
+  } else if (json.is_object()) {
+    edn.kind = Edn::Kind::map;
+  } else if (!json.is_null()) {
+    edn.kind = Edn::Kind::symbol;
+    edn.text = json.dump();
+  }
+  return edn;
+}
+
+/// Whether the event has a "value" and optionally a "key", as in EDN, and is no Redis command.
+bool is_plain_event(const Json& json, std::string_view f) {
+  static constexpr std::string_view kPlain[] = {"read", "write",   "cas",
+                                                "put",  "acquire", "release"};
+  if (std::ranges::find(kPlain, f) != std::end(kPlain)) return true;
+  if (json.contains("args") || json.contains("reply")) return false;
+  if (f == "txn") return json.contains("value");
+  return (f == "get" || f == "append") && (json.contains("key") || json.contains("value"));
+}
+
 Gate add_plain(const Json& json, PlainEvent event, HistoryEvents& events) {
   event.key =
       json.contains("key") ? string_in(json["key"]).value_or("") : std::string{kRegisterKey};
   if (event.key.empty()) return std::unexpected("expected a string or a number as \"key\"");
-  const Json value = json.value("value", Json{});
-  if (event.f == "cas" && value.is_array()) {
-    if (value.size() != 2) return std::unexpected("expected [old, new] as the \"value\" of cas");
-    event.old_value = string_in(value[0]);
-    event.value = string_in(value[1]);
-  } else if (!value.is_null()) {
-    event.value = string_in(value);
-    if (!event.value) return std::unexpected("expected a string, a number or null as \"value\"");
+  if (json.contains("value")) {
+    if (const Gate gate = set_event_value(edn_of(json["value"]), event); !gate) return gate;
   }
   return add_plain_event(event, events);
 }
@@ -147,11 +168,8 @@ Gate add_event(const Json& json, u64 line, HistoryEvents& events) {
   const Json f = json.value("f", Json{});
   if (!f.is_string()) return std::unexpected("expected the name of a command as \"f\"");
   event.f = f.get<std::string>();
-  static constexpr std::string_view kPlain[] = {"read", "write", "cas", "put"};
-  const bool plain = std::ranges::find(kPlain, event.f) != std::end(kPlain) ||
-                     ((event.f == "get" || event.f == "append") && !json.contains("args") &&
-                      !json.contains("reply") && json.contains("key"));
-  return plain ? add_plain(json, event, events) : add_command(json, event, events);
+  return is_plain_event(json, event.f) ? add_plain(json, event, events)
+                                       : add_command(json, event, events);
 }
 
 // ---- Porcupine's operations -----------------------------------------------------------------
@@ -301,10 +319,12 @@ std::expected<History, InputError> read_json(std::string_view text) {
     Json json = Json::parse(row, nullptr, /*allow_exceptions=*/false);
     if (json.is_object() && json.contains("Input")) {
       operations.push_back(std::move(json));
-      continue;
-    }
-    if (const Gate gate = add_event(json, line, events); !gate) {
+    } else if (const Gate gate = add_event(json, line, events); !gate) {
       return std::unexpected(InputError{.line = line, .what = gate.error()});
+    }
+    if (!operations.empty() && !events.history().operations().empty()) {
+      return std::unexpected(
+          InputError{.line = line, .what = "expected events or Porcupine's operations, not both"});
     }
   }
   return operations.empty() ? events.take() : read_operations(operations);

@@ -32,7 +32,18 @@ constexpr std::string_view name_of(HistoryForm form) {
   return "?";
 }
 
+/// The lines that hold no event of a client, such as the other messages of a log. Blank lines and
+/// events of the nemesis do not count.
+struct SkippedLines {
+  u64 count = 0;
+  u64 first = 0;  // from 1
+  void add(u64 line) {
+    if (count++ == 0) first = line;
+  }
+};
+
 /// Reads a history in any of the formats; its first characters tell which one it is.
+std::expected<History, InputError> read_history(std::string_view text, SkippedLines& skipped);
 std::expected<History, InputError> read_history(std::string_view text);
 
 /// `history` as text, or the operation that the format cannot express.

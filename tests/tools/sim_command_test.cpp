@@ -161,6 +161,14 @@ TEST_CASE("explain distinguishes steps that the failure needs from steps that ot
   CHECK(contains(mistaken.err, "this failure says nothing about the core: $.script[0] (line 1): "));
 }
 
+TEST_CASE("sim check says how many lines of a log it has skipped") {
+  const Scratch scratch;
+  scratch.file("j.log", "INFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.core - Done\nBye\n");
+  const Ran ran = snowflk(scratch, "sim check j.log");
+  CHECK(ran.exit == 0);
+  CHECK(contains(ran.err, "j.log:2: this line holds no event of a client; skipped lines: 2"));
+}
+
 TEST_CASE("--history writes what clients saw, and sim check reads it") {
   const Scratch scratch;
   const Ran ran = snowflk(scratch, "sim run " + kIsolated + " --seed 7 --history h.ndjson");

@@ -165,7 +165,10 @@ TEST_CASE("the lines of a Jepsen log are judged") {
       "INFO  jepsen.util - 1\t:invoke\t:cas\t[3 4]\n";
   CHECK(verdict_of(log + "INFO  jepsen.util - 1\t:ok\t:cas\t[3 4]\n") == "linearizable");
   CHECK(verdict_of(log + "INFO  jepsen.util - 1\t:info\t:cas\t:timed-out\n") == "linearizable");
-  CHECK(verdict_of(log + "INFO  jepsen.util - 1\t:fail\t:cas\t[3 4]\n") == "not_linearizable");
+  CHECK(verdict_of(log + "INFO  jepsen.util - 1\t:fail\t:cas\t[3 4]\n") == "linearizable");
+  CHECK(verdict_of(log + "INFO  jepsen.util - 1\t:fail\t:cas\t[3 4]\n" +
+                   "INFO  jepsen.util - 1\t:invoke\t:read\tnil\n" +
+                   "INFO  jepsen.util - 1\t:ok\t:read\t4\n") == "not_linearizable");
 }
 
 TEST_CASE("a history.txt and the lines of today's jepsen.log are judged") {
