@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
+#include <utility>
 
 namespace snowflk::sim {
 namespace {
@@ -11,8 +13,8 @@ namespace {
 constexpr u64 kTriesAtLeast = 100;
 /// A search needs some steps for each operation, so a long history has more of them.
 constexpr u64 kStepsByOperation = 4;
-/// How many operations are near enough to be tried first; then the square of it, and so on.
-constexpr u64 kNear = 16;
+/// How many operations are near enough to be tried first; then the square of it, its cube ...
+constexpr u64 kNear = 4;
 
 /// Whether a command can bring a key to a few values only, however often it is repeated.
 bool writes_few_values(Verb verb) {
@@ -35,7 +37,8 @@ class Explainer {
     relax_all_but_near(blocked_at);
     relax_all(Part::optional);
     all_ = shortest_beginning(blocked_at);
-    const std::vector<u32> needed = relax_all(Part::required);
+    std::vector<u32> needed = relax_all(Part::required);
+    if (first_set_) needed.insert(needed.begin(), *first_set_);
     Explanation explanation{.operations = {}, .steps = steps_};
     for (const u32 member : needed) explanation.operations.push_back(operation(member).id);
     return explanation;
@@ -106,26 +109,84 @@ class Explainer {
   std::vector<u32> relax_all(Part part) {
     std::vector<u32> needed;
     for (u32 member = 0; member < all_.members.size(); ++member) {
-      if (all_.parts[member] == part) needed.push_back(member);
+      if (all_.parts[member] == part && member != first_set_) needed.push_back(member);
     }
     for (std::size_t chunk = needed.size(); chunk > 0; chunk /= 2) relax(needed, chunk);
     return needed;
   }
 
-  /// The operations to name are likely to be near the return that no order got past. A long history
-  /// has this shortcut to them.
-  void relax_all_but_near(u64 blocked_at) {
-    const std::vector<Part> before = all_.parts;
-    const auto first_after = static_cast<u64>(std::ranges::count_if(
-        all_.members, [&](u32 at) { return problem_.operations[at].invoked <= blocked_at; }));
-    for (u64 near = kNear; near < before.size(); near *= kNear) {
-      for (u32 member = 0; member < before.size(); ++member) {
-        const bool is_near = member + near >= first_after && member < first_after + near;
-        if (before[member] == Part::required && !is_near) all_.parts[member] = relaxed(member);
-      }
-      if (has_no_order(all_)) return;
-      all_.parts = before;
+  /// When the operation was invoked that returned at `returned`.
+  [[nodiscard]] u64 invocation_of(u64 returned) const {
+    for (u32 member = 0; member < all_.members.size(); ++member) {
+      if (operation(member).returned == returned) return operation(member).invoked;
     }
+    return returned;
+  }
+
+  /// The required operations, those first that returned closest to one of the two events.
+  [[nodiscard]] std::vector<u32> nearest_first(u64 one, u64 other) const {
+    std::vector<u32> required;
+    for (u32 member = 0; member < all_.members.size(); ++member) {
+      if (all_.parts[member] == Part::required) required.push_back(member);
+    }
+    std::ranges::sort(required, {}, [&](u32 member) {
+      const u64 returned = operation(member).returned;
+      const auto distance = [&](u64 to) { return std::max(returned, to) - std::min(returned, to); };
+      return std::pair{std::min(distance(one), distance(other)), member};
+    });
+    return required;
+  }
+
+  /// The operations to name are likely to be near the one whose return no order got past. This
+  /// shortcut to them needs no search of the whole history, which may take more steps than an
+  /// attempt has.
+  void relax_all_but_near(u64 blocked_at) {
+    const u64 begun = invocation_of(blocked_at);
+    const std::vector<u32> required = nearest_first(begun, blocked_at);
+    for (u64 near = kNear; near < required.size(); near *= kNear) {
+      std::vector<Part> with_unknown = all_.parts;
+      for (const u32 member : std::span{required}.subspan(near)) {
+        with_unknown[member] = relaxed(member);
+      }
+      // Each operation of unknown outcome doubles the search, unless it is relaxed too.
+      std::vector<Part> parts = with_unknown;
+      for (u32 member = 0; member < parts.size(); ++member) {
+        if (parts[member] == Part::optional) parts[member] = relaxed(member);
+      }
+      if (adopt(parts) || (with_unknown != parts && adopt(with_unknown))) return;
+      if (begin_at_set(parts, std::span{required}.first(near), begun)) return;
+    }
+  }
+
+  /// A past with many different values is costly even if it is relaxed. A plain set of the only key
+  /// makes it irrelevant, so this tries to begin at the first such set among `near` that returned
+  /// before `begun`.
+  bool begin_at_set(std::vector<Part> parts, std::span<const u32> near, u64 begun) {
+    std::optional<u32> first;
+    for (const u32 member : near) {
+      const LinearOperation& op = operation(member);
+      if (op.plain_set && op.returned < begun) first = std::min(first.value_or(member), member);
+    }
+    if (!first) return false;
+    const LinearOperation& set = operation(*first);
+    for (u32 member = 0; member < parts.size(); ++member) {
+      const LinearOperation& op = operation(member);
+      if (op.command.key_count() != 1) return false;
+      if (member != *first && op.invoked < set.returned) {
+        parts[member] = op.returned < set.invoked ? Part::left_out : relaxed(member);
+      }
+    }
+    if (!adopt(parts)) return false;
+    first_set_ = first;
+    return true;
+  }
+
+  /// Goes on with these parts if they have no order.
+  bool adopt(const std::vector<Part>& parts) {
+    const Some some{.members = all_.members, .parts = parts};
+    if (!has_no_order(some)) return false;
+    all_ = some;
+    return true;
   }
 
   void relax(std::vector<u32>& needed, std::size_t chunk) {
@@ -152,6 +213,7 @@ class Explainer {
   const LinearProblem& problem_;
   LinearSearch& search_;
   Some all_;
+  std::optional<u32> first_set_;  // What came before it is left out, so it must stay required.
   u64 steps_max_;
   u64 steps_each_;
   u64 steps_ = 0;

@@ -127,6 +127,7 @@ void LinearSearch::set_up(std::span<const u32> members, std::span<const Part> pa
   }
   merge_events();
   drop_unseen();
+  drop_needless_repeats();
   for (u32 member = 0; member < members.size(); ++member) {
     if (is_free(parts_[member])) optional_.push_back(member);
   }

@@ -122,6 +122,7 @@ class LinearSearch {
   void link(u64 event, u32 member, bool is_call);
   void merge_events();
   void drop_unseen();
+  void drop_needless_repeats();
   void chain_twins();
   void lift(u32 member);
   void put_back(u32 member);

@@ -5,6 +5,24 @@
 #include "sim/check/linear_search.hpp"
 
 namespace snowflk::sim {
+namespace {
+
+/// Sorting these brings operations with equal words together, in the order of their places.
+struct WordsKey {
+  u64 hash = 0;
+  u32 place = 0;
+  auto operator<=>(const WordsKey&) const = default;
+};
+
+WordsKey words_key(const LinearOperation& operation, u32 place) {
+  WordsKey key{.hash = 0, .place = place};
+  for (const std::string_view word : operation.command.words) {
+    key.hash = hash64(as_bytes(word), key.hash);
+  }
+  return key;
+}
+
+}  // namespace
 
 // ---- Before the search -----------------------------------------------------------------------
 
@@ -41,24 +59,41 @@ void LinearSearch::drop_unseen() {
   for (const u32 member : unseen) parts_[member] = Part::left_out;
 }
 
+/// Drops each operation that may be repeated if an earlier one with equal words can stand wherever
+/// it can. Those that returned before any required one was invoked can all stand at the beginning
+/// only, so a long past costs no more than its different commands.
+void LinearSearch::drop_needless_repeats() {
+  std::vector<WordsKey> keys;
+  u64 first_call = kNoEvent;
+  for (u32 member = 0; member < members_.size(); ++member) {
+    const LinearOperation& op = operation(member);
+    if (parts_[member] == Part::required) first_call = std::min(first_call, op.invoked);
+    if (parts_[member] == Part::repeated) keys.push_back(words_key(op, member));
+  }
+  std::ranges::sort(keys);
+  const LinearOperation* kept = nullptr;
+  for (const WordsKey& key : keys) {
+    const LinearOperation& op = operation(key.place);
+    const bool is_needless = kept != nullptr &&
+                             (op.returned <= kept->returned || op.returned < first_call) &&
+                             std::ranges::equal(kept->command.words, op.command.words);
+    if (is_needless) {
+      parts_[key.place] = Part::left_out;
+    } else {
+      kept = &op;
+    }
+  }
+}
+
 /// If two operations of unknown outcome have equal words, the earlier one can stand wherever the
 /// later one can. So the later one is only considered once the earlier one is taken.
 void LinearSearch::chain_twins() {
-  struct Key {
-    u64 hash;
-    u32 place;
-    auto operator<=>(const Key&) const = default;
-  };
-  std::vector<Key> keys;
+  std::vector<WordsKey> keys;
   keys.reserve(optional_.size());
   twin_.assign(optional_.size(), kNone);
   for (u32 place = 0; place < optional_.size(); ++place) {
     if (parts_[optional_[place]] == Part::repeated) continue;  // never used up
-    u64 hash = 0;
-    for (const std::string_view word : operation(optional_[place]).command.words) {
-      hash = hash64(as_bytes(word), hash);
-    }
-    keys.push_back(Key{.hash = hash, .place = place});
+    keys.push_back(words_key(operation(optional_[place]), place));
   }
   std::ranges::sort(keys);
   for (std::size_t at = 1; at < keys.size(); ++at) {

@@ -319,6 +319,41 @@ TEST_CASE("the few operations to name are found in a bounded number of steps") {
   }
 }
 
+TEST_CASE("two operations explain a lost register, also in a long history with unknown outcomes") {
+  HistoryBuilder h;
+  for (u64 round = 0; round < 100; ++round) {
+    std::vector<OperationId> writes;
+    for (u64 process = 0; process < 6; ++process) {
+      writes.push_back(h.invoke(process, "SET x " + std::to_string((round + process) % 10)));
+    }
+    for (const OperationId write : writes) h.ok(write, "OK");
+  }
+  for (int value = 0; value < 6; ++value) {
+    h.unknown(h.invoke(8, "SET x " + std::to_string(value)));
+    h.unknown(
+        h.invoke(8, "SET x " + std::to_string(value + 4) + " IFEQ " + std::to_string(value + 1)));
+  }
+  const OperationId read = h.done(0, "GET x", "nil");
+  const LinearVerdict verdict = judge_linearizable(h.history(), {.steps_max = 1'000'000});
+  CHECK(verdict.judgement == kNo);
+  REQUIRE(verdict.operations.size() == 2);
+  CHECK(verdict.operations.back() == read);
+}
+
+TEST_CASE("two operations explain a stale read after a long past with many different values") {
+  HistoryBuilder h;
+  OperationId last;
+  for (int value = 0; value < 1000; value += 2) {
+    last = h.done(0, "SET x " + std::to_string(value), "OK");
+    h.done(0, "SET x " + std::to_string(value + 1) + " IFEQ " + std::to_string(value), "OK");
+  }
+  const OperationId read = h.done(1, "GET x", "701");
+  const LinearVerdict verdict = judge_linearizable(h.history());
+  REQUIRE(verdict.operations.size() == 2);
+  CHECK(verdict.operations.front().value + 2 >= last.value);
+  CHECK(verdict.operations.back() == read);
+}
+
 // ---- Against a search that tries every order ------------------------------------------------
 
 namespace {
