@@ -25,6 +25,7 @@ std::string version_note(const node::Node& node) {
 }  // namespace
 
 std::string membership_note(const node::Node& node) {
+  if (!node.refused_install().empty()) return node.refused_install();
   const node::Roster& roster = node.roster();
   if (node.phase() == node::Phase::waiting) {
     if (roster.is_reused() && !roster.begun()) {

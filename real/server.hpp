@@ -13,6 +13,7 @@
 #include "real/poller.hpp"
 #include "real/refusals.hpp"
 #include "real/step_watcher.hpp"
+#include "real/type_file.hpp"
 
 namespace snowflk::real {
 
@@ -75,6 +76,7 @@ class Server final : private StepTarget, private StatusSource {
   bool joined_ = false;       // the directory was checked, and links are open
   Instant look_at_ = kNever;  // when to look whether the directory is still there
   Refusals refusals_;
+  TypeRenewal type_renewal_;
   std::string membership_note_;  // as it was logged last
   std::string divergence_note_;  // likewise
   std::string damage_;           // likewise

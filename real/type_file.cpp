@@ -3,9 +3,11 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <fstream>
-#include <iterator>
+#include <array>
+#include <cerrno>
 
+#include "core/kv/service.hpp"
+#include "core/node/node.hpp"
 #include "core/typed/description.hpp"
 
 namespace snowflk::real {
@@ -27,24 +29,49 @@ std::expected<void, Failure> write_type(const Directory& directory, const std::s
   return {};
 }
 
+/// Empty if there is no such file.
+std::expected<std::string, Failure> held_type(const std::string& directory) {
+  const std::string path = directory + "/" + kTypeFile;
+  const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  std::string text;
+  if (!fd.open() && errno == ENOENT) return text;
+  std::array<char, 4096> buffer{};
+  while (fd.open()) {
+    const ssize_t got = ::read(fd.get(), buffer.data(), buffer.size());
+    if (got == 0) return text;
+    if (got < 0) break;
+    text.append(buffer.data(), static_cast<std::size_t>(got));
+  }
+  return std::unexpected{system_failure("read " + path)};
+}
+
 }  // namespace
 
-std::string read_type(const std::string& path) {
-  std::ifstream file{path + "/" + kTypeFile, std::ios::binary};
-  return std::string{std::istreambuf_iterator<char>{file}, {}};
-}
+std::string read_type(const std::string& path) { return held_type(path).value_or(""); }
 
 std::expected<void, Failure> claim_type(const Directory& directory,
                                         const std::string& description) {
-  const std::string held = read_type(directory.path());
-  if (held == description) return {};
+  const auto held = held_type(directory.path());
+  if (!held) return std::unexpected{held.error()};
+  if (*held == description) return {};
   const auto files = directory.files();
   if (!files) return std::unexpected{files.error()};
-  if (held.empty() && files->empty()) return write_type(directory, description);
-  if (const auto why = typed::difference(description, held, typed::Growth::allowed)) {
+  if (held->empty() && files->empty()) return write_type(directory, description);
+  if (const auto why = typed::difference(description, *held, typed::Growth::allowed)) {
     return std::unexpected{
         Failure{"the directory " + directory.path() + " is refused: " + *why, true}};
   }
+  return {};
+}
+
+std::expected<void, Failure> TypeRenewal::follow(const node::Node& node,
+                                                 const Directory& directory) {
+  if (done_) return {};
+  // A damaged node knows no leader, but may get a snapshot from one.
+  done_ = node.raft() != nullptr ? !node.raft()->leader().nobody() : node.is_installing();
+  if (!done_) return {};
+  const std::string description = kv::served().description();
+  if (description.empty() || read_type(directory.path()) == description) return {};
   return write_type(directory, description);
 }
 

@@ -19,7 +19,7 @@ enum class HarmKind : u8 {
   lost_file,
   wiped,        // all files
   rolled_back,  // likewise
-  dropped,  // by the node itself, for room; the check drop_leaves_majority judges that
+  dropped,      // by the node itself, for room; the check drop_leaves_majority judges that
 };
 constexpr std::string_view phrase_of(HarmKind kind) {
   switch (kind) {

@@ -204,6 +204,7 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.introduces = options.node.introductions || !has_ids(first);
   made.version = minor_of(options.node.minor, 0);
   if (!options.node.introductions) made.first_version = first;
+  made.state_bytes_max = options.node.state_bytes_max;
   made.check_quorum = options.node.check_quorum;
   made.leader_stickiness = options.node.leader_stickiness;
   made.compacts = options.node.compacts;

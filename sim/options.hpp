@@ -202,6 +202,7 @@ struct NodeTimes {
   bool copies_hints = false;
   Duration scrub_interval{};
   u32 minor = kOldestMinor;  // to wire::kFrameMinor
+  u64 state_bytes_max = machine::kStateBytesMax;
   static constexpr auto fields() {
     return std::tuple{
         Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
@@ -241,7 +242,10 @@ struct NodeTimes {
               "Pause between two readings of all data by a node that repairs; 0s: there are none"},
         Field{"minor", &NodeTimes::minor,
               "The minor version of the wire format that the nodes run, 4 or 5; the versions of "
-              "single nodes count from it"}};
+              "single nodes count from it"},
+        Field{"state_bytes_max", &NodeTimes::state_bytes_max,
+              "The bound of a type's state in memory, at most 16 MiB; the state of a snapshot "
+              "travels in pieces of a 64th of it"}};
   }
 };
 

@@ -55,6 +55,9 @@ void damage_a_lone_node(Prng prng, WorldOptions& options);
 /// A kind of version 9: the disks of some members stay small or slow.
 void weaken_members(Prng prng, WorldOptions& options);
 
+/// A kind of generator version 9: a type's state has a small bound, and travels in pieces.
+void bound_state(Prng prng, WorldOptions& options);
+
 /// Few and mild faults in a small world that is soon over.
 WorldOptions draw_lite(u64 seed, u32 generator);
 

@@ -48,7 +48,8 @@ void let_states_diverge(Prng prng, WorldOptions& options) {
 
 /// Each kind has one seed of so many.
 constexpr u64 kSeedsPerNinthKind = 32;
-constexpr std::array kNinthKinds{&weaken_members, &use_older_copies, &let_states_diverge, &damage_a_lone_node};
+constexpr std::array kNinthKinds{&weaken_members, &use_older_copies, &let_states_diverge,
+                                 &damage_a_lone_node, &bound_state};
 
 }  // namespace
 

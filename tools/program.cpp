@@ -187,10 +187,14 @@ namespace snowflk {
 int run_program(const AnyType& type, int argc, char** argv) {
   if (argc > 0) tools::set_program_name(argv[0]);
   if (const auto wrong = typed::invalid(type)) return static_cast<int>(tools::refuse(*wrong));
-  static const std::unique_ptr<kv::Service> kService = typed::make_service(type);
-  kv::serve(*kService);
+  // One process may run the programs of several types, one after the other.
+  const std::unique_ptr<kv::Service> service = typed::make_service(type);
+  const kv::Service& before = kv::served();
+  kv::serve(*service);
   tools::tell_crashes_of_user_code();
-  return tools::run_command(argc, argv);
+  const int code = tools::run_command(argc, argv);
+  kv::serve(before);
+  return code;
 }
 
 }  // namespace snowflk

@@ -36,7 +36,7 @@ class Service : public machine::Type {
 
 /// What this program replicates: the key-value store, unless main() has begun with serve().
 const Service& served();
-/// `service` must live as long as the program.
+/// `service` must live for as long as it is served.
 void serve(const Service& service);
 
 }  // namespace snowflk::kv

@@ -39,4 +39,9 @@ void Change::put_computed(Bytes key, Bytes value, Bytes more) {
   outcome_.derived.push_back(records_.put_computed(head_.index, key, computed_));
 }
 
+Loaded Machine::load(Bytes saved) {
+  if (saved.empty()) return {};
+  return std::unexpected{"it holds the state of another type"};
+}
+
 }  // namespace snowflk::machine

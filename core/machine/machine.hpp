@@ -10,8 +10,10 @@
 #pragma once
 
 #include <array>
+#include <expected>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -162,7 +164,17 @@ enum class Ran : u8 {
   waits,      // nothing has changed; it needs values that are not at hand
 };
 
-/// A state machine. A node makes one for each of its lives, and gives it the whole log.
+/// The bound of the state that a machine has in its own members. A larger state belongs into the
+/// records.
+inline constexpr u64 kStateBytesMax = 16U << 20;
+/// From this version on, a snapshot holds all that a machine decides by, and names its fields.
+inline constexpr u16 kWholeStateSince = 5;
+
+/// The error says why a machine cannot take a state, as a clause: "its Till lacks the field 'sum'".
+using Loaded = std::expected<void, std::string>;
+
+/// A state machine. A node makes a new one at each start, loads its snapshot into it, and gives it
+/// the entries after that. So save() must hold everything that apply() decides by.
 class Machine {
  public:
   Machine() = default;
@@ -179,10 +191,19 @@ class Machine {
 
   /// A node is a copyable value, and its machine a part of it.
   [[nodiscard]] virtual std::unique_ptr<Machine> clone() const = 0;
-  /// Appends the state that is not in the records. Equal states give equal bytes.
+  /// Replaces kStateBytesMax in a new machine. All replicas must have the same bound.
+  virtual void set_bound(u64 /*bytes*/) {}
+  /// The cluster uses `version` from this entry on. A rule of apply() may change only here.
+  virtual void begin_version(u16 /*version*/) {}
+
+  /// Appends the state that is not in the records. From the entry that begins kWholeStateSince,
+  /// these bytes depend on the log alone.
   virtual void save(std::vector<std::byte>& /*out*/) const {}
-  /// Takes the state that save() has given. False: these are not its bytes.
-  [[nodiscard]] virtual bool load(Bytes saved) { return saved.empty(); }
+  /// Takes the state that save() has given, in this program or in another one.
+  [[nodiscard]] virtual Loaded load(Bytes saved);
+  /// The same in the form that snapshots have before kWholeStateSince.
+  virtual void save_by_place(std::vector<std::byte>& out) const { save(out); }
+  [[nodiscard]] virtual Loaded load_by_place(Bytes saved) { return load(saved); }
   /// The state of a user's type (core/typed); null: this is none.
   [[nodiscard]] virtual const AnyMachine* typed() const { return nullptr; }
 
@@ -205,6 +226,7 @@ class Held {
 
   Machine* operator->() { return machine_.get(); }
   const Machine* operator->() const { return machine_.get(); }
+  Machine& operator*() { return *machine_; }
   const Machine& operator*() const { return *machine_; }
 
  private:

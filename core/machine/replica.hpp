@@ -28,12 +28,11 @@ class Replica {
   /// The digest forgets all entries so far. Replicas with equal states then have equal digests,
   /// even if an earlier version gave them different replies.
   void restart_digest() { digest_ = 0; }
-  /// Continues from a snapshot: the entry that was applied last, the digest after it, and what the
-  /// machine had saved. The records were loaded before. False: the machine refuses its part.
-  [[nodiscard]] bool restore(LogIndex applied, u64 digest, Bytes saved) {
+  /// Continues from a snapshot: the entry that was applied last, and the digest after it. The
+  /// caller loads the records and the machine.
+  void restore(LogIndex applied, u64 digest) {
     applied_ = applied;
     digest_ = digest;
-    return machine_->load(saved);
   }
   /// Answers a command that changes nothing from the present state. REQUIRES: the machine judges it
   /// as one that reads.
@@ -51,6 +50,7 @@ class Replica {
   [[nodiscard]] const Records& records() const { return records_; }
   [[nodiscard]] Records& records() { return records_; }
   [[nodiscard]] const Machine& machine() const { return *machine_; }
+  [[nodiscard]] Machine& machine() { return *machine_; }
 
  private:
   void chain(const EntryHead& head, Bytes payload, Bytes reply);

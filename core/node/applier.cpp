@@ -28,7 +28,9 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   reply_.clear();
   order_.reset();
   if (entry.kind != raft::EntryKind::command) {
-    if (raft::version_of(entry.kind) >= wire::Compare::kSince) replica_.restart_digest();
+    const u16 begins = raft::version_of(entry.kind);
+    if (begins != 0) replica_.machine().begin_version(begins);
+    if (begins >= wire::Compare::kSince) replica_.restart_digest();
     replica_.skip(head);
     return AppliedEntry{
         .index = index, .term = entry.term, .payload_hash = hash64(Bytes{}, 0), .reply = {}};

@@ -25,7 +25,7 @@ constexpr u64 kChangesMax = 1ULL << 20;
 bool Node::restored() {
   if (!restore_.begun()) {
     if (compacts()) applier_.replica().records().track();
-    restore_.begin(store_, listing_.files(), applier_.replica().records(), store_output());
+    restore_.begin(store_, listing_.files(), options_, applier_.replica(), store_output());
   }
   return restore_.done();
 }
@@ -34,7 +34,9 @@ void Node::on_restored(const ReadDone& input, Effects& effects) {
   machine::Replica& replica = applier_.replica();
   const Fetched fetched = restore_.on_read(input.id, input.bytes, replica, store_output());
   if (fetched == Fetched::rot) store_.refuse_rotten(restore_.rotten(), 0, store_output());
-  if (fetched == Fetched::failed) {
+  if (fetched == Fetched::failed && !restore_.refusal().empty()) {
+    halt(HaltKind::refused, "the snapshot is refused: " + restore_.refusal(), effects);
+  } else if (fetched == Fetched::failed) {
     halt(HaltKind::disk_failed, "the disk could not read the snapshot", effects);
   }
 }
@@ -46,7 +48,7 @@ std::vector<std::byte> Node::snapshot_state() const {
   std::vector<std::byte> directories;
   encode_directories(roster_.directories(), directories);
   encode_terms(terms_until(raft_->log(), applier_.applied()), terms);
-  replica().machine().save(machine);
+  save_machine(replica().machine(), versions_.in_use(applier_.applied()), machine);
   const auto [since, version] = versions_.begun_by(applier_.applied());
   std::vector<std::byte> encoded;
   trace::encode(SnapshotState{.index = applier_.applied(),
@@ -70,7 +72,7 @@ bool Node::can_compact() const {
 bool Node::snapshot_is_due(const Snapshots::Kept& kept) const {
   if (applier_.applied() == LogIndex{} || snapshots_.step() != SnapshotStep::idle) return false;
   if (!can_compact()) return false;
-  if (snapshots_.is_distrusted()) return true;
+  if (snapshots_.is_distrusted() || snapshot_lacks_shape()) return true;
   if (rebuilds_.waits_for(store_.snapshot(), applier_.applied())) return true;
   if (told_ == Told::snapshot && store_.snapshot() < told_at_) return true;
   if (!is_full() && snapshots_.wastes_space(replica().records(), store_)) return true;

@@ -226,7 +226,8 @@ using NodeEvent =
     std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting, NotKnown,
                  VersionBegun, MemberTooOld, Restored, SnapshotTaken, SnapshotReceived, FilesMerged,
                  CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged,
-                 InstallGivenUp, MemberLacksRoom, DataDropped, StatesCompared, OlderCopy, ValueLacked>;
+                 InstallGivenUp, MemberLacksRoom, DataDropped, StatesCompared, OlderCopy,
+                 ValueLacked>;
 using Event = std::variant<NodeEvent, raft::Event, bitcask::Event>;
 
 }  // namespace snowflk::node

@@ -58,7 +58,11 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
             on_forward_reply(now, input.from, reply, effects);
           },
           [&](const wire::InstallSnapshot& message) {
-            on_snapshot_part(now, input.from, message, effects);
+            on_snapshot_part(now, input.from, message, std::nullopt, effects);
+          },
+          [&](const wire::InstallState& state) {
+            const StatePiece piece{.offset = state.offset, .hash = state.hash};
+            on_snapshot_part(now, input.from, state.part, piece, effects);
           },
           [&](const wire::InstallSnapshotReply& reply) {
             on_snapshot_reply(now, input.from, reply, effects);

@@ -31,7 +31,9 @@ void Node::send_snapshot(const Now& now, Effects& effects) {
   if (snapshot_sender_.active() && snapshot_sender_.is_ignored(now.monotonic, patience)) {
     give_up_install(now.monotonic, Hindrance::silent, effects);
   }
-  const bool has_one = store_.snapshot() != LogIndex{} && !snapshots_.is_distrusted();
+  review_refused_install();
+  const bool has_one = store_.snapshot() != LogIndex{} && !snapshots_.is_distrusted() &&
+                       !refused_install_.is_of(options_.self, store_.snapshot());
   if (leads && !snapshot_sender_.active() && has_one) {
     // In turn: one that never answers must not keep the others waiting.
     const auto waits = [&](NodeId voter) {
@@ -51,18 +53,17 @@ void Node::send_snapshot(const Now& now, Effects& effects) {
     }
   }
   if (!snapshot_sender_.active()) return;
-  const auto part = snapshot_sender_.go_on(now.monotonic, options_.heartbeat_interval * 4, store_,
-                                           store_output());
+  const auto part = snapshot_sender_.go_on(now.monotonic, options_.heartbeat_interval * 4,
+                                           piece_bytes(), store_, store_output());
   if (!part) return;
   const LogIndex index = snapshot_sender_.index();
-  send_on_stream(snapshot_sender_.to(),
-                 wire::InstallSnapshot{.term = raft_->hard_state().current_term,
-                                       .last_included_index = index,
-                                       .last_included_term = raft_->log().term_at(index),
-                                       .part = part->number,
-                                       .done = part->done,
-                                       .data = part->data},
-                 effects);
+  send_part(wire::InstallSnapshot{.term = raft_->hard_state().current_term,
+                                  .last_included_index = index,
+                                  .last_included_term = raft_->log().term_at(index),
+                                  .part = part->number,
+                                  .done = part->done,
+                                  .data = part->data},
+            part->piece, effects);
 }
 
 void Node::on_read_for_follower(Fetched fetched, Effects& effects) {
@@ -103,21 +104,26 @@ void Node::answer_snapshot(NodeId to, LogIndex index, u64 next_part, bool instal
 }
 
 void Node::on_snapshot_part(const Now&, NodeId from, const wire::InstallSnapshot& message,
-                            Effects& effects) {
+                            const std::optional<StatePiece>& piece, Effects& effects) {
   // Only the leader of this term counts. Its heartbeats say who that is.
   if (message.term != raft_->hard_state().current_term || raft_->leader() != from) return;
   const LogIndex index = message.last_included_index;
   if (has_entry(index, message.last_included_term)) {
     return answer_snapshot(from, index, 0, true, effects);
   }
-  take_part(from, message);
+  take_part(from, message, piece);
 }
 
-void Node::take_part(NodeId from, const wire::InstallSnapshot& message) {
+void Node::take_part(NodeId from, const wire::InstallSnapshot& message,
+                     const std::optional<StatePiece>& piece) {
   if (checkpoint_search_.active()) return;  // The leader sends it again.
-  snapshot_receiver_.take(from, message.last_included_index, message.last_included_term,
-                          {.number = message.part, .done = message.done, .data = message.data},
-                          store_);
+  const LogIndex index = message.last_included_index;
+  if (refused_install_.is_of(from, index)) return;
+  const SnapshotPart part{
+      .number = message.part, .done = message.done, .data = message.data, .piece = piece};
+  const auto refusal =
+      snapshot_receiver_.take(from, index, message.last_included_term, part, options_, store_);
+  if (refusal) refuse_install(from, index, *refusal);
 }
 
 /// "If existing log entry has same index and term as snapshot's last included entry, retain log

@@ -14,6 +14,7 @@
 //   compaction.cpp     takes snapshots, merges files, and continues from a snapshot
 //   installs.cpp       sends a snapshot to a follower, and installs that of a leader
 //   catching_up.cpp    what a leader keeps for a follower; how a follower makes room to catch up
+//   typed_snapshots.cpp  sends a large state in pieces, and refuses installs that cannot succeed
 //   repairs.cpp        finds damage, repairs it from the peers, and helps them with theirs
 //   comparisons.cpp    compares the state with those of the other members
 //   damaged_values.cpp goes on with values that no peer can restore
@@ -50,6 +51,7 @@
 #include "core/node/proposals.hpp"
 #include "core/node/reads.hpp"
 #include "core/node/rebuild.hpp"
+#include "core/node/refused_install.hpp"
 #include "core/node/restore.hpp"
 #include "core/node/roster.hpp"
 #include "core/node/scrub.hpp"
@@ -151,6 +153,8 @@ class Node {
   }
   /// A sentence; empty unless refusing.
   [[nodiscard]] std::string_view refusing_reason() const { return refusing_reason_; }
+  /// A sentence; empty unless it refuses to send or to install a snapshot.
+  [[nodiscard]] const std::string& refused_install() const { return refused_install_.reason; }
 
  private:
   enum class Admitted : u8 { done, wait };
@@ -211,13 +215,14 @@ class Node {
   // installs.cpp
   void send_snapshot(const Now& now, Effects& effects);
   void on_snapshot_part(const Now& now, NodeId from, const wire::InstallSnapshot& message,
-                        Effects& effects);
+                        const std::optional<StatePiece>& piece, Effects& effects);
   void on_snapshot_reply(const Now& now, NodeId from, const wire::InstallSnapshotReply& reply,
                          Effects& effects);
   [[nodiscard]] bool has_entry(LogIndex index, Term term) const;
   void answer_snapshot(NodeId to, LogIndex index, u64 next_part, bool installed, Effects& effects);
   void take_snapshot(const Now& now, Effects& effects);
-  void take_part(NodeId from, const wire::InstallSnapshot& message);
+  void take_part(NodeId from, const wire::InstallSnapshot& message,
+                 const std::optional<StatePiece>& piece);
   void on_read_for_follower(Fetched fetched, Effects& effects);
   [[nodiscard]] bool is_served_by(NodeId voter, LogIndex snapshot) const;
   void begin_install(Effects& effects);
@@ -234,6 +239,15 @@ class Node {
   void on_behind(Instant now, NodeId from, const wire::Behind& told, Effects& effects);
   [[nodiscard]] bool can_do_without_data(const wire::Behind& told) const;
   void drop_data(const Now& now, Effects& effects);
+
+  // typed_snapshots.cpp
+  [[nodiscard]] bool snapshot_lacks_shape() const;
+  [[nodiscard]] bool sends_pieces() const;
+  [[nodiscard]] u64 piece_bytes() const;
+  void send_part(const wire::InstallSnapshot& part, const std::optional<StatePiece>& piece,
+                 Effects& effects);
+  void refuse_install(NodeId from, LogIndex index, const std::string& why);
+  void review_refused_install();
 
   // repairs.cpp
   void repair(const Now& now, Effects& effects);
@@ -374,7 +388,7 @@ class Node {
   Roster roster_;
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;  // once more, while the node waits
-  bool reopens_ = false;  // it has given up its id, and starts again soon
+  bool reopens_ = false;           // it has given up its id, and starts again soon
   Versions versions_;
   Comparison comparison_;
   Peers peers_;
@@ -400,6 +414,7 @@ class Node {
   Laggards laggards_;
   Shortage shortage_;
   bitcask::DataDrop data_drop_;
+  RefusedInstall refused_install_;
   std::size_t helped_segments_ = 0;  // of the log, which last_helped_ may still lack
   NodeId last_helped_;               // to whom the last snapshot was sent
   bool compacts_on_ = false;         // there is more to do at once
@@ -426,19 +441,18 @@ class Node {
   std::vector<wire::Entry> entries_;
   std::vector<std::byte> error_;
   std::vector<std::byte> introduction_;
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, refusing_reason_, stopping_, stop_deadline_,
-                hand_over_deadline_, random_, incarnation_, last_read_, last_stamp_, store_, raft_,
-                stored_hard_state_, applier_, refused_room_, write_watch_, read_watch_,
-                disk_reads_begun_, disk_reads_ended_, SNOWFLK_NOT_STATE(budget_), roster_,
-                ids_writer_, introduce_at_, reopens_, versions_, comparison_, peers_,
-                gate_, pending_sends_, proposals_, forwards_, awaits_leader_, parking_, reads_, write_check_,
-                restore_, snapshots_, merges_, compacts_on_, merged_after_, seen_snapshots_, told_,
-                told_at_, snapshot_sender_, last_helped_, helped_segments_, snapshot_receiver_, laggards_, shortage_, data_drop_,
-                checkpoint_search_, installing_, listing_, patcher_, rebuild_, last_rot_, copies_,
-                expects_repairs_until_, rebuilds_, scrub_, hint_copies_, reserve_, full_,
-                SNOWFLK_NOT_STATE(raft_output_), disk_,
-                SNOWFLK_NOT_STATE(store_events_, writer_, entry_infos_, entries_, error_,
-                                  introduction_));
+  SNOWFLK_STATE(
+      SNOWFLK_NOT_STATE(options_), phase_, refusing_reason_, stopping_, stop_deadline_,
+      hand_over_deadline_, random_, incarnation_, last_read_, last_stamp_, store_, raft_,
+      stored_hard_state_, applier_, refused_room_, write_watch_, read_watch_, disk_reads_begun_,
+      disk_reads_ended_, SNOWFLK_NOT_STATE(budget_), roster_, ids_writer_, introduce_at_, reopens_,
+      versions_, comparison_, peers_, gate_, pending_sends_, proposals_, forwards_, awaits_leader_,
+      parking_, reads_, write_check_, restore_, snapshots_, merges_, compacts_on_, merged_after_,
+      seen_snapshots_, told_, told_at_, snapshot_sender_, last_helped_, helped_segments_,
+      snapshot_receiver_, laggards_, shortage_, data_drop_, checkpoint_search_, refused_install_,
+      installing_, listing_, patcher_, rebuild_, last_rot_, copies_, expects_repairs_until_,
+      rebuilds_, scrub_, hint_copies_, reserve_, full_, SNOWFLK_NOT_STATE(raft_output_), disk_,
+      SNOWFLK_NOT_STATE(store_events_, writer_, entry_infos_, entries_, error_, introduction_));
 };
 
 }  // namespace snowflk::node

@@ -50,6 +50,7 @@ std::optional<std::string> invalid_sizes(const Options& options) {
     return "the size of a segment is below 65536 bytes, or not a multiple of 4096";
   }
   if (options.segment_bytes > bitcask::kSegmentBytesMax) return "a segment is larger than 1 GiB";
+  if (options.state_bytes_max > machine::kStateBytesMax) return "a state is larger than 16 MiB";
   if (options.batch_bytes_max > bitcask::kBatchBytesMax) return "a batch is larger than 4 MiB";
   if (options.batch_bytes_max == 0 || options.batch_bytes_max > options.segment_bytes / 4) {
     return "the size of a batch is 0, or more than a quarter of a segment";

@@ -51,6 +51,9 @@ struct Options {
   /// The version that the cluster uses before its log names one. Only simulated clusters begin with
   /// a later one than clusters that were made before versions were told apart.
   u16 first_version = wire::kFirstMinor;
+  /// The bound of a type's state in memory. It decides what commands do, so it is the same on all
+  /// members. Only simulated clusters have another one.
+  u64 state_bytes_max = machine::kStateBytesMax;
   /// Whether the node takes snapshots, and merges files that mostly hold dead records. Off in some
   /// simulated worlds.
   bool compacts = true;

@@ -86,6 +86,12 @@ void Node::on_frame_while_damaged(const Now& now, NodeId from, const wire::Body&
   const auto* said = std::get_if<wire::Introduction>(&body);
   if (said != nullptr && roster_.begun()) roster_.hear(from, *said);
   if (roster_.refuses(from) || !patcher_.has_begun() || installing_ || data_drop_.active()) return;
+  const auto take = [&](const wire::InstallSnapshot& part, const std::optional<StatePiece>& piece) {
+    const LogEnd end{part.last_included_term, part.last_included_index};
+    if (!rebuild_.accepts(end)) return;
+    rebuild_.sender_term = part.term;
+    take_part(from, part, piece);
+  };
   std::visit(Overloaded{
                  [&](const wire::Repair& request) { on_repair(now, from, request, effects); },
                  [&](const wire::RepairReply& reply) {
@@ -94,11 +100,9 @@ void Node::on_frame_while_damaged(const Now& now, NodeId from, const wire::Body&
                        .from = from, .index = reply.index, .bytes = reply.data.size()}});
                  },
                  [&](const wire::RebuildReply& reply) { rebuild_.hear(reply); },
-                 [&](const wire::InstallSnapshot& part) {
-                   const LogEnd end{part.last_included_term, part.last_included_index};
-                   if (!rebuild_.accepts(end)) return;
-                   rebuild_.sender_term = part.term;
-                   take_part(from, part);
+                 [&](const wire::InstallSnapshot& part) { take(part, std::nullopt); },
+                 [&](const wire::InstallState& state) {
+                   take(state.part, StatePiece{.offset = state.offset, .hash = state.hash});
                  },
                  [&](const wire::Behind& told) { on_behind(now.monotonic, from, told, effects); },
                  [](const auto&) {},

@@ -1,16 +1,18 @@
 #include "core/node/restore.hpp"
 
 #include <algorithm>
-
 #include <utility>
+
 #include "core/trace/codec.hpp"
 
 namespace snowflk::node {
 
 void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundFile> files,
-                    machine::Records& records, bitcask::Output out) {
+                    const Options& options, machine::Replica& replica, bitcask::Output out) {
   SNOWFLK_ASSERT(!begun_);
   begun_ = true;
+  first_version_ = options.first_version;
+  prepare(replica.machine(), options);
   const bitcask::Manifest& manifest = store.counted();
   snapshot_ = manifest.snapshot;
   keys_ = manifest.key_count.keys;
@@ -23,7 +25,9 @@ void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundF
   }
   // A count that the hints cannot hold must not take memory.
   const u64 key_bytes = manifest.key_count.mean_bytes;
-  if (keys_ != 0 && keys_ <= all_bytes / (key_bytes + 1)) records.reserve(keys_, key_bytes);
+  if (keys_ != 0 && keys_ <= all_bytes / (key_bytes + 1)) {
+    replica.records().reserve(keys_, key_bytes);
+  }
   if (!hints_.empty()) read_file(out);
 }
 
@@ -75,6 +79,7 @@ Fetched Restore::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::D
   const Bytes got = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
   read_.offset += got.size();
   if (!take(got, replica)) return missed(bitcask::ReadFault::checksum, out);
+  if (!refusal_.empty()) return Fetched::failed;
   if (read_.offset < hints_[next_].bytes) {
     ask(out);
     return Fetched::taken;
@@ -111,7 +116,12 @@ bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
   terms_ = std::move(*terms);
   as_of_ = state->as_of;
   directories_ = decode_directories(state->directories);
-  return replica.restore(state->index, state->digest, state->machine);
+  replica.restore(state->index, state->digest);
+  // An earlier hint holds an earlier state, whose fields may have had other places.
+  if (index_ != snapshot_) return true;
+  const machine::Loaded loaded = load_machine(*state, first_version_, replica.machine());
+  if (!loaded) refusal_ = loaded.error();
+  return true;
 }
 
 }  // namespace snowflk::node

@@ -1,6 +1,7 @@
 // Reads a snapshot's hints at a start, and gives them to the state machine.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "core/base/state.hpp"
@@ -18,7 +19,7 @@ class Restore {
   /// Begins to read the hints that the store's manifest lists. `files`: those of the directory.
   /// REQUIRES: the store is ready.
   void begin(const bitcask::Store& store, std::span<const bitcask::FoundFile> files,
-             machine::Records& records, bitcask::Output out);
+             const Options& options, machine::Replica& replica, bitcask::Output out);
   [[nodiscard]] bool begun() const { return begun_; }
   /// Whether the state machine is as the snapshot has it. Without a snapshot, that is at once.
   [[nodiscard]] bool done() const { return begun_ && next_ == hints_.size(); }
@@ -28,6 +29,9 @@ class Restore {
 
   /// The file that is damaged. REQUIRES: on_read returned rot.
   [[nodiscard]] bitcask::FileId rotten() const { return read_.file; }
+  /// Why the machine refuses a snapshot that is intact; empty: it does not. on_read returns failed
+  /// then.
+  [[nodiscard]] const std::string& refusal() const { return refusal_; }
 
   // REQUIRES of all: done(). Without a snapshot, all are zero or empty.
   /// Whether a hint was lost or damaged, so that its copy was read (hint_copies.hpp).
@@ -59,6 +63,8 @@ class Restore {
 
   bool begun_ = false;
   bool used_copy_ = false;
+  u16 first_version_ = 0;
+  std::string refusal_;
   u32 keys_ = 0;       // that the manifest counts
   LogIndex snapshot_;  // that the manifest names
   std::vector<Hint> hints_;
@@ -73,8 +79,9 @@ class Restore {
   std::vector<raft::TermRun> terms_;
   LogIndex as_of_;
   std::vector<u64> directories_;
-  SNOWFLK_STATE(begun_, used_copy_, keys_, snapshot_, hints_, next_, read_, tries_, decoder_,
-                index_, stamp_, version_since_, version_, terms_, as_of_, directories_);
+  SNOWFLK_STATE(begun_, used_copy_, first_version_, refusal_, keys_, snapshot_, hints_, next_,
+                read_, tries_, decoder_, index_, stamp_, version_since_, version_, terms_, as_of_,
+                directories_);
 };
 
 }  // namespace snowflk::node

@@ -1,5 +1,9 @@
 #include "core/node/snapshot_parts.hpp"
 
+#include <algorithm>
+#include <utility>
+
+#include "core/base/hash.hpp"
 #include "core/bitcask/layout.hpp"
 
 namespace snowflk::node {
@@ -9,6 +13,36 @@ constexpr u32 kDeletedRow = UINT32_MAX;
 constexpr u32 kDamagedRow = UINT32_MAX - 1;
 
 }  // namespace
+
+void OutgoingState::assign(Bytes state) {
+  bytes_.assign(state.begin(), state.end());
+  hash_ = hash64(state, 0);
+}
+
+u64 OutgoingState::parts(u64 piece_bytes) const {
+  return bytes_.empty() ? 1 : (bytes_.size() - 1) / piece_bytes + 1;
+}
+
+SnapshotPart OutgoingState::part(u64 number, u64 first, u64 piece_bytes) const {
+  if (parts(piece_bytes) == 1) return {.number = number, .done = true, .data = bytes_};
+  const u64 offset = (number - first) * piece_bytes;
+  const Bytes rest = Bytes{bytes_}.subspan(offset);
+  return {.number = number,
+          .done = rest.size() <= piece_bytes,
+          .data = rest.first(std::min<u64>(rest.size(), piece_bytes)),
+          .piece = StatePiece{.offset = offset, .hash = hash_}};
+}
+
+bool IncomingState::add(const SnapshotPart& part) {
+  const StatePiece piece = part.piece.value_or(StatePiece{});
+  if (piece.offset != bytes_.size()) return false;
+  bytes_.insert(bytes_.end(), part.data.begin(), part.data.end());
+  hash_ = piece.hash;
+  parts_ += 1;
+  return true;
+}
+
+u64 IncomingState::forget() { return std::exchange(*this, {}).parts_; }
 
 void encode(const SnapshotRow& row, std::vector<std::byte>& out) {
   const std::size_t at = out.size();

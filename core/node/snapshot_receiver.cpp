@@ -6,6 +6,7 @@
 #include "core/bitcask/merged_file.hpp"
 #include "core/bitcask/record.hpp"
 #include "core/node/snapshot_parts.hpp"
+#include "core/node/snapshot_state.hpp"
 
 namespace snowflk::node {
 void SnapshotReceiver::drop(bitcask::Store& store) {
@@ -31,11 +32,12 @@ bool SnapshotReceiver::continues_with(NodeId from, LogIndex index, u64 part) con
   return index == received_.index && part != 0;
 }
 
-void SnapshotReceiver::take(NodeId from, LogIndex index, Term term, const SnapshotPart& part,
-                            bitcask::Store& store) {
-  if (complete_ || busy()) return;
+std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, Term term,
+                                                  const SnapshotPart& part, const Options& options,
+                                                  bitcask::Store& store) {
+  if (complete_ || busy()) return {};
   if (!continues_with(from, index, part.number)) {
-    if (!can_drop()) return;  // The leader sends it again.
+    if (!can_drop()) return {};  // The leader sends it again.
     drop(store);
     received_.from = from;
     next_part_ = first_of_series(part.number);
@@ -43,15 +45,36 @@ void SnapshotReceiver::take(NodeId from, LogIndex index, Term term, const Snapsh
   received_.index = index;
   received_.term = term;
   owes_answer_ = true;
-  if (part.number != next_part_) return;
+  if (!pieces_.includes(part)) next_part_ -= pieces_.forget();
+  if (part.number != next_part_) return {};
+  if (part.done || part.piece) return take_state(part, options, store);
   next_part_ += 1;
-  if (part.done) {
-    state_.assign(part.data.begin(), part.data.end());
-    done_ = true;
-  } else {
-    part_.assign(part.data.begin(), part.data.end());
-    taken_ = 0;
+  part_.assign(part.data.begin(), part.data.end());
+  taken_ = 0;
+  return {};
+}
+
+/// The state is judged before it is written: the node must not give up its data for a snapshot from
+/// which it cannot start.
+std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part,
+                                                        const Options& options,
+                                                        bitcask::Store& store) {
+  std::optional<std::string> refusal;
+  if (pieces_.add(part)) {
+    next_part_ += 1;
+    if (!part.done) return {};
+    refusal = why_refused(pieces_.bytes(), received_.index, options);
+    done_ = !refusal;
   }
+  if (done_) {
+    state_.assign(pieces_.bytes().begin(), pieces_.bytes().end());
+    pieces_.forget();
+    return {};
+  }
+  next_part_ -= pieces_.forget();
+  if (!can_drop()) return {};  // The leader sends it again.
+  drop(store);
+  return refusal;
 }
 
 /// Moves rows into the portion that is written next, as far as there is room in the file.

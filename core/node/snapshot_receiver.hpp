@@ -2,6 +2,8 @@
 // hint that names them, and then a checkpoint. Nothing of it counts before the manifest changes.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "core/base/state.hpp"
@@ -9,6 +11,7 @@
 #include "core/bitcask/store.hpp"
 #include "core/node/hint_file.hpp"
 #include "core/node/install_checkpoint.hpp"
+#include "core/node/options.hpp"
 #include "core/node/snapshot_parts.hpp"
 
 namespace snowflk::node {
@@ -37,9 +40,10 @@ class SnapshotReceiver {
 
   /// Goes on where an earlier incarnation has stopped. REQUIRES: !active().
   void resume(const InstallCheckpoint& checkpoint);
-  /// Takes a part. One of another sender or series begins anew.
-  void take(NodeId from, LogIndex index, Term term, const SnapshotPart& part,
-            bitcask::Store& store);
+  /// Takes a part. One of another sender or series begins anew. Returns a reason if the part
+  /// completes a state that the machine of `options` refuses; then all is dropped.
+  std::optional<std::string> take(NodeId from, LogIndex index, Term term, const SnapshotPart& part,
+                                  const Options& options, bitcask::Store& store);
   /// Does a bounded piece of the work. Returns whether there is more to do at once.
   bool go_on(Instant now, bitcask::Store& store, bitcask::Output out);
   /// Whether part `next_part() - 1` is taken and was not answered yet.
@@ -70,6 +74,8 @@ class SnapshotReceiver {
   enum class Writing : u8 { records, hint, checkpoint };
 
   [[nodiscard]] bool continues_with(NodeId from, LogIndex index, u64 part) const;
+  std::optional<std::string> take_state(const SnapshotPart& part, const Options& options,
+                                        bitcask::Store& store);
   bool write_hint(Instant now, bitcask::Store& store, bitcask::Output out);
   void add_rows(bitcask::Store& store);
   bool write_records(Instant now, bitcask::Store& store, bitcask::Output out);
@@ -83,6 +89,7 @@ class SnapshotReceiver {
   bool done_ = false;            // the last part came: its rest is state_
   bool owes_answer_ = false;
   bool complete_ = false;
+  IncomingState pieces_;
   std::vector<std::byte> state_;
   bitcask::Keydir keys_;  // that came since the last hint
   bitcask::FileWriter file_;
@@ -90,7 +97,7 @@ class SnapshotReceiver {
   HintFile hint_;
   Instant retry_at_ = kNever;  // on a full disk
   SNOWFLK_STATE(file_bytes_, received_, writing_, next_part_, part_, taken_, done_, owes_answer_,
-                complete_, state_, keys_, file_, portion_, hint_, retry_at_);
+                complete_, pieces_, state_, keys_, file_, portion_, hint_, retry_at_);
 };
 
 }  // namespace snowflk::node

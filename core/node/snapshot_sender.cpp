@@ -71,9 +71,10 @@ void SnapshotSender::wants(u64 part, Instant now) {
   part_.clear();
 }
 
-std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration patience,
+std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration patience, u64 piece_bytes,
                                                   const bitcask::Store& store,
                                                   bitcask::Output out) {
+  if (!ready_) piece_.reset();
   // Until it waits for a read: nothing else would bring the next step soon.
   for (std::size_t before = SIZE_MAX; !ready_ && before != added_;) {
     before = added_;
@@ -81,19 +82,23 @@ std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration patience
     add_values();
   }
   if (!ready_ && added_ == rows_.size() && !reading_) {
-    if (hint_ == hints_.size() && cutting_ < number_) go_to(0);  // There is no such part.
+    const bool is_beyond = cutting_ + state_.parts(piece_bytes) <= number_;
+    if (hint_ == hints_.size() && is_beyond) go_to(0);  // There is no such part.
     if (hint_ < hints_.size()) {
       heard_at_ = now;
       read_hint(store, out);
     } else {
-      part_ = state_;
-      ready_ = done_ = true;
+      const SnapshotPart part = state_.part(number_, cutting_, piece_bytes);
+      part_.assign(part.data.begin(), part.data.end());
+      piece_ = part.piece;
+      done_ = part.done;
+      ready_ = true;
     }
   }
   if (!ready_ || (sent_ && now < again_at_)) return std::nullopt;
   sent_ = true;
   again_at_ = now + patience;
-  return SnapshotPart{.number = number_, .done = done_, .data = part_};
+  return SnapshotPart{.number = number_, .done = done_, .data = part_, .piece = piece_};
 }
 
 void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out) {
@@ -130,7 +135,7 @@ Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store) {
       !bytes.empty() &&
       decoder_.feed(
           bytes, [&](Bytes key, u64 place) { add_row(key, place, store.portion_bytes()); },
-          [&](Bytes state) { state_.assign(state.begin(), state.end()); });
+          [&](Bytes state) { state_.assign(state); });
   // A chunk whose length is damaged never ends, and hides those after it.
   const bool ends = read_.offset + bytes.size() == hints_[hint_].bytes;
   if (!good || (ends && !decoder_.at_end())) {

@@ -35,8 +35,9 @@ class SnapshotSender {
   void begin(NodeId to, u64 directory, Instant now, bitcask::Store& store);
   void end(bitcask::Store& store);
   /// Reads what the next part needs. Returns a part that is to be sent now, perhaps once more.
-  std::optional<SnapshotPart> go_on(Instant now, Duration patience, const bitcask::Store& store,
-                                    bitcask::Output out);
+  /// `piece_bytes`: a larger state is cut into pieces.
+  std::optional<SnapshotPart> go_on(Instant now, Duration patience, u64 piece_bytes,
+                                    const bitcask::Store& store, bitcask::Output out);
   /// The follower waits for this part.
   void wants(u64 part, Instant now);
   /// Whether the follower has not answered for `patience`. After the last part it starts again, and
@@ -90,19 +91,20 @@ class SnapshotSender {
   std::size_t asked_ = 0;  // of rows_: how many were asked for, or need no value
   std::size_t added_ = 0;  // of rows_: how many are in the part
   std::vector<std::byte> keys_;
-  std::vector<std::byte> state_;
+  OutgoingState state_;
   std::vector<std::byte> part_;
-  u64 cutting_ = 0;     // the part that the next row of a hint belongs to
-  u64 cut_bytes_ = 0;   // of its rows so far
-  u64 number_ = 0;      // of the part
-  bool ready_ = false;  // the part is complete
-  bool done_ = false;   // it is the last one
+  std::optional<StatePiece> piece_;  // if the part is one
+  u64 cutting_ = 0;                  // the part that the next row of a hint belongs to
+  u64 cut_bytes_ = 0;                // of its rows so far
+  u64 number_ = 0;                   // of the part
+  bool ready_ = false;               // the part is complete
+  bool done_ = false;                // it is the last one
   bool sent_ = false;
   Instant again_at_ = kNever;
   Instant heard_at_;
   bitcask::RecordLocation rotten_;
   SNOWFLK_STATE(to_, index_, bytes_, begun_at_, hints_, numbers_, hint_, read_, reading_, tries_,
-                decoder_, rows_, asked_, added_, keys_, state_, part_, cutting_, cut_bytes_,
+                decoder_, rows_, asked_, added_, keys_, state_, part_, piece_, cutting_, cut_bytes_,
                 number_, ready_, done_, sent_, again_at_, heard_at_, rotten_);
 };
 

@@ -11,6 +11,29 @@ constexpr std::size_t kTermBytes = 2 * sizeof(u64);
 
 }  // namespace
 
+void prepare(machine::Machine& machine, const Options& options) {
+  machine.set_bound(options.state_bytes_max);
+  machine.begin_version(options.first_version);
+}
+
+void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out) {
+  if (version < machine::kWholeStateSince) return machine.save_by_place(out);
+  machine.save(out);
+}
+
+machine::Loaded load_machine(const SnapshotState& state, u16 first_version,
+                             machine::Machine& machine) {
+  const bool is_whole = std::max(state.version, first_version) >= machine::kWholeStateSince;
+  return is_whole ? machine.load(state.machine) : machine.load_by_place(state.machine);
+}
+
+std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options) {
+  const auto state = trace::decode<SnapshotState>(encoded);
+  if (!state || state->index != index) return std::nullopt;
+  const machine::Loaded loaded = load_machine(*state, options.first_version, *options.type->make());
+  return loaded ? std::nullopt : std::optional{loaded.error()};
+}
+
 std::vector<raft::TermRun> terms_until(std::vector<raft::TermRun> terms, LogIndex upto) {
   const auto beyond = std::ranges::lower_bound(terms, upto, {}, &raft::TermRun::last);
   if (beyond == terms.end()) return terms;

@@ -3,10 +3,13 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "core/base/describe.hpp"
 #include "core/base/types.hpp"
+#include "core/machine/machine.hpp"
+#include "core/node/options.hpp"
 #include "core/raft/log.hpp"
 
 namespace snowflk::node {
@@ -34,6 +37,17 @@ struct SnapshotState {
                       Field{"machine", &SnapshotState::machine}};
   }
 };
+
+/// Gives a new machine the rules that hold before the first entry.
+void prepare(machine::Machine& machine, const Options& options);
+/// Appends SnapshotState::machine, in the form that all members of `version` can read.
+void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out);
+/// Gives `machine` its part of `state`. `first_version`: as in Options.
+machine::Loaded load_machine(const SnapshotState& state, u16 first_version,
+                             machine::Machine& machine);
+/// Why the machine of this program would refuse the encoded state of the snapshot up to `index`.
+/// Damage is no reason: a start finds that.
+std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options);
 
 /// The terms of the entries up to `upto`. REQUIRES: upto <= log.last_index().
 std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto);

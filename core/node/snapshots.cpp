@@ -36,8 +36,10 @@ void Snapshots::begin(const machine::Records& records, const bitcask::Store& sto
   file_.begin();
   lacked_room_ = false;
   const u64 bytes = records.size() * bitcask::kHintRowBytes + records.keydir().key_bytes_bound();
+  // Each hint has a whole state, and only the last one counts.
+  const bool state_is_large = state_.size() > std::max(bytes, bitcask::kChunkBytes);
   const bool worth_it = rows_ + records.changes() > 2 * records.size() + kRowsMin ||
-                        store.manifest().hints.size() >= kHintsMax ||
+                        state_is_large || store.manifest().hints.size() >= kHintsMax ||
                         wastes_space(records, store, state_.size());
   writes_all_ = distrusted_ || (worth_it && bytes < room);
   step_ = writes_all_ ? SnapshotStep::writing_all : SnapshotStep::placing;

@@ -1,9 +1,18 @@
 #include "core/typed/bounded.hpp"
 
 #include <algorithm>
+#include <tuple>
+
+#include "core/typed/description.hpp"
+#include "snowflk/codec.hpp"
 
 namespace snowflk::typed {
 namespace {
+
+/// A small state is measured after this part of the bound in commands.
+constexpr u64 kMeasuringsMax = 256;
+constexpr u64 kLeastCommandBytes = 64;  // at least what a command adds to the log
+constexpr i64 kRefusalStandsMs = 1000;
 
 /// For a trial of a command.
 class NoAnswer final : public Answer {
@@ -16,78 +25,110 @@ class NoAnswer final : public Answer {
   void error(std::string_view) override {}
 };
 
-u64 bytes_of(const AnyMachine& machine) {
-  std::string saved;
-  machine.save(saved);
-  return saved.size();
-}
-
-class Bounded final : public AnyMachine {
- public:
-  Bounded(const AnyType& type, std::unique_ptr<AnyMachine> state)
-      : type_(type), state_(std::move(state)) {}
-  Bounded(const Bounded& other)
-      : AnyMachine(other),
-        type_(other.type_),
-        state_(other.state_->clone()),
-        bytes_(other.bytes_),
-        since_(other.since_) {}
-  Bounded& operator=(const Bounded&) = delete;
-  ~Bounded() override = default;
-
-  [[nodiscard]] std::unique_ptr<AnyMachine> clone() const override {
-    return std::make_unique<Bounded>(*this);
-  }
-
-  bool apply(std::size_t command, std::string_view fields, const Context& context,
-             Answer& answer) override {
-    if (bytes_ > kStateBytesMax) {
-      const std::unique_ptr<AnyMachine> trial = state_->clone();
-      NoAnswer unheard;
-      if (!trial->apply(command, fields, context, unheard)) return false;
-      const u64 after = bytes_of(*trial);
-      if (after > bytes_) return refuse(answer);
-      bytes_ = after;
-      return state_->apply(command, fields, context, answer);
-    }
-    if (!state_->apply(command, fields, context, answer)) return false;
-    since_ += kCommandBytes + fields.size();
-    if (since_ >= std::max(kMeasuredEvery, bytes_ / 4)) {
-      bytes_ = bytes_of(*state_);
-      since_ = 0;
-    }
-    return true;
-  }
-  bool read(std::size_t command, std::string_view fields, Answer& answer) const override {
-    return state_->read(command, fields, answer);
-  }
-  void save(std::string& out) const override { state_->save(out); }
-  [[nodiscard]] bool load(std::string_view saved) override { return state_->load(saved); }
-  void show(std::vector<std::string>& out) const override { state_->show(out); }
-
- private:
-  static constexpr u64 kMeasuredEvery = 64U << 10;
-  static constexpr u64 kCommandBytes = 64;  // at least what a command adds to the log
-
-  bool refuse(Answer& answer) const {
-    answer.error("OOM the state of " + std::string{type_.name()} + " has " +
-                 std::to_string(bytes_) + " bytes, and may have " + std::to_string(kStateBytesMax) +
-                 ": only commands that add nothing are done");
-    return true;
-  }
-
-  const AnyType& type_;
-  std::unique_ptr<AnyMachine> state_;
-  u64 bytes_ = 0;  // when it was last measured
-  u64 since_ = 0;  // bytes of commands since then
-};
-
 }  // namespace
 
-std::unique_ptr<AnyMachine> make_state(const AnyType& type) {
-  auto state = type.make();
-  if (state->records() != nullptr) return state;  // They need not fit in memory.
-  return std::make_unique<Bounded>(type, std::move(state));
+Bounded::Bounded(const AnyType& type) : type_(type), state_(type.make()) {}
+
+Bounded::Bounded(const Bounded& other)
+    : type_(other.type_),
+      state_(other.state_->clone()),
+      bound_(other.bound_),
+      is_whole_(other.is_whole_),
+      bytes_(other.bytes_),
+      since_(other.since_),
+      refusals_(other.refusals_) {}
+
+/// Replicas that have started from an earlier snapshot have lost their count. So all measure anew.
+void Bounded::begin_version(u16 version) {
+  if (is_whole_ || version < machine::kWholeStateSince) return;
+  is_whole_ = true;
+  measure();
+}
+
+void Bounded::measure() {
+  trial_.reset();
+  bytes_ = state_->records() == nullptr ? state_->saved_size() : 0;
+  since_ = 0;
+}
+
+bool Bounded::apply(std::size_t command, std::string_view fields, const Context& context,
+                    Answer& answer) {
+  if (bytes_ > bound_) return apply_past_bound(command, fields, context, answer);
+  if (!state_->apply(command, fields, context, answer)) return false;
+  since_ += kLeastCommandBytes + fields.size();
+  if (since_ >= std::max(bound_ / kMeasuringsMax, bytes_ / 4)) measure();
+  return true;
+}
+
+bool Bounded::apply_past_bound(std::size_t command, std::string_view fields, const Context& context,
+                               Answer& answer) {
+  const i64 now = context.time.time_since_epoch().count();
+  if (command < refusals_.size()) {
+    const auto [size, until] = refusals_[command];
+    if (now < until && fields.size() >= size) return refuse(answer);
+  }
+  if (trial_ == nullptr) trial_ = state_->clone();
+  NoAnswer unheard;
+  if (!trial_->apply(command, fields, context, unheard)) return false;
+  const u64 after = trial_->saved_size();
+  if (after > bytes_) {
+    trial_.reset();
+    if (is_whole_) {
+      refusals_.resize(std::max(refusals_.size(), command + 1), {0, INT64_MIN});
+      refusals_[command] = {fields.size(),
+                            std::min(now, INT64_MAX - kRefusalStandsMs) + kRefusalStandsMs};
+    }
+    return refuse(answer);
+  }
+  bytes_ = after;
+  if (bytes_ <= bound_) {
+    trial_.reset();
+    refusals_.clear();
+  }
+  return state_->apply(command, fields, context, answer);
+}
+
+bool Bounded::refuse(Answer& answer) const {
+  answer.error("OOM the state of " + std::string{type_.name()} + " has " + std::to_string(bytes_) +
+               " bytes, and may have " + std::to_string(bound_) +
+               ": only commands that add nothing are done");
+  return true;
+}
+
+void Bounded::save(std::string& out) const {
+  Encoder encoder{out};
+  encoder.add(std::string{type_.shape()});
+  encoder.add(std::tie(is_whole_, bytes_, since_, refusals_));
+  state_->save_by_name(out);
+}
+
+machine::Loaded Bounded::load(std::string_view saved) {
+  Decoder decoder{saved};
+  std::string shape;
+  std::tuple<bool, u64, u64, std::vector<Refusal>> counts;
+  decoder.take(shape);
+  decoder.take(counts);
+  if (decoder.ok()) {
+    if (auto why = shape_difference(type_, shape)) return std::unexpected{*std::move(why)};
+  }
+  if (!decoder.ok() || !state_->load_by_name(decoder.rest())) {
+    return std::unexpected{"it holds no state of " + std::string{type_.name()}};
+  }
+  trial_.reset();
+  std::tie(is_whole_, bytes_, since_, refusals_) = std::move(counts);
+  return {};
+}
+
+machine::Loaded Bounded::load_by_place(std::string_view saved) {
+  trial_.reset();
+  if (state_->load(saved)) return {};
+  std::string names;
+  for (const FieldShape& field : type_.fields()) {
+    names.append(names.empty() ? "" : ", ").append(field.name);
+  }
+  return std::unexpected{"it is from before minor 5, so it is read by position, and its " +
+                         std::string{type_.name()} + " does not fit this program's fields (" +
+                         names + "). Upgrade snowflk first, and change fields later"};
 }
 
 }  // namespace snowflk::typed

@@ -1,5 +1,8 @@
 #include "core/typed/description.hpp"
 
+#include <algorithm>
+#include <vector>
+
 namespace snowflk::typed {
 namespace {
 
@@ -24,6 +27,34 @@ bool is_grown(std::string_view here, std::string_view there) {
 }
 
 std::string quoted(std::string_view line) { return "'" + std::string{line.substr(0, 200)} + "'"; }
+
+struct ShapeLine {
+  std::string_view path;
+  std::string_view kind;
+  friend bool operator==(const ShapeLine&, const ShapeLine&) = default;
+};
+
+std::vector<ShapeLine> shape_lines(std::string_view shape) {
+  std::vector<ShapeLine> lines;
+  while (!shape.empty()) {
+    const std::string_view line = take_line(shape);
+    const std::string_view path = line.substr(0, line.find('='));
+    lines.push_back({.path = path, .kind = line.substr(std::min(path.size() + 1, line.size()))});
+  }
+  return lines;
+}
+
+/// The first field of `lines` that `others` lacks; null: there is none.
+const ShapeLine* first_extra(const std::vector<ShapeLine>& lines,
+                             const std::vector<ShapeLine>& others) {
+  for (const ShapeLine& line : lines) {
+    const auto count = [&](const auto& in) {
+      return std::ranges::count(in, line.path, &ShapeLine::path);
+    };
+    if (count(lines) > count(others)) return &line;
+  }
+  return nullptr;
+}
 
 }  // namespace
 
@@ -59,6 +90,22 @@ std::optional<std::string> difference(std::string_view own, std::string_view oth
     return what + "it has " + quoted(there) + ", and not " + quoted(here);
   }
   return std::nullopt;
+}
+
+std::optional<std::string> shape_difference(const AnyType& type, std::string_view other) {
+  const std::vector<ShapeLine> here = shape_lines(type.shape());
+  const std::vector<ShapeLine> there = shape_lines(other);
+  const std::string its = "its " + std::string{type.name()};
+  if (const ShapeLine* gone = first_extra(there, here)) {
+    return its + " has the field " + quoted(gone->path) + ", and that of this program does not";
+  }
+  if (const ShapeLine* added = first_extra(here, there)) {
+    return its + " lacks the field " + quoted(added->path) + ", which that of this program has";
+  }
+  const auto [ours, theirs] = std::ranges::mismatch(here, there);
+  if (ours == here.end()) return std::nullopt;
+  return its + " has the field " + quoted(theirs->path) + " as " + quoted(theirs->kind) +
+         ", and that of this program as " + quoted(ours->kind);
 }
 
 }  // namespace snowflk::typed

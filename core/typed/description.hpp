@@ -27,4 +27,8 @@ enum class Growth : u8 { refused, allowed };
 /// sentence that names both. Nothing: it can. An empty description is the key-value store.
 std::optional<std::string> difference(std::string_view own, std::string_view other, Growth growth);
 
+/// Why `type` cannot take a state whose shape is `other` (snowflk/shape.hpp), as a clause that
+/// names the type and a field. Nothing: it can.
+std::optional<std::string> shape_difference(const AnyType& type, std::string_view other);
+
 }  // namespace snowflk::typed

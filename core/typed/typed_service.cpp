@@ -8,7 +8,6 @@
 #include "core/kv/command.hpp"
 #include "core/machine/limits.hpp"
 #include "core/machine/reply.hpp"
-#include "core/typed/bounded.hpp"
 #include "core/typed/description.hpp"
 
 namespace snowflk::typed {
@@ -92,11 +91,7 @@ std::optional<kv::CommandView> order_in(Bytes payload, u16 version) {
 
 class TypedMachine final : public machine::Machine {
  public:
-  explicit TypedMachine(const AnyType& type) : type_(type), state_(make_state(type)) {}
-  TypedMachine(const TypedMachine& other)
-      : Machine(other), type_(other.type_), state_(other.state_->clone()) {}
-  TypedMachine& operator=(const TypedMachine&) = delete;
-  ~TypedMachine() override = default;
+  explicit TypedMachine(const AnyType& type) : type_(type), state_(type) {}
 
   [[nodiscard]] machine::Judgement judge(Bytes command, u16 version) const override {
     if (const auto order = order_in(command, version)) {
@@ -120,7 +115,7 @@ class TypedMachine final : public machine::Machine {
     const auto call = read_call(type_, command);
     if (call && is_stored(*call)) return run_stored(*call, change, &change);
     const Context context = Context::at(change.index().value, change.time().value);
-    const bool done = call && typed::apply(*state_, *call, context, change.reply.buffer());
+    const bool done = call && typed::apply(state_, *call, context, change.reply.buffer());
     return done ? machine::Ran::done : machine::Ran::malformed;
   }
 
@@ -128,7 +123,7 @@ class TypedMachine final : public machine::Machine {
     const auto call = read_call(type_, command);
     SNOWFLK_ASSERT(call.has_value());
     if (is_stored(*call)) return run_stored(*call, query, nullptr);
-    if (!typed::read(*state_, *call, query.reply.buffer())) {
+    if (!typed::read(state_.state(), *call, query.reply.buffer())) {
       query.reply.error(machine::ErrorKind::command, machine::kMalformedText);
     }
     return machine::Ran::done;
@@ -137,16 +132,27 @@ class TypedMachine final : public machine::Machine {
   [[nodiscard]] std::unique_ptr<machine::Machine> clone() const override {
     return std::make_unique<TypedMachine>(*this);
   }
-  void save(std::vector<std::byte>& out) const override {
+  void set_bound(u64 bytes) override { state_.set_bound(bytes); }
+  void begin_version(u16 version) override { state_.begin_version(version); }
+
+  void save(std::vector<std::byte>& out) const override { append(&Bounded::save, out); }
+  [[nodiscard]] machine::Loaded load(Bytes saved) override { return state_.load(as_text(saved)); }
+  void save_by_place(std::vector<std::byte>& out) const override {
+    append(&Bounded::save_by_place, out);
+  }
+  [[nodiscard]] machine::Loaded load_by_place(Bytes saved) override {
+    return state_.load_by_place(as_text(saved));
+  }
+  [[nodiscard]] const AnyMachine* typed() const override { return &state_.state(); }
+
+ private:
+  void append(void (Bounded::*form)(std::string&) const, std::vector<std::byte>& out) const {
     std::string bytes;
-    state_->save(bytes);
+    (state_.*form)(bytes);
     const Bytes saved = as_bytes(bytes);
     out.insert(out.end(), saved.begin(), saved.end());
   }
-  [[nodiscard]] bool load(Bytes saved) override { return state_->load(as_text(saved)); }
-  [[nodiscard]] const AnyMachine* typed() const override { return state_.get(); }
 
- private:
   [[nodiscard]] bool is_stored(const Call& call) const {
     return type_.commands()[call.command].stored != StoredAs::nothing;
   }
@@ -184,7 +190,7 @@ class TypedMachine final : public machine::Machine {
   }
 
   const AnyType& type_;
-  std::unique_ptr<AnyMachine> state_;
+  Bounded state_;
 };
 
 class TypedService final : public kv::Service {
@@ -313,7 +319,7 @@ std::string phrase(const AnyType& type, const Call& call) {
 const Call* current_call() { return the_current(); }
 u64 calls_begun() { return the_count(); }
 
-bool apply(AnyMachine& machine, const Call& call, const Context& context,
+bool apply(Bounded& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply) {
   const Current current{call};
   ReplyAnswer answer{reply};

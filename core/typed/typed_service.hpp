@@ -16,6 +16,7 @@
 #include <string>
 
 #include "core/kv/service.hpp"
+#include "core/typed/bounded.hpp"
 #include "snowflk/any_machine.hpp"
 
 namespace snowflk::typed {
@@ -38,7 +39,7 @@ const Call* current_call();
 u64 calls_begun();
 
 /// Runs a command on `machine` and appends the reply. False if `call` has not the right fields.
-bool apply(AnyMachine& machine, const Call& call, const Context& context,
+bool apply(Bounded& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply);
 bool read(const AnyMachine& machine, const Call& call, std::vector<std::byte>& reply);
 

@@ -199,6 +199,23 @@ struct InstallSnapshot {
            last_included_term <= term;
   }
 };
+/// A part of a snapshot whose data are a piece of a state that is too large for one part. It is
+/// answered like any part.
+struct InstallState {
+  static constexpr std::string_view kName = "install_state";
+  static constexpr u8 kFrameKind = 29;
+  static constexpr u16 kSince = 5;
+  InstallSnapshot part;
+  u64 offset = 0;  // of the piece in the state
+  u64 hash = 0;    // of the whole state
+  static constexpr auto fields() {
+    return std::tuple{Field{"part", &InstallState::part}, Field{"offset", &InstallState::offset},
+                      Field{"hash", &InstallState::hash}};
+  }
+  [[nodiscard]] constexpr bool is_possible() const {
+    return part.is_possible() && offset < UINT32_MAX / 2;
+  }
+};
 struct InstallSnapshotReply {
   static constexpr std::string_view kName = "install_snapshot_reply";
   static constexpr u8 kFrameKind = 14;
@@ -219,9 +236,10 @@ struct InstallSnapshotReply {
 };
 
 /// The messages between nodes that are not Raft's.
-using Message = std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates,
-                             InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild,
-                             RebuildReply, Room, Compare, CompareReply, Compared, Acknowledged, Behind, NoRoom>;
+using Message =
+    std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates, InstallSnapshot,
+                 InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply, Room, Compare,
+                 CompareReply, Compared, Acknowledged, InstallState, Behind, NoRoom>;
 
 /// An entry on the wire: Raft's row, the time at which its leader made it, and its payload.
 struct Entry {

@@ -11,7 +11,10 @@ void CommittedLog::first_applied(const StepView& view, const node::Applied& appl
   entry.payload_hash = applied.payload_hash;
   entry.client_events = view.client_events;
   entry.applied_by = view.node;
-  if (view.state != nullptr) entry.time = view.state->store().time_at(applied.index);
+  if (view.state == nullptr) return;
+  entry.time = view.state->store().time_at(applied.index);
+  entry.version = view.state->versions().in_use(applied.index);
+  state_bytes_max_ = view.state->options().state_bytes_max;
 }
 
 }  // namespace snowflk::sim

@@ -15,6 +15,7 @@ struct CommittedEntry {
   u64 client_events = 0;  // length of the history when a node first applied it
   NodeId applied_by;      // the first node that applied it
   WallTime time;          // when its leader stamped it
+  u16 version = 0;        // that the cluster uses from this entry on
 };
 
 class CommittedLog {
@@ -27,10 +28,13 @@ class CommittedLog {
   }
   /// Entry i has index i + 1.
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }
+  /// The bound of a type's state at the nodes that have applied them.
+  [[nodiscard]] u64 state_bytes_max() const { return state_bytes_max_; }
 
  private:
   void first_applied(const StepView& view, const node::Applied& applied);
   std::vector<CommittedEntry> entries_;
+  u64 state_bytes_max_ = UINT64_MAX;
 };
 
 }  // namespace snowflk::sim

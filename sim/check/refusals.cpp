@@ -58,7 +58,8 @@ bool stops_for_a_value(const node::Node& node) {
 }
 
 std::string phrase(const Harm& harm) {
-  const bool of_all = harm.kind == HarmKind::wiped || harm.kind == HarmKind::rolled_back || harm.kind == HarmKind::dropped;
+  const bool of_all = harm.kind == HarmKind::wiped || harm.kind == HarmKind::rolled_back ||
+                      harm.kind == HarmKind::dropped;
   if (of_all) return std::string{phrase_of(harm.kind)};
   const std::string file = bitcask::file_name(harm.file);
   if (harm.kind == HarmKind::lost_file) return fmt::format("{}: {}", file, phrase_of(harm.kind));

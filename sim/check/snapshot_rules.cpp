@@ -109,7 +109,8 @@ Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart&
   const node::Node& node = *view.state;
   const std::size_t sealed = node.store().sealed_segments();
   const bool sends_part = std::ranges::any_of(view.sends, [](const node::Send& send) {
-    return message_if<wire::InstallSnapshot>(send.frame).has_value();
+    return message_if<wire::InstallSnapshot>(send.frame).has_value() ||
+           message_if<wire::InstallState>(send.frame).has_value();
   });
   if (sends_part || sealed < since.sealed_for_install) since.sealed_for_install = sealed;
   if (node.snapshot_sender().active()) {

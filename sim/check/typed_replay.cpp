@@ -3,7 +3,6 @@
 #include "core/base/hash.hpp"
 #include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
-#include "core/typed/bounded.hpp"
 #include "core/typed/typed_service.hpp"
 
 namespace snowflk::sim {
@@ -35,7 +34,9 @@ std::string as_resp(Bytes reply) {
 }  // namespace
 
 TypedReplay::TypedReplay(const History& history, States states)
-    : type_(*kv::served().type()), states_(states), newest_{.machine = typed::make_state(type_)} {
+    : type_(*kv::served().type()),
+      states_(states),
+      newest_{.machine = std::make_unique<typed::Bounded>(type_)} {
   std::vector<std::string_view> words;
   for (u32 at = 0; at < history.operations().size(); ++at) {
     history.words(history.operation(OperationId{at}), words);
@@ -51,29 +52,28 @@ TypedReplay::TypedReplay(const History& history, States states)
     }
     classes_[found].operations.push_back(OperationId{at});
   }
-  kept_.push_back({.machine = newest_.machine->clone(), .entries = 0});
+  kept_.push_back(newest_.copy());
 }
 
 bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
   SNOWFLK_ASSERT(size <= log.entries().size());
   static const u64 kNoOp = hash64(Bytes{}, 0);
+  bound_ = log.state_bytes_max();
   while (replies_.size() < size) {
     const CommittedEntry& entry = log.entries()[replies_.size()];
     const u32 found = class_by_hash_.find(entry.payload_hash);
     const bool changes = found != HashIndex::kNone;
     if (!changes && entry.payload_hash != kNoOp) return false;
     classes_of_.push_back(changes ? found : kNoClass);
-    times_.push_back(entry.time);
+    entries_.push_back(entry);
     replies_.push_back(carry_out(newest_));
     if (states_ == States::rebuilt && newest_.entries % kRebuiltEvery == 0) {
       std::string saved;
       newest_.machine->save(saved);
-      const bool loaded = newest_.machine->load(saved);
+      const bool loaded = newest_.machine->load(saved).has_value();
       SNOWFLK_ASSERT(loaded);  // A type's state can be read from what it was written to.
     }
-    if (newest_.entries % kKeptEvery == 0) {
-      kept_.push_back({.machine = newest_.machine->clone(), .entries = newest_.entries});
-    }
+    if (newest_.entries % kKeptEvery == 0) kept_.push_back(newest_.copy());
   }
   return true;
 }
@@ -82,10 +82,12 @@ bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
 std::string TypedReplay::carry_out(State& state) const {
   const u64 entry = state.entries;
   state.entries += 1;
+  state.machine->set_bound(bound_);
+  state.machine->begin_version(entries_[entry].version);
   if (classes_of_[entry] == kNoClass) return {};
   const auto call = typed::read_call(type_, classes_[classes_of_[entry]].payload);
   if (!call) return as_resp(std::vector{std::byte{1}});  // an order to the nodes: OK
-  const Context context = Context::at(entry + 1, times_[entry].value);
+  const Context context = Context::at(entry + 1, entries_[entry].time.value);
   std::vector<std::byte> reply;
   const bool done = typed::apply(*state.machine, *call, context, reply);
   SNOWFLK_ASSERT(done);  // Its words were encoded by the type.
@@ -112,10 +114,10 @@ const AnyMachine& TypedReplay::state_after(u64 entries) {
   SNOWFLK_ASSERT(entries <= size());
   const State& kept = kept_[entries / kKeptEvery];
   if (seen_.machine == nullptr || seen_.entries > entries || seen_.entries < kept.entries) {
-    seen_ = {.machine = kept.machine->clone(), .entries = kept.entries};
+    seen_ = kept.copy();
   }
   while (seen_.entries < entries) carry_out(seen_);
-  return *seen_.machine;
+  return seen_.machine->state();
 }
 
 }  // namespace snowflk::sim

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "core/typed/bounded.hpp"
 #include "sim/check/committed_log.hpp"
 #include "sim/check/hash_index.hpp"
 #include "sim/history.hpp"
@@ -57,8 +58,11 @@ class TypedReplay {
 
  private:
   struct State {
-    std::unique_ptr<AnyMachine> machine;
+    std::unique_ptr<typed::Bounded> machine;
     u64 entries = 0;
+    [[nodiscard]] State copy() const {
+      return {.machine = std::make_unique<typed::Bounded>(*machine), .entries = entries};
+    }
   };
   std::string carry_out(State& state) const;
 
@@ -67,7 +71,8 @@ class TypedReplay {
   std::vector<Class> classes_;
   HashIndex class_by_hash_;
   std::vector<u32> classes_of_;
-  std::vector<WallTime> times_;
+  std::vector<CommittedEntry> entries_;
+  u64 bound_ = 0;
   std::vector<std::string> replies_;
   State newest_;
   std::vector<State> kept_;  // every so many entries

@@ -171,10 +171,7 @@ template <class Archive>
 void carry_machine(Archive& archive, machine::Held& held) {
   if constexpr (Archive::kLoads) {
     const Bytes saved = archive.borrow(archive.size());
-    if (saved.empty()) return;
-    // The state belongs to this machine, which is not const.
-    auto* typed = const_cast<AnyMachine*>(held->typed());
-    if (typed == nullptr || !typed->load(as_text(saved))) archive.fail();
+    if (!held->load(saved)) archive.fail();
   } else {
     std::vector<std::byte> saved;
     held->save(saved);

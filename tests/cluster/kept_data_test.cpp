@@ -1,9 +1,13 @@
-// Data directories of disk format 0, which version 0.1.0 wrote, are still served. tests/kept/make
-// shows what is in them: several segments, restarts, and a log from which a leader's entries were
-// removed.
+// Data directories that earlier versions wrote are still served.
+//
+// tests/kept/make shows what is in those of disk format 0: several segments, restarts, and a log
+// from which a leader's entries were removed. tests/kept/make_format1 shows the others: snapshots,
+// merged files, and entries after them.
 #include <cstdlib>
 #include <fstream>
+#include <map>
 
+#include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/support.hpp"
 
@@ -20,12 +24,16 @@ std::string value_of(int key) {
   return "first:" + std::to_string(key) + std::string(300, '-');
 }
 
-/// The three nodes of tests/kept/data.tar.gz, on free ports of the loopback.
+void unpack(const std::string& name, const TemporaryDirectory& into) {
+  const std::string archive = SNOWFLK_SOURCE_DIR "/tests/kept/" + name + ".tar.gz";
+  REQUIRE(std::system(("tar -C " + into.path() + " -xzf " + archive).c_str()) == 0);
+}
+
+/// The three nodes of an archive in tests/kept, on free ports of the loopback.
 class KeptCluster {
  public:
-  KeptCluster() {
-    const std::string archive = SNOWFLK_SOURCE_DIR "/tests/kept/data.tar.gz";
-    REQUIRE(std::system(("tar -C " + directory_.path() + " -xzf " + archive).c_str()) == 0);
+  explicit KeptCluster(const std::string& archive, const std::string& program_name = "snowflk") {
+    unpack(archive, directory_);
     const auto first = static_cast<u16>(20'000 + ::getpid() % 500 * 20);
     const auto ports = free_ports(first, 6);
     REQUIRE(ports);
@@ -41,7 +49,8 @@ class KeptCluster {
       std::ofstream{config} << "cluster_id: 7\nnode_id: " << id << "\npeers:\n"
                             << peers << "data_dir: " << data(id) << "\nsegment_size: 64KiB\n"
                             << "batch_size: 16KiB\n";
-      auto node = Process::start({program(), "serve", "--config", config}, config + ".log");
+      auto node =
+          Process::start({program(program_name), "serve", "--config", config}, config + ".log");
       REQUIRE(node);
       nodes_.push_back(std::move(*node));
     }
@@ -73,7 +82,7 @@ class KeptCluster {
 };
 
 TEST_CASE("disk format 0: three nodes start on kept directories, and each has every key") {
-  KeptCluster cluster;
+  KeptCluster cluster{"data"};
   for (int id = 1; id <= 3; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
@@ -90,6 +99,49 @@ TEST_CASE("disk format 0: three nodes start on kept directories, and each has ev
   // New writes continue the old log.
   CHECK(cluster.ask(1, {"INCR", "counter"}).integer == 21);
   CHECK(cluster.ask(2, {"GET", "counter"}).text == "21");
+}
+
+TEST_CASE("disk format 1: a store with snapshots and merged files has every key") {
+  KeptCluster cluster{"format1_store"};
+  for (int id = 1; id <= 3; ++id) {
+    CAPTURE(id);
+    for (int key = 1; key <= kKeys; ++key) {
+      CAPTURE(key);
+      CHECK(cluster.ask(id, {"GET", "key:" + std::to_string(key)}).text == value_of(key));
+    }
+    CHECK(cluster.ask(id, {"GET", "counter"}).text == "40");
+    CHECK(cluster.ask(id, {"DBSIZE"}).integer == kKeys - kKeys / 10 + 1);
+  }
+  CHECK(cluster.ask(1, {"INCR", "counter"}).integer == 41);
+  CHECK(cluster.ask(2, {"GET", "counter"}).text == "41");
+}
+
+TEST_CASE("disk format 1: a type continues from its snapshot") {
+  KeptCluster cluster{"format1_type", "locks"};
+  // A lock that is held answers with its owner.
+  for (int lock = 1; lock <= 30; ++lock) {
+    CAPTURE(lock);
+    const std::string number = std::to_string(lock);
+    CHECK(cluster.ask(lock % 3 + 1, {"lock", "door:" + number, "late", "1"}).text ==
+          (lock % 10 == 1 ? "late" : "owner:" + number));
+  }
+}
+
+TEST_CASE("disk format 1: an embedded store has every key") {
+  const TemporaryDirectory directory;
+  unpack("format1_embedded", directory);
+  std::map<std::string, std::string> expected;
+  for (int key = 1; key <= kKeys; ++key) {
+    if (!value_of(key).empty()) expected["key:" + std::to_string(key)] = value_of(key);
+  }
+  for (const char* start : {"first", "second"}) {
+    Bitcask store{directory.path() + "/data"};
+    std::map<std::string, std::string> found;
+    store.fold([&](std::string_view key, std::string_view value) { found.emplace(key, value); });
+    CHECK(found == expected);
+    store.put(start, "start");
+    expected[start] = "start";
+  }
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <iterator>
 
+#include "real/type_file.hpp"
 #include "snowflk/client.hpp"
 #include "snowflk/map.hpp"
 #include "tests/catch.hpp"
@@ -96,6 +97,28 @@ TEST_CASE("a program of another type is refused by clients, peers and directorie
   INFO(said);
   CHECK(said.find("it replicates") != std::string::npos);
   CHECK(Client<Counter>{addresses_of(cluster.nodes())}(Add{1}) == 1);
+}
+
+TEST_CASE("a program with another command changes TYPE only when its peers take it") {
+  TestCluster cluster{{}, "counter"};
+  cluster.stop_all();
+  LocalNode& node = cluster.nodes()[0];
+  const std::string present = read_type(node.data);
+  const std::string older = present.substr(0, present.rfind("get\n"));
+  REQUIRE(older != present);
+  std::ofstream{node.data + "/" + kTypeFile} << older;
+
+  cluster.start(node);
+  const auto runs = [&] {
+    auto client = RespClient::connect({"127.0.0.1", node.port}, seconds(5));
+    if (!client) return false;
+    const auto info = client->call({"INFO"}, seconds(5));
+    return info && info->text.contains(":running");
+  };
+  REQUIRE(wait_until(seconds(20), runs));
+  CHECK(read_type(node.data) == older);
+  cluster.start(cluster.nodes()[1]);
+  CHECK(wait_until(seconds(20), [&] { return read_type(node.data) == present; }));
 }
 
 }  // namespace snowflk::real::test

@@ -12,15 +12,22 @@
 namespace snowflk::sim {
 namespace {
 
-/// The first violation in random worlds of a program that replicates `State`; empty: none of
-/// `seeds` worlds has one.
+/// Makes this a program that replicates `State`. Returns a scenario of random worlds.
 template <class State>
-std::string violation_of(u64 seeds) {
+scenario::Scenario worlds_of() {
   static const std::unique_ptr<kv::Service> kService = typed::make_service(type_of<State>());
   kv::serve(*kService);
   scenario::Scenario random;
   random.swarm = true;
   random.generator = kGeneratorVersion;
+  return random;
+}
+
+/// The first violation in random worlds of a program that replicates `State`; empty: none of
+/// `seeds` worlds has one.
+template <class State>
+std::string violation_of(u64 seeds) {
+  const scenario::Scenario random = worlds_of<State>();
   for (u64 seed = 1; seed <= seeds; ++seed) {
     const scenario::RunResult result = scenario::run(random, seed, nullptr, {});
     if (result.violation) return result.violation->property + ": " + result.violation->sentence;
@@ -43,6 +50,58 @@ struct Sound {
 TEST_CASE("a sound type passes in random worlds, and so does a map") {
   CHECK(violation_of<Sound>(40).empty());
   CHECK(violation_of<Map<std::string, std::vector<int>>>(40).empty());
+}
+
+struct Push {
+  std::string text;
+};
+struct Pop {};
+struct Queue {
+  using commands = Commands<Push, Add, Pop, Get>;
+  std::vector<std::string> texts;
+  void apply(const Push& push) { texts.push_back(push.text); }
+  void apply(const Add& add) { texts.push_back(std::to_string(add.by)); }
+  void apply(const Pop&) {
+    if (!texts.empty()) texts.pop_back();
+  }
+  std::int64_t read(const Get&) const { return std::ssize(texts); }
+};
+
+/// Runs the first worlds in which Queue has a small bound, and counts the pieces of states.
+class SmallBounds final : public scenario::Watcher {
+ public:
+  /// The property that is violated first if the nodes run `minor`; empty: none is.
+  std::string violation_in(u32 minor) {
+    const scenario::Scenario random = worlds_of<Queue>();
+    for (u64 seed = 1, worlds = 0; worlds < 6; ++seed) {
+      WorldOptions options = scenario::run_options(random, seed);
+      if (options.node.state_bytes_max == machine::kStateBytesMax) continue;
+      worlds += 1;
+      options.node.minor = minor;
+      const scenario::RunResult result = scenario::run_in(random, options, this);
+      if (result.violation) return result.violation->property + ": " + result.violation->sentence;
+    }
+    return {};
+  }
+  void event(const World&, const StepRecord& record) override {
+    if (!std::holds_alternative<FrameDelivered>(record.what)) return;
+    pieces += wire::frame_kind(record.bytes) == wire::kKindOf<wire::InstallState> ? 1 : 0;
+  }
+  void say(const World&, std::string_view) override {}
+
+  int pieces = 0;
+};
+
+TEST_CASE("replicas agree at a small bound, and their states travel in pieces") {
+  SmallBounds worlds;
+  CHECK(worlds.violation_in(5).empty());
+  CHECK(worlds.pieces > 0);
+}
+
+TEST_CASE("the simulator finds that replicas of minor 4 differ at the bound") {
+  const std::string said = SmallBounds{}.violation_in(4);
+  INFO(said);
+  CHECK((said.starts_with("equal_states: ") || said.starts_with("state_digest: ")));
 }
 
 struct Shared {

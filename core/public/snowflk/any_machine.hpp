@@ -57,6 +57,16 @@ class AnyMachine {
   /// Appends the state as bytes. Equal states have equal bytes.
   virtual void save(std::string& out) const = 0;
   [[nodiscard]] virtual bool load(std::string_view saved) = 0;
+  /// The same for snapshots, in bytes that stay the same when fields change places. Only a type of
+  /// the same shape() can read them.
+  virtual void save_by_name(std::string& out) const { save(out); }
+  [[nodiscard]] virtual bool load_by_name(std::string_view saved) { return load(saved); }
+  /// How many bytes save() appends.
+  [[nodiscard]] virtual std::size_t saved_size() const {
+    std::string saved;
+    save(saved);
+    return saved.size();
+  }
   /// Appends the fields of the state: names and values, in turn.
   virtual void show(std::vector<std::string>& out) const = 0;
   /// The records of a type that keeps them in the log (StoredAs); null: it keeps none.
@@ -105,6 +115,8 @@ class AnyType {
   [[nodiscard]] virtual const std::vector<CommandShape>& commands() const = 0;
   /// The fields of the state.
   [[nodiscard]] virtual const std::vector<FieldShape>& fields() const = 0;
+  /// The same in all detail, whatever their places are (shape.hpp).
+  [[nodiscard]] virtual std::string_view shape() const { return {}; }
   [[nodiscard]] virtual std::unique_ptr<AnyMachine> make() const = 0;
 
   /// Appends the fields that `words` name, one word each. Returns the number of words that fit: if

@@ -8,11 +8,15 @@
 //
 // A struct may lack fields at its end: they keep the values that they have. So a type can get
 // another field, and reads what was written before.
+//
+// Snapshots hold the fields of each struct in the order of their names (FieldOrder::by_name). These
+// bytes stay the same when fields change places.
 #pragma once
 
 #include <algorithm>
 #include <bit>
 #include <cstring>
+#include <limits>
 #include <string>
 #include <string_view>
 
@@ -20,10 +24,28 @@
 
 namespace snowflk {
 
+enum class FieldOrder : std::uint8_t { by_place, by_name };
+
+namespace detail {
+
+/// The order of its keys may follow from the places of fields.
+template <class T>
+concept OrderedByParts =
+    Unique<T> && !std::is_scalar_v<typename T::key_type> && !Text<typename T::key_type>;
+
+template <class T, class Visit>
+void visit_fields_in(FieldOrder order, T& value, const Visit& visit) {
+  if (order == FieldOrder::by_name) return visit_fields_by_name(value, visit);
+  visit_fields(value, [&](std::string_view, auto& field) { visit(field); });
+}
+
+}  // namespace detail
+
 /// Appends values to a string.
 class Encoder {
  public:
-  explicit Encoder(std::string& out) : out_(out) {}
+  explicit Encoder(std::string& out, FieldOrder order = FieldOrder::by_place)
+      : out_(out), order_(order) {}
 
   template <class T>
   void add(const T& value) {
@@ -45,12 +67,7 @@ class Encoder {
       number(static_cast<std::uint8_t>(value.index()));
       std::visit([&](const auto& held) { add(held); }, value);
     } else if constexpr (Row<T>) {
-      if constexpr (Growing<T>) size(value.size());
-      if constexpr (Hashed<T>) {
-        add_sorted(value);
-      } else {
-        for (auto&& element : value) add<typename T::value_type>(element);
-      }
+      add_row(value);
     } else if constexpr (Several<T>) {
       std::apply([&](const auto&... parts) { (add(parts), ...); }, value);
     } else {
@@ -64,7 +81,7 @@ class Encoder {
   template <class T>
   void add_fields(const T& value) {
     static_assert(detail::check_fields<T>());
-    visit_fields(value, [&](std::string_view, const auto& field) { add(field); });
+    detail::visit_fields_in(order_, value, [&](const auto& field) { add(field); });
   }
 
  private:
@@ -75,28 +92,91 @@ class Encoder {
   }
   template <class Number>
   void number(Number number) {
-    // 0.0 == -0.0, and equal values have equal bytes.
-    if constexpr (std::is_floating_point_v<Number>) number = number == 0 ? 0 : number;
+    // 0.0 == -0.0, and equal values have equal bytes. But apply() can tell the two apart, so a
+    // snapshot keeps the sign.
+    if constexpr (std::is_floating_point_v<Number>) {
+      if (number == 0 && order_ == FieldOrder::by_place) number = 0;
+    }
     char bytes[sizeof number];
     store(bytes, number);
+    // A long double of x86 has 10 bytes. The rest holds whatever was in memory.
+    if constexpr (std::is_floating_point_v<Number> && std::numeric_limits<Number>::digits == 64) {
+      std::fill(bytes + 10, bytes + sizeof number, '\0');
+    }
     out_.append(bytes, sizeof number);
   }
   void size(std::size_t count) { number(static_cast<std::uint32_t>(count)); }
   template <class T>
+  void add_row(const T& value) {
+    if constexpr (Growing<T>) size(value.size());
+    if constexpr (Hashed<T> || detail::OrderedByParts<T>) {
+      if (Hashed<T> || order_ == FieldOrder::by_name) return add_sorted(value);
+    }
+    for (auto&& element : value) add<typename T::value_type>(element);
+  }
+  template <class T>
   void add_sorted(const T& value) {
     std::vector<std::string> elements;
-    for (const auto& element : value) Encoder{elements.emplace_back()}.add(element);
+    for (const auto& element : value) Encoder{elements.emplace_back(), order_}.add(element);
     std::sort(elements.begin(), elements.end());
     for (const std::string& element : elements) out_ += element;
   }
 
   std::string& out_;
+  FieldOrder order_;
 };
+
+template <HasFields T>
+std::size_t size_of_fields(const T& value);
+
+namespace detail {
+
+/// How many bytes Encoder::add() appends.
+template <class T>
+std::size_t added_size(const T& value) {
+  constexpr std::size_t kCount = sizeof(std::uint32_t);
+  if constexpr (std::is_enum_v<T> || std::is_arithmetic_v<T>) {
+    return sizeof value;
+  } else if constexpr (Text<T>) {
+    return kCount + value.size();
+  } else if constexpr (Span<T> || Moment<T>) {
+    return sizeof(typename T::rep);
+  } else if constexpr (Maybe<T>) {
+    return 1 + (value ? added_size(*value) : 0);
+  } else if constexpr (OneOf<T>) {
+    return 1 + std::visit([](const auto& held) { return added_size(held); }, value);
+  } else if constexpr (Row<T>) {
+    using Value = typename T::value_type;
+    std::size_t size = Growing<T> ? kCount : 0;
+    if constexpr (std::is_scalar_v<Value>) {
+      size += value.size() * sizeof(Value);
+    } else {
+      for (const Value& element : value) size += added_size(element);
+    }
+    return size;
+  } else if constexpr (Several<T>) {
+    return std::apply(
+        [](const auto&... parts) { return (added_size(parts) + ... + std::size_t{0}); }, value);
+  } else {
+    return kCount + snowflk::size_of_fields(value);
+  }
+}
+
+}  // namespace detail
+
+/// The size of encode(value). It copies nothing.
+template <HasFields T>
+std::size_t size_of_fields(const T& value) {
+  std::size_t size = 0;
+  visit_fields(value, [&](std::string_view, const auto& f) { size += detail::added_size(f); });
+  return size;
+}
 
 /// Takes values off the front of any bytes. Once something does not fit, it takes nothing more.
 class Decoder {
  public:
-  explicit Decoder(std::string_view rest) : rest_(rest) {}
+  explicit Decoder(std::string_view rest, FieldOrder order = FieldOrder::by_place)
+      : rest_(rest), order_(order) {}
 
   template <class T>
   void take(T& value) {
@@ -126,7 +206,7 @@ class Decoder {
     } else if constexpr (Several<T>) {
       std::apply([&](auto&... parts) { (take(parts), ...); }, value);
     } else {
-      Decoder inner{bytes(number<std::uint32_t>())};
+      Decoder inner{bytes(number<std::uint32_t>()), order_};
       inner.depth_ = depth_ + 1;
       ok_ = ok_ && depth_ < kDepthMax && inner.take_fields(value);
     }
@@ -135,7 +215,7 @@ class Decoder {
   template <class T>
   bool take_fields(T& value) {
     static_assert(detail::check_fields<T>());
-    visit_fields(value, [&](std::string_view, auto& field) {
+    detail::visit_fields_in(order_, value, [&](auto& field) {
       if (ok_ && !rest_.empty()) take(field);
     });
     return ok_ && rest_.empty();
@@ -193,6 +273,7 @@ class Decoder {
   }
 
   std::string_view rest_;
+  FieldOrder order_;
   int depth_ = 0;
   bool ok_ = true;
 };

@@ -12,6 +12,8 @@
 //     &Account::cents_}}; }
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <concepts>
 #include <cstddef>
 #include <string_view>
@@ -329,6 +331,40 @@ constexpr void visit_fields(T& value, Visit&& visit) {
         (visit(field_name<Owner, at>(), fields), ...);
       }(std::index_sequence_for<decltype(fields)...>{});
     });
+  }
+}
+
+namespace detail {
+template <class T, std::size_t... at>
+consteval auto places_by_name(std::index_sequence<at...>) {
+  const std::array<std::string_view, sizeof...(at)> names{field_name<T, at>()...};
+  std::array<std::size_t, sizeof...(at)> places{at...};
+  std::sort(places.begin(), places.end(), [&](std::size_t a, std::size_t b) {
+    return std::tie(names[a], a) < std::tie(names[b], b);
+  });
+  return places;
+}
+/// The places of the fields, in the order of their names.
+template <class T>
+inline constexpr auto kPlacesByName =
+    places_by_name<T>(std::make_index_sequence<field_count<T>()>{});
+}  // namespace detail
+
+/// Calls visit(field) for each field, in the order of their names.
+template <class T, class Visit>
+  requires HasFields<std::remove_const_t<T>>
+constexpr void visit_fields_by_name(T& value, Visit&& visit) {
+  using Owner = std::remove_const_t<T>;
+  const auto in_order = [&](auto&... fields) {
+    [[maybe_unused]] const auto all = std::tie(fields...);
+    [&]<std::size_t... rank>(std::index_sequence<rank...>) {
+      (visit(std::get<detail::kPlacesByName<Owner>[rank]>(all)), ...);
+    }(std::index_sequence_for<decltype(fields)...>{});
+  };
+  if constexpr (ListsFields<Owner>) {
+    std::apply([&](const auto&... member) { in_order(value.*member.pointer...); }, Owner::fields());
+  } else {
+    detail::take_apart(value, in_order);
   }
 }
 

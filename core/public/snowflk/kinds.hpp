@@ -63,6 +63,9 @@ concept KeyedByText = Keyed<T> && requires { requires Text<typename T::key_type>
 /// Equal contents may come in another order.
 template <class T>
 concept Hashed = Growing<T> && requires { typename T::hasher; };
+/// A set or a table in which no key comes twice.
+template <class T>
+concept Unique = Growing<T> && requires { typename T::insert_return_type; };
 template <class T>
 concept Several = !Row<T> && requires { std::tuple_size<T>::value; };
 

@@ -235,7 +235,7 @@ class MapType final : public AnyType {
 
  private:
   template <class Command>
-  static CommandShape shape() {
+  static CommandShape stored_shape() {
     CommandShape shape;
     shape.name = command_name<Command>();
     shape.help = Command::help;
@@ -250,9 +250,10 @@ class MapType final : public AnyType {
 
   using M = Map<Key, Value>;
   std::string name_ = "Map from " + kind_of<Key>() + " to " + kind_of<Value>();
-  std::vector<CommandShape> commands_{shape<typename M::Put>(), shape<typename M::Get>(),
-                                      shape<typename M::Del>(), shape<typename M::Exists>(),
-                                      shape<typename M::Size>()};
+  std::vector<CommandShape> commands_{
+      stored_shape<typename M::Put>(), stored_shape<typename M::Get>(),
+      stored_shape<typename M::Del>(), stored_shape<typename M::Exists>(),
+      stored_shape<typename M::Size>()};
   std::vector<FieldShape> fields_;
 };
 

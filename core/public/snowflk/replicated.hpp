@@ -28,6 +28,7 @@
 #include "snowflk/any_machine.hpp"
 #include "snowflk/codec.hpp"
 #include "snowflk/random.hpp"
+#include "snowflk/shape.hpp"
 #include "snowflk/text.hpp"
 
 namespace snowflk {
@@ -191,12 +192,14 @@ class TypedMachine<State, Commands<Command...>> final : public AnyMachine {
   }
 
   void save(std::string& out) const override { Encoder{out}.add_fields(state_); }
-  [[nodiscard]] bool load(std::string_view saved) override {
-    State state{};
-    if (!decode(saved, state)) return false;
-    state_ = std::move(state);
-    return true;
+  [[nodiscard]] bool load(std::string_view saved) override { return take(Decoder{saved}); }
+  void save_by_name(std::string& out) const override {
+    Encoder{out, FieldOrder::by_name}.add_fields(state_);
   }
+  [[nodiscard]] bool load_by_name(std::string_view saved) override {
+    return take(Decoder{saved, FieldOrder::by_name});
+  }
+  [[nodiscard]] std::size_t saved_size() const override { return size_of_fields(state_); }
   void show(std::vector<std::string>& out) const override {
     visit_fields(state_, [&](std::string_view name, const auto& field) {
       out.emplace_back(name);
@@ -205,6 +208,13 @@ class TypedMachine<State, Commands<Command...>> final : public AnyMachine {
   }
 
  private:
+  bool take(Decoder decoder) {
+    State state{};
+    if (!decoder.take_fields(state)) return false;
+    state_ = std::move(state);
+    return true;
+  }
+
   /// Calls use(command) with the command that `fields` are of. False if they are none.
   template <class Use>
   static bool with(std::size_t number, std::string_view fields, const Use& use) {
@@ -233,6 +243,7 @@ class StructType<State, Commands<Command...>> final : public AnyType {
   [[nodiscard]] std::string_view name() const override { return type_name<State>(); }
   [[nodiscard]] const std::vector<CommandShape>& commands() const override { return commands_; }
   [[nodiscard]] const std::vector<FieldShape>& fields() const override { return fields_; }
+  [[nodiscard]] std::string_view shape() const override { return shape_; }
   [[nodiscard]] std::unique_ptr<AnyMachine> make() const override {
     return std::make_unique<TypedMachine<State, Commands<Command...>>>();
   }
@@ -291,6 +302,7 @@ class StructType<State, Commands<Command...>> final : public AnyType {
 
   std::vector<CommandShape> commands_{shape_of<State, Command>()...};
   std::vector<FieldShape> fields_ = shapes_of_fields<State>();
+  std::string shape_ = shape_of_state<State>();
 };
 
 /// How a type is replicated: as a struct in memory, unless there is another way (map.hpp).

@@ -58,12 +58,12 @@ TEST_CASE_METHOD(LoneNode, "commands that need a damaged value fail, and are not
   damage(damaged);
   const LogIndex last = node().store().last_index();
   for (const Call& words : std::vector<Call>{{"APPEND", "victim", "x"},
-                                               {"INCR", "victim"},
-                                               {"GETDEL", "victim"},
-                                               {"GETSET", "victim", "x"},
-                                               {"SET", "victim", "x", "IFEQ", "41"},
-                                               {"STRLEN", "victim"},
-                                               {"MGET", "other", "victim"}}) {
+                                             {"INCR", "victim"},
+                                             {"GETDEL", "victim"},
+                                             {"GETSET", "victim", "x"},
+                                             {"SET", "victim", "x", "IFEQ", "41"},
+                                             {"STRLEN", "victim"},
+                                             {"MGET", "other", "victim"}}) {
     CAPTURE(words[0]);
     CHECK(is_refused(words));
   }

@@ -14,9 +14,28 @@ struct Keep {
 };
 struct Drop {};
 struct Count {};
+struct Replace {
+  std::string text;
+};
+
+/// Counts how often a state is copied.
+struct Copies {
+  static int& count() {
+    static int copies = 0;
+    return copies;
+  }
+  static constexpr auto fields() { return std::tuple{}; }
+  Copies() = default;
+  Copies(const Copies&) { count() += 1; }
+  Copies& operator=(const Copies&) = default;
+  ~Copies() = default;
+};
+
 struct Pile {
-  using commands = Commands<Keep, Drop, Count>;
+  using commands = Commands<Keep, Drop, Count, Replace>;
   std::vector<std::string> texts;
+  Copies copies;
+  void apply(const Replace& replace) { texts.back() = replace.text; }
   std::int64_t apply(const Keep& keep) {
     texts.push_back(keep.text);
     return static_cast<std::int64_t>(texts.size());
@@ -39,12 +58,23 @@ class Heard final : public Answer {
   std::string said;
 };
 
-std::string keep(AnyMachine& machine, std::size_t bytes) {
+std::string keep(Bounded& machine, std::size_t bytes, i64 time_ms = 0) {
   Heard heard;
-  REQUIRE(machine.apply(0, encode(Keep{std::string(bytes, 'x')}), {}, heard));
+  REQUIRE(machine.apply(0, encode(Keep{std::string(bytes, 'x')}), Context::at(1, time_ms), heard));
   return heard.said;
 }
-void drop(AnyMachine& machine) {
+std::string replace(Bounded& machine, std::size_t bytes, i64 time_ms) {
+  Heard heard;
+  const std::string fields = encode(Replace{std::string(bytes, 'y')});
+  REQUIRE(machine.apply(3, fields, Context::at(1, time_ms), heard));
+  return heard.said;
+}
+std::string saved(const Bounded& machine) {
+  std::string bytes;
+  machine.save(bytes);
+  return bytes;
+}
+void drop(Bounded& machine) {
   Heard heard;
   REQUIRE(machine.apply(1, {}, {}, heard));
   CHECK(heard.said == "done");
@@ -52,39 +82,55 @@ void drop(AnyMachine& machine) {
 
 constexpr std::size_t kMebibyte = 1 << 20;
 
+/// A state with a bound of 4,000 bytes, in a cluster of `version`.
+Bounded small_pile(u16 version) {
+  Bounded machine{type_of<Pile>()};
+  machine.set_bound(4000);
+  machine.begin_version(version);
+  return machine;
+}
+/// The same, filled with texts of 100 bytes until one is refused.
+Bounded full_pile(u16 version) {
+  Bounded machine = small_pile(version);
+  while (!keep(machine, 100).starts_with("OOM ")) {
+  }
+  return machine;
+}
+
 }  // namespace
 
 TEST_CASE("a state that is too large takes only commands that add nothing") {
-  const auto machine = make_state(type_of<Pile>());
+  Bounded machine{type_of<Pile>()};
+  machine.begin_version(GENERATE(u16{4}, u16{5}));
   std::string said;
   int kept = 0;
-  while (!(said = keep(*machine, kMebibyte)).starts_with("OOM ")) {
+  while (!(said = keep(machine, kMebibyte)).starts_with("OOM ")) {
     kept += 1;
     REQUIRE(kept < 30);
   }
   CHECK(kept >= 16);
   CHECK(kept <= 21);  // It is measured after each quarter.
   CHECK(said.find("the state of Pile has ") != std::string::npos);
-  CHECK(keep(*machine, 1).starts_with("OOM "));
+  CHECK(keep(machine, 1).starts_with("OOM "));
   Heard heard;
-  REQUIRE(machine->read(2, {}, heard));
+  REQUIRE(machine.state().read(2, {}, heard));
   CHECK(heard.said == std::to_string(kept));
 
   // A copy goes on like the original, as the state of a simulated node does.
-  const auto copy = machine->clone();
-  CHECK(keep(*copy, 1).starts_with("OOM "));
+  Bounded copy = machine;
+  CHECK(keep(copy, 1).starts_with("OOM "));
   while (kept > 15) {
-    drop(*machine);
+    drop(machine);
     kept -= 1;
   }
-  CHECK(keep(*machine, 1) == "16");
-  CHECK(keep(*copy, 1).starts_with("OOM "));
+  CHECK(keep(machine, 1) == "16");
+  CHECK(keep(copy, 1).starts_with("OOM "));
 }
 
 TEST_CASE("records of the log may take more than a state in memory") {
   using Texts = Map<std::int32_t, std::string>;
   const AnyType& type = type_of<Texts>();
-  const auto machine = make_state(type);
+  Bounded machine{type};
   const auto named = [&](std::string_view name) {
     const auto& commands = type.commands();
     const auto found = std::ranges::find(commands, name, &CommandShape::name);
@@ -98,19 +144,81 @@ TEST_CASE("records of the log may take more than a state in memory") {
     const std::string_view words[] = {word, text};
     REQUIRE(type.encode(named("put"), words, fields) == 2);
     Heard heard;
-    REQUIRE(machine->apply(named("put"), fields, {}, heard));
+    REQUIRE(machine.apply(named("put"), fields, {}, heard));
     CHECK(heard.said == "done");
   }
 }
 
 TEST_CASE("a command with other fields changes nothing, however large the state is") {
-  const auto machine = make_state(type_of<Pile>());
+  Bounded machine{type_of<Pile>()};
   Heard heard;
-  CHECK(!machine->apply(0, "x", {}, heard));
-  while (!keep(*machine, kMebibyte).starts_with("OOM ")) {
+  CHECK(!machine.apply(0, "x", {}, heard));
+  while (!keep(machine, kMebibyte).starts_with("OOM ")) {
   }
-  CHECK(!machine->apply(0, "x", {}, heard));
+  CHECK(!machine.apply(0, "x", {}, heard));
   CHECK(heard.said.empty());
+}
+
+TEST_CASE("a state that was saved and loaded after any command decides like the original") {
+  Bounded original = small_pile(5);
+  std::string bytes = saved(original);
+  int refused = 0;
+  for (i64 step = 0; step < 200; ++step) {
+    Bounded restarted = small_pile(4);
+    REQUIRE(restarted.load(bytes));
+    const auto size = static_cast<std::size_t>(step * 37 % 150);
+    const auto run = [&](Bounded& machine) {
+      if (step % 5 == 4) drop(machine);
+      return step % 2 == 0 ? keep(machine, size + 200, step * 90)
+                           : replace(machine, size, step * 90);
+    };
+    const std::string said = run(original);
+    REQUIRE(run(restarted) == said);
+    refused += said.starts_with("OOM ") ? 1 : 0;
+    bytes = saved(original);
+    REQUIRE(saved(restarted) == bytes);
+  }
+  CHECK(refused > 10);
+}
+
+TEST_CASE("replicas that have lost their count agree from the entry that begins minor 5") {
+  Bounded original = full_pile(4);
+  std::string by_place;
+  original.save_by_place(by_place);
+  Bounded restarted = small_pile(4);
+  REQUIRE(restarted.load_by_place(by_place));
+  // Until then, it does what the members of minor 4 do.
+  Bounded early = restarted;
+  CHECK(!keep(early, 100).starts_with("OOM "));
+
+  original.begin_version(5);
+  restarted.begin_version(5);
+  CHECK(saved(restarted) == saved(original));
+  CHECK(keep(restarted, 100).starts_with("OOM "));
+}
+
+TEST_CASE("past the bound, few commands cost a copy of the state") {
+  Bounded machine = full_pile(5);
+  const int before = Copies::count();
+  for (i64 time_ms = 0; time_ms < 2500; time_ms += 10) {
+    REQUIRE(keep(machine, 100, time_ms).starts_with("OOM "));
+    REQUIRE(replace(machine, 100, time_ms) == "done");
+  }
+  CHECK(Copies::count() - before == 3);
+}
+
+TEST_CASE("a refusal stands for a second, for commands of its kind that are no shorter") {
+  // Three texts of 5,000, 100 and 10 bytes came while the bound was larger.
+  Bounded machine{type_of<Pile>()};
+  for (const std::size_t bytes : {5000U, 100U, 10U}) keep(machine, bytes);
+  machine.set_bound(4000);
+  machine.begin_version(5);
+  REQUIRE(replace(machine, 50, 0).starts_with("OOM "));
+  drop(machine);
+  CHECK(replace(machine, 90, 999).starts_with("OOM "));
+  Bounded later = machine;
+  CHECK(replace(later, 90, 1000) == "done");
+  CHECK(replace(machine, 49, 999) == "done");
 }
 
 }  // namespace snowflk::typed

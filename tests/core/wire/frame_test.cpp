@@ -181,6 +181,10 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
   check(kind_and_body(frame_of(Behind{LogIndex{7}, Term{3}, 9})),
         "31 070000000000000003000000000000000900000000000000");
   check(kind_and_body(frame_of(NoRoom{.for_snapshot = true})), "32 01");
+  const InstallSnapshot piece{Term{3}, LogIndex{7}, Term{2}, 1, false, as_bytes("a")};
+  check(kind_and_body(frame_of(InstallState{.part = piece, .offset = 4, .hash = 9})),
+        "29 03000000000000000700000000000000020000000000000001000000000000000001000000"
+        "6104000000000000000900000000000000");
   CHECK(kinds.size() == kFrameKinds.size());
 }
 

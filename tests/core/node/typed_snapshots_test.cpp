@@ -1,0 +1,245 @@
+// The state of a user's type in snapshots: at its bound, in pieces, and when its fields change.
+#include <map>
+#include <memory>
+#include <string>
+
+#include "core/typed/typed_service.hpp"
+#include "snowflk/replicated.hpp"
+#include "tests/catch.hpp"
+#include "tests/core/node/bench_cluster.hpp"
+
+namespace snowflk::test {
+namespace {
+
+struct Stock {
+  std::string goods;
+};
+struct Tally {};
+
+// Three versions of one type.
+namespace shop_first {
+struct Shop {
+  using commands = Commands<Stock, Tally>;
+  i64 deliveries = 0;
+  i64 bytes = 0;
+  std::vector<std::string> shelves;
+  i64 apply(const Stock& stock) {
+    shelves.push_back(stock.goods);
+    bytes += std::ssize(stock.goods);
+    return ++deliveries;
+  }
+  [[nodiscard]] i64 read(const Tally&) const { return deliveries; }
+};
+}  // namespace shop_first
+namespace shop_swapped {
+struct Shop {
+  using commands = Commands<Stock, Tally>;
+  i64 bytes = 0;
+  i64 deliveries = 0;
+  std::vector<std::string> shelves;
+  i64 apply(const Stock&) { return ++deliveries; }
+  [[nodiscard]] i64 read(const Tally&) const { return deliveries; }
+};
+}  // namespace shop_swapped
+namespace shop_narrowed {
+struct Shop {
+  using commands = Commands<Stock, Tally>;
+  i32 deliveries = 0;
+  i64 bytes = 0;
+  std::vector<std::string> shelves;
+  i64 apply(const Stock&) { return ++deliveries; }
+  [[nodiscard]] i64 read(const Tally&) const { return deliveries; }
+};
+}  // namespace shop_narrowed
+
+template <class State>
+const kv::Service* service_of() {
+  static const std::unique_ptr<kv::Service> kService = typed::make_service(type_of<State>());
+  return kService.get();
+}
+
+/// A cluster that begins with the first version of Shop.
+class Shops {
+ public:
+  Shops(u32 nodes, u16 version, u64 bound = machine::kStateBytesMax)
+      : cluster(nodes, 256U << 10,
+                [&](Seat& seat) {
+                  seat.options.type = service_of<shop_first::Shop>();
+                  seat.options.version = version;
+                  seat.options.state_bytes_max = bound;
+                }),
+        leader(cluster.elect()),
+        other(leader % nodes + 1) {
+    cluster.run(milliseconds(200));
+  }
+
+  std::string ask(u32 node, std::string_view name, const std::string& word = {}) {
+    std::vector<Bytes> args{as_bytes(name)};
+    if (!word.empty()) args.push_back(as_bytes(word));
+    std::vector<std::byte> command;
+    REQUIRE(service_of<shop_first::Shop>()->encode(args, command));
+    const node::RequestId id{++requests_};
+    cluster.step(node, node::ClientRequest{node::ClientId{1}, id, command});
+    for (int ms = 0; cluster.reply(id).empty() && ms < 3000; ++ms) cluster.run(milliseconds(1));
+    return cluster.reply(id);
+  }
+  /// Returns how many were taken.
+  int stock(int count, std::size_t bytes) {
+    int taken = 0;
+    for (int i = 0; i < count; ++i) {
+      taken += ask(leader, "stock", std::string(bytes, 'g')).starts_with(":") ? 1 : 0;
+    }
+    return taken;
+  }
+  void take_snapshot(u32 node) {
+    cluster.step(node, node::Compact{});
+    cluster.run(milliseconds(300));
+    REQUIRE(cluster.node(node).store().snapshot() == cluster.node(node).applied_index());
+  }
+  /// Cuts `other` off, and writes until it needs a snapshot.
+  void leave_behind(int count, std::size_t bytes) {
+    cluster.seat(other).cut_off = true;
+    cluster.run(seconds(2));
+    REQUIRE(stock(count, bytes) == count);
+    take_snapshot(leader);
+    REQUIRE(cluster.node(leader).store().floor() > cluster.node(other).applied_index());
+  }
+  void let_back() {
+    cluster.seat(other).cut_off = false;
+    cluster.run(seconds(2));
+  }
+  template <class State>
+  void restart_as(u32 node, u16 version = wire::kFrameMinor) {
+    cluster.seat(node).options.type = service_of<State>();
+    cluster.seat(node).options.version = version;
+    cluster.restart(node);
+    cluster.run(seconds(1));
+  }
+  std::string halt_of(u32 node) {
+    const auto& halts = cluster.seat(node).halts;
+    REQUIRE(halts.size() == 1);
+    CHECK(halts[0].kind == node::HaltKind::refused);
+    CHECK(events_of<node::Refusing>(cluster.seat(node)) == 0);
+    return halts[0].reason;
+  }
+
+  BenchCluster cluster;
+  u32 leader;
+  u32 other;
+
+ private:
+  u64 requests_ = 0;
+};
+
+TEST_CASE("a replica that has started from a snapshot meets the bound where the others do") {
+  Shops shops{3, 5, 40'000};
+  int taken = shops.stock(13, 1000);
+  shops.take_snapshot(shops.other);
+  shops.restart_as<shop_first::Shop>(shops.other);
+  taken += shops.stock(50, 1000);
+  CHECK(taken < 55);
+  for (u32 node = 1; node <= 3; ++node)
+    CHECK(shops.ask(node, "tally") == ":" + std::to_string(taken));
+}
+
+TEST_CASE("a state above 8 MiB is refused before minor 5, and sent in parts from then on") {
+  Shops shops{3, 4};
+  shops.leave_behind(9, 1'000'000);
+  shops.let_back();
+  const std::string member = "member " + std::to_string(shops.other);
+  CHECK(shops.cluster.node(shops.leader).refused_install().starts_with(member + " needs a snap"));
+  CHECK(!shops.cluster.node(shops.leader).is_installing());
+  CHECK(shops.ask(shops.leader, "stock", "more") == ":10");
+
+  for (u32 node = 1; node <= 3; ++node) shops.restart_as<shop_first::Shop>(node);
+  shops.cluster.run(seconds(3));
+  for (u32 node = 1; node <= 3; ++node) {
+    CHECK(shops.ask(node, "tally") == ":10");
+    CHECK(shops.cluster.node(node).refused_install().empty());
+  }
+}
+
+TEST_CASE("a large state is in one hint, however many snapshots were taken") {
+  Shops shops{1, 5};
+  for (int round = 0; round < 4; ++round) {
+    shops.stock(1, 100'000);
+    shops.take_snapshot(1);
+  }
+  u64 bytes = 0;
+  for (const auto& hint : shops.cluster.node(1).store().manifest().hints) bytes += hint.bytes;
+  CHECK(bytes < 450'000);
+}
+
+TEST_CASE("pieces of two states never make one") {
+  Shops shops{3, 5};
+  shops.cluster.seat(shops.other).cut_off = true;
+  const auto send = [&](u64 number, u64 hash) {
+    const Term term = shops.cluster.node(shops.leader).raft()->hard_state().current_term;
+    const wire::InstallSnapshot part{.term = term,
+                                     .last_included_index = LogIndex{100 + hash},
+                                     .last_included_term = term,
+                                     .part = (1ULL << 32) + number,
+                                     .done = number == 1,
+                                     .data = as_bytes("abc")};
+    std::vector<std::byte> frame;
+    wire::encode({.cluster = ClusterId{7}, .self = NodeId{shops.leader}},
+                 wire::InstallState{.part = part, .offset = 3 * number, .hash = hash}, frame);
+    shops.cluster.step(shops.other, node::FrameReceived{NodeId{shops.leader}, frame});
+    shops.cluster.settle();
+    shops.cluster.run(milliseconds(10));
+    return events_of<node::SnapshotReceived>(shops.cluster.seat(shops.other));
+  };
+  CHECK(send(0, 1) == 0);
+  CHECK(send(1, 2) == 0);
+  CHECK(send(0, 2) == 0);
+  CHECK(send(1, 2) == 1);
+}
+
+TEST_CASE("a start finds swapped fields by name, and refuses others without harm") {
+  Shops shops{1, 5};
+  shops.stock(2, 500);
+  shops.take_snapshot(1);
+  shops.restart_as<shop_narrowed::Shop>(1);
+  CHECK(shops.halt_of(1).starts_with(
+      "the snapshot is refused: its Shop has the field 'deliveries' as 'whole number of 64 bits'"));
+  shops.restart_as<shop_first::Shop>(1);
+  CHECK(shops.ask(1, "tally") == ":2");
+  shops.restart_as<shop_swapped::Shop>(1);
+  CHECK(shops.ask(1, "tally") == ":2");
+}
+
+TEST_CASE("a snapshot of minor 4 is read by position, and the upgrade replaces it") {
+  Shops shops{1, 4};
+  shops.stock(2, 500);
+  shops.take_snapshot(1);
+  shops.restart_as<shop_narrowed::Shop>(1);
+  CHECK(shops.halt_of(1).ends_with("Upgrade snowflk first, and change fields later"));
+  shops.restart_as<shop_first::Shop>(1, 4);
+  CHECK(shops.ask(1, "tally") == ":2");
+
+  shops.cluster.seat(1).options.version = 5;
+  shops.cluster.restart(1);
+  while (events_of<node::VersionBegun>(shops.cluster.seat(1)) < 2)
+    shops.cluster.run(milliseconds(1));
+  shops.cluster.run(milliseconds(5));
+  shops.restart_as<shop_swapped::Shop>(1);
+  CHECK(shops.ask(1, "tally") == ":2");
+}
+
+TEST_CASE("an install of other fields is refused, and the follower keeps its data") {
+  Shops shops{3, 5};
+  shops.leave_behind(8, 200'000);
+  shops.restart_as<shop_narrowed::Shop>(shops.other);
+  shops.let_back();
+  const node::Node& follower = shops.cluster.node(shops.other);
+  CHECK(follower.refused_install().contains("is refused: its Shop has the field 'deliveries'"));
+  CHECK(follower.phase() == node::Phase::running);
+  CHECK(events_of<node::SnapshotReceived>(shops.cluster.seat(shops.other)) == 0);
+
+  shops.restart_as<shop_swapped::Shop>(shops.other);
+  shops.cluster.run(seconds(4));
+  CHECK(shops.ask(shops.other, "tally") == ":8");
+}
+
+}  // namespace
+}  // namespace snowflk::test
