@@ -231,7 +231,7 @@ void Server::step(const node::Input& input) {
   if (watcher_) watcher_->before(node_, now_, input);
   node_.step(now_, input, effects_);
   if (watcher_) watcher_->after(node_, effects_);
-  if (const auto named = type_renewal_.follow(node_, disk_->directory()); !named) {
+  if (const auto named = type_renewal_.follow(node_, *directory_); !named) {
     driver_->halted = node::Halt{.kind = node::HaltKind::disk_failed, .reason = named.error().text};
     return;
   }
