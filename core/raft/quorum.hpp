@@ -22,10 +22,13 @@ template <class T>
 constexpr T reached_by_majority(std::span<const T> reached) {
   SNOWFLK_ASSERT(!reached.empty());
   SNOWFLK_ASSERT(reached.size() <= kVotersMax);
+  // An insertion sort. With std::sort, g++ 14 warns of its branch for longer ranges.
   std::array<T, kVotersMax> sorted{};
-  std::copy(reached.begin(), reached.end(), sorted.begin());
-  const auto end = sorted.begin() + static_cast<std::ptrdiff_t>(reached.size());
-  std::sort(sorted.begin(), end);  // Equal values are interchangeable: no tie to break.
+  for (std::size_t count = 0; count < reached.size(); ++count) {
+    std::size_t at = count;
+    for (; at > 0 && reached[count] < sorted[at - 1]; --at) sorted[at] = sorted[at - 1];
+    sorted[at] = reached[count];
+  }
   // The highest values, a majority of them, begin here. This is the lowest of them.
   return sorted[reached.size() - majority(reached.size())];
 }
