@@ -121,7 +121,7 @@ change 2 "$new"
 change 2 "$old"
 change 2 "$new"
 for i in 1 2 3; do
-  ! exceeds "$old_minor" raft_version "$i" || fail "node $i uses the new version before node 3 has it"
+  ! exceeds "$old_minor" raft_version "$i" || fail "node $i uses the new version too early"
 done
 change 3 "$new"
 for i in 1 2 3; do

@@ -92,7 +92,7 @@ std::string with_line_end(std::string_view text, std::string_view end) {
 }
 
 /// The operations of the history, or why it is refused.
-std::string meaning_of(std::string_view text) {
+std::string listing_of(std::string_view text) {
   const auto history = read_history(text);
   if (!history) return std::to_string(history.error().line) + ": " + history.error().what;
   std::string meaning;
@@ -124,7 +124,7 @@ TEST_CASE("each form of Jepsen means the same as its EDN, with any line ends") {
        }) {
     for (const std::string_view end : {"\n", "\r\n", "\r", "\r\r\n"}) {
       INFO(form);
-      CHECK(meaning_of(with_line_end(form, end)) == kJepsenMeaning);
+      CHECK(listing_of(with_line_end(form, end)) == kJepsenMeaning);
     }
   }
 }
@@ -153,7 +153,7 @@ TEST_CASE("a line that may be a damaged event is refused") {
   });
   for (const auto& [text, refusal] : refusals) {
     INFO(text);
-    CHECK(meaning_of(text) == refusal);
+    CHECK(listing_of(text) == refusal);
   }
 }
 
@@ -175,9 +175,9 @@ TEST_CASE("the lines that hold no event of a client are counted") {
 
 TEST_CASE("an escaped character of EDN equals the character itself") {
   const std::string write = "{:process 0 :type :invoke :f :write :value ";
-  CHECK(meaning_of(write + R"("\u0041\u00e9\u20ac\f"})") ==
+  CHECK(listing_of(write + R"("\u0041\u00e9\u20ac\f"})") ==
         "0 SET register A\xc3\xa9\xe2\x82\xac\f: pending \n");
-  CHECK(meaning_of(write + R"("\u00"})").starts_with("1: expected \\n, "));
+  CHECK(listing_of(write + R"("\u00"})").starts_with("1: expected \\n, "));
 }
 
 }  // namespace snowflk::sim
