@@ -5,12 +5,22 @@
 #include <sys/uio.h>
 
 #include <algorithm>
+#include <chrono>
 
 #include "core/base/assert.hpp"
 #include "core/bitcask/reserve.hpp"
 
 namespace snowflk::real {
 namespace {
+
+constexpr int kTriesAtFailure = 5;
+constexpr std::chrono::milliseconds kPauseAtFailure{20};
+
+/// Whether the read has failed for a reason that may pass, such as a lack of memory. The core does
+/// not hear of such a failure, so it cannot try again.
+bool may_pass(const ReadResult& result) {
+  return !result.bytes && !is_unreadable(result.bytes.error().error);
+}
 
 unsigned at(bitcask::Lane lane) { return static_cast<unsigned>(lane); }
 
@@ -148,6 +158,10 @@ void FileDisk::run_reads() {
     lock.unlock();
     ReadResult result{
         .id = pending.read.id, .file = pending.read.file, .bytes = read_from_disk(pending)};
+    for (int tried = 1; tried < kTriesAtFailure && may_pass(result); ++tried) {
+      std::this_thread::sleep_for(kPauseAtFailure);
+      result.bytes = read_from_disk(pending);
+    }
     lock.lock();
     post(std::move(result));
   }

@@ -281,7 +281,7 @@ void Server::step_after_failure(const node::Input& input, const Failure& failure
   if (driver_->halted && driver_->halted->kind == node::HaltKind::disk_failed) {
     driver_->halted->reason = failure.text;
   } else if (!is_usual) {
-    const auto line = refusals_.tell(now_.monotonic, failure.text);
+    const auto line = refusals_[failure.error].tell(now_.monotonic, failure.text);
     if (line) log(LogLevel::error, "{}", *line);
   }
 }

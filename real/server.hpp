@@ -4,6 +4,7 @@
 // Each part has a file of its own.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -70,13 +71,13 @@ class Server final : private StepTarget, private StatusSource {
   std::unique_ptr<Clients> clients_;
   std::optional<EffectsDriver> driver_;
   std::vector<DiskResult> disk_results_;
-  bool unfinished_ = false;   // the last turn left work
-  bool joined_ = false;       // the directory was checked, and links are open
-  Instant look_at_ = kNever;  // when to look whether the directory is still there
-  Refusals refusals_;
-  std::string membership_note_;  // as it was logged last
-  std::string damage_;           // likewise
-  u64 stops_ = 0;                // how often it was asked to stop
+  bool unfinished_ = false;           // the last turn left work
+  bool joined_ = false;               // the directory was checked, and links are open
+  Instant look_at_ = kNever;          // when to look whether the directory is still there
+  std::map<int, Refusals> refusals_;  // by errno, so that one cause does not hide another
+  std::string membership_note_;       // as it was logged last
+  std::string damage_;                // likewise
+  u64 stops_ = 0;                     // how often it was asked to stop
 };
 
 }  // namespace snowflk::real

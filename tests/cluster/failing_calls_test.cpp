@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "real/file_table.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/lone_node.hpp"
@@ -67,6 +68,15 @@ bool goes_on(const Load& load, u64 increments) {
   return wait_until(kEnough, [&] { return load.progress() >= wanted; });
 }
 
+bool hints_have_copies(const std::string& directory) {
+  return std::ranges::all_of(names_in(directory).value(), [&](const std::string& name) {
+    const auto file = bitcask::parse_file_name(name);
+    if (!file || file->kind != bitcask::FileKind::hint) return true;
+    return std::filesystem::exists(
+        path_of(directory, {bitcask::FileKind::hint_copy, file->number}));
+  });
+}
+
 /// Leaves a directory with a snapshot, whose values are in older files.
 void fill_and_stop(LoneNode& server) {
   server.start({"--bootstrap"});
@@ -77,6 +87,7 @@ void fill_and_stop(LoneNode& server) {
   const testing::Scratch scratch;
   const std::string at = "127.0.0.1:" + std::to_string(server.node().port);
   REQUIRE(testing::snowflk(scratch, "merge --at " + at).exit == 0);
+  REQUIRE(wait_until(kEnough, [&] { return hints_have_copies(server.node().data); }));
   server.stop();
 }
 
@@ -218,7 +229,7 @@ TEST_CASE("an embedded store works in a program that has few descriptors left") 
   const std::string path = directory.path() + "/store";
   const std::string value(20'000, 'v');
   {
-    const FewDescriptors few{4};
+    const FewDescriptors few{3};
     for (int life = 0; life < 3; ++life) {
       Bitcask store{path};
       store.put("large" + std::to_string(life), value);

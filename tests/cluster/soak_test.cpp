@@ -7,9 +7,10 @@
 namespace snowflk::real::test {
 namespace {
 
-constexpr u64 kSoakKeys = 200;
-constexpr u64 kSoakValueBytes = 15'000;
-constexpr u64 kSoakLiveBytes = kSoakKeys * kSoakValueBytes;  // some 60 segments
+constexpr u64 kSoakKeys = 100;
+constexpr u64 kSoakValueBytes = 30'000;
+constexpr u64 kSoakLiveBytes = kSoakKeys * kSoakValueBytes;  // some 30 segments
+constexpr u64 kSegmentsAndReserve = 3 * (128U << 10) + (1U << 20);
 
 std::string soak_value(u64 round, u64 key) {
   std::string value(kSoakValueBytes, static_cast<char>('a' + (round + key) % 26));
@@ -61,19 +62,19 @@ u64 disk_bytes_of(const LocalNode& node) {
 TEST_CASE("a node that runs for long keeps its descriptors, memory and disk within bounds") {
   LoneNode server{{"connections_max: 20", "value_cache: 256KiB", "request_timeout: 20s"}};
   // This limit leaves 16 descriptors for the files.
-  server.start({"--bootstrap"}, {"/bin/sh", "-c", R"(ulimit -n 64; exec "$0" "$@")"});
+  server.start({"--bootstrap", "--segment-size", "128KiB"},
+               {"/bin/sh", "-c", R"(ulimit -n 64; exec "$0" "$@")"});
   REQUIRE(server.serves());
   const LocalNode& node = server.node();
   u64 warm = 0;
-  for (u64 round = 0; round < 7; ++round) {
+  for (u64 round = 0; round < 5; ++round) {
     soak(node, round);
     CHECK(open_files_of(node).size() <= 16);
-    CHECK(disk_bytes_of(node) < 5 * kSoakLiveBytes);
-    if (round == 2) warm = resident_bytes_of(node);
+    CHECK(disk_bytes_of(node) < 4 * kSoakLiveBytes + kSegmentsAndReserve);
+    if (round == 1) warm = resident_bytes_of(node);
   }
-  // Since then it has written and read four times its data.
+  // Since then it has written and read three times its data.
   CHECK(resident_bytes_of(node) < warm + kSoakLiveBytes);
-  constexpr u64 kSegmentsAndReserve = 3 * (64 << 10) + (1 << 20);
   CHECK(wait_until(
       kEnough, [&] { return disk_bytes_of(node) <= 3 * kSoakLiveBytes + kSegmentsAndReserve; }));
   CHECK(wait_until(kEnough, [&] {
