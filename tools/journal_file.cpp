@@ -217,8 +217,8 @@ void JournalFile::before(const node::Node& node, const node::Now& now, const nod
 void JournalFile::after(const node::Node& node, const node::Effects& effects) {
   if (!map_) return;
   sim::add_effects(effects_, effects);
-  if (named_ || node.phase() == node::Phase::booting || node.phase() == node::Phase::stopped)
-    return;
+  if (named_) return;
+  if (node.phase() == node::Phase::booting || node.phase() == node::Phase::stopped) return;
   auto named = keep_earlier(path_);
   if (named) named = take_name();
   if (!named) end(named.error().text);

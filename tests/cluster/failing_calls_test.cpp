@@ -64,8 +64,11 @@ void check_stops_at(LoneNode& server, const Fault& fault) {
 }
 
 bool goes_on(const Load& load, u64 increments) {
-  const u64 wanted = load.progress() + increments;
-  return wait_until(kEnough, [&] { return load.progress() >= wanted; });
+  for (const u64 wanted = load.progress() + increments; load.progress() < wanted;) {
+    const u64 before = load.progress();
+    if (!wait_until(kEnough, [&] { return load.progress() > before; })) return false;
+  }
+  return true;
 }
 
 bool hints_have_copies(const std::string& directory) {
