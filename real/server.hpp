@@ -4,6 +4,7 @@
 // Each part has a file of its own.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -72,10 +73,10 @@ class Server final : private StepTarget, private StatusSource {
   std::unique_ptr<Clients> clients_;
   std::optional<EffectsDriver> driver_;
   std::vector<DiskResult> disk_results_;
-  bool unfinished_ = false;   // the last turn left work
-  bool joined_ = false;       // the directory was checked, and links are open
-  Instant look_at_ = kNever;  // when to look whether the directory is still there
-  Refusals refusals_;
+  bool unfinished_ = false;           // the last turn left work
+  bool joined_ = false;               // the directory was checked, and links are open
+  Instant look_at_ = kNever;          // when to look whether the directory is still there
+  std::map<int, Refusals> refusals_;  // by errno, so that one cause does not hide another
   TypeRenewal type_renewal_;
   std::string membership_note_;  // as it was logged last
   std::string divergence_note_;  // likewise

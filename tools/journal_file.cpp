@@ -47,8 +47,8 @@ std::expected<bool, int> has_form_of_journal(int fd) {
 
 /// A server holds the lock of its journal. File systems without locks are not refused.
 std::expected<void, real::Failure> lock_journal(const real::Fd& file, const std::string& path) {
-  constexpr Duration kPatience = seconds(1);  // for a server that was just killed
-  if (real::take_lock(file.get(), kPatience) || errno != EWOULDBLOCK) return {};
+  constexpr Duration kLockPatience = seconds(1);  // for a server that was just killed
+  if (real::take_lock(file.get(), kLockPatience) || errno != EWOULDBLOCK) return {};
   return std::unexpected{real::Failure{"another server writes the journal " + path}};
 }
 
@@ -217,8 +217,8 @@ void JournalFile::before(const node::Node& node, const node::Now& now, const nod
 void JournalFile::after(const node::Node& node, const node::Effects& effects) {
   if (!map_) return;
   sim::add_effects(effects_, effects);
-  if (named_ || node.phase() == node::Phase::booting || node.phase() == node::Phase::stopped)
-    return;
+  if (named_) return;
+  if (node.phase() == node::Phase::booting || node.phase() == node::Phase::stopped) return;
   auto named = keep_earlier(path_);
   if (named) named = take_name();
   if (!named) end(named.error().text);
