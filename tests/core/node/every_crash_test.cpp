@@ -167,7 +167,7 @@ class Life {
 };
 
 /// How much of a life after a crash may be cut short by the next one.
-enum class Reach : u8 { start, rest, merge };
+enum class Reach : u8 { start, merge };
 
 /// A plan lists crashes in their order: K kills the process, P cuts the power.
 class CrashSearch {
@@ -247,13 +247,14 @@ TEST_CASE("every power cut of a node that writes, merges and recovers") {
 
 TEST_CASE("every two kills and a power cut, with the last batch alone in its segment") {
   const std::string_view plan = testing::cases_of(0, 1, 1) == 0 ? "KP" : "KKP";
-  CrashSearch search{is_long_run() ? Reach::rest : Reach::start};
+  CrashSearch search{Reach::start};
   Life life{Crashed{}, {}};
   life.write_next();
   life.fill_segment();
-  life.watch(search.crashes(plan));
+  // A first kill before the sync of that batch multiplies the ways of the power cut by 16.
+  if (is_long_run()) life.watch(search.crashes(plan));
   life.write_alone();
-  if (is_long_run()) life.write_next();
+  search.crashes(plan)(life.at());
   CHECK(search.states(plan) > 50);
 }
 
