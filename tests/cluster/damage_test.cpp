@@ -72,7 +72,8 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
     Bitcask store{lone};
     store.put("victim", "precious");
     store.put("other", "fine");
-    store.put("filler", std::string(1'000'000, 'f'));
+    store.sync();
+    store.put("last", "A start writes the last batch again.");
   }
   Bitcask{lone}.merge();  // The values leave the log.
   spoil(lone, "precious");
