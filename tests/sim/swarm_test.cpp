@@ -16,7 +16,9 @@ constexpr u64 kDrawn = 500;
 TEST_CASE("within the bounds only a minority of disks is damaged, and no sector becomes garbage") {
   for (u64 seed = 1; seed <= kDrawn; ++seed) {
     const WorldOptions options = swarm_options(seed);
-    CHECK(options.faults.rot_nodes_max * 2 < options.nodes);
+    // From minor 5 on, a single node serves with damaged values.
+    const bool alone = options.nodes == 1 && options.node.minor >= 5;
+    CHECK((alone || options.faults.rot_nodes_max * 2 < options.nodes));
     CHECK(options.disk.garbage_ppm == 0);
     CHECK(!options.safety_only);
   }
