@@ -14,7 +14,7 @@
 //   compaction.cpp     takes snapshots, merges files, and continues from a snapshot
 //   installs.cpp       sends a snapshot to a follower, and installs that of a leader
 //   catching_up.cpp    what a leader keeps for a follower; how a follower makes room to catch up
-//   typed_snapshots.cpp  sends a large state in pieces, and refuses installs that cannot succeed
+//   typed_snapshots.cpp sends a large state in pieces, and refuses installs that cannot succeed
 //   repairs.cpp        finds damage, repairs it from the peers, and helps them with theirs
 //   comparisons.cpp    compares the state with those of the other members
 //   damaged_values.cpp goes on with values that no peer can restore

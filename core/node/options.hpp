@@ -1,7 +1,7 @@
 // The options of one incarnation of a node: its id, its peers, its timeouts and sizes.
 //
-// Safety depends on none of them: each may have any value in its range, and invalid() checks the
-// ranges. Bounds that are the same for every node are in limits.hpp.
+// Safety depends on none that a server sets: each may have any value in its range, and invalid()
+// checks the ranges. Bounds that are the same for every node are in limits.hpp.
 #pragma once
 
 #include <optional>

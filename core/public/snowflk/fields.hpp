@@ -335,9 +335,13 @@ constexpr void visit_fields(T& value, Visit&& visit) {
 }
 
 namespace detail {
+// g++ 12 cannot expand calls of field_name() in a list.
+template <class T, std::size_t at>
+inline constexpr std::string_view kFieldName = field_name<T, at>();
+
 template <class T, std::size_t... at>
-consteval auto places_by_name(std::index_sequence<at...>) {
-  const std::array<std::string_view, sizeof...(at)> names{field_name<T, at>()...};
+constexpr auto places_by_name(std::index_sequence<at...>) {
+  const std::array<std::string_view, sizeof...(at)> names{kFieldName<T, at>...};
   std::array<std::size_t, sizeof...(at)> places{at...};
   std::sort(places.begin(), places.end(), [&](std::size_t a, std::size_t b) {
     return std::tie(names[a], a) < std::tie(names[b], b);

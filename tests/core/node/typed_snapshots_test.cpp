@@ -96,20 +96,18 @@ class Shops {
     cluster.run(milliseconds(300));
     REQUIRE(cluster.node(node).store().snapshot() == cluster.node(node).applied_index());
   }
-  /// Cuts `other` off, and writes until it needs a snapshot.
+  /// Cuts `other` off until its next start, and writes until it needs a snapshot.
   void leave_behind(int count, std::size_t bytes) {
     cluster.seat(other).cut_off = true;
+    cluster.step(leader, node::PeerDown{.peer = NodeId{other}, .epoch = 1});
     cluster.run(seconds(2));
     REQUIRE(stock(count, bytes) == count);
     take_snapshot(leader);
     REQUIRE(cluster.node(leader).store().floor() > cluster.node(other).applied_index());
   }
-  void let_back() {
-    cluster.seat(other).cut_off = false;
-    cluster.run(seconds(2));
-  }
   template <class State>
   void restart_as(u32 node, u16 version = wire::kFrameMinor) {
+    cluster.seat(node).cut_off = false;
     cluster.seat(node).options.type = service_of<State>();
     cluster.seat(node).options.version = version;
     cluster.restart(node);
@@ -145,7 +143,7 @@ TEST_CASE("a replica that has started from a snapshot meets the bound where the 
 TEST_CASE("a state above 8 MiB is refused before minor 5, and sent in parts from then on") {
   Shops shops{3, 4};
   shops.leave_behind(9, 1'000'000);
-  shops.let_back();
+  shops.restart_as<shop_first::Shop>(shops.other, 4);
   const std::string member = "member " + std::to_string(shops.other);
   CHECK(shops.cluster.node(shops.leader).refused_install().starts_with(member + " needs a snap"));
   CHECK(!shops.cluster.node(shops.leader).is_installing());
@@ -230,7 +228,6 @@ TEST_CASE("an install of other fields is refused, and the follower keeps its dat
   Shops shops{3, 5};
   shops.leave_behind(8, 200'000);
   shops.restart_as<shop_narrowed::Shop>(shops.other);
-  shops.let_back();
   const node::Node& follower = shops.cluster.node(shops.other);
   CHECK(follower.refused_install().contains("is refused: its Shop has the field 'deliveries'"));
   CHECK(follower.phase() == node::Phase::running);

@@ -163,7 +163,7 @@ TEST_CASE("a state that was saved and loaded after any command decides like the 
   Bounded original = small_pile(5);
   std::string bytes = saved(original);
   int refused = 0;
-  for (i64 step = 0; step < 200; ++step) {
+  for (i64 step = 0; step < 400; ++step) {
     Bounded restarted = small_pile(4);
     REQUIRE(restarted.load(bytes));
     const auto size = static_cast<std::size_t>(step * 37 % 150);
