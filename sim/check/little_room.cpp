@@ -35,7 +35,8 @@ class RoomTrial {
     for (const NodeId id : world_.nodes()) Hands{world_}.leave_room(id, reserve_ * halves / 2);
   }
 
-  /// One follower's disk gets full first, so it falls behind. Then all that filled it is deleted.
+  /// One follower's disk gets full first, so it falls behind. Then most of what filled it is
+  /// deleted. What stays is more than its reserve can take.
   Finding strands() {
     const NodeId behind{1 + world_.leader().value % world_.size()};
     const std::string value(50'000, 'v');
@@ -47,10 +48,14 @@ class RoomTrial {
       }
     };
     const u64 reserve = reserve_of(world_.node(behind));
-    write(3 * reserve + world_.node(behind).file_bytes() / 2);
+    write(reserve + reserve / 4);
+    const auto staying = std::ssize(deletion) - 1;
+    write(2 * (reserve + world_.options().node.segment_bytes) +
+          world_.node(behind).file_bytes() / 4);
     run_for(milliseconds(200));
     Hands{world_}.leave_room(behind, 0);
     write(2 * reserve);
+    deletion.erase(deletion.begin() + 1, deletion.begin() + 1 + staying);
     if (!ask(deletion, seconds(1))) return broken("one full follower has stopped a deletion");
     const LogIndex deleted = world_.node(world_.leader()).applied_index();
     for (int waited = 0; waited < 30; ++waited) {
