@@ -70,6 +70,9 @@ Exit give_up(const MemberOptions& options) {
   if (!answer) {
     return fail(Exit::environment, "they may or may not be given up: " + answer.error().text);
   }
+  if (answer->is_error() && answer->text.starts_with("TIMEOUT")) {
+    return fail(Exit::environment, "they may or may not be given up: " + answer->text);
+  }
   if (answer->is_error()) return fail(Exit::usage, "nobody is given up: " + answer->text);
   Output out;
   out.line("the cluster uses its newest version; who is given up counts again once it is upgraded");

@@ -25,9 +25,8 @@ class Replica {
             const Given& given, const Outcome& outcome);
   /// Passes over an entry that has no command. REQUIRES: head.index == applied().next().
   void skip(const EntryHead& head) { chain(head, Bytes{}, Bytes{}); }
-  /// The digest forgets all entries so far. Replicas with equal states then have equal digests,
-  /// even if an earlier version gave them different replies.
-  void restart_digest() { digest_ = 0; }
+  /// The digest forgets the entries so far, except for their number.
+  void restart_digest() { digest_ = applied_.value; }
   /// Continues from a snapshot: the entry that was applied last, and the digest after it. The
   /// caller loads the records and the machine.
   void restore(LogIndex applied, u64 digest) {
@@ -42,9 +41,9 @@ class Replica {
 
   /// The last entry applied; zero at first.
   [[nodiscard]] LogIndex applied() const { return applied_; }
-  /// A hash chain over all entries applied (index, term and payload), all replies and all computed
-  /// values. Equal histories have equal digests, no matter where the values were and how often the
-  /// node was restarted.
+  /// A hash chain over the entries since restart_digest() (index, term and payload), all replies
+  /// and all computed values. Equal histories have equal digests, no matter where the values were
+  /// and how often the node was restarted.
   [[nodiscard]] u64 digest() const { return digest_; }
 
   [[nodiscard]] const Records& records() const { return records_; }

@@ -20,12 +20,19 @@ void Node::apply_committed(Effects& effects) {
 }
 
 void Node::finish_apply(const AppliedEntry& entry, Effects& effects) {
+  // Replies can differ although states do not: under an earlier minor, or while a user's program is
+  // replaced. That must not keep members apart for good. So the digest begins anew with the
+  // comparisons, and with each leader.
+  const raft::EntryKind kind = raft_->log().entry(entry.index).kind;
+  if (kind != raft::EntryKind::command && versions_.in_use(entry.index) >= wire::Compare::kSince) {
+    applier_.replica().restart_digest();
+  }
   if (entry.lacked_value) effects.events.emplace_back(NodeEvent{ValueLacked{.index = entry.index}});
   effects.events.emplace_back(NodeEvent{Applied{.index = entry.index,
                                                 .term = entry.term,
                                                 .payload_hash = entry.payload_hash,
                                                 .digest = state_digest()}});
-  if (const u16 version = raft::version_of(raft_->log().entry(entry.index).kind); version != 0) {
+  if (const u16 version = raft::version_of(kind); version != 0) {
     effects.events.emplace_back(NodeEvent{VersionBegun{.version = version}});
   }
   if (entry.replacement) {

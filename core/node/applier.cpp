@@ -5,7 +5,6 @@
 
 #include "core/base/hash.hpp"
 #include "core/machine/reply.hpp"
-#include "core/wire/audit_messages.hpp"
 
 namespace snowflk::node {
 namespace {
@@ -30,7 +29,6 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   if (entry.kind != raft::EntryKind::command) {
     const u16 begins = raft::version_of(entry.kind);
     if (begins != 0) replica_.machine().begin_version(begins);
-    if (begins >= wire::Compare::kSince) replica_.restart_digest();
     replica_.skip(head);
     return AppliedEntry{
         .index = index, .term = entry.term, .payload_hash = hash64(Bytes{}, 0), .reply = {}};

@@ -157,7 +157,8 @@ void Node::on_forward_reply(const Now& now, NodeId from, const wire::ForwardRepl
                      [&](const Forwarded& before) { give_up_forward(before, effects); });
   if (!read) {
     answer_error(origin, machine::ErrorKind::unknown, machine::kOutcomeUnknownText, effects);
-  } else if (as_text(read->head().bytes) == machine::kMalformedText) {
+  } else if (read->head().kind == machine::ReplyKind::error &&
+             as_text(read->head().bytes) == machine::kMalformedText) {
     // This node has checked the command, so the other one is too old for it.
     answer_error(origin, machine::ErrorKind::refused,
                  "ERR the leader is too old for this command: upgrade it", effects);

@@ -1,9 +1,9 @@
 // A hash of a replica's state after one entry, for a comparison with other members.
 //
-// It covers the digest of all replies and computed values, the state of a user's type, the number
-// of keys, and the keys and values of one slice. A slice has the keys whose hashes begin alike,
-// about kSliceKeys of them. So the work does not grow with the store, and successive slices cover
-// all of it. The values are read one at a time, while the node goes on.
+// It covers the digest of recent replies and computed values, the state of a user's type, the
+// number of keys, and the keys and values of one slice. A slice has the keys whose hashes begin
+// alike, about kSliceKeys of them. So the work does not grow with the store, and successive slices
+// cover all of it. The values are read one at a time, while the node goes on.
 #pragma once
 
 #include <optional>
@@ -32,7 +32,7 @@ class StateHash {
   [[nodiscard]] std::optional<u64> result() const;
   /// How many bytes the hash has taken in.
   [[nodiscard]] u64 bytes() const { return bytes_; }
-  /// How many reads of the disk have ended, for all hashes together.
+  /// How many reads of the disk have begun, for all hashes together.
   [[nodiscard]] u64 reads() const { return reads_; }
 
  private:

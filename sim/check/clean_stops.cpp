@@ -108,7 +108,9 @@ Finding CleanStops::answers(const StepView& view) const {
   for (const node::Reply& reply : view.replies) {
     const auto decoded = machine::decode_reply(reply.reply);
     if (!decoded || decoded->head().kind != machine::ReplyKind::error) continue;
-    const bool passes_on = peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply>;
+    // A node that stops itself refuses all that would have to wait.
+    const bool passes_on =
+        peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply> && !told_[view.node.value - 1];
     if (passes_on && as_text(decoded->head().bytes) == machine::kNoLeaderText) {
       return unanswered(
           fmt::format("node {} passed the refusal of a former leader on to a client at {}, and did "

@@ -78,7 +78,8 @@ Finding KeptForOthers::judge_log(const StepView& view, const Member& member) {
   const std::size_t applied = node.store().leaving_segments(view.applied, 0);
   const u64 for_install = node.is_short_of_room() ? 0 : member.sent.segments;
   const u64 bound = kSealedForOthers + for_install + kSealedBeforeSnapshot;
-  if (applied <= bound) return std::nullopt;
+  // Each start seals a segment, and no snapshot is possible before the first entry.
+  if (applied <= bound || view.applied == LogIndex{}) return std::nullopt;
   return keeps_too_much(
       view,
       fmt::format("{} segments of applied entries in its log, and may keep {}", applied, bound));

@@ -142,6 +142,25 @@ TEST_CASE("replies that differed before minor 5 are no difference of states") {
   CHECK(events_of<node::StatesCompared>(cluster.seat(2)) == 0);
 }
 
+TEST_CASE("a dispute about replies alone ends with the next election") {
+  Audited at;
+  for (const u32 id : {at.leader, at.follower}) {
+    // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): as if it had given other replies.
+    auto& replica = const_cast<machine::Replica&>(at.cluster.node(id).replica());
+    replica.restore(replica.applied(), id);
+  }
+  at.cluster.run(kRound);
+  REQUIRE(at.agreement(at.third) == Agreement::no_majority);
+  at.cluster.seat(at.leader).cut_off = true;
+  at.cluster.run(seconds(1));
+  at.cluster.seat(at.leader).cut_off = false;
+  at.cluster.run(kRound);
+  for (const u32 id : {1U, 2U, 3U}) {
+    CHECK(at.agreement(id) == Agreement::all);
+    CHECK(events_of<node::Refusing>(at.cluster.seat(id)) == 0);
+  }
+}
+
 TEST_CASE("a member that has applied later entries gives no hash for an earlier one") {
   Audited at;
   node::Comparison comparison{at.cluster.seat(at.follower).options};

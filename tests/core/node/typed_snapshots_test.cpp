@@ -129,6 +129,17 @@ class Shops {
   u64 requests_ = 0;
 };
 
+TEST_CASE("a replica whose fields differ is rebuilt, although it has given the same replies") {
+  Shops shops{3, wire::kFrameMinor};
+  shops.restart_as<shop_swapped::Shop>(shops.other);  // Its apply() fills no shelves.
+  REQUIRE(shops.stock(1, 10) == 1);
+  shops.cluster.run(seconds(5));
+  CHECK(events_of<node::Refusing>(shops.cluster.seat(shops.other)) == 1);
+  shops.cluster.run(seconds(4));
+  const node::Node& rebuilt = shops.cluster.node(shops.other);
+  CHECK(rebuilt.comparison().confirmed() == rebuilt.applied_index());
+}
+
 TEST_CASE("a replica that has started from a snapshot meets the bound where the others do") {
   Shops shops{3, 5, 40'000};
   int taken = shops.stock(13, 1000);
