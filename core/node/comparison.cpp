@@ -12,7 +12,7 @@ namespace {
 // In longest election timeouts.
 constexpr i64 kRoundSoon = 1;
 constexpr i64 kRoundInterval = 10;
-constexpr i64 kRoundLength = 4;  // after the leader's own answer
+constexpr i64 kRoundLength = 4;  // counted again from the leader's own answer
 /// For each so many bytes of a hash, the pauses are that much longer again.
 constexpr u64 kBytesPerPause = 1U << 20;
 
@@ -65,7 +65,8 @@ std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex l
   }
   if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
   round_ = last_index;
-  due_at_ = kNever;
+  // The entry may not be committed before a follower has got a snapshot, which a dispute holds up.
+  due_at_ = now + pause(kRoundLength);
   awaited_ = 0;
   hurried_ = false;
   table_.assign(members_.size() * sizeof(u64), std::byte{0});
@@ -81,6 +82,10 @@ void Comparison::on_reply(Instant now, NodeId from, const wire::CompareReply& re
 
 std::optional<wire::Compared> Comparison::conclude(Instant now) {
   if (round_ == LogIndex{} || (awaited_ != 0 && now < due_at_)) return std::nullopt;
+  if (task_.step == Step::hashing) {
+    due_at_ = kNever;  // until the leader's own answer
+    return std::nullopt;
+  }
   due_at_ = now + pause(hurried_ ? kRoundSoon : kRoundInterval);
   return wire::Compared{.index = std::exchange(round_, {}), .slice = slice_, .hashes = table_};
 }
@@ -130,6 +135,9 @@ bool Comparison::on_table(NodeId leader, const wire::Compared& table) {
   if (own != 0 && (!is_ours || own != task_.hash)) return false;
 
   ComparisonResult result = read_table(hashes, members_, place_of(leader));
+  // That others agree with each other does not confirm the leader.
+  const bool lacks_leader = answered != 0 && hashes[place_of(leader)] == 0;
+  if (lacks_leader && result.agreement == Agreement::all && is_disputed()) return false;
   result.index = table.index;
   if (result.agreement != Agreement::all) {
     suspects_ = answered;

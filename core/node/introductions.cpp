@@ -38,13 +38,13 @@ void Node::on_introduction(const Now& now, NodeId from, const wire::Introduction
   const bool refused = roster_.begun() && roster_.refuses(from);
   const NodeId refused_by = roster_.refused_by();
   const bool answers = roster_.hear(from, said);
-  if (roster_.begun() && roster_.refuses(from) && !refused) {
-    effects.events.emplace_back(NodeEvent{MemberRefused{.member = from}});
-  }
+  const bool newly_refused = roster_.begun() && roster_.refuses(from) && !refused;
+  if (newly_refused) effects.events.emplace_back(NodeEvent{MemberRefused{.member = from}});
   if (!roster_.refused_by().nobody() && refused_by.nobody()) {
     effects.events.emplace_back(NodeEvent{NotKnown{.by = roster_.refused_by()}});
   }
-  if (answers) introduce(from, effects);
+  // A replaced directory may still have been starting when this node introduced itself.
+  if (answers || (newly_refused && audits(options_))) introduce(from, effects);
   if (said.begun) comparison_.hurry(now.monotonic);
   follow_store(now, effects);
 }

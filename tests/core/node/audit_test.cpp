@@ -121,6 +121,11 @@ TEST_CASE("a leader whose state no majority confirms sends no snapshot") {
   at.cluster.run(kRound * 2);
   CHECK(events_of<node::SnapshotReceived>(at.cluster.seat(at.third)) == 0);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
+
+  // The operator stops the wrong one. The next leader can commit nothing before it has sent one.
+  at.cluster.seat(at.leader).cut_off = true;
+  at.cluster.run(kRound * 2);
+  CHECK(at.cluster.ask(at.third, {"GET", "k"}) == bulk("right"));
 }
 
 TEST_CASE("replies that differed before minor 5 are no difference of states") {
