@@ -97,8 +97,9 @@ void Node::watch_followers(const Now& now, Effects& effects) {
     } else if (!since || progress.match_index >= store_.floor()) {
       since = lacked <= commit ? store_.time_at(lacked) : now.wall;
     }
-    const bool may_lack_room =
-        is_served_by(voter, commit) || (since && peers_.is_full(voter, now.monotonic));
+    // A follower that cannot write what it has taken answers nothing, so its position is unknown.
+    const bool is_stuck = progress.match_index < commit && peers_.is_full(voter, now.monotonic);
+    const bool may_lack_room = is_served_by(voter, commit) || is_stuck;
     if (!may_lack_room || versions_.in_use(commit) < wire::kSinceOf<wire::Behind>) continue;
     const LogIndex held = held_without(voter, now.monotonic);
     send_on_stream(voter,

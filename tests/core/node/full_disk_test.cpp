@@ -239,6 +239,23 @@ TEST_CASE_METHOD(OneSmallDisk, "a full follower drops its data for a snapshot th
   CHECK(!cluster.seat(small).disk.contents().contains(bitcask::kDroppedManifest));
 }
 
+TEST_CASE_METHOD(OneSmallDisk,
+                 "a full follower that has never answered its leader drops its data") {
+  write(60, 60);
+  cluster.seat(small).disk.set_capacity(0);
+  strand(90);
+  // Its answers wait for entries that it has taken and cannot write.
+  REQUIRE(cluster.node(small).durable_index() < cluster.node(small).store().last_index());
+  cluster.restart(leader);
+  cluster.elect();
+  cluster.seat(small).cut_off = false;
+  cluster.run(seconds(2));
+  CHECK(drops() == 1);
+  cluster.seat(small).disk.set_capacity(kCapacity);
+  cluster.run(seconds(3));
+  check_all_serve();
+}
+
 TEST_CASE_METHOD(OneSmallDisk, "a follower keeps its data while the majority needs it") {
   strand(300);
   cluster.seat(small).cut_off = false;
