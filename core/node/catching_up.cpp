@@ -30,11 +30,14 @@ std::size_t sealed_after(const bitcask::Store& store, LogIndex index) {
 
 // ---- The leader --------------------------------------------------------------------------------
 
+/// Entries that are not applied stay in any case, so they do not count. They may wait for just this
+/// follower.
 bool Node::may_keep_log_after(LogIndex index) const {
   const std::size_t sealed = sealed_after(store_, index);
-  if (!is_short_of_room()) return sealed <= kSegmentsForOne + helped_segments_;
-  return sealed <= kSegmentsForOne &&
-         store_.bytes_of_sealed(sealed) <= kReservesWhenShort * reserve_.bytes();
+  const std::size_t unapplied = std::min(sealed, sealed_after(store_, applier_.applied()));
+  if (!is_short_of_room()) return sealed - unapplied <= kSegmentsForOne + helped_segments_;
+  const u64 bytes = store_.bytes_of_sealed(sealed) - store_.bytes_of_sealed(unapplied);
+  return sealed - unapplied <= kSegmentsForOne && bytes <= kReservesWhenShort * reserve_.bytes();
 }
 
 /// All entries after this one stay in the log.
@@ -77,6 +80,9 @@ void Node::give_up_install(Instant now, Hindrance why, Effects& effects) {
   effects.events.emplace_back(NodeEvent{InstallGivenUp{.member = follower, .why = why}});
   laggards_.give_up(follower,
                     why == Hindrance::no_room ? now : now + options_.election_timeout_max * 8);
+  // Not even a quiet leader begins again in its next step.
+  Instant& until = laggards_.of(follower).no_snapshot_until;
+  until = std::max(until, now + options_.heartbeat_interval);
   snapshot_sender_.end(store_);
 }
 
@@ -112,7 +118,7 @@ void Node::watch_followers(const Now& now, Effects& effects) {
 
 /// The last committed entry that a majority has which could rebuild `follower`; 0: there is none.
 LogIndex Node::held_without(NodeId follower, Instant now) const {
-  if (!can_compact() || is_full() || comparison_.is_disputed()) return {};
+  if (!can_compact() || is_full() || comparison_.is_in_doubt()) return {};
   std::array<LogIndex, raft::kVotersMax> matches{};
   std::size_t count = 0;
   for (const NodeId voter : options_.voters) {

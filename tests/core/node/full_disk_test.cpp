@@ -225,6 +225,27 @@ TEST_CASE_METHOD(OneSmallDisk, "a leader gives up an install before its own disk
   CHECK(events_of<node::RoomChanged>(cluster.seat(leader)) == changes);
 }
 
+TEST_CASE("an install goes on while the log holds many entries that wait for it") {
+  BenchCluster cluster{3, 64ULL << 10, [](Seat&) {}};
+  const u32 leader = cluster.elect();
+  const u32 behind = 1 + leader % 3;
+  const u32 other = 1 + behind % 3;
+  cluster.seat(behind).cut_off = true;
+  cluster.run(seconds(1));
+  const std::string value(10'000, 'v');
+  for (u32 i = 0; i < 60; ++i) REQUIRE(cluster.ask(leader, {"SET", "k", value}) == "+OK");
+  cluster.run(seconds(1));
+  REQUIRE(cluster.node(leader).store().floor() > cluster.node(behind).applied_index());
+  cluster.seat(other).cut_off = true;
+  for (u32 i = 0; i < 100; ++i) cluster.request(leader, {"SET", "k", value});
+  cluster.run(milliseconds(10));
+  REQUIRE(cluster.node(leader).store().sealed_segments() > 12);
+  cluster.seat(behind).cut_off = false;
+  cluster.run(seconds(3));
+  CHECK(given_up(cluster.seat(leader), node::Hindrance::too_slow) == 0);
+  CHECK(cluster.ask(leader, {"SET", "k", "last"}) == "+OK");
+}
+
 TEST_CASE_METHOD(OneSmallDisk, "a full follower drops its data for a snapshot that fits") {
   // The leader's log still has what it lacks, or not.
   const u32 keys = GENERATE(90U, 300U);
@@ -239,10 +260,12 @@ TEST_CASE_METHOD(OneSmallDisk, "a full follower drops its data for a snapshot th
   CHECK(!cluster.seat(small).disk.contents().contains(bitcask::kDroppedManifest));
 }
 
-TEST_CASE_METHOD(OneSmallDisk,
-                 "a full follower that has never answered its leader drops its data") {
+TEST_CASE_METHOD(OneSmallDisk, "a full follower that cannot answer its leader drops its data") {
   write(60, 60);
   cluster.seat(small).disk.set_capacity(0);
+  for (u32 key = 0; key < 60; ++key) {
+    cluster.request(leader, {"SET", std::to_string(key), filler()});
+  }
   strand(90);
   // Its answers wait for entries that it has taken and cannot write.
   REQUIRE(cluster.node(small).durable_index() < cluster.node(small).store().last_index());
@@ -303,8 +326,9 @@ TEST_CASE_METHOD(OneSmallDisk, "a node that crashes while it drops its data has 
       if (std::holds_alternative<bitcask::Unlink>(action)) REQUIRE(is_durable);
       return ++done == operations;
     };
-    for (int waited = 0; waited < 3000 && !seat.disk_stopped; ++waited)
+    for (int waited = 0; waited < 3000 && !seat.disk_stopped; ++waited) {
       cluster.run(milliseconds(1));
+    }
     REQUIRE(seat.disk_stopped);
     seat.fails_before = nullptr;
     seat.disk_stopped = false;
