@@ -17,6 +17,11 @@ constexpr i64 kRoundLength = 4;  // counted again from the leader's own answer
 constexpr u64 kBytesPerPause = 1U << 20;
 
 /// `hashes`: by member; 0: no answer.
+bool has_majority(std::span<const u64> hashes, u64 hash) {
+  const auto equal = static_cast<std::size_t>(std::ranges::count(hashes, hash));
+  return hash != 0 && equal >= raft::majority(hashes.size());
+}
+
 ComparisonResult read_table(std::span<const u64> hashes, std::span<const NodeId> members,
                             std::size_t leader) {
   u64 common = 0;  // the hash of a majority
@@ -24,8 +29,7 @@ ComparisonResult read_table(std::span<const u64> hashes, std::span<const NodeId>
   for (const u64 hash : hashes) {
     if (hash == 0) continue;
     any = hash;
-    const auto equal = static_cast<std::size_t>(std::ranges::count(hashes, hash));
-    if (equal >= raft::majority(members.size())) common = hash;
+    if (has_majority(hashes, hash)) common = hash;
   }
   ComparisonResult result;
   if (std::ranges::all_of(hashes, [&](u64 hash) { return hash == 0 || hash == any; })) {
@@ -57,7 +61,8 @@ Duration Comparison::pause(i64 timeouts) const {
 
 // ---- The leader --------------------------------------------------------------------------------
 
-std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex last_index) {
+std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex last_index,
+                                              u64 keys) {
   if (term != term_) {
     term_ = term;
     round_ = {};
@@ -65,6 +70,7 @@ std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex l
   }
   if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
   round_ = last_index;
+  slice_ = Slice::around(is_disputed() ? disputed_from_ : cursor_, keys).code;
   // The entry may not be committed before a follower has got a snapshot, which a dispute holds up.
   due_at_ = now + pause(kRoundLength);
   awaited_ = 0;
@@ -105,7 +111,7 @@ void Comparison::on_question(NodeId from, const wire::Compare& question) {
 void Comparison::begin_hash(const machine::Replica& replica, const bitcask::Store& store,
                             bitcask::Output out) {
   task_.step = replica.applied() == task_.index ? Step::hashing : Step::missed;
-  if (task_.step == Step::hashing) hash_.begin(replica, task_.slice, store, out);
+  if (task_.step == Step::hashing) hash_.begin(replica, Slice{task_.slice}, store, out);
 }
 
 std::optional<wire::CompareReply> Comparison::take_answer() {
@@ -135,22 +141,43 @@ bool Comparison::on_table(NodeId leader, const wire::Compared& table) {
   if (own != 0 && (!is_ours || own != task_.hash)) return false;
 
   ComparisonResult result = read_table(hashes, members_, place_of(leader));
-  // That others agree with each other does not confirm the leader.
-  const bool lacks_leader = answered != 0 && hashes[place_of(leader)] == 0;
-  if (lacks_leader && result.agreement == Agreement::all && is_disputed()) return false;
   result.index = table.index;
-  if (result.agreement != Agreement::all) {
-    suspects_ = answered;
-  } else if ((suspects_ & ~answered) == 0) {
-    suspects_ = 0;
-  }
-  slice_ = suspects_ == 0 ? table.slice + 1 : table.slice;
-  const auto equal = static_cast<std::size_t>(std::ranges::count(hashes, own));
-  if (own != 0 && equal >= raft::majority(members_.size())) confirmed_ = table.index;
+  if (has_majority(hashes, own)) confirmed_ = table.index;
+  const Slice slice{table.slice};
+  move_on(slice, result, answered);
+  if (follow_dispute(slice, result, has_majority(hashes, hashes[place_of(leader)]))) return false;
   const bool changed =
       result.agreement != result_.agreement || result.differing != result_.differing;
   result_ = std::move(result);
   return changed;
+}
+
+void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answered) {
+  if (found.agreement != Agreement::all) {
+    for (const NodeId member : found.differing) suspects_ |= bit_of(member);
+    suspect_at_ = slice.begin();
+  } else if (slice.has(suspect_at_)) {
+    suspects_ &= ~answered;
+  }
+  cursor_ = (suspects_ & answered) != 0 ? suspect_at_ : static_cast<u32>(slice.end());
+}
+
+/// The store may have grown since the dispute began. Its keys then fill several slices.
+bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool confirms_leader) {
+  if (!found.is_dispute()) {
+    if (confirms_leader && slice.has(disputed_from_)) disputed_from_ = slice.end();
+    return is_disputed() && disputed_from_ < disputed_to_;
+  }
+  disputed_from_ = is_disputed() ? std::min(disputed_from_, slice.begin()) : slice.begin();
+  disputed_to_ = is_disputed() ? std::max(disputed_to_, slice.end()) : slice.end();
+  // A majority has shown who differs. That a member misses a round does not take this back.
+  return result_.agreement == Agreement::leader_differs &&
+         found.agreement == Agreement::no_majority && found.differing.size() < members_.size();
+}
+
+bool Comparison::is_in_doubt() const {
+  return result_.agreement == Agreement::no_majority ||
+         (is_disputed() && std::ranges::binary_search(result_.differing, self_));
 }
 
 bool Comparison::is_outvoted() const {

@@ -6,12 +6,12 @@
 //
 // - If a majority agrees with the leader, members that differ are outvoted. They take no part until
 //   they are rebuilt from the leader's snapshot (rebuild.hpp).
-// - Any other difference is a dispute. All go on serving, and the leader sends no snapshot: it
-// might
-//   overwrite the right state.
+// - Any other difference is a dispute. All go on serving, but a leader whose state is in doubt
+//   sends no snapshot: it might overwrite the right state. The dispute stands until a majority has
+//   agreed with a leader on the keys in question. Answers that are missing never end it.
 //
 // A round follows soon after an election or the start of a member, and then one at each interval.
-// A slice that has shown a difference is repeated until the members that answered then agree.
+// When a member that has differed answers again, the rounds return to the keys in question.
 #pragma once
 
 #include <optional>
@@ -46,6 +46,9 @@ struct ComparisonResult {
   Agreement agreement = Agreement::all;
   /// The members that differ from the majority. Without a majority: all that have answered.
   std::vector<NodeId> differing{};
+  [[nodiscard]] bool is_dispute() const {
+    return agreement == Agreement::leader_differs || agreement == Agreement::no_majority;
+  }
   SNOWFLK_STATE(index, agreement, differing);
 };
 
@@ -58,7 +61,7 @@ class Comparison {
 
   /// To be called in each step. `term`: in which this node leads; 0: it does not. Returns the
   /// question of a round that begins; the caller then names whom it asks, this node too.
-  std::optional<wire::Compare> lead(Instant now, Term term, LogIndex last_index);
+  std::optional<wire::Compare> lead(Instant now, Term term, LogIndex last_index, u64 keys);
   void asks(NodeId member) { awaited_ |= bit_of(member); }
   void on_reply(Instant now, NodeId from, const wire::CompareReply& reply);
   /// The table of a round that has ended. Borrowed until the next call.
@@ -88,12 +91,11 @@ class Comparison {
   /// Reads the table of `leader`. Returns whether the result has changed in more than its index.
   bool on_table(NodeId leader, const wire::Compared& table);
 
-  /// Of the last table.
+  /// Of the last table, or of the dispute that stands.
   [[nodiscard]] const ComparisonResult& result() const { return result_; }
-  [[nodiscard]] bool is_disputed() const {
-    return result_.agreement == Agreement::leader_differs ||
-           result_.agreement == Agreement::no_majority;
-  }
+  [[nodiscard]] bool is_disputed() const { return result_.is_dispute(); }
+  /// Whether a dispute stands in which no majority has agreed with this node.
+  [[nodiscard]] bool is_in_doubt() const;
   /// Whether the last table has outvoted this node.
   [[nodiscard]] bool is_outvoted() const;
   /// The last entry after which this node has agreed with a majority; 0: none since its start.
@@ -114,6 +116,9 @@ class Comparison {
 
   void begin_hash(const machine::Replica& replica, const bitcask::Store& store,
                   bitcask::Output out);
+  void move_on(Slice slice, const ComparisonResult& found, u32 answered);
+  /// Returns whether the dispute stands as it was, whatever was `found` in `slice`.
+  bool follow_dispute(Slice slice, const ComparisonResult& found, bool confirms_leader);
   [[nodiscard]] std::size_t place_of(NodeId member) const;
   [[nodiscard]] u32 bit_of(NodeId member) const { return 1U << place_of(member); }
   /// So many of the longest election timeouts, and more if a hash takes much work.
@@ -126,18 +131,23 @@ class Comparison {
   Term term_;                // in which this node leads
   Instant due_at_ = kNever;  // when the next round begins, or the present one ends
   LogIndex round_;           // the entry of the present round; 0: there is none
+  u64 slice_ = 0;            // of the present round
   u32 awaited_ = 0;          // members, as bits
   bool hurried_ = false;     // during the present round
   std::vector<std::byte> table_;
 
   Task task_;
   StateHash hash_;
-  u64 slice_ = 0;     // of the next or the present round
-  u32 suspects_ = 0;  // the members that answered when this slice last showed a difference
+  u64 cursor_ = 0;    // the position of the next round, unless a dispute stands
+  u32 suspects_ = 0;  // the members that have differed, and have not agreed at suspect_at_ since
+  u64 suspect_at_ = 0;
+  u64 disputed_from_ = 0;  // the positions that the dispute is about
+  u64 disputed_to_ = 0;
   ComparisonResult result_;
   LogIndex confirmed_;
-  SNOWFLK_STATE(members_, self_, timeout_, term_, due_at_, round_, awaited_, hurried_, table_,
-                task_, hash_, slice_, suspects_, result_, confirmed_);
+  SNOWFLK_STATE(members_, self_, timeout_, term_, due_at_, round_, slice_, awaited_, hurried_,
+                table_, task_, hash_, cursor_, suspects_, suspect_at_, disputed_from_, disputed_to_,
+                result_, confirmed_);
 };
 
 }  // namespace snowflk::node

@@ -12,7 +12,9 @@ void Node::compare_states(const Now& now, Effects& effects) {
   const auto takes_part = [this](NodeId peer) {
     return peers_.epoch(peer) != 0 && !roster_.refuses(peer) && !versions_.refuses(peer);
   };
-  if (const auto question = comparison_.lead(now.monotonic, term, raft_->log().last_index())) {
+  const LogIndex last = raft_->log().last_index();
+  if (const auto question =
+          comparison_.lead(now.monotonic, term, last, replica().records().size())) {
     for (const NodeId peer : options_.voters) {
       if (!takes_part(peer)) continue;
       comparison_.asks(peer);

@@ -14,7 +14,7 @@ namespace snowflk::node {
 
 /// Whether this node leads, and `voter` waits for a snapshot such as that up to `snapshot`.
 bool Node::is_served_by(NodeId voter, LogIndex snapshot) const {
-  if (raft_->role() != raft::Role::leader || comparison_.is_disputed()) return false;
+  if (raft_->role() != raft::Role::leader || comparison_.is_in_doubt()) return false;
   const LogIndex needed = rebuilds_.needed_by(voter);
   if (needed != LogIndex{}) return snapshot >= needed;
   return raft_->progress(voter).state == raft::ProgressState::snapshot;

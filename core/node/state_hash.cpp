@@ -1,10 +1,32 @@
 #include "core/node/state_hash.hpp"
 
+#include <algorithm>
+
 #include "core/base/hash.hpp"
 
 namespace snowflk::node {
+namespace {
 
-void StateHash::begin(const machine::Replica& replica, u64 slice, const bitcask::Store& store,
+constexpr unsigned kPositionBits = 32;
+
+}  // namespace
+
+Slice Slice::around(u64 position, u64 keys) {
+  unsigned bits = 0;
+  while (keys >> bits > StateHash::kSliceKeys) bits += 1;
+  return {position << kPositionBits | bits};
+}
+
+unsigned Slice::bits() const { return std::min(static_cast<unsigned>(code % 64), kPositionBits); }
+
+u64 Slice::begin() const {
+  const unsigned rest = kPositionBits - bits();
+  return code >> kPositionBits >> rest << rest;
+}
+
+u64 Slice::end() const { return begin() + (u64{1} << (kPositionBits - bits())); }
+
+void StateHash::begin(const machine::Replica& replica, Slice slice, const bitcask::Store& store,
                       bitcask::Output out) {
   const machine::Records& records = replica.records();
   std::vector<std::byte> saved;
@@ -14,9 +36,8 @@ void StateHash::begin(const machine::Replica& replica, u64 slice, const bitcask:
   failed_ = false;
   unread_.clear();
   reader_ = {};
-  unsigned bits = 0;
-  while (records.size() >> bits > kSliceKeys) bits += 1;
-  records.keydir().for_each_with_prefix(bits, slice % (u64{1} << bits), [&](Bytes key, u64) {
+  const u64 prefix = slice.begin() >> (kPositionBits - slice.bits());
+  records.keydir().for_each_with_prefix(slice.bits(), prefix, [&](Bytes key, u64) {
     const machine::Found found = records.find(key);
     if (found.where == machine::Found::Where::memory) return add(key, found.value);
     if (found.location == bitcask::kDamageMark) {

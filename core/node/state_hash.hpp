@@ -1,9 +1,8 @@
 // A hash of a replica's state after one entry, for a comparison with other members.
 //
 // It covers the digest of recent replies and computed values, the state of a user's type, the
-// number of keys, and the keys and values of one slice. A slice has the keys whose hashes begin
-// alike, about kSliceKeys of them. So the work does not grow with the store, and successive slices
-// cover all of it. The values are read one at a time, while the node goes on.
+// number of keys, and the keys and values of one slice. So the work does not grow with the store,
+// and successive slices cover all of it. The values are read one at a time, while the node goes on.
 #pragma once
 
 #include <optional>
@@ -16,13 +15,27 @@
 
 namespace snowflk::node {
 
+/// The keys whose hashes begin alike. A position is the first 32 bits of a hash. A slice means the
+/// same keys at each size of the store.
+struct Slice {
+  /// In frames: a position in the upper half, and in the lowest 6 bits how many of its bits count.
+  u64 code = 0;
+
+  /// The slice around `position` that has about kSliceKeys of so many keys.
+  static Slice around(u64 position, u64 keys);
+  [[nodiscard]] unsigned bits() const;
+  [[nodiscard]] u64 begin() const;
+  [[nodiscard]] u64 end() const;
+  [[nodiscard]] bool has(u64 position) const { return begin() <= position && position < end(); }
+};
+
 /// A copyable value.
 class StateHash {
  public:
   static constexpr u64 kSliceKeys = 256;
 
   /// Begins with the state as it is now. Gives up an earlier hash.
-  void begin(const machine::Replica& replica, u64 slice, const bitcask::Store& store,
+  void begin(const machine::Replica& replica, Slice slice, const bitcask::Store& store,
              bitcask::Output out);
   /// False: the read belongs to another part.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,

@@ -120,7 +120,7 @@ std::string unrest(const RunState& run) {
 bool end_dispute(RunState& run) {
   const World& world = run.world;
   const NodeId leader = world.leader();
-  if (leader.nobody() || !world.node(leader).comparison().is_disputed()) return true;
+  if (leader.nobody() || !world.node(leader).comparison().is_in_doubt()) return true;
   std::vector<NodeId> rare;
   for (const NodeId node : world.nodes()) {
     const auto equal = std::ranges::count_if(world.nodes(), [&](NodeId other) {
@@ -131,6 +131,12 @@ bool end_dispute(RunState& run) {
   }
   rare.resize(std::min<std::size_t>(rare.size(), (world.size() - 1) / 2));
   for (const NodeId node : rare) run.hands().crash(node, CrashKind::process);
+  // Without a majority, only a restart ends the doubt of the others.
+  for (const NodeId node : world.nodes()) {
+    if (!world.is_up(node) || !world.node(node).comparison().is_in_doubt()) continue;
+    run.hands().crash(node, CrashKind::process);
+    run.hands().restart(node);
+  }
   if (!run.run_for(world.options().node.election_timeout_max * 16)) return false;
   for (const NodeId node : rare) run.hands().restart(node);
   return run.settle();

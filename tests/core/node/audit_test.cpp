@@ -38,6 +38,13 @@ struct Audited {
     cluster.step(id, node::Compact{});
     cluster.settle();
   }
+  void add_keys(u64 slices) {
+    std::vector<std::string> words{"MSET"};
+    for (u32 i = 0; i < slices * node::StateHash::kSliceKeys; ++i) {
+      words.insert(words.end(), {"key" + std::to_string(i), "value"});
+    }
+    REQUIRE(cluster.ask(leader, {words.begin(), words.end()}) == "+OK");
+  }
   Agreement agreement(u32 id) { return cluster.node(id).comparison().result().agreement; }
   template <class Done>
   bool until(Duration patience, Done done) {
@@ -122,10 +129,41 @@ TEST_CASE("a leader whose state no majority confirms sends no snapshot") {
   CHECK(events_of<node::SnapshotReceived>(at.cluster.seat(at.third)) == 0);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
 
-  // The operator stops the wrong one. The next leader can commit nothing before it has sent one.
+  // The operator stops the wrong one, and restarts the right one. That can commit nothing before it
+  // has sent a snapshot.
   at.cluster.seat(at.leader).cut_off = true;
   at.cluster.run(kRound * 2);
+  CHECK(events_of<node::SnapshotReceived>(at.cluster.seat(at.third)) == 0);
+  at.cluster.restart(at.follower);
+  at.cluster.run(kRound * 2);
   CHECK(at.cluster.ask(at.third, {"GET", "k"}) == bulk("right"));
+}
+
+TEST_CASE("a dispute stands while the store grows, and while members miss rounds") {
+  Audited at;
+  at.diverge(at.leader);
+  at.cluster.run(kRound);
+  const auto ends = [&] { return at.agreement(at.leader) != Agreement::leader_differs; };
+  REQUIRE(!ends());
+  at.add_keys(7);
+  CHECK(!at.until(kRound * 2, ends));
+  at.cluster.seat(at.third).cut_off = true;
+  CHECK(!at.until(kRound * 2, ends));
+  CHECK(at.cluster.node(at.leader).comparison().is_in_doubt());
+}
+
+TEST_CASE("a former leader that has differed is compared on those keys when it returns") {
+  Audited at;
+  at.diverge(at.leader);
+  at.cluster.run(kRound);
+  at.add_keys(15);
+  at.cluster.run(kRound * 3);
+  at.cluster.seat(at.leader).cut_off = true;
+  REQUIRE(at.until(kRound * 3, [&] { return at.agreement(at.third) == Agreement::all; }));
+  at.cluster.run(kRound);
+  at.cluster.seat(at.leader).cut_off = false;
+  at.cluster.run(kRound * 3);
+  CHECK(at.cluster.ask(at.leader, {"GET", "k"}) == bulk("right"));
 }
 
 TEST_CASE("replies that differed before minor 5 are no difference of states") {
@@ -180,11 +218,7 @@ TEST_CASE("a member that has applied later entries gives no hash for an earlier 
 
 TEST_CASE("successive comparisons cover the values of all keys") {
   Audited at;
-  std::vector<std::string> words{"MSET"};
-  for (u32 i = 0; i < 3 * node::StateHash::kSliceKeys; ++i) {
-    words.insert(words.end(), {"key" + std::to_string(i), "value"});
-  }
-  REQUIRE(at.cluster.ask(at.leader, {words.begin(), words.end()}) == "+OK");
+  at.add_keys(3);
   at.cluster.run(milliseconds(100));
   at.diverge(at.follower);
   const Seat& seat = at.cluster.seat(at.follower);
