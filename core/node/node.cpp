@@ -282,6 +282,10 @@ void Node::expire(Instant now, Effects& effects) {
                  effects);
   });
   reads_.expire(now, [&](const Origin& origin) {
+    if (phase_ == Phase::refusing) {
+      return answer_error(origin, machine::ErrorKind::refused, "MISCONF " + refusing_reason_,
+                          effects);
+    }
     answer_error(origin, machine::ErrorKind::refused,
                  full ? machine::kDiskErrorText : machine::kNoQuorumForReadText, effects);
   });
