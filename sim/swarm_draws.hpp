@@ -48,6 +48,8 @@ std::optional<std::size_t> kind_of(u64 seed, u32 nodes);
 /// That world; if it is of no kind, `options` as they are.
 WorldOptions draw_kind(u64 seed, const WorldOptions& options);
 
+/// Whether generator version 9 may put a world of one of its own kinds in the place of this one.
+bool may_be_of_ninth_kind(u64 seed);
 /// What generator version 9 makes of the world `options` of version 8. `calm`: it has no faults.
 WorldOptions draw_ninth(u64 seed, WorldOptions options, bool calm);
 void damage_a_lone_node(Prng prng, WorldOptions& options);

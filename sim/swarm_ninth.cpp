@@ -53,6 +53,10 @@ constexpr std::array kNinthKinds{&weaken_members, &use_older_copies, &let_states
 
 }  // namespace
 
+bool may_be_of_ninth_kind(u64 seed) {
+  return stream_of(seed, 0, Stream::swarm_ninth).below(kSeedsPerNinthKind) < kNinthKinds.size();
+}
+
 WorldOptions draw_ninth(u64 seed, WorldOptions options, bool calm) {
   Prng prng = stream_of(seed, 0, Stream::swarm_ninth);
   const u64 kind = prng.below(kSeedsPerNinthKind);

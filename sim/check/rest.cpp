@@ -45,7 +45,7 @@ class Trial {
     keeps_nothing();
     keeps_older_programs_out();
     for (const NodeId node : world_.nodes()) stays_small(node);
-    idles();
+    if (!idles(true)) idles(false);
     for (const NodeId node : world_.nodes()) {
       writes_once(node);
       reads(node);
@@ -227,15 +227,21 @@ class Trial {
     }
   }
 
-  /// Late messages may still arrive, and are answered.
-  void idles() {
+  /// Late messages may still arrive, and are answered. False: one of them was a write, and the
+  /// trial must be repeated.
+  bool idles(bool expects_write) {
     const NodeId leader = world_.leader();
+    const LogIndex last = world_.node(world_.nodes().front()).store().last_index();
     const u64 sent = world_.network().counters().sent;
     std::vector<u64> work;
     for (const NodeId node : world_.nodes()) work.push_back(disk_work(node));
     run_for(heartbeat_ * kIdleHeartbeats);
     unless(world_.leader() == leader,
            fmt::format("n{} lost its leadership to n{}", leader.value, world_.leader().value));
+    if (expects_write && world_.node(world_.nodes().front()).store().last_index() != last) {
+      run_for(heartbeat_ * 2 + kSettling);
+      return false;
+    }
     for (const NodeId node : world_.nodes()) {
       const u64 done = disk_work(node) - work[node.value - 1];
       unless(done == 0, fmt::format("the disk of n{} did {} operations", node.value, done));
@@ -244,6 +250,7 @@ class Trial {
     const u64 needed = static_cast<u64>(kIdleHeartbeats) * 2 * (world_.size() - 1);
     unless(messages <= needed * 2,
            fmt::format("the nodes sent {} messages, and heartbeats need {}", messages, needed));
+    return true;
   }
 
   /// Whether the answer came in time.

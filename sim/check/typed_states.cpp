@@ -43,7 +43,8 @@ Violation violation(std::string sentence) {
 }  // namespace
 
 Finding TypedStates::observe(const StepView& view) {
-  if (view.state == nullptr) return std::nullopt;
+  // A start passes the indexes of earlier snapshots, and loads only the state of the last one.
+  if (view.state == nullptr || view.state->phase() != node::Phase::running) return std::nullopt;
   const AnyMachine* const machine = view.state->replica().machine().typed();
   const u64 index = view.applied.value;
   if (machine == nullptr || index == 0) return std::nullopt;

@@ -48,7 +48,7 @@ TEST_CASE("a node that has lost its disk loses no acknowledged write, and can be
 }
 
 TEST_CASE("a follower on an older copy of its directory says so, and catches up once admitted") {
-  TestCluster cluster{{"segment_size: 1MiB"}};
+  TestCluster cluster{{"segment_size: 1MiB", "batch_size: 256KiB"}};
   INFO(cluster.logs());
   REQUIRE(answers(cluster.leader(), {"SET", "k", "old"}, "OK"));
   LocalNode& follower = cluster.follower();

@@ -1,4 +1,4 @@
-// A class of faults that is enabled but never occurs proves nothing. So over 200 seeds, each class
+// A class of faults that is enabled but never occurs proves nothing. So over 400 seeds, each class
 // must occur in at least a quarter of the seeds that enable it.
 #include <map>
 #include <string>
@@ -76,7 +76,23 @@ void note_classes(Shares& shares, const World& world) {
   }
 }
 
-/// What the faults have caused in seeds 1 to kSeeds, whatever worlds they draw.
+/// These classes have kinds of worlds to themselves, each of which takes one seed of 32.
+void note_rare_classes(Shares& shares) {
+  for (u64 seed = 1; seed <= kSeeds * 5; ++seed) {
+    WorldOptions options = swarm_options(seed);
+    const FaultOptions& faults = options.faults;
+    if (faults.diverge_every == Duration{0} && faults.roll_back_every == Duration{0}) continue;
+    options.check_expensive_invariants = false;
+    World world{options};
+    while (world.step(VirtualTime{options.chaos.value})) {
+    }
+    for (const FaultClass kind : {FaultClass::diverge, FaultClass::roll_back}) {
+      note(shares, name_of(kind), world.faults().enabled(kind), world.faults().counted(kind));
+    }
+  }
+}
+
+/// What the faults have caused in the first kSeeds seeds, whatever worlds they draw.
 struct Effects {
   u64 torn_tails = 0;
   u64 truncations = 0;
@@ -101,14 +117,17 @@ TEST_CASE("Each class of faults occurs in at least a quarter of the seeds that e
   Shares shares;
   Effects effects;
   u64 drawn = 0;
+  u64 seen = 0;
   for (u64 seed = 1; drawn < kSeeds; ++seed) {
+    if (may_be_of_ninth_kind(seed)) continue;
+    seen += 1;
     WorldOptions options = swarm_options(seed);
     const bool has_few_classes = kind_of(seed, options.nodes).has_value();
-    if (has_few_classes && seed > kSeeds) continue;
+    if (has_few_classes && seen > kSeeds) continue;
     options.check_expensive_invariants = false;
     World world{options};
     while (const auto record = world.step(VirtualTime{options.chaos.value})) {
-      if (seed <= kSeeds) note_effects(effects, *record);
+      if (seen <= kSeeds) note_effects(effects, *record);
     }
     if (has_few_classes) continue;
     drawn += 1;
@@ -116,6 +135,7 @@ TEST_CASE("Each class of faults occurs in at least a quarter of the seeds that e
     note_messages(shares, world, options);
     note_disks(shares, world, options.disk);
   }
+  note_rare_classes(shares);
   for (const auto& [name, share] : shares) {
     INFO(name << " fired in " << share.fired << " of " << share.enabled << " seeds");
     CHECK(share.enabled >= kSeeds / 10);
