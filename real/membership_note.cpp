@@ -22,35 +22,37 @@ std::string version_note(const node::Node& node) {
          " an older version: new commands wait until all members are upgraded";
 }
 
+std::string waiting_note(const node::Node& node) {
+  const node::Roster& roster = node.roster();
+  if (roster.is_reused() && !roster.begun()) {
+    return "this node takes no part: its data directory is an older copy, or has lost its ids. "
+           "To admit it, see snowflk member replace";
+  }
+  if (const NodeId by = roster.refused_by(); !by.nobody()) {
+    return "this node takes no part: its data directory is new, and the cluster of member " +
+           std::to_string(by.value) +
+           " has begun without it. If the old one is lost, see snowflk member replace";
+  }
+  const std::vector<NodeId> missing = roster.missing();
+  if (missing.empty()) return {};
+  std::string note = "a new cluster begins when all members have confirmed each other: waits for " +
+                     node::text_of(missing);
+  if (roster.as_of() != LogIndex{}) note += ". All must be restored from the same backup";
+  for (const NodeId member : missing) {
+    const u16 version = node.versions().of(member);
+    if (version == 0 || version >= node.options().version) continue;
+    return note + ". Member " + std::to_string(member.value) +
+           " runs an older version, which cannot begin one with this node";
+  }
+  return note;
+}
+
 }  // namespace
 
 std::string membership_note(const node::Node& node) {
   if (!node.refused_install().empty()) return node.refused_install();
   const node::Roster& roster = node.roster();
-  if (node.phase() == node::Phase::waiting) {
-    if (roster.is_reused() && !roster.begun()) {
-      return "this node takes no part: its data directory is an older copy, or has lost its ids. "
-             "To admit it, see snowflk member replace";
-    }
-    if (const NodeId by = roster.refused_by(); !by.nobody()) {
-      return "this node takes no part: its data directory is new, and the cluster of member " +
-             std::to_string(by.value) +
-             " has begun without it. If the old one is lost, see snowflk member replace";
-    }
-    const std::vector<NodeId> missing = roster.missing();
-    if (missing.empty()) return {};
-    std::string note =
-        "a new cluster begins when all members have confirmed each other: waits for " +
-        node::text_of(missing);
-    if (roster.as_of() != LogIndex{}) note += ". All must be restored from the same backup";
-    for (const NodeId member : missing) {
-      const u16 version = node.versions().of(member);
-      if (version == 0 || version >= node.options().version) continue;
-      return note + ". Member " + std::to_string(member.value) +
-             " runs an older version, which cannot begin one with this node";
-    }
-    return note;
-  }
+  if (node.phase() == node::Phase::waiting) return waiting_note(node);
   if (node.phase() != node::Phase::running) return {};
   if (const NodeId by = roster.refused_by(); !by.nobody()) {
     return "this node does not count: member " + std::to_string(by.value) +

@@ -115,7 +115,7 @@ class SnapshotJudge {
     if (intact && wanted_ != RecordsWanted::all) return true;
     std::string key;
     trace::append_escaped(key, live.key, "\\x");
-    if (!intact) report_.damaged_keys.emplace_back(as_text(live.key));
+    if (!intact) report_.damaged_keys.emplace_back(snowflk::as_text(live.key));
     if (!intact && report_.damaged_record.empty()) {
       report_.damaged_record = fmt::format("{} at offset {}: a value of key \"{:.60}\" is damaged",
                                            file_name(file), place.offset, key);

@@ -118,9 +118,9 @@ class Recovery {
 
   StoreOptions options_;
   std::vector<FoundFile> files_;
-  RecoveryStep step_ = RecoveryStep::idle;
   std::string reason_;
   std::optional<Rot> rot_;
+  RecoveryStep step_ = RecoveryStep::idle;
   bool disk_failed_ = false;
 
   bool reading_ = false;
@@ -136,12 +136,12 @@ class Recovery {
   MetaSlots slots_;
   Meta meta_;
   bool meta_unreadable_ = false;  // the disk could not read one of the slots
+  bool scanning_ = false;
   unsigned missing_meta_ = 0;
   unsigned faulty_meta_ = 0;
   Manifest manifest_;
   std::vector<SegmentScan> scans_;
   SegmentScanner scanner_;
-  bool scanning_ = false;
   std::vector<u64> unlisted_;
   LogJudgement judgement_;
   BuiltLog log_;

@@ -178,8 +178,9 @@ void Rotation::remove_files(Output out) {
   std::erase_if(stale_, [&](FileId file) { return !stays(file); });
   for (const ManifestSegment& row : manifest_.segments) {
     const auto known = std::ranges::find(removals_, row.segment, &Removal::segment);
-    if (!row.doomed || known != removals_.end() || stays({FileKind::segment, row.segment}))
+    if (!row.doomed || known != removals_.end() || stays({FileKind::segment, row.segment})) {
       continue;
+    }
     unlink({FileKind::segment, row.segment});
     removals_.push_back({.segment = row.segment});
   }

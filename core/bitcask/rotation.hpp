@@ -138,25 +138,25 @@ class Rotation {
   u64 issue(const DiskAction& action, Output out);
 
   RotationStep step_ = RotationStep::idle;
+  unsigned missing_meta_ = 0;
   Manifest manifest_;  // the current one, or the next one while it is made
   u64 next_segment_ = 1;
   SegmentHeader header_;  // of the segment that is made
-  bool making_ = false;   // a segment; else the manifest alone changes
   std::optional<SegmentHeader> spare_;
   u64 least_bytes_ = 0;
   u64 base_index_ = 0;
-  unsigned missing_meta_ = 0;
   u64 waits_for_ = 0;         // the last operation of this step
   bool lacks_space_ = false;  // the step's Create was refused
+  bool making_ = false;       // a segment is made; else the manifest alone changes
   std::optional<Instant> retry_at_;
   std::vector<std::byte> header_bytes_;
   std::vector<std::byte> manifest_bytes_;
   std::vector<FileId> stale_;
   u64 headroom_ = 0;
-  bool oversized_ = false;  // the new segment was created with the headroom
   std::vector<FileId> held_;
   bool withholds_ = false;
   bool removes_later_ = false;     // files wait for their removal
+  bool oversized_ = false;         // the new segment was created with the headroom
   std::vector<Removal> removals_;  // of doomed segments that are still listed
   std::vector<u64> ignorable_;     // removals: it does not matter whether they succeed
   SNOWFLK_STATE(step_, manifest_, next_segment_, header_, making_, spare_, least_bytes_,

@@ -27,27 +27,7 @@ raft::Log log_of(const bitcask::Recovered& recovered, const std::vector<raft::Te
 void Node::follow_store(const Now& now, Effects& effects) {
   switch (store_.state()) {
     case bitcask::StoreState::opening: return;
-    case bitcask::StoreState::ready:
-      if (installing_ || reopens_ || phase_ == Phase::stopped) return;
-      if (!ids_writer_.confirm(store_output())) return;
-      if (roster_.differs()) {
-        store_.refuse_all(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
-        return refuse(effects);
-      }
-      if (phase_ == Phase::booting && knows_ids(options_) && !store_.recovered().has_ids) {
-        roster_.is_early();
-      }
-      if (phase_ == Phase::booting && !roster_.begun()) {
-        const bool has_term = store_.recovered().term != Term{};
-        if (audits(options_) && has_term) roster_.has_lost_ids();
-        phase_ = Phase::waiting;
-        effects.events.emplace_back(NodeEvent{Waiting{}});
-        wait_for_cluster(now, effects);
-      }
-      if ((phase_ == Phase::booting || phase_ == Phase::waiting) && roster_.begun() && restored()) {
-        start(now, effects);
-      }
-      return;
+    case bitcask::StoreState::ready: return follow_ready_store(now, effects);
     case bitcask::StoreState::refusing:
       if (phase_ != Phase::refusing && phase_ != Phase::stopped) refuse(effects);
       return;
@@ -56,6 +36,28 @@ void Node::follow_store(const Now& now, Effects& effects) {
       halt(store_.disk_failed() ? HaltKind::disk_failed : HaltKind::refused, store_.reason(),
            effects);
       return;
+  }
+}
+
+void Node::follow_ready_store(const Now& now, Effects& effects) {
+  if (installing_ || reopens_ || phase_ == Phase::stopped) return;
+  if (!ids_writer_.confirm(store_output())) return;
+  if (roster_.differs()) {
+    store_.refuse_all(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
+    return refuse(effects);
+  }
+  if (phase_ == Phase::booting && knows_ids(options_) && !store_.recovered().has_ids) {
+    roster_.is_early();
+  }
+  if (phase_ == Phase::booting && !roster_.begun()) {
+    const bool has_term = store_.recovered().term != Term{};
+    if (audits(options_) && has_term) roster_.has_lost_ids();
+    phase_ = Phase::waiting;
+    effects.events.emplace_back(NodeEvent{Waiting{}});
+    wait_for_cluster(now, effects);
+  }
+  if ((phase_ == Phase::booting || phase_ == Phase::waiting) && roster_.begun() && restored()) {
+    start(now, effects);
   }
 }
 

@@ -48,39 +48,39 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
   }
   if (phase_ != Phase::running || roster_.refuses(input.from)) return;
   if (versions_.refuses(input.from) && !takes_from_older(input.from, frame->body, effects)) return;
+  on_message(now, input.from, frame->body, effects);
+}
+
+void Node::on_message(const Now& now, NodeId from, const wire::Body& body, Effects& effects) {
   std::visit(
       Overloaded{
-          [&](const wire::AppendEntriesView& view) {
-            on_append_entries(now, input.from, view, effects);
-          },
-          [&](const wire::Forward& forward) { on_forward(now, input.from, forward, effects); },
-          [&](const wire::ForwardReply& reply) {
-            on_forward_reply(now, input.from, reply, effects);
-          },
+          [&](const wire::AppendEntriesView& view) { on_append_entries(now, from, view, effects); },
+          [&](const wire::Forward& forward) { on_forward(now, from, forward, effects); },
+          [&](const wire::ForwardReply& reply) { on_forward_reply(now, from, reply, effects); },
           [&](const wire::InstallSnapshot& message) {
-            on_snapshot_part(now, input.from, message, std::nullopt, effects);
+            on_snapshot_part(now, from, message, std::nullopt, effects);
           },
           [&](const wire::InstallState& state) {
             const StatePiece piece{.offset = state.offset, .hash = state.hash};
-            on_snapshot_part(now, input.from, state.part, piece, effects);
+            on_snapshot_part(now, from, state.part, piece, effects);
           },
           [&](const wire::InstallSnapshotReply& reply) {
-            on_snapshot_reply(now, input.from, reply, effects);
+            on_snapshot_reply(now, from, reply, effects);
           },
-          [&](const wire::Repair& request) { on_repair(now, input.from, request, effects); },
-          [&](const wire::Rebuild& request) { on_rebuild(now, input.from, request, effects); },
+          [&](const wire::Repair& request) { on_repair(now, from, request, effects); },
+          [&](const wire::Rebuild& request) { on_rebuild(now, from, request, effects); },
           [&](const wire::Room& room) {
             const Instant until = now.monotonic + options_.election_timeout_max;
-            peers_.set_full_until(input.from, room.full ? until : Instant{});
+            peers_.set_full_until(from, room.full ? until : Instant{});
           },
-          [&](const wire::Compare& question) { on_compare(input.from, question); },
+          [&](const wire::Compare& question) { on_compare(from, question); },
           [&](const wire::CompareReply& reply) {
-            comparison_.on_reply(now.monotonic, input.from, reply);
+            comparison_.on_reply(now.monotonic, from, reply);
           },
-          [&](const wire::Compared& table) { on_compared(now, input.from, table, effects); },
-          [&](const wire::Acknowledged& said) { on_acknowledged(input.from, said, effects); },
-          [&](const wire::Behind& told) { on_behind(now.monotonic, input.from, told, effects); },
-          [&](const wire::NoRoom& said) { on_no_room(now.monotonic, input.from, said, effects); },
+          [&](const wire::Compared& table) { on_compared(now, from, table, effects); },
+          [&](const wire::Acknowledged& said) { on_acknowledged(from, said, effects); },
+          [&](const wire::Behind& told) { on_behind(now.monotonic, from, told, effects); },
+          [&](const wire::NoRoom& said) { on_no_room(now.monotonic, from, said, effects); },
           [](const wire::RepairReply&) {},  // These two come late.
           [](const wire::RebuildReply&) {},
           [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.
@@ -88,14 +88,14 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
           [](const wire::Introduction&) {},
           [](const wire::Replicates&) {},
           [&]<class Message>(const Message& message) {
-            raft_->on(now.monotonic, input.from, message, {}, raft_output_);
+            raft_->on(now.monotonic, from, message, {}, raft_output_);
             absorb(now, nullptr, effects);
             if constexpr (std::is_same_v<Message, raft::AppendEntriesReply>) {
-              doubt_refusal(input.from, message, effects);
+              doubt_refusal(from, message, effects);
             }
           },
       },
-      frame->body);
+      body);
 }
 
 void Node::send_on_stream(NodeId to, const wire::Message& message, Effects& effects) {

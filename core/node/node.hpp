@@ -195,6 +195,7 @@ class Node {
 
   // boot.cpp
   void follow_store(const Now& now, Effects& effects);
+  void follow_ready_store(const Now& now, Effects& effects);
   void start(const Now& now, Effects& effects);
   void refuse(Effects& effects);
   void leave_raft(Effects& effects);
@@ -331,6 +332,7 @@ class Node {
   // frames.cpp
   /// No effect if there is no stream to `to`.
   void send_on_stream(NodeId to, const wire::Message& message, Effects& effects);
+  void on_message(const Now& now, NodeId from, const wire::Body& body, Effects& effects);
   void on_append_entries(const Now& now, NodeId from, const wire::AppendEntriesView& view,
                          Effects& effects);
   void on_forward(const Now& now, NodeId from, const wire::Forward& forward, Effects& effects);
@@ -389,6 +391,7 @@ class Node {
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;  // once more, while the node waits
   bool reopens_ = false;           // it has given up its id, and starts again soon
+  bool awaits_leader_ = false;     // a node has refused a command, and no leader was heard since
   Versions versions_;
   Comparison comparison_;
   Peers peers_;
@@ -396,7 +399,6 @@ class Node {
   PendingSends pending_sends_;
   Proposals proposals_;
   Forwards forwards_;
-  bool awaits_leader_ = false;  // a node has refused a command, and no leader was heard since
   Parking parking_;
   Reads reads_;
   WriteCheck write_check_;

@@ -186,7 +186,7 @@ std::expected<History, InputError> read_form(std::string_view text, SkippedLines
     return read_edn(text, skipped);
   }
   // The lines of a log may begin with a bracket too.
-  if (!(opened && first == '"') && has_jepsen_lines(text)) return read_jepsen_lines(text, skipped);
+  if ((!opened || first != '"') && has_jepsen_lines(text)) return read_jepsen_lines(text, skipped);
   if (opened) return read_json(text);
   const auto before = std::ranges::count(text.substr(0, text.size() - rest.size()), '\n');
   return std::unexpected(

@@ -18,8 +18,9 @@ class Comparison {
     if (finding_) return finding_;
     for (const auto& [key, value] : map_) {
       const auto found = records.find(as_bytes(key));
-      if (found.where == machine::Found::Where::absent && counts(key))
+      if (found.where == machine::Found::Where::absent && counts(key)) {
         return wrong(key, "has no value");
+      }
     }
     return std::nullopt;
   }

@@ -127,8 +127,9 @@ Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart&
   for (const NodeId voter : node.options().voters) {
     const auto said = since.no_room_at.find(voter);
     if (said != since.no_room_at.end() &&
-        view.clock - said->second < node.options().election_timeout_max)
+        view.clock - said->second < node.options().election_timeout_max) {
       continue;
+    }
     const raft::Progress& progress = node.raft()->progress(voter);
     const bool answers = view.clock - progress.last_contact < node.options().election_timeout_max;
     const bool needs = progress.match_index >= before && progress.match_index < floor;

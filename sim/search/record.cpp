@@ -272,6 +272,30 @@ std::optional<Recording> recorded_before(const scenario::Scenario& scenario,
   return recording;
 }
 
+namespace {
+
+/// A form of `told` that ends with `failure`.
+std::optional<Recording> in_any_form(const Recording& told, const Failure& failure,
+                                     Effort& effort) {
+  const auto fails_alike = [&](const Recording& form) -> std::optional<Recording> {
+    auto whole =
+        ended_by_check(failure) ? std::optional{form} : with_last_event(form, failure, effort);
+    if (!whole) return std::nullopt;
+    return try_out(*whole, effort).failure.is_like(failure) ? whole : std::nullopt;
+  };
+  // Either the streams between nodes open and close as recorded, or they exist whenever they can.
+  const Recording streaming = with_streams_by_themselves(told);
+  for (const Recording* each : {&told, &streaming}) {
+    const Recording due = with_due_wakes(*each, effort);
+    if (auto whole = fails_alike(due)) return whole;
+    if (due.scenario.script.size() == each->scenario.script.size()) continue;  // equal
+    if (auto whole = fails_alike(*each)) return whole;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
 std::expected<Recording, std::string> record_failure(const scenario::Scenario& scenario,
                                                      const WorldOptions& options,
                                                      const Failure& failure, Effort& effort) {
@@ -279,22 +303,6 @@ std::expected<Recording, std::string> record_failure(const scenario::Scenario& s
   const bool checked = ended_by_check(failure);
   const u64 limit = checked ? UINT64_MAX : events_until_crash(scenario, options, effort);
   const bool until_healing = failure.kind == ViolationKind::liveness;
-  const auto fails_alike = [&](const Recording& told) -> std::optional<Recording> {
-    auto whole = checked ? std::optional{told} : with_last_event(told, failure, effort);
-    if (!whole) return std::nullopt;
-    return try_out(*whole, effort).failure.is_like(failure) ? whole : std::nullopt;
-  };
-  const auto in_any_form = [&](const Recording& told) -> std::optional<Recording> {
-    // Either the streams between nodes open and close as recorded, or they exist whenever they can.
-    const Recording streaming = with_streams_by_themselves(told);
-    for (const Recording* each : {&told, &streaming}) {
-      const Recording due = with_due_wakes(*each, effort);
-      if (auto whole = fails_alike(due)) return whole;
-      if (due.scenario.script.size() == each->scenario.script.size()) continue;  // equal
-      if (auto whole = fails_alike(*each)) return whole;
-    }
-    return std::nullopt;
-  };
   // Most runs fail without the exact duration of their reads.
   for (const Reads reads : {Reads::by_themselves, Reads::by_hand}) {
     std::vector<Recording> tellings{record(scenario, options, reads, limit, until_healing, effort)};
@@ -302,7 +310,7 @@ std::expected<Recording, std::string> record_failure(const scenario::Scenario& s
       tellings.push_back(with_final_reads(tellings.front(), options));
     }
     for (const Recording& told : tellings) {
-      if (auto whole = in_any_form(told)) return *std::move(whole);
+      if (auto whole = in_any_form(told, failure, effort)) return *std::move(whole);
     }
     if (!until_healing) continue;
     for (const Recording& told : tellings) {

@@ -105,6 +105,56 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
       event);
 }
 
+std::string of_tampering(const NodeTampered& e) {
+  if (e.how == Tampering::copy) return "its directory is copied";
+  if (e.how == Tampering::diverge) return "its state changes in silence";
+  return "is killed, and its directory is set back to an older copy";
+}
+
+auto storage_phrases() {
+  return Overloaded{
+      [](const node::Restored& e) {
+        return fmt::format("continues from a snapshot up to entry {}", e.index.value);
+      },
+      [](const node::SnapshotTaken& e) {
+        return fmt::format("has a snapshot up to entry {}; its log begins at {}", e.index.value,
+                           e.floor.next().value);
+      },
+      [](const node::FilesMerged& e) { return fmt::format("has merged {} of its files", e.files); },
+      [](const node::CopyReceived& e) {
+        const std::string what =
+            e.index == LogIndex{} ? "a damaged value" : fmt::format("entry {}", e.index.value);
+        return fmt::format("gets a copy of {} from {}", what, n(e.from));
+      },
+      [](const node::SnapshotWanted&) {
+        return std::string{"cannot patch the damage, and asks the leader for a snapshot"};
+      },
+      [](const node::Repaired&) { return std::string{"has repaired the damage"}; },
+      [](const node::SnapshotDamaged&) {
+        return std::string{"finds its snapshot damaged, and takes a new one"};
+      },
+      [](const node::ValueLacked& e) {
+        return fmt::format("lacks the damaged value that entry {} needs", e.index.value);
+      },
+      [](const node::RoomChanged& e) {
+        return std::string{e.full ? "has a full disk, and uses its reserve" : "has room again"};
+      },
+      [](const node::InstallGivenUp& e) {
+        return fmt::format("gives up the install of {} ({})", n(e.member), name_of(e.why));
+      },
+      [](const node::MemberLacksRoom& e) {
+        return fmt::format("hears that {} has no room to catch up", n(e.member));
+      },
+      [](const node::DataDropped&) {
+        return std::string{"drops its data to make room for a snapshot"};
+      },
+      [](const node::SnapshotReceived& e) {
+        return fmt::format("has received the snapshot of {}, up to entry {}, and starts from it",
+                           n(e.from), e.index.value);
+      },
+  };
+}
+
 std::string of_node(const node::NodeEvent& event, const node::Node& node) {
   return std::visit(
       Overloaded{
@@ -151,48 +201,7 @@ std::string of_node(const node::NodeEvent& event, const node::Node& node) {
           [](const node::MemberTooOld& e) {
             return fmt::format("refuses {}, which is too old for the cluster", n(e.member));
           },
-          [](const node::Restored& e) {
-            return fmt::format("continues from a snapshot up to entry {}", e.index.value);
-          },
-          [](const node::SnapshotTaken& e) {
-            return fmt::format("has a snapshot up to entry {}; its log begins at {}", e.index.value,
-                               e.floor.next().value);
-          },
-          [](const node::FilesMerged& e) {
-            return fmt::format("has merged {} of its files", e.files);
-          },
-          [](const node::CopyReceived& e) {
-            const std::string what =
-                e.index == LogIndex{} ? "a damaged value" : fmt::format("entry {}", e.index.value);
-            return fmt::format("gets a copy of {} from {}", what, n(e.from));
-          },
-          [](const node::SnapshotWanted&) {
-            return std::string{"cannot patch the damage, and asks the leader for a snapshot"};
-          },
-          [](const node::Repaired&) { return std::string{"has repaired the damage"}; },
-          [](const node::SnapshotDamaged&) {
-            return std::string{"finds its snapshot damaged, and takes a new one"};
-          },
-          [](const node::ValueLacked& e) {
-            return fmt::format("lacks the damaged value that entry {} needs", e.index.value);
-          },
-          [](const node::RoomChanged& e) {
-            return std::string{e.full ? "has a full disk, and uses its reserve" : "has room again"};
-          },
-          [](const node::InstallGivenUp& e) {
-            return fmt::format("gives up the install of {} ({})", n(e.member), name_of(e.why));
-          },
-          [](const node::MemberLacksRoom& e) {
-            return fmt::format("hears that {} has no room to catch up", n(e.member));
-          },
-          [](const node::DataDropped&) {
-            return std::string{"drops its data to make room for a snapshot"};
-          },
-          [](const node::SnapshotReceived& e) {
-            return fmt::format(
-                "has received the snapshot of {}, up to entry {}, and starts from it", n(e.from),
-                e.index.value);
-          },
+          storage_phrases(),
       },
       event);
 }
@@ -346,11 +355,7 @@ std::string phrase(const Happening& happening) {
             return fmt::format("loses power, and a file is gone: {}", bitcask::file_name(e.file));
           },
           [](const NodeWiped&) { return std::string{"is killed, and its directory is emptied"}; },
-          [](const NodeTampered& e) {
-            if (e.how == Tampering::copy) return std::string{"its directory is copied"};
-            if (e.how == Tampering::diverge) return std::string{"its state changes in silence"};
-            return std::string{"is killed, and its directory is set back to an older copy"};
-          },
+          [](const NodeTampered& e) { return of_tampering(e); },
           [](const NodeLeftOut& e) { return std::string{phrase_of(e.fault)}; },
           [](const NodeUpgraded& e) { return of_upgrade(e); },
           [](const InputGiven& e) {

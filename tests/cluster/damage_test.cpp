@@ -102,8 +102,9 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
   cluster.kill(away);
   const LocalNode& leader = cluster.leader();
   const auto info = [](const LocalNode& node) { return ask(node, {"INFO", "bitcask"}); };
-  for (int i = 0; i < 16; ++i)
+  for (int i = 0; i < 16; ++i) {
     REQUIRE(answers(leader, {"SET", "k", std::string(50'000, 'v')}, "OK"));
+  }
   cluster.start(away);
   CHECK(answers(away, {"GET", "victim"}, refusal));
   CHECK(info(away).contains("bitcask_snapshots_installed:1"));

@@ -78,7 +78,7 @@ class StagedNode {
     const std::lock_guard lock{mutex_};
     int error = 0;
     while (auto fd = accept_one(listener_.get(), error)) connections_.push_back(std::move(*fd));
-    for (Fd& connection : connections_) {
+    for (const Fd& connection : connections_) {
       std::array<char, 256> buffer{};
       const ssize_t got = ::recv(connection.get(), buffer.data(), buffer.size(), 0);
       if (got <= 0) continue;
@@ -116,7 +116,7 @@ class StagedNode {
 
 TEST_CASE("a client goes on to the next node if the first is paused") {
   StagedNode first;
-  StagedNode second;
+  const StagedNode second;
   Client<Bell> bell{{first.address(), second.address()}, kBellPatience};
   const auto begun = std::chrono::steady_clock::now();
   SECTION("before the client connects") {

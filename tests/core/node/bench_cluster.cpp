@@ -140,8 +140,9 @@ void BenchCluster::boot(u32 node) {
   // The cluster begins with agreed ids, of which no file says anything until they change.
   std::vector<std::byte> stored;
   for (const auto& [file, bytes] : booting.disk.contents()) {
-    if (file.kind == bitcask::FileKind::ids)
+    if (file.kind == bitcask::FileKind::ids) {
       stored.insert(stored.end(), bytes.begin(), bytes.end());
+    }
   }
   if (!stored.empty()) ids = stored;
   step(node, node::Booted{.entropy = boots_ * 977, .files = files, .ids = ids});

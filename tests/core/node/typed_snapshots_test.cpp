@@ -147,8 +147,9 @@ TEST_CASE("a replica that has started from a snapshot meets the bound where the 
   shops.restart_as<shop_first::Shop>(shops.other);
   taken += shops.stock(50, 1000);
   CHECK(taken < 55);
-  for (u32 node = 1; node <= 3; ++node)
+  for (u32 node = 1; node <= 3; ++node) {
     CHECK(shops.ask(node, "tally") == ":" + std::to_string(taken));
+  }
 }
 
 TEST_CASE("a state above 8 MiB is refused before minor 5, and sent in parts from then on") {
@@ -228,8 +229,9 @@ TEST_CASE("a snapshot of minor 4 is read by position, and the upgrade replaces i
 
   shops.cluster.seat(1).options.version = 5;
   shops.cluster.restart(1);
-  while (events_of<node::VersionBegun>(shops.cluster.seat(1)) < 2)
+  while (events_of<node::VersionBegun>(shops.cluster.seat(1)) < 2) {
     shops.cluster.run(milliseconds(1));
+  }
   shops.cluster.run(milliseconds(5));
   shops.restart_as<shop_swapped::Shop>(1);
   CHECK(shops.ask(1, "tally") == ":2");

@@ -72,7 +72,7 @@ namespace grown {
 struct Spot {
   int x = 0, y = 0, z = 0;
 };
-enum class Mode : u16 { off, on };
+enum class Mode : u16 { off, on };  // NOLINT(performance-enum-size): the wider type is the change.
 }  // namespace grown
 
 TEST_CASE("fields that only changed places are found by name, and give the same bytes") {

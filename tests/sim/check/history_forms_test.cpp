@@ -77,8 +77,9 @@ std::string as_jepsen_json(bool in_array) {
 std::string as_jepsen_lines(const std::string& before) {
   std::string text;
   for (const JepsenEvent& event : jepsen_events()) {
-    if (!before.empty())
+    if (!before.empty()) {
       text += before + "Waiting (\"1) for 3 nodes\n\tat Worker.run(core.clj:1)\n";
+    }
     text += before + event.process + "\t:" + event.type + "\t:" + event.f + "\t" + event.value;
     text += event.error.empty() ? "\n" : "\t" + event.error + "\n";
   }
