@@ -165,6 +165,7 @@ void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answere
 /// The store may have grown since the dispute began. Its keys then fill several slices.
 bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool confirms_leader) {
   if (!found.is_dispute()) {
+    if (std::ranges::binary_search(found.differing, self_)) return false;  // It is outvoted.
     if (confirms_leader && slice.has(disputed_from_)) disputed_from_ = slice.end();
     return is_disputed() && disputed_from_ < disputed_to_;
   }
