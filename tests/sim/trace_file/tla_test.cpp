@@ -118,7 +118,8 @@ TEST_CASE("in the lines for TLC no message is received before it was sent") {
 TEST_CASE("the lines for TLC have refused votes, and every term that was received") {
   u64 refused = 0;
   u64 terms = 0;
-  for (const u64 seed : {1U, 2U, 3U, 8U}) {
+  // Pre-vote makes a refused vote rare, so this may take more than four worlds.
+  for (u64 seed = 1; seed <= 4 || (seed <= 40 && (refused == 0 || terms == 0)); ++seed) {
     World world{swarm_options(seed)};
     std::set<std::string> requests;  // that were handled
     const auto lines = lines_of(written(world, seconds(8)));
