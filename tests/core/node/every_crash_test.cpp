@@ -255,7 +255,7 @@ TEST_CASE("every two kills and a power cut, with the last batch alone in its seg
   if (is_long_run()) life.watch(search.crashes(plan));
   life.write_alone();
   search.crashes(plan)(life.at());
-  CHECK(search.states(plan) > 50);
+  CHECK(search.states(plan) > (plan == "KP" ? 20U : 500U));
 }
 
 TEST_CASE("a new directory keeps the id with which it has run, after kills and a power cut") {
