@@ -157,7 +157,7 @@ TEST_CASE("a connection that was closed before a write leaves no doubt about it"
 }
 
 TEST_CASE("a client never sends a write again whose outcome is unknown") {
-  StagedNode node{GENERATE(kReservesCodes, std::string_view{})};
+  StagedNode node{GENERATE(as<std::string_view>{}, kReservesCodes, "")};
   node.fail_next_write(GENERATE(as<std::string>{}, "", "TIMEOUT outcome unknown"));
   Client<Bell> bell{{node.address()}, kBellPatience};
   CHECK_THROWS_AS(bell(Ring{}), OutcomeUnknown);
