@@ -134,7 +134,9 @@ bool end_dispute(RunState& run) {
   // Without a majority, only a restart ends the doubt of the others.
   for (const NodeId node : world.nodes()) {
     if (!world.is_up(node) || !world.node(node).comparison().is_in_doubt()) continue;
+    if (std::ranges::find(rare, node) != rare.end()) continue;
     run.hands().crash(node, CrashKind::process);
+    if (!run.run_for(milliseconds(1))) return false;  // A node that is still up ignores a restart.
     run.hands().restart(node);
   }
   if (!run.run_for(world.options().node.election_timeout_max * 16)) return false;
