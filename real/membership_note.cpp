@@ -73,6 +73,10 @@ std::string membership_note(const node::Node& node) {
 std::string divergence_note(const node::Node& node) {
   const node::ComparisonResult& result = node.comparison().result();
   if (result.agreement == node::Agreement::all) return {};
+  if (result.differing.empty()) {
+    return "no majority has confirmed this node's state since it was found to differ. It goes on "
+           "serving, and sends no snapshot: see SERVER.md";
+  }
   const std::string members = node::text_of(result.differing);
   if (result.agreement == node::Agreement::outvoted) {
     return "the state of " + members + " differs from that of the majority, and is rebuilt";
@@ -82,7 +86,7 @@ std::string divergence_note(const node::Node& node) {
           ? "the leader's state differs from that of the majority (" + members + ")"
           : "the states of the members differ, and no majority confirms the leader's (" + members +
                 ")";
-  return what + ". All go on serving, and nothing is overwritten: see SERVER.md";
+  return what + ". All go on serving, and a node in doubt sends no snapshot: see SERVER.md";
 }
 
 }  // namespace snowflk::real

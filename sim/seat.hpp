@@ -43,6 +43,7 @@ struct Seat {
   bool has_started = false;  // ever; if so, an empty directory means lost data
   bool wiped = false;        // its directory was lost, and is another one since
   bool bootstraps = false;   // it is started with --bootstrap all the same
+  bool trusted = false;      // its next start has --trust-state
   bool misled = false;       // this start names other members than the cluster has
   bool forgot = false;       // it has not taken part since its directory was lost
   bool began_anew = false;   // it last took part for the first time since then
@@ -66,9 +67,9 @@ struct Seat {
   }
   SNOWFLK_STATE(id, node, clock, disk, entropy, starts, version, next_version, newest_version,
                 frames_sent, running, paused, awake_since, comes_back, given_up, mended,
-                has_started, wiped, bootstraps, misled, forgot, began_anew, rolled_back, diverged,
-                copy, lasting, disk_full, clients_cut, timers_held, deadline, deadline_cause,
-                wake_at, wake_number, backlog, client_backlog);
+                has_started, wiped, bootstraps, trusted, misled, forgot, began_anew, rolled_back,
+                diverged, copy, lasting, disk_full, clients_cut, timers_held, deadline,
+                deadline_cause, wake_at, wake_number, backlog, client_backlog);
 };
 
 }  // namespace snowflk::sim

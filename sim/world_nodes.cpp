@@ -68,6 +68,7 @@ void World::boot(Seat& at, StepRecord& record) {
   node::Options options = node_options(options_, at.id);
   // If the node has taken part before, an empty directory means lost data.
   options.bootstrap = !at.has_started || at.bootstraps;
+  options.trusts_state = std::exchange(at.trusted, false);
   options.version = minor_of(options_.node.minor, at.next_version);
   if (!has_ids(options.version)) options.repairs = options.reserves = false;
   // The directory of a node that has not taken part yet may not name its members.

@@ -29,6 +29,7 @@ namespace {
 struct ServeOptions {
   std::string file;
   bool bootstrap = false;
+  bool trusts_state = false;
   std::vector<std::string> flags;  // one for each key, in the order of the table
   std::vector<CLI::Option*> given;
 };
@@ -96,6 +97,7 @@ Judged configure(real::Config& config, const ServeOptions& options) {
   if (auto done = read_environment(config); !done) return done;
   if (auto done = read_flags(config, options); !done) return done;
   config.options.bootstrap = options.bootstrap;
+  config.options.trusts_state = options.trusts_state;
   return real::settle(config);
 }
 
@@ -148,6 +150,9 @@ void add_serve(CLI::App& root, Action& action) {
                      "The configuration, a YAML file; see docs/node.yml");
   command.add_flag("--bootstrap", options->bootstrap,
                    "Create a new log in an empty directory; only for the first start of a node");
+  command.add_flag("--trust-state", options->trusts_state,
+                   "Let this node send its snapshot although no majority has confirmed its state; "
+                   "for one start");
   options->flags.resize(real::keys().size());
   for (std::size_t i = 0; i < real::keys().size(); ++i) {
     const auto& key = real::keys()[i];

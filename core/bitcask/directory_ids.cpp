@@ -10,7 +10,7 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u32 kIdsMagic = 0x53444946;  // "FIDS"
-// envelope 16 | generation 8 | cluster 8 | node 4 | flags 4 | count 4 | reserved 4 | lost votes 8 |
+// envelope 16 | generation 8 | cluster 8 | node 4 | flags 4 | count 4 | doubt 4 | lost votes 8 |
 // as of 8 | ids, 8 each
 constexpr u64 kHeaderBytes = 64;
 static_assert(kEnvelopeBytes + 4 * 8 + 4 * 4 == kHeaderBytes);
@@ -36,6 +36,7 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
       .early = (flags & kEarly) != 0,
       .reused = (flags & kReused) != 0,
       .differs = (flags & kDiffers) != 0,
+      .doubt = load_le<u32>(at + 44),
       .lost_votes = {load_le<u64>(at + 48)},
       .as_of = {load_le<u64>(at + 56)},
       .ids = {}};
@@ -66,6 +67,7 @@ void encode_ids(const DirectoryIds& ids, MutableBytes file) {
   store_le<u32>(at + 36, (ids.begun ? kBegun : 0U) | (ids.early ? kEarly : 0U) |
                              (ids.reused ? kReused : 0U) | (ids.differs ? kDiffers : 0U));
   store_le<u32>(at + 40, static_cast<u32>(ids.ids.size()));
+  store_le<u32>(at + 44, ids.doubt);
   store_le<u64>(at + 48, ids.lost_votes.value);
   store_le<u64>(at + 56, ids.as_of.value);
   for (std::size_t i = 0; i < ids.ids.size(); ++i) {

@@ -34,11 +34,13 @@ struct DirectoryIds {
   bool reused = false;
   /// The node's state differs from that of the majority, and must be rebuilt.
   bool differs = false;
+  /// The keys on which the node's state is in doubt (core/node/comparison.hpp). 0: none.
+  u32 doubt = 0;
   /// The directory replaces one that may have voted in terms up to this one. 0: it replaces none.
   Term lost_votes;
   LogIndex as_of;        // of the last entry that has replaced a member
   std::vector<u64> ids;  // by member, ascending; 0: not known yet
-  SNOWFLK_STATE(generation, identity, begun, early, reused, differs, lost_votes, as_of, ids);
+  SNOWFLK_STATE(generation, identity, begun, early, reused, differs, doubt, lost_votes, as_of, ids);
   friend bool operator==(const DirectoryIds&, const DirectoryIds&) = default;
 };
 

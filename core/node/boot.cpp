@@ -93,6 +93,7 @@ void Node::start(const Now& now, Effects& effects) {
   }
   // The version may have come with a snapshot, or a crash came before the metadata said so.
   store_.need_format(meta_format_of(versions_.begun_by(store_.last_index()).second));
+  comparison_.resume(roster_.doubt());
   checkpoint_search_.begin(recovered.unlisted);
   store_.forget_recovered();
   if (restore_.used_copy()) renew_snapshot(effects);

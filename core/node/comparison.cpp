@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <utility>
 
 #include "core/raft/quorum.hpp"
@@ -145,7 +146,9 @@ bool Comparison::on_table(NodeId leader, const wire::Compared& table) {
   if (has_majority(hashes, own)) confirmed_ = table.index;
   const Slice slice{table.slice};
   move_on(slice, result, answered);
-  if (follow_dispute(slice, result, has_majority(hashes, hashes[place_of(leader)]))) return false;
+  // A node that has missed the round learns nothing about its own state.
+  const u64 questioned = is_in_doubt() ? own : hashes[place_of(leader)];
+  if (follow_dispute(slice, result, has_majority(hashes, questioned))) return false;
   const bool changed =
       result.agreement != result_.agreement || result.differing != result_.differing;
   result_ = std::move(result);
@@ -163,10 +166,10 @@ void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answere
 }
 
 /// The store may have grown since the dispute began. Its keys then fill several slices.
-bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool confirms_leader) {
+bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed) {
   if (!found.is_dispute()) {
     if (std::ranges::binary_search(found.differing, self_)) return false;  // It is outvoted.
-    if (confirms_leader && slice.has(disputed_from_)) disputed_from_ = slice.end();
+    if (confirmed && slice.has(disputed_from_)) disputed_from_ = slice.end();
     return is_disputed() && disputed_from_ < disputed_to_;
   }
   disputed_from_ = is_disputed() ? std::min(disputed_from_, slice.begin()) : slice.begin();
@@ -179,6 +182,20 @@ bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool
 bool Comparison::is_in_doubt() const {
   return result_.agreement == Agreement::no_majority ||
          (is_disputed() && std::ranges::binary_search(result_.differing, self_));
+}
+
+u32 Comparison::doubt() const {
+  if (!is_in_doubt()) return 0;
+  const u64 half = std::bit_floor((disputed_from_ ^ (disputed_to_ - 1)) | 1);
+  return static_cast<u32>((disputed_from_ & ~(half - 1)) | half);
+}
+
+void Comparison::resume(u32 doubt) {
+  if (doubt == 0) return;
+  const u64 half = u64{1} << std::countr_zero(doubt);
+  disputed_from_ = doubt - half;
+  disputed_to_ = doubt + half;
+  result_.agreement = Agreement::no_majority;
 }
 
 bool Comparison::is_outvoted() const {

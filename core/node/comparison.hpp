@@ -8,7 +8,8 @@
 //   they are rebuilt from the leader's snapshot (rebuild.hpp).
 // - Any other difference is a dispute. All go on serving, but a leader whose state is in doubt
 //   sends no snapshot: it might overwrite the right state. The dispute stands until a majority has
-//   agreed with a leader on the keys in question. Answers that are missing never end it.
+//   agreed with a leader on the keys in question. Answers that are missing never end it, and a
+//   node that is in doubt stays so after a restart, unless the operator trusts its state.
 //
 // A round follows soon after an election or the start of a member, and then one at each interval.
 // When a member that has differed answers again, the rounds return to the keys in question.
@@ -96,6 +97,10 @@ class Comparison {
   [[nodiscard]] bool is_disputed() const { return result_.is_dispute(); }
   /// Whether a dispute stands in which no majority has agreed with this node.
   [[nodiscard]] bool is_in_doubt() const;
+  /// The keys of that dispute, as the middle position of a slice that has them all; 0: no doubt.
+  [[nodiscard]] u32 doubt() const;
+  /// Continues from what doubt() has returned before a restart.
+  void resume(u32 doubt);
   /// Whether the last table has outvoted this node.
   [[nodiscard]] bool is_outvoted() const;
   /// The last entry after which this node has agreed with a majority; 0: none since its start.
@@ -118,7 +123,7 @@ class Comparison {
                   bitcask::Output out);
   void move_on(Slice slice, const ComparisonResult& found, u32 answered);
   /// Returns whether the dispute stands as it was, whatever was `found` in `slice`.
-  bool follow_dispute(Slice slice, const ComparisonResult& found, bool confirms_leader);
+  bool follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed);
   [[nodiscard]] std::size_t place_of(NodeId member) const;
   [[nodiscard]] u32 bit_of(NodeId member) const { return 1U << place_of(member); }
   /// So many of the longest election timeouts, and more if a hash takes much work.

@@ -49,6 +49,7 @@ void Node::on_compared(const Now& now, NodeId from, const wire::Compared& table,
                                  .differing = comparison_.result().differing.size(),
                                  .disputed = comparison_.is_disputed()}});
   }
+  roster_.set_doubt(comparison_.doubt());
   if (comparison_.is_disputed()) comparison_.hurry(now.monotonic);
   if (!comparison_.is_outvoted()) return;
   roster_.set_differs(true);

@@ -173,6 +173,7 @@ void Node::install(const Now& now, Effects& effects) {
     if (!listing_.is_settled(disk_)) return;
     installing_ = false;
     roster_.set_differs(false);
+    roster_.set_doubt(0);
     return reopen(now, effects);
   }
   if (snapshots_.busy() || merges_.busy() || hint_copies_.busy() || !store_.at_rest()) return;

@@ -69,6 +69,7 @@ void Node::on(const Now& now, const Booted& input, Effects& effects) {
   if (knows_ids(options_)) {
     ids_writer_.open(input.files, input.ids);
     roster_.open(bitcask::decode_ids(input.ids), input.entropy);
+    if (options_.trusts_state) roster_.set_doubt(0);
   } else {
     roster_.know_none();
   }

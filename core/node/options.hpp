@@ -21,6 +21,7 @@ struct Options {
   NodeId self;
   std::vector<NodeId> voters;  // all members, ascending, `self` among them; 1 to 9
   bool bootstrap = false;      // whether an empty directory may be started
+  bool trusts_state = false;   // whether this start ends a doubt about the state (comparison.hpp)
   Duration election_timeout_min = milliseconds(150);  // §9.3's range
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);

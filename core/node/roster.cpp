@@ -181,7 +181,8 @@ void Roster::begin_if_all_agree() {
 
 const bitcask::DirectoryIds* Roster::unwritten() {
   const bool same = wanted_.ids == durable_.ids && wanted_.begun == durable_.begun &&
-                    wanted_.as_of == durable_.as_of && wanted_.differs == durable_.differs;
+                    wanted_.as_of == durable_.as_of && wanted_.differs == durable_.differs &&
+                    wanted_.doubt == durable_.doubt;
   if (same) return nullptr;
   wanted_.generation = durable_.generation + 1;
   writing_ = wanted_;

@@ -48,6 +48,9 @@ class Roster {
   /// Whether the node must be rebuilt before it takes part (comparison.hpp). It outlasts a restart.
   [[nodiscard]] bool differs() const { return wanted_.differs; }
   void set_differs(bool differs) { wanted_.differs = differs; }
+  /// What Comparison::doubt() last returned. It outlasts a restart too.
+  [[nodiscard]] u32 doubt() const { return wanted_.doubt; }
+  void set_doubt(u32 doubt) { wanted_.doubt = doubt; }
   /// Whether a reason not to take part is still to be written, in whatever phase the node is.
   [[nodiscard]] bool owes_reason() const {
     return (durable_.begun && !wanted_.begun) || (wanted_.differs && !durable_.differs);

@@ -38,6 +38,10 @@ void carry_head(Archive& archive, Head& head) {
     if (archive.ended()) return;
   }
   carry(archive, head.options.copies_hints);
+  if constexpr (Archive::kLoads) {
+    if (archive.ended()) return;
+  }
+  carry(archive, head.options.trusts_state);
 }
 
 // An input has no list of its members. `files` holds the list of a Booted that is read.

@@ -131,12 +131,13 @@ bool end_dispute(RunState& run) {
   }
   rare.resize(std::min<std::size_t>(rare.size(), (world.size() - 1) / 2));
   for (const NodeId node : rare) run.hands().crash(node, CrashKind::process);
-  // Without a majority, only a restart ends the doubt of the others.
+  // Without a majority, only a restart with --trust-state ends the doubt of the others.
   for (const NodeId node : world.nodes()) {
     if (!world.is_up(node) || !world.node(node).comparison().is_in_doubt()) continue;
     if (std::ranges::find(rare, node) != rare.end()) continue;
     run.hands().crash(node, CrashKind::process);
     if (!run.run_for(milliseconds(1))) return false;  // A node that is still up ignores a restart.
+    run.hands().seat(node).trusted = true;
     run.hands().restart(node);
   }
   if (!run.run_for(world.options().node.election_timeout_max * 16)) return false;

@@ -53,6 +53,17 @@ struct Audited {
     }
     return done();
   }
+  /// The leader's state is wrong, and the third member, which is cut off, needs a snapshot.
+  void dispute_while_third_is_behind() {
+    cluster.seat(third).cut_off = true;
+    diverge(leader);
+    for (u32 i = 0; i < 60; ++i) {
+      REQUIRE(cluster.ask(leader, {"SET", "other", std::string(10'000, 'v')}) == "+OK");
+    }
+    REQUIRE(until(kRound * 20, [&] { return agreement(leader) == Agreement::no_majority; }));
+    cluster.run(kRound * 2);
+    REQUIRE(cluster.node(leader).store().floor() > cluster.node(third).applied_index());
+  }
   std::string replace(u32 id) {
     const std::string shown = std::to_string(cluster.node(id).roster().own());
     return cluster.ask(leader, {"RAFT.REPLACE", std::to_string(id), shown});
@@ -116,27 +127,52 @@ TEST_CASE("if the leader's state differs, all say so, keep serving, and nothing 
 
 TEST_CASE("a leader whose state no majority confirms sends no snapshot") {
   Audited at;
-  at.cluster.seat(at.third).cut_off = true;
-  at.diverge(at.leader);
-  for (u32 i = 0; i < 60; ++i) {
-    REQUIRE(at.cluster.ask(at.leader, {"SET", "other", std::string(10'000, 'v')}) == "+OK");
-  }
-  at.cluster.run(kRound * 2);
-  REQUIRE(at.agreement(at.leader) == Agreement::no_majority);
-  REQUIRE(at.cluster.node(at.leader).store().floor() > at.cluster.node(at.third).applied_index());
+  at.dispute_while_third_is_behind();
   at.cluster.seat(at.third).cut_off = false;
   at.cluster.run(kRound * 2);
   CHECK(events_of<node::SnapshotReceived>(at.cluster.seat(at.third)) == 0);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
 
-  // The operator stops the wrong one, and restarts the right one. That can commit nothing before it
+  // The operator stops the wrong one, and trusts the right one. That can commit nothing before it
   // has sent a snapshot.
   at.cluster.seat(at.leader).cut_off = true;
   at.cluster.run(kRound * 2);
   CHECK(events_of<node::SnapshotReceived>(at.cluster.seat(at.third)) == 0);
+  at.cluster.seat(at.follower).options.trusts_state = true;
   at.cluster.restart(at.follower);
   at.cluster.run(kRound * 2);
   CHECK(at.cluster.ask(at.third, {"GET", "k"}) == bulk("right"));
+}
+
+TEST_CASE("a node whose state is in doubt sends no snapshot after a restart") {
+  Audited at;
+  at.add_keys(GENERATE(0U, 7U) + 1);
+  at.dispute_while_third_is_behind();
+  at.cluster.seat(at.follower).cut_off = true;
+  at.cluster.seat(at.third).cut_off = false;
+  at.cluster.restart(at.leader);
+  at.cluster.run(kRound * 2);
+  REQUIRE(at.cluster.node(at.leader).raft()->role() == raft::Role::leader);
+  CHECK(events_of<node::SnapshotReceived>(at.cluster.seat(at.third)) == 0);
+}
+
+TEST_CASE("a stored doubt ends when a majority agrees on the keys in question") {
+  Audited at;
+  at.add_keys(7);
+  at.cluster.seat(at.third).cut_off = true;
+  at.diverge(at.leader);
+  REQUIRE(
+      at.until(kRound * 12, [&] { return at.cluster.node(at.follower).roster().doubt() != 0; }));
+  at.cluster.run(milliseconds(100));
+  at.cluster.seat(at.leader).cut_off = true;
+  at.cluster.restart(at.follower);
+  at.cluster.run(milliseconds(100));
+  REQUIRE(at.cluster.node(at.follower).comparison().is_in_doubt());
+  at.cluster.seat(at.third).cut_off = false;
+  at.cluster.run(kRound);
+  at.cluster.restart(at.follower);
+  at.cluster.run(milliseconds(100));
+  CHECK(!at.cluster.node(at.follower).comparison().is_in_doubt());
 }
 
 TEST_CASE("a dispute stands while the store grows, and while members miss rounds") {

@@ -1,0 +1,10 @@
+# The program that writes a mutant into the sources (main.cpp), and its rules as a library for tests.
+add_library(snowflk_plant_rules STATIC plant.cpp)
+target_include_directories(snowflk_plant_rules PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(snowflk_plant_rules PRIVATE snowflk_warnings)
+add_executable(snowflk_plant main.cpp)
+target_link_libraries(snowflk_plant PRIVATE snowflk_plant_rules snowflk_warnings)
+foreach(target snowflk_plant_rules snowflk_plant)
+  target_compile_options(${target} PRIVATE -O1)
+  snowflk_distrust_string_warnings(${target})
+endforeach()

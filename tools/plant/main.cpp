@@ -1,0 +1,86 @@
+// Writes mutants into the sources of core/ and sim/.
+//
+// usage: snowflk_plant where TOP MUTANT...     prints each mutant with the sources that it changes
+//        snowflk_plant copy TOP MUTANT OUTPUT  writes the changed sources into one file
+//        snowflk_plant edit TOP MUTANT         changes the sources themselves
+//
+// Exit codes: 0 done, 1 a mutant does not apply, 2 wrong arguments.
+#include <filesystem>
+#include <fstream>
+#include <iostream>
+#include <sstream>
+
+#include "tools/plant/plant.hpp"
+
+namespace {
+
+namespace fs = std::filesystem;
+using snowflk::plant::File;
+using snowflk::plant::Tree;
+
+std::string text_of(const fs::path& file) {
+  std::ostringstream text;
+  text << std::ifstream{file, std::ios::binary}.rdbuf();
+  return text.str();
+}
+
+/// A file that has this text already keeps its time, so that it is not compiled again.
+bool put(const fs::path& file, const std::string& text) {
+  if (text_of(file) == text) return true;
+  if (std::ofstream{file, std::ios::binary} << text << std::flush) return true;
+  std::cerr << "snowflk_plant: cannot write " << file.string() << "\n";
+  return false;
+}
+
+Tree tree_at(const fs::path& top) {
+  std::vector<File> files;
+  for (const char* folder : {"core", "sim"}) {
+    for (const auto& entry : fs::recursive_directory_iterator{top / folder}) {
+      if (entry.path().extension() != ".cpp") continue;
+      files.push_back({fs::relative(entry.path(), top).string(), text_of(entry.path())});
+    }
+  }
+  return Tree{std::move(files)};
+}
+
+/// Empty: the mutant does not apply, and the reason was printed.
+std::vector<File> changed_by(const Tree& tree, const std::string& mutant) {
+  auto changed = tree.with(text_of(mutant));
+  if (changed) return std::move(*changed);
+  std::cerr << mutant << ": " << (fs::exists(mutant) ? changed.error() : "no such file") << "\n";
+  return {};
+}
+
+bool run(const std::vector<std::string>& words) {
+  const fs::path top = words[1];
+  const Tree tree = tree_at(top);
+  bool done = true;
+  const std::size_t end = words[0] == "where" ? words.size() : 3;
+  for (std::size_t at = 2; at < end; ++at) {
+    const std::vector<File> changed = changed_by(tree, words[at]);
+    done = done && !changed.empty();
+    std::string joined;
+    for (const File& file : changed) {
+      if (words[0] == "edit") done = put(top / file.path, file.text) && done;
+      if (words[0] != "copy") std::cout << words[at] << " " << file.path << "\n";
+      joined += "#line 1 \"" + file.path + "\"\n" + file.text;
+    }
+    if (words[0] == "copy") done = done && put(words[3], joined);
+  }
+  return done;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  const std::vector<std::string> words(argv + 1, argv + argc);
+  const bool known =
+      words.size() >= 3 && (words[0] == "where" || (words[0] == "copy" && words.size() == 4) ||
+                            (words[0] == "edit" && words.size() == 3));
+  if (known && fs::is_directory(words[1] + "/core") && fs::is_directory(words[1] + "/sim")) {
+    return run(words) ? 0 : 1;
+  }
+  std::cerr << "usage: snowflk_plant where TOP MUTANT... | copy TOP MUTANT OUTPUT | edit TOP "
+               "MUTANT\n";
+  return 2;
+}

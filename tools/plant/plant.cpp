@@ -1,0 +1,100 @@
+#include "tools/plant/plant.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <sstream>
+
+namespace snowflk::plant {
+namespace {
+
+struct Edit {
+  std::string find;
+  std::string replace;
+};
+
+/// A text without its white space and comments.
+struct Code {
+  std::string text;
+  std::vector<std::size_t> places;  // by character: its offset in the whole text
+};
+
+Code code_of(std::string_view text) {
+  Code code;
+  bool in_string = false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (!in_string && text.substr(at).starts_with("//")) at = text.find('\n', at);
+    if (at == std::string_view::npos) break;
+    if (text[at] == '"' && (at == 0 || text[at - 1] != '\\')) in_string = !in_string;
+    if (text[at] == '\n') in_string = false;
+    if (std::isspace(static_cast<unsigned char>(text[at])) != 0) continue;
+    code.text += text[at];
+    code.places.push_back(at);
+  }
+  return code;
+}
+
+std::expected<std::vector<Edit>, std::string> edits_of(std::string_view mutant) {
+  const std::unexpected<std::string> unpaired{"it needs pairs of lines 'find:' and 'replace:'"};
+  std::vector<Edit> edits;
+  bool finds = false;
+  std::istringstream lines{std::string{mutant}};
+  for (std::string line; std::getline(lines, line);) {
+    if (line.ends_with('\r')) line.pop_back();
+    if (line == "find:" || line == "replace:") {
+      if (finds == (line == "find:")) return unpaired;
+      finds = !finds;
+      if (finds) edits.emplace_back();
+    } else if (!edits.empty() && !line.empty()) {
+      (finds ? edits.back().find : edits.back().replace) += line + "\n";
+    }
+  }
+  if (edits.empty() || finds) return unpaired;
+  return edits;
+}
+
+/// False: `text` does not have the text to find.
+bool apply(const Edit& edit, std::string& text) {
+  const Code code = code_of(text);
+  const std::string wanted = code_of(edit.find).text;
+  const std::size_t at = code.text.find(wanted);
+  if (at == std::string::npos) return false;
+  std::string put = edit.replace;
+  put.erase(0, put.find_first_not_of(" \n"));
+  const Code kept = code_of(put);
+  put.resize(kept.places.empty() ? 0 : kept.places.back() + 1);
+  text.replace(code.places[at], code.places[at + wanted.size() - 1] + 1 - code.places[at], put);
+  return true;
+}
+
+}  // namespace
+
+Tree::Tree(std::vector<File> files) : files_(std::move(files)) {
+  code_.reserve(files_.size());
+  for (const File& file : files_) code_.push_back(code_of(file.text).text);
+}
+
+std::expected<std::vector<File>, std::string> Tree::with(std::string_view mutant) const {
+  const auto edits = edits_of(mutant);
+  if (!edits) return std::unexpected{edits.error()};
+  std::vector<File> changed;
+  for (const Edit& edit : *edits) {
+    const std::string wanted = code_of(edit.find).text;
+    if (wanted.empty()) return std::unexpected{"a text to find is empty"};
+    std::vector<const File*> found;
+    for (std::size_t file = 0; file < files_.size(); ++file) {
+      for (std::size_t at = 0; (at = code_[file].find(wanted, at)) != std::string::npos; ++at) {
+        found.push_back(&files_[file]);
+      }
+    }
+    if (found.size() != 1) {
+      return std::unexpected{"the sources have this text " + std::to_string(found.size()) +
+                             " times, not once:\n" + edit.find};
+    }
+    auto file = std::ranges::find(changed, found[0]->path, &File::path);
+    if (file == changed.end()) file = changed.insert(file, *found[0]);
+    if (!apply(edit, file->text)) return std::unexpected{"two edits overlap:\n" + edit.find};
+  }
+  return changed;
+}
+
+}  // namespace snowflk::plant
