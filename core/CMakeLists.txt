@@ -32,11 +32,18 @@ target_compile_options(snowflk_core PRIVATE -fno-exceptions ${without_type_names
 target_precompile_headers(snowflk_core REUSE_FROM snowflk_raft_objects)
 add_library(snowflk::core ALIAS snowflk_core)
 
-# Other builds compile each file alone: the tests link some with a planted fault in place of one.
+snowflk_join(snowflk_core 8)
+# Other builds compile each file of Raft alone: the tests link a planted fault in place of one.
 if(SNOWFLK_SANITIZE)
   snowflk_join(snowflk_raft_objects 8)
-  snowflk_join(snowflk_core 8)
 endif()
+
+# The rest of the core with each file compiled alone, for tools/mutants.
+add_library(snowflk_core_apart OBJECT EXCLUDE_FROM_ALL ${store_sources})
+target_link_libraries(snowflk_core_apart PRIVATE snowflk_core_options)
+target_compile_options(snowflk_core_apart PRIVATE -fno-exceptions ${without_type_names})
+snowflk_precompile(snowflk_core_apart)
+set_target_properties(snowflk_core_apart PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
 
 # Makes a node's directory in memory, for scenarios that begin with a log and for tests.
 add_library(snowflk_image STATIC EXCLUDE_FROM_ALL bitcask/image.cpp bitcask/memory_disk.cpp)

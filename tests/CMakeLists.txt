@@ -112,7 +112,8 @@ snowflk_tests(real LINK snowflk_real)
 if(SNOWFLK_SANITIZE)
   set(not_sanitized EXCLUDE "planted|campaign_ledger_test|campaign_test|explore_runs_test|interrupt_test")
 endif()
-snowflk_tests(tools LINK snowflk_sim snowflk_tools snowflk_tidy_rules TIMEOUT 900 ${not_sanitized})
+snowflk_tests(tools LINK snowflk_sim snowflk_tools snowflk_tidy_rules snowflk_plant_rules
+  TIMEOUT 900 ${not_sanitized})
 if(TARGET test_tools)
   add_dependencies(test_tools snowflk)
 endif()
@@ -269,40 +270,21 @@ if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/golden/digests.txt)
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> ${quick})
 endif()
 
-# A mutant proves nothing if its patch no longer applies.
+# A mutant proves nothing if it no longer applies.
 add_test(NAME mutants/check COMMAND ${PROJECT_SOURCE_DIR}/tools/mutants --check)
+set_tests_properties(mutants/check PROPERTIES ENVIRONMENT PLANT=$<TARGET_FILE:snowflk_plant>)
 
-# The command with a fault in one source file, from tests/planted/NAME.patch or tests/mutants/. Runs
-# that depend on uninitialised memory or on addresses must be found and named. An additional draw
-# must change nothing else. The searches must find the mutants.
-function(snowflk_planted name source)
-  set(patch ${CMAKE_CURRENT_SOURCE_DIR}/planted/${name}.patch)
-  if(NOT EXISTS ${patch})
-    set(patch ${CMAKE_CURRENT_SOURCE_DIR}/mutants/${name}.patch)
-  endif()
-  set(planted ${CMAKE_CURRENT_BINARY_DIR}/planted_${name}.cpp)
-  add_custom_command(OUTPUT ${planted}
-    COMMAND patch --batch --silent --no-backup-if-mismatch --reject-file=-
-      -o ${planted} ${PROJECT_SOURCE_DIR}/${source} ${patch}
-    DEPENDS ${PROJECT_SOURCE_DIR}/${source} ${patch} VERBATIM)
-  # The planted file comes first, so that its symbols replace those of the library.
-  add_executable(snowflk_planted_${name} ${planted} $<TARGET_OBJECTS:snowflk>
-    $<TARGET_OBJECTS:snowflk_commands>
-    $<TARGET_OBJECTS:snowflk_tools>)
-  target_link_libraries(snowflk_planted_${name} PRIVATE
-    snowflk_core snowflk_sim snowflk_local_cluster snowflk::dep::fmt snowflk::dep::json snowflk::dep::cli11 snowflk::dep::zlib)
-  add_dependencies(test_tools snowflk_planted_${name})
-endfunction()
+# Runs that depend on uninitialised memory or on addresses must be found and named. An additional
+# draw must change nothing else. The searches must find the mutants.
 if(TARGET test_tools AND NOT SNOWFLK_SANITIZE)
-  snowflk_planted(uninitialised_read core/raft/election.cpp)
-  snowflk_planted(uninitialised_timeout core/raft/election.cpp)
-  snowflk_planted(pointer_order core/raft/replication.cpp)
-  snowflk_planted(extra_draw sim/world.cpp)
-  snowflk_planted(B27 core/raft/replication.cpp)
-  snowflk_planted(B29 core/raft/append_entries.cpp)
-  snowflk_planted(B43 core/raft/replication.cpp)
-  snowflk_planted(B50 core/raft/replication.cpp)
-  snowflk_planted(S01 core/raft/raft.cpp)
+  include(mutants/programs.cmake)
+  foreach(program snowflk test_core_bitcask test_core_kv test_core_machine test_core_node
+      test_core_raft test_core_typed test_core_wire test_sim test_typed)
+    snowflk_mutate(${program})
+  endforeach()
+  foreach(name uninitialised_read uninitialised_timeout pointer_order extra_draw B27 B29 B43 B50 S01)
+    snowflk_planted(${name})
+  endforeach()
   add_test(NAME digests/extra_draw CONFIGURATIONS long
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk_planted_extra_draw>)
 endif()

@@ -224,6 +224,10 @@ void run_without_value(Change& change) {
   }
 }
 
+void Change::put(const CommandRecord& record) {
+  state_.put(record.offset, record.length, record.key, record.value);
+}
+
 void Change::put_all() {
   constexpr u32 kBulkKeysMin = 256;
   if (command.key_count() < kBulkKeysMin) {

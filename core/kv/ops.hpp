@@ -44,9 +44,7 @@ class Change : public Query {
 
   /// Sets the key of `record` to its value, which stays where it is in the log. `record`: one of
   /// the command's.
-  void put(const CommandRecord& record) {
-    state_.put(record.offset, record.length, record.key, record.value);
-  }
+  void put(const CommandRecord& record);
   /// The same for all keys of the command.
   void put_all();
   /// Sets `key` to a computed value: `value` followed by `more`.

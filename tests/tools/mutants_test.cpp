@@ -1,4 +1,4 @@
-// docs/BUGS.md and tests/mutants/ agree: each mutant has a row, and each row has its mutant.
+// How a mutant is applied, and that docs/BUGS.md and tests/mutants/ agree.
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -6,9 +6,12 @@
 #include <string>
 
 #include "tests/catch.hpp"
+#include "tools/plant/plant.hpp"
 
 namespace snowflk {
 namespace {
+
+using Catch::Contains;
 
 const std::filesystem::path kTop = SNOWFLK_SOURCE_DIR;
 
@@ -19,11 +22,11 @@ std::string text_of(const std::filesystem::path& file) {
   return text.str();
 }
 
-/// The names of all patches.
-std::set<std::string> patches() {
+/// The names of all mutants.
+std::set<std::string> mutant_files() {
   std::set<std::string> names;
   for (const auto& entry : std::filesystem::directory_iterator{kTop / "tests" / "mutants"}) {
-    if (entry.path().extension() == ".patch") names.insert(entry.path().stem().string());
+    if (entry.path().extension() == ".mutant") names.insert(entry.path().stem().string());
   }
   return names;
 }
@@ -59,37 +62,62 @@ std::set<std::string> named_mutants() {
   return names;
 }
 
-/// The value of a line `key: value` in the head of a patch.
-std::string head_of(const std::string& patch, const std::string& key) {
-  std::istringstream lines{patch};
+/// The value of a line `key: value` in the head of a mutant.
+std::string head_of(const std::string& mutant, const std::string& key) {
+  std::istringstream lines{mutant};
   for (std::string line; std::getline(lines, line) && !line.empty();) {
     if (line.starts_with(key + ": ")) return line.substr(key.size() + 2);
   }
   return {};
 }
 
-TEST_CASE("each mutant has a row in docs/BUGS.md, and each mutant that a row names has a patch") {
-  const std::set<std::string> there = patches();
+TEST_CASE("each mutant has a row in docs/BUGS.md, and each mutant that a row names has a file") {
+  const std::set<std::string> there = mutant_files();
   REQUIRE(there.size() >= 40);
   CHECK(named_mutants() == there);
 }
 
-TEST_CASE("each mutant says what it breaks, and has a witness that exists") {
-  for (const std::string& name : patches()) {
+TEST_CASE("each mutant says what it breaks, and has a killing test that exists") {
+  for (const std::string& name : mutant_files()) {
     INFO(name);
-    const std::string patch = text_of(kTop / "tests" / "mutants" / (name + ".patch"));
-    CHECK(!head_of(patch, "rule").empty());
-    CHECK(!head_of(patch, "property").empty());
-    CHECK(!head_of(patch, "seed").empty());
-    const std::string witness = head_of(patch, "witness");
-    const std::size_t colon = witness.find(": ");
-    const std::string text = text_of(kTop / witness.substr(0, colon));
+    const std::string mutant = text_of(kTop / "tests" / "mutants" / (name + ".mutant"));
+    CHECK(!head_of(mutant, "rule").empty());
+    CHECK(!head_of(mutant, "property").empty());
+    CHECK(!head_of(mutant, "seed").empty());
+    const std::string killer = head_of(mutant, "killed_by");
+    const std::size_t colon = killer.find(": ");
+    const std::string text = text_of(kTop / killer.substr(0, colon));
     CHECK(!text.empty());
     if (colon == std::string::npos) continue;
-    const std::size_t title = text.find('"' + witness.substr(colon + 2));
+    const std::size_t title = text.find('"' + killer.substr(colon + 2));
     REQUIRE(title != std::string::npos);
     CHECK(text.substr(text.rfind('\n', title)).starts_with("\nTEST_CASE"));
   }
+}
+
+TEST_CASE("a mutant finds its text in any file, whatever the white space and the comments") {
+  const plant::Tree tree{{{"a.cpp", "f(\"//\");\nif (a &&  // why\n    b) go();  // so\n"},
+                          {"b.cpp", "one();\ntwo();\n"}}};
+  const auto changed = tree.with(
+      "rule: x\n\nfind:\n  if (a && b) go();\nreplace:\n  go();  // now\n"
+      "find:\r\n  one();\r\nreplace:\r\nfind:\n  \"//\"\nreplace:\n  1\n");
+  REQUIRE(changed);
+  CHECK(*changed ==
+        std::vector<plant::File>{{"a.cpp", "f(1);\ngo();  // so\n"}, {"b.cpp", "\ntwo();\n"}});
+}
+
+TEST_CASE("a mutant that does not name exactly one place is refused") {
+  const plant::Tree tree{{{"a.cpp", "go(); stop();  // wait();\n"}, {"b.cpp", "go();\n"}}};
+  const auto why = [&](std::string_view mutant) {
+    const auto changed = tree.with(mutant);
+    return changed ? "" : changed.error();
+  };
+  CHECK_THAT(why("find:\n go();\nreplace:\n"), Contains("2 times"));
+  CHECK_THAT(why("find:\n wait();\nreplace:\n"), Contains("0 times"));
+  CHECK_THAT(why("find:\nreplace:\n go();\n"), Contains("empty"));
+  CHECK_THAT(why("find:\n stop();\n"), Contains("pairs"));
+  CHECK_THAT(why("rule: x\n"), Contains("pairs"));
+  CHECK_THAT(why("find:\n stop\nreplace:\nfind:\n stop();\nreplace:\n"), Contains("overlap"));
 }
 
 }  // namespace

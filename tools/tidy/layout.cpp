@@ -18,14 +18,13 @@ int columns_of(std::string_view line) {
 /// Whether the file's lines are limited. Prose and data may be as wide as they need.
 bool has_columns(std::string_view path) {
   return !path.ends_with(".md") && !path.ends_with(".json") && !path.ends_with(".golden") &&
-         !path.ends_with(".patch") && !path.ends_with(".txt") && !path.ends_with(".html");
+         !path.ends_with(".mutant") && !path.ends_with(".txt") && !path.ends_with(".html");
 }
 
 }  // namespace
 
 std::vector<Finding> check_layout(const Source& source) {
   std::vector<Finding> findings;
-  if (source.path.ends_with(".patch")) return findings;  // A blank begins each line of context.
   if (source.path.ends_with(".input")) return findings;  // Inputs of a fuzzer are bytes, not text.
   const bool code = source.path.ends_with(".cpp") || source.path.ends_with(".hpp");
   int number = 0;

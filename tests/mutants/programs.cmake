@@ -1,0 +1,35 @@
+# Programs with a broken rule. The changed source is compiled alone, and is linked before the rest.
+
+# The command with the fault of tests/planted/NAME.mutant or tests/mutants/NAME.mutant, for the
+# suite. REQUIRES: it changes a source that is compiled alone (snowflk_join).
+function(snowflk_planted name)
+  set(mutant ${CMAKE_CURRENT_SOURCE_DIR}/planted/${name}.mutant)
+  if(NOT EXISTS ${mutant})
+    set(mutant ${CMAKE_CURRENT_SOURCE_DIR}/mutants/${name}.mutant)
+  endif()
+  file(GLOB candidates ${PROJECT_SOURCE_DIR}/core/raft/*.cpp ${PROJECT_SOURCE_DIR}/sim/world.cpp)
+  set(planted ${CMAKE_CURRENT_BINARY_DIR}/planted_${name}.cpp)
+  add_custom_command(OUTPUT ${planted}
+    COMMAND snowflk_plant copy ${PROJECT_SOURCE_DIR} ${mutant} ${planted}
+    DEPENDS snowflk_plant ${mutant} ${candidates} VERBATIM)
+  add_executable(snowflk_planted_${name} ${planted} $<TARGET_OBJECTS:snowflk>)
+  target_link_libraries(snowflk_planted_${name} PRIVATE snowflk_program snowflk_core_options)
+  add_dependencies(test_tools snowflk_planted_${name})
+endfunction()
+
+# tools/mutants writes this file, and then builds mutant_PROGRAM.
+set(mutant_source ${CMAKE_CURRENT_BINARY_DIR}/mutant.cpp)
+file(TOUCH ${mutant_source})
+add_library(snowflk_mutant OBJECT EXCLUDE_FROM_ALL ${mutant_source})
+target_link_libraries(snowflk_mutant PRIVATE snowflk_core_options)
+target_compile_options(snowflk_mutant PRIVATE -O2 -w -fno-exceptions -fno-rtti)
+snowflk_precompile(snowflk_mutant)
+
+# Makes mutant_PROGRAM. Its core is not joined: a joined source may inline the unbroken code.
+function(snowflk_mutate program)
+  add_executable(mutant_${program} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:snowflk_mutant>
+    $<TARGET_OBJECTS:snowflk_core_apart> $<TARGET_OBJECTS:${program}>)
+  get_target_property(libraries ${program} LINK_LIBRARIES)
+  target_link_libraries(mutant_${program} PRIVATE ${libraries})
+  target_link_options(mutant_${program} PRIVATE LINKER:--allow-multiple-definition)
+endfunction()
