@@ -3,8 +3,8 @@ file(GLOB_RECURSE raft_sources CONFIGURE_DEPENDS base/*.cpp trace/*.cpp raft/*.c
 file(GLOB_RECURSE store_sources CONFIGURE_DEPENDS bitcask/*.cpp wire/*.cpp machine/*.cpp kv/*.cpp node/*.cpp
      typed/*.cpp)
 
-# These two belong to snowflk_image: a server does not need them.
-list(FILTER store_sources EXCLUDE REGEX "/bitcask/(image|memory_disk)[.]cpp$")
+# These belong to snowflk_image: a server does not need them.
+list(FILTER store_sources EXCLUDE REGEX "/bitcask/testing/")
 
 add_library(snowflk_core_options INTERFACE)
 target_include_directories(snowflk_core_options INTERFACE
@@ -46,7 +46,8 @@ snowflk_precompile(snowflk_core_apart)
 set_target_properties(snowflk_core_apart PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
 
 # Makes a node's directory in memory, for scenarios that begin with a log and for tests.
-add_library(snowflk_image STATIC EXCLUDE_FROM_ALL bitcask/image.cpp bitcask/memory_disk.cpp)
+add_library(snowflk_image STATIC EXCLUDE_FROM_ALL
+  bitcask/testing/image.cpp bitcask/testing/memory_disk.cpp)
 target_link_libraries(snowflk_image PUBLIC snowflk_core PRIVATE snowflk_core_warnings)
 target_compile_options(snowflk_image PRIVATE -fno-exceptions ${without_type_names})
 target_precompile_headers(snowflk_image REUSE_FROM snowflk_raft_objects)

@@ -5,9 +5,8 @@ snowflk_need_yaml()
 find_package(Threads REQUIRED)
 
 # These belong to snowflk_local_cluster: a server does not need them.
-set(cluster_sources local_cluster.cpp process.cpp resp_client.cpp typed_client.cpp)
-list(TRANSFORM cluster_sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
-file(GLOB real_sources CONFIGURE_DEPENDS *.cpp)
+file(GLOB cluster_sources CONFIGURE_DEPENDS client/*.cpp os/process.cpp)
+file(GLOB_RECURSE real_sources CONFIGURE_DEPENDS *.cpp)
 list(REMOVE_ITEM real_sources ${cluster_sources})
 add_library(snowflk_real STATIC ${real_sources})
 target_link_libraries(snowflk_real
@@ -16,7 +15,7 @@ target_link_libraries(snowflk_real
 target_compile_definitions(snowflk_real PRIVATE SNOWFLK_VERSION="${PROJECT_VERSION}")
 snowflk_distrust_string_warnings(snowflk_real)
 snowflk_join(snowflk_real 8)
-snowflk_precompile(snowflk_real <fmt/format.h> <core/node/boundary.hpp>)
+snowflk_precompile(snowflk_real <fmt/format.h> <core/node/api/boundary.hpp>)
 
 # Starts a cluster of processes on this machine and talks to it, for the demo, tests and benches.
 add_library(snowflk_local_cluster STATIC EXCLUDE_FROM_ALL ${cluster_sources})

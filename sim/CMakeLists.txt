@@ -13,7 +13,7 @@ add_library(snowflk_sim STATIC ${sim_sources})
 target_link_libraries(snowflk_sim PUBLIC snowflk_core PRIVATE
   snowflk_image snowflk_warnings snowflk::dep::fmt snowflk::dep::json)
 snowflk_distrust_string_warnings(snowflk_sim)
-snowflk_precompile(snowflk_sim <fmt/format.h> <sim/history.hpp> <core/node/boundary.hpp>)
+snowflk_precompile(snowflk_sim <fmt/format.h> <sim/base/history.hpp> <core/node/api/boundary.hpp>)
 # world.cpp is compiled alone, because a test links its own version of it (snowflk_planted).
-snowflk_join(snowflk_sim 8 ALONE world.cpp)
+snowflk_join(snowflk_sim 8 ALONE world/world.cpp)
 add_library(snowflk::sim ALIAS snowflk_sim)

@@ -295,13 +295,13 @@ set_tests_properties(bench/core_step PROPERTIES TIMEOUT 900 PROCESSORS 2)
 
 # The job file for Slurm, under a real Slurm.
 add_test(NAME tools/slurm_campaign CONFIGURATIONS long
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/slurm_campaign.sh $<TARGET_FILE:snowflk>)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/campaign/slurm_campaign.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(tools/slurm_campaign PROPERTIES
   TIMEOUT 900 SKIP_RETURN_CODE 77 PROCESSORS 2)
 
 # The real TLC, if the environment names tla2tools.jar and raft.tla.
 add_test(NAME tools/tlc
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/tlc.sh $<TARGET_FILE:snowflk>)
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/tlc/tlc.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(tools/tlc PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 
 # The tree keeps its own rules.
@@ -311,9 +311,9 @@ if(NOT SNOWFLK_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
 endif()
 
 # The longest tests start first, so that the suite does not end by waiting for a single one.
-foreach(name tools/planted_mutant_test tools/planted_shrink_test digests properties/promises_test
-    properties/figure3_properties_test tools/campaign_ledger_test tools/explore_runs_test
-    tools/bisect_command_test tools/campaign_test sim/search/exhaustive_test
+foreach(name tools/mutants/planted_mutant_test tools/mutants/planted_shrink_test digests properties/promises_test
+    properties/figure3_properties_test tools/campaign/campaign_ledger_test tools/explore/explore_runs_test
+    tools/replay/bisect_command_test tools/campaign/campaign_test sim/search/exhaustive_test
     sim/search/recorder_test)
   if(TEST ${name})
     set_tests_properties(${name} PROPERTIES COST 100)

@@ -1,11 +1,11 @@
-# The `snowflk` command: one file for each subcommand, declared in commands.hpp.
+# The `snowflk` command. cli/base/commands.hpp declares its subcommands.
 include(${PROJECT_SOURCE_DIR}/cmake/deps.cmake)
 snowflk_need_cli11()
 snowflk_need_fmt()
 snowflk_need_json()
 snowflk_need_zlib()
 
-file(GLOB command_sources CONFIGURE_DEPENDS *.cpp)
+file(GLOB_RECURSE command_sources CONFIGURE_DEPENDS cli/*.cpp)
 
 # The name of this build. Each build asks git again, because the commit may have changed since the
 # configuration.
@@ -16,12 +16,12 @@ add_custom_target(snowflk_build_id BYPRODUCTS ${build_id_file}
     -D SOURCE=${PROJECT_SOURCE_DIR} -D ID=${SNOWFLK_BUILD_ID}
     -P ${PROJECT_SOURCE_DIR}/cmake/build_id.cmake
   VERBATIM)
-set_source_files_properties(build_id.cpp PROPERTIES
+set_source_files_properties(cli/base/build_id.cpp PROPERTIES
   OBJECT_DEPENDS ${build_id_file} COMPILE_OPTIONS "-include;${build_id_file}")
 
 # `sim tlc` writes the files of tools/tlc for TLC, wherever the command is installed.
 set(tlc_source ${CMAKE_CURRENT_BINARY_DIR}/generated/tlc_module.cpp)
-set(tlc_text "#include \"tools/tlc_module.hpp\"\nnamespace snowflk::tools {\n")
+set(tlc_text "#include \"tools/cli/tlc/tlc_module.hpp\"\nnamespace snowflk::tools {\n")
 foreach(pair tlc_module:snowflk_trace.tla tlc_settings:snowflk_trace.cfg)
   string(REPLACE ":" ";" pair ${pair})
   list(GET pair 0 function)
@@ -37,7 +37,7 @@ set(viewer_source ${CMAKE_CURRENT_BINARY_DIR}/generated/viewer_page.cpp)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS viewer/page.html)
 file(READ viewer/page.html text)
 file(GENERATE OUTPUT ${viewer_source} CONTENT "#pragma GCC diagnostic ignored \"-Woverlength-strings\"
-#include \"tools/viewer_page.hpp\"
+#include \"tools/cli/base/viewer_page.hpp\"
 std::string_view snowflk::tools::viewer_page() {
   static constexpr char kPage[] = R\"viewer(${text})viewer\";
   return {kPage, sizeof kPage - 1};
@@ -50,7 +50,7 @@ file(GLOB gallery RELATIVE ${PROJECT_SOURCE_DIR}/scenarios CONFIGURE_DEPENDS
   ${PROJECT_SOURCE_DIR}/scenarios/election/*.json ${PROJECT_SOURCE_DIR}/scenarios/replication/*.json
   ${PROJECT_SOURCE_DIR}/scenarios/reads/*.json ${PROJECT_SOURCE_DIR}/scenarios/storage/*.json)
 set(gallery_text "#pragma GCC diagnostic ignored \"-Woverlength-strings\"
-#include \"tools/gallery_scenarios.hpp\"
+#include \"tools/cli/run/gallery_scenarios.hpp\"
 std::span<const snowflk::tools::GalleryScenario> snowflk::tools::gallery_scenarios() {
   static constexpr GalleryScenario kAll[] = {\n")
 foreach(name IN LISTS gallery)
@@ -70,20 +70,20 @@ foreach(source IN LISTS command_sources)
     list(APPEND cli_sources ${source})
   endif()
 endforeach()
-list(REMOVE_ITEM command_sources ${cli_sources} ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
+list(REMOVE_ITEM command_sources ${cli_sources} ${CMAKE_CURRENT_SOURCE_DIR}/cli/main.cpp)
 
 add_library(snowflk_tools OBJECT ${command_sources})
 add_dependencies(snowflk_tools snowflk_build_id)
-snowflk_precompile(snowflk_tools <fmt/format.h> <sim/runner.hpp>)
+snowflk_precompile(snowflk_tools <fmt/format.h> <sim/workers/runner.hpp>)
 add_library(snowflk_commands OBJECT ${cli_sources})
-snowflk_precompile(snowflk_commands <CLI/CLI.hpp> <fmt/format.h> <sim/runner.hpp>)
+snowflk_precompile(snowflk_commands <CLI/CLI.hpp> <fmt/format.h> <sim/workers/runner.hpp>)
 foreach(target snowflk_tools snowflk_commands)
   target_link_libraries(${target} PRIVATE
     snowflk_core snowflk_sim snowflk_local_cluster snowflk_warnings snowflk::dep::fmt snowflk::dep::json)
   snowflk_distrust_string_warnings(${target})
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)  # Nothing here is hot.
 endforeach()
-snowflk_join(snowflk_tools 8 ALONE build_id.cpp)
+snowflk_join(snowflk_tools 8 ALONE cli/base/build_id.cpp)
 target_sources(snowflk_tools PRIVATE ${tlc_source} ${viewer_source} ${gallery_source})
 target_link_libraries(snowflk_tools PUBLIC snowflk::dep::zlib)
 snowflk_join(snowflk_commands 6)
@@ -105,7 +105,7 @@ target_link_libraries(snowflk_program
   PRIVATE snowflk::dep::fmt snowflk::dep::yaml snowflk::dep::zlib Threads::Threads)
 add_library(snowflk::snowflk ALIAS snowflk_program)
 
-add_executable(snowflk main.cpp)
+add_executable(snowflk cli/main.cpp)
 target_link_libraries(snowflk PRIVATE snowflk_program snowflk_core_options snowflk_warnings)
 set_target_properties(snowflk PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 

@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "core/base/assert.hpp"
-#include "core/bitcask/layout.hpp"
-#include "core/bitcask/record.hpp"
+#include "core/bitcask/format/record.hpp"
+#include "core/bitcask/io/layout.hpp"
 
 namespace snowflk::kv {
 // The log finds a command's records behind this prefix, and masks their checksums with their

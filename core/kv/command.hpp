@@ -1,7 +1,7 @@
 // A command as bytes: the payload of a log entry, and what one node forwards to another.
 //
-// A header of 16 bytes, then records as bitcask/record.hpp lays them out, each on a multiple of 8.
-// A record can be read alone from the log: a value lives where its command was written.
+// A header of 16 bytes, then records as bitcask/format/record.hpp lays them out, each on a multiple
+// of 8. A record can be read alone from the log: a value lives where its command was written.
 //
 //   0  version u8    1
 //   1  op u8

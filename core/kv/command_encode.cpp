@@ -2,8 +2,8 @@
 #include <optional>
 
 #include "core/base/assert.hpp"
-#include "core/bitcask/layout.hpp"
-#include "core/bitcask/record.hpp"
+#include "core/bitcask/format/record.hpp"
+#include "core/bitcask/io/layout.hpp"
 #include "core/kv/command.hpp"
 #include "core/kv/draft.hpp"
 #include "core/wire/number.hpp"

@@ -57,7 +57,8 @@ struct OpSpec {
   u8 traits = 0;
   u32 operands = 0;  // whole numbers that a command has besides its keys
   u16 flags = 0;     // which a command may have
-  u16 since = 0;     // the version that has added the op (core/node/versions.hpp); 0: the first
+  u16 since =
+      0;  // the version that has added the op (core/node/membership/versions.hpp); 0: the first
 
   [[nodiscard]] constexpr bool has(u8 trait) const { return (traits & trait) != 0; }
 };

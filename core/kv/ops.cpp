@@ -180,7 +180,7 @@ void run_op<Op::getdel>(Change& change) {
   change.erase(key);
 }
 
-/// Changes no data: the node takes note of it (core/node/roster.hpp).
+/// Changes no data: the node takes note of it (core/node/membership/roster.hpp).
 template <>
 void run_op<Op::replace_member>(Change& change) {
   change.leave_to_node();
@@ -233,7 +233,7 @@ void Change::put_all() {
   if (command.key_count() < kBulkKeysMin) {
     return command.for_each_key([&](const CommandRecord& record) { put(record); });
   }
-  machine::BulkPuts bulk = state_.bulk();
+  bitcask::BulkPuts bulk = state_.bulk();
   command.for_each_key(
       [&](const CommandRecord& record) { bulk.put(record.offset, record.length, record.key); });
   bulk.flush();

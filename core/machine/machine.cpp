@@ -7,8 +7,8 @@ namespace snowflk::machine {
 /// A location knows the length of its record only roughly: rounded up by at most a sixteenth.
 /// One of up to 128 bytes may not be sized.
 u64 Query::value_bytes_at_least(Bytes key) const {
-  const Found found = records_.find(key);
-  if (found.where != Found::Where::file) return found.value.size();
+  const bitcask::Found found = records_.find(key);
+  if (found.where != bitcask::Found::Where::file) return found.value.size();
   if (const auto held = given_.operands.find(found.location)) return held->size();
   const u64 record = u64{found.location.length} * 16 / 17;
   const u64 rest = bitcask::kRecordHeaderBytes + key.size() + bitcask::kRecordAlign;
@@ -16,8 +16,8 @@ u64 Query::value_bytes_at_least(Bytes key) const {
 }
 
 bool Query::is_damaged(Bytes key) const {
-  const Found found = records_.find(key);
-  return found.where == Found::Where::file && given_.operands.is_damaged(found.location);
+  const bitcask::Found found = records_.find(key);
+  return found.where == bitcask::Found::Where::file && given_.operands.is_damaged(found.location);
 }
 
 void Change::put_unknown(Bytes key) {

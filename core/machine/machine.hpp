@@ -1,9 +1,9 @@
 // What a node knows of a state machine: how it judges, applies and answers commands.
 //
 // A command is the payload of a log entry: 16 bytes of the machine's own, then records as
-// bitcask/record.hpp lays them out. A machine keeps its state in two places: values by key in the
-// node's Records, which stay in the log and need not fit in memory, and whatever it has in members
-// of its own.
+// bitcask/format/record.hpp lays them out. A machine keeps its state in two places: values by key
+// in the node's Records, which stay in the log and need not fit in memory, and whatever it has in
+// members of its own.
 //
 // Replicas must agree, so a machine decides by the command, by its state, and by the index and the
 // time of the entry alone: not by clocks, addresses, random numbers or the order of hash tables.
@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "core/base/types.hpp"
-#include "core/machine/records.hpp"
+#include "core/bitcask/keys/records.hpp"
 #include "core/machine/reply.hpp"
 
 namespace snowflk {
@@ -45,28 +45,29 @@ struct EntryPlace {
 
 /// The values that were read from disk for a command, and the list of those that it lacks.
 struct Given {
-  const Operands& operands;
+  const bitcask::Operands& operands;
   std::vector<bitcask::RecordLocation>& wanted;
 };
 
 /// What a command that reads is given: the records, and where to write its reply.
 class Query {
  public:
-  Query(const Records& records, const Given& given, ReplyWriter& answer)
+  Query(const bitcask::Records& records, const Given& given, ReplyWriter& answer)
       : reply(answer), records_(records), given_(given) {}
 
   ReplyWriter& reply;
 
   [[nodiscard]] bool has(Bytes key) const {
-    return records_.find(key).where != Found::Where::absent;
+    return records_.find(key).where != bitcask::Found::Where::absent;
   }
   /// How many keys there are.
   [[nodiscard]] u64 size() const { return records_.size(); }
   /// Whether the key is absent or its value can be had at once. If not, the node reads it and runs
   /// the command again: it must change nothing before it has all values.
   [[nodiscard]] bool at_hand(Bytes key) const {
-    const Found found = records_.find(key);
-    if (found.where != Found::Where::file || given_.operands.find(found.location)) return true;
+    const bitcask::Found found = records_.find(key);
+    if (found.where != bitcask::Found::Where::file || given_.operands.find(found.location))
+      return true;
     given_.wanted.push_back(found.location);
     return false;
   }
@@ -80,7 +81,7 @@ class Query {
   [[nodiscard]] u64 value_bytes_at_least(Bytes key) const;
 
  private:
-  const Records& records_;
+  const bitcask::Records& records_;
   const Given given_;
 };
 
@@ -97,16 +98,16 @@ struct Order {
 
 /// Where a command puts its results.
 struct Outcome {
-  ReplyWriter& reply;             // one reply is appended
-  std::vector<Derived>& derived;  // what was computed is appended
-  std::optional<Order>& order;    // set if the command is one
+  ReplyWriter& reply;                      // one reply is appended
+  std::vector<bitcask::Derived>& derived;  // what was computed is appended
+  std::optional<Order>& order;             // set if the command is one
 };
 
 /// What a command from the log is given. It may change the records as well.
 class Change : public Query {
  public:
-  Change(Records& records, const Given& given, const EntryHead& head, const EntryPlace& place,
-         const Outcome& outcome, std::vector<std::byte>& computed)
+  Change(bitcask::Records& records, const Given& given, const EntryHead& head,
+         const EntryPlace& place, const Outcome& outcome, std::vector<std::byte>& computed)
       : Query(records, given, outcome.reply),
         records_(records),
         head_(head),
@@ -122,7 +123,7 @@ class Change : public Query {
   /// value stays there.
   void put(u32 offset, u32 length, Bytes key, Bytes value);
   /// The same for many keys.
-  BulkPuts bulk() { return {records_, place_.segment, place_.offset}; }
+  bitcask::BulkPuts bulk() { return {records_, place_.segment, place_.offset}; }
   /// Sets `key` to a computed value: `value` followed by `more`. REQUIRES: the command has computed
   /// none before.
   void put_computed(Bytes key, Bytes value, Bytes more = {});
@@ -135,7 +136,7 @@ class Change : public Query {
   void order(const Order& order) { outcome_.order = order; }
 
  private:
-  Records& records_;
+  bitcask::Records& records_;
   const EntryHead& head_;
   const EntryPlace& place_;
   const Outcome outcome_;

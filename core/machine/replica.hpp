@@ -15,7 +15,7 @@ namespace snowflk::machine {
 /// A copyable value.
 class Replica {
  public:
-  Replica(const Type& type, const Records::Options& options)
+  Replica(const Type& type, const bitcask::Records::Options& options)
       : records_(options), machine_(type.make()) {}
 
   /// Carries out the next entry, or skips it if it is malformed: every replica sees the same bytes.
@@ -46,15 +46,15 @@ class Replica {
   /// and how often the node was restarted.
   [[nodiscard]] u64 digest() const { return digest_; }
 
-  [[nodiscard]] const Records& records() const { return records_; }
-  [[nodiscard]] Records& records() { return records_; }
+  [[nodiscard]] const bitcask::Records& records() const { return records_; }
+  [[nodiscard]] bitcask::Records& records() { return records_; }
   [[nodiscard]] const Machine& machine() const { return *machine_; }
   [[nodiscard]] Machine& machine() { return *machine_; }
 
  private:
   void chain(const EntryHead& head, Bytes payload, Bytes reply);
 
-  Records records_;
+  bitcask::Records records_;
   Held machine_;
   std::vector<std::byte> computed_;  // the value being computed
   LogIndex applied_;

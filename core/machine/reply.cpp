@@ -5,7 +5,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/describe.hpp"
-#include "core/bitcask/layout.hpp"
+#include "core/bitcask/io/layout.hpp"
 #include "core/machine/error_codes.hpp"
 
 namespace snowflk::machine {

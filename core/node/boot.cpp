@@ -1,8 +1,8 @@
 // Starts a node from its directory, and ends its incarnation.
 #include <algorithm>
 
+#include "core/node/api/raft_options.hpp"
 #include "core/node/node.hpp"
-#include "core/node/raft_options.hpp"
 
 namespace snowflk::node {
 namespace {

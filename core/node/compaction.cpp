@@ -32,11 +32,11 @@ bool Node::restored() {
 
 void Node::on_restored(const ReadDone& input, Effects& effects) {
   machine::Replica& replica = applier_.replica();
-  const Fetched fetched = restore_.on_read(input.id, input.bytes, replica, store_output());
-  if (fetched == Fetched::rot) store_.refuse_rotten(restore_.rotten(), 0, store_output());
-  if (fetched == Fetched::failed && !restore_.refusal().empty()) {
+  const bitcask::Fetched fetched = restore_.on_read(input.id, input.bytes, replica, store_output());
+  if (fetched == bitcask::Fetched::rot) store_.refuse_rotten(restore_.rotten(), 0, store_output());
+  if (fetched == bitcask::Fetched::failed && !restore_.refusal().empty()) {
     halt(HaltKind::refused, "the snapshot is refused: " + restore_.refusal(), effects);
-  } else if (fetched == Fetched::failed) {
+  } else if (fetched == bitcask::Fetched::failed) {
     halt(HaltKind::disk_failed, "the disk could not read the snapshot", effects);
   }
 }
@@ -69,8 +69,9 @@ bool Node::can_compact() const {
          versions_.in_use(raft_->commit_index()) >= wire::kSinceOf<wire::InstallSnapshot>;
 }
 
-bool Node::snapshot_is_due(const Snapshots::Kept& kept) const {
-  if (applier_.applied() == LogIndex{} || snapshots_.step() != SnapshotStep::idle) return false;
+bool Node::snapshot_is_due(const bitcask::Snapshots::Kept& kept) const {
+  if (applier_.applied() == LogIndex{} || snapshots_.step() != bitcask::SnapshotStep::idle)
+    return false;
   if (!can_compact()) return false;
   if (snapshots_.is_distrusted() || snapshot_lacks_shape()) return true;
   if (rebuilds_.waits_for(store_.snapshot(), applier_.applied())) return true;
@@ -84,10 +85,10 @@ bool Node::snapshot_is_due(const Snapshots::Kept& kept) const {
 }
 
 /// What stays of the log, so that followers need no snapshot.
-Snapshots::Kept Node::kept_of_log(Instant now) const {
+bitcask::Snapshots::Kept Node::kept_of_log(Instant now) const {
   if (options_.voters.size() == 1) return {.after = applier_.applied()};
-  Snapshots::Kept kept{.after = applier_.applied(),
-                       .segments = is_full() ? 0 : kSegmentsForFollowers};
+  bitcask::Snapshots::Kept kept{.after = applier_.applied(),
+                                .segments = is_full() ? 0 : kSegmentsForFollowers};
   if (now < expects_repairs_until_ && !is_full() && told_ == Told::nothing) {
     kept.segments = kSegmentsForRepairs;
   }
@@ -104,10 +105,10 @@ void Node::on(const Now&, const Compact&, Effects&) {
 void Node::compact(const Now& now, Effects& effects) {
   if (!compacts()) return;
   const bitcask::Output out = store_output();
-  machine::Records& records = applier_.replica().records();
+  bitcask::Records& records = applier_.replica().records();
   if (expects_repairs_until_ == kNever && !raft_->leader().nobody()) expect_repairs(now.monotonic);
   bound_what_is_kept(now.monotonic, effects);
-  const Snapshots::Kept kept = kept_of_log(now.monotonic);
+  const bitcask::Snapshots::Kept kept = kept_of_log(now.monotonic);
   const u64 room = is_full() ? reserve_.bytes() : UINT64_MAX;
   if (snapshot_is_due(kept) && store_.can_edit()) snapshots_.begin(records, store_, room / 16);
   compacts_on_ = snapshots_.go_on(now.monotonic, kept, records, store_, out);
@@ -117,7 +118,8 @@ void Node::compact(const Now& now, Effects& effects) {
     snapshots_.freeze(applier_.applied(), snapshot_state(), merges_.take_ready(), records);
   }
   // Each snapshot lets segments leave the log, and only these can be merged.
-  const bool idle = !is_merging() && snapshots_.step() == SnapshotStep::idle && store_.can_edit();
+  const bool idle =
+      !is_merging() && snapshots_.step() == bitcask::SnapshotStep::idle && store_.can_edit();
   if (idle && told_ == Told::snapshot && store_.snapshot() >= told_at_) {
     told_ = Told::merge;
     merged_after_ = UINT64_MAX;

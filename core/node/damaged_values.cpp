@@ -26,8 +26,8 @@ void Node::on_rotten_value(const bitcask::RecordLocation& location) {
 
 /// Nothing: the write may be logged, as far as the value of `key` is concerned.
 std::optional<Node::Admitted> Node::check_value(const Origin& origin, Bytes key, Effects& effects) {
-  const machine::Found found = replica().records().find(key);
-  if (found.where != machine::Found::Where::file) return std::nullopt;
+  const bitcask::Found found = replica().records().find(key);
+  if (found.where != bitcask::Found::Where::file) return std::nullopt;
   if (found.location != bitcask::kDamageMark && !serves_with_damage()) return std::nullopt;
   const WriteCheck::Verdict verdict = write_check_.of(found.location, store_, store_output());
   if (verdict == WriteCheck::Verdict::intact) return std::nullopt;

@@ -1,4 +1,4 @@
-// What a node does while its disk is full, or those of its peers are (bitcask/reserve.hpp).
+// What a node does while its disk is full, or those of its peers are (bitcask/io/reserve.hpp).
 //
 // The reserve is for getting out of that: for deletions, elections, snapshots and merges. Other
 // writes are refused, and reads go on.

@@ -66,9 +66,9 @@ void Node::send_snapshot(const Now& now, Effects& effects) {
             part->piece, effects);
 }
 
-void Node::on_read_for_follower(Fetched fetched, Effects& effects) {
-  if (fetched == Fetched::taken) return;
-  if (fetched == Fetched::rot) {
+void Node::on_read_for_follower(bitcask::Fetched fetched, Effects& effects) {
+  if (fetched == bitcask::Fetched::taken) return;
+  if (fetched == bitcask::Fetched::rot) {
     if (snapshot_sender_.rotten_is_in(replica().records().keydir())) {
       return store_.refuse_rotten(snapshot_sender_.rotten(), store_output());
     }

@@ -19,7 +19,7 @@ bitcask::StoreOptions store_options(const Options& options, u64 entropy) {
                                .meta_format = meta_format_of(options.version)};
 }
 
-machine::Records::Options records_options(const Options& options) {
+bitcask::Records::Options records_options(const Options& options) {
   return {.cache_bytes = options.value_cache_bytes / 2, .salt = options.cluster.value};
 }
 
@@ -112,7 +112,7 @@ void Node::forget_chores() {
   checkpoint_search_ = {};
   shortage_ = {};
   patcher_ = Patcher{};
-  scrub_ = Scrub{};
+  scrub_ = bitcask::Scrub{};
   hint_copies_.forget_work();
 }
 

@@ -29,39 +29,39 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "core/bitcask/data_drop.hpp"
-#include "core/bitcask/listing.hpp"
-#include "core/bitcask/reserve.hpp"
-#include "core/bitcask/store.hpp"
-#include "core/node/applier.hpp"
-#include "core/node/boundary.hpp"
-#include "core/node/comparison.hpp"
-#include "core/node/copies.hpp"
-#include "core/node/disk_watch.hpp"
-#include "core/node/durability_gate.hpp"
-#include "core/node/effects_writer.hpp"
-#include "core/node/forwards.hpp"
-#include "core/node/hint_copies.hpp"
-#include "core/node/laggards.hpp"
-#include "core/node/merges.hpp"
-#include "core/node/parking.hpp"
-#include "core/node/patcher.hpp"
-#include "core/node/peers.hpp"
-#include "core/node/pending_sends.hpp"
-#include "core/node/proposals.hpp"
-#include "core/node/reads.hpp"
-#include "core/node/rebuild.hpp"
-#include "core/node/refused_install.hpp"
-#include "core/node/restore.hpp"
-#include "core/node/roster.hpp"
-#include "core/node/scrub.hpp"
-#include "core/node/shortage.hpp"
-#include "core/node/snapshot_receiver.hpp"
-#include "core/node/snapshot_sender.hpp"
-#include "core/node/snapshots.hpp"
-#include "core/node/step_budget.hpp"
-#include "core/node/versions.hpp"
-#include "core/node/write_check.hpp"
+#include "core/bitcask/compaction/hint_copies.hpp"
+#include "core/bitcask/compaction/merges.hpp"
+#include "core/bitcask/compaction/scrub.hpp"
+#include "core/bitcask/compaction/snapshots.hpp"
+#include "core/bitcask/io/data_drop.hpp"
+#include "core/bitcask/io/listing.hpp"
+#include "core/bitcask/io/reserve.hpp"
+#include "core/bitcask/store/store.hpp"
+#include "core/node/api/boundary.hpp"
+#include "core/node/apply/applier.hpp"
+#include "core/node/audit/comparison.hpp"
+#include "core/node/disk/disk_watch.hpp"
+#include "core/node/membership/roster.hpp"
+#include "core/node/membership/versions.hpp"
+#include "core/node/outbox/effects_writer.hpp"
+#include "core/node/outbox/peers.hpp"
+#include "core/node/outbox/step_budget.hpp"
+#include "core/node/repair/copies.hpp"
+#include "core/node/repair/patcher.hpp"
+#include "core/node/replication/durability_gate.hpp"
+#include "core/node/replication/pending_sends.hpp"
+#include "core/node/requests/forwards.hpp"
+#include "core/node/requests/parking.hpp"
+#include "core/node/requests/proposals.hpp"
+#include "core/node/requests/reads.hpp"
+#include "core/node/requests/write_check.hpp"
+#include "core/node/snapshot/laggards.hpp"
+#include "core/node/snapshot/rebuild.hpp"
+#include "core/node/snapshot/refused_install.hpp"
+#include "core/node/snapshot/restore.hpp"
+#include "core/node/snapshot/shortage.hpp"
+#include "core/node/snapshot/snapshot_receiver.hpp"
+#include "core/node/snapshot/snapshot_sender.hpp"
 #include "core/raft/raft.hpp"
 #include "core/wire/frame.hpp"
 
@@ -122,9 +122,9 @@ class Node {
   }
   [[nodiscard]] bool was_told_to_merge() const { return told_ != Told::nothing; }
   [[nodiscard]] bool is_snapshotting() const {
-    return snapshots_.step() != SnapshotStep::idle || hint_copies_.active();
+    return snapshots_.step() != bitcask::SnapshotStep::idle || hint_copies_.active();
   }
-  [[nodiscard]] bool is_merging() const { return merges_.step() != MergeStep::idle; }
+  [[nodiscard]] bool is_merging() const { return merges_.step() != bitcask::MergeStep::idle; }
   /// Whether it sends, receives or installs a snapshot.
   [[nodiscard]] bool is_installing() const {
     return snapshot_sender_.active() || snapshot_receiver_.active();
@@ -209,8 +209,8 @@ class Node {
   [[nodiscard]] bool restored();
   void on_restored(const ReadDone& input, Effects& effects);
   void compact(const Now& now, Effects& effects);
-  [[nodiscard]] bool snapshot_is_due(const Snapshots::Kept& kept) const;
-  [[nodiscard]] Snapshots::Kept kept_of_log(Instant now) const;
+  [[nodiscard]] bool snapshot_is_due(const bitcask::Snapshots::Kept& kept) const;
+  [[nodiscard]] bitcask::Snapshots::Kept kept_of_log(Instant now) const;
   [[nodiscard]] std::vector<std::byte> snapshot_state() const;
 
   // installs.cpp
@@ -224,7 +224,7 @@ class Node {
   void take_snapshot(const Now& now, Effects& effects);
   void take_part(NodeId from, const wire::InstallSnapshot& message,
                  const std::optional<StatePiece>& piece);
-  void on_read_for_follower(Fetched fetched, Effects& effects);
+  void on_read_for_follower(bitcask::Fetched fetched, Effects& effects);
   [[nodiscard]] bool is_served_by(NodeId voter, LogIndex snapshot) const;
   void begin_install(Effects& effects);
   void install(const Now& now, Effects& effects);
@@ -404,8 +404,8 @@ class Node {
   WriteCheck write_check_;
 
   Restore restore_;
-  Snapshots snapshots_;
-  Merges merges_;
+  bitcask::Snapshots snapshots_;
+  bitcask::Merges merges_;
   u64 merged_after_ = 0;  // how many snapshots there were when the last merge began
   u64 seen_snapshots_ = 0;
   Told told_ = Told::nothing;
@@ -429,8 +429,8 @@ class Node {
   Copies copies_;
   Instant expects_repairs_until_;
   Rebuilds rebuilds_;
-  Scrub scrub_;
-  HintCopies hint_copies_;
+  bitcask::Scrub scrub_;
+  bitcask::HintCopies hint_copies_;
   bitcask::Reserve reserve_;
   std::optional<FullDisk> full_;
 

@@ -174,9 +174,11 @@ void Node::scrub(Instant now) {
 
 void Node::on_scrubbed(const ReadDone& input, Effects& effects) {
   const bitcask::Keydir& keys = replica().records().keydir();
-  const Scrub::Finding found = scrub_.on_read(input.id, input.bytes, keys, store_, store_output());
-  if (found == Scrub::Finding::hint) renew_snapshot(effects);
-  if (found == Scrub::Finding::record) store_.refuse_rotten(scrub_.rotten(), store_output());
+  const bitcask::Scrub::Finding found =
+      scrub_.on_read(input.id, input.bytes, keys, store_, store_output());
+  if (found == bitcask::Scrub::Finding::hint) renew_snapshot(effects);
+  if (found == bitcask::Scrub::Finding::record)
+    store_.refuse_rotten(scrub_.rotten(), store_output());
 }
 
 /// The snapshot is damaged, but the state in memory is not. So this needs no peer.

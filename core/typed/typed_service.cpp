@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
-#include "core/bitcask/layout.hpp"
-#include "core/bitcask/record.hpp"
+#include "core/bitcask/format/record.hpp"
+#include "core/bitcask/io/layout.hpp"
 #include "core/kv/command.hpp"
 #include "core/machine/limits.hpp"
 #include "core/machine/reply.hpp"

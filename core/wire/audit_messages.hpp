@@ -9,13 +9,13 @@
 
 namespace snowflk::wire {
 
-/// Asks for a hash of the state after an entry (core/node/comparison.hpp).
+/// Asks for a hash of the state after an entry (core/node/audit/comparison.hpp).
 struct Compare {
   static constexpr std::string_view kName = "compare";
   static constexpr u8 kFrameKind = 25;
   static constexpr u16 kSince = 5;
   LogIndex index{};
-  u64 slice = 0;  // of the keys, whose values count (core/node/state_hash.hpp)
+  u64 slice = 0;  // of the keys, whose values count (core/node/audit/state_hash.hpp)
   static constexpr auto fields() {
     return std::tuple{Field{"index", &Compare::index}, Field{"slice", &Compare::slice}};
   }
@@ -54,7 +54,7 @@ struct Compared {
 };
 
 /// The last entry that the receiver has acknowledged to the leader of `term`. The leader sends it
-/// when a refusal suggests that the receiver has lost that entry (core/node/roster.hpp).
+/// when a refusal suggests that the receiver has lost that entry (core/node/membership/roster.hpp).
 struct Acknowledged {
   static constexpr std::string_view kName = "acknowledged";
   static constexpr u8 kFrameKind = 28;

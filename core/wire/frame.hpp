@@ -143,7 +143,7 @@ struct ForwardReply {
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// Which directories the sender knows (core/node/roster.hpp).
+/// Which directories the sender knows (core/node/membership/roster.hpp).
 struct Introduction {
   static constexpr std::string_view kName = "introduction";
   static constexpr u8 kFrameKind = 22;
@@ -185,7 +185,7 @@ struct InstallSnapshot {
   Term last_included_term;
   u64 part = 0;
   bool done = false;
-  Bytes data;  // core/node/snapshot_parts.hpp
+  Bytes data;  // core/node/snapshot/snapshot_parts.hpp
   static constexpr auto fields() {
     return std::tuple{Field{"term", &InstallSnapshot::term},
                       Field{"last_included_index", &InstallSnapshot::last_included_index},

@@ -10,7 +10,7 @@
 
 namespace snowflk::wire {
 
-/// Asks for a copy of what is damaged at the sender (core/node/patcher.hpp).
+/// Asks for a copy of what is damaged at the sender (core/node/repair/patcher.hpp).
 struct Repair {
   static constexpr std::string_view kName = "repair";
   static constexpr u8 kFrameKind = 16;
@@ -43,7 +43,7 @@ struct RepairReply {
 };
 
 /// Asks the leader for a snapshot that can replace the sender's damaged log
-/// (core/node/rebuild.hpp).
+/// (core/node/snapshot/rebuild.hpp).
 struct Rebuild {
   static constexpr std::string_view kName = "rebuild";
   static constexpr u8 kFrameKind = 18;

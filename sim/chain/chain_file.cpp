@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/trace/json.hpp"
-#include "sim/state/state.hpp"
+#include "sim/world/state.hpp"
 
 namespace snowflk::sim::chain {
 

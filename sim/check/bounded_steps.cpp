@@ -47,7 +47,7 @@ Finding BoundedSteps::observe(const StepView& view) const {
                   fmt::format("applied {} entries in one step, more than its bound of {}", applies,
                               applies_max_));
   }
-  // "The last reply may exceed it" (core/node/options.hpp)
+  // "The last reply may exceed it" (core/node/api/options.hpp)
   if (replies.before_last >= reply_bytes_max_) {
     return broken(view, ViolationKind::safety,
                   fmt::format("wrote {} bytes of replies in one step, though the first {} had "

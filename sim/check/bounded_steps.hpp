@@ -1,11 +1,11 @@
 // A step is bounded: it applies at most as many entries, and writes at most as many bytes of
-// replies, as Options allow (core/node/options.hpp). A node that did all due work in one step would
-// hear nothing meanwhile, and its followers would start an election. If work is left over, the node
-// must ask for another step at once. Otherwise the rest would wait for the next input.
+// replies, as Options allow (core/node/api/options.hpp). A node that did all due work in one step
+// would hear nothing meanwhile, and its followers would start an election. If work is left over,
+// the node must ask for another step at once. Otherwise the rest would wait for the next input.
 #pragma once
 
-#include "sim/check/step_view.hpp"
-#include "sim/options.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

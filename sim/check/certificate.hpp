@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "sim/check/committed_log.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 

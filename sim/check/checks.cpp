@@ -10,8 +10,8 @@
 #include "sim/check/refusals.hpp"
 #include "sim/check/true_alarms.hpp"
 #include "sim/check/witness.hpp"
-#include "sim/tampering.hpp"
-#include "sim/world.hpp"
+#include "sim/world/tampering.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -6,6 +6,7 @@
 
 #include <optional>
 
+#include "sim/base/options.hpp"
 #include "sim/check/bounded_steps.hpp"
 #include "sim/check/clean_stops.hpp"
 #include "sim/check/committed_log.hpp"
@@ -28,7 +29,6 @@
 #include "sim/check/state_machine_safety.hpp"
 #include "sim/check/typed_states.hpp"
 #include "sim/check/undisturbed_leader.hpp"
-#include "sim/options.hpp"
 
 namespace snowflk::sim {
 

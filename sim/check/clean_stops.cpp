@@ -6,12 +6,12 @@
 
 #include "core/machine/reply.hpp"
 #include "core/node/node.hpp"
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
 namespace {
 
-/// No draw of a waiting time exceeds its mean by more (sim/random.hpp).
+/// No draw of a waiting time exceeds its mean by more (sim/base/random.hpp).
 constexpr i64 kLongestTail = 44;
 
 /// Whether nodes are only stopped and started, one by one, and messages only take time.

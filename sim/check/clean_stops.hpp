@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "sim/check/step_view.hpp"
-#include "sim/options.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/base/describe.hpp"
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

@@ -1,10 +1,10 @@
 // A node refuses messages that cannot be true (core/raft/contradiction.cpp). The nodes of
 // a simulated cluster send none. So each refusal shows that the sender, or the node that refuses,
 // has broken one of Figure 3's properties. Impossible messages come only from the simulated network
-// (sim/impossible.hpp), and each of these must be refused.
+// (sim/base/impossible.hpp), and each of these must be refused.
 #pragma once
 
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

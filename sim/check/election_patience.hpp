@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

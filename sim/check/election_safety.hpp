@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

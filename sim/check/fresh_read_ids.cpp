@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
 

@@ -4,8 +4,8 @@
 
 #include <array>
 
-#include "sim/check/step_view.hpp"
-#include "sim/options.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

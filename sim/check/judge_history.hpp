@@ -3,10 +3,10 @@
 // says what the other found.
 #pragma once
 
+#include "sim/base/history.hpp"
+#include "sim/base/violation.hpp"
 #include "sim/check/committed_log.hpp"
-#include "sim/check/linearizability.hpp"
-#include "sim/check/violation.hpp"
-#include "sim/history.hpp"
+#include "sim/history/linearizability.hpp"
 
 namespace snowflk::sim {
 

@@ -1,6 +1,6 @@
 #include "sim/check/keydir_matches_map.hpp"
 
-#include "sim/check/linearizability.hpp"
+#include "sim/history/linearizability.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -11,14 +11,14 @@ class Comparison {
       : seat_(seat), map_(map), at_(at), spared_(spared) {}
 
   Finding run() {
-    const machine::Records& records = seat_.node.replica().records();
-    records.for_each([&](Bytes key, const machine::Found& found) {
+    const bitcask::Records& records = seat_.node.replica().records();
+    records.for_each([&](Bytes key, const bitcask::Found& found) {
       if (!finding_ && counts(as_text(key))) check(as_text(key), found);
     });
     if (finding_) return finding_;
     for (const auto& [key, value] : map_) {
       const auto found = records.find(as_bytes(key));
-      if (found.where == machine::Found::Where::absent && counts(key)) {
+      if (found.where == bitcask::Found::Where::absent && counts(key)) {
         return wrong(key, "has no value");
       }
     }
@@ -30,11 +30,11 @@ class Comparison {
     return spared_.empty() || key != spared_;
   }
 
-  void check(std::string_view key, const machine::Found& found) {
+  void check(std::string_view key, const bitcask::Found& found) {
     const auto expected = map_.find(key);
     if (expected == map_.end()) {
       finding_ = wrong(key, "has a value");
-    } else if (found.where == machine::Found::Where::memory) {
+    } else if (found.where == bitcask::Found::Where::memory) {
       if (as_text(found.value) != expected->second) finding_ = wrong(key, "has another value");
     } else if (found.location == bitcask::kDamageMark) {
       const DiskCounters& disk = seat_.disk.counters();
@@ -93,8 +93,8 @@ Finding keydir_matches_map(const Seat& seat, const Model::Map& map, Instant at,
 }
 
 bool has_lost_value(const Seat& seat, std::string_view key) {
-  const machine::Found found = seat.node.replica().records().find(as_bytes(key));
-  if (found.where != machine::Found::Where::file) return false;
+  const bitcask::Found found = seat.node.replica().records().find(as_bytes(key));
+  if (found.where != bitcask::Found::Where::file) return false;
   const bitcask::RecordLocation& place = found.location;
   if (place == bitcask::kDamageMark) return true;
   std::vector<std::byte> bytes(place.length);

@@ -7,9 +7,9 @@
 // marked as damaged.
 #pragma once
 
-#include "sim/check/model.hpp"
-#include "sim/check/step_view.hpp"
-#include "sim/seat.hpp"
+#include "sim/base/step_view.hpp"
+#include "sim/history/model.hpp"
+#include "sim/world/seat.hpp"
 
 namespace snowflk::sim {
 

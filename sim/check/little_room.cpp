@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/hands.hpp"
-#include "sim/world.hpp"
+#include "sim/world/hands.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -106,12 +106,12 @@ class RoomTrial {
   [[nodiscard]] bool has_cheap_merge(const node::Node& node) const {
     std::map<u64, u64> live;
     node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
-      if (!machine::Records::is_placed(slot)) return;
+      if (!bitcask::Records::is_placed(slot)) return;
       const auto place = bitcask::RecordLocation::unpack(slot);
       live[place.segment] += place.length;
     });
     return std::ranges::any_of(node.store().counted().segments, [&](const auto& row) {
-      const u64 copied = node::merged_bytes(live[row.segment]);
+      const u64 copied = bitcask::merged_bytes(live[row.segment]);
       return row.compacted && !row.doomed && copied <= reserve_ / 2 && 3 * copied <= 2 * row.bytes;
     });
   }

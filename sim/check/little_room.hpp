@@ -1,7 +1,7 @@
 // Whether a healthy cluster gets by on disks that stay nearly full (docs/STORAGE.md).
 #pragma once
 
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/base/history.hpp"
 #include "sim/check/committed_log.hpp"
 #include "sim/check/hash_index.hpp"
-#include "sim/check/model.hpp"
-#include "sim/history.hpp"
+#include "sim/history/model.hpp"
 
 namespace snowflk::sim {
 
@@ -31,7 +31,7 @@ class LogReplay {
   using Read = Command;
 
   /// `history` must outlive the replay. `starting_entries`: the length of the longest log that a
-  /// script starts with. Entry i of such a log is SET x i (sim/options.hpp).
+  /// script starts with. Entry i of such a log is SET x i (sim/base/options.hpp).
   LogReplay(const History& history, u64 starting_entries);
   ~LogReplay() = default;
   LogReplay(const LogReplay&) = delete;  // its classes point into itself

@@ -6,7 +6,7 @@
 #include <array>
 
 #include "core/raft/quorum.hpp"
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

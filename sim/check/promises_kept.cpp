@@ -1,7 +1,7 @@
 #include "sim/check/promises_kept.hpp"
 
 #include "core/base/describe.hpp"
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
 

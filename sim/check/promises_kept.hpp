@@ -10,7 +10,7 @@
 #include <map>
 #include <vector>
 
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/base/describe.hpp"
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -10,8 +10,8 @@
 
 #include <vector>
 
+#include "sim/base/step_view.hpp"
 #include "sim/check/spec/server.hpp"
-#include "sim/check/step_view.hpp"
 
 namespace snowflk::sim {
 

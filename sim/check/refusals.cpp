@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/tampering.hpp"
+#include "sim/world/tampering.hpp"
 
 namespace snowflk::sim {
 namespace {

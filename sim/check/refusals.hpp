@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/step_view.hpp"
-#include "sim/world.hpp"
+#include "sim/base/step_view.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 

@@ -10,9 +10,9 @@
 
 #include "core/base/quantity.hpp"
 #include "sim/check/little_room.hpp"
-#include "sim/check/metadata.hpp"
-#include "sim/hands.hpp"
-#include "sim/world.hpp"
+#include "sim/world/hands.hpp"
+#include "sim/world/metadata.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -165,7 +165,7 @@ class Trial {
 
   /// The size of the record, as the disk has it; 0: there is none.
   [[nodiscard]] u64 true_size(NodeId id, u64 slot) const {
-    if (!machine::Records::is_placed(slot)) return 0;
+    if (!bitcask::Records::is_placed(slot)) return 0;
     const auto place = bitcask::RecordLocation::unpack(slot);
     if (place == bitcask::kDamageMark) return 0;
     std::vector<std::byte> bytes(place.length);

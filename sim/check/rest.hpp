@@ -4,8 +4,8 @@
 // a lost wake-up or an endless repetition uses.
 #pragma once
 
-#include "sim/check/step_view.hpp"
-#include "sim/check/violation.hpp"
+#include "sim/base/step_view.hpp"
+#include "sim/base/violation.hpp"
 
 namespace snowflk::sim {
 

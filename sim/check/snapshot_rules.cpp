@@ -6,7 +6,7 @@
 
 #include <utility>
 #include "core/node/node.hpp"
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -2,7 +2,7 @@
 // these stamps expires at the same entry on every node.
 #pragma once
 
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

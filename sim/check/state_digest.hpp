@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

@@ -2,7 +2,7 @@
 // has done that to it. Late, doubled and reordered messages are no reason.
 #pragma once
 
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 

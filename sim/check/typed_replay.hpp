@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "core/typed/bounded.hpp"
+#include "sim/base/history.hpp"
 #include "sim/check/committed_log.hpp"
 #include "sim/check/hash_index.hpp"
-#include "sim/history.hpp"
 #include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim {

@@ -5,7 +5,7 @@
 #include "core/typed/typed_service.hpp"
 #include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/typed_replay.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/base/step_view.hpp"
 #include "sim/check/committed_log.hpp"
-#include "sim/check/step_view.hpp"
 #include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim {

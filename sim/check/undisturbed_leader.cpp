@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/base/describe.hpp"
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/check/linearizability.hpp"
 #include "sim/check/typed_replay.hpp"
+#include "sim/history/linearizability.hpp"
 
 namespace snowflk::sim {
 namespace {

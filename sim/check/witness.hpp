@@ -7,9 +7,9 @@
 // than what was applied when it returned.
 #pragma once
 
+#include "sim/base/history.hpp"
 #include "sim/check/committed_log.hpp"
 #include "sim/check/log_replay.hpp"
-#include "sim/history.hpp"
 
 namespace snowflk::sim {
 

@@ -17,7 +17,7 @@
 
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
-#include "core/node/raft_options.hpp"
+#include "core/node/api/raft_options.hpp"
 #include "sim/state/walk.hpp"
 #include "snowflk/any_machine.hpp"
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/base/hash.hpp"
-#include "core/node/boundary.hpp"
+#include "core/node/api/boundary.hpp"
 
 namespace snowflk::sim::journal {
 

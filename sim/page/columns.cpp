@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 #include "sim/page/event_text.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/phrases.hpp"

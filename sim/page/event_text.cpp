@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 #include "sim/story/phrases.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim::page {
 namespace {

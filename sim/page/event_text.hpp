@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "sim/record.hpp"
+#include "sim/base/record.hpp"
 
 namespace snowflk::sim {
 class World;

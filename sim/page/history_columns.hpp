@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/history.hpp"
+#include "sim/base/history.hpp"
 
 namespace snowflk::sim::page {
 

@@ -6,8 +6,8 @@
 #include <cstring>
 
 #include "core/trace/json.hpp"
-#include "sim/history.hpp"
-#include "sim/record.hpp"
+#include "sim/base/history.hpp"
+#include "sim/base/record.hpp"
 #include "sim/story/actor.hpp"
 
 namespace snowflk::sim::page {

@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/assert.hpp"
-#include "core/bitcask/record.hpp"
+#include "core/bitcask/format/record.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -295,9 +295,9 @@ std::string_view role_of(const World& world, NodeId node) {
 }
 
 std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_view key) {
-  const machine::Found found = world.node(node).replica().records().find(as_bytes(key));
-  if (found.where == machine::Found::Where::absent) return Scalar{};
-  if (found.where == machine::Found::Where::memory) {
+  const bitcask::Found found = world.node(node).replica().records().find(as_bytes(key));
+  if (found.where == bitcask::Found::Where::absent) return Scalar{};
+  if (found.where == bitcask::Found::Where::memory) {
     return Scalar{std::string{as_text(found.value)}};
   }
   std::vector<std::byte> bytes(found.location.length);

@@ -9,7 +9,7 @@
 
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/tally.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim::scenario {
 

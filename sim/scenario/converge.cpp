@@ -19,9 +19,9 @@
 #include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/refusals.hpp"
 #include "sim/check/rest.hpp"
-#include "sim/replacement.hpp"
 #include "sim/scenario/run_state.hpp"
-#include "sim/tampering.hpp"
+#include "sim/world/replacement.hpp"
+#include "sim/world/tampering.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

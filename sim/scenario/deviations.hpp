@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "sim/priorities.hpp"
-#include "sim/record.hpp"
+#include "sim/base/priorities.hpp"
+#include "sim/base/record.hpp"
 #include "sim/scenario/json.hpp"
-#include "sim/script_hooks.hpp"
+#include "sim/world/script_hooks.hpp"
 
 namespace snowflk::sim::scenario {
 

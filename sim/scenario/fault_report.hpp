@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/base/describe.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim::scenario {
 

@@ -7,7 +7,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/nearest.hpp"
-#include "core/bitcask/disk.hpp"
+#include "core/bitcask/io/disk.hpp"
 #include "sim/scenario/quantity.hpp"
 #include "sim/scenario/reference.hpp"
 

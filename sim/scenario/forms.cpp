@@ -8,8 +8,8 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
-#include "core/node/events.hpp"
-#include "sim/random.hpp"
+#include "core/node/api/events.hpp"
+#include "sim/base/random.hpp"
 #include "sim/scenario/shapes.hpp"
 #include "sim/scenario/verbs.hpp"
 #include "sim/scenario/words.hpp"
@@ -17,7 +17,8 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-// ---- Options: their keys are the fields of the structs in sim/options.hpp ----------------------
+// ---- Options: their keys are the fields of the structs in sim/base/options.hpp
+// ----------------------
 
 template <class Member>
 constexpr ValueShape shape_of(std::string_view field) {

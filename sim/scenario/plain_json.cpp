@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
-#include "sim/encoding.hpp"
+#include "sim/base/encoding.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/run_state.hpp"
-#include "sim/state/state.hpp"
-#include "sim/swarm.hpp"
+#include "sim/swarm/swarm.hpp"
+#include "sim/world/state.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -5,10 +5,10 @@
 #include <string_view>
 
 #include "core/base/hash.hpp"
-#include "sim/check/violation.hpp"
+#include "sim/base/violation.hpp"
 #include "sim/scenario/fault_report.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim::scenario {
 

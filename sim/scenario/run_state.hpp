@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "sim/check/checks.hpp"
-#include "sim/hands.hpp"
 #include "sim/scenario/claims.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/world/hands.hpp"
 
 namespace snowflk::sim::scenario {
 

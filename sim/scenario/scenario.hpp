@@ -10,12 +10,12 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/check/violation.hpp"
-#include "sim/options.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/time.hpp"
+#include "sim/base/violation.hpp"
 #include "sim/scenario/deviations.hpp"
 #include "sim/scenario/json.hpp"
-#include "sim/swarm.hpp"
-#include "sim/time.hpp"
+#include "sim/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
 

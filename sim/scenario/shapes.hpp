@@ -4,9 +4,9 @@
 #include <array>
 #include <string_view>
 
+#include "sim/base/versions.hpp"
 #include "sim/scenario/form.hpp"
 #include "sim/scenario/words.hpp"
-#include "sim/versions.hpp"
 
 namespace snowflk::sim::scenario {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/record.hpp"
+#include "sim/base/record.hpp"
 
 namespace snowflk::sim::scenario {
 

@@ -5,10 +5,10 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
-#include "sim/replacement.hpp"
 #include "sim/scenario/shapes.hpp"
 #include "sim/scenario/verbs.hpp"
-#include "sim/tampering.hpp"
+#include "sim/world/replacement.hpp"
+#include "sim/world/tampering.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -4,7 +4,7 @@
 #include <variant>
 #include <vector>
 
-#include "core/node/events.hpp"
+#include "core/node/api/events.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/wire/frame.hpp"
-#include "sim/fault_words.hpp"
+#include "sim/base/fault_words.hpp"
 
 namespace snowflk::sim::scenario {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/violation.hpp"
+#include "sim/base/violation.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/search/trial.hpp"
 

@@ -12,7 +12,7 @@
 #include <optional>
 #include <vector>
 
-#include "sim/check/violation.hpp"
+#include "sim/base/violation.hpp"
 #include "sim/scenario/run.hpp"
 
 namespace snowflk::sim::search {

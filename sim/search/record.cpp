@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/runner.hpp"
 #include "sim/search/rewrites.hpp"
+#include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
 

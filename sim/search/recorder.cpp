@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "core/base/describe.hpp"
+#include "sim/base/versions.hpp"
 #include "sim/scenario/words.hpp"
-#include "sim/versions.hpp"
 
 namespace snowflk::sim::search {
 

@@ -2,7 +2,7 @@
 #include <tuple>
 #include <utility>
 
-#include "sim/options.hpp"
+#include "sim/base/options.hpp"
 #include "sim/search/rewrites.hpp"
 
 namespace snowflk::sim::search {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/runner.hpp"
+#include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
 namespace {

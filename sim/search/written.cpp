@@ -4,9 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "sim/runner.hpp"
 #include "sim/scenario/write.hpp"
 #include "sim/search/rewrites.hpp"
+#include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
 

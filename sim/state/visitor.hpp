@@ -11,7 +11,7 @@
 
 #include "core/base/describe.hpp"
 #include "core/base/hash.hpp"
-#include "sim/page_bytes.hpp"
+#include "sim/disk/page_bytes.hpp"
 
 namespace snowflk::sim::state {
 

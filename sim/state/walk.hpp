@@ -18,7 +18,7 @@
 
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
-#include "sim/schedule.hpp"
+#include "sim/base/schedule.hpp"
 #include "sim/state/visitor.hpp"
 
 namespace snowflk::sim::state {

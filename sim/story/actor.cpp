@@ -1,6 +1,6 @@
 #include "sim/story/actor.hpp"
 
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim::story {
 namespace {

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "core/node/node.hpp"
-#include "sim/disk.hpp"
+#include "sim/disk/disk.hpp"
 
 namespace snowflk::sim {
 class World;

@@ -5,11 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "core/kv/command.hpp"
-#include "core/kv/service.hpp"
-#include "core/trace/text.hpp"
-#include "core/typed/typed_service.hpp"
-#include "sim/story/phrases.hpp"
+#include "sim/base/command_text.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -41,26 +37,6 @@ std::string term_row(const raft::Log& log, LogIndex first, LogIndex last) {
   return row;
 }
 
-void append_word(std::string& text, Bytes word) {
-  text += ' ';
-  append_value(text, as_text(word));
-}
-
-/// INCR, DECR, INCRBY and DECRBY are one operation in the log. Returns the shortest command that
-/// has its effect.
-std::string name_of_command(const kv::CommandView& command) {
-  if (command.op() == kv::Op::incr_by) {
-    if (command.operand() == 1) return "INCR";
-    return command.operand() == -1 ? "DECR" : "INCRBY";
-  }
-  if (command.has(kv::kReturnInteger)) return "SETNX";
-  std::string text{kv::name_of(command.op())};
-  std::ranges::transform(text, text.begin(), [](char c) {
-    return 'a' <= c && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  });
-  return text;
-}
-
 /// From memory, which has all that is not durable yet, or else from disk.
 std::vector<std::byte> payload_of(const Actor& actor, LogIndex index) {
   const bitcask::Store& store = actor.state->store();
@@ -71,30 +47,6 @@ std::vector<std::byte> payload_of(const Actor& actor, LogIndex index) {
   bytes.resize(actor.disk->peek(bitcask::data_file(location.segment), location.offset, bytes));
   bitcask::mask_payload(bytes, location.segment, location.offset);
   return bytes;
-}
-
-/// The words a client would type for the same effect.
-std::string phrase_command_of(const kv::CommandView& command) {
-  const std::string name = name_of_command(command);
-  std::string text = name;
-  u32 told = 0;
-  command.for_each_key([&](const kv::CommandRecord& record) {
-    told += 1;
-    if (told > kEntriesShown) return;
-    append_word(text, record.key);
-    if (command.spec().has(kv::kBringsValues)) append_word(text, record.value);
-  });
-  if (told > kEntriesShown) text += " …";
-  if (command.has(kv::kIfEqual)) {
-    text += " IFEQ";
-    append_word(text, command.second().value);
-  }
-  const u32 operands = name == "INCR" || name == "DECR" ? 0 : command.spec().operands;
-  for (u32 at = 0; at < operands; ++at) text += fmt::format(" {}", command.operand(at));
-  if (command.has(kv::kIfAbsent) && !command.has(kv::kReturnInteger)) text += " NX";
-  if (command.has(kv::kIfPresent)) text += " XX";
-  if (command.has(kv::kReturnOld)) text += " GET";
-  return text;
 }
 
 }  // namespace
@@ -124,14 +76,6 @@ std::string phrase_entry(const Actor& actor, LogIndex index) {
     return fmt::format("use version {}", version);
   }
   return phrase_payload(payload_of(actor, index));
-}
-
-std::string phrase_payload(Bytes payload) {
-  if (const auto command = kv::decode_command(payload)) return phrase_command_of(*command);
-  const AnyType* const type = kv::served().type();
-  if (type == nullptr) return "command";
-  const auto call = typed::read_call(*type, payload);
-  return call ? typed::phrase(*type, *call) : "command";
 }
 
 std::string phrase_entries(const Actor& actor, LogIndex first, LogIndex last) {

@@ -19,8 +19,6 @@ std::string phrase_terms(const raft::Log& log, LogIndex first, LogIndex last);
 /// "no-op", or a command such as "SET x \"1\"", read from memory or disk; "command" if it cannot be
 /// read. REQUIRES: the actor is a node that takes part and has the entry.
 std::string phrase_entry(const Actor& actor, LogIndex index);
-/// The words that a client would type for this command; "command" if it is none.
-std::string phrase_payload(Bytes payload);
 /// "entry 3: SET x \"1\"", "entries 3 to 9: no-op, SET x \"1\" … SET y \"2\"". REQUIRES: as above.
 std::string phrase_entries(const Actor& actor, LogIndex first, LogIndex last);
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/base/time.hpp"
 #include "sim/story/actor.hpp"
-#include "sim/time.hpp"
 
 namespace snowflk::sim::story {
 

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
-#include "sim/options.hpp"
+#include "sim/base/options.hpp"
 #include "sim/story/in_order.hpp"
 
 namespace snowflk::sim::story {

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "core/base/types.hpp"
-#include "sim/history.hpp"
+#include "sim/base/history.hpp"
+#include "sim/base/time.hpp"
 #include "sim/story/actor.hpp"
-#include "sim/time.hpp"
 
 namespace snowflk::sim::story {
 

@@ -8,12 +8,11 @@
 
 #include "core/base/quantity.hpp"
 #include "core/trace/text.hpp"
+#include "sim/base/command_text.hpp"
 #include "sim/story/entries.hpp"
 
 namespace snowflk::sim::story {
 namespace {
-
-constexpr std::size_t kWordShown = 24;
 
 template <class Wanted>
 const Wanted* find(std::span<const node::Event> step) {
@@ -386,16 +385,6 @@ std::string phrase_command(const History& history, const Operation& operation) {
     append_value(text, word);
   }
   return text;
-}
-
-void append_value(std::string& text, std::string_view value) {
-  const bool plain =
-      !value.empty() && std::ranges::all_of(value, [](char c) { return c > ' ' && c < 0x7f; });
-  if (plain && value.size() <= kWordShown) {
-    text += value;
-  } else {
-    trace::append_quoted(text, as_bytes(value), kWordShown);
-  }
 }
 
 std::string printable(std::string_view text) {

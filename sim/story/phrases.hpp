@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "sim/record.hpp"
+#include "sim/base/record.hpp"
 #include "sim/story/actor.hpp"
 
 namespace snowflk::sim::story {
@@ -22,9 +22,6 @@ std::string phrase(const node::Event& event, const Actor& actor, std::span<const
 
 /// A client's command, "SET x 1"; long values are shortened.
 std::string phrase_command(const History& history, const Operation& operation);
-/// Appends a key or a value to a line. It is quoted if it is not plain, and shortened if it is
-/// long.
-void append_value(std::string& text, std::string_view value);
 /// Text of a scenario for a terminal: in lines of at most 100 columns, each with its end, and
 /// without a control byte.
 std::string wrapped(std::string_view text);

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 #include "sim/story/phrases.hpp"
 
 namespace snowflk::sim::story {

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "core/node/node.hpp"
-#include "sim/options.hpp"
-#include "sim/record.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/record.hpp"
 
 namespace snowflk::sim::story {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "sim/options.hpp"
-#include "sim/record.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/record.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/folding.hpp"
 #include "sim/story/gathered.hpp"

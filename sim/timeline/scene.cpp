@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/state/state.hpp"
 #include "sim/story/actor.hpp"
+#include "sim/world/state.hpp"
 
 namespace snowflk::sim::timeline {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/trace/json.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim::timeline {
 

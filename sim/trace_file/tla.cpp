@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/trace/json.hpp"
-#include "sim/check/frames_seen.hpp"
+#include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim::trace_file {
 namespace {

@@ -12,8 +12,8 @@
 
 #include "core/base/hash.hpp"
 #include "core/base/types.hpp"
-#include "sim/options.hpp"
-#include "sim/record.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/record.hpp"
 
 namespace snowflk::sim::trace_file {
 

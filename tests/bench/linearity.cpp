@@ -10,9 +10,9 @@
 
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
-#include "sim/check/linearizability.hpp"
 #include "sim/check/witness.hpp"
-#include "sim/workload.hpp"
+#include "sim/clients/workload.hpp"
+#include "sim/history/linearizability.hpp"
 #include "tests/bench/bench.hpp"
 
 namespace snowflk::bench {

@@ -12,7 +12,7 @@
 #include <cstdlib>
 
 #include "sim/check/checks.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 #include "tests/bench/bench.hpp"
 
 namespace snowflk::bench {

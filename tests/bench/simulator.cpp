@@ -11,8 +11,8 @@
 #include <cstdlib>
 
 #include "sim/check/checks.hpp"
-#include "sim/hands.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/world/hands.hpp"
 #include "tests/bench/bench.hpp"
 #include "tests/bench/peer.hpp"
 

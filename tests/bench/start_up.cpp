@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "real/local_cluster.hpp"
+#include "real/client/local_cluster.hpp"
 #include "tests/bench/bench.hpp"
 
 namespace snowflk::bench {

@@ -17,8 +17,8 @@
 #include <fmt/format.h>
 
 #include "core/base/prng.hpp"
-#include "core/bitcask/batch.hpp"
-#include "core/bitcask/record.hpp"
+#include "core/bitcask/format/batch.hpp"
+#include "core/bitcask/format/record.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/bench/bench.hpp"
 

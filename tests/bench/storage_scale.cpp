@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/base/prng.hpp"
-#include "core/bitcask/keydir.hpp"
+#include "core/bitcask/keys/keydir.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/bench/bench.hpp"
 #include "tests/bench/storage.hpp"

@@ -2,7 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "core/bitcask/disk.hpp"
+#include "core/bitcask/io/disk.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/asking.hpp"

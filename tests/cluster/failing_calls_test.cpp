@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "real/file_table.hpp"
+#include "real/disk/file_table.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/lone_node.hpp"

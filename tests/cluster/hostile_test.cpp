@@ -3,7 +3,7 @@
 #include <sys/socket.h>
 
 #include "core/base/prng.hpp"
-#include "real/socket.hpp"
+#include "real/net/socket.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/support.hpp"
 

@@ -2,7 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "real/socket.hpp"
+#include "real/net/socket.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/lone_node.hpp"
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "real/socket.hpp"
+#include "real/net/socket.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/support.hpp"
 

@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "real/local_cluster.hpp"
+#include "real/client/local_cluster.hpp"
 
 namespace snowflk::real::test {
 

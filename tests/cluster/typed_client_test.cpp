@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "core/typed/description.hpp"
-#include "real/resp_client.hpp"
+#include "real/client/resp_client.hpp"
 #include "snowflk/client.hpp"
 #include "tests/catch.hpp"
 

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "real/type_file.hpp"
+#include "real/disk/type_file.hpp"
 #include "snowflk/client.hpp"
 #include "snowflk/map.hpp"
 #include "tests/catch.hpp"

@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <map>
 
-#include "core/bitcask/batch.hpp"
-#include "core/bitcask/manifest.hpp"
-#include "core/bitcask/meta.hpp"
-#include "core/bitcask/recovery.hpp"
+#include "core/bitcask/format/batch.hpp"
+#include "core/bitcask/format/manifest.hpp"
+#include "core/bitcask/format/meta.hpp"
+#include "core/bitcask/recovery/recovery.hpp"
 #include "tests/fuzz/targets.hpp"
 #include "tests/support/store_rig.hpp"
-#include "tools/inspect_report.hpp"
+#include "tools/cli/data/inspect_report.hpp"
 
 namespace snowflk::bitcask {
 namespace {

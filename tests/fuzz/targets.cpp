@@ -1,7 +1,7 @@
 #include "tests/fuzz/targets.hpp"
 
-#include "core/bitcask/batch.hpp"
-#include "core/node/limits.hpp"
+#include "core/bitcask/format/batch.hpp"
+#include "core/node/api/limits.hpp"
 #include "core/raft/messages.hpp"
 
 namespace snowflk::fuzz {

@@ -2,15 +2,15 @@
 // of campaigns. An invalid file must give an error text, and a valid one must be usable.
 #include <limits>
 
-#include "real/config.hpp"
-#include "sim/check/history_text.hpp"
-#include "sim/check/linearizability.hpp"
+#include "real/config/config.hpp"
+#include "sim/history/history_text.hpp"
+#include "sim/history/linearizability.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/trace_file/trace_file.hpp"
 #include "tests/fuzz/targets.hpp"
-#include "tools/campaign_merge.hpp"
-#include "tools/campaign_results.hpp"
+#include "tools/cli/campaign/campaign_merge.hpp"
+#include "tools/cli/campaign/campaign_results.hpp"
 
 namespace snowflk::fuzz {
 namespace {

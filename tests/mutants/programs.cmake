@@ -7,7 +7,8 @@ function(snowflk_planted name)
   if(NOT EXISTS ${mutant})
     set(mutant ${CMAKE_CURRENT_SOURCE_DIR}/mutants/${name}.mutant)
   endif()
-  file(GLOB candidates ${PROJECT_SOURCE_DIR}/core/raft/*.cpp ${PROJECT_SOURCE_DIR}/sim/world.cpp)
+  file(GLOB candidates ${PROJECT_SOURCE_DIR}/core/raft/*.cpp
+    ${PROJECT_SOURCE_DIR}/sim/world/world.cpp)
   set(planted ${CMAKE_CURRENT_BINARY_DIR}/planted_${name}.cpp)
   add_custom_command(OUTPUT ${planted}
     COMMAND snowflk_plant copy ${PROJECT_SOURCE_DIR} ${mutant} ${planted}

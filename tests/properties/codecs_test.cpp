@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "core/base/crc32c.hpp"
-#include "core/bitcask/batch.hpp"
-#include "core/bitcask/manifest.hpp"
-#include "core/bitcask/meta.hpp"
+#include "core/bitcask/format/batch.hpp"
+#include "core/bitcask/format/manifest.hpp"
+#include "core/bitcask/format/meta.hpp"
 #include "core/kv/command.hpp"
 #include "core/machine/reply.hpp"
 #include "core/trace/text.hpp"

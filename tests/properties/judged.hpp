@@ -8,9 +8,9 @@
 #include <functional>
 #include <string>
 
-#include "sim/check/step_view.hpp"
-#include "sim/options.hpp"
-#include "sim/world.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/step_view.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 

@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <string>
 
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/properties/judged.hpp"

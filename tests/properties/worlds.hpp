@@ -9,7 +9,7 @@
 #include <iosfwd>
 #include <string>
 
-#include "sim/options.hpp"
+#include "sim/base/options.hpp"
 
 namespace snowflk::sim {
 

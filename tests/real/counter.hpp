@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/machine/reply.hpp"
-#include "real/clients.hpp"
+#include "real/redis/clients.hpp"
 #include "tests/catch.hpp"
 #include "tests/real/support.hpp"
 

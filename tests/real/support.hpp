@@ -10,13 +10,13 @@
 #include <vector>
 
 #include <set>
-#include "real/clock.hpp"
-#include "real/config.hpp"
-#include "real/fd.hpp"
-#include "real/log.hpp"
-#include "real/poller.hpp"
-#include "real/socket.hpp"
-#include "real/step_target.hpp"
+#include "real/config/config.hpp"
+#include "real/net/poller.hpp"
+#include "real/net/socket.hpp"
+#include "real/net/step_target.hpp"
+#include "real/os/clock.hpp"
+#include "real/os/fd.hpp"
+#include "real/os/log.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::real::test {

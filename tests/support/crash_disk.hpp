@@ -17,10 +17,10 @@
 
 #include "core/base/hash.hpp"
 #include "core/base/prng.hpp"
-#include "core/bitcask/directory_ids.hpp"
-#include "core/bitcask/disk.hpp"
-#include "core/bitcask/layout.hpp"
-#include "core/bitcask/memory_disk.hpp"
+#include "core/bitcask/format/directory_ids.hpp"
+#include "core/bitcask/io/disk.hpp"
+#include "core/bitcask/io/layout.hpp"
+#include "core/bitcask/testing/memory_disk.hpp"
 
 namespace snowflk::testing {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/bitcask/store.hpp"
+#include "core/bitcask/store/store.hpp"
 #include "tests/support/crash_disk.hpp"
 
 namespace snowflk::testing {

@@ -17,10 +17,10 @@ std::size_t words_found(const std::string& path, const std::string& text) {
 
 TEST_CASE("an include that the order of folders forbids is found, with its line") {
   const auto findings =
-      check_arrows(file("core/raft/log.cpp", "// Raft.\n#include \"core/bitcask/disk.hpp\"\n"));
+      check_arrows(file("core/raft/log.cpp", "// Raft.\n#include \"core/bitcask/io/disk.hpp\"\n"));
   REQUIRE(findings.size() == 1);
   CHECK(to_text(findings[0]) ==
-        "core/raft/log.cpp:2: core/raft must not include \"core/bitcask/disk.hpp\": "
+        "core/raft/log.cpp:2: core/raft must not include \"core/bitcask/io/disk.hpp\": "
         "docs/ARCHITECTURE.md shows which folder may");
 }
 
@@ -28,9 +28,17 @@ TEST_CASE("siblings never include each other, and sim and real never do") {
   CHECK(arrows_found("core/bitcask/a.hpp", "#include \"core/wire/frame.hpp\"\n") == 1);
   CHECK(arrows_found("core/raft/a.hpp", "#include \"core/wire/frame.hpp\"\n") == 1);
   CHECK(arrows_found("sim/a.hpp", "#include \"real/loop.hpp\"\n") == 1);
-  CHECK(arrows_found("real/a.hpp", "#include \"sim/world.hpp\"\n") == 1);
-  CHECK(arrows_found("sim/a.hpp", "#include \"tools/commands.hpp\"\n") == 1);
+  CHECK(arrows_found("real/a.hpp", "#include \"sim/world/world.hpp\"\n") == 1);
+  CHECK(arrows_found("sim/a.hpp", "#include \"tools/cli/base/commands.hpp\"\n") == 1);
   CHECK(arrows_found("core/base/a.hpp", "#include \"core/trace/text.hpp\"\n") == 1);
+}
+
+TEST_CASE("a topic includes only the topics before it") {
+  CHECK(arrows_found("real/net/a.cpp", "#include \"real/os/fd.hpp\"\n") == 0);
+  CHECK(arrows_found("real/net/a.cpp", "#include \"real/net/a.hpp\"\n") == 0);
+  CHECK(arrows_found("real/os/a.cpp", "#include \"real/net/a.hpp\"\n") == 1);
+  CHECK(arrows_found("core/node/node.cpp", "#include \"core/node/repair/a.hpp\"\n") == 0);
+  CHECK(arrows_found("core/node/repair/a.cpp", "#include \"core/node/node.hpp\"\n") == 1);
 }
 
 TEST_CASE("wire may include Raft's messages, and nothing else of Raft") {
@@ -45,7 +53,7 @@ TEST_CASE("a node knows no state machine by name") {
 }
 
 TEST_CASE("sim and real may include all of the core, and what users include") {
-  for (const char* path : {"sim/world.cpp", "real/loop.cpp"}) {
+  for (const char* path : {"sim/world/world.cpp", "real/loop.cpp"}) {
     CHECK(arrows_found(path, "#include \"snowflk/any_machine.hpp\"\n") == 0);
     CHECK(arrows_found(path, "#include \"core/kv/command.hpp\"\n") == 0);
     CHECK(arrows_found(path, "#include \"core/raft/raft.hpp\"\n") == 0);

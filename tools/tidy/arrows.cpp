@@ -31,6 +31,29 @@ const std::array kArrows{
     Arrow{"tests", {"core", "snowflk", "sim", "real", "tools"}},
 };
 
+/// A folder with topics. A topic includes only those before it, and none of the files beside them.
+struct Layers {
+  std::string_view folder;
+  std::vector<std::string_view> topics;
+};
+
+const std::array kLayers{
+    Layers{"core/bitcask",
+           {"io", "format", "log", "recovery", "keys", "store", "compaction", "testing"}},
+    Layers{"core/node",
+           {"api", "apply", "outbox", "membership", "disk", "replication", "audit", "snapshot",
+            "requests", "repair"}},
+    Layers{"real",
+           {"os", "config", "net", "disk", "peers", "redis", "server", "embedded", "client"}},
+    Layers{"sim",
+           {"base", "workers", "swarm", "network", "disk", "history", "clients", "state", "journal",
+            "world", "check", "story", "trace_file", "scenario", "chain", "search", "timeline",
+            "page"}},
+    Layers{"tools/cli",
+           {"base", "run", "campaign", "explore", "replay", "shrink", "tlc", "data", "server",
+            "demo"}},
+};
+
 /// The only headers with a dot in their names that core may include. They are for the processor's
 /// instructions and features. The headers of the C++ library have no dot.
 constexpr std::array<std::string_view, 3> kCoreHeadersWithDot{"nmmintrin.h", "immintrin.h",
@@ -55,16 +78,32 @@ std::string_view included(std::string_view line, char open, char close) {
   return to == std::string_view::npos ? std::string_view{} : line.substr(from + 1, to - from - 1);
 }
 
-std::string wrong_include(const Arrow& arrow, std::string_view header) {
+std::string must_not(std::string_view folder, std::string_view header) {
+  return std::string{folder} + " must not include \"" + std::string{header} +
+         "\": docs/ARCHITECTURE.md shows which folder may";
+}
+
+std::string wrong_topic(std::string_view path, std::string_view header) {
+  for (const Layers& layers : kLayers) {
+    if (!lies_in(path, layers.folder) || !lies_in(header, layers.folder)) continue;
+    for (const std::string_view topic : layers.topics) {
+      const std::string folder = std::string{layers.folder} + "/" + std::string{topic};
+      if (lies_in(header, folder)) return {};
+      if (lies_in(path, folder)) return must_not(folder, header);
+    }
+  }
+  return {};
+}
+
+std::string wrong_include(const Arrow& arrow, std::string_view path, std::string_view header) {
   if (row_of(header) == nullptr) {
     return "include \"" + std::string{header} + "\" by its path from the top of the tree";
   }
-  if (lies_in(header, arrow.from)) return {};
+  if (lies_in(header, arrow.from)) return wrong_topic(path, header);
   for (const std::string_view place : arrow.to) {
     if (lies_in(header, place)) return {};
   }
-  return std::string{arrow.from} + " must not include \"" + std::string{header} +
-         "\": docs/ARCHITECTURE.md shows which folder may";
+  return must_not(arrow.from, header);
 }
 
 }  // namespace
@@ -78,7 +117,7 @@ std::vector<Finding> check_arrows(const Source& source) {
   for (const std::string_view line : lines_of(code)) {
     ++number;
     if (const auto header = included(line, '"', '"'); !header.empty()) {
-      const std::string sentence = wrong_include(*arrow, header);
+      const std::string sentence = wrong_include(*arrow, source.path, header);
       if (!sentence.empty()) findings.push_back({source.path, number, sentence});
     }
     const auto system = included(line, '<', '>');

@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/node/durability_gate.hpp"
+#include "core/node/replication/durability_gate.hpp"
 #include "core/raft/raft.hpp"
 #include "sim/search/exhaustive/action.hpp"
 #include "sim/search/exhaustive/properties.hpp"

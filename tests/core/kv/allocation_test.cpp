@@ -33,7 +33,7 @@ class Path {
                        {.segment = 1, .offset = 8 * (index.value % 1000)}, {operands_, wanted_},
                        {reply, derived_, order_});
     require(ran == machine::Ran::done);
-    for (const machine::Derived& derived : derived_) {
+    for (const bitcask::Derived& derived : derived_) {
       replica_.records().derived_durable(
           derived.index, derived.sub, bitcask::RecordLocation::of(2, 8 * (index.value % 1000), 64));
     }
@@ -66,9 +66,9 @@ class Path {
 
   machine::Replica replica_;
   wire::RequestParser parser_;
-  machine::Operands operands_;
+  bitcask::Operands operands_;
   std::vector<bitcask::RecordLocation> wanted_;
-  std::vector<machine::Derived> derived_;
+  std::vector<bitcask::Derived> derived_;
   std::optional<machine::Order> order_;
   std::vector<std::byte> payload_;
   std::vector<std::byte> frame_;

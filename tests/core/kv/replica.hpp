@@ -34,7 +34,7 @@ inline std::string refusal_of(const std::vector<std::string_view>& words) {
 
 class Replica {
  public:
-  explicit Replica(const machine::Records::Options& options = {})
+  explicit Replica(const bitcask::Records::Options& options = {})
       : replica_(key_value_type(), options) {}
 
   /// Applies `payload` at the next index and returns the reply. Reads missing values from the log.
@@ -50,7 +50,7 @@ class Replica {
       return replica_.apply({.index = index, .term = Term{1}, .time = {}}, payload, UINT16_MAX,
                             place, given, {reply, derived_, order_});
     });
-    for (const machine::Derived& derived : derived_) {
+    for (const bitcask::Derived& derived : derived_) {
       CHECK(derived.index == index);
       unwritten_.push_back({index, derived.sub, record(derived.key, derived.value)});
     }
@@ -140,9 +140,9 @@ class Replica {
   }
 
   machine::Replica replica_;
-  machine::Operands operands_;
+  bitcask::Operands operands_;
   std::vector<bitcask::RecordLocation> wanted_;
-  std::vector<machine::Derived> derived_;
+  std::vector<bitcask::Derived> derived_;
   std::optional<machine::Order> order_;
   std::vector<std::byte> log_;
   std::vector<Unwritten> unwritten_;

@@ -142,8 +142,8 @@ class Life {
   [[nodiscard]] std::string state() const {
     std::string values;
     for (const std::string_view key : {"a", "b", "c"}) {
-      const machine::Found found = node_.replica().records().find(as_bytes(key));
-      if (found.where != machine::Found::Where::file) {
+      const bitcask::Found found = node_.replica().records().find(as_bytes(key));
+      if (found.where != bitcask::Found::Where::file) {
         values += found.value.empty() ? "-" : as_text(found.value);
         continue;
       }

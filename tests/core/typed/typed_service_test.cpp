@@ -3,7 +3,7 @@
 
 #include <stdexcept>
 
-#include "core/bitcask/record.hpp"
+#include "core/bitcask/format/record.hpp"
 #include "core/machine/replica.hpp"
 #include "core/typed/description.hpp"
 #include "core/wire/resp_reply.hpp"
@@ -86,9 +86,9 @@ class Desk {
  private:
   std::unique_ptr<kv::Service> service_;
   machine::Replica replica_;
-  machine::Operands operands_;
+  bitcask::Operands operands_;
   std::vector<bitcask::RecordLocation> wanted_;
-  std::vector<machine::Derived> derived_;
+  std::vector<bitcask::Derived> derived_;
   std::optional<machine::Order> order_;
 };
 

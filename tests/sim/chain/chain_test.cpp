@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "sim/swarm.hpp"
+#include "sim/swarm/swarm.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::chain {

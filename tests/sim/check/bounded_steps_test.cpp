@@ -2,7 +2,7 @@
 
 #include "core/machine/reply.hpp"
 #include "core/node/node.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {

@@ -2,8 +2,8 @@
 #include "sim/check/certificate.hpp"
 
 #include "sim/check/refusals.hpp"
-#include "sim/hands.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/world/hands.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/check/checked_run.hpp"
 

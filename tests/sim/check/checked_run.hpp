@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/check/checks.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim::testing {
 

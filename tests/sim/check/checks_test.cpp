@@ -3,7 +3,7 @@
 
 #include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/log_replay.hpp"
-#include "sim/swarm.hpp"
+#include "sim/swarm/swarm.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/check/checked_run.hpp"
 
@@ -35,7 +35,7 @@ TEST_CASE("a node whose keys differ from those of the log is found") {
   const Seat& seat = std::as_const(run.world).seat(NodeId{1});
   Model::Map map;
   seat.node.replica().records().for_each(
-      [&](Bytes key, const machine::Found&) { map.emplace(as_text(key), "nothing of the kind"); });
+      [&](Bytes key, const bitcask::Found&) { map.emplace(as_text(key), "nothing of the kind"); });
   REQUIRE_FALSE(map.empty());
   CHECK(keydir_matches_map(seat, map, Instant{})->property == "keydir_matches_map");
   map.clear();

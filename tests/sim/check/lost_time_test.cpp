@@ -1,7 +1,7 @@
 #include "sim/check/lost_time.hpp"
 
 #include "core/wire/frame.hpp"
-#include "sim/world.hpp"
+#include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {

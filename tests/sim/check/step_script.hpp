@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/wire/frame.hpp"
-#include "sim/check/step_view.hpp"
+#include "sim/base/step_view.hpp"
 
 namespace snowflk::sim::testing {
 

@@ -5,7 +5,7 @@
 #include "core/kv/command.hpp"
 #include "sim/check/judge_history.hpp"
 #include "tests/catch.hpp"
-#include "tests/sim/check/history_builder.hpp"
+#include "tests/sim/history/history_builder.hpp"
 
 namespace snowflk::sim {
 using snowflk::sim::testing::HistoryBuilder;

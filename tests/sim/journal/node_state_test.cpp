@@ -1,7 +1,7 @@
 #include "sim/journal/node_state.hpp"
 
-#include "sim/hands.hpp"
-#include "sim/swarm.hpp"
+#include "sim/swarm/swarm.hpp"
+#include "sim/world/hands.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::journal {

@@ -1,7 +1,7 @@
-#include "sim/effects_digest.hpp"
+#include "sim/base/options.hpp"
 #include "sim/journal/journal.hpp"
-#include "sim/options.hpp"
-#include "sim/world.hpp"
+#include "sim/world/effects_digest.hpp"
+#include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::journal {

@@ -1,10 +1,10 @@
 // Nodes that are left out of the healing and stay in a fault for good. The others must continue.
 #include <set>
 
-#include "sim/hands.hpp"
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/words.hpp"
-#include "sim/swarm.hpp"
+#include "sim/swarm/swarm.hpp"
+#include "sim/world/hands.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
 

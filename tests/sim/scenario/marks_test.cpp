@@ -24,7 +24,7 @@ TEST_CASE("every mark of the core is known, even if no run has reached it") {
   const auto never = ways_never_gone(MarkWays(all_marks().size()));
   CHECK(never.size() == 2 * all_marks().size());
   CHECK(mentions(never, "core/raft/election.cpp:") >= 2);
-  CHECK(mentions(never, "core/bitcask/recovery.cpp:") >= 2);
+  CHECK(mentions(never, "core/bitcask/recovery/recovery.cpp:") >= 2);
   CHECK(mentions(never, "never holds: ") == all_marks().size());
 }
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "sim/scenario/scenario.hpp"
-#include "sim/state/state.hpp"
 #include "sim/timeline/scene.hpp"
+#include "sim/world/state.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::timeline {

@@ -8,8 +8,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "sim/swarm.hpp"
-#include "sim/world.hpp"
+#include "sim/swarm/swarm.hpp"
+#include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::trace_file {

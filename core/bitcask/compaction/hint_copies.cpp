@@ -1,0 +1,124 @@
+#include "core/bitcask/compaction/hint_copies.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace snowflk::bitcask {
+
+std::optional<ManifestFile> CopyCheck::go_on(const Store& store, Output out) {
+  while (!hints_.empty() && !hint_.busy() && !copy_.busy()) {
+    const ManifestFile hint = hints_.back();
+    const bool counts = store.manifest().lists(hint);
+    const bool differs = length_ != 0 && !std::ranges::equal(hint_.bytes(), copy_.bytes());
+    offset_ += length_;
+    if (counts && !differs && offset_ < hint.bytes) {
+      length_ = std::min(store.portion_bytes(), hint.bytes - offset_);
+      hint_.begin({FileKind::hint, hint.number}, offset_, length_, out);
+      copy_.begin({FileKind::hint_copy, hint.number}, offset_, length_, out);
+      continue;
+    }
+    hints_.pop_back();
+    forget_reads();
+    if (counts && differs) return hint;
+  }
+  return std::nullopt;
+}
+
+void CopyCheck::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
+  if (!hint_.on_read(id, bytes, out)) copy_.on_read(id, bytes, out);
+}
+
+void CopyCheck::forget_reads() {
+  offset_ = length_ = 0;
+  hint_ = copy_ = {};
+}
+
+void HintCopies::go_on(std::span<const FoundFile> files, bool may_begin, Store& store, Output out) {
+  if (active() && !reader_.busy()) copy(store, out);
+  if (active()) return;
+  if (!std::exchange(surveyed_, true)) survey(files, store);
+  if (planned_after_ != store.snapshots()) plan(files, store);
+  if (const auto hint = may_begin ? check_.go_on(store, out) : std::nullopt) {
+    faulty_.push_back(*hint);
+    lacking_.push_back(*hint);
+  }
+  if (!may_begin || lacking_.empty()) return;
+  decoder_ = HintDecoder{lacking_.back().number};
+  // No hint has this number. So a part of a copy is never read, and is removed after a crash.
+  file_.create({FileKind::hint_copy, store.take_number()}, lacking_.back().bytes, out);
+}
+
+void HintCopies::plan(std::span<const FoundFile> files, Store& store) {
+  planned_after_ = store.snapshots();
+  lacking_ = store.counted().hints;
+  for (const auto& [file, size] : files) {
+    if (file.kind != FileKind::hint_copy) continue;
+    const auto hint = std::ranges::find(lacking_, file.number, &ManifestFile::number);
+    if (hint == lacking_.end()) {
+      store.discard(file);
+    } else if (hint->bytes == size && std::ranges::find(faulty_, *hint) == faulty_.end()) {
+      lacking_.erase(hint);
+    }
+  }
+}
+
+void HintCopies::copy(const Store& store, Output out) {
+  const ManifestFile hint = lacking_.back();
+  switch (file_.step()) {
+    case FileStep::closed:
+    case FileStep::busy: return;
+    case FileStep::full: return end_copy();
+    case FileStep::open:
+      if (file_.position() == hint.bytes) return file_.sync(out);
+      return reader_.begin({FileKind::hint, hint.number}, file_.position(),
+                           std::min(store.portion_bytes(), hint.bytes - file_.position()), out);
+    case FileStep::synced:
+      if (file_.file().number != hint.number) {
+        return file_.rename({FileKind::hint_copy, hint.number}, out);
+      }
+      if (std::erase(faulty_, hint) != 0) {
+        out.events.emplace_back(FileMended{FileKind::hint_copy, hint.number});
+      }
+      return end_copy();
+  }
+}
+
+void HintCopies::survey(std::span<const FoundFile> files, const Store& store) {
+  for (const ManifestFile& hint : store.counted().hints) {
+    if (has_file(files, {FileKind::hint_copy, hint.number}, hint.bytes)) {
+      check_.add(hint);
+    } else {
+      faulty_.push_back(hint);
+    }
+  }
+}
+
+void HintCopies::forget_work() {
+  planned_after_ = UINT64_MAX;
+  reader_ = {};
+  file_ = {};
+  check_.forget_reads();
+}
+
+void HintCopies::end_copy() {
+  file_.close();
+  lacking_.pop_back();
+}
+
+bool HintCopies::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Store& store,
+                         Output out) {
+  check_.on_read(id, bytes, out);
+  if (!reader_.on_read(id, bytes, out) || reader_.busy()) return false;
+  const ManifestFile hint = lacking_.back();
+  std::vector<std::byte> portion{reader_.bytes().begin(), reader_.bytes().end()};
+  const bool ends = file_.position() + portion.size() == hint.bytes;
+  if (decoder_.check(portion, ends)) {
+    file_.write(portion, out);
+    return false;
+  }
+  store.discard(file_.file());
+  end_copy();
+  return store.manifest().lists(hint);  // Otherwise it was removed meanwhile.
+}
+
+}  // namespace snowflk::bitcask

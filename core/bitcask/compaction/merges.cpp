@@ -1,0 +1,362 @@
+#include "core/bitcask/compaction/merges.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "core/base/crc32c.hpp"
+#include "core/bitcask/format/hint.hpp"
+#include "core/bitcask/format/merged_file.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+constexpr unsigned kTablesPerStep = 4;
+constexpr std::size_t kMovesAtOnce = 1024;
+/// A merge writes at most 125 MB a second. It makes up for a short delay, such as a late timer.
+constexpr Duration kTimePerByte{8};
+constexpr Duration kDelayMax = milliseconds(10);
+
+}  // namespace
+
+void Merges::begin(const Records& records, const Store& store, bool thorough, u64 room) {
+  SNOWFLK_ASSERT(step_ == MergeStep::idle);
+  rules_ = {.thorough = thorough,
+            .room = room,
+            .small_bytes = 16 * store.portion_bytes(),
+            .next_number = store.next_number(),
+            .slack = store.is_quiet() ? 0 : store.segment_bytes()};
+  postponed_ = false;
+  rules_.small_bytes = std::min(rules_.small_bytes, store.sizes().most / 4);
+  uses_.clear();
+  const Manifest& manifest = store.manifest();
+  const auto is_merged = [&](u64 number) {
+    return std::ranges::find(ready_.useless, number) != ready_.useless.end();
+  };
+  for (const ManifestSegment& row : manifest.segments) {
+    if (!row.compacted || row.doomed || is_merged(row.segment)) continue;
+    uses_.push_back({.number = row.segment, .bytes = row.bytes});
+  }
+  for (const ManifestFile& file : manifest.merged) {
+    const u64 number = file.number | kMergedBit;
+    if (!is_merged(number)) uses_.push_back({.number = number, .bytes = file.bytes});
+  }
+  std::ranges::sort(uses_, {}, &FileUse::number);
+  // Files of twice the live data stay below three times, until a sixth of their bytes has died.
+  // An eighth leaves a margin.
+  outdated_at_ = records.dead_bytes();
+  for (const FileUse& use : uses_) outdated_at_ += use.bytes / 8;
+  table_ = 0;
+  if (!uses_.empty()) step_ = MergeStep::measuring;
+}
+
+FileUse* Merges::use_of(u64 number) {
+  const auto found = std::ranges::lower_bound(uses_, number, {}, &FileUse::number);
+  return found == uses_.end() || found->number != number ? nullptr : &*found;
+}
+
+void Merges::measure(const Keydir& keys) {
+  keys.for_each_in(table_, [&](Bytes key, u64 slot) {
+    if (!Records::is_placed(slot)) return;
+    const auto location = RecordLocation::unpack(slot);
+    FileUse* const use = use_of(location.segment);
+    if (use == nullptr) return;
+    use->live += location.is_sized() ? location.length : record_bytes(key.size(), 0);
+    use->records += 1;
+    use->hinted += 2 * (kHintRowBytes + key.size());
+    use->unsized = use->unsized || !location.is_sized();
+  });
+  table_ += 1;
+}
+
+void Merges::measure_again() {
+  for (FileUse& use : uses_) use = {.number = use.number, .bytes = use.bytes};
+  table_ = 0;
+  step_ = MergeStep::measuring;
+}
+
+void Merges::choose() {
+  moves_.reserve(std::min(choose_files(uses_, rules_), kMergedRecordsMax));
+  postponed_ = postpone_copies(uses_, rules_) || (rules_.slack != 0 && is_crowded(uses_));
+  sizes_ = std::ranges::any_of(uses_, [](const FileUse& use) { return use.chosen && use.unsized; });
+  table_ = 0;
+  moves_.clear();
+  keys_.clear();
+  step_ = MergeStep::marking;
+}
+
+void Merges::mark(const Keydir& keys) {
+  keys.for_each_in(table_, [&](Bytes, u64 slot) {
+    if (!Records::is_placed(slot) || moves_.size() >= kMergedRecordsMax) return;
+    const auto location = RecordLocation::unpack(slot);
+    const FileUse* const use = use_of(location.segment);
+    if (use == nullptr || !use->chosen || (sizes_ && location.is_sized())) return;
+    moves_.push_back({.from = slot});
+    std::ranges::push_heap(moves_, {}, &Move::from);
+  });
+  next_ = moves_.size();
+  table_ += 1;
+}
+
+/// A piece of a heapsort: the first next_ moves are the heap. Returns whether all are sorted.
+bool Merges::sort() {
+  for (std::size_t i = 0; i < kMovesAtOnce && next_ > 0; ++i, --next_) {
+    std::ranges::pop_heap(std::span{moves_}.first(next_), {}, &Move::from);
+  }
+  return next_ == 0;
+}
+
+bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
+  const Keydir& keys = records.keydir();
+  switch (step_) {
+    case MergeStep::idle: return false;
+    case MergeStep::measuring:
+      for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) measure(keys);
+      if (table_ == keys.tables()) choose();
+      return true;
+    case MergeStep::marking:
+      for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) mark(keys);
+      if (table_ < keys.tables() || !sort()) return true;
+      if (sizes_) {
+        step_ = MergeStep::sizing;
+        return true;
+      }
+      start_copying(store, out);
+      return false;
+    case MergeStep::sizing: return size(now, store, out);
+    case MergeStep::copying: copy(now, store, out); return step_ == MergeStep::measuring;
+    case MergeStep::checking: return false;
+    case MergeStep::naming:
+      for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) name(keys);
+      if (table_ == keys.tables()) step_ = MergeStep::moving;
+      return true;
+    case MergeStep::moving: return move(records);
+  }
+  return false;
+}
+
+/// Returns whether there is more to do at once.
+bool Merges::size(Instant now, const Store& store, Output out) {
+  if (reading_) return false;
+  if (next_ == moves_.size()) {
+    start_moving();
+    return true;
+  }
+  if (!pauses(now, store.portion_bytes())) ask(store, out);
+  return false;
+}
+
+/// Whether the rate limit holds back so many bytes. If not, they count.
+bool Merges::pauses(Instant now, u64 bytes) {
+  pauses_ = now < next_copy_;
+  if (pauses_) return true;
+  next_copy_ = std::max(next_copy_, now - kDelayMax) + kTimePerByte * static_cast<i64>(bytes);
+  return false;
+}
+
+void Merges::start_copying(Store& store, Output out) {
+  if (moves_.empty()) return finish(false);
+
+  u64 bytes = 0;
+  for (const Move& move : moves_) bytes += RecordLocation::unpack(move.from).length;
+  next_ = 0;
+  window_end_ = 0;
+  const u64 number = store.take_number();
+  file_.create({FileKind::merged, number}, merged_bytes(bytes), out, store.sizes().headroom);
+  portion_.clear();
+  encode_merged_header({.identity = store.identity(), .number = number}, portion_);
+  written_crc_ = read_crc_ = 0;
+  step_ = MergeStep::copying;
+}
+
+void Merges::copy(Instant now, const Store& store, Output out) {
+  if (reading_ || file_.step() == FileStep::busy) return;
+  if (file_.step() == FileStep::full) {
+    // Files without live records still go. That may make room for the next merge.
+    for (FileUse& use : uses_) use.chosen = use.live == 0;
+    if (std::ranges::any_of(uses_, &FileUse::chosen)) return finish(false);
+    // A smaller merge may fit.
+    rules_.room = std::min(rules_.room, file_.size()) * 2 / 3;
+    file_.close();
+    return measure_again();
+  }
+  if (file_.step() == FileStep::synced) {
+    step_ = MergeStep::checking;
+    read_ = {.id = {}, .file = file_.file(), .offset = 0, .length = 0};
+    tries_ = {};
+    return ask_back(out);
+  }
+  if (!portion_.empty()) {
+    if (pauses(now, portion_.size())) return;
+    written_crc_ = crc32c(portion_, written_crc_);
+    file_.write(portion_, out);
+  } else if (next_ < moves_.size()) {
+    ask(store, out);
+  } else {
+    file_.sync(out);
+  }
+}
+
+/// Reads the next records that lie close together in one file.
+void Merges::ask(const Store& store, Output out) {
+  const auto first = RecordLocation::unpack(moves_[next_].from);
+  u64 end = first.offset + first.length;
+  window_end_ = next_ + 1;
+  for (; window_end_ < moves_.size(); ++window_end_) {
+    const auto location = RecordLocation::unpack(moves_[window_end_].from);
+    const bool near = location.segment == first.segment &&
+                      location.offset + location.length <= first.offset + store.portion_bytes();
+    if (!near) break;
+    end = std::max(end, location.offset + location.length);
+  }
+  read_.file = data_file(first.segment);
+  read_.offset = first.offset;
+  read_.length = static_cast<u32>(end - first.offset);
+  read_.id = out.disk.read(read_.file, read_.offset, read_.length);
+  reading_ = true;
+}
+
+void Merges::ask_back(Output out) {
+  const u64 left = file_.position() - read_.offset;
+  read_.length = static_cast<u32>(std::min<u64>(left, kReadBytesMax));
+  read_.id = out.disk.read(read_.file, read_.offset, read_.length);
+  reading_ = true;
+}
+
+Fetched Merges::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Records& records,
+                        Store& store, Output out) {
+  if (!reading_ || id != read_.id) return Fetched::not_mine;
+  reading_ = false;
+  const Bytes got =
+      bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{};
+  if (step_ == MergeStep::checking) return check(got, store, out);
+  return take(got, records.keydir(), store, out);
+}
+
+/// Copies the records that still count.
+Fetched Merges::take(Bytes bytes, const Keydir& keys, Store& store, Output out) {
+  const u64 number = file_.file().number | kMergedBit;
+  for (; next_ < window_end_; ++next_) {
+    Move& move = moves_[next_];
+    const auto location = RecordLocation::unpack(move.from);
+    const u64 at = location.offset - read_.offset;
+    const Bytes read = at < bytes.size() ? bytes.subspan(at) : Bytes{};
+    const auto record = store.check_record(
+        location, read.first(std::min<std::size_t>(read.size(), location.length)));
+    if (!record) return missed(location, record.error(), store, out);
+    tries_ = {};
+    if (keys.find(record->key) != move.from) continue;  // It has another value by now.
+    keep_key(move, record->key);
+    if (sizes_) {
+      move.to = RecordLocation::of(location.segment, location.offset, record->bytes).pack();
+      continue;
+    }
+    const u64 offset = file_.position() + portion_.size();
+    move.to = RecordLocation::of(number, offset, record->bytes).pack();
+    const std::size_t from = portion_.size();
+    encode_record(record->key, record->value, portion_);
+    mask_records(MutableBytes{portion_}.subspan(from), number, offset);
+  }
+  return Fetched::taken;
+}
+
+void Merges::keep_key(Move& move, Bytes key) {
+  move.key_at = keys_.size();
+  move.key_bytes = key.size();
+  keys_.insert(keys_.end(), key.begin(), key.end());
+}
+
+Fetched Merges::missed(const RecordLocation& location, ReadFault fault, Store& store, Output out) {
+  switch (tries_.missed(fault)) {
+    case ReadVerdict::again: ask(store, out); return Fetched::taken;
+    case ReadVerdict::failed: give_up(store); return Fetched::taken;
+    case ReadVerdict::rot: break;
+  }
+  rotten_ = location;
+  return Fetched::rot;
+}
+
+void Merges::skip_rotten() {
+  moves_[next_++].to = kDamageMark.pack();
+  tries_ = {};
+}
+
+/// Compares what was written with what the disk returns.
+Fetched Merges::check(Bytes bytes, Store& store, Output out) {
+  if (bytes.empty()) {
+    if (tries_.missed(ReadFault::too_short) != ReadVerdict::again) {
+      give_up(store);
+    } else {
+      ask_back(out);
+    }
+    return Fetched::taken;
+  }
+  read_crc_ = crc32c(bytes, read_crc_);
+  read_.offset += bytes.size();
+  if (read_.offset < file_.position()) {
+    ask_back(out);
+  } else if (read_crc_ != written_crc_) {
+    give_up(store);
+  } else {
+    start_moving();
+  }
+  return Fetched::taken;
+}
+
+/// The new file is not what was written. The old ones are as they were.
+void Merges::give_up(Store& store) {
+  if (!sizes_) store.discard(file_.file());
+  file_.close();
+  step_ = MergeStep::idle;
+}
+
+void Merges::start_moving() {
+  const bool damaged = std::ranges::find(moves_, kDamageMark.pack(), &Move::to) != moves_.end();
+  step_ = damaged ? MergeStep::naming : MergeStep::moving;
+  table_ = 0;
+  next_ = 0;
+}
+
+/// The key in a damaged record may be damaged too, so the keydir tells it.
+void Merges::name(const Keydir& keys) {
+  keys.for_each_in(table_, [&](Bytes key, u64 slot) {
+    const auto move = std::ranges::lower_bound(moves_, slot, {}, &Move::from);
+    if (move == moves_.end() || move->from != slot) return;
+    if (move->to == kDamageMark.pack()) keep_key(*move, key);
+  });
+  table_ += 1;
+}
+
+bool Merges::move(Records& records) {
+  const std::size_t end = std::min(moves_.size(), next_ + kMovesAtOnce);
+  for (; next_ < end; ++next_) {
+    const Move& move = moves_[next_];
+    if (move.to == 0) continue;
+    records.relocate(Bytes{keys_}.subspan(move.key_at, move.key_bytes),
+                     RecordLocation::unpack(move.from), RecordLocation::unpack(move.to));
+  }
+  if (next_ < moves_.size()) return true;
+  if (sizes_) {
+    measure_again();
+    return true;
+  }
+  finish(true);
+  return false;
+}
+
+/// `made`: a file was made. The chosen files that hold no other records are useless.
+void Merges::finish(bool made) {
+  if (made) ready_.made.push_back({.number = file_.file().number, .bytes = file_.size()});
+  const bool all = moves_.size() < kMergedRecordsMax;
+  for (const FileUse& use : uses_) {
+    if (use.chosen && (all || use.live == 0)) ready_.useless.push_back(use.number);
+  }
+  file_.close();
+  moves_.clear();
+  keys_.clear();
+  step_ = MergeStep::idle;
+}
+
+MergedFiles Merges::take_ready() { return std::exchange(ready_, {}); }
+
+}  // namespace snowflk::bitcask

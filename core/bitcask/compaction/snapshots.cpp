@@ -1,0 +1,113 @@
+#include "core/bitcask/compaction/snapshots.hpp"
+
+#include <utility>
+
+#include "core/base/assert.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+/// With fewer rows and files, all hints together are read in no time.
+constexpr u64 kRowsMin = 1024;
+constexpr std::size_t kHintsMax = 16;
+/// Hints may always waste so much.
+constexpr u64 kHintSlackBytes = kHintsMax * kBlockBytes;
+
+KeyCount count_keys(const Keydir& keys) {
+  if (keys.size() == 0 || keys.size() > UINT32_MAX) return {};
+  return {.keys = static_cast<u32>(keys.size()),
+          .mean_bytes = static_cast<u32>(keys.key_bytes_bound() / keys.size())};
+}
+
+}  // namespace
+
+bool Snapshots::wastes_space(const Records& records, const Store& store, u64 more) const {
+  if (!store.is_quiet() || lacked_room_) return false;
+  u64 bytes = more;
+  for (const ManifestFile& hint : store.manifest().hints) bytes += hint.bytes;
+  const u64 needed = HintFile::bytes_for({.keys = records.keydir(), .state = state_});
+  return bytes > needed + needed / 4 + kHintSlackBytes;
+}
+
+void Snapshots::begin(const Records& records, const Store& store, u64 room) {
+  SNOWFLK_ASSERT(step_ == SnapshotStep::idle);
+  hints_.clear();
+  file_.begin();
+  lacked_room_ = false;
+  const u64 bytes = records.size() * kHintRowBytes + records.keydir().key_bytes_bound();
+  // Each hint has a whole state, and only the last one counts.
+  const bool state_is_large = state_.size() > std::max(bytes, kChunkBytes);
+  const bool worth_it = rows_ + records.changes() > 2 * records.size() + kRowsMin ||
+                        state_is_large || store.manifest().hints.size() >= kHintsMax ||
+                        wastes_space(records, store, state_.size());
+  writes_all_ = distrusted_ || (worth_it && bytes < room);
+  step_ = writes_all_ ? SnapshotStep::writing_all : SnapshotStep::placing;
+  wants_state_ = !writes_all_;
+}
+
+void Snapshots::freeze(LogIndex index, std::vector<std::byte>&& state, MergedFiles&& merged,
+                       Records& records) {
+  SNOWFLK_ASSERT(wants_state_);
+  wants_state_ = false;
+  index_ = index;
+  key_count_ = count_keys(records.keydir());
+  state_ = std::move(state);
+  merged_ = std::move(merged);
+  records.freeze();
+}
+
+bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& store, Output out) {
+  switch (step_) {
+    case SnapshotStep::idle: return false;
+    case SnapshotStep::writing_all:
+      if (file_.done()) {
+        hints_.push_back(file_.listed());
+        rows_ = file_.rows();
+      } else if (file_.lacks_space() && !distrusted_) {
+        writes_all_ = false;  // The changes alone take less.
+        lacked_room_ = true;
+      } else {
+        return file_.go_on(now, {.keys = records.keydir(), .state = {}, .changes = true}, store,
+                           out);
+      }
+      file_.begin();
+      step_ = SnapshotStep::placing;
+      wants_state_ = true;
+      return true;
+    case SnapshotStep::placing:
+      if (wants_state_) return true;
+      if (!records.frozen_are_placed()) {
+        store.hurry();
+        return false;
+      }
+      step_ = SnapshotStep::writing;
+      return true;
+    case SnapshotStep::writing:
+      if (!file_.done()) {
+        return file_.go_on(now, {.keys = records.frozen(), .state = state_}, store, out);
+      }
+      hints_.push_back(file_.listed());
+      rows_ += file_.rows();
+      step_ = SnapshotStep::listing;
+      return true;
+    case SnapshotStep::listing:
+      if (!store.can_edit()) return false;
+      store.edit({.index = index_,
+                  .hints = hints_,
+                  .replaces_hints = writes_all_,
+                  .merged = merged_.made,
+                  .useless = merged_.useless,
+                  .needed = kept.after,
+                  .segments_kept = kept.segments,
+                  .key_count = key_count_},
+                 out);
+      merged_ = {};
+      distrusted_ = distrusted_ && !writes_all_;
+      records.thaw();
+      step_ = SnapshotStep::idle;
+      return false;
+  }
+  return false;
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,101 @@
+// Takes snapshots: "the current system state is written to a snapshot on stable storage, then the
+// entire log up to that point is discarded" (§7).
+//
+// No value is copied. A snapshot is the keydir as it was after one entry: where the record of each
+// key lies. It is written as hints (bitcask/format/hint.hpp), each with the keys that have changed
+// since the one before. When the hints have many more rows than there are keys, a snapshot writes
+// all keys: first those of the moment, table by table, while commands go on; then those that have
+// changed since the snapshot before, as of its own entry. What is read later counts, so all are as
+// of that entry.
+//
+// A snapshot counts once the manifest lists it. That also proves that the batches which it names
+// were durable.
+#pragma once
+
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "core/bitcask/compaction/hint_file.hpp"
+#include "core/bitcask/keys/records.hpp"
+#include "core/bitcask/store/store.hpp"
+
+namespace snowflk::bitcask {
+
+enum class SnapshotStep : u8 {
+  idle,
+  writing_all,  // a hint with all keys
+  placing,      // waits until each frozen value has a place on disk
+  writing,      // a hint with the frozen keys and the rest of the state
+  listing,      // waits until the manifest can be changed
+};
+constexpr std::string_view name_of(SnapshotStep step) {
+  switch (step) {
+    case SnapshotStep::idle: return "idle";
+    case SnapshotStep::writing_all: return "writing_all";
+    case SnapshotStep::placing: return "placing";
+    case SnapshotStep::writing: return "writing";
+    case SnapshotStep::listing: return "listing";
+  }
+  return "?";
+}
+
+/// What merges have made of the files so far (merges.hpp).
+struct MergedFiles {
+  std::vector<ManifestFile> made;
+  std::vector<u64> useless;  // bitcask::data_file() of each: their records lie elsewhere
+  SNOWFLK_STATE(made, useless);
+  [[nodiscard]] bool empty() const { return made.empty() && useless.empty(); }
+};
+
+/// A copyable value.
+class Snapshots {
+ public:
+  [[nodiscard]] SnapshotStep step() const { return step_; }
+  /// The disk may still read what it writes.
+  [[nodiscard]] bool busy() const { return file_.busy(); }
+  /// The hints are damaged: the next snapshot replaces them all.
+  void distrust() { distrusted_ = true; }
+  [[nodiscard]] bool is_distrusted() const { return distrusted_; }
+  /// Whether the node is at rest, and its hints with `more` bytes take a quarter more than one hint
+  /// with all keys. The next snapshot writes that one.
+  [[nodiscard]] bool wastes_space(const Records& records, const Store& store, u64 more = 0) const;
+  /// Begins a snapshot. `room`: it writes all keys only if they take fewer bytes, or if it must.
+  /// REQUIRES: step() is idle.
+  void begin(const Records& records, const Store& store, u64 room);
+  /// Whether the keys are to be set aside now: the caller calls freeze() in the same step.
+  [[nodiscard]] bool wants_state() const { return wants_state_; }
+  /// Sets the keys aside. `state`: the encoded SnapshotState after `index`, the last entry applied.
+  /// `merged`: what merges have done until now.
+  void freeze(LogIndex index, std::vector<std::byte>&& state, MergedFiles&& merged,
+              Records& records);
+  /// What stays of the log for followers.
+  struct Kept {
+    LogIndex after;            // all entries after this one
+    std::size_t segments = 0;  // and so many sealed segments
+  };
+  /// Does a bounded piece of the work. Returns whether there is more to do at once.
+  bool go_on(Instant now, const Kept& kept, Records& records, Store& store, Output out);
+  /// When it tries again on a full disk; kNever: it waits for nothing but the disk.
+  [[nodiscard]] Instant deadline() const { return file_.deadline(); }
+
+  void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
+  bool on_refused(u64 sequence, DiskError error) { return file_.on_refused(sequence, error); }
+
+ private:
+  SnapshotStep step_ = SnapshotStep::idle;
+  bool wants_state_ = false;
+  LogIndex index_;
+  KeyCount key_count_;
+  std::vector<std::byte> state_;
+  MergedFiles merged_;
+  HintFile file_;
+  std::vector<ManifestFile> hints_;  // that are written
+  bool writes_all_ = false;
+  bool distrusted_ = false;
+  bool lacked_room_ = false;  // The last snapshot had none for all keys.
+  u64 rows_ = 0;              // of the hints that count and were written since the start
+  SNOWFLK_STATE(step_, wants_state_, index_, key_count_, state_, merged_, file_, hints_,
+                writes_all_, distrusted_, lacked_room_, rows_);
+};
+
+}  // namespace snowflk::bitcask

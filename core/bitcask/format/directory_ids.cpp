@@ -1,0 +1,167 @@
+#include "core/bitcask/format/directory_ids.hpp"
+
+#include <algorithm>
+
+#include "core/base/assert.hpp"
+#include "core/base/hash.hpp"
+#include "core/bitcask/format/envelope.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+constexpr u32 kIdsMagic = 0x53444946;  // "FIDS"
+// envelope 16 | generation 8 | cluster 8 | node 4 | flags 4 | count 4 | doubt 4 | lost votes 8 |
+// as of 8 | ids, 8 each
+constexpr u64 kHeaderBytes = 64;
+static_assert(kEnvelopeBytes + 4 * 8 + 4 * 4 == kHeaderBytes);
+static_assert(kHeaderBytes + kIdsMax * 8 <= kUnitBytes, "the content is written all or not at all");
+constexpr u32 kBegun = 1;
+constexpr u32 kEarly = 2;
+constexpr u32 kReused = 4;
+constexpr u32 kDiffers = 8;
+
+std::optional<DirectoryIds> decode_file(Bytes file) {
+  const auto opened = open_envelope(kIdsMagic, file);
+  if (!opened || opened->size() < kHeaderBytes) return std::nullopt;
+  const std::byte* at = opened->data();
+  const u64 count = load_le<u32>(at + 40);
+  if (count == 0 || count > kIdsMax || opened->size() != kHeaderBytes + count * 8) {
+    return std::nullopt;
+  }
+  const u32 flags = load_le<u32>(at + 36);
+  DirectoryIds found{
+      .generation = load_le<u64>(at + 16),
+      .identity = {.cluster = {load_le<u64>(at + 24)}, .node = {load_le<u32>(at + 32)}},
+      .begun = (flags & kBegun) != 0,
+      .early = (flags & kEarly) != 0,
+      .reused = (flags & kReused) != 0,
+      .differs = (flags & kDiffers) != 0,
+      .doubt = load_le<u32>(at + 44),
+      .lost_votes = {load_le<u64>(at + 48)},
+      .as_of = {load_le<u64>(at + 56)},
+      .ids = {}};
+  for (u64 i = 0; i < count; ++i) {
+    found.ids.push_back(load_le<u64>(at + kHeaderBytes + i * 8));
+  }
+  const bool counts = countable({found.generation, found.lost_votes.value, found.as_of.value});
+  if (found.generation == 0 || !counts) return std::nullopt;
+  return found;
+}
+
+Bytes content_of(Bytes files, u64 number) {
+  const Bytes rest = files.subspan(std::min<u64>(number * kIdsFileBytes, files.size()));
+  return rest.first(std::min<u64>(kIdsFileBytes, rest.size()));
+}
+
+}  // namespace
+
+void encode_ids(const DirectoryIds& ids, MutableBytes file) {
+  SNOWFLK_ASSERT(file.size() == kIdsFileBytes);
+  SNOWFLK_ASSERT(!ids.ids.empty());
+  SNOWFLK_ASSERT(ids.ids.size() <= kIdsMax);
+  std::ranges::fill(file, std::byte{0});
+  std::byte* at = file.data();
+  store_le<u64>(at + 16, ids.generation);
+  store_le<u64>(at + 24, ids.identity.cluster.value);
+  store_le<u32>(at + 32, ids.identity.node.value);
+  store_le<u32>(at + 36, (ids.begun ? kBegun : 0U) | (ids.early ? kEarly : 0U) |
+                             (ids.reused ? kReused : 0U) | (ids.differs ? kDiffers : 0U));
+  store_le<u32>(at + 40, static_cast<u32>(ids.ids.size()));
+  store_le<u32>(at + 44, ids.doubt);
+  store_le<u64>(at + 48, ids.lost_votes.value);
+  store_le<u64>(at + 56, ids.as_of.value);
+  for (std::size_t i = 0; i < ids.ids.size(); ++i) {
+    store_le<u64>(at + kHeaderBytes + i * 8, ids.ids[i]);
+  }
+  seal_envelope(kIdsMagic, file.first(kHeaderBytes + ids.ids.size() * 8));
+}
+
+std::optional<DirectoryIds> decode_ids(Bytes files) {
+  std::optional<DirectoryIds> newest;
+  for (u64 number = 0; number < kIdsFiles; ++number) {
+    auto found = decode_file(content_of(files, number));
+    if (found && (!newest || found->generation > newest->generation)) newest = std::move(found);
+  }
+  return newest;
+}
+
+u64 directory_id(u64 entropy) { return (mix64(entropy) >> 1) | 1; }
+
+// The lowest bit is 0, unlike that of all other ids. The high half is of the backup.
+u64 restored_id(u64 entropy, u64 backup) {
+  return (mix64(backup) >> 33 << 32) | (mix64(entropy) >> 34 << 2) | 2;
+}
+
+bool are_of_different_backups(u64 one, u64 other) {
+  return one % 2 == 0 && other % 2 == 0 && one >> 32 != other >> 32;
+}
+
+DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members) {
+  DirectoryIds agreed{.generation = 1,
+                      .identity = self,
+                      .begun = true,
+                      .early = false,
+                      .lost_votes = {},
+                      .as_of = {},
+                      .ids = {}};
+  for (const NodeId member : members) agreed.ids.push_back(directory_id(member.value));
+  return agreed;
+}
+
+void IdsWriter::open(std::span<const FoundFile> files, Bytes contents) {
+  const auto newest = decode_ids(contents);
+  for (u64 number = 0; number < kIdsFiles; ++number) {
+    const FileId file{FileKind::ids, number};
+    const bool exists = std::ranges::find(files, file, &FoundFile::file) != files.end();
+    const bool whole = has_file(files, file, kIdsFileBytes);
+    const auto held = exists ? decode_file(content_of(contents, number)) : std::nullopt;
+    if (whole) whole_ |= 1U << number;
+    if (!whole || !held) faulty_ |= 1U << number;
+    if (!held || held != newest) continue;
+    source_ = number;
+    unconfirmed_ = true;
+    bytes_.resize(kIdsFileBytes);
+    encode_ids(*held, bytes_);
+  }
+}
+
+bool IdsWriter::confirm(Output out) {
+  if (unconfirmed_ && !busy()) write_both(out);
+  return !unconfirmed_;
+}
+
+void IdsWriter::write(const DirectoryIds& ids, Output out) {
+  SNOWFLK_ASSERT(!unconfirmed_);
+  SNOWFLK_ASSERT(!busy());
+  bytes_.resize(kIdsFileBytes);
+  encode_ids(ids, bytes_);
+  write_both(out);
+}
+
+// One file is durable before the other is touched.
+void IdsWriter::write_both(Output out) {
+  first_operation_ = out.disk.issued(Lane::background) + 1;
+  const auto issue = [&](const DiskAction& action) {
+    last_operation_ = out.disk.issue(Lane::background, action);
+  };
+  for (const u64 number : {1 - source_, source_}) {
+    const FileId file{FileKind::ids, number};
+    const bool creates = (whole_ >> number & 1U) == 0;
+    if (creates) issue(Create{.file = file, .size = kIdsFileBytes});
+    issue(Write{.file = file, .offset = 0, .bytes = bytes_});
+    issue(Sync{.file = file});
+    if (creates) issue(SyncDirectory{});
+    whole_ |= 1U << number;
+  }
+}
+
+bool IdsWriter::on_done(u64 up_to, Output out) {
+  if (!busy() || up_to < last_operation_) return false;
+  last_operation_ = 0;
+  if (!unconfirmed_) return true;
+  unconfirmed_ = false;
+  report_mended(FileKind::ids, faulty_, out);
+  return false;
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,96 @@
+// The ids of the members' directories, as this directory knows them.
+//
+// A directory draws a random id when it is made. If a disk is lost, the new directory has another
+// id, and the members notice that the node has lost its votes and its log.
+// core/node/membership/roster.hpp says what follows from it.
+//
+// Each generation goes into both files, one after the other, so one of them may be lost.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+#include "core/bitcask/format/segment.hpp"
+#include "core/bitcask/io/output.hpp"
+
+namespace snowflk::bitcask {
+
+inline constexpr u64 kIdsFiles = 2;
+inline constexpr u64 kIdsFileBytes = kBlockBytes;
+inline constexpr std::size_t kIdsMax = 9;
+
+struct DirectoryIds {
+  u64 generation = 0;  // 1, 2, 3 …
+  Identity identity;
+  /// The members have agreed on these ids, so the node may take part.
+  bool begun = false;
+  /// The directory was made by a version that knew no ids.
+  bool early = false;
+  /// The directory got this id when it already had a term and a log, which may be older than those
+  /// that the node has had.
+  bool reused = false;
+  /// The node's state differs from that of the majority, and must be rebuilt.
+  bool differs = false;
+  /// The keys on which the node's state is in doubt (core/node/audit/comparison.hpp). 0: none.
+  u32 doubt = 0;
+  /// The directory replaces one that may have voted in terms up to this one. 0: it replaces none.
+  Term lost_votes;
+  LogIndex as_of;        // of the last entry that has replaced a member
+  std::vector<u64> ids;  // by member, ascending; 0: not known yet
+  SNOWFLK_STATE(generation, identity, begun, early, reused, differs, doubt, lost_votes, as_of, ids);
+  friend bool operator==(const DirectoryIds&, const DirectoryIds&) = default;
+};
+
+/// REQUIRES: file.size() == kIdsFileBytes; 1 to kIdsMax ids.
+void encode_ids(const DirectoryIds& ids, MutableBytes file);
+/// The newest valid generation. `files`: the contents of both files, one after the other; any bytes
+/// are allowed.
+std::optional<DirectoryIds> decode_ids(Bytes files);
+
+/// The id of a new directory. It is not 0, and an i64 holds it.
+u64 directory_id(u64 entropy);
+/// The same for a directory that is restored. The id shows a part of `backup`, a hash of the log.
+u64 restored_id(u64 entropy, u64 backup);
+/// Whether both are ids of restored directories, and show different hashes.
+bool are_of_different_backups(u64 one, u64 other);
+
+/// The ids of a cluster that has begun, for simulated clusters: that of a member follows from its
+/// number.
+DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members);
+
+/// Writes one generation at a time. Owns its bytes meanwhile.
+class IdsWriter {
+ public:
+  /// `files`: those of the directory. `contents`: as for decode_ids.
+  void open(std::span<const FoundFile> files, Bytes contents);
+  /// Whether the ids that open() has found are durable in both files. The first call writes them
+  /// again: perhaps only one file holds them, or only a cache.
+  bool confirm(Output out);
+
+  [[nodiscard]] bool busy() const { return last_operation_ != 0; }
+  /// Writes `ids` into both files. REQUIRES: confirm() has returned true; !busy().
+  void write(const DirectoryIds& ids, Output out);
+  /// The background lane is done up to `up_to`. True if that has made the ids of write() durable.
+  bool on_done(u64 up_to, Output out);
+  /// Whether operation `sequence` of the background lane was issued here.
+  [[nodiscard]] bool owns(u64 sequence) const {
+    return busy() && first_operation_ <= sequence && sequence <= last_operation_;
+  }
+
+ private:
+  void write_both(Output out);
+
+  std::vector<std::byte> bytes_;
+  bool unconfirmed_ = false;  // bytes_ were only read
+  u64 source_ = 0;            // the file that they were read from; it is written last
+  unsigned whole_ = 0;        // the files that exist with their size, as bits
+  unsigned faulty_ = 0;       // those that open() found damaged, short or missing
+  u64 first_operation_ = 0;
+  u64 last_operation_ = 0;  // 0: nothing is being written
+  SNOWFLK_STATE(bytes_, unconfirmed_, source_, whole_, faulty_, first_operation_, last_operation_);
+};
+
+}  // namespace snowflk::bitcask

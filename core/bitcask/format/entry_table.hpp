@@ -1,0 +1,78 @@
+// The place of each entry on disk, and its leader's time stamp: 24 bytes per entry. Compacted
+// entries have none.
+#pragma once
+
+#include <vector>
+
+#include "core/base/assert.hpp"
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+#include "core/bitcask/format/record.hpp"
+
+namespace snowflk::bitcask {
+
+/// The place of an entry's payload, its size and checksum, and its leader's stamp.
+struct EntryPlace {
+  u64 packed = 0;  // segment and offset; kNoPlace: not yet written
+  u32 size = 0;
+  u32 crc = 0;
+  WallTime time;
+  SNOWFLK_STATE(packed, size, crc, time);
+
+  static constexpr u64 kNoPlace = UINT64_MAX;
+  [[nodiscard]] bool written() const { return packed != kNoPlace; }
+  [[nodiscard]] u64 segment() const { return packed >> kOffsetBits; }
+  [[nodiscard]] u64 offset() const { return (packed & ((1ULL << kOffsetBits) - 1)) * kRecordAlign; }
+  /// REQUIRES: the ranges of RecordLocation.
+  static u64 pack(u64 segment, u64 offset) {
+    SNOWFLK_ASSERT(segment < (1ULL << kSegmentBits));
+    SNOWFLK_ASSERT(offset % kRecordAlign == 0);
+    SNOWFLK_ASSERT(offset < kSegmentBytesMax);
+    return (segment << kOffsetBits) | (offset / kRecordAlign);
+  }
+};
+static_assert(sizeof(EntryPlace) == 24);
+
+class EntryTable {
+ public:
+  /// The last compacted entry; 0: none.
+  [[nodiscard]] LogIndex floor() const { return floor_; }
+  [[nodiscard]] LogIndex last_index() const { return floor_ + places_.size(); }
+  /// REQUIRES: floor() < index <= last_index().
+  [[nodiscard]] const EntryPlace& at(LogIndex index) const {
+    SNOWFLK_ASSERT(index > floor_);
+    SNOWFLK_ASSERT(index <= last_index());
+    return places_[index - floor_ - 1];
+  }
+  void append(u32 size, u32 crc, WallTime time) {
+    places_.push_back({.packed = EntryPlace::kNoPlace, .size = size, .crc = crc, .time = time});
+  }
+  /// Entries from `from` on are gone. REQUIRES: from > floor().
+  void truncate(LogIndex from) {
+    SNOWFLK_ASSERT(from > floor_);
+    if (from <= last_index()) places_.resize(from - floor_ - 1);
+  }
+  void place(LogIndex index, u64 segment, u64 offset) {
+    SNOWFLK_ASSERT(index > floor_);
+    SNOWFLK_ASSERT(index <= last_index());
+    places_[index - floor_ - 1].packed = EntryPlace::pack(segment, offset);
+  }
+  /// Forgets the entries up to `upto`. REQUIRES: floor() <= upto <= last_index().
+  void compact(LogIndex upto) {
+    SNOWFLK_ASSERT(upto <= last_index());
+    const auto count = static_cast<std::ptrdiff_t>(upto - floor_);
+    places_.erase(places_.begin(), places_.begin() + count);
+    floor_ = upto;
+  }
+  void assign(LogIndex floor, std::vector<EntryPlace>&& places) {
+    floor_ = floor;
+    places_ = std::move(places);
+  }
+
+ private:
+  LogIndex floor_;
+  std::vector<EntryPlace> places_;  // [0] is the entry after floor_
+  SNOWFLK_STATE(floor_, places_);
+};
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,115 @@
+// A hint: where the values of keys are, as the state machine left them.
+//
+// A snapshot has several. Each says what has changed since the one before, and the last one also
+// has the rest of the state. So a start reads them in their order, and needs no record of the log
+// before the snapshot.
+//
+//   hint  = chunk+ zeros
+//   chunk = crc u32 | bytes u32 | kind u32 (1 rows, 2 state) | reserved u32 (0) | content[bytes]
+//   row   = place u64 | key_bytes u32 | key
+//
+// The checksum of a chunk starts from the file's number, so a chunk of another file is refused.
+#pragma once
+
+#include <expected>
+#include <optional>
+#include <vector>
+
+#include "core/base/assert.hpp"
+#include "core/base/crc32c.hpp"
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+#include "core/bitcask/io/layout.hpp"
+
+namespace snowflk::bitcask {
+
+enum class ChunkKind : u8 { rows = 1, state = 2 };
+inline constexpr u64 kChunkHeadBytes = 16;
+inline constexpr u64 kHintRowBytes = 12;  // and the key
+/// A chunk with rows is closed once it has as many bytes.
+inline constexpr u64 kChunkBytes = 64ULL << 10;
+
+/// Appends chunks to a buffer.
+class HintEncoder {
+ public:
+  explicit HintEncoder(u64 file) : file_(file) {}
+
+  /// `place`: the packed location of the value, or kErased.
+  void row(Bytes key, u64 place, std::vector<std::byte>& out);
+  void state(Bytes state, std::vector<std::byte>& out);
+  /// For a hint that would have no chunk otherwise.
+  void no_rows(std::vector<std::byte>& out) { open(out); }
+  /// Closes the chunk of rows that was begun last.
+  void finish(std::vector<std::byte>& out);
+
+  /// The place of a key that was deleted.
+  static constexpr u64 kErased = UINT64_MAX;
+
+ private:
+  void open(std::vector<std::byte>& out);
+  void close(ChunkKind kind, std::vector<std::byte>& out);
+
+  u64 file_ = 0;
+  std::size_t begun_at_ = SIZE_MAX;  // of the open chunk; SIZE_MAX: none
+  SNOWFLK_STATE(file_, begun_at_);
+};
+
+/// Reads the chunks of one file.
+class HintDecoder {
+ public:
+  explicit HintDecoder(u64 file = 0) : file_(file) {}
+
+  /// Takes the next bytes of the file. Calls row(key, place) and state(bytes) for what they
+  /// complete. False: they are damaged.
+  template <class Row, class State>
+  bool feed(Bytes bytes, Row&& row, State&& state) {
+    waiting_.insert(waiting_.end(), bytes.begin(), bytes.end());
+    std::size_t at = 0;
+    while (const auto chunk = next_chunk(Bytes{waiting_}.subspan(at))) {
+      if (!*chunk) return false;
+      const Chunk& read = **chunk;
+      if (read.kind == ChunkKind::state) state(read.content);
+      if (read.kind == ChunkKind::rows && !each_row(read.content, row)) return false;
+      has_chunk_ = true;
+      at += kChunkHeadBytes + read.content.size();
+    }
+    waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(at));
+    if (waiting_.size() > kChunkHeadBytes && all_zero(waiting_)) waiting_.resize(kChunkHeadBytes);
+    return true;
+  }
+  /// The same for a reader that needs no content. `ends`: the file ends with these bytes.
+  bool check(Bytes bytes, bool ends) {
+    return !bytes.empty() && feed(bytes, [](Bytes, u64) {}, [](Bytes) {}) && (!ends || at_end());
+  }
+  /// Whether all bytes so far were whole chunks, and zeros after them. Zeros alone are what a lost
+  /// write leaves.
+  [[nodiscard]] bool at_end() const { return has_chunk_ && all_zero(waiting_); }
+
+ private:
+  struct Chunk {
+    ChunkKind kind;
+    Bytes content;
+  };
+  /// Nothing: more bytes are needed, or only zeros are left. An error: they are damaged.
+  [[nodiscard]] std::optional<std::expected<Chunk, bool>> next_chunk(Bytes bytes) const;
+
+  template <class Row>
+  static bool each_row(Bytes content, Row& row) {
+    while (!content.empty()) {
+      if (content.size() < kHintRowBytes) return false;
+      const u64 place = load_le<u64>(content.data());
+      const u64 end = kHintRowBytes + load_le<u32>(content.data() + 8);
+      if (end > content.size()) return false;
+      row(content.subspan(kHintRowBytes, end - kHintRowBytes), place);
+      content = content.subspan(end);
+    }
+    return true;
+  }
+
+  u64 file_ = 0;
+  std::vector<std::byte> waiting_;
+  bool has_chunk_ = false;
+  SNOWFLK_STATE(file_, waiting_, has_chunk_);
+};
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,35 @@
+#include "core/bitcask/format/merged_file.hpp"
+
+#include "core/bitcask/format/envelope.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+constexpr u32 kMergedMagic = 0x47524d46;  // "FMRG"
+// envelope 16 | cluster 8 | number 8 | node 4 | reserved 4
+constexpr u64 kMergedFieldBytes = 40;
+static_assert(kEnvelopeBytes + 2 * 8 + 2 * 4 == kMergedFieldBytes);
+
+}  // namespace
+
+void encode_merged_header(const MergedHeader& header, std::vector<std::byte>& out) {
+  const std::size_t from = out.size();
+  out.resize(from + kMergedHeaderBytes);
+  std::byte* const at = out.data() + from;
+  store_le<u64>(at + 16, header.identity.cluster.value);
+  store_le<u64>(at + 24, header.number);
+  store_le<u32>(at + 32, header.identity.node.value);
+  seal_envelope(kMergedMagic, MutableBytes{out}.subspan(from, kMergedFieldBytes));
+}
+
+std::expected<MergedHeader, HeaderFault> decode_merged_header(Bytes bytes) {
+  const auto opened = open_envelope(kMergedMagic, bytes);
+  if (!opened) return std::unexpected(opened.error());
+  if (opened->size() != kMergedFieldBytes) return std::unexpected(HeaderFault::damaged);
+  const std::byte* const at = opened->data();
+  return MergedHeader{
+      .identity = {.cluster = {load_le<u64>(at + 16)}, .node = {load_le<u32>(at + 32)}},
+      .number = load_le<u64>(at + 24)};
+}
+
+}  // namespace snowflk::bitcask

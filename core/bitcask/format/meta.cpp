@@ -1,0 +1,126 @@
+// Encodes and decodes metadata slots, and chooses the slot that counts.
+#include "core/bitcask/format/meta.hpp"
+
+#include <algorithm>
+
+#include "core/base/assert.hpp"
+#include "core/bitcask/format/envelope.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+constexpr u32 kMetaMagic = 0x54454d46;  // "FMET"
+// envelope 16 | generation 8 | cluster 8 | term 8 | incarnation 8 | manifest 8 | node 4 | vote 4 |
+// manifest crc 4 | flags 4
+constexpr u64 kMetaEncodedBytes = 72;
+constexpr u32 kHasIds = 1;
+static_assert(kEnvelopeBytes + 5 * 8 + 4 * 4 == kMetaEncodedBytes);
+static_assert(kMetaEncodedBytes <= kUnitBytes, "a slot's content is written all or not at all");
+
+bool any_slot_is(const MetaSlots& slots, HeaderFault fault) {
+  for (const auto& file : slots.slots) {
+    for (const auto& slot : file) {
+      if (!slot && slot.error() == fault) return true;
+    }
+  }
+  return false;
+}
+
+std::optional<Meta> newest(const MetaSlots& slots) {
+  std::optional<Meta> best;
+  for (const auto& file : slots.slots) {
+    for (const auto& slot : file) {
+      if (slot && (!best || slot->generation > best->generation)) best = *slot;
+    }
+  }
+  return best;
+}
+
+bool conflicting(const MetaSlots& slots, const Meta& best) {
+  return std::ranges::any_of(slots.slots, [&](const auto& file) {
+    const auto& slot = file[best.generation % 2];
+    return slot && slot->generation == best.generation && *slot != best;
+  });
+}
+
+// The generation after `generation` would be in the other slot of both files. So if one file still
+// has the one before it there, no later one was ever durable. A file whose other slot was never
+// written proves the same if it holds the first generation. A file that is missing, was created
+// again, or has missed more than one generation, proves nothing.
+bool proves_newest(const MetaSlots& slots, u64 file, u64 generation) {
+  const auto& later = slots.slots[file][(generation + 1) % 2];
+  if (later) return later->generation + 1 == generation;
+  const bool holds_first = generation == 1 && slots.slots[file][1].has_value();
+  return holds_first && later.error() == HeaderFault::blank;
+}
+
+}  // namespace
+
+void encode_meta(const Meta& meta, MutableBytes slot) {
+  SNOWFLK_ASSERT(slot.size() == kMetaSlotBytes);
+  SNOWFLK_ASSERT(meta.generation > 0);
+  std::ranges::fill(slot, std::byte{0});
+  std::byte* at = slot.data();
+  store_le<u64>(at + 16, meta.generation);
+  store_le<u64>(at + 24, meta.identity.cluster.value);
+  store_le<u64>(at + 32, meta.term.value);
+  store_le<u64>(at + 40, meta.incarnation.value);
+  store_le<u64>(at + 48, meta.manifest);
+  store_le<u32>(at + 56, meta.identity.node.value);
+  store_le<u32>(at + 60, meta.vote.value);
+  store_le<u32>(at + 64, meta.manifest_crc);
+  store_le<u32>(at + 68, meta.has_ids ? kHasIds : 0U);
+  seal_envelope(kMetaMagic, slot.first(kMetaEncodedBytes), meta.format);
+}
+
+std::expected<Meta, HeaderFault> decode_meta(Bytes slot, u64 parity, u16 newest) {
+  const auto opened = open_envelope(kMetaMagic, slot, newest);
+  if (!opened) return std::unexpected(opened.error());
+  if (opened->size() != kMetaEncodedBytes) return std::unexpected(HeaderFault::damaged);
+  const std::byte* at = opened->data();
+  const Meta meta{.generation = load_le<u64>(at + 16),
+                  .identity = {.cluster = {load_le<u64>(at + 24)}, .node = {load_le<u32>(at + 56)}},
+                  .term = {load_le<u64>(at + 32)},
+                  .vote = {load_le<u32>(at + 60)},
+                  .incarnation = {load_le<u64>(at + 40)},
+                  .manifest = load_le<u64>(at + 48),
+                  .manifest_crc = load_le<u32>(at + 64),
+                  .has_ids = (load_le<u32>(at + 68) & kHasIds) != 0,
+                  .format = envelope_version(*opened)};
+  const bool counts =
+      countable({meta.generation, meta.term.value, meta.incarnation.value, meta.manifest});
+  if (!counts || meta.generation == 0 || meta.generation % 2 != parity) {
+    return std::unexpected(HeaderFault::damaged);
+  }
+  return meta;
+}
+
+void read_meta_file(Bytes bytes, u64 file, MetaSlots& out, u16 newest) {
+  SNOWFLK_ASSERT(file < kMetaFiles);
+  for (u64 parity = 0; parity < 2; ++parity) {
+    const u64 offset = std::min<u64>(parity * kMetaSlotBytes, bytes.size());
+    const u64 length = std::min<u64>(kMetaSlotBytes, bytes.size() - offset);
+    out.slots[file][parity] = decode_meta(bytes.subspan(offset, length), parity, newest);
+  }
+}
+
+MetaChoice choose_meta(const MetaSlots& slots) {
+  if (any_slot_is(slots, HeaderFault::newer)) return {.kind = MetaChoice::Kind::newer, .meta = {}};
+  const auto best = newest(slots);
+  if (!best) {
+    const bool damaged = any_slot_is(slots, HeaderFault::damaged);
+    return {.kind = damaged ? MetaChoice::Kind::damaged : MetaChoice::Kind::blank, .meta = {}};
+  }
+  if (conflicting(slots, *best)) return {.kind = MetaChoice::Kind::conflict, .meta = *best};
+  const bool proven =
+      proves_newest(slots, 0, best->generation) || proves_newest(slots, 1, best->generation);
+  return {.kind = MetaChoice::Kind::found, .meta = *best, .proven = proven};
+}
+
+bool is_sound(const MetaSlots& slots, u64 file, u64 newest) {
+  return std::ranges::any_of(slots.slots[file], [&](const auto& slot) {
+    return slot && slot->generation + 1 >= newest && proves_newest(slots, file, slot->generation);
+  });
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,64 @@
+// A segment's header: the node that owns it, its number, its size, and the salt of its checksums.
+//
+// There are two equal copies, a block each. Both are durable before a manifest lists the segment.
+#pragma once
+
+#include <expected>
+
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+#include "core/bitcask/io/layout.hpp"
+
+namespace snowflk::bitcask {
+
+/// The node that a directory belongs to. Every file in it carries this.
+struct Identity {
+  ClusterId cluster;
+  NodeId node;
+  SNOWFLK_STATE(cluster, node);
+  friend constexpr bool operator==(const Identity&, const Identity&) = default;
+};
+
+struct SegmentHeader {
+  Identity identity;
+  u64 segment = 0;  // never used twice in a directory
+  Incarnation incarnation;
+  u64 bytes = 0;  // of the whole file
+  u64 salt = 0;   // unknown to clients, so that no value of theirs reads as a batch
+  SNOWFLK_STATE(identity, segment, incarnation, bytes, salt);
+  friend constexpr bool operator==(const SegmentHeader&, const SegmentHeader&) = default;
+};
+
+/// Why the header of a file in the directory cannot be used.
+enum class HeaderFault : u8 {
+  blank,    // all zero
+  damaged,  // the checksum or a field is wrong
+  newer,    // written by a later version of this program
+};
+constexpr std::string_view name_of(HeaderFault fault) {
+  switch (fault) {
+    case HeaderFault::blank: return "blank";
+    case HeaderFault::damaged: return "damaged";
+    case HeaderFault::newer: return "newer";
+  }
+  return "?";
+}
+
+/// REQUIRES: out.size() == kSegmentHeaderBytes.
+void encode_segment_header(const SegmentHeader& header, MutableBytes out);
+/// The valid one of the two copies. `copies`: how many are valid. Any bytes are allowed.
+struct DecodedSegmentHeader {
+  SegmentHeader header;
+  unsigned copies = 0;
+};
+std::expected<DecodedSegmentHeader, HeaderFault> decode_segment_header(Bytes bytes);
+
+/// The start value for the checksums of a segment's batches. It makes batches of other segments and
+/// directories invalid in this one.
+[[nodiscard]] u32 segment_seed(const SegmentHeader& header);
+
+/// The same segment for another owner. Its salt is chosen so that the seed stays, and with it every
+/// checksum of its batches.
+[[nodiscard]] SegmentHeader with_owner(const SegmentHeader& header, const Identity& owner);
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,116 @@
+// The names of the store's files: making and parsing them.
+#include "core/bitcask/io/disk.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+namespace snowflk::bitcask {
+namespace {
+
+constexpr std::string_view kMetaPrefix = "meta.";
+constexpr std::string_view kManifestPrefix = "MANIFEST.";
+constexpr std::string_view kManifestNewPrefix = "MANIFEST.new.";
+constexpr std::string_view kIdsPrefix = "ids.";
+constexpr std::string_view kReservePrefix = "RESERVE.";
+constexpr std::size_t kHexDigits = 16;
+
+/// Files that are numbered in hexadecimal digits.
+struct Numbered {
+  FileKind kind;
+  std::string_view prefix;
+  std::string_view suffix;
+};
+constexpr std::array kNumbered{
+    Numbered{FileKind::segment, "seg-", ".log"}, Numbered{FileKind::merged, "merged-", ".dat"},
+    Numbered{FileKind::hint, "hint-", ".idx"}, Numbered{FileKind::hint_copy, "keys-", ".dat"}};
+
+std::string decimal(u64 number) {
+  std::array<char, 24> text{};
+  const auto end = std::to_chars(text.data(), text.data() + text.size(), number).ptr;
+  return {text.data(), end};
+}
+
+std::string hex16(u64 number) {
+  std::array<char, kHexDigits> text{};
+  const auto end = std::to_chars(text.data(), text.data() + text.size(), number, 16).ptr;
+  const std::string digits{text.data(), end};
+  return std::string(kHexDigits - digits.size(), '0') + digits;
+}
+
+/// `text` as a number in `base`, if all of it is one.
+std::optional<u64> whole_number(std::string_view text, int base) {
+  u64 number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
+  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+std::optional<FileId> file_of(FileKind kind, std::string_view number, int base) {
+  const auto value = whole_number(number, base);
+  if (!value) return std::nullopt;
+  return FileId{.kind = kind, .number = *value};
+}
+
+std::optional<FileId> parse_any_spelling(std::string_view name) {
+  if (name.starts_with(kMetaPrefix)) {
+    return file_of(FileKind::meta, name.substr(kMetaPrefix.size()), 10);
+  }
+  if (name.starts_with(kIdsPrefix)) {
+    return file_of(FileKind::ids, name.substr(kIdsPrefix.size()), 10);
+  }
+  if (name.starts_with(kReservePrefix)) {
+    return file_of(FileKind::reserve, name.substr(kReservePrefix.size()), 10);
+  }
+  if (name.starts_with(kManifestNewPrefix)) {
+    return file_of(FileKind::manifest_new, name.substr(kManifestNewPrefix.size()), 10);
+  }
+  if (name.starts_with(kManifestPrefix)) {
+    return file_of(FileKind::manifest, name.substr(kManifestPrefix.size()), 10);
+  }
+  for (const Numbered& some : kNumbered) {
+    const std::size_t around = some.prefix.size() + some.suffix.size();
+    if (name.size() < around || !name.starts_with(some.prefix) || !name.ends_with(some.suffix)) {
+      continue;
+    }
+    return file_of(some.kind, name.substr(some.prefix.size(), name.size() - around), 16);
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::string file_name(FileId file) {
+  switch (file.kind) {
+    case FileKind::meta: return std::string(kMetaPrefix) + decimal(file.number);
+    case FileKind::manifest: return std::string(kManifestPrefix) + decimal(file.number);
+    case FileKind::manifest_new: return std::string(kManifestNewPrefix) + decimal(file.number);
+    case FileKind::ids: return std::string(kIdsPrefix) + decimal(file.number);
+    case FileKind::reserve: return std::string(kReservePrefix) + decimal(file.number);
+    case FileKind::segment:
+    case FileKind::merged:
+    case FileKind::hint:
+    case FileKind::hint_copy: break;
+  }
+  for (const Numbered& some : kNumbered) {
+    if (some.kind != file.kind) continue;
+    return std::string(some.prefix) + hex16(file.number) + std::string(some.suffix);
+  }
+  return {};
+}
+
+std::optional<FileId> parse_file_name(std::string_view name) {
+  const auto file = parse_any_spelling(name);
+  // Only the exact spelling counts: seg-1.log or meta.01 is somebody else's file.
+  if (!file || file_name(*file) != name) return std::nullopt;
+  const bool twice = file->kind == FileKind::meta || file->kind == FileKind::ids;
+  if (twice && file->number > 1) return std::nullopt;
+  return file;
+}
+
+bool has_file(std::span<const FoundFile> files, FileId file, u64 size) {
+  const auto found = std::ranges::find(files, file, &FoundFile::file);
+  return found != files.end() && found->size == size;
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,23 @@
+// Where the store puts its disk operations and its events. Passed by value; owns nothing.
+#pragma once
+
+#include <vector>
+
+#include "core/bitcask/io/disk.hpp"
+#include "core/bitcask/io/events.hpp"
+
+namespace snowflk::bitcask {
+
+struct Output {
+  DiskRequests& disk;
+  std::vector<Event>& events;
+};
+
+/// Reports that the files of `kind` whose numbers are among the bits of `files` were mended.
+inline void report_mended(FileKind kind, unsigned files, Output out) {
+  for (u64 number = 0; files >> number != 0; ++number) {
+    if ((files >> number & 1U) != 0) out.events.emplace_back(FileMended{kind, number});
+  }
+}
+
+}  // namespace snowflk::bitcask

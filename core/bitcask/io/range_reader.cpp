@@ -1,0 +1,39 @@
+#include "core/bitcask/io/range_reader.hpp"
+
+#include <algorithm>
+
+#include "core/base/assert.hpp"
+#include "core/bitcask/io/layout.hpp"
+
+namespace snowflk::bitcask {
+
+void RangeReader::begin(FileId file, u64 offset, u64 length, Output out) {
+  SNOWFLK_ASSERT(length > 0);
+  read_ = {.id = {}, .file = file, .offset = offset, .length = 0};
+  left_ = length;
+  errors_ = 0;
+  bytes_.clear();
+  ask(out);
+}
+
+void RangeReader::ask(Output out) {
+  read_.length = static_cast<u32>(std::min<u64>(left_, kReadBytesMax));
+  read_.id = out.disk.read(read_.file, read_.offset, read_.length);
+}
+
+bool RangeReader::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
+  constexpr unsigned kErrorsMax = 3;
+  if (!busy() || id != read_.id) return false;
+  if (bytes) {
+    const Bytes got = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
+    bytes_.insert(bytes_.end(), got.begin(), got.end());
+    read_.offset += got.size();
+    left_ = got.empty() ? 0 : left_ - got.size();
+  } else if (++errors_ == kErrorsMax) {
+    left_ = 0;
+  }
+  if (busy()) ask(out);
+  return true;
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,163 @@
+// One table of the keydir: probing, growing, splitting, and erasing by shifting back.
+#include "core/bitcask/keys/keydir_table.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <bit>
+#include "core/base/assert.hpp"
+#include "core/base/hash.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+constexpr u64 kSlotsMin = 8;
+constexpr u32 kNoEntry = UINT32_MAX;
+constexpr u32 kPlaceMask = (1U << 24) - 1;
+constexpr u64 kEntryHeadBytesMax = sizeof(u64) + 4;
+
+constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash) & ~kPlaceMask; }
+constexpr u64 place_in(u32 slot) { return slot & kPlaceMask; }
+/// Little, because unused bytes count as the memory of the keys.
+constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
+/// The hash does not give each table the same number of keys.
+constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
+
+}  // namespace
+
+u64 KeydirTable::probe(u64 hash, Bytes key) const {
+  SNOWFLK_ASSERT(size_ < slots_.size());
+  u64 at = wrapped(hash);
+  for (; slots_[at] != kNoEntry; at = wrapped(at + 1)) {
+    if (tag_of(slots_[at]) != tag_of(hash)) continue;
+    if (as_text(entry_at(place_in(slots_[at])).key) == as_text(key)) break;
+  }
+  return at;
+}
+
+void KeydirTable::prefetch_slot(u64 hash) const {
+  if (!slots_.empty()) __builtin_prefetch(&slots_[wrapped(hash)]);
+}
+
+void KeydirTable::prefetch_entry(u64 hash) const {
+  if (slots_.empty()) return;
+  u64 at = wrapped(hash);
+  while (slots_[at] != kNoEntry && tag_of(slots_[at]) != tag_of(hash)) at = wrapped(at + 1);
+  const u64 place = slots_[at] == kNoEntry ? used_ : place_in(slots_[at]);
+  __builtin_prefetch(arena_.data() + place);
+  __builtin_prefetch(arena_.data() + std::min<u64>(place + 32, arena_.size()));
+}
+
+std::optional<u64> KeydirTable::find(u64 hash, Bytes key) const {
+  const u32 slot = slots_.empty() ? kNoEntry : slots_[probe(hash, key)];
+  if (slot == kNoEntry) return std::nullopt;
+  return value_at(place_in(slot));
+}
+
+std::optional<u64> KeydirTable::put(u64 hash, Bytes key, u64 value) {
+  SNOWFLK_ASSERT(key.size() <= kKeyBytesMax);
+  const u32 slot = slots_.empty() ? kNoEntry : slots_[probe(hash, key)];
+  if (slot == kNoEntry) {
+    make_room(kEntryHeadBytesMax + key.size());
+    add(hash, key, value);
+    return std::nullopt;
+  }
+  const u64 before = value_at(place_in(slot));
+  store_le<u64>(arena_.data() + place_in(slot), value);
+  return before;
+}
+
+bool KeydirTable::replace(u64 hash, Bytes key, u64 expected, u64 value) {
+  return find(hash, key) == expected && put(hash, key, value);
+}
+
+/// REQUIRES: the key is new; there is a slot for it.
+void KeydirTable::add(u64 hash, Bytes key, u64 value) {
+  SNOWFLK_ASSERT(used_ < kPlaceMask);
+  const u64 most = kEntryHeadBytesMax + key.size();
+  if (used_ + most > arena_.size()) grow_arena(most);
+  u64 at = wrapped(hash);
+  while (slots_[at] != kNoEntry) at = wrapped(at + 1);
+  slots_[at] = tag_of(hash) | static_cast<u32>(used_);
+  size_ += 1;
+
+  std::byte* end = arena_.data() + used_;
+  store_le<u64>(end, value);
+  end += sizeof(u64);
+  u64 number = 2 * key.size();
+  for (; number >= 0x80; number >>= 7) *end++ = static_cast<std::byte>(number | 0x80);
+  *end++ = static_cast<std::byte>(number);
+  used_ = static_cast<u64>(std::copy_n(key.data(), key.size(), end) - arena_.data());
+}
+
+std::optional<u64> KeydirTable::erase(u64 hash, Bytes key) {
+  if (slots_.empty()) return std::nullopt;
+  u64 hole = probe(hash, key);
+  if (slots_[hole] == kNoEntry) return std::nullopt;
+  const u64 place = place_in(slots_[hole]);
+  arena_[place + sizeof(u64)] |= std::byte{1};
+  dead_bytes_ += entry_at(place).bytes;
+  size_ -= 1;
+  // The slots after the hole move back into it, unless that would put them before their home slot.
+  for (u64 at = wrapped(hole + 1); slots_[at] != kNoEntry; at = wrapped(at + 1)) {
+    const u64 home = hash64(entry_at(place_in(slots_[at])).key, salt_);
+    if (wrapped(at - home) < wrapped(at - hole)) continue;
+    slots_[hole] = slots_[at];
+    hole = at;
+  }
+  slots_[hole] = kNoEntry;
+  return value_at(place);
+}
+
+KeydirTable KeydirTable::empty_with(u64 slots, u64 arena_bytes) const {
+  KeydirTable table{depth_, salt_};
+  table.slots_.assign(slots, kNoEntry);
+  table.arena_.resize(arena_bytes);
+  return table;
+}
+
+bool KeydirTable::holds(u64 keys, u64 key_bytes) {
+  return with_margin(keys) < kKeysMax && with_margin(keys) * (sizeof(u64) + key_bytes) < kArenaMax;
+}
+
+void KeydirTable::reserve(u64 keys, u64 key_bytes) {
+  *this = empty_with(std::bit_ceil(std::max(kSlotsMin, with_margin(keys) * 4 / 3)),
+                     with_margin(keys) * (sizeof(u64) + key_bytes));
+}
+
+void KeydirTable::grow_arena(u64 entry_bytes) {
+  const u64 bytes = grown(used_ + entry_bytes);
+  arena_.reserve(bytes);  // Otherwise it would double.
+  arena_.resize(bytes);
+}
+
+/// Builds the table anew if it needs more slots, or if that frees enough of a full arena.
+void KeydirTable::make_room(u64 entry_bytes) {
+  const bool slots_full = 4 * (size_ + 1) > 3 * slots_.size();
+  const bool arena_full = used_ + entry_bytes > arena_.size();
+  if (!slots_full && (!arena_full || 16 * dead_bytes_ <= used_)) return;
+  const u64 slots = slots_full ? std::max<u64>(kSlotsMin, 2 * slots_.size()) : slots_.size();
+  KeydirTable anew = empty_with(slots, grown(used_ - dead_bytes_ + entry_bytes));
+  for_each([&](Bytes key, u64 value) { anew.add(hash64(key, salt_), key, value); });
+  SNOWFLK_ASSERT(anew.size_ == size_);
+  *this = std::move(anew);
+}
+
+KeydirTable KeydirTable::split() {
+  depth_ += 1;
+  KeydirTable low = empty_with(slots_.size(), grown((used_ - dead_bytes_) / 2));
+  KeydirTable high = low;
+  for_each([&](Bytes key, u64 value) {
+    const u64 hash = hash64(key, salt_);
+    ((hash >> (64 - depth_) & 1U) != 0 ? high : low).add(hash, key, value);
+  });
+  SNOWFLK_ASSERT(low.size_ + high.size_ == size_);
+  *this = std::move(low);
+  return high;
+}
+
+u64 KeydirTable::memory() const {
+  return sizeof(KeydirTable) + slots_.capacity() * sizeof(u32) + arena_.capacity();
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,105 @@
+// One small hash table of the keydir, with the bytes of its keys.
+//
+// The entries lie in an arena, in the order of their coming:
+//
+//   entry = value u64 | varint (2 x the key's length, + 1 once it is erased) | key
+//
+// A slot has 4 bytes: the place of an entry, and 8 bits of its hash. Slots are so small that they
+// can double when three quarters are used. Probing is linear, and erasing shifts later slots back.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+#include "core/bitcask/io/layout.hpp"
+
+namespace snowflk::bitcask {
+
+inline constexpr u64 kKeyBytesMax = 1ULL << 20;
+
+/// In all calls, `hash` is hash64(key, salt).
+class KeydirTable {
+ public:
+  /// `depth`: the number of top bits of the hash that all keys of this table share.
+  explicit KeydirTable(unsigned depth, u64 salt = 0) : depth_(depth), salt_(salt) {}
+
+  [[nodiscard]] std::optional<u64> find(u64 hash, Bytes key) const;
+  std::optional<u64> put(u64 hash, Bytes key, u64 value);
+  bool replace(u64 hash, Bytes key, u64 expected, u64 value);
+  std::optional<u64> erase(u64 hash, Bytes key);
+  /// Gives away the keys whose next bit of the hash is set.
+  KeydirTable split();
+  /// Whether a table has room for about so many keys of this mean size.
+  static bool holds(u64 keys, u64 key_bytes);
+  /// Makes that room. REQUIRES: size() is 0.
+  void reserve(u64 keys, u64 key_bytes);
+  /// These bring a key's slot, and then its entry, into the processor's cache.
+  void prefetch_slot(u64 hash) const;
+  void prefetch_entry(u64 hash) const;
+
+  [[nodiscard]] unsigned depth() const { return depth_; }
+  [[nodiscard]] u64 size() const { return size_; }
+  /// Whether it should be split.
+  [[nodiscard]] bool large() const { return size_ >= kKeysMax || used_ >= kArenaMax; }
+  [[nodiscard]] u64 memory() const;
+  /// What a key takes in its entry, with the varint.
+  static u64 stored_bytes(Bytes key) {
+    u64 bytes = key.size() + 1;
+    for (u64 number = 2 * key.size(); number >= 0x80; number >>= 7) bytes += 1;
+    return bytes;
+  }
+
+  /// Calls visit(key, value) in the order of the arena.
+  template <class Visit>
+  void for_each(Visit&& visit) const {
+    for (u64 at = 0; at < used_;) {
+      const Entry entry = entry_at(at);
+      if (!entry.erased) visit(entry.key, value_at(at));
+      at += entry.bytes;
+    }
+  }
+
+ private:
+  static constexpr u64 kKeysMax = 3072;
+  static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // A slot can name four times as much.
+
+  struct Entry {
+    Bytes key;
+    u64 bytes = 0;
+    bool erased = false;
+  };
+  [[nodiscard]] Entry entry_at(u64 at) const {
+    u64 end = at + sizeof(u64);
+    u64 number = 0;
+    for (unsigned shift = 0;; shift += 7) {
+      const u64 part = std::to_integer<u64>(arena_[end++]);
+      number |= (part & 0x7f) << shift;
+      if (part < 0x80) break;
+    }
+    const u64 length = number / 2;
+    return {.key = {arena_.data() + end, length},
+            .bytes = end - at + length,
+            .erased = number % 2 != 0};
+  }
+  [[nodiscard]] u64 value_at(u64 at) const { return load_le<u64>(arena_.data() + at); }
+  [[nodiscard]] u64 wrapped(u64 at) const { return at & (slots_.size() - 1); }
+  /// The slot of `key`, or the empty slot where it would go. REQUIRES: slots_ is not empty.
+  [[nodiscard]] u64 probe(u64 hash, Bytes key) const;
+  void add(u64 hash, Bytes key, u64 value);
+  void make_room(u64 entry_bytes);
+  void grow_arena(u64 entry_bytes);
+  [[nodiscard]] KeydirTable empty_with(u64 slots, u64 arena_bytes) const;
+
+  unsigned depth_ = 0;
+  u64 salt_ = 0;
+  u64 size_ = 0;
+  u64 used_ = 0;            // of the arena
+  u64 dead_bytes_ = 0;      // of those: erased entries
+  std::vector<u32> slots_;  // none, or a power of two
+  std::vector<std::byte> arena_;
+  SNOWFLK_STATE(depth_, salt_, size_, used_, dead_bytes_, slots_, arena_);
+};
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,138 @@
+#include "core/bitcask/keys/records.hpp"
+
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "core/bitcask/format/hint.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+// A slot of the keydir is a packed location or, if this bit is set, the handle of a computed value.
+constexpr u64 kComputed = 1ULL << 63;
+constexpr u64 kErased = HintEncoder::kErased;
+
+/// Whether a noted slot waits for its value to be on disk.
+bool waits_for_disk(u64 slot) { return slot != kErased && (slot & kComputed) != 0; }
+
+}  // namespace
+
+Found Records::resolve(u64 slot) const {
+  if ((slot & kComputed) != 0) {
+    return Found{
+        .where = Found::Where::memory, .value = pending_.value(slot & ~kComputed), .location = {}};
+  }
+  const auto location = RecordLocation::unpack(slot);
+  const auto cached = cache_.find(location);
+  if (cached) return Found{.where = Found::Where::memory, .value = *cached, .location = location};
+  return Found{.where = Found::Where::file, .value = {}, .location = location};
+}
+
+Found Records::find(Bytes key) const {
+  const auto slot = keydir_.find(key);
+  return slot ? resolve(*slot) : Found{};
+}
+
+std::optional<Bytes> Records::value_of(Bytes key, const Operands& operands) const {
+  const Found found = find(key);
+  switch (found.where) {
+    case Found::Where::absent: return std::nullopt;
+    case Found::Where::memory: return found.value;
+    case Found::Where::file: break;
+  }
+  const auto value = operands.find(found.location);
+  SNOWFLK_ASSERT(value);  // Query::at_hand() has asked for it.
+  return value;
+}
+
+/// `slot`: what a key had before. Returns whether it had one.
+bool Records::count_dead(std::optional<u64> slot) {
+  if (slot && is_placed(*slot)) dead_bytes_ += RecordLocation::unpack(*slot).length;
+  return slot.has_value();
+}
+
+void Records::put(Bytes key, Bytes value, RecordLocation location) {
+  count_dead(keydir_.put(key, location.pack()));
+  if (tracks_) note(key, location.pack());
+  cache_.put(location, value);
+}
+
+Derived Records::put_computed(LogIndex index, Bytes key, Bytes value) {
+  const u64 handle = pending_.add(index, 0, key, value);
+  count_dead(keydir_.put(key, kComputed | handle));
+  if (tracks_) note(key, kComputed | handle);
+  return Derived{
+      .index = index, .sub = 0, .key = pending_.key(handle), .value = pending_.value(handle)};
+}
+
+void Records::put_unread(Bytes key, RecordLocation location) {
+  count_dead(keydir_.put(key, location.pack()));
+  if (tracks_) note(key, location.pack());
+}
+
+void Records::derived_durable(LogIndex index, u32 sub, RecordLocation location) {
+  const auto handle = pending_.find(index, sub);
+  if (!handle) return;  // Recovery knew of it, or it is reported twice.
+  const Bytes key = pending_.key(*handle);
+  const u64 slot = kComputed | *handle;
+  // Only if no later command has given the key another value meanwhile.
+  if (keydir_.replace(key, slot, location.pack())) cache_.put(location, pending_.value(*handle));
+  if (tracks_) {
+    if (changes_.replace(key, slot, location.pack())) changes_computed_ -= 1;
+    if (frozen_.replace(key, slot, location.pack())) frozen_computed_ -= 1;
+  }
+  pending_.done(*handle);
+}
+
+bool Records::erase(Bytes key) {
+  const bool existed = count_dead(keydir_.erase(key));
+  if (existed && tracks_) note(key, kErased);
+  return existed;
+}
+
+void BulkPuts::put(u32 offset, u32 length, Bytes key) {
+  keys_[count_] = key;
+  hashes_[count_] = records_.keydir_.hash_of(key);
+  places_[count_] = RecordLocation::of(segment_, offset_ + offset, length).pack();
+  if (++count_ == keys_.size()) flush();
+}
+
+void BulkPuts::flush() {
+  const auto hashes = std::span{hashes_}.first(std::exchange(count_, 0));
+  records_.keydir_.prefetch(hashes);
+  records_.changes_.prefetch(hashes);
+  for (std::size_t at = 0; at < hashes.size(); ++at) {
+    records_.count_dead(records_.keydir_.put(hashes[at], keys_[at], places_[at]));
+    if (records_.tracks_) records_.note(hashes[at], keys_[at], places_[at]);
+  }
+}
+
+// ---- Snapshots ---------------------------------------------------------------------------------
+
+void Records::note(u64 hash, Bytes key, u64 slot) {
+  const auto before = changes_.put(hash, key, slot);
+  if (before && waits_for_disk(*before)) changes_computed_ -= 1;
+  if (waits_for_disk(slot)) changes_computed_ += 1;
+}
+
+void Records::freeze() {
+  SNOWFLK_ASSERT(frozen_.size() == 0);
+  std::swap(frozen_, changes_);
+  frozen_computed_ = std::exchange(changes_computed_, 0);
+}
+
+bool Records::relocate(Bytes key, const RecordLocation& from, const RecordLocation& to) {
+  if (!keydir_.replace(key, from.pack(), to.pack())) return false;
+  note(key, to.pack());
+  return true;
+}
+
+void Records::load(Bytes key, u64 place) {
+  if (place == kErased) {
+    keydir_.erase(key);
+  } else {
+    keydir_.put(key, place);
+  }
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,62 @@
+// A cache of values, found by the location of their record. It is a ring that evicts the oldest.
+//
+// A record never changes, so a cached value is never stale. Which values are cached depends only on
+// the calls, and no answer of the machine depends on it.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+#include "core/bitcask/format/record.hpp"
+
+namespace snowflk::bitcask {
+
+/// A copyable value. The ring grows up to the bound. The table comes on top, and is
+/// seldom larger.
+class ValueCache {
+ public:
+  explicit ValueCache(u64 bytes_max) : bytes_max_(bytes_max) {}
+
+  /// Borrowed until the next put().
+  [[nodiscard]] std::optional<Bytes> find(RecordLocation location) const;
+  /// Keeps a copy of `value`, unless that takes more than a quarter of the cache.
+  void put(RecordLocation location, Bytes value);
+
+  [[nodiscard]] u64 size() const { return count_; }
+  [[nodiscard]] u64 bytes_max() const { return bytes_max_; }
+
+ private:
+  // An entry in the ring: location u64, size u64, the value, padded to 8. A slot of the table holds
+  // half of the location's hash as well: a search then passes other entries without reading the
+  // ring, which is large and seldom in the processor's cache.
+  struct Slot {
+    u32 place = 0;  // in the ring, as place / 8 + 1; 0: empty
+    u32 hash = 0;
+    SNOWFLK_STATE(place, hash);
+  };
+  static constexpr u64 kHeadBytes = 16;
+  static u64 bytes_of(u64 value_bytes) { return kHeadBytes + (value_bytes + 7) / 8 * 8; }
+
+  [[nodiscard]] u64 word_at(u64 place) const;
+  void set_word(u64 place, u64 word);
+  [[nodiscard]] u64 slot_of(u64 location) const;
+  void insert(u64 location, u64 place);
+  void forget(u64 location);
+  void make_room(u64 need);
+  void evict_oldest();
+  void grow_table();
+
+  u64 bytes_max_ = 0;
+  u64 count_ = 0;
+  u64 tail_ = 0;          // the oldest entry
+  u64 head_ = 0;          // where the next one goes
+  u64 end_ = 0;           // wrapped: where the entries before the wrap end
+  bool wrapped_ = false;  // the entries are [tail_, end_) and [0, head_)
+  std::vector<std::byte> bytes_;
+  std::vector<Slot> table_;  // open addressing, at most three quarters full
+  SNOWFLK_STATE(bytes_max_, count_, tail_, head_, end_, wrapped_, bytes_, table_);
+};
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,233 @@
+// The steps in which a segment is made.
+#include "core/bitcask/log/rotation.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "core/base/maybe.hpp"
+
+namespace snowflk::bitcask {
+
+void Rotation::start(Manifest&& manifest, u64 next_segment) {
+  manifest_ = std::move(manifest);
+  next_segment_ = next_segment;
+}
+
+void Rotation::make(const SegmentHeader& header, u64 base_index, unsigned missing_meta,
+                    Output out) {
+  SNOWFLK_ASSERT(can_make());
+  SNOWFLK_ASSERT(header.segment == next_segment_);
+  next_segment_ += 1;
+  header_ = header;
+  least_bytes_ = header.bytes;
+  making_ = true;
+  base_index_ = base_index;
+  missing_meta_ = missing_meta;
+  begin(missing_meta_ != 0 ? RotationStep::creating_meta : RotationStep::creating_segment, out);
+}
+
+SegmentHeader Rotation::take() {
+  SNOWFLK_ASSERT(ready());
+  const SegmentHeader taken = *spare_;
+  spare_.reset();
+  return taken;
+}
+
+u64 Rotation::issue(const DiskAction& action, Output out) {
+  waits_for_ = out.disk.issue(Lane::background, action);
+  return waits_for_;
+}
+
+void Rotation::begin(RotationStep step, Output out) {
+  step_ = step;
+  switch (step) {
+    case RotationStep::creating_meta:
+    case RotationStep::creating_segment:
+    case RotationStep::creating_manifest: return create_next(out);
+    case RotationStep::writing_segment: return write_segment(out);
+    case RotationStep::writing_manifest: return write_manifest(out);
+    case RotationStep::renaming_manifest: return rename_manifest(out);
+    case RotationStep::idle:
+    case RotationStep::naming_manifest: return;
+  }
+}
+
+// Issues the only operation of this step. If the disk is full it is refused, and tried again later.
+void Rotation::create_next(Output out) {
+  lacks_space_ = false;
+  retry_at_.reset();
+  if (step_ == RotationStep::creating_meta) {
+    const u64 file = (missing_meta_ & 1U) != 0 ? 0 : 1;
+    issue(Create{.file = {FileKind::meta, file}, .size = kMetaBytes}, out);
+  } else if (step_ == RotationStep::creating_segment) {
+    oversized_ = headroom_ != 0;
+    issue(Create{.file = {FileKind::segment, header_.segment}, .size = header_.bytes + headroom_},
+          out);
+  } else {
+    SNOWFLK_ASSERT(step_ == RotationStep::creating_manifest);
+    issue(Create{.file = {FileKind::manifest_new, manifest_.generation},
+                 .size = manifest_bytes_.size()},
+          out);
+  }
+}
+
+void Rotation::write_segment(Output out) {
+  const FileId file{FileKind::segment, header_.segment};
+  header_bytes_.resize(kSegmentHeaderBytes);
+  encode_segment_header(header_, header_bytes_);
+  issue(Write{.file = file, .offset = 0, .bytes = header_bytes_}, out);
+  issue(Sync{.file = file}, out);
+  // This also makes the names of new metadata files durable.
+  issue(SyncDirectory{}, out);
+}
+
+void Rotation::list_segment() {
+  manifest_.segments.push_back(
+      {.segment = header_.segment, .incarnation = header_.incarnation, .base_index = base_index_});
+  manifest_.segments.back().bytes = header_.bytes;
+  manifest_.identity = header_.identity;
+}
+
+void Rotation::write_next_manifest(Output out) {
+  for (const Removal& removal : removals_) {
+    if (!removal.durable) continue;
+    std::erase_if(manifest_.segments,
+                  [&](const ManifestSegment& row) { return row.segment == removal.segment; });
+  }
+  std::erase_if(removals_, [](const Removal& removal) { return removal.durable; });
+  manifest_.generation += 1;
+  encode_manifest(manifest_, manifest_bytes_);
+  begin(RotationStep::creating_manifest, out);
+}
+
+void Rotation::write_manifest(Output out) {
+  const FileId file{FileKind::manifest_new, manifest_.generation};
+  issue(Write{.file = file, .offset = 0, .bytes = manifest_bytes_}, out);
+  issue(Sync{.file = file}, out);
+}
+
+void Rotation::rename_manifest(Output out) {
+  issue(Rename{.from = {FileKind::manifest_new, manifest_.generation},
+               .to = {FileKind::manifest, manifest_.generation}},
+        out);
+  issue(SyncDirectory{}, out);
+}
+
+void Rotation::on_done(u64 up_to, MetaWriter& meta, Output out) {
+  std::erase_if(ignorable_, [&](u64 sequence) { return sequence <= up_to; });
+  for (Removal& removal : removals_) {
+    if (removal.synced_by != 0 && removal.synced_by <= up_to) removal.durable = true;
+  }
+  if (up_to < waits_for_ || lacks_space_) return;
+  switch (step_) {
+    case RotationStep::idle:
+    case RotationStep::naming_manifest: return;
+    case RotationStep::creating_meta:
+      missing_meta_ &= missing_meta_ - 1;
+      if (missing_meta_ == 0 && !making_) return write_next_manifest(out);
+      return begin(missing_meta_ != 0 ? step_ : RotationStep::creating_segment, out);
+    case RotationStep::creating_segment:
+      if (!oversized_) return begin(RotationStep::writing_segment, out);
+      oversized_ = false;
+      ignorable_.push_back(issue(Unlink{.file = {FileKind::segment, header_.segment}}, out));
+      issue(Create{.file = {FileKind::segment, header_.segment}, .size = header_.bytes}, out);
+      return;
+    case RotationStep::writing_segment: list_segment(); return write_next_manifest(out);
+    case RotationStep::creating_manifest: return begin(RotationStep::writing_manifest, out);
+    case RotationStep::writing_manifest: return begin(RotationStep::renaming_manifest, out);
+    case RotationStep::renaming_manifest:
+      step_ = RotationStep::naming_manifest;
+      meta.set_manifest(manifest_.generation, manifest_crc(manifest_bytes_));
+      return;
+  }
+}
+
+void Rotation::on_meta_durable(const MetaWriter& meta, Output out) {
+  if (step_ != RotationStep::naming_manifest) return;
+  if (meta.durable().manifest != manifest_.generation) return;
+  step_ = RotationStep::idle;
+  if (making_) {
+    spare_ = header_;
+    out.events.emplace_back(SegmentOpened{.segment = header_.segment});
+  }
+  if (manifest_.generation > 1) {
+    const FileId previous{FileKind::manifest, manifest_.generation - 1};
+    ignorable_.push_back(out.disk.issue(Lane::background, Unlink{.file = previous}));
+  }
+  remove_files(out);
+}
+
+// Removes files that no manifest lists, and doomed segments. If a crash undoes that, the next start
+// removes them.
+void Rotation::remove_files(Output out) {
+  removes_later_ = false;
+  const auto stays = [&](FileId file) {
+    const bool held = std::ranges::binary_search(held_, file);
+    withholds_ = withholds_ || held;
+    return held;
+  };
+  const auto unlink = [&](FileId file) {
+    ignorable_.push_back(out.disk.issue(Lane::background, Unlink{.file = file}));
+  };
+  SNOWFLK_MAYBE(stale_.empty());
+  const FileId current{FileKind::manifest, manifest_.generation};
+  for (const FileId file : stale_) {
+    if (file != current && !stays(file)) unlink(file);
+  }
+  std::erase_if(stale_, [&](FileId file) { return !stays(file); });
+  for (const ManifestSegment& row : manifest_.segments) {
+    const auto known = std::ranges::find(removals_, row.segment, &Removal::segment);
+    if (!row.doomed || known != removals_.end() || stays({FileKind::segment, row.segment})) {
+      continue;
+    }
+    unlink({FileKind::segment, row.segment});
+    removals_.push_back({.segment = row.segment});
+  }
+  // A segment stays listed until its removal is durable: an unlisted one with a batch is
+  // corruption. Without snapshots, the next start does this.
+  const auto waits = [](const Removal& removal) { return removal.synced_by == 0; };
+  if (manifest_.snapshot == LogIndex{} || std::ranges::none_of(removals_, waits)) return;
+  const u64 synced_by = out.disk.issue(Lane::background, SyncDirectory{});
+  for (Removal& removal : removals_) {
+    if (removal.synced_by == 0) removal.synced_by = synced_by;
+  }
+}
+
+bool Rotation::on_refused(u64 sequence, DiskError error, Output out) {
+  if (std::erase(ignorable_, sequence) != 0) return true;
+  const bool creating = step_ == RotationStep::creating_meta ||
+                        step_ == RotationStep::creating_segment ||
+                        step_ == RotationStep::creating_manifest;
+  if (!creating || sequence != waits_for_ || error != DiskError::no_space) return false;
+  if (step_ == RotationStep::creating_segment && header_.bytes > least_bytes_) {
+    header_.bytes = least_bytes_;
+    create_next(out);
+    return true;
+  }
+  if (!lacks_space_) out.events.emplace_back(NoSpace{});
+  lacks_space_ = true;
+  return true;
+}
+
+void Rotation::flush(Instant now, Output out) {
+  if (removes_later_ && can_edit()) remove_files(out);
+  if (!lacks_space_) return;
+  if (!retry_at_) retry_at_ = now + kRetry;
+  if (now >= *retry_at_) create_next(out);
+}
+
+Instant Rotation::deadline() const {
+  if (!lacks_space_) return kNever;
+  return retry_at_ ? *retry_at_ : Instant{0};
+}
+
+void Rotation::doom(u64 segment) {
+  for (ManifestSegment& row : manifest_.segments) {
+    if (row.segment == segment) row.doomed = true;
+  }
+}
+
+void Rotation::add_stale(FileId file) { stale_.push_back(file); }
+
+}  // namespace snowflk::bitcask

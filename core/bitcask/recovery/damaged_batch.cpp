@@ -1,0 +1,106 @@
+#include "core/bitcask/recovery/damaged_batch.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "core/base/assert.hpp"
+#include "core/base/crc32c.hpp"
+#include "core/bitcask/format/record.hpp"
+
+namespace snowflk::bitcask {
+
+bool DamagedBatch::open(const BatchExtent& extent, Bytes read, bool doubts_rows) {
+  if (read.size() != extent.bytes) return false;
+  Bytes head = read.first(kUnitBytes);
+  if (!decode_head(head, extent.seed, extent.segment)) head = read.last(kUnitBytes);
+  const auto header = decode_head(head, extent.seed, extent.segment);
+  if (!header || header->blocks * kBlockBytes != extent.bytes) return false;
+  if (header->first_index != extent.first.value || header->count != extent.count) return false;
+
+  extent_ = extent;
+  bytes_.assign(read.begin(), read.end());
+  std::ranges::copy(head, bytes_.begin());
+  table_at_ = shape_of_units(extent.bytes / kUnitBytes).body_offset();
+  payloads_end_ = records_offset(*header);
+  body_bytes_ = header->body_bytes();
+  next_ = 0;
+  at_ = payload_offset(*header);
+  doubted_.clear();
+  for (u64 unit = 0; doubts_rows && unit * kUnitBytes < extent.count * kEntryRowBytes; ++unit) {
+    const u32 crc = crc32c(read.subspan(table_at_ + unit * kUnitBytes, kUnitBytes), extent.seed);
+    if (crc != load_le<u32>(read.data() + kUnitBytes + unit * sizeof(u32))) {
+      doubted_.push_back(unit);
+    }
+  }
+  return true;
+}
+
+bool DamagedBatch::is_doubted() const {
+  return std::ranges::binary_search(doubted_, next_ * kEntryRowBytes / kUnitBytes);
+}
+
+/// Whether the payload has the checksum that its row names.
+bool DamagedBatch::is_intact(std::vector<std::byte>& payload) const {
+  const EntryRow found = row();
+  if (found.kind == 0 || !fits(found)) return false;
+  const Bytes stored = Bytes{bytes_}.subspan(at_, found.size);
+  payload.assign(stored.begin(), stored.end());
+  mask_payload(payload, extent_.segment, extent_.offset + at_);
+  return crc32c(payload) == found.crc;
+}
+
+/// Also restores the zeros in the row and after the payload.
+void DamagedBatch::advance() {
+  const EntryRow found = row();
+  SNOWFLK_ASSERT(fits(found));
+  store_entry_row(bytes_.data() + row_at(), found);
+  const u64 padded = align_up(found.size, kPayloadAlign);
+  std::ranges::fill(MutableBytes{bytes_}.subspan(at_, padded).subspan(found.size), std::byte{0});
+  at_ += padded;
+  next_ += 1;
+}
+
+std::optional<LogIndex> DamagedBatch::wanted() {
+  std::vector<std::byte> payload;
+  for (; next_ < extent_.count; advance()) {
+    if (is_doubted() || !is_intact(payload)) return extent_.first + next_;
+  }
+  return std::nullopt;
+}
+
+bool DamagedBatch::take(const EntryRow& row, Bytes payload) {
+  SNOWFLK_ASSERT(next_ < extent_.count);
+  SNOWFLK_ASSERT(row.size == payload.size());
+  if (!fits(row) || (row != this->row() && !is_doubted())) return false;
+  store_entry_row(bytes_.data() + row_at(), row);
+  const MutableBytes stored = MutableBytes{bytes_}.subspan(at_, row.size);
+  std::ranges::copy(payload, stored.begin());
+  mask_payload(stored, extent_.segment, extent_.offset + at_);
+  advance();
+  return true;
+}
+
+bool DamagedBatch::keep() {
+  std::vector<std::byte> payload;
+  if (!is_intact(payload)) return false;
+  advance();
+  return true;
+}
+
+bool DamagedBatch::seal() {
+  SNOWFLK_ASSERT(next_ == extent_.count);
+  std::array<std::byte, kUnitBytes> head{};
+  std::ranges::copy(bytes().first(kUnitBytes), head.begin());
+  seal_again(body_bytes_, extent_.seed, bytes_);
+  return std::ranges::equal(head, bytes().first(kUnitBytes));
+}
+
+std::optional<EntryRow> DamagedBatch::copy(LogIndex index, std::vector<std::byte>& payload) {
+  SNOWFLK_ASSERT(extent_.has(index));
+  for (; extent_.first + next_ < index; advance()) {
+    if (!fits(row())) return std::nullopt;
+  }
+  return is_intact(payload) ? std::optional{row()} : std::nullopt;
+}
+
+}  // namespace snowflk::bitcask

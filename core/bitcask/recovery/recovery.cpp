@@ -1,0 +1,339 @@
+// Recovery: its reads, the metadata and the manifest.
+#include "core/bitcask/recovery/recovery.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "core/base/maybe.hpp"
+#include "core/bitcask/io/data_drop.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+constexpr u64 kManifestBytesMax = 64ULL << 20;
+
+std::string identity_text(const Identity& identity) {
+  return "node " + std::to_string(identity.node.value) + " of cluster " +
+         std::to_string(identity.cluster.value);
+}
+
+std::string members_text(const std::vector<NodeId>& members) {
+  std::string text = members.size() == 1 ? "member" : "members";
+  for (const NodeId member : members) text += " " + std::to_string(member.value);
+  return text;
+}
+
+}  // namespace
+
+void Recovery::start(const StoreOptions& options, std::span<const FoundFile> files, Output out) {
+  SNOWFLK_ASSERT(step_ == RecoveryStep::idle);
+  options_ = options;
+  files_.assign(files.begin(), files.end());
+  std::ranges::sort(files_, {}, &FoundFile::file);
+  next_segment_ = options.first_number;
+  for (const FoundFile& found : files_) {
+    if (!is_numbered(found.file.kind) || found.file.number >= kMergedBit) continue;
+    next_segment_ = std::max(next_segment_, found.file.number + 1);
+  }
+  for (auto& file : slots_.slots) file.fill(std::unexpected(HeaderFault::blank));
+  step_ = RecoveryStep::meta;
+  next_meta(out);
+  go_on(out);
+}
+
+std::optional<u64> Recovery::size_of(FileId file) const {
+  const auto at = std::ranges::lower_bound(files_, file, {}, &FoundFile::file);
+  if (at == files_.end() || at->file != file) return std::nullopt;
+  return at->size;
+}
+
+void Recovery::fail(std::string why, bool disk) {
+  step_ = RecoveryStep::failed;
+  reason_ = std::move(why);
+  disk_failed_ = disk;
+}
+
+void Recovery::refuse(const Rot& rot, Output out) {
+  step_ = RecoveryStep::refused;
+  reason_ = sentence(rot);
+  rot_ = rot;
+  if (rot.rule == rules::kDropped) return;
+  out.events.emplace_back(RotFound{.segment = rot.file.number, .offset = rot.offset});
+}
+
+void Recovery::refuse(FileId file, std::string_view rule, std::string what, Output out) {
+  refuse(Rot{.file = file, .offset = 0, .rule = rule, .what = std::move(what)}, out);
+}
+
+// ---- Reading ---------------------------------------------------------------------------------
+
+void Recovery::read(FileId file, u64 offset, u64 end, Output out) {
+  buffer_.clear();
+  read_ = DiskRead{.id = {}, .file = file, .offset = offset, .length = 0};
+  read_end_ = end;
+  tries_ = 0;
+  slot_by_slot_ = false;
+  unreadable_slots_ = 0;
+  file_ended_ = offset == end;
+  if (!file_ended_) ask(out);
+}
+
+// A loop and not a recursion from file to file, because many files may be empty.
+void Recovery::go_on(Output out) {
+  while (file_ended_) {
+    file_ended_ = false;
+    file_ended(out);
+  }
+}
+
+void Recovery::ask(Output out) {
+  const u64 end = slot_by_slot_ ? end_of_slot() : read_end_;
+  read_.length = static_cast<u32>(std::min<u64>(kReadBytesMax, end - read_.offset));
+  read_.id = out.disk.read(read_.file, read_.offset, read_.length);
+  reading_ = true;
+}
+
+void Recovery::on_read(std::expected<Bytes, DiskError> bytes, Output out) {
+  SNOWFLK_ASSERT(reading_);
+  reading_ = false;
+  if (!bytes || bytes->empty()) {
+    // A read error, or a file that is shorter than it was listed, does not mean that the log ends
+    // there. The read is tried again; if that fails, the node stops.
+    tries_ += 1;
+    if (tries_ < kReadTriesMax) return ask(out);
+    if (!bytes && step_ == RecoveryStep::meta) return leave_slot_out(out);
+    return fail(file_name(read_.file) + " cannot be read at offset " +
+                    std::to_string(read_.offset) + " (tried " + std::to_string(tries_) + " times)",
+                true);
+  }
+  const Bytes got = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
+  tries_ = 0;
+  read_.offset += got.size();
+  take(got, out);
+  if (step_ == RecoveryStep::refused || step_ == RecoveryStep::failed) return;
+  file_ended_ = got.empty() || read_.offset == read_end_;  // empty: shorter than it was listed
+  if (!file_ended_) return ask(out);
+  go_on(out);
+}
+
+// ---- Metadata --------------------------------------------------------------------------------
+
+u64 Recovery::end_of_slot() const {
+  return std::min(read_end_, (read_.offset / kMetaSlotBytes + 1) * kMetaSlotBytes);
+}
+
+// An unreadable slot counts as damaged: there are two files so that one copy may be lost. The other
+// slot of the file may still be readable.
+void Recovery::leave_slot_out(Output out) {
+  tries_ = 0;
+  if (!slot_by_slot_) {
+    slot_by_slot_ = true;
+    return ask(out);
+  }
+  unreadable_slots_ |= 1U << (read_.offset / kMetaSlotBytes);
+  read_.offset = end_of_slot();
+  buffer_.resize(read_.offset);
+  file_ended_ = read_.offset == read_end_;
+  if (!file_ended_) return ask(out);
+  go_on(out);
+}
+
+void Recovery::end_of_meta_file(u64 file) {
+  read_meta_file(buffer_, file, slots_, options_.meta_format);
+  for (u64 slot = 0; slot < 2; ++slot) {
+    if ((unreadable_slots_ >> slot & 1U) == 0) continue;
+    slots_.slots[file][slot] = std::unexpected(HeaderFault::damaged);
+    meta_unreadable_ = true;
+  }
+}
+
+void Recovery::next_meta(Output out) {
+  for (; current_ < kMetaFiles; ++current_) {
+    const FileId file{FileKind::meta, current_};
+    const auto size = size_of(file);
+    if (size && *size > 0) return read(file, 0, std::min(*size, kMetaBytes), out);
+  }
+  after_meta(out);
+}
+
+void Recovery::note_meta_files(const MetaChoice& choice) {
+  const bool is_new = choice.kind == MetaChoice::Kind::blank;
+  for (u64 file = 0; file < kMetaFiles; ++file) {
+    const auto& slots = slots_.slots[file];
+    const bool whole = size_of({FileKind::meta, file}) == kMetaBytes;
+    if (!slots[0] && !slots[1] && !(is_new && whole)) missing_meta_ |= 1U << file;
+    if (!is_new && !is_sound(slots_, file, choice.meta.generation)) faulty_meta_ |= 1U << file;
+  }
+}
+
+void Recovery::fail_outdated() {
+  fail(
+      "the newest metadata may be lost in both files, and this node's last vote with it, so it "
+      "must not start under its old identity",
+      meta_unreadable_);
+}
+
+void Recovery::after_meta(Output out) {
+  const MetaChoice choice = choose_meta(slots_);
+  note_meta_files(choice);
+  SNOWFLK_MAYBE(choice.proven);
+  SNOWFLK_MAYBE(missing_meta_ != 0);
+  switch (choice.kind) {
+    case MetaChoice::Kind::newer:
+      return fail("the directory was written by a newer version of this program");
+    case MetaChoice::Kind::damaged:
+      return fail(
+          "neither copy of the metadata can be read: this node's votes are lost, so it must not "
+          "start under its old identity",
+          meta_unreadable_);
+    case MetaChoice::Kind::conflict:
+      return fail("the two copies of the metadata's generation " +
+                  std::to_string(choice.meta.generation) + " differ");
+    case MetaChoice::Kind::blank: return begin_blank(out);
+    case MetaChoice::Kind::found: break;
+  }
+  if (!choice.proven) return fail_outdated();
+  meta_ = choice.meta;
+  const Identity ours{.cluster = options_.cluster, .node = options_.node};
+  if (meta_.identity != ours) {
+    return fail("the directory belongs to " + identity_text(meta_.identity) + ", but this is " +
+                identity_text(ours));
+  }
+  step_ = RecoveryStep::manifest;
+  read_manifest(out);
+}
+
+// Nothing was ever written here, or a bootstrap was cut off before the node could send anything.
+// Then all segments must be empty: a batch would prove that the node has taken part before.
+void Recovery::begin_blank(Output out) {
+  if (!options_.bootstrap) {
+    return fail(files_.empty() ? "the directory is empty, and the node was not told to bootstrap"
+                               : "the directory has no metadata, and the node was not told to "
+                                 "bootstrap");
+  }
+  meta_ = Meta{};
+  meta_.identity = {.cluster = options_.cluster, .node = options_.node};
+  manifest_.members = options_.members;
+  after_manifest(out);
+}
+
+// ---- The manifest ------------------------------------------------------------------------------
+
+void Recovery::read_manifest(Output out) {
+  const FileId file{FileKind::manifest, meta_.manifest};
+  const auto size = size_of(file);
+  const auto is_later = [&](const FoundFile& other) {
+    return other.file.kind == file.kind && other.file.number > file.number;
+  };
+  // The only metadata file may be an old copy. A repair would go on with its term and its vote.
+  if (!size && missing_meta_ != 0 && std::ranges::any_of(files_, is_later)) return fail_outdated();
+  if (!size && found(kDroppedManifest)) return refuse(dropped_data(), out);
+  if (!size) return refuse(file, rules::kManifest, "the metadata names it, but it is missing", out);
+  if (*size > kManifestBytesMax) {
+    return refuse(file, rules::kManifest, "it is longer than a manifest can be", out);
+  }
+  read(file, 0, *size, out);
+}
+
+void Recovery::after_manifest(Output out) {
+  for (const FoundFile& found : files_) {
+    if (found.file.kind != FileKind::segment) continue;
+    const bool listed = std::ranges::any_of(manifest_.segments, [&](const ManifestSegment& row) {
+      return row.segment == found.file.number;
+    });
+    if (!listed) unlisted_.push_back(found.file.number);
+  }
+  for (ManifestSegment& row : manifest_.segments) {
+    next_segment_ = std::max(next_segment_, row.segment + 1);
+    row.bytes = size_of({FileKind::segment, row.segment}).value_or(0);
+  }
+  if (const auto missing = missing_file()) {
+    const char* what = found(*missing) ? "the manifest lists it with another size"
+                                       : "the manifest lists it, but it is missing";
+    return refuse(*missing, rules::kSegmentMissing, what, out);
+  }
+  step_ = RecoveryStep::segments;
+  current_ = 0;
+  next_segment_file(out);
+}
+
+/// A file of the snapshot that is not there, or has another size.
+std::optional<FileId> Recovery::missing_file() const {
+  for (const ManifestFile& file : manifest_.merged) {
+    const FileId id{FileKind::merged, file.number};
+    if (size_of(id) != file.bytes) return id;
+  }
+  for (const ManifestFile& file : manifest_.hints) {
+    const FileId id{FileKind::hint, file.number};
+    const FileId copy{FileKind::hint_copy, file.number};
+    if (size_of(id) != file.bytes && size_of(copy) != file.bytes) return id;
+  }
+  return std::nullopt;
+}
+
+// ---- What was read -----------------------------------------------------------------------------
+
+void Recovery::take(Bytes bytes, Output out) {
+  const bool whole = step_ == RecoveryStep::meta || step_ == RecoveryStep::manifest ||
+                     step_ == RecoveryStep::tail || (step_ == RecoveryStep::segments && !scanning_);
+  if (whole) {
+    buffer_.insert(buffer_.end(), bytes.begin(), bytes.end());
+  } else if (step_ == RecoveryStep::segments) {
+    scanner_.feed(bytes, scans_.back());
+  } else if (!all_zero(bytes)) {
+    SNOWFLK_ASSERT(step_ == RecoveryStep::unlisted);
+    if (meta_.generation == 0) {
+      return fail(
+          "there is a log but no metadata: this node's votes are lost, so it must not start under "
+          "its old identity");
+    }
+    refuse(read_.file, rules::kUnlisted, "no manifest lists it, but it is not empty", out);
+  }
+}
+
+void Recovery::file_ended(Output out) {
+  const FileId file = read_.file;
+  switch (step_) {
+    case RecoveryStep::meta:
+      end_of_meta_file(file.number);
+      current_ += 1;
+      return next_meta(out);
+    case RecoveryStep::manifest: {
+      auto manifest = decode_manifest(buffer_);
+      if (!manifest && manifest.error() == HeaderFault::newer) {
+        return fail(file_name(file) + " was written by a newer version of this program");
+      }
+      if (!manifest || manifest_crc(buffer_) != meta_.manifest_crc ||
+          manifest->generation != meta_.manifest || manifest->identity != meta_.identity) {
+        return refuse(file, rules::kManifest, "it is not the manifest that the metadata names",
+                      out);
+      }
+      manifest_ = std::move(*manifest);
+      if (!options_.members.empty() && options_.members != manifest_.members) {
+        return fail("the directory was made in a cluster of the " +
+                    members_text(manifest_.members) + ", but this one has the " +
+                    members_text(options_.members) +
+                    ": their majorities need not overlap, and what was acknowledged could be lost");
+      }
+      return after_manifest(out);
+    }
+    case RecoveryStep::segments:
+      if (!scanning_ && !begin_segment(out)) return;
+      if (read_.offset < scans_.back().header.bytes && read_end_ < scans_.back().header.bytes) {
+        return read(file, kSegmentHeaderBytes, scans_.back().header.bytes, out);
+      }
+      scanner_.finish(scans_.back());
+      scanning_ = false;
+      current_ += 1;
+      return next_segment_file(out);
+    case RecoveryStep::unlisted: current_ += 1; return next_unlisted(out);
+    case RecoveryStep::tail: return after_tail(out);
+    case RecoveryStep::idle:
+    case RecoveryStep::done:
+    case RecoveryStep::refused:
+    case RecoveryStep::failed: return;
+  }
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,16 @@
+#include "core/bitcask/store/read_tries.hpp"
+
+namespace snowflk::bitcask {
+
+ReadVerdict ReadTries::missed(ReadFault fault) {
+  const bool is_wrong = fault == ReadFault::checksum;
+  if (is_wrong) wrong_ += 1;
+  if (made_ < kReadAttemptsMax) {
+    made_ += 1;
+    return ReadVerdict::again;
+  }
+  const bool is_rot = is_wrong && wrong_ >= kWrongReadingsMin;
+  return is_rot ? ReadVerdict::rot : ReadVerdict::failed;
+}
+
+}  // namespace snowflk::bitcask

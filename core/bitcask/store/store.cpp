@@ -1,0 +1,385 @@
+// The store: its reactions to what happens.
+#include "core/bitcask/store/store.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "core/base/crc32c.hpp"
+#include "core/base/hash.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+/// The size of a segment that holds one batch with a body of `body_bytes`.
+u64 segment_bytes_for(u64 body_bytes) {
+  return kSegmentHeaderBytes + align_up(shape_of_body(body_bytes).bytes(), kBlockBytes);
+}
+
+}  // namespace
+
+Store::Store(const StoreOptions& options) : options_(options), cache_(options.cache_bytes) {
+  SNOWFLK_ASSERT(!options.node.nobody());
+  SNOWFLK_ASSERT(options.segment_bytes % kBlockBytes == 0);
+  SNOWFLK_ASSERT(options.segment_bytes >= kSegmentBytesMin);
+  SNOWFLK_ASSERT(options.segment_bytes <= kSegmentBytesMax);
+  SNOWFLK_ASSERT(options.batch_bytes_max > 0);
+  SNOWFLK_ASSERT(options.batch_bytes_max <= kBatchBytesMax);
+  SNOWFLK_ASSERT(options.batch_bytes_max <= options.segment_bytes / 4);
+}
+
+void Store::fail(std::string why, bool disk) {
+  if (stopped()) return;
+  state_ = StoreState::failed;
+  rot_.reset();
+  disk_failed_ = disk;
+  reason_ = std::move(why);
+}
+
+// ---- What happens ------------------------------------------------------------------------------
+
+void Store::open(std::span<const FoundFile> files, Output out) {
+  recovery_.start(options_, files, out);
+  after_recovery(out);
+}
+
+bool Store::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
+  if (!recovery_.owns(id)) return false;
+  std::vector<Event> told;  // A survey finds again what was reported.
+  recovery_.on_read(bytes, surveying_ ? Output{out.disk, told} : out);
+  after_recovery(out);
+  return true;
+}
+
+void Store::after_recovery(Output out) {
+  if (stopped()) return;
+  if (recovery_.step() == RecoveryStep::failed) {
+    fail(recovery_.reason(), recovery_.disk_failed());
+  } else if (surveying_) {
+    const RecoveryStep step = recovery_.step();
+    if (step == RecoveryStep::refused || step == RecoveryStep::done) end_survey();
+  } else if (recovery_.step() == RecoveryStep::refused) {
+    state_ = StoreState::refusing;
+    reason_ = recovery_.reason();
+    rot_ = recovery_.rot();
+  } else if (recovery_.step() == RecoveryStep::done) {
+    begin_incarnation(out);
+  }
+}
+
+void Store::on_done(Lane lane, u64 up_to, Output out) {
+  derived_durable_.clear();
+  if (stopped()) return;
+  if (lane == Lane::background) {
+    rotation_.on_done(up_to, meta_, out);
+    if (rotation_.step() == RotationStep::naming_manifest) meta_.flush(out);
+    return;
+  }
+  if (writer_.landed(up_to)) after_batch(up_to, out);
+  if (meta_.on_done(up_to)) after_meta(out);
+}
+
+void Store::after_meta(Output out) {
+  rotation_.on_meta_durable(meta_, out);
+  // The manifest may have waited while recovered metadata was written again, and flush() does not
+  // write metadata while the store opens.
+  if (rotation_.step() == RotationStep::naming_manifest) meta_.flush(out);
+  if (state_ == StoreState::opening && rotation_.ready()) {
+    // A second generation fills both slots of a faulty file. It also leaves a lost file so far
+    // behind that it proves nothing about a vote if it comes back. The rehome follows in its lane.
+    if (recovery_.faulty_meta() != 0) meta_.write_again(out);
+    write_rehome(out);
+  }
+  const bool rehomed = state_ == StoreState::opening && writer_.durable_batch() != 0;
+  if (rehomed && rotation_.can_edit()) become_ready(out);
+  if (edited_ != 0 && meta_.durable().manifest >= edited_) after_edit();
+}
+
+void Store::after_batch(u64 up_to, Output out) {
+  const Flight& flight = writer_.flight();
+  SNOWFLK_ASSERT(up_to >= flight.last_operation);
+  durable_index_ = LogIndex{flight.valid_last};
+  derived_durable_.assign(flight.derived.begin(), flight.derived.end());
+  cache_.set_durable(durable_index_);
+  out.events.emplace_back(BatchDurable{.sequence = flight.sequence, .last = durable_index_});
+  writer_.land();
+  witness_at_.reset();
+  if (state_ == StoreState::opening) after_rehome(out);
+}
+
+// The start waits for this manifest. Otherwise a node that always ends right after its start would
+// fill its disk.
+void Store::after_rehome(Output out) {
+  if (recovery_.replaced().empty()) return become_ready(out);
+  rotation_.edit(
+      [&](Manifest&) {
+        for (const u64 segment : recovery_.replaced()) rotation_.doom(segment);
+      },
+      out);
+}
+
+void Store::become_ready(Output out) {
+  state_ = StoreState::ready;
+  counted_ = rotation_.manifest();
+  snapshots_ = snapshot() == LogIndex{} ? 0 : 1;
+  report_mended(FileKind::meta, recovery_.faulty_meta(), out);
+  recovery_ = Recovery{};
+}
+
+void Store::on_refused(Lane lane, u64 sequence, DiskError error, Output out) {
+  if (stopped()) return;
+  if (lane == Lane::background && rotation_.on_refused(sequence, error, out)) return;
+  const std::string why = " (" + std::string(name_of(error)) + ")";
+  if (lane == Lane::log && meta_.owns(sequence)) {
+    return fail("the metadata could not be written or synced" + why, true);
+  }
+  if (lane == Lane::log && writer_.owns(sequence)) {
+    return fail("batch " + std::to_string(writer_.flight().sequence) +
+                    " could not be written or "
+                    "synced to " +
+                    file_name({FileKind::segment, writer_.segment().segment}) + why,
+                true);
+  }
+  if (survey_) return fail("a repair could not be written or synced" + why, true);
+  fail("a segment could not be made or listed" + why, true);
+}
+
+// ---- Beginning an incarnation ------------------------------------------------------------------
+
+SegmentHeader Store::next_header(u64 bytes) const {
+  const u64 segment = rotation_.next_segment();
+  return SegmentHeader{.identity = {.cluster = options_.cluster, .node = options_.node},
+                       .segment = segment,
+                       .incarnation = meta_.wanted().incarnation,
+                       .bytes = bytes,
+                       .salt = mix64(options_.entropy ^ mix64(segment))};
+}
+
+// No file of an earlier incarnation is appended to, so this one first makes a segment of its own.
+void Store::begin_incarnation(Output out) {
+  const LogJudgement& judgement = recovery_.judgement();
+  BuiltLog& log = recovery_.log();
+  if (recovery_.next_segment() >= kMergedBit - 1) {
+    return fail("the directory has used up its segment numbers", false);
+  }
+
+  const Meta& meta = recovery_.meta();
+  const bool batch_newer = judgement.term > meta.term;
+  const Term term = std::max(meta.term, judgement.term);
+  NodeId vote = batch_newer ? judgement.vote : meta.vote;
+  if (judgement.term == meta.term && vote.nobody()) vote = judgement.vote;
+  Incarnation incarnation = meta.incarnation;
+  for (const ManifestSegment& row : recovery_.manifest().segments) {
+    incarnation = std::max(incarnation, row.incarnation);
+  }
+  meta_.start(meta, recovery_.missing_meta(), out);
+  meta_.set_hard_state(term, vote, 0);
+  meta_.set_incarnation(incarnation.next());
+  const bool has_ids = meta.has_ids || (meta.generation == 0 && options_.has_ids);
+  if (has_ids) meta_.set_has_ids();
+
+  const LogIndex snapshot = recovery_.manifest().snapshot;
+  recovered_ = Recovered{.term = term,
+                         .vote = vote,
+                         .incarnation = incarnation.next(),
+                         .has_ids = has_ids,
+                         .commit = std::max(snapshot, LogIndex{judgement.commit}),
+                         .floor = log.floor,
+                         .entries = std::move(log.entries),
+                         .derived = std::move(log.derived),
+                         .unlisted = recovery_.unlisted_of_snapshots()};
+  rotation_.start(std::move(recovery_.manifest()), recovery_.next_segment());
+  for (const u64 segment : recovery_.useless()) rotation_.doom(segment);
+  rotation_.forget_doomed(
+      [&](u64 segment) { return !recovery_.found({FileKind::segment, segment}); });
+  for (const FileId file : recovery_.stale()) rotation_.add_stale(file);
+
+  u64 tail_load = 0;
+  for (const TailEntry& entry : log.tail) {
+    tail_load += kEntryRowBytes + align_up(entry.row.size, kPayloadAlign);
+  }
+  // The first segment is small: an incarnation may be short, and unused space is not given back.
+  const u64 small = std::max(align_up(options_.segment_bytes / 16, kBlockBytes), kSegmentBytesMin);
+  make_segment(small, tail_load, log.last_placed().value, recovery_.missing_meta(), out);
+}
+
+/// Makes a segment of the usual size, or a larger one if a batch with `body_bytes` needs it.
+void Store::make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned missing_meta,
+                         Output out) {
+  const u64 needed = segment_bytes_for(body_bytes);
+  const u64 bytes = std::max(std::min(usual, sizes_.most), needed);
+  rotation_.set_headroom(state_ == StoreState::ready ? sizes_.headroom : 0);
+  rotation_.make(next_header(bytes), base_index, missing_meta, out);
+  rotation_.settle_for(std::max(sizes_.least, needed));
+}
+
+// Writes the first batch. It names what is kept of earlier incarnations, and repeats the entries
+// that are not proven durable.
+void Store::write_rehome(Output out) {
+  const LogJudgement& judgement = recovery_.judgement();
+  BuiltLog& log = recovery_.log();
+  writer_.start(rotation_.take(), options_.batch_bytes_max);
+  durable_index_ = log.last_placed();
+  starts_ = std::move(log.starts);
+  starts_.push_back(
+      {.segment = writer_.segment().segment,
+       .start = {.incarnation = writer_.segment().incarnation, .last_index = durable_index_}});
+  entries_.assign(log.floor, std::move(log.places));
+  cache_.set_durable(durable_index_);
+  writer_.set_written_last(log.trunc_from == 0 ? durable_index_ : LogIndex{log.trunc_from});
+  if (log.trunc_from != 0) writer_.truncate(LogIndex{log.trunc_from}, 0);
+  u64 index = durable_index_.value;
+  for (const TailEntry& entry : log.tail) {
+    index += 1;
+    const Bytes payload = recovery_.tail_payload(entry);
+    entries_.append(entry.row.size, entry.row.crc, entry.row.time);
+    cache_.append(LogIndex{index}, payload);
+    writer_.gather().append(LogIndex{index}, entry.row, payload, 0);
+  }
+  SNOWFLK_ASSERT(index == recovered_.floor.value + recovered_.entries.size());
+  writer_.write_rehome(context(recovered_.commit), judgement.witnessed.incarnation,
+                       judgement.witnessed.sequence, out);
+  place_entries();
+}
+
+// ---- Writing -----------------------------------------------------------------------------------
+
+BatchContext Store::context(LogIndex commit) const {
+  return {.term = meta_.wanted().term, .vote = meta_.wanted().vote, .commit = commit};
+}
+
+void Store::place_entries() {
+  const Flight& flight = writer_.flight();
+  u64 offset = writer_.payloads_at();
+  for (u32 i = 0; i < flight.count; ++i) {
+    const LogIndex index{flight.first_index + i};
+    entries_.place(index, writer_.segment().segment, offset);
+    offset += align_up(entries_.at(index).size, kPayloadAlign);
+  }
+}
+
+void Store::flush(Instant now, LogIndex commit, Output out) {
+  if (stopped()) return;
+  rotation_.flush(now, out);
+  if (state_ != StoreState::ready) return;
+  meta_.flush(out);
+  if (installing_) return;  // Its segments are no more.
+  cut(commit, out);
+  witness(now, commit, out);
+}
+
+void Store::cut(LogIndex commit, Output out) {
+  const Gather& gather = writer_.gather();
+  const bool derived_alone =
+      gather.has_derived() && (hurries_ || gather.derived_load() >= writer_.load_max() / 2);
+  if (writer_.flying() || !(gather.must_write() || derived_alone)) return;
+  if (!find_room(out)) return;
+  writer_.write(context(std::min(commit, durable_index_)), out);
+  place_entries();
+  hurries_ = hurries_ && gather.has_derived();
+  const bool half_full = writer_.position() > writer_.segment().bytes / 2;
+  if (half_full && rotation_.can_make()) make_next_segment(out);
+}
+
+bool Store::find_room(Output out) {
+  // The segment that was made in advance may be too small for a newer entry. Then it stays empty,
+  // and a larger one is made.
+  while (!writer_.fits(writer_.next_body(0))) {
+    if (rotation_.can_make()) make_next_segment(out);
+    if (!rotation_.ready()) return false;
+    const SegmentHeader next = rotation_.take();
+    starts_.push_back({.segment = next.segment, .start = writer_.log_so_far()});
+    writer_.rotate(next);
+  }
+  return true;
+}
+
+void Store::make_next_segment(Output out) {
+  make_segment(options_.segment_bytes, writer_.next_body(0), entries_.last_index().value, 0, out);
+}
+
+// After a quiet period, writes a witness for the last batch, so that later damage to it is
+// recognised as damage. If the last batch filled its segment, the witness goes into the next one.
+void Store::witness(Instant now, LogIndex commit, Output out) {
+  if (writer_.flying() || writer_.gather().must_write() || !writer_.unwitnessed()) {
+    witness_at_.reset();
+    return;
+  }
+  if (!witness_at_) witness_at_ = now + kWitnessAfter;
+  if (now < *witness_at_) return;
+  if (!writer_.fits(0) && !find_room(out)) {
+    witness_at_ = now + kWitnessAfter;  // The next segment is not ready yet.
+    return;
+  }
+  witness_at_.reset();
+  writer_.write_witness(context(std::min(commit, durable_index_)), out);
+}
+
+Instant Store::deadline() const {
+  if (stopped()) return kNever;
+  const Instant retry = rotation_.deadline();
+  return witness_at_ ? std::min(*witness_at_, retry) : retry;
+}
+
+// ---- Changes -----------------------------------------------------------------------------------
+
+u64 Store::append(LogIndex index, Term term, u8 kind, WallTime time, Bytes payload) {
+  SNOWFLK_ASSERT(state_ == StoreState::ready);
+  SNOWFLK_ASSERT(index == last_index().next());
+  SNOWFLK_ASSERT(term <= meta_.wanted().term);
+  SNOWFLK_ASSERT(kind != 0);
+  SNOWFLK_ASSERT(payload.size() <= kBatchBytesMax);
+  const EntryRow row{.term = term,
+                     .time = time,
+                     .size = static_cast<u32>(payload.size()),
+                     .crc = crc32c(payload),
+                     .kind = kind};
+  ticket_ += 1;
+  entries_.append(row.size, row.crc, row.time);
+  cache_.append(index, payload);
+  writer_.gather().append(index, row, payload, ticket_);
+  return ticket_;
+}
+
+u64 Store::truncate(LogIndex from) {
+  SNOWFLK_ASSERT(state_ == StoreState::ready);
+  SNOWFLK_ASSERT(from > entries_.floor());
+  ticket_ += 1;
+  writer_.truncate(from, ticket_);
+  entries_.truncate(from);
+  cache_.truncate(from);
+  durable_index_ = std::min(durable_index_, LogIndex{from.value - 1});
+  return ticket_;
+}
+
+u64 Store::set_hard_state(Term term, NodeId vote) {
+  SNOWFLK_ASSERT(state_ == StoreState::ready);
+  ticket_ += 1;
+  meta_.set_hard_state(term, vote, ticket_);
+  return ticket_;
+}
+
+void Store::set_has_ids() {
+  if (state_ == StoreState::ready) meta_.set_has_ids();
+}
+
+void Store::need_format(u16 format) {
+  SNOWFLK_ASSERT(state_ == StoreState::ready);
+  if (format <= meta_.wanted().format) return;
+  ticket_ += 1;
+  meta_.set_format(format, ticket_);
+}
+
+void Store::add_derived(LogIndex index, u32 sub, Bytes key, Bytes value) {
+  SNOWFLK_ASSERT(state_ == StoreState::ready);
+  SNOWFLK_ASSERT(index <= durable_index_);
+  writer_.gather().add_derived(index, sub, key, value);
+}
+
+u64 Store::durable_ticket() const {
+  // Where nothing waits, the first ticket is 0, and the one before it wraps to the largest number.
+  return std::min(std::min(ticket_, writer_.flight().first_ticket - 1),
+                  std::min(writer_.gather().first_ticket() - 1, meta_.first_waiting_ticket() - 1));
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,159 @@
+// The store's snapshots: which files count, and where the log begins.
+#include <algorithm>
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "core/bitcask/store/store.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+constexpr std::size_t kMergedKept = 1024;
+
+void add_files(std::vector<ManifestFile>& to, const std::vector<ManifestFile>& files) {
+  to.insert(to.end(), files.begin(), files.end());
+}
+
+/// The last segment before which no entry is after `index`, without the last `kept` sealed ones.
+/// Null: there is none.
+const SegmentStart* last_start(const std::vector<SegmentStart>& starts, LogIndex index,
+                               std::size_t kept) {
+  for (std::size_t left = starts.size() - std::min(starts.size(), kept); left > 0; --left) {
+    if (starts[left - 1].start.last_index <= index) return &starts[left - 1];
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+void Store::edit(const SnapshotEdit& snapshot, Output out) {
+  SNOWFLK_ASSERT(can_edit());
+  SNOWFLK_ASSERT(snapshot.index <= durable_index_);
+  const LogIndex covered = std::min(snapshot.index, snapshot.needed);
+  const SegmentStart* const start = last_start(starts_, covered, snapshot.segments_kept);
+  rotation_.edit(
+      [&](Manifest& manifest) {
+        manifest.key_count = snapshot.key_count;
+        manifest.snapshot = snapshot.index;
+        manifest.witnessed = {.incarnation = writer_.segment().incarnation,
+                              .sequence = writer_.durable_batch()};
+        if (start != nullptr && start->start.last_index >= manifest.start.last_index) {
+          manifest.start = start->start;
+          for (ManifestSegment& row : manifest.segments) {
+            row.compacted = row.compacted || row.segment < start->segment;
+          }
+        }
+        if (snapshot.replaces_hints) {
+          for (const ManifestFile& hint : manifest.hints) {
+            rotation_.add_stale({FileKind::hint, hint.number});
+          }
+          manifest.hints.clear();
+        }
+        add_files(manifest.hints, snapshot.hints);
+        add_files(manifest.merged, snapshot.merged);
+        for (const u64 number : snapshot.useless) {
+          const FileId file = data_file(number);
+          std::erase_if(manifest.merged, [&](const ManifestFile& merged) {
+            return file.kind == FileKind::merged && merged.number == file.number;
+          });
+          for (ManifestSegment& row : manifest.segments) {
+            const bool is_it = file.kind == FileKind::segment && row.segment == file.number;
+            SNOWFLK_ASSERT(!is_it || row.compacted);
+            row.doomed = row.doomed || is_it;
+          }
+          if (file.kind == FileKind::merged) rotation_.add_stale(file);
+          was_merged_.push_back(number);
+        }
+      },
+      out);
+  edited_ = rotation_.manifest().generation;
+  if (was_merged_.size() > 2 * kMergedKept) {
+    was_merged_.erase(was_merged_.begin(), was_merged_.end() - kMergedKept);
+  }
+}
+
+void Store::install(const SnapshotEdit& snapshot, Output out) {
+  SNOWFLK_ASSERT(at_rest());
+  rotation_.edit(
+      [&](Manifest& manifest) {
+        for (const ManifestFile& hint : manifest.hints) {
+          rotation_.add_stale({FileKind::hint, hint.number});
+        }
+        for (const ManifestFile& file : manifest.merged) {
+          rotation_.add_stale({FileKind::merged, file.number});
+        }
+        for (ManifestSegment& row : manifest.segments) row.doomed = true;
+        manifest.key_count = snapshot.key_count;
+        manifest.snapshot = snapshot.index;
+        manifest.start = {.last_index = snapshot.index};
+        manifest.witnessed = {};
+        manifest.hints = snapshot.hints;
+        manifest.merged = snapshot.merged;
+      },
+      out);
+  edited_ = rotation_.manifest().generation;
+  installing_ = true;
+  witness_at_.reset();
+}
+
+void Store::hold_files() {
+  std::vector<FileId> files;
+  for (const ManifestSegment& row : counted_.segments) {
+    if (!row.doomed) files.push_back({FileKind::segment, row.segment});
+  }
+  for (const ManifestFile& file : counted_.merged) files.push_back({FileKind::merged, file.number});
+  for (const ManifestFile& hint : counted_.hints) files.push_back({FileKind::hint, hint.number});
+  std::ranges::sort(files);
+  rotation_.hold(std::move(files));
+}
+
+u64 Store::bytes_of_sealed(std::size_t count) const {
+  u64 bytes = 0;
+  const auto& rows = manifest().segments;
+  for (const SegmentStart& start : std::span{starts_}.last(count + 1).first(count)) {
+    const auto row = std::ranges::lower_bound(rows, start.segment, {}, &ManifestSegment::segment);
+    if (row != rows.end()) bytes += row->bytes;
+  }
+  return bytes;
+}
+
+u64 Store::stored_bytes() const {
+  u64 bytes = 0;
+  for (const ManifestSegment& row : manifest().segments) {
+    if (!row.doomed && (survey_ || row.segment < writer_.segment().segment)) bytes += row.bytes;
+  }
+  for (const ManifestFile& file : manifest().merged) bytes += file.bytes;
+  for (const ManifestFile& hint : manifest().hints) bytes += hint.bytes;
+  return bytes;
+}
+
+bool Store::at_rest() const {
+  return can_edit() && !writer_.flying() && !writer_.gather().must_write() && meta_.at_rest();
+}
+
+std::size_t Store::leaving_segments(LogIndex covered, std::size_t kept) const {
+  const SegmentStart* const start = last_start(starts_, covered, kept);
+  // After a truncation, a later segment may begin before the floor.
+  if (start == nullptr || start->start.last_index < floor()) return 0;
+  return static_cast<std::size_t>(start - starts_.data());
+}
+
+void Store::after_edit() {
+  edited_ = 0;
+  if (installing_) return;
+  counted_ = rotation_.manifest();
+  snapshots_ += 1;
+  entries_.compact(counted_.start.last_index);
+  // By number: a segment that stayed empty has the same start as the next one.
+  u64 compacted = 0;
+  for (const ManifestSegment& row : counted_.segments) {
+    if (row.compacted) compacted = row.segment;
+  }
+  std::erase_if(starts_, [&](const SegmentStart& start) { return start.segment <= compacted; });
+}
+
+bool Store::was_merged(const RecordLocation& location) const {
+  return std::ranges::find(was_merged_, location.segment) != was_merged_.end();
+}
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,111 @@
+// A damaged directory: what is left of it, and how a snapshot takes its place.
+#include <algorithm>
+#include <utility>
+
+#include "core/bitcask/store/store.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+/// Whether the batch follows the one before it, or is followed by the next. If not, the disk may
+/// show a batch of another place here, and a patch would overwrite the right one.
+bool is_in_place(const SegmentScan& scan, std::size_t at) {
+  const auto follows = [&](std::size_t later) {
+    const Piece& first = scan.pieces[later - 1];
+    const Piece& second = scan.pieces[later];
+    return first.headed() && second.headed() && first.header.sequence + 1 == second.header.sequence;
+  };
+  if (at > 0) return follows(at);
+  return std::ranges::count_if(scan.pieces, &Piece::headed) == 1 || follows(1);
+}
+
+std::vector<BatchExtent> extents_of(const Recovery& recovery) {
+  std::vector<BatchExtent> batches;
+  for (const JudgedPiece& judged : recovery.judgement().pieces) {
+    const SegmentScan& scan = recovery.scans()[judged.segment];
+    const Piece& piece = scan.pieces[judged.piece];
+    const bool damaged = judged.classification.verdict == Verdict::rotten;
+    if (!piece.headed() || (!damaged && piece.header.count == 0)) continue;
+    batches.push_back({.segment = scan.header.segment,
+                       .offset = piece.offset,
+                       .bytes = piece.bytes,
+                       .seed = segment_seed(scan.header),
+                       .first = {piece.header.first_index},
+                       .count = piece.header.count,
+                       .damaged = damaged && is_in_place(scan, judged.piece)});
+  }
+  return batches;
+}
+
+/// The manifest itself may be lost. This one lists all that is there, for install() to remove.
+Manifest manifest_of_all(const Recovery& recovery, const std::vector<NodeId>& members) {
+  const Meta& meta = recovery.meta();
+  Manifest all{
+      .generation = meta.manifest, .identity = meta.identity, .members = members, .segments = {}};
+  for (const auto& [file, size] : recovery.files()) {
+    if (file.number == 0 || file.number >= kMergedBit) continue;
+    if (file.kind == FileKind::segment) {
+      all.segments.push_back({.segment = file.number, .incarnation = meta.incarnation});
+      all.segments.back().bytes = size;
+    }
+    if (file.kind == FileKind::merged) all.merged.push_back({file.number, size});
+    if (file.kind == FileKind::hint) all.hints.push_back({file.number, size});
+  }
+  return all;
+}
+
+}  // namespace
+
+void Store::refuse_dropped() {
+  state_ = StoreState::refusing;
+  survey_.reset();
+  rot_ = dropped_data();
+  reason_ = sentence(*rot_);
+}
+
+void Store::begin_survey(std::span<const FoundFile> files, Output out) {
+  SNOWFLK_ASSERT(state_ == StoreState::refusing);
+  options_.first_number = std::max(options_.first_number, next_number());
+  options_.bootstrap = false;
+  Store fresh{options_};
+  fresh.state_ = StoreState::refusing;
+  fresh.reason_ = std::move(reason_);
+  fresh.rot_ = std::move(rot_);
+  fresh.surveying_ = true;
+  *this = std::move(fresh);
+  open(files, out);
+}
+
+void Store::end_survey() {
+  const Manifest& listed = recovery_.manifest();
+  const FileId rotten = rot_->file;
+  const bool scanned = std::ranges::any_of(recovery_.scans(), [&](const SegmentScan& scan) {
+    return FileId{FileKind::segment, scan.header.segment} == rotten;
+  });
+  survey_ = Survey{.meta = recovery_.meta(),
+                   .missing_meta = recovery_.missing_meta(),
+                   .log_is_intact = recovery_.step() == RecoveryStep::done,
+                   .rot_is_in_log = scanned || rot_->rule != rules::kReadBack,
+                   .batches = extents_of(recovery_)};
+  const u64 last_hint = listed.hints.empty() ? 0 : listed.hints.back().number;
+  rotation_.start(manifest_of_all(recovery_, options_.members),
+                  std::max(recovery_.next_segment(), last_hint + 1));
+  // An earlier repair may have received a part of a snapshot. No manifest has listed that.
+  for (const auto& [file, size] : recovery_.files()) {
+    const bool of_snapshot = file.kind == FileKind::merged || file.kind == FileKind::hint;
+    if (listed.generation != 0 && of_snapshot && file.number > last_hint) rotation_.discard(file);
+  }
+  recovery_ = Recovery{};
+  surveying_ = false;
+}
+
+void Store::replace(const SnapshotEdit& snapshot, Term term, Output out) {
+  SNOWFLK_ASSERT(survey_.has_value());
+  rotation_.set_missing_meta(survey_->missing_meta);
+  install(snapshot, out);
+  // The term and the vote stay, unless the new log has a later term.
+  meta_.start(survey_->meta, survey_->missing_meta, out);
+  if (term > survey_->meta.term) meta_.set_hard_state(term, NodeId{}, 0);
+}
+
+}  // namespace snowflk::bitcask

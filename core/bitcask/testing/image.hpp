@@ -1,0 +1,37 @@
+// Makes the files of a directory that holds a given log and hard state. Scenarios start nodes from
+// them. A real store writes the files, so that there is only one writer of the format.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "core/base/types.hpp"
+#include "core/bitcask/format/store_options.hpp"
+#include "core/bitcask/io/disk.hpp"
+#include "core/bitcask/testing/memory_disk.hpp"
+
+namespace snowflk::bitcask {
+
+struct ImageEntry {
+  Term term;
+  u8 kind = 0;  // not 0
+  WallTime time;
+  Bytes payload;  // <= kBatchBytesMax
+};
+
+struct ImageLog {
+  Term term;  // >= the term of each entry
+  NodeId vote;
+  LogIndex commit;                      // <= entries.size()
+  std::span<const ImageEntry> entries;  // from index 1
+};
+
+struct ImageFile {
+  FileId file;
+  FileBytes bytes;
+};
+
+/// REQUIRES: the ranges above and those of StoreOptions. `bootstrap` need not be set.
+std::vector<ImageFile> make_image(const StoreOptions& options, const ImageLog& log);
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,233 @@
+// All events of a node: its own, and those of the modules, joined.
+#pragma once
+
+#include <string_view>
+#include <variant>
+
+#include "core/bitcask/io/events.hpp"
+#include "core/raft/events.hpp"
+#include "core/wire/frame_fault.hpp"
+
+namespace snowflk::node {
+
+/// The node has recovered its directory and takes part from now on.
+struct Started {
+  static constexpr std::string_view kName = "started";
+  Incarnation incarnation;
+  Term term;
+  LogIndex last_index;
+  LogIndex commit_index;
+  static constexpr auto fields() {
+    return std::tuple{Field{"incarnation", &Started::incarnation}, Field{"term", &Started::term},
+                      Field{"last_index", &Started::last_index},
+                      Field{"commit_index", &Started::commit_index}};
+  }
+};
+/// An entry was applied. `digest` is that of the state after it.
+struct Applied {
+  static constexpr std::string_view kName = "applied";
+  LogIndex index;
+  Term term;
+  u64 payload_hash = 0;  // hash64(payload, 0): equal commands have equal hashes
+  u64 digest = 0;
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &Applied::index}, Field{"term", &Applied::term},
+                      Field{"payload_hash", &Applied::payload_hash},
+                      Field{"digest", &Applied::digest}};
+  }
+};
+using wire::FrameFault;
+struct FrameRejected {
+  static constexpr std::string_view kName = "frame_rejected";
+  NodeId from;
+  FrameFault fault = FrameFault::too_short;
+  static constexpr auto fields() {
+    return std::tuple{Field{"from", &FrameRejected::from}, Field{"fault", &FrameRejected::fault}};
+  }
+};
+/// The node found rot in its log: until that is repaired, it does not vote, campaign or serve.
+struct Refusing {
+  static constexpr std::string_view kName = "refusing";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+/// `member` shows another directory than the cluster knows of it: nothing that it says counts.
+struct MemberRefused {
+  static constexpr std::string_view kName = "member_refused";
+  NodeId member;
+  static constexpr auto fields() { return std::tuple{Field{"member", &MemberRefused::member}}; }
+};
+/// The directory is new. The node waits until the cluster begins, and does not take part before.
+struct Waiting {
+  static constexpr std::string_view kName = "waiting";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+/// `by` knows another directory of this node, which has lost its disk.
+struct NotKnown {
+  static constexpr std::string_view kName = "not_known";
+  NodeId by;
+  static constexpr auto fields() { return std::tuple{Field{"by", &NotKnown::by}}; }
+};
+
+/// From now on, the cluster uses what this version has added (versions.hpp).
+struct VersionBegun {
+  static constexpr std::string_view kName = "version_begun";
+  u16 version = 0;
+  static constexpr auto fields() { return std::tuple{Field{"version", &VersionBegun::version}}; }
+};
+/// `member` runs an earlier version than the cluster uses: what it says does not count.
+struct MemberTooOld {
+  static constexpr std::string_view kName = "member_too_old";
+  NodeId member;
+  static constexpr auto fields() { return std::tuple{Field{"member", &MemberTooOld::member}}; }
+};
+
+/// At a start: the state machine continues from a snapshot, as it was after the entry at `index`.
+struct Restored {
+  static constexpr std::string_view kName = "restored";
+  LogIndex index;
+  u64 digest = 0;  // of the state
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &Restored::index}, Field{"digest", &Restored::digest}};
+  }
+};
+/// A snapshot of the state after the entry at `index` counts from now on. The log holds no entries
+/// up to `floor` any more.
+struct SnapshotTaken {
+  static constexpr std::string_view kName = "snapshot_taken";
+  LogIndex index;
+  LogIndex floor;
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &SnapshotTaken::index}, Field{"floor", &SnapshotTaken::floor}};
+  }
+};
+
+/// All of the leader's snapshot is here. The node starts again from it: its own log is gone.
+struct SnapshotReceived {
+  static constexpr std::string_view kName = "snapshot_received";
+  LogIndex index;
+  NodeId from;
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &SnapshotReceived::index},
+                      Field{"from", &SnapshotReceived::from}};
+  }
+};
+
+/// A merge has emptied so many files. The snapshot that begins removes them.
+struct FilesMerged {
+  static constexpr std::string_view kName = "files_merged";
+  u64 files = 0;
+  static constexpr auto fields() { return std::tuple{Field{"files", &FilesMerged::files}}; }
+};
+
+/// A peer has sent a copy of what is damaged here.
+struct CopyReceived {
+  static constexpr std::string_view kName = "copy_received";
+  NodeId from;
+  LogIndex index;  // of the entry; 0: it is a value
+  u64 bytes = 0;
+  static constexpr auto fields() {
+    return std::tuple{Field{"from", &CopyReceived::from}, Field{"index", &CopyReceived::index},
+                      Field{"bytes", &CopyReceived::bytes}};
+  }
+};
+
+/// The damage cannot be patched: the node asks for the leader's snapshot.
+struct SnapshotWanted {
+  static constexpr std::string_view kName = "snapshot_wanted";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+/// The damage is gone. The node starts again.
+struct Repaired {
+  static constexpr std::string_view kName = "repaired";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+/// The node's own snapshot is damaged. It takes a whole new one.
+struct SnapshotDamaged {
+  static constexpr std::string_view kName = "snapshot_damaged";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+/// The disk has become full, or has room again.
+struct RoomChanged {
+  static constexpr std::string_view kName = "room_changed";
+  bool full = false;
+  static constexpr auto fields() { return std::tuple{Field{"full", &RoomChanged::full}}; }
+};
+
+/// A comparison of the members' states after the entry at `index` has another result than the one
+/// before it (comparison.hpp).
+struct StatesCompared {
+  static constexpr std::string_view kName = "states_compared";
+  LogIndex index;
+  u64 differing = 0;      // how many members; 0: all agree again
+  bool disputed = false;  // no majority agrees with the leader
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &StatesCompared::index},
+                      Field{"differing", &StatesCompared::differing},
+                      Field{"disputed", &StatesCompared::disputed}};
+  }
+};
+
+/// The directory is an older copy of the one that `told_by` knows. It gives up its id.
+struct OlderCopy {
+  static constexpr std::string_view kName = "older_copy";
+  NodeId told_by;
+  static constexpr auto fields() { return std::tuple{Field{"told_by", &OlderCopy::told_by}}; }
+};
+
+/// Why a leader gives up an install.
+enum class Hindrance : u8 {
+  silent,    // the follower does not answer
+  too_slow,  // the log has outgrown its bound
+  own_room,  // the leader needs the room
+  no_room,   // the follower has none
+};
+constexpr std::string_view name_of(Hindrance hindrance) {
+  switch (hindrance) {
+    case Hindrance::silent: return "silent";
+    case Hindrance::too_slow: return "too_slow";
+    case Hindrance::own_room: return "own_room";
+    case Hindrance::no_room: return "no_room";
+  }
+  return "?";
+}
+/// The leader stops sending its snapshot to `member`. It tries again later.
+struct InstallGivenUp {
+  static constexpr std::string_view kName = "install_given_up";
+  NodeId member;
+  Hindrance why = Hindrance::silent;
+  static constexpr auto fields() {
+    return std::tuple{Field{"member", &InstallGivenUp::member}, Field{"why", &InstallGivenUp::why}};
+  }
+};
+/// `member` has no room to catch up. While that lasts, the leader keeps nothing for it.
+struct MemberLacksRoom {
+  static constexpr std::string_view kName = "member_lacks_room";
+  NodeId member;
+  static constexpr auto fields() { return std::tuple{Field{"member", &MemberLacksRoom::member}}; }
+};
+/// The node drops its data to make room for a snapshot. It counts nowhere until it has that.
+struct DataDropped {
+  static constexpr std::string_view kName = "data_dropped";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+/// The command of the entry that is applied next needs a value that is damaged, and does without.
+struct ValueLacked {
+  static constexpr std::string_view kName = "value_lacked";
+  LogIndex index;
+  static constexpr auto fields() { return std::tuple{Field{"index", &ValueLacked::index}}; }
+};
+
+using NodeEvent =
+    std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting, NotKnown,
+                 VersionBegun, MemberTooOld, Restored, SnapshotTaken, SnapshotReceived, FilesMerged,
+                 CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged,
+                 InstallGivenUp, MemberLacksRoom, DataDropped, StatesCompared, OlderCopy,
+                 ValueLacked>;
+using Event = std::variant<NodeEvent, raft::Event, bitcask::Event>;
+
+}  // namespace snowflk::node

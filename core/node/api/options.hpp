@@ -1,0 +1,81 @@
+// The options of one incarnation of a node: its id, its peers, its timeouts and sizes.
+//
+// Safety depends on none that a server sets: each may have any value in its range, and invalid()
+// checks the ranges. Bounds that are the same for every node are in limits.hpp.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/types.hpp"
+#include "core/machine/machine.hpp"
+#include "core/node/api/limits.hpp"
+#include "core/wire/frame.hpp"
+
+namespace snowflk::node {
+
+struct Options {
+  const machine::Type* type = nullptr;  // the state machine that is replicated; never null
+  ClusterId cluster;
+  NodeId self;
+  std::vector<NodeId> voters;  // all members, ascending, `self` among them; 1 to 9
+  bool bootstrap = false;      // whether an empty directory may be started
+  bool trusts_state = false;   // whether this start ends a doubt about the state (comparison.hpp)
+  Duration election_timeout_min = milliseconds(150);  // §9.3's range
+  Duration election_timeout_max = milliseconds(300);
+  Duration heartbeat_interval = milliseconds(50);
+  Duration park_timeout = milliseconds(600);      // how long a request waits for a leader
+  Duration scrub_interval = seconds(3600);        // before each reading of all data; 0: none
+  Duration request_timeout = milliseconds(5000);  // then the outcome of a write is "unknown"
+  u32 entries_per_message_max = 1024;             // of one AppendEntries; 1 to 4096
+  /// A multiple of 4096, at least 64 KiB; a batch that needs a larger segment gets one.
+  u64 segment_bytes = 64ULL << 20;
+  /// The payload bytes that one write gathers; at most a quarter of segment_bytes. It does not
+  /// bound commands: a larger entry becomes a batch of its own, so nodes may differ in this.
+  u64 batch_bytes_max = 4ULL << 20;
+  u64 value_cache_bytes = 64ULL << 20;  // memory for values and recent entries
+  /// The most entries that one step applies and the most bytes of replies that it gives; the rest
+  /// follows in the next step. The last reply may exceed it. 1 to the bounds of limits.hpp.
+  u32 applies_per_step_max = limits::kAppliesPerStepMax;
+  u64 reply_bytes_per_step_max = limits::kReplyBytesPerStepMax;
+  /// Whether a leader that no majority answers steps down, and whether a node that hears a leader
+  /// refuses its vote to others. Safety depends on neither. Only simulated nodes do without.
+  bool check_quorum = true;
+  bool leader_stickiness = true;
+  /// Whether a node of a cluster that has begun introduces itself to its peers when it starts. Off
+  /// in simulated worlds that begin with known ids.
+  bool introduces = true;
+  /// The version of the node (core/node/membership/versions.hpp). An earlier one than this
+  /// program's lacks all that came later. Only simulated nodes have another one.
+  u16 version = wire::kFrameMinor;
+  /// The version that the cluster uses before its log names one. Only simulated clusters begin with
+  /// a later one than clusters that were made before versions were told apart.
+  u16 first_version = wire::kFirstMinor;
+  /// The bound of a type's state in memory. It decides what commands do, so it is the same on all
+  /// members. Only simulated clusters have another one.
+  u64 state_bytes_max = machine::kStateBytesMax;
+  /// Whether the node takes snapshots, and merges files that mostly hold dead records. Off in some
+  /// simulated worlds.
+  bool compacts = true;
+  /// Whether it repairs damage from its peers, and whether it keeps room for a full disk. Likewise.
+  bool repairs = true;
+  bool reserves = true;
+  /// Whether it keeps a copy of each hint (core/bitcask/compaction/hint_copies.hpp). Likewise.
+  bool copies_hints = true;
+
+  bool check_expensive_invariants = false;  // the O(n) parts, on in the simulator
+};
+
+/// Whether the node's version knows the ids of directories (core/node/membership/roster.hpp).
+constexpr bool knows_ids(const Options& options) {
+  return options.version >= wire::kSinceOf<wire::Introduction>;
+}
+
+/// Whether the node's version compares states and notices older copies of directories.
+constexpr bool audits(const Options& options) { return options.version >= wire::Compare::kSince; }
+
+/// Says in a sentence why `options` cannot start a node; nothing if they can.
+std::optional<std::string> invalid(const Options& options);
+
+}  // namespace snowflk::node

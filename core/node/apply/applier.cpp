@@ -1,0 +1,106 @@
+// Applies committed entries, one after the other.
+#include "core/node/apply/applier.hpp"
+
+#include <algorithm>
+
+#include "core/base/hash.hpp"
+#include "core/machine/reply.hpp"
+
+namespace snowflk::node {
+namespace {
+
+std::optional<Replacement> replacement_in(const std::optional<machine::Order>& order) {
+  if (!order || order->kind != machine::Order::Kind::replace_member) return std::nullopt;
+  return Replacement{.member = {static_cast<u32>(order->operands[0])},
+                     .directory = static_cast<u64>(order->operands[1])};
+}
+
+}  // namespace
+
+std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
+                                          bitcask::Store& store, bitcask::Output out) {
+  SNOWFLK_ASSERT(last <= store.durable_index());
+  const LogIndex index = replica_.applied().next();
+  if (index > last) return std::nullopt;
+  const raft::EntryInfo& entry = log.entry(index);
+  const machine::EntryHead head{.index = index, .term = entry.term, .time = store.time_at(index)};
+  reply_.clear();
+  order_.reset();
+  if (entry.kind != raft::EntryKind::command) {
+    const u16 begins = raft::version_of(entry.kind);
+    if (begins != 0) replica_.machine().begin_version(begins);
+    replica_.skip(head);
+    return AppliedEntry{
+        .index = index, .term = entry.term, .payload_hash = hash64(Bytes{}, 0), .reply = {}};
+  }
+  const auto payload = ahead_.payload(index, last, store, out);
+  if (!payload) return std::nullopt;
+  const u64 payload_hash = hash64(*payload, 0);
+  if (!apply_command(head, entry.size, *payload, store, out)) return std::nullopt;
+  const bool lacked_value = fetch_.damaged().has_value();
+  fetch_.clear();
+  for (const bitcask::Derived& derived : derived_) {
+    store.add_derived(derived.index, derived.sub, derived.key, derived.value);
+  }
+  derived_.clear();
+  ahead_.applied(index);
+  return AppliedEntry{.index = index,
+                      .term = entry.term,
+                      .payload_hash = payload_hash,
+                      .reply = reply_,
+                      .replacement = replacement_in(order_),
+                      .lacked_value = lacked_value};
+}
+
+/// False: a value that the command needs is not in memory yet.
+bool Applier::apply_command(const machine::EntryHead& head, u32 size, Bytes payload,
+                            bitcask::Store& store, bitcask::Output out) {
+  machine::ReplyWriter reply{reply_};
+  derived_.clear();
+  // Every node has the same bytes and uses the same version, so every node skips the same entries.
+  const machine::Ran ran =
+      replica_.apply(head, payload, version_, place_of(head.index, size, store), fetch_.given(),
+                     {reply, derived_, order_});
+  if (ran == machine::Ran::waits) {
+    fetch_.ask(store, out);
+    return false;
+  }
+  if (ran == machine::Ran::malformed) {
+    reply.error(machine::ErrorKind::command, machine::kMalformedText);
+  }
+  return true;
+}
+
+/// The place of the payload in the log; and that of the value which the entry computed, if an
+/// earlier incarnation has already written it.
+machine::EntryPlace Applier::place_of(LogIndex index, u32 size, const bitcask::Store& store) {
+  const bitcask::RecordLocation payload = store.record_location(index, 0, std::max(size, 1U));
+  machine::EntryPlace place{
+      .segment = payload.segment, .offset = payload.offset, .has_peers = has_peers_};
+  while (recovered_next_ < recovered_.size() && recovered_[recovered_next_].index < index) {
+    recovered_next_ += 1;
+  }
+  if (recovered_next_ == recovered_.size()) return place;
+  const bitcask::DerivedDurable& derived = recovered_[recovered_next_];
+  if (derived.index == index) place.derived = derived.location;
+  return place;
+}
+
+bitcask::Fetched Applier::on_read(bitcask::DiskReadId id,
+                                  std::expected<Bytes, bitcask::DiskError> bytes,
+                                  const bitcask::Store& store, bitcask::Output out) {
+  const bitcask::Fetched payload = ahead_.on_read(id, bytes, store, out);
+  if (payload == bitcask::Fetched::rot) rotten_ = ahead_.rotten();
+  if (payload != bitcask::Fetched::not_mine) return payload;
+  const bitcask::Fetched operand = fetch_.on_read(id, bytes, store, replica_.records(), out);
+  if (operand == bitcask::Fetched::rot) rotten_ = fetch_.rotten();
+  return operand;
+}
+
+void Applier::derived_durable(std::span<const bitcask::DerivedDurable> derived) {
+  for (const bitcask::DerivedDurable& durable : derived) {
+    replica_.records().derived_durable(durable.index, durable.sub, durable.location);
+  }
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,94 @@
+// Reading ahead of apply, a bounded number of entries at a time.
+#include "core/node/apply/apply_ahead.hpp"
+
+#include <algorithm>
+
+namespace snowflk::node {
+
+std::optional<Bytes> ApplyAhead::payload(LogIndex index, LogIndex last, const bitcask::Store& store,
+                                         bitcask::Output out) {
+  applied(index.previous());
+  if (!ahead_.empty() && ahead_.front().index == index) {
+    if (!ahead_.front().arrived) return std::nullopt;
+    return Bytes{ahead_.front().payload};
+  }
+  if (const auto in_memory = store.payload(index)) return in_memory;
+
+  SNOWFLK_ASSERT(ahead_.empty());
+  ask(index, last, store, out);
+  return std::nullopt;
+}
+
+void ApplyAhead::ask(LogIndex first, LogIndex last, const bitcask::Store& store,
+                     bitcask::Output out) {
+  const bool many = last - first >= limits::kManyEntries;
+  const std::size_t most = many ? limits::kManyEntries : limits::kApplyReadAheadMax;
+  std::size_t group = 0;  // the first entry of the read that is put together
+  bitcask::RecordLocation read;
+  const auto issue = [&] {
+    if (group == ahead_.size()) return;
+    const auto id = out.disk.read(bitcask::data_file(read.segment), read.offset, read.length);
+    for (; group < ahead_.size(); ++group) ahead_[group].id = id;
+  };
+  u64 bytes = 0;
+  for (LogIndex next = first; next <= last && bytes < limits::kApplyReadAheadBytesMax;
+       next = next.next()) {
+    if (ahead_.size() == most || store.payload(next)) break;
+    const bitcask::RecordLocation place = store.payload_location(next);
+    bytes += place.length;
+    const u64 end = read.offset + bitcask::align_up(read.length, bitcask::kRecordAlign);
+    const bool follows = many && group < ahead_.size() && place.segment == read.segment &&
+                         place.offset == end && read.length < limits::kReadAtOnceMax;
+    if (!follows) {
+      issue();
+      read = place;
+    }
+    Ahead& ahead = ahead_.extend();
+    ahead.index = next;
+    ahead.tries = {};
+    ahead.arrived = false;
+    ahead.offset = place.offset - read.offset;
+    read.length = static_cast<u32>(ahead.offset + place.length);
+  }
+  issue();
+}
+
+bitcask::Fetched ApplyAhead::on_read(bitcask::DiskReadId id,
+                                     std::expected<Bytes, bitcask::DiskError> bytes,
+                                     const bitcask::Store& store, bitcask::Output out) {
+  bitcask::Fetched fetched = bitcask::Fetched::not_mine;
+  for (std::size_t at = 0; at < ahead_.size(); ++at) {
+    if (ahead_[at].id != id || ahead_[at].arrived) continue;
+    fetched = take(at, bytes, store, out);
+    if (fetched != bitcask::Fetched::taken) return fetched;
+  }
+  return fetched;
+}
+
+bitcask::Fetched ApplyAhead::take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
+                                  const bitcask::Store& store, bitcask::Output out) {
+  Ahead& ahead = ahead_[at];
+  ahead.payload.resize(store.payload_location(ahead.index).length);
+  const auto read = [&] { return bytes->subspan(std::min<u64>(ahead.offset, bytes->size())); };
+  const auto good = bytes ? store.check_payload(ahead.index, read(), ahead.payload)
+                          : std::unexpected{bitcask::ReadFault::too_short};
+  if (good) {
+    ahead.arrived = true;
+    return bitcask::Fetched::taken;
+  }
+  const bitcask::ReadVerdict verdict = ahead.tries.missed(good.error());
+  if (verdict == bitcask::ReadVerdict::again) {
+    ahead.id = store.read_payload(ahead.index, out);  // This one alone.
+    ahead.offset = 0;
+    return bitcask::Fetched::taken;
+  }
+  if (verdict == bitcask::ReadVerdict::failed) return bitcask::Fetched::failed;
+  rotten_ = store.payload_location(ahead.index);
+  return bitcask::Fetched::rot;
+}
+
+void ApplyAhead::applied(LogIndex index) {
+  while (!ahead_.empty() && ahead_.front().index <= index) ahead_.pop_front();
+}
+
+}  // namespace snowflk::node

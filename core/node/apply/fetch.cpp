@@ -1,0 +1,69 @@
+// Asks for the values of one command, and judges them when they come.
+#include "core/node/apply/fetch.hpp"
+
+#include <algorithm>
+
+namespace snowflk::node {
+
+std::string damage_text(const bitcask::RecordLocation& location) {
+  std::string text = "MISCONF the value of a key is damaged";
+  if (location != bitcask::kDamageMark) {
+    text += " (" + bitcask::file_name(bitcask::data_file(location.segment)) + " at offset " +
+            std::to_string(location.offset) + ")";
+  }
+  return text + ": delete or overwrite the key";
+}
+
+std::optional<bitcask::RecordLocation> Fetch::damaged() const {
+  for (const bitcask::RecordLocation& location : wanted_) {
+    if (is_damaged(location)) return location;
+  }
+  return std::nullopt;
+}
+
+void Fetch::ask(const bitcask::Store& store, bitcask::Output out) {
+  for (const bitcask::RecordLocation& location : wanted_) {
+    if (is_asked(location)) continue;
+    asked_.push_back(
+        Asked{.id = store.read_record(location, out), .location = location, .tries = {}});
+  }
+}
+
+bool Fetch::is_asked(const bitcask::RecordLocation& location) const {
+  return std::ranges::find(asked_, location, &Asked::location) != asked_.end();
+}
+
+bitcask::Fetched Fetch::on_read(bitcask::DiskReadId id,
+                                std::expected<Bytes, bitcask::DiskError> bytes,
+                                const bitcask::Store& store, bitcask::Records& records,
+                                bitcask::Output out) {
+  const auto asked = std::ranges::find(asked_, id, &Asked::id);
+  if (asked == asked_.end()) return bitcask::Fetched::not_mine;
+
+  const bitcask::RecordLocation location = asked->location;
+  const auto record =
+      bytes ? store.check_record(location, *bytes) : std::unexpected{bitcask::ReadFault::too_short};
+  if (record) {
+    operands_.add(location, record->value);
+    records.remember(location, record->value);
+    asked_.erase(asked);
+    return bitcask::Fetched::taken;
+  }
+  if (store.was_merged(location)) {
+    // The key is elsewhere by now. The command runs again and asks for it there.
+    asked_.erase(asked);
+    return bitcask::Fetched::taken;
+  }
+  const bitcask::ReadVerdict verdict = asked->tries.missed(record.error());
+  if (verdict == bitcask::ReadVerdict::again) {
+    asked->id = store.read_record(location, out);
+    return bitcask::Fetched::taken;
+  }
+  rotten_ = location;
+  asked_.erase(asked);
+  if (verdict == bitcask::ReadVerdict::failed) return bitcask::Fetched::failed;
+  operands_.add_damaged(location);
+  return bitcask::Fetched::rot;
+}
+
+}  // namespace snowflk::node

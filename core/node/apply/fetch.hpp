@@ -1,0 +1,64 @@
+// Fetches the values that one command needs from the log.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "core/bitcask/store/read_tries.hpp"
+#include "core/bitcask/store/store.hpp"
+#include "core/machine/machine.hpp"
+
+namespace snowflk::node {
+
+/// What a client is told whose command needs the damaged value at `location`.
+std::string damage_text(const bitcask::RecordLocation& location);
+
+/// A copyable value. Reused: cleared, never freed.
+class Fetch {
+ public:
+  /// For an attempt to run the command.
+  machine::Given given() {
+    wanted_.clear();
+    return {operands_, wanted_};
+  }
+  /// A damaged value that the attempt has wanted.
+  [[nodiscard]] std::optional<bitcask::RecordLocation> damaged() const;
+  /// Whether a value of this command was found damaged at `location`.
+  [[nodiscard]] bool is_damaged(const bitcask::RecordLocation& location) const {
+    return operands_.is_damaged(location);
+  }
+  [[nodiscard]] bool is_reading() const { return !asked_.empty(); }
+  /// The attempt waits: asks the disk for the values that it wanted.
+  void ask(const bitcask::Store& store, bitcask::Output out);
+  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  /// `records` may cache the value.
+  bitcask::Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+                           const bitcask::Store& store, bitcask::Records& records,
+                           bitcask::Output out);
+
+  /// The place of the rot. REQUIRES: on_read returned rot.
+  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
+  void clear() {
+    operands_.clear();
+    asked_.clear();
+  }
+
+ private:
+  struct Asked {
+    bitcask::DiskReadId id;
+    bitcask::RecordLocation location;
+    bitcask::ReadTries tries;
+    SNOWFLK_STATE(id, location, tries);
+  };
+  [[nodiscard]] bool is_asked(const bitcask::RecordLocation& location) const;
+
+  bitcask::Operands operands_;
+  std::vector<Asked> asked_;
+  std::vector<bitcask::RecordLocation> wanted_;
+  bitcask::RecordLocation rotten_;
+  SNOWFLK_STATE(operands_, asked_, SNOWFLK_NOT_STATE(wanted_), rotten_);
+};
+
+}  // namespace snowflk::node

@@ -1,0 +1,206 @@
+#include "core/node/audit/comparison.hpp"
+
+#include <algorithm>
+#include <array>
+#include <bit>
+#include <utility>
+
+#include "core/raft/quorum.hpp"
+
+namespace snowflk::node {
+namespace {
+
+// In longest election timeouts.
+constexpr i64 kRoundSoon = 1;
+constexpr i64 kRoundInterval = 10;
+constexpr i64 kRoundLength = 4;  // counted again from the leader's own answer
+/// For each so many bytes of a hash, the pauses are that much longer again.
+constexpr u64 kBytesPerPause = 1U << 20;
+
+/// `hashes`: by member; 0: no answer.
+bool has_majority(std::span<const u64> hashes, u64 hash) {
+  const auto equal = static_cast<std::size_t>(std::ranges::count(hashes, hash));
+  return hash != 0 && equal >= raft::majority(hashes.size());
+}
+
+ComparisonResult read_table(std::span<const u64> hashes, std::span<const NodeId> members,
+                            std::size_t leader) {
+  u64 common = 0;  // the hash of a majority
+  u64 any = 0;
+  for (const u64 hash : hashes) {
+    if (hash == 0) continue;
+    any = hash;
+    if (has_majority(hashes, hash)) common = hash;
+  }
+  ComparisonResult result;
+  if (std::ranges::all_of(hashes, [&](u64 hash) { return hash == 0 || hash == any; })) {
+    return result;
+  }
+  for (std::size_t at = 0; at < members.size(); ++at) {
+    if (hashes[at] != 0 && hashes[at] != common) result.differing.push_back(members[at]);
+  }
+  if (common == 0 || hashes[leader] == 0) {
+    result.agreement = Agreement::no_majority;
+  } else {
+    result.agreement = hashes[leader] == common ? Agreement::outvoted : Agreement::leader_differs;
+  }
+  return result;
+}
+
+}  // namespace
+
+Comparison::Comparison(const Options& options)
+    : members_(options.voters), self_(options.self), timeout_(options.election_timeout_max) {}
+
+std::size_t Comparison::place_of(NodeId member) const {
+  return static_cast<std::size_t>(std::ranges::find(members_, member) - members_.begin());
+}
+
+Duration Comparison::pause(i64 timeouts) const {
+  return timeout_ * (timeouts * static_cast<i64>(1 + hash_.bytes() / kBytesPerPause));
+}
+
+// ---- The leader --------------------------------------------------------------------------------
+
+std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex last_index,
+                                              u64 keys) {
+  if (term != term_) {
+    term_ = term;
+    round_ = {};
+    due_at_ = term == Term{} ? kNever : now + pause(kRoundSoon);
+  }
+  if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
+  round_ = last_index;
+  slice_ = Slice::around(is_disputed() ? disputed_from_ : cursor_, keys).code;
+  // The entry may not be committed before a follower has got a snapshot, which a dispute holds up.
+  due_at_ = now + pause(kRoundLength);
+  awaited_ = 0;
+  hurried_ = false;
+  table_.assign(members_.size() * sizeof(u64), std::byte{0});
+  return wire::Compare{.index = round_, .slice = slice_};
+}
+
+void Comparison::on_reply(Instant now, NodeId from, const wire::CompareReply& reply) {
+  if (reply.index != round_ || reply.slice != slice_ || (awaited_ & bit_of(from)) == 0) return;
+  awaited_ &= ~bit_of(from);
+  trace::store(table_.data() + place_of(from) * sizeof(u64), reply.hash);
+  if (from == self_) due_at_ = now + pause(kRoundLength);
+}
+
+std::optional<wire::Compared> Comparison::conclude(Instant now) {
+  if (round_ == LogIndex{} || (awaited_ != 0 && now < due_at_)) return std::nullopt;
+  if (task_.step == Step::hashing) {
+    due_at_ = kNever;  // until the leader's own answer
+    return std::nullopt;
+  }
+  due_at_ = now + pause(hurried_ ? kRoundSoon : kRoundInterval);
+  return wire::Compared{.index = std::exchange(round_, {}), .slice = slice_, .hashes = table_};
+}
+
+void Comparison::hurry(Instant now) {
+  hurried_ = true;
+  if (term_ != Term{} && round_ == LogIndex{}) due_at_ = std::min(due_at_, now + pause(kRoundSoon));
+}
+
+// ---- Each member -------------------------------------------------------------------------------
+
+void Comparison::on_question(NodeId from, const wire::Compare& question) {
+  task_ = {.step = Step::waiting, .asker = from, .index = question.index, .slice = question.slice};
+}
+
+/// Entries may overtake the question. The state after its entry is gone then.
+void Comparison::begin_hash(const machine::Replica& replica, const bitcask::Store& store,
+                            bitcask::Output out) {
+  task_.step = replica.applied() == task_.index ? Step::hashing : Step::missed;
+  if (task_.step == Step::hashing) hash_.begin(replica, Slice{task_.slice}, store, out);
+}
+
+std::optional<wire::CompareReply> Comparison::take_answer() {
+  if (task_.step == Step::hashing) {
+    const auto hash = hash_.result();
+    if (!hash) return std::nullopt;
+    task_.hash = *hash;
+  } else if (task_.step != Step::missed) {
+    return std::nullopt;
+  }
+  task_.step = Step::answered;
+  return wire::CompareReply{.index = task_.index, .slice = task_.slice, .hash = task_.hash};
+}
+
+bool Comparison::on_table(NodeId leader, const wire::Compared& table) {
+  if (table.hashes.size() != members_.size() * sizeof(u64)) return false;
+  std::array<u64, raft::kVotersMax> all{};
+  const std::span<u64> hashes = std::span{all}.first(members_.size());
+  u32 answered = 0;
+  for (std::size_t at = 0; at < hashes.size(); ++at) {
+    hashes[at] = trace::loaded<u64>(table.hashes.data() + at * sizeof(u64));
+    if (hashes[at] != 0) answered |= 1U << at;
+  }
+  // An answer from before this node was restarted or rebuilt says nothing about its state.
+  const u64 own = hashes[place_of(self_)];
+  const bool is_ours = task_.index == table.index && task_.slice == table.slice;
+  if (own != 0 && (!is_ours || own != task_.hash)) return false;
+
+  ComparisonResult result = read_table(hashes, members_, place_of(leader));
+  result.index = table.index;
+  if (has_majority(hashes, own)) confirmed_ = table.index;
+  const Slice slice{table.slice};
+  move_on(slice, result, answered);
+  // A node that has missed the round learns nothing about its own state.
+  const u64 questioned = is_in_doubt() ? own : hashes[place_of(leader)];
+  if (follow_dispute(slice, result, has_majority(hashes, questioned))) return false;
+  const bool changed =
+      result.agreement != result_.agreement || result.differing != result_.differing;
+  result_ = std::move(result);
+  return changed;
+}
+
+void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answered) {
+  if (found.agreement != Agreement::all) {
+    for (const NodeId member : found.differing) suspects_ |= bit_of(member);
+    suspect_at_ = slice.begin();
+  } else if (slice.has(suspect_at_)) {
+    suspects_ &= ~answered;
+  }
+  cursor_ = (suspects_ & answered) != 0 ? suspect_at_ : static_cast<u32>(slice.end());
+}
+
+/// The store may have grown since the dispute began. Its keys then fill several slices.
+bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed) {
+  if (!found.is_dispute()) {
+    if (std::ranges::binary_search(found.differing, self_)) return false;  // It is outvoted.
+    if (confirmed && slice.has(disputed_from_)) disputed_from_ = slice.end();
+    return is_disputed() && disputed_from_ < disputed_to_;
+  }
+  disputed_from_ = is_disputed() ? std::min(disputed_from_, slice.begin()) : slice.begin();
+  disputed_to_ = is_disputed() ? std::max(disputed_to_, slice.end()) : slice.end();
+  // A majority has shown who differs. That a member misses a round does not take this back.
+  return result_.agreement == Agreement::leader_differs &&
+         found.agreement == Agreement::no_majority && found.differing.size() < members_.size();
+}
+
+bool Comparison::is_in_doubt() const {
+  return result_.agreement == Agreement::no_majority ||
+         (is_disputed() && std::ranges::binary_search(result_.differing, self_));
+}
+
+u32 Comparison::doubt() const {
+  if (!is_in_doubt()) return 0;
+  const u64 half = std::bit_floor((disputed_from_ ^ (disputed_to_ - 1)) | 1);
+  return static_cast<u32>((disputed_from_ & ~(half - 1)) | half);
+}
+
+void Comparison::resume(u32 doubt) {
+  if (doubt == 0) return;
+  const u64 half = u64{1} << std::countr_zero(doubt);
+  disputed_from_ = doubt - half;
+  disputed_to_ = doubt + half;
+  result_.agreement = Agreement::no_majority;
+}
+
+bool Comparison::is_outvoted() const {
+  return result_.agreement == Agreement::outvoted &&
+         std::ranges::binary_search(result_.differing, self_);
+}
+
+}  // namespace snowflk::node

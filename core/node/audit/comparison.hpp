@@ -1,0 +1,158 @@
+// Members compare their states at equal indexes, so that replicas never differ in silence.
+//
+// The leader names the last entry of its log. Each member hashes its state when it has applied that
+// entry (state_hash.hpp). The leader sends the table of all answers to all, and each reads it in
+// the same way. Nothing is written to the log.
+//
+// - If a majority agrees with the leader, members that differ are outvoted. They take no part until
+//   they are rebuilt from the leader's snapshot (rebuild.hpp).
+// - Any other difference is a dispute. All go on serving, but a leader whose state is in doubt
+//   sends no snapshot: it might overwrite the right state. The dispute stands until a majority has
+//   agreed with a leader on the keys in question. Answers that are missing never end it, and a
+//   node that is in doubt stays so after a restart, unless the operator trusts its state.
+//
+// A round follows soon after an election or the start of a member, and then one at each interval.
+// When a member that has differed answers again, the rounds return to the keys in question.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "core/node/api/options.hpp"
+#include "core/node/audit/state_hash.hpp"
+#include "core/wire/audit_messages.hpp"
+
+namespace snowflk::node {
+
+enum class Agreement : u8 {
+  all,             // no two answers differ
+  outvoted,        // a majority agrees with the leader, and some members do not
+  leader_differs,  // a majority agrees, but not with the leader
+  no_majority,     // answers differ, and none has a majority
+};
+constexpr std::string_view name_of(Agreement agreement) {
+  switch (agreement) {
+    case Agreement::all: return "all";
+    case Agreement::outvoted: return "outvoted";
+    case Agreement::leader_differs: return "leader_differs";
+    case Agreement::no_majority: return "no_majority";
+  }
+  return "?";
+}
+
+/// What a table of hashes shows.
+struct ComparisonResult {
+  LogIndex index{};
+  Agreement agreement = Agreement::all;
+  /// The members that differ from the majority. Without a majority: all that have answered.
+  std::vector<NodeId> differing{};
+  [[nodiscard]] bool is_dispute() const {
+    return agreement == Agreement::leader_differs || agreement == Agreement::no_majority;
+  }
+  SNOWFLK_STATE(index, agreement, differing);
+};
+
+/// A copyable value.
+class Comparison {
+ public:
+  explicit Comparison(const Options& options);
+
+  // ---- The leader ---------------------------------------------------------------------------
+
+  /// To be called in each step. `term`: in which this node leads; 0: it does not. Returns the
+  /// question of a round that begins; the caller then names whom it asks, this node too.
+  std::optional<wire::Compare> lead(Instant now, Term term, LogIndex last_index, u64 keys);
+  void asks(NodeId member) { awaited_ |= bit_of(member); }
+  void on_reply(Instant now, NodeId from, const wire::CompareReply& reply);
+  /// The table of a round that has ended. Borrowed until the next call.
+  std::optional<wire::Compared> conclude(Instant now);
+  /// A member has started: the next round comes soon.
+  void hurry(Instant now);
+  [[nodiscard]] Instant deadline() const { return due_at_; }
+
+  // ---- Each member --------------------------------------------------------------------------
+
+  void on_question(NodeId from, const wire::Compare& question);
+  /// To be called after each question, and after each entry that is applied.
+  void on_applied(const machine::Replica& replica, const bitcask::Store& store,
+                  bitcask::Output out) {
+    if (task_.step == Step::waiting && replica.applied() >= task_.index) {
+      begin_hash(replica, store, out);
+    }
+  }
+  /// False: the read belongs to another part.
+  bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+               const bitcask::Store& store, bitcask::Output out) {
+    return hash_.on_read(id, bytes, store, out);
+  }
+  /// The answer for asker(), once.
+  std::optional<wire::CompareReply> take_answer();
+  [[nodiscard]] NodeId asker() const { return task_.asker; }
+  /// Reads the table of `leader`. Returns whether the result has changed in more than its index.
+  bool on_table(NodeId leader, const wire::Compared& table);
+
+  /// Of the last table, or of the dispute that stands.
+  [[nodiscard]] const ComparisonResult& result() const { return result_; }
+  [[nodiscard]] bool is_disputed() const { return result_.is_dispute(); }
+  /// Whether a dispute stands in which no majority has agreed with this node.
+  [[nodiscard]] bool is_in_doubt() const;
+  /// The keys of that dispute, as the middle position of a slice that has them all; 0: no doubt.
+  [[nodiscard]] u32 doubt() const;
+  /// Continues from what doubt() has returned before a restart.
+  void resume(u32 doubt);
+  /// Whether the last table has outvoted this node.
+  [[nodiscard]] bool is_outvoted() const;
+  /// The last entry after which this node has agreed with a majority; 0: none since its start.
+  [[nodiscard]] LogIndex confirmed() const { return confirmed_; }
+  [[nodiscard]] const StateHash& hash() const { return hash_; }
+
+ private:
+  enum class Step : u8 { idle, waiting, hashing, missed, answered };
+  /// The last question that this node has got.
+  struct Task {
+    Step step = Step::idle;
+    NodeId asker{};
+    LogIndex index{};
+    u64 slice = 0;
+    u64 hash = 0;  // as answered
+    SNOWFLK_STATE(step, asker, index, slice, hash);
+  };
+
+  void begin_hash(const machine::Replica& replica, const bitcask::Store& store,
+                  bitcask::Output out);
+  void move_on(Slice slice, const ComparisonResult& found, u32 answered);
+  /// Returns whether the dispute stands as it was, whatever was `found` in `slice`.
+  bool follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed);
+  [[nodiscard]] std::size_t place_of(NodeId member) const;
+  [[nodiscard]] u32 bit_of(NodeId member) const { return 1U << place_of(member); }
+  /// So many of the longest election timeouts, and more if a hash takes much work.
+  [[nodiscard]] Duration pause(i64 timeouts) const;
+
+  std::vector<NodeId> members_;
+  NodeId self_;
+  Duration timeout_;
+
+  Term term_;                // in which this node leads
+  Instant due_at_ = kNever;  // when the next round begins, or the present one ends
+  LogIndex round_;           // the entry of the present round; 0: there is none
+  u64 slice_ = 0;            // of the present round
+  u32 awaited_ = 0;          // members, as bits
+  bool hurried_ = false;     // during the present round
+  std::vector<std::byte> table_;
+
+  Task task_;
+  StateHash hash_;
+  u64 cursor_ = 0;    // the position of the next round, unless a dispute stands
+  u32 suspects_ = 0;  // the members that have differed, and have not agreed at suspect_at_ since
+  u64 suspect_at_ = 0;
+  u64 disputed_from_ = 0;  // the positions that the dispute is about
+  u64 disputed_to_ = 0;
+  ComparisonResult result_;
+  LogIndex confirmed_;
+  SNOWFLK_STATE(members_, self_, timeout_, term_, due_at_, round_, slice_, awaited_, hurried_,
+                table_, task_, hash_, cursor_, suspects_, suspect_at_, disputed_from_, disputed_to_,
+                result_, confirmed_);
+};
+
+}  // namespace snowflk::node

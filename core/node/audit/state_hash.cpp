@@ -1,0 +1,88 @@
+#include "core/node/audit/state_hash.hpp"
+
+#include <algorithm>
+
+#include "core/base/hash.hpp"
+
+namespace snowflk::node {
+namespace {
+
+constexpr unsigned kPositionBits = 32;
+
+}  // namespace
+
+Slice Slice::around(u64 position, u64 keys) {
+  unsigned bits = 0;
+  while (keys >> bits > StateHash::kSliceKeys) bits += 1;
+  return {position << kPositionBits | bits};
+}
+
+unsigned Slice::bits() const { return std::min(static_cast<unsigned>(code % 64), kPositionBits); }
+
+u64 Slice::begin() const {
+  const unsigned rest = kPositionBits - bits();
+  return code >> kPositionBits >> rest << rest;
+}
+
+u64 Slice::end() const { return begin() + (u64{1} << (kPositionBits - bits())); }
+
+void StateHash::begin(const machine::Replica& replica, Slice slice, const bitcask::Store& store,
+                      bitcask::Output out) {
+  const bitcask::Records& records = replica.records();
+  std::vector<std::byte> saved;
+  replica.machine().save(saved);
+  sum_ = hash64(saved, mix64(replica.digest()) ^ records.size());
+  bytes_ = saved.size();
+  failed_ = false;
+  unread_.clear();
+  reader_ = {};
+  const u64 prefix = slice.begin() >> (kPositionBits - slice.bits());
+  records.keydir().for_each_with_prefix(slice.bits(), prefix, [&](Bytes key, u64) {
+    const bitcask::Found found = records.find(key);
+    if (found.where == bitcask::Found::Where::memory) return add(key, found.value);
+    if (found.location == bitcask::kDamageMark) {
+      sum_ += hash64(key, 1);
+    } else {
+      unread_.push_back(found.location);
+    }
+  });
+  read_next(store, out);
+}
+
+void StateHash::add(Bytes key, Bytes value) {
+  sum_ += hash64(value, hash64(key, 0));
+  bytes_ += key.size() + value.size();
+}
+
+void StateHash::read_next(const bitcask::Store& store, bitcask::Output out) {
+  if (unread_.empty()) return;
+  const bitcask::RecordLocation& place = unread_.back();
+  failed_ = store.was_merged(place);
+  if (failed_) return;
+  reads_ += 1;
+  reader_.begin(bitcask::data_file(place.segment), place.offset, place.length, out);
+}
+
+/// Damage is left to the scrub, which looks only while the cluster can do without this node.
+bool StateHash::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+                        const bitcask::Store& store, bitcask::Output out) {
+  if (!reader_.on_read(id, bytes, out)) return false;
+  if (reader_.busy()) {
+    reads_ += 1;
+    return true;
+  }
+  const auto record = store.check_record(unread_.back(), reader_.bytes());
+  failed_ = !record;
+  if (failed_) return true;
+  add(record->key, record->value);
+  unread_.pop_back();
+  read_next(store, out);
+  return true;
+}
+
+std::optional<u64> StateHash::result() const {
+  if (failed_) return 0;
+  return unread_.empty() ? std::optional{sum_ | 1} : std::nullopt;
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,46 @@
+// Where a request came from: a client of this node, or a peer that forwards for its own client.
+#pragma once
+
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+#include "core/node/api/boundary.hpp"
+
+namespace snowflk::node {
+
+/// Names one forwarded request; unique within one incarnation of the node that forwards.
+struct ForwardId {
+  static constexpr bool kScalar = true;
+  u64 value = 0;
+  friend constexpr auto operator<=>(ForwardId, ForwardId) = default;
+};
+
+struct Origin {
+  enum class Kind : u8 { nobody, client, peer };
+
+  Kind kind = Kind::nobody;  // nobody: the client has left
+  ClientId client;
+  RequestId request;
+  NodeId peer;
+  u64 epoch = 0;  // of the stream that brought the peer's request
+  ForwardId forward;
+  SNOWFLK_STATE(kind, client, request, peer, epoch, forward);
+
+  static Origin of_client(ClientId client, RequestId request) {
+    Origin origin;
+    origin.kind = Kind::client;
+    origin.client = client;
+    origin.request = request;
+    return origin;
+  }
+  static Origin of_peer(NodeId peer, u64 epoch, ForwardId forward) {
+    Origin origin;
+    origin.kind = Kind::peer;
+    origin.peer = peer;
+    origin.epoch = epoch;
+    origin.forward = forward;
+    return origin;
+  }
+  [[nodiscard]] bool is_client(ClientId id) const { return kind == Kind::client && client == id; }
+};
+
+}  // namespace snowflk::node

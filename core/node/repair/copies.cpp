@@ -1,0 +1,99 @@
+#include "core/node/repair/copies.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/crc32c.hpp"
+
+namespace snowflk::node {
+namespace {
+
+Copies::Answer no_copy(NodeId to, LogIndex index) { return {.to = to, .reply = {.index = index}}; }
+
+Copies::Answer with_copy(NodeId to, LogIndex index, const bitcask::EntryRow& row, Bytes data) {
+  return {.to = to,
+          .reply = {.index = index,
+                    .found = true,
+                    .entry_term = row.term,
+                    .time_ms = static_cast<u64>(row.time.value),
+                    .entry_kind = row.kind,
+                    .data = data}};
+}
+
+}  // namespace
+
+std::optional<Copies::Answer> Copies::of_entry(NodeId peer, LogIndex index, const raft::Log* log,
+                                               const bitcask::Store& store, bitcask::Output out) {
+  if (const bitcask::Survey* survey = store.survey()) {
+    const auto batch = std::find_if(survey->batches.rbegin(), survey->batches.rend(),
+                                    [&](const auto& extent) { return extent.has(index); });
+    if (batch == survey->batches.rend()) return no_copy(peer, index);
+    const bitcask::RecordLocation place{batch->segment, batch->offset,
+                                        static_cast<u32>(batch->bytes)};
+    return read({.peer = peer, .index = index, .place = place, .batch = *batch}, out);
+  }
+  SNOWFLK_ASSERT(log != nullptr);
+  if (index <= store.floor() || index > store.last_index()) return no_copy(peer, index);
+  const raft::EntryInfo& entry = log->entry(index);
+  const bitcask::EntryRow row{.term = entry.term,
+                              .time = store.time_at(index),
+                              .size = entry.size,
+                              .crc = store.crc_at(index),
+                              .kind = static_cast<u8>(entry.kind)};
+  if (const auto payload = store.payload(index)) return with_copy(peer, index, row, *payload);
+  return read({.peer = peer, .index = index, .place = store.payload_location(index), .row = row},
+              out);
+}
+
+std::optional<Copies::Answer> Copies::of_value(NodeId peer, const bitcask::Found& found,
+                                               bitcask::Output out) {
+  if (found.where == bitcask::Found::Where::absent) return no_copy(peer, {});
+  if (found.where == bitcask::Found::Where::memory) return with_copy(peer, {}, {}, found.value);
+  if (found.location == bitcask::kDamageMark) return no_copy(peer, {});
+  return read({.peer = peer, .place = found.location}, out);
+}
+
+std::nullopt_t Copies::read(Wanted wanted, bitcask::Output out) {
+  std::erase_if(wanted_, [&](const Wanted& earlier) { return earlier.peer == wanted.peer; });
+  const bitcask::RecordLocation& place = wanted.place;
+  wanted.reader.begin(bitcask::data_file(place.segment), place.offset, place.length, out);
+  wanted_.push_back(std::move(wanted));
+  return std::nullopt;
+}
+
+/// Puts what was read into data_. Nothing: it is damaged here too.
+std::optional<bitcask::EntryRow> Copies::take_data(const Wanted& wanted) {
+  const Bytes bytes = wanted.reader.bytes();
+  const bitcask::RecordLocation& place = wanted.place;
+  if (wanted.batch) {
+    bitcask::DamagedBatch batch;
+    if (!batch.open(*wanted.batch, bytes, false)) return std::nullopt;
+    return batch.copy(wanted.index, data_);
+  }
+  if (wanted.index == LogIndex{}) {
+    const auto record =
+        bitcask::decode_record(bytes, bitcask::place_mask(place.segment, place.offset));
+    if (!record) return std::nullopt;
+    data_.assign(record->value.begin(), record->value.end());
+    return wanted.row;
+  }
+  data_.assign(bytes.begin(), bytes.end());
+  bitcask::mask_payload(data_, place.segment, place.offset);
+  return crc32c(data_) == wanted.row.crc ? std::optional{wanted.row} : std::nullopt;
+}
+
+std::optional<Copies::Answer> Copies::on_read(bitcask::DiskReadId id,
+                                              std::expected<Bytes, bitcask::DiskError> bytes,
+                                              bitcask::Output out) {
+  for (auto wanted = wanted_.begin(); wanted != wanted_.end(); ++wanted) {
+    if (!wanted->reader.on_read(id, bytes, out) || wanted->reader.busy()) continue;
+    const auto row = take_data(*wanted);
+    const Answer answer = row ? with_copy(wanted->peer, wanted->index, *row, data_)
+                              : no_copy(wanted->peer, wanted->index);
+    wanted_.erase(wanted);
+    return answer;
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,187 @@
+#include "core/node/repair/patcher.hpp"
+
+#include <algorithm>
+
+#include "core/base/crc32c.hpp"
+#include "core/bitcask/keys/records.hpp"
+
+namespace snowflk::node {
+
+void Patcher::begin(const bitcask::Store& store, Instant start) {
+  SNOWFLK_ASSERT(store.survey() != nullptr);
+  SNOWFLK_ASSERT(store.rot() != nullptr);
+  const bitcask::Survey& survey = *store.survey();
+  const bitcask::Rot& rot = *store.rot();
+  step_ = Step::pausing;
+  again_at_ = start;
+  if (rot.rule == bitcask::rules::kStateDiffers) return give_up();
+  for (const bitcask::BatchExtent& batch : survey.batches) {
+    if (batch.damaged) batches_.push_back(batch);
+  }
+  if (!batches_.empty()) return;
+  if (!survey.log_is_intact) return give_up();
+  if (survey.rot_is_in_log) return;  // The disk has returned the right bytes this time.
+  if (rot.bytes == 0) return give_up();
+  const u64 merged = rot.file.kind == bitcask::FileKind::merged ? bitcask::kMergedBit : 0;
+  place_ = {.segment = rot.file.number | merged, .offset = rot.offset, .length = rot.bytes};
+  step_ = Step::finding_key;
+}
+
+/// No checksum is left that could prove a copy.
+void Patcher::give_up() {
+  step_ = Step::pausing;
+  again_at_ = kNever;
+  stuck_ = true;
+}
+
+/// The key in the record may be damaged too.
+void Patcher::find_key(const bitcask::Keydir& keys) {
+  if (table_ == keys.tables()) return give_up();
+  keys.for_each_in(table_++, [&](Bytes key, u64 slot) {
+    if (!bitcask::Records::is_placed(slot)) return;
+    if (!bitcask::RecordLocation::unpack(slot).begins_with(*place_)) return;
+    key_.assign(key.begin(), key.end());
+    step_ = Step::pausing;
+  });
+}
+
+std::optional<Patcher::Question> Patcher::go_on(Instant now, const Options& options,
+                                                const Peers& streams, const bitcask::Keydir& keys,
+                                                bitcask::Output out) {
+  if (step_ == Step::finding_key) find_key(keys);
+  if (step_ == Step::pausing && now >= again_at_) {
+    poll_ = PeerPoll{options};
+    read_next(out);
+  }
+  while (step_ == Step::asking) {
+    const NodeId to = poll_.due(now, streams);
+    if (!to.nobody()) return Question{.to = to, .message = {.index = wanted_, .key = key_}};
+    if (!poll_.is_over()) return std::nullopt;
+    step_ = Step::failed;
+    if (!place_) next_entry(batch_.keep(), out);
+  }
+  if (step_ == Step::failed) {
+    rounds_ += 1;
+    stuck_ = poll_.all_answered() || rounds_ > 1;  // A silent peer may have been starting.
+    step_ = Step::pausing;
+    again_at_ = poll_.size() == 0 ? kNever : now + options.election_timeout_max;
+  }
+  return std::nullopt;
+}
+
+Instant Patcher::deadline() const {
+  if (step_ == Step::finding_key) return Instant{0};
+  if (step_ == Step::asking) return poll_.deadline();
+  return step_ == Step::pausing ? again_at_ : kNever;
+}
+
+void Patcher::read_next(bitcask::Output out) {
+  step_ = Step::reading;
+  if (place_) {
+    reader_.begin(bitcask::data_file(place_->segment), place_->offset, place_->length, out);
+  } else if (!batches_.empty()) {
+    const bitcask::BatchExtent& batch = batches_.back();
+    reader_.begin(bitcask::data_file(batch.segment), batch.offset, batch.bytes, out);
+  } else {
+    step_ = Step::done;
+  }
+}
+
+bool Patcher::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+                      bitcask::Output out) {
+  if (!reader_.on_read(id, bytes, out)) return false;
+  if (reader_.busy()) return true;
+  if (place_) {
+    const u32 mask = bitcask::place_mask(place_->segment, place_->offset);
+    step_ = bitcask::decode_record(reader_.bytes(), mask) ? Step::done : Step::asking;
+    poll_.begin();
+  } else {
+    attempt_ = 0;
+    try_batch(out);
+  }
+  return true;
+}
+
+/// The first attempt believes the entry table. Each further one believes another peer instead:
+/// peers may have different entries at one index.
+void Patcher::try_batch(bitcask::Output out) {
+  for (; attempt_ <= poll_.size(); ++attempt_) {
+    if (!batch_.open(batches_.back(), reader_.bytes(), attempt_ > 0)) break;
+    if (attempt_ > 0) poll_.prefer(attempt_ - 1);
+    if (advance_batch(out)) return;
+  }
+  step_ = Step::failed;
+}
+
+/// Asks for the next entry, or writes the batch. False: this attempt has failed.
+bool Patcher::advance_batch(bitcask::Output out) {
+  if (const auto index = batch_.wanted()) {
+    wanted_ = *index;
+    poll_.begin();
+    step_ = Step::asking;
+    return true;
+  }
+  if (!batch_.seal()) return false;
+  write(bitcask::data_file(batches_.back().segment), batches_.back().offset, batch_.bytes(), out);
+  batches_.pop_back();
+  return true;
+}
+
+void Patcher::next_entry(bool has_last, bitcask::Output out) {
+  if (has_last && advance_batch(out)) return;
+  attempt_ += 1;
+  try_batch(out);
+}
+
+bool Patcher::on_reply(NodeId from, const wire::RepairReply& reply, bitcask::Output out) {
+  if (step_ != Step::asking || !poll_.awaits(from) || reply.index != wanted_) return false;
+  if (reply.found && place_ && take_value(reply.data, out)) return true;
+  const bitcask::EntryRow row{.term = reply.entry_term,
+                              .time = {static_cast<i64>(reply.time_ms)},
+                              .size = static_cast<u32>(reply.data.size()),
+                              .crc = crc32c(reply.data),
+                              .kind = reply.entry_kind};
+  if (reply.found && !place_ && batch_.take(row, reply.data)) {
+    next_entry(true, out);
+    return true;
+  }
+  poll_.pass();
+  return false;
+}
+
+/// The peer's value may be an older or a newer one. Only the record's own checksum can tell.
+bool Patcher::take_value(Bytes value, bitcask::Output out) {
+  record_.clear();
+  bitcask::encode_record(key_, value, record_);
+  bitcask::mask_records(record_, place_->segment, place_->offset);
+  const Bytes found = reader_.bytes();
+  if (record_.size() > found.size()) return false;
+  if (bitcask::load_le<u32>(record_.data()) != bitcask::load_le<u32>(found.data())) return false;
+  write(bitcask::data_file(place_->segment), place_->offset, record_, out);
+  place_.reset();
+  return true;
+}
+
+/// Writes from the first byte that differs from what was read to the last one. If a crash cuts that
+/// short, each unit is as damaged as before, or intact.
+void Patcher::write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::Output out) {
+  const Bytes found = reader_.bytes();
+  std::size_t begin = 0;
+  std::size_t end = restored.size();
+  while (begin < end && restored[begin] == found[begin]) begin += 1;
+  while (begin < end && restored[end - 1] == found[end - 1]) end -= 1;
+  if (begin < end) {
+    out.disk.issue(
+        bitcask::Lane::log,
+        bitcask::Write{
+            .file = file, .offset = offset + begin, .bytes = restored.subspan(begin, end - begin)});
+  }
+  synced_by_ = out.disk.issue(bitcask::Lane::log, bitcask::Sync{.file = file});
+  step_ = Step::writing;
+}
+
+void Patcher::on_done(u64 up_to, bitcask::Output out) {
+  if (step_ == Step::writing && up_to >= synced_by_) read_next(out);
+}
+
+}  // namespace snowflk::node

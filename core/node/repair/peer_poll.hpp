@@ -1,0 +1,62 @@
+// Puts a question to the peers, one at a time, so that only one of them sends a large answer.
+//
+// The peer that has answered last is asked first. One that was silent is not asked again.
+#pragma once
+
+#include <vector>
+
+#include "core/node/api/options.hpp"
+#include "core/node/outbox/peers.hpp"
+
+namespace snowflk::node {
+
+/// A copyable value.
+class PeerPoll {
+ public:
+  PeerPoll() = default;
+  explicit PeerPoll(const Options& options)
+      : peers_(options.voters), patience_(options.election_timeout_max) {
+    std::erase(peers_, options.self);
+  }
+
+  [[nodiscard]] std::size_t size() const { return peers_.size(); }
+  /// There is a new question.
+  void begin() { turn_to(at_, 0); }
+  /// The next question goes to this one of the peers first.
+  void prefer(std::size_t nth) { at_ = nth; }
+  /// The peer that was asked cannot help.
+  void pass() { turn_to((at_ + 1) % size(), passed_ + 1); }
+  /// To whom the question is to be sent now; nobody: it waits, or is_over().
+  NodeId due(Instant now, const Peers& streams) {
+    if (now >= until_) silent_ |= 1U << at_;
+    while (!is_over() && (silent_ >> at_ & 1U) != 0) pass();
+    if (is_over() || sent_) return {};
+    sent_ = streams.epoch(peers_[at_]) != 0;
+    if (sent_ || until_ == kNever) until_ = now + patience_;
+    return sent_ ? peers_[at_] : NodeId{};
+  }
+
+  [[nodiscard]] bool awaits(NodeId peer) const { return sent_ && peers_[at_] == peer; }
+  [[nodiscard]] bool is_over() const { return passed_ == size(); }
+  [[nodiscard]] bool all_answered() const { return silent_ == 0; }
+  [[nodiscard]] Instant deadline() const { return until_; }
+
+ private:
+  void turn_to(std::size_t at, std::size_t passed) {
+    at_ = at;
+    passed_ = passed;
+    sent_ = false;
+    until_ = kNever;
+  }
+
+  std::vector<NodeId> peers_;
+  Duration patience_;
+  std::size_t at_ = 0;
+  std::size_t passed_ = 0;
+  u32 silent_ = 0;  // a bit for each peer
+  bool sent_ = false;
+  Instant until_ = kNever;
+  SNOWFLK_STATE(peers_, patience_, at_, passed_, silent_, sent_, until_);
+};
+
+}  // namespace snowflk::node

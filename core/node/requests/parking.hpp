@@ -1,0 +1,100 @@
+// Requests that must wait: no leader is known, there is no stream to it, or the log has no room.
+// None of them has begun, so after their timeout they are refused; their outcome is not "unknown".
+#pragma once
+
+#include <vector>
+
+#include "core/base/ring.hpp"
+#include "core/base/state.hpp"
+#include "core/node/api/limits.hpp"
+#include "core/node/outbox/origin.hpp"
+
+namespace snowflk::node {
+
+/// A queue keeps the memory of its commands for later ones. This frees it if it is much.
+inline void release_if_large(std::vector<std::byte>& command) {
+  if (command.capacity() > limits::kKeptCommandBytesMax) command = std::vector<std::byte>{};
+}
+
+struct Parked {
+  Origin origin;
+  std::vector<std::byte> command;
+  Instant deadline;
+  u64 rank = 0;
+  SNOWFLK_STATE(origin, command, deadline, rank);
+};
+
+class Parking {
+ public:
+  [[nodiscard]] bool full() const { return parked_.size() >= limits::kParkedRequestsMax; }
+  [[nodiscard]] bool empty() const { return parked_.empty(); }
+  [[nodiscard]] std::size_t size() const { return parked_.size(); }
+
+  /// Keeps a copy of `command`, behind those of the same or a lower rank. A new request is refused
+  /// if the queue is full(); one that was accepted before is not.
+  void add(const Origin& origin, Bytes command, Instant deadline, u64 rank = 0) {
+    Parked& parked = parked_.extend();
+    parked.origin = origin;
+    parked.command.assign(command.begin(), command.end());
+    parked.deadline = deadline;
+    parked.rank = rank;
+    for (std::size_t at = parked_.size() - 1; at > 0 && parked_[at - 1].rank > rank; --at) {
+      std::swap(parked_[at - 1], parked_[at]);
+    }
+  }
+
+  /// The same for a command that was admitted before. It goes before the later ones of its client.
+  void add_again(const Origin& origin, Bytes command, Instant deadline, u64 rank) {
+    add(origin, command, deadline, rank);
+    for (std::size_t at = 0; at < parked_.size() && parked_[at].rank <= rank; ++at) {
+      const Origin& other = parked_[at].origin;
+      if (!other.is_client(origin.client) || other.request <= origin.request) continue;
+      // Its own place is behind this one. It takes this place, and this rank.
+      std::size_t own = at;
+      while (!parked_[own].origin.is_client(origin.client) ||
+             parked_[own].origin.request != origin.request) {
+        own += 1;
+      }
+      parked_[own].rank = parked_[at].rank;
+      for (; own > at; --own) std::swap(parked_[own - 1], parked_[own]);
+      return;
+    }
+  }
+
+  /// Calls admit(parked) for each in the order in which they came, until one must go on waiting.
+  template <class Admit>
+  void retry(Admit admit) {
+    while (!parked_.empty() && admit(parked_.front())) {
+      release_if_large(parked_.front().command);
+      parked_.pop_front();
+    }
+  }
+
+  /// Calls refuse(parked) for each whose deadline has passed.
+  template <class Refuse>
+  void expire(Instant now, Refuse refuse) {
+    parked_.remove_if([&](const Parked& parked) {
+      if (parked.deadline > now) return false;
+      refuse(parked);
+      return true;
+    });
+  }
+
+  void forget(ClientId client) {
+    parked_.remove_if([&](const Parked& parked) { return parked.origin.is_client(client); });
+  }
+
+  [[nodiscard]] Instant deadline() const {
+    Instant earliest = kNever;
+    for (std::size_t at = 0; at < parked_.size(); ++at) {
+      earliest = parked_[at].deadline < earliest ? parked_[at].deadline : earliest;
+    }
+    return earliest;
+  }
+
+ private:
+  Ring<Parked> parked_;
+  SNOWFLK_STATE(parked_);
+};
+
+}  // namespace snowflk::node

@@ -1,0 +1,136 @@
+// Gathers reads into rounds, asks for their index and answers them.
+#include "core/node/requests/reads.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/machine/reply.hpp"
+
+namespace snowflk::node {
+
+void Reads::add(const Origin& origin, Bytes command, Instant deadline) {
+  WaitingRead& read = waiting_.extend();
+  read.origin = origin;
+  read.command.assign(command.begin(), command.end());
+  read.deadline = deadline;
+  read.round = gathering_round_;
+  read.index = LogIndex{};
+  read.confirmed = false;
+}
+
+bool Reads::gathered() const { return !waiting_.empty() && !waiting_.back().confirmed; }
+
+void Reads::round_asked(raft::ReadId id, Instant ask_again_at) {
+  SNOWFLK_ASSERT(gathered());
+  if (!asked_) {
+    asked_ = true;
+    asked_round_ = gathering_round_;
+    gathering_round_ += 1;
+    first_asked_ = id;
+  }
+  SNOWFLK_ASSERT(first_asked_ <= id);
+  last_asked_ = id;
+  ask_again_at_ = ask_again_at;
+}
+
+void Reads::round_answered(const raft::ReadOutcome& outcome) {
+  if (!asked_ || outcome.read < first_asked_ || outcome.read > last_asked_) return;
+  asked_ = false;
+  if (!outcome.confirmed) return;  // Its reads are in the next round.
+  for (std::size_t at = 0; at < waiting_.size(); ++at) {
+    WaitingRead& read = waiting_[at];
+    if (read.confirmed || read.round > asked_round_) continue;
+    read.confirmed = true;
+    read.index = outcome.index;
+  }
+}
+
+WaitingRead* Reads::first_ready(LogIndex applied) {
+  if (waiting_.empty()) return nullptr;
+  WaitingRead& first = waiting_.front();
+  return first.confirmed && first.index <= applied ? &first : nullptr;
+}
+
+// Thesis §6.4, 4. and 5.: "It waits for its state machine to advance at least as far as the
+// readIndex", then it "issues the query against its state machine".
+std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
+                                             const bitcask::Store& store, bitcask::Output out) {
+  if (auto fetched = answer_fetched(replica, store, out)) return fetched;
+  while (WaitingRead* read = first_ready(replica.applied())) {
+    fetch_.clear();
+    if (answer(read->command, replica, fetch_)) {
+      const ReadAnswer answered{.origin = read->origin, .reply = reply_};
+      pop_ready();
+      return answered;
+    }
+    fetch_.ask(store, out);
+    fetching_.push_back(
+        FetchingRead{.read = std::move(*read), .fetch = std::exchange(fetch_, Fetch{})});
+    pop_ready();
+  }
+  return std::nullopt;
+}
+
+std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
+                                                const bitcask::Store& store, bitcask::Output out) {
+  for (FetchingRead& fetching : fetching_) {
+    if (!std::exchange(fetching.news, false)) continue;
+    if (fetching.failed) {
+      reply_.clear();
+      machine::ReplyWriter{reply_}.error(machine::ErrorKind::refused, machine::kDiskErrorText);
+    } else if (!answer(fetching.read.command, replica, fetching.fetch)) {
+      fetching.fetch.ask(store, out);
+      continue;
+    }
+    const Origin origin = fetching.read.origin;
+    fetching_.erase(fetching_.begin() + (&fetching - fetching_.data()));
+    return ReadAnswer{.origin = origin, .reply = reply_};
+  }
+  return std::nullopt;
+}
+
+/// False: it needs values that are not in memory.
+bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch) {
+  reply_.clear();
+  machine::ReplyWriter reply{reply_};
+  const machine::Ran ran = replica.read(command, fetch.given(), reply);
+  SNOWFLK_ASSERT(ran != machine::Ran::malformed);  // Judged when it was admitted.
+  if (ran == machine::Ran::done) return true;
+  const auto damaged = fetch.damaged();
+  if (damaged) reply.error(machine::ErrorKind::refused, damage_text(*damaged));
+  return damaged.has_value();
+}
+
+bitcask::Fetched Reads::on_read(bitcask::DiskReadId id,
+                                std::expected<Bytes, bitcask::DiskError> bytes,
+                                const bitcask::Store& store, bitcask::Records& records,
+                                bitcask::Output out) {
+  for (FetchingRead& fetching : fetching_) {
+    const bitcask::Fetched fetched = fetching.fetch.on_read(id, bytes, store, records, out);
+    if (fetched == bitcask::Fetched::not_mine) continue;
+    if (fetched == bitcask::Fetched::rot) rotten_ = fetching.fetch.rotten();
+    fetching.failed = fetched == bitcask::Fetched::failed;
+    fetching.news = true;
+    return fetched == bitcask::Fetched::failed ? bitcask::Fetched::taken : fetched;
+  }
+  return bitcask::Fetched::not_mine;
+}
+
+void Reads::forget(ClientId client) {
+  waiting_.remove_if([&](const WaitingRead& read) { return read.origin.is_client(client); });
+  std::erase_if(fetching_, [&](const FetchingRead& fetching) {
+    return fetching.read.origin.is_client(client);
+  });
+  if (!gathered()) asked_ = false;
+}
+
+Instant Reads::deadline() const {
+  Instant earliest = waiting_.empty() ? kNever : waiting_.front().deadline;
+  for (const FetchingRead& fetching : fetching_) {
+    earliest = std::min(earliest, fetching.read.deadline);
+  }
+  if (asked_) earliest = std::min(earliest, ask_again_at_);
+  return earliest;
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,42 @@
+// Reads the value that a write needs before the write is logged.
+//
+// A node without peers cannot repair a value. If it logged a write that needs a damaged one, it
+// could not carry out its own log. One value is read at a time, while the requests wait in their
+// order.
+#pragma once
+
+#include <optional>
+
+#include "core/base/state.hpp"
+#include "core/node/apply/fetch.hpp"
+
+namespace snowflk::node {
+
+/// A copyable value.
+class WriteCheck {
+ public:
+  enum class Verdict : u8 { reading, intact, damaged, unreadable };
+
+  /// What is known of the value at `location`. Begins to read it, unless it was asked for last.
+  Verdict of(const bitcask::RecordLocation& location, const bitcask::Store& store,
+             bitcask::Output out);
+  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  bitcask::Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+                           const bitcask::Store& store, bitcask::Records& records,
+                           bitcask::Output out);
+  /// The place of the rot. REQUIRES: on_read returned rot.
+  [[nodiscard]] const bitcask::RecordLocation& rotten() const { return fetch_.rotten(); }
+
+  /// Whether it has a verdict, or reads for one.
+  [[nodiscard]] bool active() const { return location_.has_value(); }
+  /// No request waits any more. The next one gets a verdict of its own.
+  void end() { location_.reset(); }
+
+ private:
+  std::optional<bitcask::RecordLocation> location_;
+  Verdict verdict_ = Verdict::reading;
+  Fetch fetch_;
+  SNOWFLK_STATE(location_, verdict_, fetch_);
+};
+
+}  // namespace snowflk::node

@@ -1,0 +1,118 @@
+#include "core/node/snapshot/install_checkpoint.hpp"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "core/bitcask/format/hint.hpp"
+
+namespace snowflk::node {
+namespace {
+
+// All are u64: 0 | from | index | term | next part | count of merged files | {number, bytes}*
+// The state of a snapshot begins with its index, which is never 0.
+constexpr std::size_t kCheckpointHeadWords = 6;
+/// Enough for 500,000 merged files.
+constexpr u64 kCheckpointBytesMax = 16ULL << 20;
+
+}  // namespace
+
+std::vector<bitcask::FoundFile> InstallCheckpoint::files() const {
+  std::vector<bitcask::FoundFile> all;
+  all.reserve(merged.size() + hints.size());
+  for (const auto& one : merged) {
+    all.push_back({{bitcask::FileKind::merged, one.number}, one.bytes});
+  }
+  for (const auto& one : hints) all.push_back({{bitcask::FileKind::hint, one.number}, one.bytes});
+  return all;
+}
+
+std::vector<std::byte> encode_checkpoint(const InstallCheckpoint& checkpoint) {
+  std::vector<u64> words{0,
+                         checkpoint.from.value,
+                         checkpoint.index.value,
+                         checkpoint.term.value,
+                         checkpoint.next_part,
+                         checkpoint.merged.size()};
+  for (const auto& [file, size] : checkpoint.files()) {
+    words.push_back(file.number);
+    words.push_back(size);
+  }
+  std::vector<std::byte> bytes(words.size() * sizeof(u64));
+  for (std::size_t at = 0; at < words.size(); ++at) {
+    bitcask::store_le<u64>(bytes.data() + at * sizeof(u64), words[at]);
+  }
+  return bytes;
+}
+
+std::optional<InstallCheckpoint> decode_checkpoint(Bytes bytes) {
+  const std::size_t words = bytes.size() / sizeof(u64);
+  if (words < kCheckpointHeadWords || bytes.size() % (2 * sizeof(u64)) != 0) return std::nullopt;
+  const auto word = [&](std::size_t at) {
+    return bitcask::load_le<u64>(bytes.data() + at * sizeof(u64));
+  };
+  InstallCheckpoint checkpoint{.from = {static_cast<u32>(word(1))},
+                               .index = {word(2)},
+                               .term = {word(3)},
+                               .next_part = word(4)};
+  if (word(0) != 0 || checkpoint.from.nobody()) return std::nullopt;
+  for (std::size_t at = kCheckpointHeadWords; at < words; at += 2) {
+    auto& files = checkpoint.merged.size() < word(5) ? checkpoint.merged : checkpoint.hints;
+    files.push_back({.number = word(at), .bytes = word(at + 1)});
+  }
+  return checkpoint;
+}
+
+void CheckpointSearch::begin(std::vector<bitcask::FoundFile> unlisted) {
+  unlisted_ = std::move(unlisted);
+  at_ = unlisted_.size();
+}
+
+std::optional<InstallCheckpoint> CheckpointSearch::go_on(bitcask::Store& store,
+                                                         bitcask::Output out) {
+  if (reader_.busy()) return std::nullopt;
+  auto found = at_ < unlisted_.size() ? claim() : std::nullopt;
+  if (!found && read_next(out)) return std::nullopt;
+  if (found) {
+    // It may be in the cache alone, and the one before it is removed next, in the same lane.
+    const bitcask::FileId file{bitcask::FileKind::hint, found->file};
+    out.disk.issue(bitcask::Lane::background, bitcask::Sync{.file = file});
+  }
+  for (const bitcask::FoundFile& useless : unlisted_) store.discard(useless.file);
+  *this = {};
+  return found;
+}
+
+/// False: no file is left that could hold a checkpoint.
+bool CheckpointSearch::read_next(bitcask::Output out) {
+  while (at_ > 0) {
+    const auto& [file, size] = unlisted_[--at_];
+    if (file.kind != bitcask::FileKind::hint || size == 0 || size > kCheckpointBytesMax) continue;
+    reader_.begin(file, 0, size, out);
+    return true;
+  }
+  return false;
+}
+
+/// The checkpoint that was read, if it counts. Its files leave unlisted_.
+std::optional<InstallCheckpoint> CheckpointSearch::claim() {
+  const bitcask::FoundFile read = unlisted_[at_];
+  std::optional<InstallCheckpoint> found;
+  bitcask::HintDecoder{read.file.number}.feed(
+      reader_.bytes(), [](Bytes, u64) {}, [&](Bytes state) { found = decode_checkpoint(state); });
+  if (!found) return std::nullopt;
+  found->file = read.file.number;
+  std::vector<bitcask::FoundFile> named = found->files();
+  named.push_back(read);
+  const auto less = [](const bitcask::FoundFile& a, const bitcask::FoundFile& b) {
+    return std::tie(a.file, a.size) < std::tie(b.file, b.size);
+  };
+  std::ranges::sort(named, less);
+  // After an install the manifest lists these files, and after a drop some are gone.
+  if (!std::ranges::includes(unlisted_, named, less)) return std::nullopt;
+  std::erase_if(unlisted_,
+                [&](const auto& one) { return std::ranges::binary_search(named, one, less); });
+  return found;
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,128 @@
+#include "core/node/snapshot/restore.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/trace/codec.hpp"
+
+namespace snowflk::node {
+
+void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundFile> files,
+                    const Options& options, machine::Replica& replica, bitcask::Output out) {
+  SNOWFLK_ASSERT(!begun_);
+  begun_ = true;
+  first_version_ = options.first_version;
+  prepare(replica.machine(), options);
+  const bitcask::Manifest& manifest = store.counted();
+  snapshot_ = manifest.snapshot;
+  keys_ = manifest.key_count.keys;
+  u64 all_bytes = 0;
+  for (const auto& [number, bytes] : manifest.hints) {
+    const bool has_copy = has_file(files, {bitcask::FileKind::hint_copy, number}, bytes);
+    hints_.push_back({.number = number, .bytes = bytes, .has_copy = has_copy});
+    if (!has_file(files, {bitcask::FileKind::hint, number}, bytes)) turn_to_copy(hints_.back());
+    all_bytes += bytes;
+  }
+  // A count that the hints cannot hold must not take memory.
+  const u64 key_bytes = manifest.key_count.mean_bytes;
+  if (keys_ != 0 && keys_ <= all_bytes / (key_bytes + 1)) {
+    replica.records().reserve(keys_, key_bytes);
+  }
+  if (!hints_.empty()) read_file(out);
+}
+
+bool Restore::turn_to_copy(Hint& hint) {
+  if (!std::exchange(hint.has_copy, false)) return false;
+  hint.kind = bitcask::FileKind::hint_copy;
+  used_copy_ = true;
+  tries_ = {};
+  return true;
+}
+
+/// One of the hints has lost whole chunks at its end, which no checksum shows.
+bitcask::Fetched Restore::read_all_copies(bitcask::Output out) {
+  bool any = false;
+  for (Hint& hint : hints_) any = turn_to_copy(hint) || any;
+  if (!any) return bitcask::Fetched::rot;
+  next_ = 0;
+  read_file(out);
+  return bitcask::Fetched::taken;
+}
+
+/// Reads the file from its start. Its rows may be taken twice: the later ones count.
+void Restore::read_file(bitcask::Output out) {
+  const u64 number = hints_[next_].number;
+  decoder_ = bitcask::HintDecoder{number};
+  read_ = {.id = {}, .file = {hints_[next_].kind, number}, .offset = 0, .length = 0};
+  ask(out);
+}
+
+bitcask::Fetched Restore::missed(bitcask::ReadFault fault, bitcask::Output out) {
+  const bitcask::ReadVerdict verdict = tries_.missed(fault);
+  if (verdict != bitcask::ReadVerdict::again && !turn_to_copy(hints_[next_])) {
+    return verdict == bitcask::ReadVerdict::rot ? bitcask::Fetched::rot : bitcask::Fetched::failed;
+  }
+  read_file(out);
+  return bitcask::Fetched::taken;
+}
+
+void Restore::ask(bitcask::Output out) {
+  const u64 left = hints_[next_].bytes - read_.offset;
+  read_.length = static_cast<u32>(std::min<u64>(left, bitcask::kReadBytesMax));
+  read_.id = out.disk.read(read_.file, read_.offset, read_.length);
+}
+
+bitcask::Fetched Restore::on_read(bitcask::DiskReadId id,
+                                  std::expected<Bytes, bitcask::DiskError> bytes,
+                                  machine::Replica& replica, bitcask::Output out) {
+  if (!begun_ || done() || id != read_.id) return bitcask::Fetched::not_mine;
+  if (!bytes || bytes->empty()) return missed(bitcask::ReadFault::too_short, out);
+  const Bytes got = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
+  read_.offset += got.size();
+  if (!take(got, replica)) return missed(bitcask::ReadFault::checksum, out);
+  if (!refusal_.empty()) return bitcask::Fetched::failed;
+  if (read_.offset < hints_[next_].bytes) {
+    ask(out);
+    return bitcask::Fetched::taken;
+  }
+  const bool is_last = next_ + 1 == hints_.size();
+  // The last hint says which entry the snapshot is of.
+  if (!decoder_.at_end() || (is_last && index_ != snapshot_)) {
+    return missed(bitcask::ReadFault::checksum, out);
+  }
+  if (is_last && keys_ != 0 && keys_ != replica.records().size()) return read_all_copies(out);
+  next_ += 1;
+  tries_ = {};
+  if (!is_last) read_file(out);
+  return bitcask::Fetched::taken;
+}
+
+bool Restore::take(Bytes bytes, machine::Replica& replica) {
+  bool good = true;
+  const bool whole = decoder_.feed(
+      bytes, [&](Bytes key, u64 place) { replica.records().load(key, place); },
+      [&](Bytes state) { good = good && take_state(state, replica); });
+  return whole && good;
+}
+
+bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
+  const auto state = trace::decode<SnapshotState>(bytes);
+  if (!state || !bytes.empty()) return false;
+  auto terms = decode_terms(state->terms);
+  if (!terms || terms->empty() || terms->back().last != state->index) return false;
+  index_ = state->index;
+  stamp_ = state->stamp;
+  version_since_ = state->version_since;
+  version_ = state->version;
+  terms_ = std::move(*terms);
+  as_of_ = state->as_of;
+  directories_ = decode_directories(state->directories);
+  replica.restore(state->index, state->digest);
+  // An earlier hint holds an earlier state, whose fields may have had other places.
+  if (index_ != snapshot_) return true;
+  const machine::Loaded loaded = load_machine(*state, first_version_, replica.machine());
+  if (!loaded) refusal_ = loaded.error();
+  return true;
+}
+
+}  // namespace snowflk::node

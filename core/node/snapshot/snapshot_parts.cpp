@@ -1,0 +1,73 @@
+#include "core/node/snapshot/snapshot_parts.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/hash.hpp"
+#include "core/bitcask/io/layout.hpp"
+
+namespace snowflk::node {
+namespace {
+
+constexpr u32 kDeletedRow = UINT32_MAX;
+constexpr u32 kDamagedRow = UINT32_MAX - 1;
+
+}  // namespace
+
+void OutgoingState::assign(Bytes state) {
+  bytes_.assign(state.begin(), state.end());
+  hash_ = hash64(state, 0);
+}
+
+u64 OutgoingState::parts(u64 piece_bytes) const {
+  return bytes_.empty() ? 1 : (bytes_.size() - 1) / piece_bytes + 1;
+}
+
+SnapshotPart OutgoingState::part(u64 number, u64 first, u64 piece_bytes) const {
+  if (parts(piece_bytes) == 1) return {.number = number, .done = true, .data = bytes_};
+  const u64 offset = (number - first) * piece_bytes;
+  const Bytes rest = Bytes{bytes_}.subspan(offset);
+  return {.number = number,
+          .done = rest.size() <= piece_bytes,
+          .data = rest.first(std::min<u64>(rest.size(), piece_bytes)),
+          .piece = StatePiece{.offset = offset, .hash = hash_}};
+}
+
+bool IncomingState::add(const SnapshotPart& part) {
+  const StatePiece piece = part.piece.value_or(StatePiece{});
+  if (piece.offset != bytes_.size()) return false;
+  bytes_.insert(bytes_.end(), part.data.begin(), part.data.end());
+  hash_ = piece.hash;
+  parts_ += 1;
+  return true;
+}
+
+u64 IncomingState::forget() { return std::exchange(*this, {}).parts_; }
+
+void encode(const SnapshotRow& row, std::vector<std::byte>& out) {
+  const std::size_t at = out.size();
+  out.resize(at + kSnapshotRowHeadBytes);
+  bitcask::store_le<u32>(out.data() + at, static_cast<u32>(row.key.size()));
+  const u32 no_value = row.damaged ? kDamagedRow : kDeletedRow;
+  const u32 value_bytes = row.value ? static_cast<u32>(row.value->size()) : no_value;
+  bitcask::store_le<u32>(out.data() + at + 4, value_bytes);
+  out.insert(out.end(), row.key.begin(), row.key.end());
+  if (row.value) out.insert(out.end(), row.value->begin(), row.value->end());
+}
+
+std::optional<SnapshotRow> take_row(Bytes& part) {
+  if (part.size() < kSnapshotRowHeadBytes) return std::nullopt;
+  const u64 key_bytes = bitcask::load_le<u32>(part.data());
+  const u32 value_bytes = bitcask::load_le<u32>(part.data() + 4);
+  const bool has_value = value_bytes < kDamagedRow;
+  const u64 end = kSnapshotRowHeadBytes + key_bytes + (has_value ? value_bytes : 0);
+  if (end > part.size()) return std::nullopt;
+  SnapshotRow row{.key = part.subspan(kSnapshotRowHeadBytes, key_bytes),
+                  .value = std::nullopt,
+                  .damaged = value_bytes == kDamagedRow};
+  if (has_value) row.value = part.subspan(kSnapshotRowHeadBytes + key_bytes, value_bytes);
+  part = part.subspan(end);
+  return row;
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,190 @@
+#include "core/node/snapshot/snapshot_receiver.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/bitcask/format/merged_file.hpp"
+#include "core/bitcask/format/record.hpp"
+#include "core/node/snapshot/snapshot_parts.hpp"
+#include "core/node/snapshot/snapshot_state.hpp"
+
+namespace snowflk::node {
+void SnapshotReceiver::drop(bitcask::Store& store) {
+  SNOWFLK_ASSERT(can_drop());
+  if (!active()) return;
+  if (received_.file != 0) store.discard({bitcask::FileKind::hint, received_.file});
+  for (const bitcask::FoundFile& made : received_.files()) store.discard(made.file);
+  if (file_.step() != bitcask::FileStep::closed) store.discard(file_.file());
+  hint_.drop(store);
+  *this = SnapshotReceiver{file_bytes_};
+}
+
+void SnapshotReceiver::resume(const InstallCheckpoint& checkpoint) {
+  SNOWFLK_ASSERT(!active());
+  received_ = checkpoint;
+  next_part_ = checkpoint.next_part;
+}
+
+/// Rows of two series never mix: one could revive a key that the other no longer names.
+bool SnapshotReceiver::continues_with(NodeId from, LogIndex index, u64 part) const {
+  if (from != received_.from || first_of_series(part) != first_of_series(next_part_)) return false;
+  if (first_of_series(part) != 0) return index >= received_.index;
+  return index == received_.index && part != 0;
+}
+
+std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, Term term,
+                                                  const SnapshotPart& part, const Options& options,
+                                                  bitcask::Store& store) {
+  if (complete_ || busy()) return {};
+  if (!continues_with(from, index, part.number)) {
+    if (!can_drop()) return {};  // The leader sends it again.
+    drop(store);
+    received_.from = from;
+    next_part_ = first_of_series(part.number);
+  }
+  received_.index = index;
+  received_.term = term;
+  owes_answer_ = true;
+  if (!pieces_.includes(part)) next_part_ -= pieces_.forget();
+  if (part.number != next_part_) return {};
+  if (part.done || part.piece) return take_state(part, options, store);
+  next_part_ += 1;
+  part_.assign(part.data.begin(), part.data.end());
+  taken_ = 0;
+  return {};
+}
+
+/// The state is judged before it is written: the node must not give up its data for a snapshot from
+/// which it cannot start.
+std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part,
+                                                        const Options& options,
+                                                        bitcask::Store& store) {
+  std::optional<std::string> refusal;
+  if (pieces_.add(part)) {
+    next_part_ += 1;
+    if (!part.done) return {};
+    refusal = why_refused(pieces_.bytes(), received_.index, options);
+    done_ = !refusal;
+  }
+  if (done_) {
+    state_.assign(pieces_.bytes().begin(), pieces_.bytes().end());
+    pieces_.forget();
+    return {};
+  }
+  next_part_ -= pieces_.forget();
+  if (!can_drop()) return {};  // The leader sends it again.
+  drop(store);
+  return refusal;
+}
+
+/// Moves rows into the portion that is written next, as far as there is room in the file.
+void SnapshotReceiver::add_rows(bitcask::Store& store) {
+  Bytes left = Bytes{part_}.subspan(taken_);
+  while (!left.empty() && portion_.size() < store.portion_bytes()) {
+    Bytes rest = left;
+    const auto row = take_row(rest);
+    if (!row) {  // A leader sends no such bytes.
+      drop(store);
+      return;
+    }
+    if (row->damaged) {
+      keys_.put(row->key, bitcask::kDamageMark.pack());
+    } else if (row->value) {
+      const u64 bytes = bitcask::record_bytes(row->key.size(), row->value->size());
+      const u64 offset = file_.position() + portion_.size();
+      if (offset + bytes > file_.size()) break;
+      const u64 number = file_.file().number | bitcask::kMergedBit;
+      const std::size_t at = portion_.size();
+      bitcask::encode_record(row->key, *row->value, portion_);
+      bitcask::mask_records(MutableBytes{portion_}.subspan(at), number, offset);
+      const auto location = bitcask::RecordLocation::of(number, offset, static_cast<u32>(bytes));
+      keys_.put(row->key, location.pack());
+    } else {
+      keys_.put(row->key, bitcask::HintEncoder::kErased);
+    }
+    taken_ += left.size() - rest.size();
+    left = rest;
+  }
+  if (!left.empty()) return;
+  part_.clear();
+  taken_ = 0;
+}
+
+/// Returns whether there is more to do at once.
+bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask::Output out) {
+  switch (file_.step()) {
+    case bitcask::FileStep::busy: return false;
+    case bitcask::FileStep::synced:
+      received_.merged.push_back({.number = file_.file().number, .bytes = file_.size()});
+      file_.close();
+      writing_ = Writing::hint;
+      return true;
+    case bitcask::FileStep::full:
+      if (retry_at_ == kNever) retry_at_ = now + bitcask::Rotation::kRetry;
+      if (now < retry_at_) return false;
+      retry_at_ = kNever;
+      [[fallthrough]];
+    case bitcask::FileStep::closed: {
+      if (part_.empty()) return false;
+      const u64 least = bitcask::kMergedHeaderBytes + part_.size() + bitcask::kBlockBytes;
+      const u64 number = store.take_number();
+      file_.create({bitcask::FileKind::merged, number},
+                   std::max(std::min(file_bytes_, store.sizes().most),
+                            bitcask::align_up(least, bitcask::kBlockBytes)),
+                   out, store.sizes().headroom);
+      portion_.clear();
+      bitcask::encode_merged_header({.identity = store.identity(), .number = number}, portion_);
+      return false;
+    }
+    case bitcask::FileStep::open: break;
+  }
+  add_rows(store);
+  if (!active()) return false;
+  const bool is_full = !part_.empty() && portion_.size() < store.portion_bytes();
+  if (portion_.size() >= store.portion_bytes() || ((is_full || done_) && !portion_.empty())) {
+    file_.write(portion_, out);
+  } else if (is_full || done_) {
+    file_.sync(out);
+  }
+  return false;
+}
+
+/// Writes a hint, and then a checkpoint unless the hint is the last one.
+bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::Output out) {
+  if (!hint_.done()) return hint_.go_on(now, {.keys = keys_, .state = state_}, store, out);
+  const bitcask::ManifestFile written = hint_.listed();
+  hint_.begin();
+  keys_.clear();
+  if (writing_ == Writing::checkpoint) {
+    const u64 former = std::exchange(received_.file, written.number);
+    if (former != 0) store.discard({bitcask::FileKind::hint, former});
+    state_.clear();
+    writing_ = Writing::records;
+    return true;
+  }
+  received_.hints.push_back(written);
+  complete_ = done_;
+  if (complete_) return false;
+  // The file has ended within a part. Rows that come twice, in their order, do no harm.
+  received_.next_part = next_part_ - 1;
+  state_ = encode_checkpoint(received_);
+  writing_ = Writing::checkpoint;
+  return true;
+}
+
+bool SnapshotReceiver::go_on(Instant now, bitcask::Store& store, bitcask::Output out) {
+  if (!active() || complete_) return false;
+  if (done_ && file_.step() == bitcask::FileStep::closed) writing_ = Writing::hint;
+  if (writing_ == Writing::records) return write_records(now, store, out);
+  return write_hint(now, store, out);
+}
+
+bitcask::SnapshotEdit SnapshotReceiver::edit() const {
+  return {.index = received_.index,
+          .hints = received_.hints,
+          .replaces_hints = true,
+          .merged = received_.merged,
+          .useless = {}};
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,230 @@
+#include "core/node/snapshot/snapshot_sender.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/hash.hpp"
+#include "core/node/snapshot/snapshot_parts.hpp"
+
+namespace snowflk::node {
+namespace {
+
+constexpr std::size_t kValuesAtOnce = 64;
+
+}  // namespace
+
+void SnapshotSender::begin(NodeId to, u64 directory, Instant now, bitcask::Store& store) {
+  SNOWFLK_ASSERT(!active());
+  SNOWFLK_ASSERT(store.snapshot() != LogIndex{});
+  store.hold_files();
+  const bitcask::Manifest& manifest = store.counted();
+  to_ = to;
+  index_ = manifest.snapshot;
+  hints_ = manifest.hints;
+  numbers_.clear();
+  for (const bitcask::ManifestSegment& row : manifest.segments) {
+    if (!row.doomed) numbers_.push_back(row.segment);
+    if (!row.doomed && row.compacted) bytes_ += row.bytes;
+  }
+  for (const bitcask::ManifestFile& file : manifest.merged) {
+    numbers_.push_back(file.number | bitcask::kMergedBit);
+    bytes_ += file.bytes;
+  }
+  for (const bitcask::ManifestFile& hint : hints_) bytes_ += hint.bytes;
+  std::ranges::sort(numbers_);
+  begun_at_ = heard_at_ = now;
+  const u64 series = mix64(directory ^ store.portion_bytes()) + hints_.front().number;
+  go_to(series << 32);
+}
+
+void SnapshotSender::end(bitcask::Store& store) {
+  if (!active()) return;
+  store.release_files();
+  *this = SnapshotSender{};
+}
+
+/// Reads the hints from their start, and skips the rows before `part`.
+void SnapshotSender::go_to(u64 part) {
+  hint_ = 0;
+  read_ = {};
+  reading_ = false;
+  rows_.clear();
+  keys_.clear();
+  asked_ = added_ = 0;
+  part_.clear();
+  cutting_ = first_of_series(part);
+  cut_bytes_ = 0;
+  number_ = part;
+  ready_ = done_ = sent_ = false;
+  again_at_ = kNever;
+}
+
+void SnapshotSender::wants(u64 part, Instant now) {
+  heard_at_ = now;
+  if (part == number_ || !ready_) return;  // It was lost, or this is an old answer.
+  if (part != 0 && first_of_series(part) != first_of_series(number_)) return;
+  if (part != number_ + 1) return go_to(part);
+  number_ = part;
+  tries_ = {};
+  ready_ = done_ = sent_ = false;
+  again_at_ = kNever;
+  part_.clear();
+}
+
+std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration patience, u64 piece_bytes,
+                                                  const bitcask::Store& store,
+                                                  bitcask::Output out) {
+  if (!ready_) piece_.reset();
+  // Until it waits for a read: nothing else would bring the next step soon.
+  for (std::size_t before = SIZE_MAX; !ready_ && before != added_;) {
+    before = added_;
+    ask_for_values(store, out);
+    add_values();
+  }
+  if (!ready_ && added_ == rows_.size() && !reading_) {
+    const bool is_beyond = cutting_ + state_.parts(piece_bytes) <= number_;
+    if (hint_ == hints_.size() && is_beyond) go_to(0);  // There is no such part.
+    if (hint_ < hints_.size()) {
+      heard_at_ = now;
+      read_hint(store, out);
+    } else {
+      const SnapshotPart part = state_.part(number_, cutting_, piece_bytes);
+      part_.assign(part.data.begin(), part.data.end());
+      piece_ = part.piece;
+      done_ = part.done;
+      ready_ = true;
+    }
+  }
+  if (!ready_ || (sent_ && now < again_at_)) return std::nullopt;
+  sent_ = true;
+  again_at_ = now + patience;
+  return SnapshotPart{.number = number_, .done = done_, .data = part_, .piece = piece_};
+}
+
+void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out) {
+  const bitcask::ManifestFile& hint = hints_[hint_];
+  const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
+  if (read_.file != file || read_.offset == 0) {
+    read_ = {.id = {}, .file = file, .offset = 0, .length = 0};
+    decoder_ = bitcask::HintDecoder{hint.number};
+  }
+  read_.length = static_cast<u32>(std::min(store.portion_bytes(), hint.bytes - read_.offset));
+  read_.id = out.disk.read(read_.file, read_.offset, read_.length);
+  reading_ = true;
+}
+
+void SnapshotSender::add_row(Bytes key, u64 place, u64 part_bytes) {
+  if (cutting_ >= number_) {
+    rows_.push_back(
+        {.key_at = keys_.size(), .key_bytes = key.size(), .place = place, .part = cutting_});
+    keys_.insert(keys_.end(), key.begin(), key.end());
+  }
+  const bool deleted = place == bitcask::HintEncoder::kErased;
+  cut_bytes_ +=
+      deleted ? kSnapshotRowHeadBytes + key.size() : bitcask::RecordLocation::unpack(place).length;
+  if (cut_bytes_ < part_bytes) return;
+  cutting_ += 1;
+  cut_bytes_ = 0;
+}
+
+bitcask::Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store) {
+  rows_.clear();
+  keys_.clear();
+  asked_ = added_ = 0;
+  const bool good =
+      !bytes.empty() &&
+      decoder_.feed(
+          bytes, [&](Bytes key, u64 place) { add_row(key, place, store.portion_bytes()); },
+          [&](Bytes state) { state_.assign(state); });
+  // A chunk whose length is damaged never ends, and hides those after it.
+  const bool ends = read_.offset + bytes.size() == hints_[hint_].bytes;
+  if (!good || (ends && !decoder_.at_end())) {
+    const auto fault = bytes.empty() ? bitcask::ReadFault::too_short : bitcask::ReadFault::checksum;
+    const bitcask::ReadVerdict verdict = tries_.missed(fault);
+    go_to(number_);
+    if (verdict == bitcask::ReadVerdict::rot) return bitcask::Fetched::rot;
+    return verdict == bitcask::ReadVerdict::again ? bitcask::Fetched::taken
+                                                  : bitcask::Fetched::failed;
+  }
+  read_.offset += bytes.size();
+  if (ends) {
+    hint_ += 1;
+    read_.offset = 0;
+    if (std::exchange(cut_bytes_, 0) != 0) cutting_ += 1;
+  }
+  return bitcask::Fetched::taken;
+}
+
+void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output out) {
+  for (; asked_ < rows_.size() && asked_ < added_ + kValuesAtOnce; ++asked_) {
+    Row& row = rows_[asked_];
+    row.arrived =
+        row.place == bitcask::HintEncoder::kErased || row.place == bitcask::kDamageMark.pack();
+    if (row.arrived) continue;
+    const auto location = bitcask::RecordLocation::unpack(row.place);
+    // A merge has removed the file. So a later row has the key.
+    if (!std::ranges::binary_search(numbers_, location.segment)) {
+      row.arrived = true;
+      row.key_bytes = SIZE_MAX;
+      continue;
+    }
+    row.id = store.read_record(location, out);
+  }
+}
+
+void SnapshotSender::add_values() {
+  for (; added_ < asked_ && rows_[added_].arrived && rows_[added_].part == number_; ++added_) {
+    Row& row = rows_[added_];
+    if (row.key_bytes == SIZE_MAX) continue;
+    const bool deleted = row.place == bitcask::HintEncoder::kErased;
+    const bool damaged = row.place == bitcask::kDamageMark.pack();
+    encode({.key = Bytes{keys_}.subspan(row.key_at, row.key_bytes),
+            .value = deleted || damaged ? std::nullopt : std::optional<Bytes>{row.value},
+            .damaged = damaged},
+           part_);
+    row.value = std::vector<std::byte>{};
+  }
+  ready_ = (added_ < rows_.size() ? rows_[added_].part : cutting_) > number_;
+}
+
+bitcask::Fetched SnapshotSender::on_read(bitcask::DiskReadId id,
+                                         std::expected<Bytes, bitcask::DiskError> bytes,
+                                         const bitcask::Store& store, bitcask::Output out) {
+  if (!active()) return bitcask::Fetched::not_mine;
+  if (reading_ && id == read_.id) {
+    reading_ = false;
+    return take_hint(
+        bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{}, store);
+  }
+  for (std::size_t at = added_; at < asked_; ++at) {
+    Row& row = rows_[at];
+    if (row.arrived || row.id != id) continue;
+    const auto location = bitcask::RecordLocation::unpack(row.place);
+    const auto record = bytes ? store.check_record(location, *bytes)
+                              : std::unexpected{bitcask::ReadFault::too_short};
+    if (record) {
+      row.value.assign(record->value.begin(), record->value.end());
+      row.arrived = true;
+      return bitcask::Fetched::taken;
+    }
+    const bitcask::ReadVerdict verdict = row.tries.missed(record.error());
+    if (verdict == bitcask::ReadVerdict::again) {
+      row.id = store.read_record(location, out);
+      return bitcask::Fetched::taken;
+    }
+    rotten_ = location;
+    return verdict == bitcask::ReadVerdict::rot ? bitcask::Fetched::rot : bitcask::Fetched::failed;
+  }
+  return bitcask::Fetched::not_mine;
+}
+
+bool SnapshotSender::rotten_is_in(const bitcask::Keydir& keys) const {
+  return std::ranges::any_of(rows_, [&](const Row& row) {
+    if (row.arrived || row.place != rotten_.pack()) return false;
+    const auto slot = keys.find(Bytes{keys_}.subspan(row.key_at, row.key_bytes));
+    return slot && bitcask::Records::is_placed(*slot) &&
+           bitcask::RecordLocation::unpack(*slot).begins_with(rotten_);
+  });
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,89 @@
+#include "core/node/snapshot/snapshot_state.hpp"
+
+#include <algorithm>
+
+#include "core/trace/codec.hpp"
+
+namespace snowflk::node {
+namespace {
+
+constexpr std::size_t kTermBytes = 2 * sizeof(u64);
+
+}  // namespace
+
+void prepare(machine::Machine& machine, const Options& options) {
+  machine.set_bound(options.state_bytes_max);
+  machine.begin_version(options.first_version);
+}
+
+void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out) {
+  if (version < machine::kWholeStateSince) return machine.save_by_place(out);
+  machine.save(out);
+}
+
+machine::Loaded load_machine(const SnapshotState& state, u16 first_version,
+                             machine::Machine& machine) {
+  const bool is_whole = std::max(state.version, first_version) >= machine::kWholeStateSince;
+  return is_whole ? machine.load(state.machine) : machine.load_by_place(state.machine);
+}
+
+std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options) {
+  const auto state = trace::decode<SnapshotState>(encoded);
+  if (!state || state->index != index) return std::nullopt;
+  const machine::Loaded loaded = load_machine(*state, options.first_version, *options.type->make());
+  return loaded ? std::nullopt : std::optional{loaded.error()};
+}
+
+std::vector<raft::TermRun> terms_until(std::vector<raft::TermRun> terms, LogIndex upto) {
+  const auto beyond = std::ranges::lower_bound(terms, upto, {}, &raft::TermRun::last);
+  if (beyond == terms.end()) return terms;
+  const bool has_some = upto != LogIndex{};
+  if (has_some) beyond->last = upto;
+  terms.erase(has_some ? beyond + 1 : beyond, terms.end());
+  return terms;
+}
+
+std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto) {
+  std::vector<raft::TermRun> terms = terms_until(log.compacted(), upto);
+  for (LogIndex index = log.first_index(); index <= upto; index = index.next()) {
+    const Term term = log.entry(index).term;
+    if (terms.empty() || terms.back().term != term) terms.push_back({.last = {}, .term = term});
+    terms.back().last = index;
+  }
+  return terms;
+}
+
+void encode_directories(const std::vector<u64>& directories, std::vector<std::byte>& out) {
+  out.resize(directories.size() * sizeof(u64));
+  std::byte* at = out.data();
+  for (const u64 directory : directories) at = trace::store(at, directory);
+}
+
+std::vector<u64> decode_directories(Bytes bytes) {
+  std::vector<u64> directories(bytes.size() / sizeof(u64));
+  for (std::size_t i = 0; i < directories.size(); ++i) {
+    directories[i] = trace::loaded<u64>(bytes.data() + i * sizeof(u64));
+  }
+  return directories;
+}
+
+void encode_terms(const std::vector<raft::TermRun>& terms, std::vector<std::byte>& out) {
+  out.resize(terms.size() * kTermBytes);
+  std::byte* at = out.data();
+  for (const raft::TermRun& run : terms) at = trace::store(trace::store(at, run.last), run.term);
+}
+
+std::optional<std::vector<raft::TermRun>> decode_terms(Bytes bytes) {
+  if (bytes.size() % kTermBytes != 0) return std::nullopt;
+  std::vector<raft::TermRun> terms;
+  for (; !bytes.empty(); bytes = bytes.subspan(kTermBytes)) {
+    const raft::TermRun run{.last = trace::loaded<LogIndex>(bytes.data()),
+                            .term = trace::loaded<Term>(bytes.data() + sizeof(u64))};
+    const raft::TermRun before = terms.empty() ? raft::TermRun{} : terms.back();
+    if (run.last <= before.last || run.term <= before.term) return std::nullopt;
+    terms.push_back(run);
+  }
+  return terms;
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,63 @@
+// What a snapshot holds besides the keys: where the log is, and what the node knows from entries
+// that are no part of it any more.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/describe.hpp"
+#include "core/base/types.hpp"
+#include "core/machine/machine.hpp"
+#include "core/node/api/options.hpp"
+#include "core/raft/log.hpp"
+
+namespace snowflk::node {
+
+struct SnapshotState {
+  static constexpr std::string_view kName = "snapshot_state";
+  LogIndex index;          // the last entry that was applied
+  u64 digest = 0;          // of the state after it (machine/replica.hpp)
+  WallTime stamp;          // the latest of an entry up to there
+  LogIndex version_since;  // the entry that began the cluster's version; 0: no entry did
+  u16 version = 0;
+  LogIndex as_of;     // of the last entry that has replaced a member's directory
+  Bytes directories;  // a u64 for each member (roster.hpp)
+  Bytes terms;        // of all entries up to `index`: {last u64, term u64} for each term
+  Bytes machine;      // what the state machine keeps besides its records
+  static constexpr auto fields() {
+    return std::tuple{Field{"index", &SnapshotState::index},
+                      Field{"digest", &SnapshotState::digest},
+                      Field{"stamp", &SnapshotState::stamp},
+                      Field{"version_since", &SnapshotState::version_since},
+                      Field{"version", &SnapshotState::version},
+                      Field{"as_of", &SnapshotState::as_of},
+                      Field{"directories", &SnapshotState::directories},
+                      Field{"terms", &SnapshotState::terms},
+                      Field{"machine", &SnapshotState::machine}};
+  }
+};
+
+/// Gives a new machine the rules that hold before the first entry.
+void prepare(machine::Machine& machine, const Options& options);
+/// Appends SnapshotState::machine, in the form that all members of `version` can read.
+void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out);
+/// Gives `machine` its part of `state`. `first_version`: as in Options.
+machine::Loaded load_machine(const SnapshotState& state, u16 first_version,
+                             machine::Machine& machine);
+/// Why the machine of this program would refuse the encoded state of the snapshot up to `index`.
+/// Damage is no reason: a start finds that.
+std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options);
+
+/// The terms of the entries up to `upto`. REQUIRES: upto <= log.last_index().
+std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto);
+/// The same of the terms that a snapshot holds.
+std::vector<raft::TermRun> terms_until(std::vector<raft::TermRun> terms, LogIndex upto);
+
+void encode_directories(const std::vector<u64>& directories, std::vector<std::byte>& out);
+std::vector<u64> decode_directories(Bytes bytes);
+void encode_terms(const std::vector<raft::TermRun>& terms, std::vector<std::byte>& out);
+/// Nothing if these are no terms that a log can have.
+std::optional<std::vector<raft::TermRun>> decode_terms(Bytes bytes);
+
+}  // namespace snowflk::node

@@ -1,0 +1,41 @@
+// A client of a server, for our own commands and tests: one request, one answer, a time limit.
+#pragma once
+
+#include <initializer_list>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "core/wire/resp_reply.hpp"
+#include "real/config/config.hpp"
+#include "real/net/socket.hpp"
+#include "real/os/fd.hpp"
+
+namespace snowflk::real {
+
+class RespClient {
+ public:
+  /// Connects to the first address of the host that accepts.
+  static Result<RespClient> connect(const Address& address, Duration patience);
+  /// Tries `endpoints` in their order, each with an equal share of the time that is left.
+  static Result<RespClient> dial_any(std::span<const Endpoint> endpoints, Duration patience);
+  static Result<RespClient> dial(const Endpoint& endpoint, Duration patience);
+
+  /// Sends a request and waits for its reply. After a failure, the outcome of the request is
+  /// unknown and the connection can no longer be used.
+  Result<wire::RespValue> call(std::span<const std::string_view> words, Duration patience);
+  Result<wire::RespValue> call(std::initializer_list<std::string_view> words, Duration patience) {
+    return call(std::span{words.begin(), words.size()}, patience);
+  }
+
+ private:
+  explicit RespClient(Fd fd) : fd_(std::move(fd)) {}
+  std::expected<void, Failure> send_all(Bytes bytes, Instant end);
+  std::expected<void, Failure> wait_for(short events, Instant end);
+
+  Fd fd_;
+  wire::ReplyParser parser_;
+  std::vector<std::byte> unread_;
+};
+
+}  // namespace snowflk::real

@@ -1,0 +1,247 @@
+// The client of a user's type (snowflk/client.hpp).
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <optional>
+#include <thread>
+
+#include "core/machine/error_codes.hpp"
+#include "core/typed/description.hpp"
+#include "real/client/resp_client.hpp"
+#include "real/os/clock.hpp"
+#include "snowflk/client.hpp"
+
+namespace snowflk {
+namespace {
+
+using Kind = wire::RespValue::Kind;
+using machine::ErrorKind;
+
+constexpr Duration kPause = milliseconds(50);  // before the next node is asked
+
+/// The errors of servers that do not reserve their codes: at those, an error of the user's type can
+/// begin with the same word. These servers are released, so the texts never change.
+constexpr auto kErrorsOfOlderServers = std::to_array<std::string_view>({
+    "ABORTED another command was committed in its place",
+    "BUSY snowflk proposal queue full",
+    "CLUSTERDOWN No Raft leader",
+    "CLUSTERDOWN this node does not count: see INFO raft",
+    "CLUSTERDOWN this node is too old for its cluster: upgrade it",
+    "LOADING snowflk is loading the dataset in memory",
+    "MISCONF snowflk disk error: writes disabled",
+    "MISCONF snowflk disk is full: delete keys, or make room",
+    "TIMEOUT no quorum for read",
+    "TIMEOUT outcome unknown",
+});
+
+real::Address address_of(const std::string& text) {
+  const std::size_t colon = text.rfind(':');
+  real::Address address;
+  if (colon != text.npos && colon > 0) {
+    address.host = text.substr(0, colon);
+    if (address.host.starts_with('[') && address.host.ends_with(']')) {
+      address.host = address.host.substr(1, address.host.size() - 2);
+    }
+    const char* const end = text.data() + text.size();
+    const auto read = std::from_chars(text.data() + colon + 1, end, address.port);
+    if (read.ec == std::errc{} && read.ptr == end && address.port != 0) return address;
+  }
+  throw std::invalid_argument{"'" + text + "' is no address: HOST:PORT is expected"};
+}
+
+/// The type that a server names in INFO, as core/typed/description.hpp has it.
+std::string type_in(const std::string& info) {
+  std::string type;
+  for (std::size_t at = 0; at < info.size();) {
+    const std::size_t end = std::min(info.find("\r\n", at), info.size());
+    const std::string_view line = std::string_view{info}.substr(at, end - at);
+    for (const std::string_view key : {"type:", "type_command:"}) {
+      if (line.starts_with(key)) type += std::string{line.substr(key.size())} + "\n";
+    }
+    at = end + 2;
+  }
+  return type;
+}
+
+Received received(wire::RespValue value) {
+  Received made;
+  switch (value.kind) {
+    case Kind::null: break;
+    case Kind::simple: made.kind = Received::Kind::done; break;
+    case Kind::integer:
+      made.kind = Received::Kind::number;
+      made.number = value.integer;
+      break;
+    case Kind::array:
+      made.kind = Received::Kind::list;
+      for (wire::RespValue& item : value.items) made.items.push_back(received(std::move(item)));
+      break;
+    case Kind::bulk:
+    case Kind::error:
+    case Kind::real:
+    case Kind::boolean:
+    case Kind::big:
+    case Kind::map:
+      made.kind = Received::Kind::text;
+      made.text = std::move(value.text);
+      break;
+  }
+  return made;
+}
+
+/// Goes round all addresses of all nodes. It looks a name up each time that it comes to it.
+class NodeRound {
+ public:
+  explicit NodeRound(const std::vector<std::string>& addresses) {
+    for (const std::string& text : addresses) addresses_.push_back(address_of(text));
+    if (addresses.empty()) throw std::invalid_argument{"a client needs an address"};
+  }
+
+  real::Result<real::Endpoint> current() {
+    if (endpoints_.empty()) {
+      auto found = real::Endpoint::find(addresses_[address_]);
+      if (!found) return std::unexpected{found.error()};
+      endpoints_ = std::move(*found);
+    }
+    return endpoints_[endpoint_];
+  }
+  void advance() {
+    if (++endpoint_ < endpoints_.size()) return;
+    endpoints_.clear();
+    endpoint_ = 0;
+    address_ = (address_ + 1) % addresses_.size();
+  }
+  /// Whether there is no other node to ask.
+  [[nodiscard]] bool has_one() const { return addresses_.size() == 1 && endpoints_.size() == 1; }
+
+ private:
+  std::vector<real::Address> addresses_;
+  std::size_t address_ = 0;
+  std::vector<real::Endpoint> endpoints_;  // of that address; empty before it is looked up
+  std::size_t endpoint_ = 0;
+};
+
+/// The time of one call, and the part of it that one silent node may take.
+class CallTime {
+ public:
+  explicit CallTime(Duration patience) : end_(real::monotonic_now() + patience) {}
+
+  [[nodiscard]] Duration left() const { return end_ - real::monotonic_now(); }
+  [[nodiscard]] Duration turn() const { return std::min(turn_, left() / 2); }
+  /// All nodes may be slow, so the next one has twice as long if this one has used up its turn.
+  void end_turn(Instant begun) {
+    if (real::monotonic_now() - begun >= turn_) turn_ = turn_ * 2;
+  }
+
+ private:
+  Instant end_;
+  Duration turn_ = milliseconds(500);
+};
+
+using NodeAnswer = real::Result<wire::RespValue>;
+
+/// The answer to a question about the node itself. An error counts as no answer.
+NodeAnswer without_error(NodeAnswer answer) {
+  if (answer && answer->is_error()) return std::unexpected{real::Failure{answer->text}};
+  return answer;
+}
+
+}  // namespace
+
+struct AnyClient::State {
+  const AnyType& type;
+  NodeRound nodes;
+  Duration patience;
+  std::optional<real::RespClient> connection;
+  bool reserves_codes = false;  // as the node of `connection` has said
+
+  /// How long to wait for an answer that another node could give as well.
+  [[nodiscard]] Duration wait(const CallTime& time) const {
+    return nodes.has_one() ? time.left() : time.turn();
+  }
+
+  /// Connects to the current node, and checks what it replicates.
+  NodeAnswer connect(const CallTime& time) {
+    const auto endpoint = nodes.current();
+    if (!endpoint) return std::unexpected{endpoint.error()};
+    auto made = real::RespClient::dial(*endpoint, wait(time));
+    if (!made) return std::unexpected{made.error()};
+    auto info = without_error(made->call({"INFO", "server"}, wait(time)));
+    if (!info) return info;
+    const auto other =
+        typed::difference(typed::describe(type), type_in(info->text), typed::Growth::refused);
+    if (other) throw CommandError{endpoint->text() + ": " + *other};
+    reserves_codes = info->text.contains("\nerror_codes:reserved\r");
+    connection = std::move(*made);
+    return info;
+  }
+
+  /// What the error says about the command that it answers.
+  ErrorKind kind_of(const std::string& error, const CallTime& time) {
+    const ErrorKind told = machine::kind_told_by(error);
+    if (reserves_codes) return told;
+    if (std::ranges::find(kErrorsOfOlderServers, error) != kErrorsOfOlderServers.end()) return told;
+    // A damaged node adds its reason to this code, and has the same reason in INFO.
+    constexpr std::string_view kDamaged = "MISCONF ";
+    if (!error.starts_with(kDamaged)) return ErrorKind::command;
+    const auto info = without_error(connection->call({"INFO", "raft"}, time.left()));
+    if (!info) return ErrorKind::unknown;
+    const std::string line = "\nraft_refusing_reason:" + error.substr(kDamaged.size()) + "\r";
+    return info->text.contains(line) ? ErrorKind::refused : ErrorKind::command;
+  }
+
+  /// Asks the current node. After a failure, the command may be sent again; else this throws.
+  NodeAnswer ask(const CommandShape& shape, std::span<const std::string_view> request,
+                 const CallTime& time) {
+    if (!connection) {
+      if (auto info = connect(time); !info) return info;
+    } else if (!shape.reads) {
+      // A write that was sent cannot go to another node. So this one must first show that it has
+      // not been paused, and has not closed the connection, since the last call.
+      if (auto pong = without_error(connection->call({"PING"}, wait(time))); !pong) return pong;
+    }
+    NodeAnswer reply = connection->call(request, shape.reads ? wait(time) : time.left());
+    if (reply && !reply->is_error()) return reply;
+    const std::string why = reply ? reply->text : reply.error().text;
+    const ErrorKind kind = reply ? kind_of(why, time) : ErrorKind::unknown;
+    if (kind == ErrorKind::command) throw CommandError{why};
+    if (kind == ErrorKind::refused || shape.reads) return std::unexpected{real::Failure{why}};
+    leave();
+    throw OutcomeUnknown{shape.name + ": " + why};
+  }
+
+  void leave() {
+    connection.reset();
+    nodes.advance();
+  }
+};
+
+AnyClient::AnyClient(const AnyType& type, const std::vector<std::string>& addresses,
+                     std::chrono::milliseconds patience)
+    : state_(new State{.type = type,
+                       .nodes = NodeRound{addresses},
+                       .patience = milliseconds(patience.count()),
+                       .connection = {}}) {}
+AnyClient::~AnyClient() = default;
+AnyClient::AnyClient(AnyClient&&) noexcept = default;
+AnyClient& AnyClient::operator=(AnyClient&&) noexcept = default;
+
+Received AnyClient::call(std::size_t command, const std::vector<std::string>& words) {
+  const CommandShape& shape = state_->type.commands()[command];
+  std::vector<std::string_view> request{shape.name};
+  request.insert(request.end(), words.begin(), words.end());
+  CallTime time{state_->patience};
+  std::string why = "no node could be reached";
+  while (time.left() > Duration{0}) {
+    const Instant begun = real::monotonic_now();
+    NodeAnswer reply = state_->ask(shape, request, time);
+    if (reply) return received(std::move(*reply));
+    if (state_->connection) why = reply.error().text;
+    time.end_turn(begun);
+    state_->leave();
+    std::this_thread::sleep_for(std::chrono::nanoseconds{kPause.value});
+  }
+  throw Unavailable{shape.name + ": " + why};
+}
+
+}  // namespace snowflk

@@ -1,0 +1,123 @@
+// The configuration of a server: one table of keys, used by the file, the flags, the environment
+// variables, the documentation and CONFIG GET.
+//
+// Owns the text form of each value, the place where it was read, and the check of all values
+// together. The options of the core (node::Options) are a part of it.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "core/kv/service.hpp"
+#include "core/node/api/options.hpp"
+#include "real/os/fd.hpp"
+
+namespace snowflk::real {
+
+struct Address {
+  std::string host;
+  u16 port = 0;
+  [[nodiscard]] bool given() const { return !host.empty(); }
+  friend bool operator==(const Address&, const Address&) = default;
+};
+
+/// A member of the cluster, with its address for peers and, if given, for clients.
+struct Member {
+  NodeId id;
+  Address address;
+  Address clients = {};
+  friend bool operator==(const Member&, const Member&) = default;
+};
+
+/// The bounds of one connection, or of all.
+struct Limits {
+  u64 connections_max = 4096;
+  u64 query_bytes_max = 64ULL << 20;    // of one connection: received, not yet parsed
+  u64 backlog_bytes_max = 64ULL << 20;  // of one connection: replies not yet read by the client
+  u64 client_bytes_max = 256ULL << 20;  // of all connections: requests and replies that wait
+  u64 peer_backlog_bytes_max = 32ULL << 20;    // of one peer: frames that it has not read
+  Duration slow_client_timeout = seconds(10);  // in which it reads none of its replies
+  Duration client_idle_timeout = Duration{0};  // zero: no limit
+  Duration peer_timeout = seconds(3);          // of silence; also the time for the first hello
+  u64 strangers_max = 64;  // connections to the peer port that have sent no hello so far
+};
+
+/// The core's own defaults are those of the paper, 150 to 300 ms, for dedicated machines. On a busy
+/// machine a healthy node may get no processor time for that long.
+inline node::Options server_options() {
+  node::Options options;
+  options.type = &kv::served();
+  options.election_timeout_min = milliseconds(500);
+  options.election_timeout_max = seconds(1);
+  options.heartbeat_interval = milliseconds(100);
+  options.park_timeout = seconds(2);
+  return options;
+}
+
+struct Config {
+  node::Options options = server_options();
+  std::vector<Member> peers;  // all members, this node among them, ascending by id
+  Address listen_clients{.host = "127.0.0.1", .port = 6379};
+  Address listen_peers;  // not given: this node's own address in `peers`
+  std::string data_dir;
+  std::string file;  // its path; empty: there are only flags and variables
+  std::string log_level = "info";
+  std::string journal;  // empty: none
+  u64 journal_bytes = 64ULL << 20;
+  bool cut_signals = true;
+  Limits limits;
+  /// For each given key, the place of its value: "node.yml:3:7", "--node-id".
+  std::map<std::string, std::string, std::less<>> origins;
+
+  [[nodiscard]] bool given(std::string_view key) const { return origins.contains(key); }
+};
+
+/// Points to the value of a key; its type decides the text form.
+struct SizeSlot {
+  u64* bytes;
+};
+struct CountSlot {
+  u64* count;
+};
+using Slot = std::variant<ClusterId*, NodeId*, std::vector<Member>*, Address*, std::string*,
+                          Duration*, SizeSlot, CountSlot, bool*>;
+
+struct Key {
+  std::string_view name;
+  std::string_view meaning;  // for --help and docs/SERVER.md
+  Slot (*slot)(Config&);
+};
+
+/// All keys, in the order in which a person would write them.
+std::span<const Key> keys();
+
+/// Sets `key` from `text`: 150ms, 64MiB, 127.0.0.1:7001, 1=10.0.0.1:7001,2=10.0.0.2:7001. A peer's
+/// address for clients may follow behind an @: 1=10.0.0.1:7001@10.0.0.1:6379.
+std::expected<void, Failure> set(Config& config, const Key& key, std::string_view text);
+/// The same, for a text that was read at `origin`. A failure names that place.
+std::expected<void, Failure> set_from(Config& config, const Key& key, std::string_view text,
+                                      const std::string& origin);
+/// The present value as a text that set() accepts.
+std::string show(const Config& config, const Key& key);
+
+/// The key's flag (--node-id) and variable (SNOWFLK_NODE_ID).
+std::string flag_of(const Key& key);
+std::string variable_of(const Key& key);
+
+/// Reads YAML over `config`. The failure says "NAME:LINE:COLUMN: what is wrong".
+std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
+                                       std::string_view name);
+/// The file at `path`, whole, for read_yaml.
+Result<std::string> read_config_file(const std::string& path);
+
+/// Derives the values that follow from others (the voters, the addresses to listen at, some times
+/// and sizes), and checks all values. A failure names the key, the place where it was read, and
+/// what was expected. If it succeeds, the configuration can start a node.
+std::expected<void, Failure> settle(Config& config);
+
+}  // namespace snowflk::real

@@ -1,0 +1,214 @@
+#include "real/disk/directory.hpp"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdio>
+#include <filesystem>
+#include <thread>
+
+#include "core/bitcask/format/directory_ids.hpp"
+#include "core/bitcask/format/meta.hpp"
+#include "real/disk/file_table.hpp"
+#include "real/disk/type_file.hpp"
+#include "real/os/clock.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr mode_t kDirectoryMode = 0700;
+
+/// Makes a missing directory, and those above it. Appends each of them to `made`.
+std::expected<void, Failure> make_directory(const std::filesystem::path& path,
+                                            std::vector<std::string>& made) {
+  const auto parent = path.parent_path();
+  const auto make = [&] { return ::mkdir(path.c_str(), kDirectoryMode) == 0; };
+  bool is_made = make();
+  if (!is_made && errno == ENOENT && parent != path) {
+    if (auto above = make_directory(parent, made); !above) return above;
+    is_made = make();
+  }
+  if (!is_made && errno == EEXIST) return {};
+  if (!is_made) return std::unexpected{system_failure("make the directory " + path.native())};
+  made.push_back(path.native());
+  // If the name of the directory is lost, so is everything in it.
+  const Fd above{::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  if (!above.open() || ::fsync(above.get()) != 0) {
+    return std::unexpected{system_failure("make the directory " + path.native() + " durable")};
+  }
+  return {};
+}
+
+/// Whether `name` in the directory `path` is the journal, or one of its other files.
+bool is_of_journal(const std::string& path, const std::string& name,
+                   const std::filesystem::path& journal) {
+  if (journal.empty() || !(name + ".").starts_with(journal.filename().native() + ".")) return false;
+  std::error_code error;
+  return std::filesystem::equivalent(journal.parent_path() / ".", path, error);
+}
+
+/// Refuses to bootstrap among foreign files: the path is probably mistyped. If one of our own files
+/// is there, an earlier bootstrap was interrupted, or is complete.
+std::expected<void, Failure> refuse_foreign(const std::string& path, const std::string& journal) {
+  const auto names = names_in(path);
+  if (!names) return std::unexpected{names.error()};
+  std::string foreign;
+  for (const std::string& name : *names) {
+    if (bitcask::parse_file_name(name)) return {};
+    // An older lock, the type of an interrupted bootstrap, and a directory that file systems make.
+    const bool harmless =
+        name == "LOCK" || name == "TYPE" || name == "TYPE.new" || name == "lost+found";
+    if (harmless || is_of_journal(path, name, journal)) continue;
+    if (foreign.empty() || name < foreign) foreign = name;
+  }
+  if (foreign.empty()) return {};
+  return std::unexpected{
+      Failure{"the directory " + path + " holds '" + foreign.substr(0, 60) +
+                  "', which is no file of a node: bootstrap in a new or empty directory",
+              true}};
+}
+
+/// Reads the beginning of a file. A missing one leaves `into` as it is.
+std::expected<void, Failure> read_if_there(const std::string& path, MutableBytes into) {
+  const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  if (!fd.open() && errno == ENOENT) return {};
+  if (!fd.open()) return std::unexpected{system_failure("open " + path)};
+  const auto got = read_whole(fd.get(), into, 0);
+  if (!got) return std::unexpected{system_failure("read " + path, got.error())};
+  return {};
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> names_in(const std::string& path) {
+  std::vector<std::string> names;
+  std::error_code error;
+  std::filesystem::directory_iterator at{path, error};
+  for (; !error && at != std::filesystem::directory_iterator{}; at.increment(error)) {
+    names.push_back(at->path().filename().native());
+  }
+  if (error) return std::unexpected{system_failure("list " + path, error.value())};
+  return names;
+}
+
+std::expected<void, Failure> check_type_is_readable(const std::string& path) {
+  std::array<std::byte, 1> first{};
+  return read_if_there(path + "/" + kTypeFile, first);
+}
+
+bool take_lock(int fd, Duration patience) {
+  constexpr Duration kPause = milliseconds(20);
+  for (const Instant end = monotonic_now() + patience;;) {
+    if (::flock(fd, LOCK_EX | LOCK_NB) == 0) return true;
+    if (errno == EINTR) continue;
+    if (errno != EWOULDBLOCK || monotonic_now() >= end) return false;
+    std::this_thread::sleep_for(std::chrono::nanoseconds{kPause.value});
+  }
+}
+
+Result<Directory> Directory::open(const std::string& path, bool create, Duration patience,
+                                  const std::string& journal) {
+  Directory directory{path};
+  if (create) {
+    const auto whole = std::filesystem::absolute(path).lexically_normal();
+    // A slash at the end would make the directory its own parent.
+    const auto named = whole.has_filename() ? whole : whole.parent_path();
+    if (auto made = make_directory(named, directory.made_); !made) {
+      directory.undo_open();
+      return std::unexpected{made.error()};
+    }
+    if (auto ours = refuse_foreign(path, journal); !ours) return std::unexpected{ours.error()};
+  }
+  const auto locked = directory.lock(patience);
+  if (locked) return directory;
+  if (locked.error().error != 0) directory.undo_open();  // Otherwise another server may use it.
+  return std::unexpected{locked.error()};
+}
+
+std::expected<void, Failure> Directory::lock(Duration patience) {
+  directory_ = Fd{::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  if (!directory_.open()) return std::unexpected{system_failure("open the directory " + path_)};
+  if (::faccessat(fd(), kBackupMark, F_OK, 0) == 0) {
+    return std::unexpected{Failure{
+        "the directory " + path_ + " is a backup, or a restore was cut short: see snowflk restore",
+        true}};
+  }
+  if (errno != ENOENT) return std::unexpected{system_failure("look into the directory " + path_)};
+  const Failure in_use{"another server uses the directory " + path_};
+  // The file LOCK may have been removed, but there is one directory. Some network file systems
+  // cannot lock it.
+  if (!take_lock(fd(), patience) && errno == EWOULDBLOCK) return std::unexpected{in_use};
+  const std::string lock = path_ + "/LOCK";
+  if (::faccessat(fd(), "LOCK", F_OK, 0) != 0) made_.push_back(lock);
+  lock_ = Fd{::openat(fd(), "LOCK", O_RDWR | O_CREAT | O_CLOEXEC, kFileMode)};
+  if (!lock_.open()) return std::unexpected{system_failure("open " + lock)};
+  if (take_lock(lock_.get(), patience)) return {};
+  return std::unexpected{errno == EWOULDBLOCK ? in_use : system_failure("lock " + lock)};
+}
+
+void Directory::undo_open() const {
+  std::for_each(made_.rbegin(), made_.rend(),
+                [](const std::string& path) { std::remove(path.c_str()); });
+}
+
+Result<std::vector<bitcask::FoundFile>> Directory::files() const {
+  const auto names = names_in(path_);
+  if (!names) return std::unexpected{names.error()};
+  std::vector<bitcask::FoundFile> found;
+  for (const std::string& name : *names) {
+    const auto file = bitcask::parse_file_name(name);
+    if (!file) continue;  // Not a file of the log: LOCK, or somebody's notes.
+    struct stat status{};
+    if (::fstatat(fd(), name.c_str(), &status, 0) != 0) {
+      return std::unexpected{system_failure("look at " + path_of(path_, *file))};
+    }
+    found.push_back({.file = *file, .size = static_cast<u64>(status.st_size)});
+  }
+  std::ranges::sort(found, {}, &bitcask::FoundFile::file);
+  return found;
+}
+
+Result<BootFiles> Directory::boot_files() const {
+  auto found = files();
+  if (!found) return std::unexpected{found.error()};
+  for (const bitcask::FoundFile& each : *found) {
+    const Fd file{::openat(fd(), bitcask::file_name(each.file).c_str(), O_RDWR | O_CLOEXEC)};
+    // What the disk cannot read is judged by the node, which may have a copy.
+    if (file.open() || is_unreadable(errno)) continue;
+    return std::unexpected{system_failure("open " + path_of(path_, each.file))};
+  }
+  if (auto type = check_type_is_readable(path_); !type) return std::unexpected{type.error()};
+  BootFiles boot{.files = std::move(*found), .ids = {}, .warning = {}};
+  if (auto read = read_ids(boot); !read) return std::unexpected{read.error()};
+  return boot;
+}
+
+/// A node without ids takes a new one, and its cluster refuses it from then on. So a failed read
+/// ends the start, unless the other file has the ids.
+std::expected<void, Failure> Directory::read_ids(BootFiles& into) const {
+  into.ids.resize(bitcask::kIdsFiles * bitcask::kIdsFileBytes);
+  for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
+    auto read = read_if_there(
+        path_of(path_, {bitcask::FileKind::ids, file}),
+        MutableBytes{into.ids}.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
+    if (read) continue;
+    if (!is_unreadable(read.error().error)) return read;
+    into.warning = read.error().text;
+  }
+  if (into.warning.empty() || bitcask::decode_ids(into.ids)) return {};
+  return std::unexpected{Failure{into.warning}};
+}
+
+bool Directory::lacks_metadata() const {
+  for (u64 file = 0; file < bitcask::kMetaFiles; ++file) {
+    const std::string name = bitcask::file_name({bitcask::FileKind::meta, file});
+    if (::faccessat(fd(), name.c_str(), F_OK, 0) == 0 || errno != ENOENT) return false;
+  }
+  return true;
+}
+
+}  // namespace snowflk::real

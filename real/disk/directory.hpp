@@ -1,0 +1,66 @@
+// A node's directory: its lock, and the files that a start finds in it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/bitcask/io/disk.hpp"
+#include "real/os/fd.hpp"
+
+namespace snowflk::real {
+
+/// This empty file marks a backup. It lacks later votes and entries, so no node may start on it.
+inline constexpr const char* kBackupMark = "BACKUP";
+
+/// What a node starts from.
+struct BootFiles {
+  std::vector<bitcask::FoundFile> files;
+  std::vector<std::byte> ids;  // the contents of the files with the ids of the members' directories
+  std::string warning;         // the disk cannot read one of these, and the other one serves
+};
+
+/// A directory that no other process can use while the value lives.
+class Directory {
+ public:
+  /// Opens `path` and locks it. `create`: makes a missing directory durably, with those above it,
+  /// and refuses one that holds only foreign files; the files of `journal` are not foreign. If
+  /// another process uses the directory, waits up to `patience` for its end: after a kill, the
+  /// kernel may take a while to finish its writes. The failure says in a sentence what is wrong: it
+  /// is missing, no directory, not permitted, or in use.
+  static Result<Directory> open(const std::string& path, bool create,
+                                Duration patience = Duration{0}, const std::string& journal = {});
+
+  [[nodiscard]] int fd() const { return directory_.get(); }
+  [[nodiscard]] const std::string& path() const { return path_; }
+  /// All files of the log here, in the order of their kinds and numbers.
+  [[nodiscard]] Result<std::vector<bitcask::FoundFile>> files() const;
+  /// Fails if the process may not read and write one of the files. So a start does not take such a
+  /// file for a lost one, and does not fail half way.
+  [[nodiscard]] Result<BootFiles> boot_files() const;
+  /// Whether both files of the metadata are gone. A node that has started never removes them.
+  [[nodiscard]] bool lacks_metadata() const;
+  /// For a start that has failed: removes the lock and the empty directories that open() has made.
+  void undo_open() const;
+
+ private:
+  explicit Directory(std::string path) : path_(std::move(path)) {}
+  std::expected<void, Failure> lock(Duration patience);
+  std::expected<void, Failure> read_ids(BootFiles& into) const;
+
+  std::string path_;
+  Fd directory_;
+  Fd lock_;
+  std::vector<std::string> made_;  // paths, in the order in which they were made
+};
+
+/// The names of all entries of the directory `path`.
+Result<std::vector<std::string>> names_in(const std::string& path);
+
+/// Fails if the directory `path` has a file TYPE that cannot be read.
+std::expected<void, Failure> check_type_is_readable(const std::string& path);
+
+/// Takes a lock that another process may hold until it has ended. False, with errno: EWOULDBLOCK if
+/// it still does after `patience`.
+bool take_lock(int fd, Duration patience);
+
+}  // namespace snowflk::real

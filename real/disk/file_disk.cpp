@@ -1,0 +1,210 @@
+#include "real/disk/file_disk.hpp"
+
+#include <sys/eventfd.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "core/base/assert.hpp"
+#include "core/bitcask/io/reserve.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr int kTriesAtFailure = 5;
+constexpr std::chrono::milliseconds kPauseAtFailure{20};
+
+/// Whether the read has failed for a reason that may pass, such as a lack of memory. The core does
+/// not hear of such a failure, so it cannot try again.
+bool may_pass(const ReadResult& result) {
+  return !result.bytes && !is_unreadable(result.bytes.error().error);
+}
+
+unsigned at(bitcask::Lane lane) { return static_cast<unsigned>(lane); }
+
+void ring(int eventfd) {
+  const u64 one = 1;
+  const ssize_t wrote = ::write(eventfd, &one, sizeof one);
+  // If the counter is full, the write fails, but the descriptor is readable all the same.
+  SNOWFLK_ASSERT(wrote == static_cast<ssize_t>(sizeof one) || errno == EAGAIN);
+}
+
+bool is_probe(const bitcask::DiskAction& action) {
+  const auto* create = std::get_if<bitcask::Create>(&action);
+  return create != nullptr && create->file == bitcask::Reserve::kProbe;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<FileDisk>> FileDisk::start(const Directory& directory,
+                                                  std::size_t open_max) {
+  SNOWFLK_ASSERT(open_max >= kOpenMin);
+  Fd ready{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  if (!ready.open()) return std::unexpected{system_failure("make an eventfd")};
+  std::unique_ptr<FileDisk> disk{new FileDisk{directory, std::move(ready), open_max}};
+  try {
+    disk->operations_thread_ = std::thread{&FileDisk::run_operations, disk.get()};
+    disk->reads_thread_ = std::thread{&FileDisk::run_reads, disk.get()};
+  } catch (const std::system_error& error) {
+    return std::unexpected{system_failure("start a thread", error.code().value())};
+  }
+  return disk;
+}
+
+// One descriptor is left for the thread that reads.
+FileDisk::FileDisk(const Directory& directory, Fd ready, std::size_t open_max)
+    : directory_(directory),
+      ready_(std::move(ready)),
+      operations_open_max_(std::min(FileTable::kOpenMax, open_max / 2)),
+      reading_(directory, open_max - operations_open_max_ - 1) {}
+
+FileDisk::~FileDisk() {
+  {
+    const std::lock_guard lock{mutex_};
+    stopping_ = true;
+  }
+  work_.notify_one();
+  read_work_.notify_one();
+  if (operations_thread_.joinable()) operations_thread_.join();
+  if (reads_thread_.joinable()) reads_thread_.join();
+}
+
+void FileDisk::submit(const bitcask::DiskRead& read) {
+  if (auto result = read_from_cache(read)) {
+    read_at_once_.push_back(std::move(*result));
+    return;
+  }
+  gathered_reads_.push_back({.read = read, .file = reading_.open(read.file)});
+}
+
+void FileDisk::kick() {
+  if (!gathered_.empty() || !gathered_reads_.empty()) {
+    const std::lock_guard lock{mutex_};
+    for (const auto& op : gathered_) {
+      lanes_[at(op.lane)].push_back(op);
+      unfinished_[at(op.lane)].push_back(op);
+    }
+    for (auto& read : gathered_reads_) reads_.push_back(std::move(read));
+  }
+  if (!gathered_.empty()) work_.notify_one();
+  if (!gathered_reads_.empty()) read_work_.notify_one();
+  gathered_.clear();
+  gathered_reads_.clear();
+  if (!read_at_once_.empty()) ring(ready_.get());
+}
+
+void FileDisk::collect(std::vector<DiskResult>& results) {
+  u64 rings = 0;
+  [[maybe_unused]] const auto got = ::read(ready_.get(), &rings, sizeof rings);
+  for (auto& read : read_at_once_) results.emplace_back(std::move(read));
+  read_at_once_.clear();
+  const std::size_t first = results.size();
+  {
+    const std::lock_guard lock{mutex_};
+    std::ranges::move(results_, std::back_inserter(results));
+    results_.clear();
+  }
+  // Later reads must open a renamed or replaced file again.
+  const auto finish = [&](bitcask::Lane lane, u64 up_to) {
+    auto& unfinished = unfinished_[at(lane)];
+    while (!unfinished.empty() && unfinished.front().sequence <= up_to) {
+      reading_.forget(unfinished.front().action);
+      unfinished.erase(unfinished.begin());
+    }
+  };
+  for (std::size_t i = first; i < results.size(); ++i) {
+    if (const auto* done = std::get_if<node::DiskDone>(&results[i])) {
+      finish(done->lane, done->up_to);
+    } else if (const auto* failed = std::get_if<FailedOperation>(&results[i])) {
+      finish(failed->refused.lane, failed->refused.sequence);
+    }
+  }
+}
+
+void FileDisk::run_operations() {
+  FileTable files{directory_, operations_open_max_};
+  std::unique_lock lock{mutex_};
+  auto& log = lanes_[at(bitcask::Lane::log)];
+  auto& background = lanes_[at(bitcask::Lane::background)];
+  for (;;) {
+    work_.wait(lock, [&] { return stopping_ || !log.empty() || !background.empty(); });
+    if (stopping_) return;
+    auto& lane = log.empty() ? background : log;
+    const bitcask::DiskOp op = lane.front();
+    lane.erase(lane.begin());
+    lock.unlock();
+    const auto why_not = files.perform(op.action);
+    lock.lock();
+    if (why_not) {
+      post(FailedOperation{
+          .refused = {.lane = op.lane, .sequence = op.sequence, .error = disk_error_of(*why_not)},
+          .failure = *why_not,
+          .is_probe = is_probe(op.action)});
+    } else {
+      post(node::DiskDone{.lane = op.lane, .up_to = op.sequence});
+    }
+  }
+}
+
+void FileDisk::run_reads() {
+  std::unique_lock lock{mutex_};
+  for (;;) {
+    read_work_.wait(lock, [&] { return stopping_ || !reads_.empty(); });
+    if (stopping_) return;
+    const PendingRead pending = std::move(reads_.front());
+    reads_.erase(reads_.begin());
+    lock.unlock();
+    ReadResult result{
+        .id = pending.read.id, .file = pending.read.file, .bytes = read_from_disk(pending)};
+    for (int tried = 1; tried < kTriesAtFailure && may_pass(result); ++tried) {
+      std::this_thread::sleep_for(kPauseAtFailure);
+      result.bytes = read_from_disk(pending);
+    }
+    lock.lock();
+    post(std::move(result));
+  }
+}
+
+Result<std::vector<std::byte>> FileDisk::read_from_disk(const PendingRead& pending) const {
+  const bitcask::DiskRead& read = pending.read;
+  const auto failed = [&](int error) {
+    return std::unexpected{read_failure(directory_.path(), read.file, read.offset, error)};
+  };
+  FileTable own{directory_};
+  std::shared_ptr<Fd> file = pending.file.lock();
+  if (!file) file = own.open(read.file);
+  if (!file) return failed(errno);
+  std::vector<std::byte> bytes(read.length);
+  const auto got = read_whole(file->get(), bytes, read.offset);
+  if (!got) return failed(got.error());
+  bytes.resize(*got);
+  return bytes;
+}
+
+/// REQUIRES: mutex_ is held. The last DiskDone of a lane includes those before it.
+void FileDisk::post(DiskResult result) {
+  const bool rung = !results_.empty();
+  auto* done = std::get_if<node::DiskDone>(&result);
+  auto* before = rung ? std::get_if<node::DiskDone>(&results_.back()) : nullptr;
+  if (done != nullptr && before != nullptr && before->lane == done->lane) {
+    before->up_to = done->up_to;
+  } else {
+    results_.push_back(std::move(result));
+  }
+  if (!rung) ring(ready_.get());
+}
+
+/// The bytes, if the page cache has all of them. Never waits for the disk.
+std::optional<ReadResult> FileDisk::read_from_cache(const bitcask::DiskRead& read) {
+  const auto file = reading_.open(read.file);
+  if (!file) return std::nullopt;  // The reader's thread will report the error.
+  std::vector<std::byte> bytes(read.length);
+  const iovec into{.iov_base = bytes.data(), .iov_len = bytes.size()};
+  const ssize_t got = ::preadv2(file->get(), &into, 1, static_cast<off_t>(read.offset), RWF_NOWAIT);
+  if (got < 0 || static_cast<std::size_t>(got) != bytes.size()) return std::nullopt;
+  return ReadResult{.id = read.id, .file = read.file, .bytes = std::move(bytes)};
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,218 @@
+#include "real/disk/file_table.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+
+#include "core/base/describe.hpp"
+
+namespace snowflk::real {
+namespace {
+
+bool write_all(int fd, Bytes bytes, u64 offset) {
+  while (!bytes.empty()) {
+    const ssize_t wrote = ::pwrite(fd, bytes.data(), bytes.size(), static_cast<off_t>(offset));
+    if (wrote < 0 && errno == EINTR) continue;
+    if (wrote < 0) return false;
+    if (wrote == 0) {
+      errno = EIO;
+      return false;
+    }
+    bytes = bytes.subspan(static_cast<std::size_t>(wrote));
+    offset += static_cast<u64>(wrote);
+  }
+  return true;
+}
+
+bool write_zeros(int fd, u64 size) {
+  static constexpr std::array<std::byte, 65536> kZeros{};
+  for (u64 at = 0; at < size; at += kZeros.size()) {
+    const auto piece = std::min<u64>(kZeros.size(), size - at);
+    if (!write_all(fd, std::span{kZeros}.first(piece), at)) return false;
+  }
+  return true;
+}
+
+bool reserve(int fd, u64 size) {
+  if (size == 0) return true;
+  // An attempt that fails takes all the free space for a moment, also from other programs.
+  struct statvfs disk{};
+  if (::fstatvfs(fd, &disk) == 0 && disk.f_blocks != 0 && size > disk.f_bfree * disk.f_frsize) {
+    errno = ENOSPC;
+    return false;
+  }
+  int result = 0;
+  do {
+    result = ::fallocate(fd, 0, 0, static_cast<off_t>(size));
+  } while (result != 0 && errno == EINTR);
+  if (result == 0) return true;
+  // Not every file system can reserve space, but each can write zeros.
+  return errno == EOPNOTSUPP && write_zeros(fd, size);
+}
+
+/// Asks for no times: that would make the kernel keep finer ones, at a cost for each write.
+bool has_no_name(int fd) {
+  struct statx status{};
+  return ::statx(fd, "", AT_EMPTY_PATH, STATX_NLINK, &status) == 0 &&
+         (status.stx_mask & STATX_NLINK) != 0 && status.stx_nlink == 0;
+}
+
+/// Describes `action` for people: "make data/seg-0000000000000001.log of 67108864 bytes".
+std::string describe_action(const std::string& directory, const bitcask::DiskAction& action) {
+  const auto path = [&](bitcask::FileId file) { return path_of(directory, file); };
+  const auto bytes = [](u64 count) { return std::to_string(count) + " bytes"; };
+  return std::visit(
+      Overloaded{[&](const bitcask::Create& it) {
+                   return "make " + path(it.file) + " of " + bytes(it.size);
+                 },
+                 [&](const bitcask::Write& it) {
+                   return "write " + bytes(it.bytes.size()) + " to " + path(it.file) + " at byte " +
+                          std::to_string(it.offset);
+                 },
+                 [&](const bitcask::Sync& it) { return "sync " + path(it.file); },
+                 [&](const bitcask::SyncDirectory&) { return "sync the directory " + directory; },
+                 [&](const bitcask::Rename& it) {
+                   return "rename " + path(it.from) + " to " + bitcask::file_name(it.to);
+                 },
+                 [&](const bitcask::Unlink& it) { return "remove " + path(it.file); }},
+      action);
+}
+
+}  // namespace
+
+std::string path_of(const std::string& directory, bitcask::FileId file) {
+  return directory + (directory.ends_with('/') ? "" : "/") + bitcask::file_name(file);
+}
+
+bitcask::DiskError disk_error_of(const Failure& failure) {
+  const bool full = failure.error == ENOSPC || failure.error == EDQUOT;
+  return full ? bitcask::DiskError::no_space : bitcask::DiskError::io;
+}
+
+bool is_unreadable(int error) {
+  // File systems report a wrong checksum as EBADMSG, and other damage as EUCLEAN.
+  return error == ENOENT || error == EIO || error == EBADMSG || error == EUCLEAN;
+}
+
+std::expected<std::size_t, int> read_whole(int fd, MutableBytes into, u64 offset) {
+  std::size_t got = 0;
+  while (got < into.size()) {
+    const ssize_t count =
+        ::pread(fd, into.data() + got, into.size() - got, static_cast<off_t>(offset + got));
+    if (count < 0 && errno == EINTR) continue;
+    if (count < 0) return std::unexpected{errno};
+    if (count == 0) break;
+    got += static_cast<std::size_t>(count);
+  }
+  return got;
+}
+
+Failure read_failure(const std::string& directory, bitcask::FileId file, u64 offset, int error) {
+  return system_failure("read " + path_of(directory, file) + " at byte " + std::to_string(offset),
+                        error);
+}
+
+std::optional<Failure> FileTable::perform(const bitcask::DiskAction& action) {
+  const bool done = std::visit(
+      Overloaded{[&](const bitcask::Create& it) { return create(it); },
+                 [&](const bitcask::Write& it) { return write(it); },
+                 [&](const bitcask::Sync& it) { return sync(it); },
+                 [&](const bitcask::SyncDirectory&) { return ::fsync(directory_.fd()) == 0; },
+                 [&](const bitcask::Rename& it) { return rename(it); },
+                 [&](const bitcask::Unlink& it) { return unlink(it); }},
+      action);
+  if (done) return std::nullopt;
+  const int error = errno;
+  return system_failure(describe_action(directory_.path(), action), error);
+}
+
+std::shared_ptr<Fd> FileTable::open(bitcask::FileId file) {
+  const OpenFile* const taken = take(file);
+  return taken == nullptr ? nullptr : taken->fd;
+}
+
+/// Null, with errno, if the file cannot be opened.
+FileTable::OpenFile* FileTable::take(bitcask::FileId file, int flags) {
+  auto known = open_.find(file);
+  if (known == open_.end()) {
+    if (open_.size() >= open_max_) close_one();
+    const std::string name = bitcask::file_name(file);
+    const auto try_to_open = [&] {
+      return ::openat(directory_.fd(), name.c_str(), O_RDWR | O_CLOEXEC | flags, kFileMode);
+    };
+    int fd = try_to_open();
+    for (; fd < 0; fd = try_to_open()) {
+      if (errno == EINTR) continue;
+      if ((errno != EMFILE && errno != ENFILE) || open_.empty()) return nullptr;
+      close_one();
+    }
+    known = open_.emplace(file, OpenFile{.fd = std::make_shared<Fd>(fd)}).first;
+  }
+  known->second.used = ++uses_;
+  return &known->second;
+}
+
+/// Files that wait for their sync go last: the kernel may forget a failed write of a file that
+/// nobody has open.
+void FileTable::close_one() {
+  open_.erase(std::ranges::min_element(open_, {}, [](const auto& entry) {
+    return std::pair{entry.second.unsynced, entry.second.used};
+  }));
+}
+
+void FileTable::forget(const bitcask::DiskAction& action) {
+  std::visit(
+      Overloaded{[&](const bitcask::Create& it) { open_.erase(it.file); },
+                 [&](const bitcask::Rename& it) {
+                   open_.erase(it.from);
+                   open_.erase(it.to);
+                 },
+                 [&](const bitcask::Unlink& it) { open_.erase(it.file); }, [](const auto&) {}},
+      action);
+}
+
+bool FileTable::create(const bitcask::Create& create) {
+  forget(create);
+  const OpenFile* const file = take(create.file, O_CREAT | O_TRUNC);
+  if (file == nullptr) return false;
+  if (reserve(file->fd->get(), create.size)) return true;
+  const int error = errno;
+  unlink({.file = create.file});  // A part of a file would only take up space.
+  errno = error;
+  return false;
+}
+
+bool FileTable::write(const bitcask::Write& write) {
+  OpenFile* const file = take(write.file);
+  if (file == nullptr) return false;
+  file->unsynced = true;
+  return write_all(file->fd->get(), write.bytes, write.offset);
+}
+
+bool FileTable::sync(const bitcask::Sync& sync) {
+  OpenFile* const file = take(sync.file);
+  if (file == nullptr || ::fdatasync(file->fd->get()) != 0) return false;
+  file->unsynced = false;
+  if (!has_no_name(file->fd->get())) return true;
+  errno = ENOENT;
+  return false;
+}
+
+bool FileTable::rename(const bitcask::Rename& rename) {
+  forget(rename);
+  const std::string from = bitcask::file_name(rename.from);
+  const std::string to = bitcask::file_name(rename.to);
+  return ::renameat(directory_.fd(), from.c_str(), directory_.fd(), to.c_str()) == 0;
+}
+
+bool FileTable::unlink(const bitcask::Unlink& unlink) {
+  forget(unlink);
+  const std::string name = bitcask::file_name(unlink.file);
+  return ::unlinkat(directory_.fd(), name.c_str(), 0) == 0 || errno == ENOENT;
+}
+
+}  // namespace snowflk::real

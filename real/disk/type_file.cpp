@@ -1,0 +1,78 @@
+#include "real/disk/type_file.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+
+#include "core/kv/service.hpp"
+#include "core/node/node.hpp"
+#include "core/typed/description.hpp"
+
+namespace snowflk::real {
+namespace {
+
+/// Durable once it has returned: first the bytes, then the name.
+std::expected<void, Failure> write_type(const Directory& directory, const std::string& text) {
+  const auto failed = [&] {
+    return std::unexpected{system_failure("write " + directory.path() + "/" + kTypeFile)};
+  };
+  const std::string made = std::string{kTypeFile} + ".new";
+  const Fd fd{::openat(directory.fd(), made.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
+                       S_IRUSR | S_IWUSR | S_IRGRP | S_IROTH)};
+  if (!fd.open()) return failed();
+  const ssize_t wrote = ::write(fd.get(), text.data(), text.size());
+  if (wrote != static_cast<ssize_t>(text.size()) || ::fsync(fd.get()) != 0) return failed();
+  if (::renameat(directory.fd(), made.c_str(), directory.fd(), kTypeFile) != 0) return failed();
+  if (::fsync(directory.fd()) != 0) return failed();
+  return {};
+}
+
+/// Empty if there is no such file.
+std::expected<std::string, Failure> held_type(const std::string& directory) {
+  const std::string path = directory + "/" + kTypeFile;
+  const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  std::string text;
+  if (!fd.open() && errno == ENOENT) return text;
+  std::array<char, 4096> buffer{};
+  while (fd.open()) {
+    const ssize_t got = ::read(fd.get(), buffer.data(), buffer.size());
+    if (got == 0) return text;
+    if (got < 0) break;
+    text.append(buffer.data(), static_cast<std::size_t>(got));
+  }
+  return std::unexpected{system_failure("read " + path)};
+}
+
+}  // namespace
+
+std::string read_type(const std::string& path) { return held_type(path).value_or(""); }
+
+std::expected<void, Failure> claim_type(const Directory& directory,
+                                        const std::string& description) {
+  const auto held = held_type(directory.path());
+  if (!held) return std::unexpected{held.error()};
+  if (*held == description) return {};
+  const auto files = directory.files();
+  if (!files) return std::unexpected{files.error()};
+  if (held->empty() && files->empty()) return write_type(directory, description);
+  if (const auto why = typed::difference(description, *held, typed::Growth::allowed)) {
+    return std::unexpected{
+        Failure{"the directory " + directory.path() + " is refused: " + *why, true}};
+  }
+  return {};
+}
+
+std::expected<void, Failure> TypeRenewal::follow(const node::Node& node,
+                                                 const Directory& directory) {
+  if (done_) return {};
+  // A damaged node knows no leader, but may get a snapshot from one.
+  done_ = node.raft() != nullptr ? !node.raft()->leader().nobody() : node.is_installing();
+  if (!done_) return {};
+  const std::string description = kv::served().description();
+  if (description.empty() || read_type(directory.path()) == description) return {};
+  return write_type(directory, description);
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,255 @@
+// The engine inside another program: gathers the caller's changes into commands for a node that is
+// its whole cluster.
+#include <array>
+#include <vector>
+
+#include "core/kv/command.hpp"
+#include "core/kv/key_value.hpp"
+#include "core/trace/text.hpp"
+#include "real/disk/type_file.hpp"
+#include "real/embedded/inline_driver.hpp"
+#include "real/os/clock.hpp"
+#include "snowflk/bitcask.hpp"
+
+namespace snowflk {
+namespace {
+
+// A server with this cluster id and one member, number 1, can open the same directory.
+constexpr ClusterId kCluster{1};
+constexpr NodeId kSelf{1};
+constexpr node::ClientId kCaller{1};
+
+/// The keys and values of one command.
+constexpr std::size_t kGatheredBytesMax = 1U << 20;
+constexpr std::size_t kGatheredMax = 16384;
+/// After so many commands or bytes, the caller waits for those before the last one.
+constexpr u64 kUnderWayMax = 256;
+constexpr u64 kBytesUnderWayMax = kGatheredBytesMax / 2;
+
+node::Options options() {
+  node::Options options;
+  options.type = &kv::key_value_type();
+  options.cluster = kCluster;
+  options.self = kSelf;
+  options.voters = {kSelf};
+  options.bootstrap = true;
+  options.value_cache_bytes = 8 * kGatheredBytesMax;               // Gets use the page cache.
+  options.park_timeout = options.request_timeout = seconds(3600);  // The caller waits for the disk.
+  return options;
+}
+
+real::InlineDriver opened(const std::string& path) {
+  auto directory = real::Directory::open(path, true);
+  if (!directory) throw BitcaskError{directory.error().text};
+  const auto boot = directory->boot_files();
+  if (!boot) throw BitcaskError{boot.error().text};
+  if (const auto ours = real::claim_type(*directory, {}); !ours) {
+    throw BitcaskError{ours.error().text};
+  }
+  return {options(), *std::move(directory), *boot};
+}
+
+BitcaskError damage_of(std::string_view key, const bitcask::RecordLocation& location) {
+  std::string text;
+  if (location != bitcask::kDamageMark) {
+    text = file_name(bitcask::data_file(location.segment)) + " is damaged at byte " +
+           std::to_string(location.offset) + ": ";
+  }
+  text += "the value of key \"";
+  trace::append_escaped(text, as_bytes(key), "\\x");
+  return BitcaskError{text + "\" is damaged; erase or put the key"};
+}
+
+}  // namespace
+
+struct Bitcask::State {
+  explicit State(const std::string& path) : driver(opened(path)) {
+    text.reserve(machine::kKeyBytesMax + machine::kValueBytesMax);
+  }
+
+  /// No `value`: the key is erased.
+  void gather(std::string_view key, std::optional<std::string_view> value) {
+    const std::size_t value_bytes = value ? value->size() : 0;
+    if (key.size() > machine::kKeyBytesMax) throw BitcaskError{"the key is larger than 64 KiB"};
+    if (value_bytes > machine::kValueBytesMax) throw BitcaskError{"the value is larger than 1 MiB"};
+    const bool is_full = text.size() + key.size() + value_bytes > kGatheredBytesMax ||
+                         words.size() > 2 * kGatheredMax;
+    if (!words.empty() && (is_full || erases == value.has_value())) {
+      submit();
+      keep_up();
+    }
+    erases = !value;
+    if (words.empty()) words.push_back(as_bytes(erases ? "DEL" : "MSET"));
+    add_word(key);
+    if (value) add_word(*value);
+  }
+
+  void add_word(std::string_view word) {
+    SNOWFLK_ASSERT(text.size() + word.size() <= text.capacity());  // The words stay in place.
+    text.append(word);
+    words.push_back(as_bytes(text).last(word.size()));
+  }
+
+  /// Hands the gathered changes to the node, as one command.
+  void submit() {
+    if (words.empty()) return;
+    command.clear();
+    const auto encoded = kv::encode_command(words, command);
+    SNOWFLK_ASSERT(encoded.has_value());
+    words.clear();
+    text.clear();
+    if (std::exchange(indexed, 0) != 0) index.clear();
+    if (driver.node().is_full()) driver.tend(real::monotonic_now());  // There may be room again.
+    bytes_under_way += command.size();
+    ask();
+  }
+
+  void ask() {
+    asked += 1;
+    driver.step(node::ClientRequest{.client = kCaller, .request = {asked}, .command = command});
+  }
+
+  void keep_up() {
+    if (bytes_under_way >= kBytesUnderWayMax || asked - driver.answered() >= kUnderWayMax) {
+      wait_for(asked - 1);
+    }
+  }
+
+  /// Returns once so many commands are durable and applied, or refused.
+  void wait_for(u64 count) {
+    if (driver.answered() == asked) return;
+    const Instant begun = real::monotonic_now();
+    driver.wait_until([&] { return driver.answered() >= count; });
+    bytes_under_way = 0;
+    driver.begin_write();
+    driver.tend(begun);
+  }
+
+  void finish() {
+    submit();
+    wait_for(asked);
+    if (const std::string error = driver.take_error(); !error.empty()) throw BitcaskError{error};
+  }
+
+  /// The last of the words that is this key. Only a caller who reads pays for the index.
+  std::optional<u64> find_gathered(Bytes key) {
+    if (words.empty()) return std::nullopt;
+    for (; 1 + indexed < words.size(); indexed += erases ? 1 : 2) {
+      index.put(words[1 + indexed], 1 + indexed);
+    }
+    return index.find(key);
+  }
+
+  [[nodiscard]] const bitcask::Records& records() const {
+    return driver.node().replica().records();
+  }
+
+  /// Nothing: it is damaged.
+  std::optional<std::string_view> value_of(const bitcask::Found& found) {
+    if (found.where == bitcask::Found::Where::memory) return as_text(found.value);
+    const auto value = driver.value_at(found.location);
+    return value ? std::optional{as_text(*value)} : std::nullopt;
+  }
+
+  /// Lets the node find the damage too. If the record is in the log, its segment leaves the log, so
+  /// that the directory opens again. REQUIRES: all commands are answered.
+  void show_damage(std::string_view key) {
+    const std::string earlier = driver.take_error();
+    command.clear();
+    const auto encoded = kv::encode_command(std::array{std::string_view{"STRLEN"}, key}, command);
+    SNOWFLK_ASSERT(encoded.has_value());
+    ask();
+    const node::Node& node = driver.node();
+    driver.wait_until([&] {
+      if (driver.answered() != asked || node.phase() != node::Phase::running) return false;
+      return !node.store().is_retiring() || node.is_full();
+    });
+    driver.set_error(earlier);
+  }
+
+  real::InlineDriver driver;
+  u64 asked = 0;
+  u64 bytes_under_way = 0;
+  std::vector<std::byte> command;
+  // The changes that are gathered: all puts, or all erases.
+  bool erases = false;
+  std::vector<Bytes> words;  // the command's name, then keys and values in `text`
+  std::string text;
+  bitcask::Keydir index;
+  std::size_t indexed = 0;  // of the words after the name
+};
+
+Bitcask::Bitcask(const std::string& directory) : state_(std::make_unique<State>(directory)) {}
+
+Bitcask::~Bitcask() {
+  if (!state_) return;
+  try {
+    state_->finish();
+    // A program that runs only briefly would otherwise never complete a snapshot.
+    const node::Node& node = state_->driver.node();
+    while ((node.is_snapshotting() || !node.store().can_edit()) && state_->driver.advance()) {
+    }
+  } catch (const std::exception&) {
+    state_.reset();  // sync() would have told.
+  }
+}
+
+Bitcask::Bitcask(Bitcask&&) noexcept = default;
+
+Bitcask& Bitcask::operator=(Bitcask&& other) noexcept {
+  Bitcask former{std::move(other)};
+  std::swap(state_, former.state_);  // Its destructor syncs.
+  return *this;
+}
+
+void Bitcask::put(std::string_view key, std::string_view value) { state_->gather(key, value); }
+
+void Bitcask::erase(std::string_view key) { state_->gather(key, std::nullopt); }
+
+void Bitcask::sync() { state_->finish(); }
+
+std::optional<std::string> Bitcask::get(std::string_view key) {
+  if (const auto word = state_->find_gathered(as_bytes(key))) {
+    if (state_->erases) return std::nullopt;
+    return std::string{as_text(state_->words[*word + 1])};
+  }
+  state_->wait_for(state_->asked);
+  const bitcask::Found found = state_->records().find(as_bytes(key));
+  if (found.where == bitcask::Found::Where::absent) return std::nullopt;
+  if (const auto value = state_->value_of(found)) return std::string{*value};
+  state_->show_damage(key);
+  throw damage_of(key, found.location);
+}
+
+void Bitcask::fold(const std::function<void(std::string_view, std::string_view)>& visit) {
+  state_->finish();
+  std::string value;  // `visit` may call get().
+  std::vector<std::pair<std::string, bitcask::RecordLocation>> damaged;
+  state_->records().for_each([&](Bytes key, const bitcask::Found& found) {
+    if (const auto intact = state_->value_of(found)) {
+      value = *intact;
+      visit(as_text(key), value);
+    } else {
+      damaged.emplace_back(as_text(key), found.location);
+    }
+  });
+  for (const auto& [key, location] : damaged) state_->show_damage(key);
+  if (!damaged.empty()) throw damage_of(damaged.front().first, damaged.front().second);
+}
+
+std::uint64_t Bitcask::size() {
+  state_->finish();
+  return state_->records().size();
+}
+
+void Bitcask::merge() {
+  state_->finish();
+  real::InlineDriver& driver = state_->driver;
+  driver.step(node::Compact{});
+  driver.wait_until([&] { return !driver.node().is_compacting(); });
+  // The node tries soon whether that has made enough room.
+  const u64 before = driver.refusals();
+  driver.wait_until([&] { return !driver.node().is_full() || driver.refusals() != before; });
+}
+
+}  // namespace snowflk

@@ -1,0 +1,71 @@
+// Drives a node without peers on the caller's thread, for snowflk::Bitcask. Its disk works only
+// within these calls. Each step throws BitcaskError once the node has halted or refuses.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/node/node.hpp"
+#include "real/disk/file_table.hpp"
+#include "real/disk/mapped_files.hpp"
+
+namespace snowflk::real {
+
+class InlineDriver {
+ public:
+  /// Returns once the node leads and has applied its log.
+  InlineDriver(const node::Options& options, Directory directory, const BootFiles& boot);
+
+  [[nodiscard]] const node::Node& node() const { return node_; }
+  void step(const node::Input& input);
+  /// Does something that is due. Returns false if there is nothing.
+  bool advance();
+  /// Throws if the disk stays full for a few seconds.
+  void wait_until(const std::function<bool()>& done);
+  /// Writes the batch that waits, but does not sync it. The device works while the caller goes on.
+  void begin_write();
+  /// Goes on with merges and snapshots for as long as the log has taken since `begun`. With less
+  /// time they would fall ever further behind.
+  void tend(Instant begun);
+
+  /// The value of that record; borrowed until the next call. Nothing: it is damaged.
+  std::optional<Bytes> value_at(const bitcask::RecordLocation& place);
+
+  /// How many requests the node has answered.
+  [[nodiscard]] u64 answered() const { return answered_; }
+  /// The first error among the answers since the last call; empty: none.
+  std::string take_error() { return std::exchange(error_, {}); }
+  void set_error(std::string error) { error_ = std::move(error); }
+  /// How many operations the disk has refused.
+  [[nodiscard]] u64 refusals() const { return refusals_; }
+
+ private:
+  std::vector<bitcask::DiskOp>& waiting_in(bitcask::Lane lane) {
+    return lanes_[static_cast<unsigned>(lane)];
+  }
+  void check_node() const;
+  bool operate(bitcask::Lane lane);
+  bool advance_besides_log();
+  void step_after_failure(const node::Input& input, const Failure& failure);
+  Result<Bytes> read(const bitcask::DiskRead& read);
+  void answer(const bitcask::DiskRead& wanted);
+
+  Directory directory_;
+  FileTable files_;
+  MappedFiles mapped_;
+  node::Node node_;
+  node::Effects effects_;
+  std::vector<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
+  std::vector<bitcask::DiskRead> reads_;
+  std::vector<std::byte> buffer_;  // of the last read
+  std::string halted_;
+  std::string error_;
+  u64 answered_ = 0;
+  u64 refusals_ = 0;
+  std::string last_refusal_;
+};
+
+}  // namespace snowflk::real

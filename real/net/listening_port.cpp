@@ -1,0 +1,114 @@
+#include "real/net/listening_port.hpp"
+
+#include <algorithm>
+
+#include "real/os/log.hpp"
+
+namespace snowflk::real {
+
+Result<ListeningPort> ListeningPort::start(const Address& address, Source source, Poller& poller) {
+  ListeningPort port{address, source, poller};
+  const auto endpoints = Endpoint::find(address);
+  if (!endpoints) {
+    // The name may be known later, to this machine or to others, and must then lead here.
+    log(LogLevel::warn, "{}; listens at all addresses of this machine", endpoints.error().text);
+    if (auto listens = port.listen({Endpoint::everywhere(address.port)}); !listens) {
+      return std::unexpected{listens.error()};
+    }
+    return port;
+  }
+  if (auto listens = port.listen(*endpoints); !listens) {
+    return std::unexpected{listens.error()};
+  }
+  port.narrow_ =
+      !is_numeric(address.host) && std::ranges::all_of(*endpoints, &Endpoint::is_loopback);
+  return port;
+}
+
+std::expected<void, Failure> ListeningPort::listen(const std::vector<Endpoint>& endpoints) {
+  std::vector<Fd> sockets;
+  int absent = 0;
+  for (const Endpoint& endpoint : endpoints) {
+    auto fd = endpoint.listen(endpoints.size() > 1);
+    if (fd) {
+      sockets.push_back(std::move(*fd));
+      continue;
+    }
+    // The machine may lack one of the addresses, such as that of IPv6.
+    absent = fd.error();
+    if (absent != EADDRNOTAVAIL && absent != EAFNOSUPPORT) {
+      return std::unexpected{system_failure("listen at " + endpoint.text(), absent)};
+    }
+  }
+  if (sockets.empty()) {
+    return std::unexpected{system_failure("listen at " + endpoints.front().text(), absent)};
+  }
+  for (const Fd& fd : sockets) {
+    if (auto added = poller_->add(fd.get(), {.source = source_}); !added) return added;
+  }
+  sockets_ = std::move(sockets);
+  watch();
+  return {};
+}
+
+void ListeningPort::watch() {
+  const bool takes = open_ && rests_until_ == kNever;
+  for (const Fd& fd : sockets_) poller_->change(fd.get(), {.source = source_}, takes, false);
+}
+
+void ListeningPort::set_open(bool open) {
+  open_ = open;
+  watch();
+}
+
+std::optional<Fd> ListeningPort::accept(Instant now) {
+  for (const Fd& listening : sockets_) {
+    int error = 0;
+    auto fd = accept_one(listening.get(), error);
+    if (fd) {
+      told_ = false;
+      return fd;
+    }
+    if (error == 0) continue;
+    if (!told_) {
+      log(LogLevel::warn, "{}; it will be tried again every second",
+          system_failure("accept connections at " + text(), error).text);
+    }
+    told_ = true;
+    rests_until_ = now + kRest;
+    watch();
+    return std::nullopt;
+  }
+  return std::nullopt;
+}
+
+void ListeningPort::on_time(Instant now) {
+  if (now < rests_until_) return;
+  rests_until_ = kNever;
+  watch();
+}
+
+void ListeningPort::close() {
+  sockets_.clear();
+  narrow_ = false;  // Nothing is left to widen.
+}
+
+std::expected<void, Failure> ListeningPort::widen() {
+  narrow_ = false;
+  sockets_.clear();  // They would keep the port.
+  if (auto listens = listen({Endpoint::everywhere(address_.port)}); !listens) {
+    if (const auto before = Endpoint::find(address_)) {
+      if (auto again = listen(*before); !again) return again;
+    }
+    return listens;
+  }
+  return {};
+}
+
+std::string ListeningPort::text() const {
+  std::string text;
+  for (const Fd& fd : sockets_) text += (text.empty() ? "" : ", ") + local_name(fd.get());
+  return text;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,42 @@
+// Looks up host names, each in a thread of its own: the name service may take many seconds, and the
+// loop must not wait for it.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "real/net/poller.hpp"
+#include "real/net/socket.hpp"
+
+namespace snowflk::real {
+
+/// The result of a lookup: the addresses of `member`, or why there are none.
+struct FoundHost {
+  NodeId member;
+  Result<std::vector<Endpoint>> endpoints;
+};
+
+class Resolver {
+ public:
+  /// The poller reports Source::names when there are results. `poller` outlives the value.
+  static Result<Resolver> start(Poller& poller);
+
+  /// Begins a lookup. A lookup that is not finished when the server ends is given up.
+  void ask(NodeId member, const Address& address);
+  /// The results since the last call.
+  std::vector<FoundHost> collect();
+
+ private:
+  /// Shared with the threads, which may outlive the resolver.
+  struct Results {
+    Fd ready;  // an eventfd
+    std::mutex mutex;
+    std::vector<FoundHost> found;
+    void add(FoundHost host);
+  };
+  explicit Resolver(std::shared_ptr<Results> results) : results_(std::move(results)) {}
+  std::shared_ptr<Results> results_;
+};
+
+}  // namespace snowflk::real

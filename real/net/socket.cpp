@@ -1,0 +1,173 @@
+#include "real/net/socket.hpp"
+
+#include <arpa/inet.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <cstring>
+
+namespace snowflk::real {
+namespace {
+
+constexpr int kBacklog = 1024;
+
+void send_at_once(int fd) {
+  // We make the batches ourselves, so the kernel must not wait for more bytes.
+  const int on = 1;
+  ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+}
+
+std::string name_of_address(const sockaddr_storage& address, socklen_t size) {
+  char host[NI_MAXHOST];
+  char port[NI_MAXSERV];
+  if (::getnameinfo(reinterpret_cast<const sockaddr*>(&address), size, host, sizeof host, port,
+                    sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) != 0) {
+    return "?:0";
+  }
+  const bool six = address.ss_family == AF_INET6;
+  return (six ? "[" + std::string{host} + "]" : std::string{host}) + ":" + port;
+}
+
+}  // namespace
+
+Result<std::vector<Endpoint>> Endpoint::find(const Address& address) {
+  addrinfo wish{};
+  wish.ai_family = AF_UNSPEC;
+  wish.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  const std::string port = std::to_string(address.port);
+  const int error = ::getaddrinfo(address.host.c_str(), port.c_str(), &wish, &found);
+  if (error != 0) {
+    return std::unexpected{
+        Failure{"cannot find the host " + address.host + ": " + ::gai_strerror(error)}};
+  }
+  std::vector<Endpoint> endpoints;
+  for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
+    Endpoint endpoint;
+    endpoint.family_ = each->ai_family;
+    endpoint.bytes_.assign(reinterpret_cast<const char*>(each->ai_addr), each->ai_addrlen);
+    endpoint.text_ = address.host + ":" + port;
+    const auto same = std::ranges::find(endpoints, endpoint.bytes_, &Endpoint::bytes_);
+    if (same == endpoints.end()) endpoints.push_back(std::move(endpoint));
+  }
+  ::freeaddrinfo(found);
+  return endpoints;
+}
+
+Endpoint Endpoint::everywhere(u16 port) {
+  Endpoint endpoint;
+  const Fd six{::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  if (six.open()) {
+    sockaddr_in6 address{};
+    address.sin6_family = AF_INET6;
+    address.sin6_port = htons(port);
+    endpoint.bytes_.assign(reinterpret_cast<const char*>(&address), sizeof address);
+  } else {  // IPv6 is off.
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_port = htons(port);
+    endpoint.bytes_.assign(reinterpret_cast<const char*>(&address), sizeof address);
+  }
+  endpoint.family_ = six.open() ? AF_INET6 : AF_INET;
+  endpoint.text_ = endpoint.numbers();
+  return endpoint;
+}
+
+std::expected<Fd, int> Endpoint::listen(bool alone) const {
+  Fd fd{::socket(family_, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
+  if (!fd.open()) return std::unexpected{errno};
+  const int on = 1;
+  ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  const int only_six = alone ? 1 : 0;
+  if (family_ == AF_INET6) {
+    ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, &only_six, sizeof only_six);
+  }
+  const auto* address = reinterpret_cast<const sockaddr*>(bytes_.data());
+  if (::bind(fd.get(), address, static_cast<socklen_t>(bytes_.size())) != 0 ||
+      ::listen(fd.get(), kBacklog) != 0) {
+    return std::unexpected{errno};
+  }
+  return fd;
+}
+
+Result<Fd> Endpoint::dial() const {
+  Fd fd{::socket(family_, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
+  if (!fd.open()) return std::unexpected{system_failure("make a socket")};
+  send_at_once(fd.get());
+  const auto* address = reinterpret_cast<const sockaddr*>(bytes_.data());
+  if (::connect(fd.get(), address, static_cast<socklen_t>(bytes_.size())) != 0 &&
+      errno != EINPROGRESS) {
+    return std::unexpected{system_failure("connect to " + text_)};
+  }
+  return fd;
+}
+
+bool Endpoint::is_loopback() const {
+  if (family_ == AF_INET) {
+    sockaddr_in address{};
+    std::memcpy(&address, bytes_.data(), sizeof address);
+    return (ntohl(address.sin_addr.s_addr) >> 24U) == 127;
+  }
+  sockaddr_in6 address{};
+  std::memcpy(&address, bytes_.data(), sizeof address);
+  return IN6_IS_ADDR_LOOPBACK(&address.sin6_addr) != 0;
+}
+
+std::string Endpoint::numbers() const {
+  sockaddr_storage address{};
+  std::memcpy(&address, bytes_.data(), bytes_.size());
+  return name_of_address(address, static_cast<socklen_t>(bytes_.size()));
+}
+
+bool is_numeric(const std::string& host) {
+  in6_addr address{};  // large enough for both
+  return ::inet_pton(AF_INET, host.c_str(), &address) == 1 ||
+         ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
+}
+
+std::optional<Fd> accept_one(int listener, int& error) {
+  error = 0;
+  Fd fd{::accept4(listener, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
+  if (!fd.open()) {
+    // If the other end has gone already, this is no error. If more connections wait, the poller
+    // reports the listener again.
+    if (errno != EAGAIN && errno != ECONNABORTED && errno != EINTR) error = errno;
+    return std::nullopt;
+  }
+  send_at_once(fd.get());
+  return fd;
+}
+
+void keep_unsent_few(int fd) {
+  const int bytes = 128 << 10;
+  ::setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes, sizeof bytes);
+}
+
+void keep_alive(int fd) {
+  const auto set = [fd](int level, int option, int value) {
+    ::setsockopt(fd, level, option, &value, sizeof value);
+  };
+  set(SOL_SOCKET, SO_KEEPALIVE, 1);
+  set(IPPROTO_TCP, TCP_KEEPIDLE, 60);   // seconds of silence before the first question
+  set(IPPROTO_TCP, TCP_KEEPINTVL, 20);  // seconds between two questions
+  set(IPPROTO_TCP, TCP_KEEPCNT, 3);     // questions without an answer
+}
+
+std::string remote_name(int fd) {
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  if (::getpeername(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return "?:0";
+  return name_of_address(address, size);
+}
+
+std::string local_name(int fd) {
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  if (::getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return "?:0";
+  return name_of_address(address, size);
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,124 @@
+// The links to all peers: opens them, exchanges hellos and frames, and replaces those that break.
+//
+// Two nodes share one connection, which the one with the higher id opens. It carries both channels
+// of the core: datagrams, which are dropped if the peer does not read, and the stream, which breaks
+// when the connection ends. This part only cuts the bytes into frames and checks the sender; the
+// core checks the rest. A link that misbehaves is closed, with the reason in the log.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "core/kv/service.hpp"
+#include "core/wire/frame.hpp"
+#include "real/config/config.hpp"
+#include "real/net/listening_port.hpp"
+#include "real/net/poller.hpp"
+#include "real/net/resolver.hpp"
+#include "real/net/step_target.hpp"
+#include "real/peers/link.hpp"
+
+namespace snowflk::real {
+
+class Links {
+ public:
+  /// Takes the port. No peer is accepted or dialled until open().
+  /// `config`, `poller` and `target` outlive the value.
+  static Result<std::unique_ptr<Links>> start(const Config& config, Poller& poller,
+                                              StepTarget& target);
+
+  void open();
+  /// As if the network around this node were cut: no peer reaches it, and it reaches none.
+  void cut_off(bool cut);
+  [[nodiscard]] bool is_cut_off() const { return cut_off_; }
+
+  // ---- Events of the poller -----------------------------------------------------------------
+  void on_listener(Instant now);
+  /// Takes the addresses of peers that were found.
+  void on_names(Instant now);
+  void on_ready(const Ready& ready, Instant now);
+  /// Dials peers, pings silent ones, and closes links that were silent for too long.
+  void on_time(Instant now);
+  /// When to call on_time() at the latest.
+  [[nodiscard]] Instant deadline() const;
+
+  // ---- Effects of the core ------------------------------------------------------------------
+  void send(const node::Send& send);
+  /// The core has refused a frame of `peer`. Skips the frame, or closes the link at the end of the
+  /// turn: wire::ends_stream() decides.
+  void refuse_frame(NodeId peer, wire::FrameFault fault);
+  /// Closes the link to `peer` at the end of the turn.
+  void refuse(NodeId peer, std::string_view why);
+
+  // ---- The end of a turn --------------------------------------------------------------------
+  /// Sends the waiting frames and closes links. Steps the core with PeerDown; frames that come of
+  /// it wait for the next call. True if there is work for another call.
+  bool settle(Instant now);
+
+  /// How many frames of unknown kinds were skipped. Newer versions send them.
+  [[nodiscard]] u64 frames_passed_over() const { return frames_passed_over_; }
+  [[nodiscard]] bool is_up(NodeId peer) const { return link_to(peer) != nullptr; }
+  [[nodiscard]] std::string listening_at() const { return port_.text(); }
+  /// Whether the node's own name leads to the loopback, but another member's does not. The port is
+  /// then open at all addresses of the machine.
+  [[nodiscard]] bool is_widened() const { return widened_; }
+
+ private:
+  struct Peer {
+    NodeId id;
+    Address address;
+    bool asked = false;     // its address is being looked up
+    std::size_t tries = 0;  // how often it was dialled
+    u64 link = 0;           // the number of its link; 0: it has none
+    u64 epochs = 0;         // how many it has had
+    Instant dial_at{0};     // only if we dial it
+    Duration patience{0};   // before the next dial
+    u64 failures = 0;       // since it was last up
+  };
+
+  Links(const Config& config, Poller& poller, StepTarget& target, ListeningPort port,
+        Resolver resolver);
+  [[nodiscard]] const Link* link_to(NodeId id) const;
+  Link* link_to(NodeId id) { return const_cast<Link*>(std::as_const(*this).link_to(id)); }
+  Peer* find_peer(NodeId id);
+  [[nodiscard]] bool dials(const Peer& peer) const { return peer.id < self_; }
+
+  [[nodiscard]] bool needs_address(const Peer& peer) const;
+  void look_up(Peer& peer, Instant now);
+  void dial(Peer& peer, const Endpoint& endpoint, Instant now);
+  void tell_failure(Peer& peer, std::string_view why);
+  void widen(const Peer& peer, const Endpoint& endpoint);
+  void dial_later(Peer& peer, Instant now);
+  Link* adopt(Fd fd, bool connecting, Instant now);
+  void on_connected(Link& link);
+  void say_hello(Link& link, NodeId to);
+  void read_frames(Link& link, Instant now);
+  void on_frame(Link& link, Bytes frame, Instant now);
+  void on_hello(Link& link, Bytes bytes);
+  void on_type(Link& link, Bytes bytes);
+  void on_ping(Link& link, Bytes bytes);
+  void come_up(Link& link, Peer& peer);
+  void watch_silence(Link& link, Instant now);
+  bool close(u64 number, Instant now);
+  static void end(Link& link, std::string_view why);
+
+  const Config& config_;
+  Poller& poller_;
+  StepTarget& target_;
+  NodeId self_;
+  wire::Sender sender_;
+  std::string replicates_ = kv::served().description();
+  ListeningPort port_;
+  Resolver resolver_;
+  bool open_ = false;
+  bool widened_ = false;
+  bool cut_off_ = false;
+  u64 frames_passed_over_ = 0;
+  u64 last_number_ = 0;
+  std::vector<Peer> peers_;
+  std::map<u64, Link> links_;
+  std::vector<u64> ending_;  // scratch of settle()
+};
+
+}  // namespace snowflk::real

@@ -1,0 +1,104 @@
+// One client. Its replies leave in the order of its requests.
+//
+// Keeps the line of requests that have no reply yet; clients.hpp decides when each goes to the
+// core.
+#pragma once
+
+#include <array>
+#include <string>
+#include <vector>
+
+#include "core/node/api/boundary.hpp"
+#include "core/wire/resp.hpp"
+#include "real/net/stream.hpp"
+#include "real/redis/session.hpp"
+
+namespace snowflk::real {
+
+/// Whether a request reads or writes data. Requests of one connection that wait for the core are
+/// all of one kind. So its reads see its earlier writes, and not its later ones.
+enum class RequestKind : u8 { read, write };
+inline constexpr std::size_t kRequestKinds = 2;
+
+/// The memory of requests that wait for the core: their own bytes, and those reserved for replies.
+struct Weight {
+  u64 request_bytes = 0;
+  u64 reply_bytes = 0;
+};
+
+class Client {
+ public:
+  static constexpr u64 kExpectedBytesMin = 4 << 10;
+  static constexpr u64 kFirstReadBytes = 512 << 10;
+
+  Client(Session& of_whom, Stream through, Instant now)
+      : session(of_whom), stream(std::move(through)), moved(now) {}
+
+  /// Adds a request to the end of the line and returns the id that the core will use for it.
+  /// `muted`: its reply is dropped.
+  node::RequestId enter_line(bool muted, Weight weight);
+  /// Takes the reply to `request`, as RESP. Sends it at once if it is at the front of the line.
+  void answer(node::RequestId request, Bytes resp);
+  /// Takes a reply that did not need the core. It leaves after those of all requests in the line.
+  void answer_in_turn(Bytes resp, bool muted);
+  /// The number of requests in the line.
+  [[nodiscard]] std::size_t unanswered() const { return line_.size() - front_; }
+  /// Whether `request` still waits.
+  [[nodiscard]] bool awaits(node::RequestId request) const;
+  /// The memory of all requests that wait for the core.
+  [[nodiscard]] Weight waiting_weight() const { return weight_; }
+  /// Bytes of replies that the client has not read, including those that must still wait their
+  /// turn.
+  [[nodiscard]] u64 unsent() const { return stream.output.size() + bytes_in_line_; }
+
+  /// The expected length of a reply to a request of `kind`. A longer reply raises it at once;
+  /// shorter ones lower it, by half each time. For reads it starts high, so that only two of them
+  /// wait at first: each may return the longest value.
+  [[nodiscard]] u64 expected_reply_bytes(RequestKind kind) const {
+    return expected_[static_cast<std::size_t>(kind)];
+  }
+
+  /// Closes the connection at the end of the turn. The log gets the first reason.
+  void end(std::string_view why) {
+    if (ending.empty()) ending = why;
+  }
+
+  Session& session;
+  Stream stream;
+  wire::RequestParser parser;
+  RequestKind waiting_kind = RequestKind::read;  // of the requests that wait for the core
+  u32 waiting = 0;                               // how many they are
+  bool held = false;                             // a parsed request waits (Clients::must_wait)
+  bool starved = false;      // it may have sent more requests, but had no room for them
+  bool leaving = false;      // read no more; close when all replies are sent
+  bool input_ended = false;  // the client sends no more
+  bool broken = false;       // the connection is dead in both directions
+  bool touched = false;      // it is in the list of clients with work to do
+  bool crowded_out = false;  // it waits until other clients use less memory
+  Instant stalled = kNever;  // since when it has read none of its replies
+  Instant moved;             // when it last read some of a reply, or its last request began
+  u64 input_counted = 0;     // this client's part of the sums in Clients
+  u64 unsent_counted = 0;
+  u64 promised_counted = 0;
+  std::string ending;  // why to close it; empty: do not
+
+ private:
+  struct Place {
+    bool answered = false;
+    bool muted = false;
+    RequestKind kind = RequestKind::read;
+    Weight weight;
+    std::vector<std::byte> resp;
+  };
+  void learn(RequestKind kind, u64 reply_bytes);
+  void move_on();
+
+  std::vector<Place> line_;
+  std::size_t front_ = 0;
+  u64 first_request_ = 1;  // the id of line_[front_]
+  u64 bytes_in_line_ = 0;  // of replies
+  Weight weight_;
+  std::array<u64, kRequestKinds> expected_{kFirstReadBytes, kExpectedBytesMin};
+};
+
+}  // namespace snowflk::real

@@ -1,0 +1,124 @@
+// All clients: accepts them, passes their requests to the core, and cuts off those that misbehave.
+//
+// There are bounds for the connections, the bytes that are received and not yet parsed, the
+// requests that wait for the core, and the replies; some for each client and some for all together.
+// While a client is at a bound, the server reads nothing from it. A client that does not read its
+// replies is cut off, and sooner if memory is short, so that it does not slow down the others.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "core/kv/command_table.hpp"
+#include "real/config/config.hpp"
+#include "real/net/listening_port.hpp"
+#include "real/net/poller.hpp"
+#include "real/net/step_target.hpp"
+#include "real/redis/client.hpp"
+#include "real/redis/server_view.hpp"
+
+namespace snowflk::real {
+
+/// Knows the status of the node.
+class StatusSource {
+ public:
+  [[nodiscard]] virtual NodeStatus status() const = 0;
+
+ protected:
+  StatusSource() = default;
+  StatusSource(const StatusSource&) = default;
+  StatusSource& operator=(const StatusSource&) = default;
+  ~StatusSource() = default;
+};
+
+class Clients {
+ public:
+  /// Starts to listen. All arguments outlive the value.
+  static Result<std::unique_ptr<Clients>> start(const Config& config, Poller& poller,
+                                                StepTarget& target, const StatusSource& status,
+                                                node::Now now);
+
+  // ---- Events of the poller -----------------------------------------------------------------
+  void on_listener(Instant now);
+  void on_ready(const Ready& ready, Instant now);
+  /// Cuts off slow and idle clients.
+  void on_time(Instant now);
+  [[nodiscard]] Instant deadline() const { return std::min(look_at_, port_.deadline()); }
+
+  // ---- Effects of the core -------------------------------------------------------------------
+  void reply(const node::Reply& reply);
+  void disconnect(node::ClientId id);
+
+  // ---- The end of a turn --------------------------------------------------------------------
+  /// For each client with work to do: parses requests, steps the core, sends replies. True if there
+  /// is work for another call.
+  bool settle(node::Now now);
+
+  [[nodiscard]] std::string listening_at() const { return port_.text(); }
+  /// Takes no more connections and requests. Each connection closes once its requests are answered.
+  void leave();
+  /// Other members are on other machines. If clients use the same name for this node as its peers,
+  /// and it leads only to this machine, the port is opened at all addresses.
+  void widen();
+
+ private:
+  Clients(const Config& config, Poller& poller, StepTarget& target, const StatusSource& status,
+          ListeningPort port, node::Now now);
+  void turn_away(Fd fd);
+  void adopt(Fd fd, Instant now);
+  void touch(Client& client);
+
+  /// Parses and carries out the requests of `client`, as far as its bounds allow.
+  void go_on(Client& client, node::Now now);
+  bool next_request(Client& client);
+  void carry_out_next(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
+                      node::Now now);
+  void carry_out_here(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
+                      node::Now now);
+  void ask_core(Client& client, RequestKind kind, std::span<const Bytes> args);
+  void refuse(Client& client, std::string_view error);
+  void fail(Client& client, std::string_view error);
+  [[nodiscard]] bool has_room(const Client& client) const;
+  [[nodiscard]] bool must_wait(Client& client, const kv::CommandSpec& spec);
+  [[nodiscard]] static bool is_through(const Client& client);
+
+  // ---- The memory of all clients (clients_room.cpp) ----------------------------------------
+  void measure_rate(Instant now);
+  void count(Client& client);
+  void count_out(const Client& client);
+  [[nodiscard]] bool is_crowded() const;
+  void let_in_crowded_out();
+  void make_room(Instant now);
+  void end_largest(Instant now, Duration patience, u64 (*bytes_of)(const Client&), u64 goal);
+
+  void send(Client& client, Instant now);
+  void watch(Client& client);
+  void close(u64 id);
+
+  const Config& config_;
+  Poller& poller_;
+  StepTarget& target_;
+  const StatusSource& status_;
+  Instant started_;
+  std::string run_id_;
+  ListeningPort port_;
+  u64 last_id_ = 0;
+  Sessions sessions_;
+  std::map<u64, Client> clients_;
+  Counters counters_;
+  Instant measured_at_{0};
+  u64 measured_commands_ = 0;
+  u64 input_bytes_ = 0;     // of all clients: received and not yet parsed
+  u64 unsent_bytes_ = 0;    // of all clients: replies that they have not read
+  u64 promised_bytes_ = 0;  // of all clients: reserved for replies to come
+  std::vector<u64> crowded_out_;
+  Instant make_room_at_{0};
+  Instant look_at_ = kNever;
+  std::vector<u64> touched_;
+  std::vector<u64> turn_;           // scratch of settle()
+  std::vector<std::byte> command_;  // scratch: borrowed by the core for one step
+  std::vector<std::byte> resp_;     // scratch
+};
+
+}  // namespace snowflk::real

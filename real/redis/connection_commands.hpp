@@ -1,0 +1,57 @@
+// The commands about the connection or the server, not about data. They are carried out here at
+// once, without the core.
+//
+// There is a file for each family: connection_commands.cpp, client_command.cpp, config_command.cpp,
+// info.cpp. Their names and arities are in the core's table of commands, and were checked before a
+// call comes here.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/kv/command_table.hpp"
+#include "real/redis/server_view.hpp"
+
+namespace snowflk::real {
+
+/// The version of Redis whose protocol we speak. INFO also has our own version.
+inline constexpr std::string_view kRedisVersion = "7.2.0";
+
+/// One call of a command.
+struct Call {
+  std::span<const Bytes> args;  // at least one
+  Session& session;
+  const ServerView& server;
+  std::vector<std::byte>& out;  // the reply is appended here
+  bool closes = false;          // close the connection after the reply
+  bool merges = false;          // tell the node to merge its files
+  std::vector<u64> ended;       // other sessions to close (CLIENT KILL)
+};
+
+/// Carries out `call` of a command with the flag kConnection.
+void carry_out(const kv::CommandSpec& spec, Call& call);
+
+// One for each family. REQUIRES: the command's arity was checked.
+void carry_out_client(Call& call);
+void carry_out_config(Call& call);
+void carry_out_info(Call& call);
+
+/// The text of INFO: the sections that `wanted` names, in lower case; all if it is empty.
+std::string info_text(const ServerView& server, std::span<const std::string> wanted);
+
+/// The address of member `id` for clients. If the configuration has none: its host, and port 0.
+Address clients_reach(const Config& config, NodeId id);
+
+// Replies that all families use.
+void answer_ok(Call& call);
+void answer_error(Call& call, std::string_view text);
+/// "ERR wrong number of arguments for 'client|id' command".
+void answer_wrong_arity(Call& call, std::string_view subcommand);
+void answer_lines(Call& call, std::span<const std::string_view> lines);
+/// The whole number that `bytes` spell, if they do.
+std::optional<i64> integer_of(Bytes bytes);
+std::string lower_case(Bytes bytes);
+
+}  // namespace snowflk::real

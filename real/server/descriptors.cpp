@@ -1,0 +1,38 @@
+#include "real/server/descriptors.hpp"
+
+#include <sys/resource.h>
+
+#include <algorithm>
+
+#include "real/disk/file_disk.hpp"
+
+namespace snowflk::real {
+
+Result<DescriptorShares> reserve_descriptors(const Limits& limits) {
+  constexpr u64 kOwn = 24;  // standard streams, the directory, the journal, listeners, links
+  constexpr u64 kStrangersMin = 4;
+  const u64 fixed = limits.connections_max + kOwn;
+  const u64 needed = fixed + FileDisk::kOpenMin + kStrangersMin;
+  const u64 wanted = fixed + FileDisk::kOpenMax + limits.strangers_max;
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) {
+    return std::unexpected{system_failure("ask for the limit of open files")};
+  }
+  if (limit.rlim_max < needed) {
+    return std::unexpected{Failure{"connections_max is " + std::to_string(limits.connections_max) +
+                                   ", for which " + std::to_string(needed) +
+                                   " open files are needed; the limit (ulimit -Hn) is " +
+                                   std::to_string(limit.rlim_max)}};
+  }
+  if (limit.rlim_cur < wanted) {
+    limit.rlim_cur = std::min<rlim_t>(limit.rlim_max, wanted);
+    if (::setrlimit(RLIMIT_NOFILE, &limit) != 0) {
+      return std::unexpected{system_failure("raise the limit of open files")};
+    }
+  }
+  const u64 spare = std::min<u64>(limit.rlim_cur, wanted) - fixed;
+  const u64 strangers = std::min(spare / 5, limits.strangers_max);
+  return DescriptorShares{.files = spare - strangers, .strangers = strangers};
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,37 @@
+// Carries out the effects of the core for the server, with one line for each kind.
+//
+// It sends and writes nothing itself: it hands effects to the parts that do so at the end of the
+// turn.
+#pragma once
+
+#include <optional>
+
+#include "core/node/api/boundary.hpp"
+#include "real/disk/file_disk.hpp"
+#include "real/peers/links.hpp"
+#include "real/redis/clients.hpp"
+#include "real/redis/server_view.hpp"
+#include "real/server/event_log.hpp"
+
+namespace snowflk::real {
+
+struct EffectsDriver {
+  Links& links;
+  Clients& clients;
+  FileDisk& disk;
+  Instant deadline = kNever;
+  std::optional<node::Halt> halted = std::nullopt;
+  Upkeep upkeep{};
+
+  void perform(const node::Send& send) { links.send(send); }
+  void perform(const node::Reply& reply) { clients.reply(reply); }
+  void perform(const node::Disconnect& close) { clients.disconnect(close.client); }
+  void perform(const bitcask::DiskOp& op) { disk.submit(op); }
+  void perform(const bitcask::DiskRead& read) { disk.submit(read); }
+  void perform(const node::Halt& halt) { halted = halt; }
+  void wake_at(Instant when) { deadline = when; }
+  void record(std::span<const node::Event> events);
+};
+static_assert(node::Driver<EffectsDriver>);
+
+}  // namespace snowflk::real

@@ -1,0 +1,92 @@
+#include "real/server/membership_note.hpp"
+
+namespace snowflk::real {
+namespace {
+
+/// Which members hinder the use of the newest version, or are too old for the one in use.
+std::string version_note(const node::Node& node) {
+  const node::Versions& versions = node.versions();
+  std::vector<NodeId> older;
+  bool refuses = false;
+  for (const NodeId member : versions.behind(node.options().version)) {
+    if (versions.of(member) == 0) continue;  // not heard yet
+    older.push_back(member);
+    refuses = refuses || versions.refuses(member);
+  }
+  if (older.empty()) return {};
+  if (refuses) {
+    return node::text_of(older) + (older.size() == 1 ? " does" : " do") +
+           " not count: the cluster uses a newer version of snowflk. Upgrade to it";
+  }
+  return node::text_of(older) + (older.size() == 1 ? " runs" : " run") +
+         " an older version: new commands wait until all members are upgraded";
+}
+
+std::string waiting_note(const node::Node& node) {
+  const node::Roster& roster = node.roster();
+  if (roster.is_reused() && !roster.begun()) {
+    return "this node takes no part: its data directory is an older copy, or has lost its ids. "
+           "To admit it, see snowflk member replace";
+  }
+  if (const NodeId by = roster.refused_by(); !by.nobody()) {
+    return "this node takes no part: its data directory is new, and the cluster of member " +
+           std::to_string(by.value) +
+           " has begun without it. If the old one is lost, see snowflk member replace";
+  }
+  const std::vector<NodeId> missing = roster.missing();
+  if (missing.empty()) return {};
+  std::string note = "a new cluster begins when all members have confirmed each other: waits for " +
+                     node::text_of(missing);
+  if (roster.as_of() != LogIndex{}) note += ". All must be restored from the same backup";
+  for (const NodeId member : missing) {
+    const u16 version = node.versions().of(member);
+    if (version == 0 || version >= node.options().version) continue;
+    return note + ". Member " + std::to_string(member.value) +
+           " runs an older version, which cannot begin one with this node";
+  }
+  return note;
+}
+
+}  // namespace
+
+std::string membership_note(const node::Node& node) {
+  if (!node.refused_install().empty()) return node.refused_install();
+  const node::Roster& roster = node.roster();
+  if (node.phase() == node::Phase::waiting) return waiting_note(node);
+  if (node.phase() != node::Phase::running) return {};
+  if (const NodeId by = roster.refused_by(); !by.nobody()) {
+    return "this node does not count: member " + std::to_string(by.value) +
+           " knows another data directory of it. It may have been replaced";
+  }
+  std::vector<NodeId> refused;
+  for (const NodeId member : node.options().voters) {
+    if (member != node.options().self && roster.refuses(member)) refused.push_back(member);
+  }
+  if (!refused.empty()) {
+    return node::text_of(refused) + (refused.size() == 1 ? " does" : " do") +
+           " not count: the cluster knows another data directory. The disk may have been lost, or "
+           "set back to an older copy (see snowflk member replace)";
+  }
+  return version_note(node);
+}
+
+std::string divergence_note(const node::Node& node) {
+  const node::ComparisonResult& result = node.comparison().result();
+  if (result.agreement == node::Agreement::all) return {};
+  if (result.differing.empty()) {
+    return "no majority has confirmed this node's state since it was found to differ. It goes on "
+           "serving, and sends no snapshot: see SERVER.md";
+  }
+  const std::string members = node::text_of(result.differing);
+  if (result.agreement == node::Agreement::outvoted) {
+    return "the state of " + members + " differs from that of the majority, and is rebuilt";
+  }
+  const std::string what =
+      result.agreement == node::Agreement::leader_differs
+          ? "the leader's state differs from that of the majority (" + members + ")"
+          : "the states of the members differ, and no majority confirms the leader's (" + members +
+                ")";
+  return what + ". All go on serving, and a node in doubt sends no snapshot: see SERVER.md";
+}
+
+}  // namespace snowflk::real

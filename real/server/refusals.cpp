@@ -1,0 +1,36 @@
+#include "real/server/refusals.hpp"
+
+#include <algorithm>
+
+namespace snowflk::real {
+namespace {
+
+constexpr Duration kWaitMin = seconds(1);
+constexpr Duration kWaitMax = seconds(60);
+constexpr Duration kForgottenAfter =
+    seconds(10);  // without a refusal: the next one is a new matter
+
+}  // namespace
+
+std::optional<std::string> Refusals::tell(Instant now, std::string_view what) {
+  if (now - last_ >= kForgottenAfter) {
+    next_ = now;
+    wait_ = Duration{0};
+    untold_ = 0;
+  }
+  last_ = now;
+  if (now < next_) {
+    untold_ += 1;
+    return std::nullopt;
+  }
+  std::string text{what};
+  if (untold_ > 0) {
+    text += " (and " + std::to_string(untold_) + " times since the last line about it)";
+  }
+  untold_ = 0;
+  wait_ = std::clamp(wait_ * 2, kWaitMin, kWaitMax);
+  next_ = now + wait_;
+  return text;
+}
+
+}  // namespace snowflk::real

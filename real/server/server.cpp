@@ -1,0 +1,377 @@
+#include "real/server/server.hpp"
+
+#include <signal.h>
+#include <sys/signalfd.h>
+
+#include <algorithm>
+
+#include "core/base/assert.hpp"
+#include "real/disk/type_file.hpp"
+#include "real/os/clock.hpp"
+#include "real/os/log.hpp"
+#include "real/server/descriptors.hpp"
+#include "real/server/membership_note.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr Duration kTurnMax = milliseconds(5);
+constexpr Duration kDirectoryPatience = seconds(3);  // for a server that was just killed
+constexpr Duration kDirectoryLookInterval = milliseconds(500);
+
+/// Turns the signals that a server takes into a descriptor to read. They are blocked before the
+/// first thread starts, because all threads must inherit that.
+Result<Fd> take_signals() {
+  sigset_t set;
+  ::sigemptyset(&set);
+  for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2}) ::sigaddset(&set, signal);
+  if (const int error = ::pthread_sigmask(SIG_BLOCK, &set, nullptr); error != 0) {
+    return std::unexpected{system_failure("block signals", error)};
+  }
+  ::signal(SIGXFSZ, SIG_IGN);  // A file beyond `ulimit -f` is then a failed call like any other.
+  Fd fd{::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)};
+  if (!fd.open()) return std::unexpected{system_failure("make a signalfd")};
+  return fd;
+}
+
+/// Whether the node has removed `file` itself. A read that was under way then fails, and the node
+/// reads elsewhere.
+bool has_dropped(const node::Node& node, bitcask::FileId file) {
+  if (node.raft() == nullptr || !bitcask::is_numbered(file.kind)) return false;
+  const bitcask::Manifest& manifest = node.store().manifest();
+  const auto has_number = [&](const bitcask::ManifestFile& it) { return it.number == file.number; };
+  return std::ranges::none_of(manifest.merged, has_number) &&
+         std::ranges::none_of(manifest.hints, has_number) &&
+         std::ranges::none_of(manifest.segments, [&](const bitcask::ManifestSegment& row) {
+           return row.segment == file.number && !row.doomed;
+         });
+}
+
+}  // namespace
+
+Server::Server(Config config, Poller poller)
+    : config_(std::move(config)),
+      poller_(std::move(poller)),
+      now_(real::now()),
+      node_(config_.options) {}
+
+Result<std::unique_ptr<Server>> Server::start(Config config, std::unique_ptr<StepWatcher> watcher) {
+  auto poller = Poller::make();
+  if (!poller) return std::unexpected{poller.error()};
+  std::unique_ptr<Server> server{new Server{std::move(config), std::move(*poller)}};
+  server->watcher_ = std::move(watcher);
+  if (auto opened = server->open_all(); !opened) {
+    server->undo_start();
+    return std::unexpected{opened.error()};
+  }
+  return server;
+}
+
+/// The type is claimed last, because undo_start() cannot take that back.
+std::expected<void, Failure> Server::open_all() {
+  const auto descriptors = reserve_descriptors(config_.limits);
+  if (!descriptors) return std::unexpected{descriptors.error()};
+  config_.limits.strangers_max = descriptors->strangers;
+  auto signals = take_signals();
+  if (!signals) return std::unexpected{signals.error()};
+  signals_ = std::move(*signals);
+  if (auto added = poller_.add(signals_.get(), {.source = Source::signals}); !added) return added;
+
+  auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryPatience,
+                                   config_.journal);
+  if (!directory) return std::unexpected{directory.error()};
+  directory_ = std::move(*directory);
+  auto found = directory_->boot_files();
+  if (!found) return std::unexpected{found.error()};
+  boot_files_ = std::move(*found);
+  auto disk = FileDisk::start(*directory_, descriptors->files);
+  if (!disk) return std::unexpected{disk.error()};
+  disk_ = std::move(*disk);
+  if (auto added = poller_.add(disk_->ready_fd(), {.source = Source::disk}); !added) return added;
+
+  if (auto opened = open_ports(); !opened) return opened;
+  driver_.emplace(EffectsDriver{.links = *links_, .clients = *clients_, .disk = *disk_});
+  if (watcher_) {
+    if (auto opened = watcher_->open(); !opened) return opened;
+  }
+  const auto claimed = claim_type(*directory_, kv::served().description());
+  if (!claimed) return std::unexpected{claimed.error()};
+  return {};
+}
+
+std::expected<void, Failure> Server::open_ports() {
+  auto links = Links::start(config_, poller_, *this);
+  if (!links) return std::unexpected{links.error()};
+  links_ = std::move(*links);
+  auto clients = Clients::start(config_, poller_, *this, *this, now_);
+  if (!clients) return std::unexpected{clients.error()};
+  clients_ = std::move(*clients);
+  return {};
+}
+
+void Server::undo_start() {
+  watcher_.reset();  // Its file may lie in the directory.
+  if (directory_) directory_->undo_open();
+}
+
+// ---- The loop --------------------------------------------------------------------------------
+
+ServerEnd Server::run() {
+  boot();
+  while (!driver_->halted) turn();
+  const node::Halt& halt = *driver_->halted;
+  const bool failed = halt.kind != node::HaltKind::stopped;
+  log(halt.kind == node::HaltKind::disk_failed ? LogLevel::error : LogLevel::info, "stops: {}",
+      halt.reason.empty() ? name_of(halt.kind) : std::string_view{halt.reason});
+  if (failed && !joined_) undo_start();
+  return {.kind = halt.kind, .reason = halt.reason};
+}
+
+void Server::boot() {
+  now_ = real::now();
+  const BootFiles found = std::exchange(boot_files_, {});
+  if (!found.warning.empty()) log(LogLevel::error, "{}", found.warning);
+  if (config_.options.bootstrap && !found.files.empty()) {
+    log(LogLevel::warn,
+        "{} holds a log already, so --bootstrap has no effect. Leave it out of scripts that start "
+        "nodes: without it, a node whose disk is lost says so and stops",
+        config_.data_dir);
+  }
+  step(node::Booted{.entropy = entropy(), .files = found.files, .ids = found.ids});
+  finish_turn();
+}
+
+/// Connects to peers once the store has checked that the directory belongs to this node and
+/// cluster. Clients can connect earlier, and are told that the node is still loading.
+void Server::join_once_judged() {
+  if (joined_ || driver_->halted || node_.phase() == node::Phase::booting) return;
+  joined_ = true;
+  look_at_ = now_.monotonic;
+  log(LogLevel::info, "serves clients at {} and peers at {}", clients_->listening_at(),
+      links_->listening_at());
+  links_->open();
+}
+
+/// Logs why the node refuses, when that changes.
+void Server::tell_damage() {
+  if (node_.refusing_reason() == damage_) return;
+  damage_ = node_.refusing_reason();
+  if (!damage_.empty()) log(LogLevel::error, "does not take part in the cluster: {}", damage_);
+}
+
+/// Logs who does not take part, when that changes.
+void Server::tell_membership() {
+  std::string note = membership_note(node_);
+  if (note == membership_note_ || driver_->halted) return;
+  log(LogLevel::warn, "{}", note.empty() ? "all members count" : note);
+  membership_note_ = std::move(note);
+}
+
+/// Logs whose state differs, when that changes.
+void Server::tell_divergence() {
+  std::string note = divergence_note(node_);
+  if (note == divergence_note_) return;
+  if (!note.empty()) log(LogLevel::error, "{}", note);
+  if (note.empty()) log(LogLevel::warn, "the members that have answered have equal states");
+  divergence_note_ = std::move(note);
+}
+
+void Server::turn() {
+  const auto ready = poller_.wait(unfinished_ ? Duration{0} : wakes_at() - monotonic_now());
+  now_ = real::now();
+  if (look_at_ <= now_.monotonic) look_at_directory();
+  for (const auto& each : ready) dispatch(each);
+  if (driver_->deadline <= now_.monotonic) step(node::DeadlinePassed{});
+  links_->on_time(now_.monotonic);
+  clients_->on_time(now_.monotonic);
+  finish_turn();
+}
+
+Instant Server::wakes_at() const {
+  return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), look_at_});
+}
+
+void Server::dispatch(const Ready& ready) {
+  switch (ready.token.source) {
+    case Source::signals: return on_signal();
+    case Source::disk: return on_disk();
+    case Source::peer_listener: return links_->on_listener(now_.monotonic);
+    case Source::client_listener: return clients_->on_listener(now_.monotonic);
+    case Source::names:
+      links_->on_names(now_.monotonic);
+      if (links_->is_widened()) clients_->widen();
+      return;
+    case Source::peer: return links_->on_ready(ready, now_.monotonic);
+    case Source::client: return clients_->on_ready(ready, now_.monotonic);
+  }
+}
+
+/// The disk gets its work first, so that it runs while the loop sends. Sending may lead to more
+/// work for the disk. A client that sends requests as fast as it gets replies could keep the turn
+/// from ending. So after kTurnMax the rest waits for the next turn, which first serves peers and
+/// deadlines.
+void Server::finish_turn() {
+  tell_damage();
+  join_once_judged();
+  tell_membership();
+  tell_divergence();
+  const Instant end = now_.monotonic + kTurnMax;
+  unfinished_ = true;
+  while (unfinished_) {
+    disk_->kick();
+    unfinished_ = clients_->settle(now_);
+    unfinished_ = links_->settle(now_.monotonic) || unfinished_;
+    if (monotonic_now() >= end) break;
+  }
+  disk_->kick();
+}
+
+void Server::step(const node::Input& input) {
+  if (driver_->halted) return;
+  if (watcher_) watcher_->before(node_, now_, input);
+  node_.step(now_, input, effects_);
+  if (watcher_) watcher_->after(node_, effects_);
+  if (const auto named = type_renewal_.follow(node_, *directory_); !named) {
+    driver_->halted = node::Halt{.kind = node::HaltKind::disk_failed, .reason = named.error().text};
+    return;
+  }
+  node::perform(effects_, *driver_);
+}
+
+// ---- Inputs ----------------------------------------------------------------------------------
+
+void Server::on_signal() {
+  signalfd_siginfo signal{};
+  if (::read(signals_.get(), &signal, sizeof signal) != static_cast<ssize_t>(sizeof signal)) return;
+  if (signal.ssi_signo == SIGHUP) {
+    return log(LogLevel::info, "SIGHUP is ignored: a node is configured at its start");
+  }
+  if (signal.ssi_signo == SIGUSR1 || signal.ssi_signo == SIGUSR2) {
+    const bool cut = signal.ssi_signo == SIGUSR1;
+    if (!config_.cut_signals) {
+      return log(LogLevel::info, "{} is ignored: cut_signals is off", cut ? "SIGUSR1" : "SIGUSR2");
+    }
+    log(LogLevel::warn, "{}", cut ? "cut off from all peers by SIGUSR1" : "joined by SIGUSR2");
+    return links_->cut_off(cut);
+  }
+  stops_ += 1;
+  if (stops_ > 1) {
+    driver_->halted = node::Halt{.kind = node::HaltKind::stopped, .reason = "asked to stop twice"};
+    return;
+  }
+  log(LogLevel::info, "asked to stop");
+  clients_->leave();
+  step(node::Stop{});
+}
+
+void Server::on_disk() {
+  disk_results_.clear();
+  disk_->collect(disk_results_);
+  for (const auto& result : disk_results_) {
+    std::visit(Overloaded{[&](const node::DiskDone& done) { step(done); },
+                          [&](const FailedOperation& it) {
+                            const bool full = it.refused.error == bitcask::DiskError::no_space;
+                            step_after_failure(it.refused, it.failure, full && it.is_probe);
+                          },
+                          [&](const ReadResult& read) { on_read(read); }},
+               result);
+  }
+}
+
+void Server::on_read(const ReadResult& read) {
+  if (read.bytes) return step(node::ReadDone{.id = read.id, .bytes = Bytes{*read.bytes}});
+  const Failure& failure = read.bytes.error();
+  if (!is_unreadable(failure.error)) return halt_for_disk(failure.text);
+  step_after_failure(
+      node::ReadDone{.id = read.id, .bytes = std::unexpected{bitcask::DiskError::io}}, failure,
+      failure.error == ENOENT && has_dropped(node_, read.file));
+}
+
+/// If the node halts at a failed call, that call is the reason: the node knows no file and no
+/// errno. If it goes on, the call is logged, unless it `is_usual`.
+void Server::step_after_failure(const node::Input& input, const Failure& failure, bool is_usual) {
+  if (driver_->halted) return;
+  step(input);
+  if (driver_->halted && driver_->halted->kind == node::HaltKind::disk_failed) {
+    driver_->halted->reason = failure.text;
+  } else if (!is_usual) {
+    const auto line = refusals_[failure.error].tell(now_.monotonic, failure.text);
+    if (line) log(LogLevel::error, "{}", *line);
+  }
+}
+
+/// Open files outlive their names, so a node that only reads would not notice.
+void Server::look_at_directory() {
+  look_at_ = now_.monotonic + kDirectoryLookInterval;
+  if (!directory_->lacks_metadata()) return;
+  halt_for_disk("the directory " + config_.data_dir + " was removed or emptied");
+}
+
+void Server::halt_for_disk(std::string reason) {
+  if (driver_->halted) return;
+  driver_->halted = node::Halt{.kind = node::HaltKind::disk_failed, .reason = std::move(reason)};
+}
+
+FilesStatus Server::files() const {
+  const bitcask::Manifest& manifest = node_.store().manifest();
+  FilesStatus files{.snapshot = node_.store().snapshot(),
+                    .first = node_.store().floor().next(),
+
+                    .merged = manifest.merged.size(),
+                    .hints = manifest.hints.size(),
+                    .compacting = node_.is_compacting()};
+  for (const auto& segment : manifest.segments) files.segments += segment.doomed ? 0U : 1U;
+  return files;
+}
+
+NodeStatus Server::status() const {
+  NodeStatus status;
+  status.phase = name_of(node_.phase());
+  status.loading = node_.phase() == node::Phase::booting;
+  status.running = node_.phase() == node::Phase::running;
+  status.admitted = !node_.roster().is_refused();
+  status.cut_off = links_->is_cut_off();
+  status.refusing_reason = node_.refusing_reason();
+  status.membership_note = membership_note_;
+  status.divergence_note = divergence_note_;
+  status.compared_index = node_.comparison().confirmed();
+  status.upkeep = driver_->upkeep;
+  status.scrubs = node_.scrubs();
+  status.repairing = node_.is_repairing();
+  status.installing = node_.is_installing();
+  status.disk_full = node_.is_full();
+  status.applied_index = node_.applied_index();
+  status.durable_index = node_.durable_index();
+  status.keys = node_.replica().records().size();
+  status.digest = node_.state_digest();
+  status.frames_passed_over = links_->frames_passed_over();
+  for (const auto& member : config_.peers) status.peers_up += links_->is_up(member.id) ? 1U : 0U;
+  const raft::Raft* raft = node_.raft();
+  if (raft != nullptr) status.files = files();
+  status.files.bytes = node_.file_bytes();
+  if (raft == nullptr) return status;
+  status.role = raft->role();
+  status.term = raft->hard_state().current_term;
+  status.voted_for = raft->hard_state().voted_for;
+  status.leader = raft->leader();
+  for (const NodeId member : config_.options.voters) {
+    if (member != config_.options.self && node_.roster().refuses(member)) {
+      status.refused.emplace_back(member, node_.roster().shown_by(member));
+    }
+  }
+  status.commit_index = raft->commit_index();
+  status.version = node_.versions().in_use(status.commit_index);
+  status.last_index = raft->log().last_index();
+  if (status.role != raft::Role::leader) return status;
+  for (const auto& member : config_.peers) {
+    if (!links_->is_up(member.id)) continue;
+    const auto& progress = raft->progress(member.id);
+    status.followers.push_back({.id = member.id,
+                                .match = progress.match_index,
+                                .last_heard = progress.last_contact,
+                                .lacks_since = node_.laggards().of(member.id).lacks_since});
+  }
+  return status;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,87 @@
+// A server: one node, its disk, its peers and its clients, driven by one thread.
+//
+// Owns the loop: waits, steps the core for all that is ready, hands the disk its work, and sends.
+// Each part has a file of its own.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "core/node/node.hpp"
+#include "real/config/config.hpp"
+#include "real/disk/type_file.hpp"
+#include "real/net/poller.hpp"
+#include "real/server/effects_driver.hpp"
+#include "real/server/refusals.hpp"
+#include "real/server/step_watcher.hpp"
+
+namespace snowflk::real {
+
+/// Why a server has ended.
+struct ServerEnd {
+  node::HaltKind kind = node::HaltKind::stopped;
+  std::string reason;  // empty if it was asked to stop
+};
+
+class Server final : private StepTarget, private StatusSource {
+ public:
+  /// Opens the directory and both ports, or leaves all as it was. REQUIRES: settle(config) has
+  /// succeeded. From here on SIGTERM and SIGINT are blocked, and make run() return. `watcher` may
+  /// be null.
+  static Result<std::unique_ptr<Server>> start(Config config, std::unique_ptr<StepWatcher> watcher);
+
+  /// Serves until it is asked to stop, or cannot go on.
+  ServerEnd run();
+
+ private:
+  explicit Server(Config config, Poller poller);
+  void step(const node::Input& input) override;
+  [[nodiscard]] FilesStatus files() const;
+  [[nodiscard]] NodeStatus status() const override;
+
+  std::expected<void, Failure> open_all();
+  std::expected<void, Failure> open_ports();
+  void undo_start();
+  void boot();
+  void join_once_judged();
+  void tell_membership();
+  void tell_divergence();
+  void tell_damage();
+  void turn();
+  void dispatch(const Ready& ready);
+  void on_signal();
+  void on_disk();
+  void on_read(const ReadResult& read);
+  void step_after_failure(const node::Input& input, const Failure& failure, bool is_usual);
+  void look_at_directory();
+  void halt_for_disk(std::string reason);
+  void finish_turn();
+  [[nodiscard]] Instant wakes_at() const;
+
+  Config config_;
+  Poller poller_;
+  Fd signals_;
+  node::Now now_;
+  node::Node node_;
+  node::Effects effects_;
+  std::optional<Directory> directory_;
+  BootFiles boot_files_;  // until the node has taken them
+  std::unique_ptr<StepWatcher> watcher_;
+  std::unique_ptr<FileDisk> disk_;  // must end before node_: its thread reads node_'s bytes
+  std::unique_ptr<Links> links_;
+  std::unique_ptr<Clients> clients_;
+  std::optional<EffectsDriver> driver_;
+  std::vector<DiskResult> disk_results_;
+  bool unfinished_ = false;           // the last turn left work
+  bool joined_ = false;               // the directory was checked, and links are open
+  Instant look_at_ = kNever;          // when to look whether the directory is still there
+  std::map<int, Refusals> refusals_;  // by errno, so that one cause does not hide another
+  TypeRenewal type_renewal_;
+  std::string membership_note_;  // as it was logged last
+  std::string divergence_note_;  // likewise
+  std::string damage_;           // likewise
+  u64 stops_ = 0;                // how often it was asked to stop
+};
+
+}  // namespace snowflk::real

@@ -1,0 +1,19 @@
+// Commands of the log as a client would type them.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "core/base/types.hpp"
+
+namespace snowflk::sim {
+
+/// A longer key or value is shortened.
+inline constexpr std::size_t kWordShown = 24;
+
+/// Appends a key or a value to a line. It is quoted if it is not plain.
+void append_value(std::string& text, std::string_view value);
+/// The words that a client would type for this command; "command" if it is none.
+std::string phrase_payload(Bytes payload);
+
+}  // namespace snowflk::sim

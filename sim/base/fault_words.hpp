@@ -1,0 +1,83 @@
+// Kinds of faults, for records and for the code that causes the faults.
+#pragma once
+
+#include <string_view>
+
+#include "core/base/types.hpp"
+
+namespace snowflk::sim {
+
+/// What a network can be cut into, beyond halves and single nodes (sim/network/network_shapes.hpp).
+enum class NetworkShape : u8 {
+  bridge,      // two halves that do not see each other, and one node that sees both
+  ring,        // each node sees its two neighbours
+  one_friend,  // one node, such as the leader, sees a single other; the others see each other
+};
+inline constexpr unsigned kShapeCount = 3;
+constexpr std::string_view name_of(NetworkShape shape) {
+  switch (shape) {
+    case NetworkShape::bridge: return "bridge";
+    case NetworkShape::ring: return "ring";
+    case NetworkShape::one_friend: return "one_friend";
+  }
+  return "?";
+}
+
+/// How a place of a disk differs from what was written there (sim/disk/blemishes.hpp).
+enum class BlemishKind : u8 {
+  bad_sector,         // a latent sector error: reads fail until it is written again
+  stale_read,         // the place reads as before its last write
+  misdirected_read,   // the place reads as another one
+  misdirected_write,  // what was written there went to another place
+};
+constexpr std::string_view name_of(BlemishKind kind) {
+  switch (kind) {
+    case BlemishKind::bad_sector: return "bad_sector";
+    case BlemishKind::stale_read: return "stale_read";
+    case BlemishKind::misdirected_read: return "misdirected_read";
+    case BlemishKind::misdirected_write: return "misdirected_write";
+  }
+  return "?";
+}
+
+/// The fault in which a node stays for good when the others are healed.
+enum class LastingFault : u8 {
+  none,
+  down,          // its process has ended, and nobody starts it
+  isolated,      // no message passes between it and its peers
+  deaf,          // it gets no message from its peers
+  mute,          // its peers get no message from it
+  frozen,        // its process is paused; its connections stay open
+  disk_full,     // its disk has no space
+  disk_stalled,  // its disk completes no operation
+};
+inline constexpr unsigned kLastingFaultCount = 7;  // without `none`
+constexpr std::string_view name_of(LastingFault fault) {
+  switch (fault) {
+    case LastingFault::none: return "none";
+    case LastingFault::down: return "down";
+    case LastingFault::isolated: return "isolated";
+    case LastingFault::deaf: return "deaf";
+    case LastingFault::mute: return "mute";
+    case LastingFault::frozen: return "frozen";
+    case LastingFault::disk_full: return "disk_full";
+    case LastingFault::disk_stalled: return "disk_stalled";
+  }
+  return "?";
+}
+/// What a sentence says of the node: "n3 is down for good".
+constexpr std::string_view phrase_of(LastingFault fault) {
+  switch (fault) {
+    case LastingFault::none: return "takes part";
+    case LastingFault::down: return "is down for good";
+    case LastingFault::isolated: return "is cut off for good";
+    case LastingFault::deaf: return "no longer hears its peers";
+    case LastingFault::mute: return "is no longer heard by its peers";
+    case LastingFault::frozen: return "is frozen for good";
+    case LastingFault::disk_full: return "has no disk space left";
+    case LastingFault::disk_stalled: return "has a disk that no longer completes anything";
+  }
+  return "?";
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,90 @@
+#include "sim/base/impossible.hpp"
+
+#include "core/node/node.hpp"
+#include "sim/base/frames_seen.hpp"
+#include "sim/base/versions.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+using raft::Raft;
+
+/// Another node claims the term whose leader is known.
+bool claim_the_term(const Raft& raft, wire::Sender sender, std::vector<std::byte>& frame) {
+  if (raft.leader().nobody() || raft.leader() == sender.self) return false;
+  raft::AppendEntries heartbeat;
+  heartbeat.term = raft.hard_state().current_term;
+  wire::encode(sender, raft::Message{heartbeat}, frame);
+  return true;
+}
+
+/// A leader of the next term has another entry in place of the last committed one.
+bool replace_committed(const Raft& raft, wire::Sender sender, std::vector<std::byte>& frame) {
+  const LogIndex last = raft.commit_index();
+  if (last <= raft.log().first_index()) return false;
+  const LogIndex before{last.value - 1};
+  const Term term = raft.hard_state().current_term.next();
+  wire::Entry entry;
+  entry.info = {.term = term, .size = 0, .kind = raft::EntryKind::no_op};
+  const raft::AppendEntries message{.term = term,
+                                    .prev_log_index = before,
+                                    .prev_log_term = raft.log().term_at(before),
+                                    .leader_commit = before,
+                                    .entry_count = 1};
+  wire::encode(sender, message, {&entry, 1}, frame);
+  return true;
+}
+
+/// It has entries that were never sent to it.
+void answer_unasked(const Raft& raft, wire::Sender sender, std::vector<std::byte>& frame) {
+  const Term current = raft.hard_state().current_term;
+  const bool leads = raft.role() == raft::Role::leader;
+  raft::AppendEntriesReply reply;
+  reply.term = leads ? current : current.next();
+  reply.success = true;
+  reply.match_index = raft.log().last_index().next();
+  wire::encode(sender, raft::Message{reply}, frame);
+}
+
+}  // namespace
+
+std::optional<raft::Contradiction> contradiction_in(Impossible kind) {
+  switch (kind) {
+    case Impossible::none:
+    case Impossible::distant_version: return std::nullopt;
+    case Impossible::second_leader_of_a_term: return raft::Contradiction::second_leader_of_a_term;
+    case Impossible::lacks_a_committed_entry: return raft::Contradiction::lacks_a_committed_entry;
+    case Impossible::answers_what_was_not_asked:
+      return raft::Contradiction::answers_what_was_not_asked;
+    case Impossible::leaps_in_terms: return raft::Contradiction::leaps_in_terms;
+  }
+  return std::nullopt;
+}
+
+bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, Bytes sent,
+                      std::vector<std::byte>& frame) {
+  frame.clear();
+  const Raft* raft = hearer.raft();
+  const auto minor = wire::frame_minor(sent);
+  if (raft == nullptr || !minor) return false;
+  const u16 own = hearer.options().version;
+  if (!understand(*minor, own)) return false;  // It is refused anyway.
+  if (hearer.roster().refuses(from) || hearer.versions().refuses(from)) return false;
+  wire::Sender sender{.cluster = peek_cluster(sent), .self = from, .minor = *minor};
+  raft::RequestVote request;
+  request.term = raft->hard_state().current_term.next();
+  switch (kind) {
+    case Impossible::none: return false;
+    case Impossible::second_leader_of_a_term: return claim_the_term(*raft, sender, frame);
+    case Impossible::lacks_a_committed_entry:
+      // Without room for entries, only what precedes them is looked at.
+      return hearer.store().can_append(0) && replace_committed(*raft, sender, frame);
+    case Impossible::answers_what_was_not_asked: answer_unasked(*raft, sender, frame); return true;
+    case Impossible::leaps_in_terms: request.term.value += Raft::kTermLeapMax; break;
+    case Impossible::distant_version: sender.minor = minor_of(own, 2); break;
+  }
+  wire::encode(sender, raft::Message{request}, frame);
+  return true;
+}
+
+}  // namespace snowflk::sim

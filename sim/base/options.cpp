@@ -1,0 +1,219 @@
+// Checks WorldOptions, and makes each node's options from them.
+#include "sim/base/options.hpp"
+
+#include <type_traits>
+
+#include "core/node/api/options.hpp"
+#include "sim/base/random.hpp"
+#include "sim/base/versions.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+std::optional<std::string> invalid_network(const NetworkOptions& network) {
+  if (network.loss_ppm > 900'000) return "more than nine in ten messages would be lost";
+  if (network.duplicate_ppm > kMillion) return "duplicate_ppm is more than a million";
+  if (network.reorder_ppm > kMillion) return "reorder_ppm is more than a million";
+  if (network.tail_ppm > kMillion) return "tail_ppm is more than a million";
+  if (network.flip_ppm > kMillion) return "flip_ppm is more than a million";
+  if (network.straggler_ppm > kMillion) return "straggler_ppm is more than a million";
+  if (network.straggler_delay < Duration{0}) return "the mean delay of stragglers is negative";
+  if (network.straggler_delay > seconds(60)) return "stragglers take more than 60 seconds";
+  if (network.late_answer_ppm > kMillion) return "late_answer_ppm is more than a million";
+  if (network.late_answer_delay < Duration{0}) return "the mean delay of late answers is negative";
+  if (network.late_answer_delay > seconds(60)) return "late answers take more than 60 seconds";
+  if (network.impossible_ppm > kMillion) return "impossible_ppm is more than a million";
+  if (network.delay_min < Duration{0}) return "the least delay is negative";
+  if (network.delay_mean < Duration{0}) return "the mean delay is negative";
+  if (network.delay_min > seconds(10)) return "the least delay is more than 10 seconds";
+  if (network.delay_mean > seconds(10)) return "the mean delay is more than 10 seconds";
+  return std::nullopt;
+}
+
+std::optional<std::string> invalid_disk(const DiskOptions& disk) {
+  for (const Duration mean : {disk.write_mean, disk.sync_mean, disk.read_mean, disk.weak_delay}) {
+    if (mean < Duration{0}) return "a mean time of the disk is negative";
+    if (mean > seconds(10)) return "a mean time of the disk is more than 10 seconds";
+  }
+  for (const u32 share :
+       {disk.write_error_ppm, disk.sync_error_ppm, disk.read_error_ppm, disk.short_ppm,
+        disk.writeback_ppm, disk.garbage_ppm, disk.lying_sync_ppm}) {
+    if (share > kMillion) return "a ppm value of the disk is more than a million";
+  }
+  return std::nullopt;
+}
+
+// Each draw costs time, even if nothing comes of it. So a fault may come once a millisecond at
+// most.
+std::optional<std::string> invalid_faults(const FaultOptions& faults) {
+  bool negative = false;
+  bool too_often = false;
+  for_each_field(faults, [&]<class Member>(std::string_view field, const Member& member) {
+    if constexpr (std::is_same_v<Member, Duration>) {
+      negative |= member < Duration{0};
+      too_often |=
+          field.ends_with("_every_ns") && member != Duration{0} && member < milliseconds(1);
+    }
+  });
+  if (negative) return "a duration in the options of faults is negative";
+  if (too_often) return "a fault would come more often than once a millisecond";
+  if (faults.upgrade_ahead_max < 1) return "upgrade_ahead_max is less than 1";
+  if (faults.upgrade_ahead_max > kVersionsAway) return "upgrade_ahead_max is more than 2";
+  return std::nullopt;
+}
+
+std::optional<std::string> invalid_workload(const WorkloadOptions& workload) {
+  if (workload.clients > 64) return "there are more than 64 clients";
+  if (workload.keys < 1) return "there is no key";
+  if (workload.keys > 100'000) return "there are more than 100,000 keys";
+  if (workload.value_bytes > 60'000) return "values are longer than 60,000 bytes";
+  if (workload.think_mean < Duration{0}) return "the mean time to think is negative";
+  if (workload.patience <= Duration{0}) return "the patience of clients is 0 or negative";
+  if (workload.empty_ppm > kMillion) return "empty_ppm is more than a million";
+  if (workload.loyal_ppm > kMillion) return "loyal_ppm is more than a million";
+  if (workload.newest_ppm > kMillion) return "newest_ppm is more than a million";
+  if (workload.any_ppm > kMillion) return "any_ppm is more than a million";
+  if (workload.long_value_bytes > 1'000'000) return "values are longer than 1,000,000 bytes";
+  if (workload.pipeline < 1) return "the pipeline of clients is 0";
+  if (workload.pipeline > 1'000) return "clients send more than 1000 commands at once";
+  return std::nullopt;
+}
+
+/// Raft allows no two such logs. "If two logs contain an entry with the same index and term, then
+/// the logs are identical in all entries up through the given index" (Figure 3), and so they are up
+/// to what both have committed.
+std::optional<std::string> contradiction(const StartingLog& one, const StartingLog& other) {
+  std::size_t equal = std::min(one.commit_index.value, other.commit_index.value);
+  const std::size_t common = std::min(one.entry_terms.size(), other.entry_terms.size());
+  for (std::size_t i = 0; i < common; ++i) {
+    if (one.entry_terms[i] == other.entry_terms[i]) equal = std::max(equal, i + 1);
+  }
+  for (std::size_t i = 0; i < std::min(equal, common); ++i) {
+    if (one.entry_terms[i] == other.entry_terms[i]) continue;
+    const bool committed = i < one.commit_index.value && i < other.commit_index.value;
+    const std::string index = std::to_string(i + 1);
+    if (committed) return "have committed different entries at index " + index;
+    return "have different entries at index " + index + " and the same one after it";
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> invalid_starts(const WorldOptions& options) {
+  if (options.start.size() > options.nodes) return "there are more starting logs than nodes";
+  for (const StartingLog& start : options.start) {
+    if (auto why = invalid_start(start, options.nodes)) return why;
+  }
+  return contradiction_at_start(options);
+}
+
+std::optional<std::string> invalid_versions(const WorldOptions& options) {
+  if (options.node.minor < kOldestMinor || options.node.minor > wire::kFrameMinor) {
+    return "the minor of the nodes is not 4 or 5";
+  }
+  if (options.versions.size() > options.nodes) return "there are more versions than nodes";
+  for (const i64 version : options.versions) {
+    if (version < -kVersionsAway || version > kVersionsAway) {
+      return "a node's version is more than 2 away from that of this build";
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<std::string> contradiction_at_start(const WorldOptions& options) {
+  for (std::size_t one = 0; one < options.start.size(); ++one) {
+    for (std::size_t other = one + 1; other < options.start.size(); ++other) {
+      const auto why = contradiction(options.start[one], options.start[other]);
+      if (!why) continue;
+      return "n" + std::to_string(one + 1) + " and n" + std::to_string(other + 1) + " " + *why;
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> invalid_start(const StartingLog& start, u32 nodes) {
+  Term last;
+  for (const Term term : start.entry_terms) {
+    if (term < last) return "the terms in its log decrease";
+    if (term.value == 0) return "an entry of its log has term 0; terms start at 1";
+    last = term;
+  }
+  if (start.term < last) return "its term is below that of its log's last entry";
+  if (start.commit_index.value > start.entry_terms.size()) {
+    return "its commit index is beyond its log";
+  }
+  if (start.voted_for.value > nodes) return "its vote names a node that is not in the cluster";
+  return std::nullopt;
+}
+
+std::optional<std::string> invalid(const WorldOptions& options) {
+  if (options.nodes < 1) return "there is no node";
+  if (options.nodes > kNodesMax) return "there are more than 9 nodes";
+  if (options.chaos < Duration{0}) return "the time during which faults happen is negative";
+  if (options.converge_within <= Duration{0}) return "converge_within is 0 or negative";
+  if (options.clock.drift_ppm_max > 50'000) return "clocks drift by more than 5 %";
+  if (options.faults.rot_nodes_max > options.nodes) return "rot_nodes_max is more than nodes";
+  if (options.faults.left_out_max * 2 >= options.nodes && options.faults.left_out_max > 0) {
+    return "so many nodes would be left out that no majority is left";
+  }
+  if (options.disk.weak_nodes > options.nodes) return "weak_nodes is more than nodes";
+  if (auto why = invalid_network(options.network)) return why;
+  if (auto why = invalid_disk(options.disk)) return why;
+  if (auto why = invalid_faults(options.faults)) return why;
+  if (auto why = invalid_workload(options.workload)) return why;
+  if (auto why = invalid_starts(options)) return why;
+  if (auto why = invalid_versions(options)) return why;
+  return node::invalid(node_options(options, NodeId{1}));
+}
+
+i64 first_version(const WorldOptions& options) {
+  i64 first = 0;
+  for (const i64 version : options.versions) first = std::min(first, version);
+  return first;
+}
+
+DiskOptions disk_options(const WorldOptions& options, NodeId self) {
+  DiskOptions disk = options.disk;
+  if (self.value + disk.weak_nodes <= options.nodes) return disk;
+  if (disk.weak_capacity_bytes != 0) disk.capacity_bytes = disk.weak_capacity_bytes;
+  disk.write_mean = disk.write_mean + disk.weak_delay;
+  return disk;
+}
+
+node::Options node_options(const WorldOptions& options, NodeId self) {
+  node::Options made;
+  made.type = options.type;
+  made.cluster = ClusterId{kClusterIdOfWorlds};
+  made.self = self;
+  for (u32 id = 1; id <= options.nodes; ++id) made.voters.push_back(NodeId{id});
+  made.bootstrap = true;
+  made.election_timeout_min = options.node.election_timeout_min;
+  made.election_timeout_max = options.node.election_timeout_max;
+  made.heartbeat_interval = options.node.heartbeat_interval;
+  made.park_timeout = options.node.park_timeout;
+  made.request_timeout = options.node.request_timeout;
+  made.entries_per_message_max = options.node.entries_per_message_max;
+  made.segment_bytes = options.node.segment_bytes;
+  made.batch_bytes_max = options.node.batch_bytes_max;
+  made.value_cache_bytes = options.node.value_cache_bytes;
+  made.applies_per_step_max = options.node.applies_per_step_max;
+  made.reply_bytes_per_step_max = options.node.reply_bytes_per_step_max;
+  // A cluster that was made by an earlier version learns the ids of its directories.
+  const u16 first = minor_of(options.node.minor, first_version(options));
+  made.introduces = options.node.introductions || !has_ids(first);
+  made.version = minor_of(options.node.minor, 0);
+  if (!options.node.introductions) made.first_version = first;
+  made.state_bytes_max = options.node.state_bytes_max;
+  made.check_quorum = options.node.check_quorum;
+  made.leader_stickiness = options.node.leader_stickiness;
+  made.compacts = options.node.compacts;
+  made.repairs = options.node.repairs;
+  made.reserves = options.node.reserves;
+  made.copies_hints = options.node.copies_hints;
+  made.scrub_interval = options.node.scrub_interval;
+  made.check_expensive_invariants = options.check_expensive_invariants;
+  return made;
+}
+
+}  // namespace snowflk::sim

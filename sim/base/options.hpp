@@ -1,0 +1,312 @@
+// Everything that decides what a world does, besides the seed: sizes, times, faults.
+//
+// A run is identified by (build, these options, generator version, seed). Shares are exact, in
+// parts per million. The meaning of an option is written once, in its field: scenarios, their
+// schema and the reports of runs read it there. invalid() checks options from outside;
+// sim/swarm/swarm.hpp draws them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/base/describe.hpp"
+#include "core/base/types.hpp"
+#include "core/kv/service.hpp"
+#include "core/node/api/options.hpp"
+#include "sim/base/fault_classes.hpp"
+
+namespace snowflk::sim {
+
+inline constexpr u32 kNodesMax = 9;
+/// The minor of worlds that name none. It stays, so that older scenarios keep their meaning.
+inline constexpr u32 kOldestMinor = 4;
+
+/// Datagrams and streams of each ordered pair, and of each client with each node.
+struct NetworkOptions {
+  static constexpr std::string_view kName = "network";
+  u32 loss_ppm = 0;       // 0 to 300,000
+  u32 duplicate_ppm = 0;  // 0 to 200,000; at most 3 copies in all
+  u32 reorder_ppm = 0;
+  u32 tail_ppm = 0;
+  u32 flip_ppm = 0;
+  Duration delay_min = microseconds(100);
+  Duration delay_mean = microseconds(200);
+  u64 bytes_per_second = 0;
+  u32 queue_max = 0;
+  bool drop_oldest = false;
+  // Since generator version 3.
+  u32 straggler_ppm = 0;
+  Duration straggler_delay = seconds(1);
+  // Since version 4.
+  u32 late_answer_ppm = 0;
+  Duration late_answer_delay = milliseconds(200);
+  // Since version 8.
+  u32 impossible_ppm = 0;
+  static constexpr auto fields() {
+    return std::tuple{
+        Field{"loss_ppm", &NetworkOptions::loss_ppm, "Share of peers' messages that are lost"},
+        Field{"duplicate_ppm", &NetworkOptions::duplicate_ppm,
+              "Share of peers' messages that arrive more than once"},
+        Field{"reorder_ppm", &NetworkOptions::reorder_ppm,
+              "Share of peers' messages that later ones may overtake"},
+        Field{"tail_ppm", &NetworkOptions::tail_ppm,
+              "Share of peers' messages that take 100 times as long"},
+        Field{"flip_ppm", &NetworkOptions::flip_ppm,
+              "Share of peers' messages in which one bit is flipped"},
+        Field{"delay_min_ns", &NetworkOptions::delay_min, "The least time a message takes"},
+        Field{"delay_mean_ns", &NetworkOptions::delay_mean,
+              "The mean of the random delay on top of delay_min"},
+        Field{"bytes_per_second", &NetworkOptions::bytes_per_second,
+              "Bandwidth of a link; 0: unlimited"},
+        Field{"queue_max", &NetworkOptions::queue_max,
+              "How many messages may be under way on a link; 0: unlimited"},
+        Field{"drop_oldest", &NetworkOptions::drop_oldest,
+              "A full link drops its oldest message instead of a random one"},
+        Field{"straggler_ppm", &NetworkOptions::straggler_ppm,
+              "Share of peers' messages that are followed by a late copy"},
+        Field{"straggler_delay_ns", &NetworkOptions::straggler_delay,
+              "Mean delay of such a late copy"},
+        Field{"late_answer_ppm", &NetworkOptions::late_answer_ppm,
+              "Share of peers' answers that are followed by a late copy"},
+        Field{"late_answer_delay_ns", &NetworkOptions::late_answer_delay,
+              "Mean delay of such a late copy"},
+        Field{"impossible_ppm", &NetworkOptions::impossible_ppm,
+              "Share of peers' messages in whose place one arrives that no correct node sends"}};
+  }
+};
+
+struct DiskOptions {
+  static constexpr std::string_view kName = "disk";
+  Duration write_mean = microseconds(30);
+  Duration sync_mean = microseconds(500);
+  Duration read_mean = microseconds(80);
+  u32 write_error_ppm = 0;
+  u32 sync_error_ppm = 0;
+  u32 read_error_ppm = 0;  // transient: the next read of the place may succeed
+  u32 short_ppm = 0;
+  u32 writeback_ppm = 0;
+  u64 capacity_bytes = 0;
+  u32 garbage_ppm = 0;     // only beyond the bounds of what a cluster must recover from
+  u32 lying_sync_ppm = 0;  // no swarm draws it
+  // Since generator version 9.
+  u32 weak_nodes = 0;
+  u64 weak_capacity_bytes = 0;
+  Duration weak_delay{};
+  // For recorded schedules; not a field. At a crash, the first operation that waits on a held lane
+  // counts as in execution.
+  bool waiting_is_under_way = false;
+  static constexpr auto fields() {
+    return std::tuple{
+        Field{"write_mean_ns", &DiskOptions::write_mean, "The mean time of a write"},
+        Field{"sync_mean_ns", &DiskOptions::sync_mean, "The mean time of a sync"},
+        Field{"read_mean_ns", &DiskOptions::read_mean, "The mean time of a read"},
+        Field{"write_error_ppm", &DiskOptions::write_error_ppm, "Share of writes that fail"},
+        Field{"sync_error_ppm", &DiskOptions::sync_error_ppm,
+              "Share of syncs that fail; their pages then count as clean, but are not durable"},
+        Field{"read_error_ppm", &DiskOptions::read_error_ppm, "Share of reads that fail once"},
+        Field{"short_ppm", &DiskOptions::short_ppm,
+              "Share of writes that need more than one call, and of reads that return only a part"},
+        Field{"writeback_ppm", &DiskOptions::writeback_ppm,
+              "Share of written pages that reach the platter before any sync"},
+        Field{"capacity_bytes", &DiskOptions::capacity_bytes,
+              "Space for all files of a node; 0: unlimited"},
+        Field{"garbage_ppm", &DiskOptions::garbage_ppm,
+              "Share of unsynced sectors that a power cut leaves as garbage"},
+        Field{"lying_sync_ppm", &DiskOptions::lying_sync_ppm,
+              "Share of syncs that report success and make nothing durable"},
+        Field{"weak_nodes", &DiskOptions::weak_nodes,
+              "How many nodes, the last ones, have a weak disk until the healing"},
+        Field{"weak_capacity_bytes", &DiskOptions::weak_capacity_bytes,
+              "Space for all files on a weak disk; 0: as on the others"},
+        Field{"weak_delay_ns", &DiskOptions::weak_delay,
+              "What a weak disk adds to the mean time of a write"}};
+  }
+};
+
+struct ClockOptions {
+  static constexpr std::string_view kName = "clock";
+  u32 drift_ppm_max = 200;  // 0 to 50,000
+  Duration wall_offset_max;
+  static constexpr auto fields() {
+    return std::tuple{Field{"drift_ppm_max", &ClockOptions::drift_ppm_max,
+                            "The largest error of a clock's rate, in parts per million"},
+                      Field{"wall_offset_max_ns", &ClockOptions::wall_offset_max,
+                            "The largest error of a wall clock at the start"}};
+  }
+};
+
+/// Clients in a closed loop: think, ask, wait for the answer or give up on it.
+struct WorkloadOptions {
+  static constexpr std::string_view kName = "workload";
+  u32 clients = 3;       // 0 to 64
+  u32 operations = 200;  // of all clients together
+  u32 keys = 5;          // 1 to 100,000
+  u32 value_bytes = 16;  // 0 to 60,000
+  Duration think_mean = milliseconds(20);
+  Duration patience = milliseconds(3000);
+  u32 empty_ppm = 0;  // since generator version 3
+  u32 loyal_ppm = 0;  // since version 4
+  // Since version 8.
+  u32 newest_ppm = 0;
+  u32 any_ppm = 0;
+  u32 long_value_bytes = 0;  // 0 to 1,000,000
+  u32 pipeline = 1;          // 1 to 1000
+  u32 readers = 0;           // of the clients
+  static constexpr auto fields() {
+    return std::tuple{
+        Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
+        Field{"operations", &WorkloadOptions::operations,
+              "How many operations all clients do together"},
+        Field{"keys", &WorkloadOptions::keys, "How many keys the clients share"},
+        Field{"value_bytes", &WorkloadOptions::value_bytes, "About how long values are"},
+        Field{"think_mean_ns", &WorkloadOptions::think_mean,
+              "Mean time between an answer and the next operation"},
+        Field{"patience_ns", &WorkloadOptions::patience,
+              "How long a client waits before it takes the outcome as unknown and moves on"},
+        Field{"empty_ppm", &WorkloadOptions::empty_ppm, "Share of values that are empty"},
+        Field{"loyal_ppm", &WorkloadOptions::loyal_ppm, "Share of clients that know only one node"},
+        Field{"newest_ppm", &WorkloadOptions::newest_ppm,
+              "Share of the writes of several keys that use a command of the newest version"},
+        Field{
+            "any_ppm", &WorkloadOptions::any_ppm,
+            "Share of operations that are any command of the machine, with arguments of all kinds"},
+        Field{"long_value_bytes", &WorkloadOptions::long_value_bytes,
+              "How long a few values of such commands may be; 0: like the others"},
+        Field{"pipeline", &WorkloadOptions::pipeline,
+              "How many commands a client may send before it has an answer"},
+        Field{"readers", &WorkloadOptions::readers, "How many of the clients only read"}};
+  }
+};
+
+/// What the nodes are started with (core/node/api/options.hpp), the same for all.
+struct NodeTimes {
+  static constexpr std::string_view kName = "node";
+  Duration election_timeout_min = milliseconds(150);
+  Duration election_timeout_max = milliseconds(300);
+  Duration heartbeat_interval = milliseconds(50);
+  Duration park_timeout = milliseconds(600);
+  Duration request_timeout = milliseconds(2000);
+  u32 entries_per_message_max = 1024;
+  u64 segment_bytes = 256ULL << 10;
+  u64 batch_bytes_max = 64ULL << 10;
+  u64 value_cache_bytes = 64ULL << 10;
+  u32 applies_per_step_max = limits::kAppliesPerStepMax;
+  u64 reply_bytes_per_step_max = limits::kReplyBytesPerStepMax;
+  bool introductions = false;
+  bool check_quorum = true;
+  bool leader_stickiness = true;
+  bool compacts = false;
+  bool repairs = false;
+  bool reserves = false;
+  bool copies_hints = false;
+  Duration scrub_interval{};
+  u32 minor = kOldestMinor;  // to wire::kFrameMinor
+  u64 state_bytes_max = machine::kStateBytesMax;
+  static constexpr auto fields() {
+    return std::tuple{
+        Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
+              "The shortest election timeout"},
+        Field{"election_timeout_max_ns", &NodeTimes::election_timeout_max,
+              "The longest election timeout"},
+        Field{"heartbeat_interval_ns", &NodeTimes::heartbeat_interval,
+              "Time between two heartbeats of a leader"},
+        Field{"park_timeout_ns", &NodeTimes::park_timeout, "How long a request waits for a leader"},
+        Field{"request_timeout_ns", &NodeTimes::request_timeout,
+              "How long a write may take before its outcome is unknown"},
+        Field{"entries_per_message_max", &NodeTimes::entries_per_message_max,
+              "How many entries one AppendEntries carries at most"},
+        Field{"segment_bytes", &NodeTimes::segment_bytes, "Size of a log segment"},
+        Field{"batch_bytes_max", &NodeTimes::batch_bytes_max,
+              "The largest payload that is written at once"},
+        Field{"value_cache_bytes", &NodeTimes::value_cache_bytes, "Memory for values"},
+        Field{"applies_per_step_max", &NodeTimes::applies_per_step_max,
+              "How many entries one step applies at most"},
+        Field{"reply_bytes_per_step_max", &NodeTimes::reply_bytes_per_step_max,
+              "A step ends when its replies have this many bytes"},
+        Field{"introductions", &NodeTimes::introductions,
+              "Nodes begin without the ids of each other's directories, as those of a new cluster "
+              "do, and introduce themselves"},
+        Field{"check_quorum", &NodeTimes::check_quorum,
+              "A leader that no majority answers steps down"},
+        Field{"leader_stickiness", &NodeTimes::leader_stickiness,
+              "A node that hears a leader gives no other node its vote"},
+        Field{"compacts", &NodeTimes::compacts,
+              "Nodes take snapshots and merge files, so that their logs stay short"},
+        Field{"repairs", &NodeTimes::repairs, "Nodes repair damaged data from their peers"},
+        Field{"reserves", &NodeTimes::reserves,
+              "Nodes keep room on their disks for deletions and merges"},
+        Field{"copies_hints", &NodeTimes::copies_hints,
+              "Nodes keep a copy of each hint, from which they rebuild a lost one"},
+        Field{"scrub_interval_ns", &NodeTimes::scrub_interval,
+              "Pause between two readings of all data by a node that repairs; 0s: there are none"},
+        Field{"minor", &NodeTimes::minor,
+              "The minor version of the wire format that the nodes run, 4 or 5; the versions of "
+              "single nodes count from it"},
+        Field{"state_bytes_max", &NodeTimes::state_bytes_max,
+              "The bound of a type's state in memory, at most 16 MiB; the state of a snapshot "
+              "travels in pieces of a 64th of it"}};
+  }
+};
+
+/// What a node's directory holds at the start, as if the node had run before.
+struct StartingLog {
+  Term term;                      // at least the last of `entry_terms`
+  NodeId voted_for;               // in `term`
+  std::vector<Term> entry_terms;  // of entries 1, 2, 3 …; each a SET of key "x" to its index
+  LogIndex commit_index;          // as the node knew it
+};
+
+struct WorldOptions {
+  static constexpr std::string_view kName = "world";
+  const machine::Type* type = &kv::served();  // what the nodes replicate; not a field
+  u64 seed = 1;
+  u32 nodes = 3;                           // 1 to 9; their ids are 1 to nodes
+  Duration chaos = seconds(10);            // how long faults happen
+  Duration converge_within = seconds(30);  // after the healing
+  NetworkOptions network;
+  DiskOptions disk;
+  ClockOptions clock;
+  FaultOptions faults;
+  WorkloadOptions workload;
+  NodeTimes node;
+  std::vector<StartingLog> start;  // by id - 1; may be shorter than the cluster; not a field
+  std::vector<i64> versions;       // likewise: at the start (sim/base/versions.hpp)
+  bool safety_only = false;        // faults are too strong to recover from: it need not converge
+  bool check_expensive_invariants = true;
+  static constexpr auto fields() {
+    return std::tuple{Field{"seed", &WorldOptions::seed},
+                      Field{"nodes", &WorldOptions::nodes},
+                      Field{"chaos_ns", &WorldOptions::chaos},
+                      Field{"converge_within_ns", &WorldOptions::converge_within},
+                      Field{"network", &WorldOptions::network},
+                      Field{"disk", &WorldOptions::disk},
+                      Field{"clock", &WorldOptions::clock},
+                      Field{"faults", &WorldOptions::faults},
+                      Field{"workload", &WorldOptions::workload},
+                      Field{"node", &WorldOptions::node},
+                      Field{"safety_only", &WorldOptions::safety_only}};
+  }
+};
+
+/// What is wrong with `options`, in a sentence; nothing if they are valid.
+std::optional<std::string> invalid(const WorldOptions& options);
+/// The same for the starting log of a node in a cluster of `nodes` nodes.
+std::optional<std::string> invalid_start(const StartingLog& start, u32 nodes);
+
+/// The same for the starting logs together: two of them may contradict each other.
+std::optional<std::string> contradiction_at_start(const WorldOptions& options);
+
+/// The cluster id of every simulated cluster.
+inline constexpr u64 kClusterIdOfWorlds = 0x736e6f77666c6bULL;
+
+/// The options of node `self` in such a world. REQUIRES: 1 <= self <= nodes.
+node::Options node_options(const WorldOptions& options, NodeId self);
+
+/// The options of its disk, until the healing.
+DiskOptions disk_options(const WorldOptions& options, NodeId self);
+
+/// The version that the cluster uses at first: that of its oldest node, and at most 0.
+i64 first_version(const WorldOptions& options);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,443 @@
+// The record of one event of a world: what happened, to which node, why, and what came of it.
+//
+// Each kind is a described struct: traces, stories and JSON are made from one list of fields. A
+// record borrows from its world and is valid until the next step.
+#pragma once
+
+#include <span>
+#include <string_view>
+#include <variant>
+
+#include "core/bitcask/io/disk.hpp"
+#include "core/node/api/boundary.hpp"
+#include "core/wire/frame.hpp"
+#include "sim/base/fault_words.hpp"
+#include "sim/base/history.hpp"
+#include "sim/base/impossible.hpp"
+#include "sim/base/time.hpp"
+
+namespace snowflk::sim {
+
+// ---- A node's life --------------------------------------------------------------------------
+
+enum class CrashKind : u8 {
+  process,  // kill -9: the page cache stays
+  machine,  // power failure: each unsynced sector is old or new
+};
+constexpr std::string_view name_of(CrashKind kind) {
+  switch (kind) {
+    case CrashKind::process: return "process";
+    case CrashKind::machine: return "machine";
+  }
+  return "?";
+}
+
+/// The lanes of a disk as bits, by the number of bitcask::Lane.
+inline constexpr u8 kAllLanes = (1U << bitcask::kLaneCount) - 1;
+
+/// What a power cut leaves of unsynced data. Only scripts ask for others than `drawn`.
+enum class Unsynced : u8 { drawn, lost, kept, chosen };
+constexpr std::string_view name_of(Unsynced unsynced) {
+  switch (unsynced) {
+    case Unsynced::drawn: return "drawn";
+    case Unsynced::lost: return "lost";
+    case Unsynced::kept: return "kept";
+    case Unsynced::chosen: return "chosen";
+  }
+  return "?";
+}
+
+struct NodeBooted {
+  static constexpr std::string_view kName = "node_booted";
+  u32 start = 0;  // how often it was started, this time included
+  static constexpr auto fields() { return std::tuple{Field{"start", &NodeBooted::start}}; }
+};
+struct NodeCrashed {
+  static constexpr std::string_view kName = "node_crashed";
+  CrashKind kind = CrashKind::process;
+  static constexpr auto fields() { return std::tuple{Field{"kind", &NodeCrashed::kind}}; }
+};
+struct NodePaused {
+  static constexpr std::string_view kName = "node_paused";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+struct NodeResumed {
+  static constexpr std::string_view kName = "node_resumed";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+struct DeadlineReached {
+  static constexpr std::string_view kName = "deadline_reached";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+// ---- Between peers --------------------------------------------------------------------------
+
+struct FrameDelivered {
+  static constexpr std::string_view kName = "frame_delivered";
+  NodeId from;
+  node::Channel channel = node::Channel::datagram;
+  u32 size = 0;
+  bool damaged = false;  // a bit was flipped on the way
+  i64 ahead = 0;         // how many versions its sender is ahead of the node
+  bool foreign = false;  // the node must refuse it: too far ahead or behind, or of a kind that it
+                         // does not know
+  Impossible impossible = Impossible::none;  // came in place of the frame that was sent
+  static constexpr auto fields() {
+    return std::tuple{Field{"from", &FrameDelivered::from}, Field{"size", &FrameDelivered::size},
+                      Field{"damaged", &FrameDelivered::damaged}};
+  }
+};
+struct StreamUp {
+  static constexpr std::string_view kName = "stream_up";
+  NodeId peer;
+  u64 epoch = 0;
+  static constexpr auto fields() {
+    return std::tuple{Field{"peer", &StreamUp::peer}, Field{"epoch", &StreamUp::epoch}};
+  }
+};
+struct StreamDown {
+  static constexpr std::string_view kName = "stream_down";
+  NodeId peer;
+  u64 epoch = 0;
+  static constexpr auto fields() {
+    return std::tuple{Field{"peer", &StreamDown::peer}, Field{"epoch", &StreamDown::epoch}};
+  }
+};
+/// The links from `from` to `to` are cut, jammed, or open again.
+struct LinksChanged {
+  static constexpr std::string_view kName = "links_changed";
+  NodeId from;  // nobody: all
+  NodeId to;    // nobody: all
+  bool open = false;
+  bool jammed = false;
+  bool both_ways = false;
+  static constexpr auto fields() {
+    return std::tuple{Field{"from", &LinksChanged::from}, Field{"to", &LinksChanged::to},
+                      Field{"open", &LinksChanged::open}, Field{"jammed", &LinksChanged::jammed},
+                      Field{"both_ways", &LinksChanged::both_ways}};
+  }
+};
+/// The nodes whose bits are set reach each other and nobody else.
+struct ClusterSplit {
+  static constexpr std::string_view kName = "cluster_split";
+  u32 side = 0;  // bit id - 1
+  static constexpr auto fields() { return std::tuple{Field{"side", &ClusterSplit::side}}; }
+};
+/// Messages between a node and its clients wait, or no longer.
+struct ClientsCut {
+  static constexpr std::string_view kName = "clients_cut";
+  bool over = false;
+  static constexpr auto fields() { return std::tuple{Field{"over", &ClientsCut::over}}; }
+};
+/// All machines lose power in this instant.
+struct PowerCut {
+  static constexpr std::string_view kName = "power_cut";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+/// All faults end: links open, disks have space, nodes that are down come back.
+struct Healed {
+  static constexpr std::string_view kName = "healed";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+struct StreamReset {
+  static constexpr std::string_view kName = "stream_reset";
+  NodeId first;
+  NodeId second;
+  static constexpr auto fields() {
+    return std::tuple{Field{"first", &StreamReset::first}, Field{"second", &StreamReset::second}};
+  }
+};
+
+// ---- Disks and clocks -----------------------------------------------------------------------
+
+enum class DiskActionKind : u8 { create, write, sync, sync_directory, rename, unlink, read };
+constexpr std::string_view name_of(DiskActionKind kind) {
+  switch (kind) {
+    case DiskActionKind::create: return "create";
+    case DiskActionKind::write: return "write";
+    case DiskActionKind::sync: return "sync";
+    case DiskActionKind::sync_directory: return "sync_directory";
+    case DiskActionKind::rename: return "rename";
+    case DiskActionKind::unlink: return "unlink";
+    case DiskActionKind::read: return "read";
+  }
+  return "?";
+}
+
+struct DiskOpFinished {
+  static constexpr std::string_view kName = "disk_op_finished";
+  bitcask::Lane lane = bitcask::Lane::log;
+  u64 sequence = 0;
+  DiskActionKind action = DiskActionKind::write;
+  bitcask::FileId file;
+  bool refused = false;
+  bitcask::DiskError error = bitcask::DiskError::io;  // when refused
+  static constexpr auto fields() {
+    return std::tuple{
+        Field{"lane", &DiskOpFinished::lane}, Field{"sequence", &DiskOpFinished::sequence},
+        Field{"action", &DiskOpFinished::action}, Field{"file", &DiskOpFinished::file},
+        Field{"refused", &DiskOpFinished::refused}};
+  }
+};
+struct ReadFinished {
+  static constexpr std::string_view kName = "read_finished";
+  bitcask::FileId file;
+  u64 offset = 0;
+  u32 length = 0;
+  bool failed = false;
+  static constexpr auto fields() {
+    return std::tuple{Field{"file", &ReadFinished::file}, Field{"offset", &ReadFinished::offset},
+                      Field{"length", &ReadFinished::length},
+                      Field{"failed", &ReadFinished::failed}};
+  }
+};
+struct DiskStalled {
+  static constexpr std::string_view kName = "disk_stalled";
+  bool over = false;
+  static constexpr auto fields() { return std::tuple{Field{"over", &DiskStalled::over}}; }
+};
+struct DiskFilled {
+  static constexpr std::string_view kName = "disk_filled";
+  bool over = false;
+  static constexpr auto fields() { return std::tuple{Field{"over", &DiskFilled::over}}; }
+};
+/// A bit of durable data has flipped.
+struct DiskRotted {
+  static constexpr std::string_view kName = "disk_rotted";
+  bitcask::FileId file;
+  u64 offset = 0;
+  static constexpr auto fields() {
+    return std::tuple{Field{"file", &DiskRotted::file}, Field{"offset", &DiskRotted::offset}};
+  }
+};
+struct ClockJumped {
+  static constexpr std::string_view kName = "clock_jumped";
+  Duration by;  // of the wall clock
+  static constexpr auto fields() { return std::tuple{Field{"by_ns", &ClockJumped::by}}; }
+};
+
+/// The clock of a node runs at another rate from now on.
+struct DriftChanged {
+  static constexpr std::string_view kName = "drift_changed";
+  i64 ppm = 0;
+  static constexpr auto fields() { return std::tuple{Field{"ppm", &DriftChanged::ppm}}; }
+};
+/// A place of a disk does not read as it was written. Holds all that is needed to repeat the
+/// blemish; the digest covers only the fields.
+struct DiskBlemished {
+  static constexpr std::string_view kName = "disk_blemished";
+  BlemishKind kind = BlemishKind::bad_sector;
+  bitcask::FileId file;
+  u64 offset = 0;
+  u8 sectors = 0xff;           // of the page at `offset`, a bit each
+  bool once = false;           // gone after the first read that touches it
+  bitcask::FileId other = {};  // the other page of a misdirected read or write
+  u64 other_offset = 0;
+  static constexpr auto fields() {
+    return std::tuple{Field{"kind", &DiskBlemished::kind}, Field{"file", &DiskBlemished::file},
+                      Field{"offset", &DiskBlemished::offset}};
+  }
+};
+/// The machine lost its power, and comes back without a durable file.
+struct FileLost {
+  static constexpr std::string_view kName = "file_lost";
+  bitcask::FileId file;
+  static constexpr auto fields() { return std::tuple{Field{"file", &FileLost::file}}; }
+};
+/// The process has ended, and all its files are gone.
+struct NodeWiped {
+  static constexpr std::string_view kName = "node_wiped";
+  static constexpr auto fields() { return std::tuple{}; }
+};
+
+/// What is done to a node behind its back (sim/world/tampering.hpp).
+enum class Tampering : u8 { copy, roll_back, diverge };
+constexpr std::string_view name_of(Tampering how) {
+  switch (how) {
+    case Tampering::copy: return "copy";
+    case Tampering::roll_back: return "roll_back";
+    case Tampering::diverge: return "diverge";
+  }
+  return "?";
+}
+struct NodeTampered {
+  static constexpr std::string_view kName = "node_tampered";
+  Tampering how = Tampering::copy;
+  static constexpr auto fields() { return std::tuple{Field{"how", &NodeTampered::how}}; }
+};
+
+/// The process has ended, if it ran; the next one has another version.
+struct NodeUpgraded {
+  static constexpr std::string_view kName = "node_upgraded";
+  i64 version = 0;  // how many minors it is ahead of this build
+  static constexpr auto fields() { return std::tuple{Field{"version", &NodeUpgraded::version}}; }
+};
+
+// ---- Shapes of the network ------------------------------------------------------------------
+
+/// The network takes a shape, or loses it; `node` is the bridge, or the one with a single friend.
+struct ClusterShaped {
+  static constexpr std::string_view kName = "cluster_shaped";
+  NetworkShape shape = NetworkShape::bridge;
+  NodeId node;
+  bool over = false;
+  static constexpr auto fields() {
+    return std::tuple{Field{"shape", &ClusterShaped::shape}, Field{"node", &ClusterShaped::node},
+                      Field{"over", &ClusterShaped::over}};
+  }
+};
+/// One node of a swizzle is cut off or jammed, or joined again.
+struct Swizzled {
+  static constexpr std::string_view kName = "swizzled";
+  NodeId node;
+  bool jammed = false;
+  bool over = false;
+  static constexpr auto fields() {
+    return std::tuple{Field{"node", &Swizzled::node}, Field{"jammed", &Swizzled::jammed},
+                      Field{"over", &Swizzled::over}};
+  }
+};
+
+/// The links from `from` to `to` lose all messages of one kind, or no longer.
+struct KindLost {
+  static constexpr std::string_view kName = "kind_lost";
+  NodeId from;  // nobody: all
+  NodeId to;    // nobody: all
+  wire::FrameKind message = wire::kKindOf<raft::RequestVote>;
+  bool over = false;
+  static constexpr auto fields() {
+    return std::tuple{Field{"from", &KindLost::from}, Field{"to", &KindLost::to},
+                      Field{"message", &KindLost::message}, Field{"over", &KindLost::over}};
+  }
+};
+
+// ---- Clients --------------------------------------------------------------------------------
+
+/// A client begins an operation.
+struct Invoked {
+  static constexpr std::string_view kName = "invoked";
+  u32 client = 0;
+  OperationId operation;
+  static constexpr auto fields() {
+    return std::tuple{Field{"client", &Invoked::client}, Field{"operation", &Invoked::operation}};
+  }
+};
+/// The operation ends: the client has its answer, or gives up.
+struct Returned {
+  static constexpr std::string_view kName = "returned";
+  u32 client = 0;
+  OperationId operation;
+  Outcome outcome = Outcome::unknown;
+  static constexpr auto fields() {
+    return std::tuple{Field{"client", &Returned::client}, Field{"operation", &Returned::operation},
+                      Field{"outcome", &Returned::outcome}};
+  }
+};
+struct RequestArrived {
+  static constexpr std::string_view kName = "request_arrived";
+  u32 client = 0;
+  OperationId operation;
+  u64 connection = 0;
+  static constexpr auto fields() {
+    return std::tuple{Field{"client", &RequestArrived::client},
+                      Field{"operation", &RequestArrived::operation}};
+  }
+};
+/// The node hears that a client has left.
+struct ClientLeft {
+  static constexpr std::string_view kName = "client_left";
+  u32 client = 0;
+  u64 connection = 0;  // The client may have asked on a newer one already.
+  static constexpr auto fields() { return std::tuple{Field{"client", &ClientLeft::client}}; }
+};
+/// The client notices that its connection is gone.
+struct ConnectionLost {
+  static constexpr std::string_view kName = "connection_lost";
+  u32 client = 0;
+  static constexpr auto fields() { return std::tuple{Field{"client", &ConnectionLost::client}}; }
+};
+
+// ---- The healing ----------------------------------------------------------------------------
+
+/// The node stays in this fault from now on, also when all others are healed.
+struct NodeLeftOut {
+  static constexpr std::string_view kName = "node_left_out";
+  LastingFault fault = LastingFault::down;
+  static constexpr auto fields() { return std::tuple{Field{"fault", &NodeLeftOut::fault}}; }
+};
+
+// ---- Scripts --------------------------------------------------------------------------------
+
+/// An input that a script gives to a node.
+enum class ScriptedInput : u8 {
+  deadline,  // its deadline passes
+  stop,      // leave cleanly
+  campaign,  // stand for election at once, without a pre-vote
+  compact,   // take a snapshot, and merge files
+};
+constexpr std::string_view name_of(ScriptedInput input) {
+  switch (input) {
+    case ScriptedInput::deadline: return "deadline";
+    case ScriptedInput::stop: return "stop";
+    case ScriptedInput::campaign: return "campaign";
+    case ScriptedInput::compact: return "compact";
+  }
+  return "?";
+}
+/// The script gave the node an input that comes from nowhere else.
+struct InputGiven {
+  static constexpr std::string_view kName = "input_given";
+  ScriptedInput input = ScriptedInput::stop;
+  static constexpr auto fields() { return std::tuple{Field{"input", &InputGiven::input}}; }
+};
+
+/// The index of an alternative is part of digests, so a new one comes last.
+using Happening =
+    std::variant<PowerCut, Healed, ClientsCut, NodeBooted, NodeCrashed, NodePaused, NodeResumed,
+                 DeadlineReached, FrameDelivered, StreamUp, StreamDown, LinksChanged, ClusterSplit,
+                 StreamReset, DiskOpFinished, ReadFinished, DiskStalled, DiskFilled, DiskRotted,
+                 ClockJumped, Invoked, Returned, RequestArrived, ClientLeft, ConnectionLost,
+                 ClusterShaped, Swizzled, DriftChanged, DiskBlemished, FileLost, NodeWiped,
+                 NodeLeftOut, NodeUpgraded, KindLost, InputGiven, NodeTampered>;
+
+/// What became of a frame that the step sent.
+enum class Fate : u8 {
+  sent,
+  lost,        // by chance, or because the link loses this kind
+  queue_full,  // a full link dropped it
+  cut,         // the stream was not up
+  held,        // by a script
+};
+constexpr std::string_view name_of(Fate fate) {
+  switch (fate) {
+    case Fate::sent: return "sent";
+    case Fate::lost: return "lost";
+    case Fate::queue_full: return "queue_full";
+    case Fate::cut: return "cut";
+    case Fate::held: return "held";
+  }
+  return "?";
+}
+struct SendNote {
+  Fate fate = Fate::sent;
+  u32 copies = 1;  // of sent: how many are under way
+};
+
+struct StepRecord {
+  EventId event;
+  EventId cause;  // the event that led to this one; zero: none did
+  VirtualTime at;
+  NodeId node;  // to whom it happened; nobody: to a client or to the cluster
+  Happening what;
+  bool stepped = false;                    // it was an input to `node`, and `effects` came of it
+  bool booted = false;                     // the first step of an incarnation
+  bool stopped = false;                    // with this event the incarnation ended: crash or halt
+  Bytes bytes;                             // of a frame; else empty
+  bitcask::DiskReadId read;                // of a read; unique only within an incarnation
+  u64 brought = 0;                         // of a read: how many bytes it returned
+  const node::Effects* effects = nullptr;  // never null; empty unless `stepped`
+  std::span<const SendNote> notes;         // as many as effects->sends, or none
+  std::string_view kept;                   // of a power cut with Unsynced::chosen; else empty
+};
+
+}  // namespace snowflk::sim

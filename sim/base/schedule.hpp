@@ -1,0 +1,165 @@
+// The events to come of a world, ordered by virtual time, then by a drawn tie key, then by the
+// order in which they were scheduled.
+//
+// An entry is a small plain value; its payload lies with whoever scheduled it. The tie key puts
+// events of one instant in a random order, so that no code comes to rely on one.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "sim/base/priorities.hpp"
+#include "sim/base/random.hpp"
+#include "sim/base/time.hpp"
+
+namespace snowflk::sim {
+
+enum class EventKind : u8 {
+  boot,             // a node's supervisor starts it
+  wake,             // a node's deadline
+  datagram,         // argument: a message slot
+  stream_message,   // argument: a message slot
+  stream_up,        // one end of a pair of peers; argument: pair and epoch
+  stream_down,      // likewise
+  stream_connect,   // a pair tries to connect; argument: the pair
+  stream_cut,       // a link was cut a while ago; argument: pair and epoch
+  disk_done,        // the operation in execution of a lane; argument: lane
+  read_done,        // argument: a read slot
+  client_think,     // argument: client
+  client_request,   // argument: a request slot
+  client_reply,     // argument: a request slot
+  client_gone,      // argument: connection
+  client_broken,    // argument: connection
+  client_patience,  // argument: operation
+  fault,            // argument: class of faults
+  fault_goes_on,    // argument: which of the ongoing faults
+  crash,            // of a node; argument: OrderedCrash
+  resume,           // a paused node goes on
+  scripted_input,   // a script gives a node an input; argument: ScriptedInput
+  leave_out,        // a node; argument: LastingFault
+  recorded,         // an input of a real node; argument: its place in the journal
+};
+
+struct Pending {
+  VirtualTime at = {};
+  u64 tie = 0;
+  u64 sequence = 0;
+  EventId cause = {};
+  u64 argument = 0;
+  u32 node = 0;         // the node's id, or 0
+  u32 incarnation = 0;  // of that node when this was scheduled; 0: any
+  u8 peer = 0;          // of a datagram: who sent it
+  EventKind kind = EventKind::boot;
+  SNOWFLK_STATE(at, tie, sequence, cause, argument, node, incarnation, peer, kind);
+};
+
+class Schedule {
+ public:
+  Schedule() = default;
+  explicit Schedule(u64 seed) : ties_(stream_of(seed, 0, Stream::schedule)) {}
+
+  /// REQUIRES: pending.at >= now(). Tie and sequence are set here.
+  void push(Pending pending) {
+    pending.tie = ties_.next() | 1;
+    insert(pending);
+  }
+  /// Comes before all that push() scheduled for the same instant, and after earlier calls of
+  /// push_first(). For what had arrived and had to wait. REQUIRES: as push().
+  void push_first(Pending pending) {
+    pending.tie = 0;
+    insert(pending);
+  }
+  /// From now on priorities decide which event is next (sim/base/priorities.hpp).
+  void set_priorities(const Priorities& priorities) { priorities_ = priorities; }
+  /// From now on times decide again; late events come at once.
+  void end_priorities() { priorities_.reset(); }
+  [[nodiscard]] bool has_priorities() const { return priorities_.has_value(); }
+
+  /// REQUIRES: next().at <= limit. now() becomes its time, if that is later.
+  Pending pop(VirtualTime limit = kEndOfTime) {
+    SNOWFLK_ASSERT(!heap_.empty());
+    if (priorities_) return pop_by_priority(limit);
+    std::pop_heap(heap_.begin(), heap_.end(), Later{});
+    const Pending pending = heap_.back();
+    heap_.pop_back();
+    now_ = std::max(now_, pending.at);
+    return pending;
+  }
+  [[nodiscard]] bool empty() const { return heap_.empty(); }
+  /// Whether an event that push_first() scheduled for this instant is still to come.
+  [[nodiscard]] bool first_is_due() const {
+    if (priorities_) {
+      return std::ranges::any_of(heap_, [this](const Pending& p) { return is_first(p); });
+    }
+    return !empty() && next().at == now_ && next().tie == 0;
+  }
+  /// REQUIRES: !empty().
+  [[nodiscard]] const Pending& next() const { return heap_.front(); }
+  [[nodiscard]] VirtualTime now() const { return now_; }
+  [[nodiscard]] std::size_t size() const { return heap_.size(); }
+  /// All events that are scheduled now, in their order.
+  [[nodiscard]] std::vector<Pending> in_order() const {
+    std::vector<Pending> pending = heap_;
+    std::ranges::sort(pending, [](const Pending& a, const Pending& b) { return Later{}(b, a); });
+    return pending;
+  }
+  /// Later tie keys come from another stream (Prng::fork).
+  void fork(u64 number) { ties_.fork(number); }
+  /// Whether an event of such a kind is scheduled.
+  template <class Predicate>
+  [[nodiscard]] bool any(Predicate of_kind) const {
+    return std::ranges::any_of(heap_, [&](const Pending& p) { return of_kind(p.kind); });
+  }
+  /// Each event that `which` selects comes later by `by`, or earlier if that is negative.
+  /// REQUIRES: no event comes before now().
+  template <class Predicate>
+  void shift(Duration by, Predicate which) {
+    for (Pending& pending : heap_) {
+      if (!which(pending)) continue;
+      pending.at = pending.at + by;
+      SNOWFLK_ASSERT(pending.at >= now_);
+    }
+    std::ranges::make_heap(heap_, Later{});
+  }
+  /// Time passes without an event. REQUIRES: none is due before `at`.
+  void advance_to(VirtualTime at) {
+    SNOWFLK_ASSERT(at >= now_);
+    SNOWFLK_ASSERT(heap_.empty() || heap_.front().at >= at);
+    now_ = at;
+  }
+
+ private:
+  /// Whether push_first() scheduled it, and it is due.
+  [[nodiscard]] bool is_first(const Pending& pending) const {
+    return pending.tie == 0 && pending.at <= now_;
+  }
+  Pending pop_by_priority(VirtualTime limit);
+  [[nodiscard]] std::size_t choose(VirtualTime latest) const;
+
+  void insert(Pending pending) {
+    SNOWFLK_ASSERT(pending.at >= now_);
+    pending.sequence = ++sequence_;
+    heap_.push_back(pending);
+    std::push_heap(heap_.begin(), heap_.end(), Later{});
+  }
+  /// A type, not a function, so that the loops of the heap inline it.
+  struct Later {
+    bool operator()(const Pending& a, const Pending& b) const {
+      if (a.at != b.at) return a.at > b.at;
+      if (a.tie != b.tie) return a.tie > b.tie;
+      return a.sequence > b.sequence;
+    }
+  };
+
+  std::vector<Pending> heap_;
+  std::optional<Priorities> priorities_;
+  Prng ties_;
+  u64 sequence_ = 0;
+  VirtualTime now_;
+  // in_order() stands for the heap in the state: how a heap is laid out is the library's choice.
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(heap_), priorities_, ties_, sequence_, now_);
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,78 @@
+// What a check sees of one step of one node: its events, its messages, and its log after the step.
+//
+// Everything is borrowed for the duration of observe(). A check copies what it needs, so that it
+// stays a value and can be forked with the world.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <variant>
+
+#include "core/base/types.hpp"
+#include "core/node/api/boundary.hpp"
+#include "core/raft/events.hpp"
+#include "core/raft/log.hpp"
+#include "sim/base/impossible.hpp"
+#include "sim/base/violation.hpp"
+
+namespace snowflk::node {
+class Node;
+}
+
+namespace snowflk::sim {
+
+struct StepView {
+  NodeId node;
+  Instant at;     // virtual time, the world's
+  u64 event = 0;  // the world's id of this step's event
+  std::span<const node::Event> events;
+  std::span<const node::Send> sends;
+  std::span<const node::Reply> replies;
+  std::span<const node::Halt> halt;  // at most one
+  NodeId heard_from;                 // who sent the frame that this step took in; nobody: no frame
+  Bytes heard;                       // that frame, as it arrived
+  bool heard_wrong = false;          // the node must refuse it: it is damaged or foreign
+  Impossible impossible = Impossible::none;  // came in place of that frame, which is then empty
+  u64 client_events = 0;                     // the length of the clients' history so far
+  Term term;                                 // the node's current term; zero until it runs
+  NodeId voted_for;                          // in that term
+  raft::Role role = raft::Role::follower;
+  LogIndex commit;                // its commitIndex
+  LogIndex applied;               // the last entry that its state machine has applied
+  Instant clock;                  // the node's own monotonic clock
+  Instant deadline = kNever;      // when it must be stepped at the latest, by that clock
+  bool told_to_campaign = false;  // a script ordered an election without a pre-vote
+  bool told_to_stop = false;
+  bool undisturbed = false;   // so far no process crashed, no link was cut, and no order was forced
+  bool began_anew = false;    // if it has started in this step: with a new directory
+  bool rolled_back = false;   // its directory was ever set back to an older copy
+  bool any_diverged = false;  // the state of some node was ever changed behind its back
+  bool woken_in_vain = false;         // a deadline woke it, and the next has passed too
+  const raft::Log* log = nullptr;     // null until the node runs
+  const node::Node* state = nullptr;  // null in tests that need no node
+};
+
+/// What observe() returns: nothing, or the promise that this step broke.
+using Finding = std::optional<Violation>;
+
+/// Calls visit(event) for each event of the step, with the event's own type.
+template <class Visit>
+void for_each_event(const StepView& view, Visit&& visit) {
+  for (const node::Event& joined : view.events) {
+    std::visit([&](const auto& module) { std::visit(visit, module); }, joined);
+  }
+}
+
+/// Whether the node took in an AppendEntries of its current leader.
+bool hears_leader(const StepView& view);
+
+/// "3" for node 3.
+inline std::string text_of(NodeId node) { return std::to_string(node.value); }
+inline std::string entry_text(LogIndex index, Term term) {
+  return "entry " + std::to_string(index.value) + " of term " + std::to_string(term.value);
+}
+/// "1.234567 s"
+std::string text_of(Instant at);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,461 @@
+#include "sim/clients/clients.hpp"
+
+#include <algorithm>
+
+#include "core/kv/service.hpp"
+#include "core/machine/reply.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+// History keeps virtual time as an Instant of the world's own clock.
+Instant world_instant(VirtualTime at) { return Instant{at.value}; }
+
+Outcome outcome_of(const machine::ReplyView& reply) {
+  if (reply.head().kind != machine::ReplyKind::error) return Outcome::ok;
+  switch (reply.head().error) {
+    case machine::ErrorKind::command: return Outcome::ok;
+    case machine::ErrorKind::refused: return Outcome::failed;
+    case machine::ErrorKind::unknown: return Outcome::unknown;
+  }
+  return Outcome::unknown;
+}
+
+std::expected<void, kv::CommandError> encode(std::span<const std::string_view> words,
+                                             std::vector<std::byte>& out) {
+  std::vector<Bytes> args;
+  for (const std::string_view word : words) args.push_back(as_bytes(word));
+  return kv::served().encode(args, out);
+}
+
+bool is_read(std::string_view name) {
+  return (kv::served().commands().find(as_bytes(name))->flags & kv::kReadOnly) != 0;
+}
+
+}  // namespace
+
+Clients::Clients(u64 seed, u32 nodes, const WorkloadOptions& options, const NetworkOptions& network)
+    : seed_(seed),
+      nodes_(nodes),
+      options_(options),
+      network_(network),
+      workload_(options),
+      left_(options.operations) {
+  for (u32 i = 0; i < options.clients; ++i) add_client(seed, options.patience, false);
+}
+
+u32 Clients::add_client(u64 seed, Duration patience, bool scripted) {
+  const u32 id = static_cast<u32>(clients_.size()) + 1;
+  Client client;
+  client.patience = patience;
+  client.scripted = scripted;
+  client.think = stream_of(seed, id, Stream::client_think);
+  client.choice = stream_of(seed, id, Stream::client_node);
+  client.commands = stream_of(seed, id, Stream::client_command);
+  client.values = stream_of(seed, id, Stream::client_value);
+  client.delay = stream_of(seed, id, Stream::client_delay);
+  clients_.push_back(client);
+  return id;
+}
+
+OperationId Clients::note_request(u64 connection, u64 request, std::string_view text,
+                                  VirtualTime at) {
+  std::vector<std::string_view> words;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find(' '), text.size());
+    words.push_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  const OperationId operation = history_.invoke(connection, Instant{at.value}, words);
+  noted_[{connection, request}] = operation;
+  return operation;
+}
+
+std::optional<Returned> Clients::note_reply(u64 connection, u64 request, Bytes reply,
+                                            VirtualTime at) {
+  const auto noted = noted_.find({connection, request});
+  const auto decoded = machine::decode_reply(reply);
+  if (noted == noted_.end() || !decoded) return std::nullopt;
+  const OperationId operation = noted->second;
+  noted_.erase(noted);
+  const Outcome outcome = outcome_of(*decoded);
+  resp_.clear();
+  if (outcome == Outcome::ok) machine::write_resp(reply, wire::Protocol::resp2, resp_);
+  history_.complete(operation, Instant{at.value}, outcome, as_text(resp_));
+  answered_ += 1;
+  return Returned{
+      .client = static_cast<u32>(connection), .operation = operation, .outcome = outcome};
+}
+
+// ---- The workload ---------------------------------------------------------------------------
+
+void Clients::begin(Schedule& schedule) {
+  for (u32 id = 1; id <= clients_.size(); ++id) think_later(id, schedule, {});
+}
+
+void Clients::think_later(u32 client_id, Schedule& schedule, EventId cause) {
+  Client& client = client_of(client_id);
+  if (client.scripted) return;
+  schedule.push(Pending{.at = schedule.now() + geometric(client.think, options_.think_mean),
+                        .cause = cause,
+                        .argument = client_id,
+                        .kind = EventKind::client_think});
+}
+
+void Clients::begin_final_reads(Duration within, Schedule& schedule) {
+  const auto each = static_cast<i64>(workload_.final_reads() / std::max(1U, options_.clients)) + 1;
+  options_.think_mean = std::min(options_.think_mean, within / (each * 8));
+  final_reads_ = true;
+  final_read_ = 0;
+  final_asked_.clear();
+  for (u32 id = 1; id <= clients_.size(); ++id) think_later(id, schedule, {});
+}
+
+void Clients::hurry(Duration mean, Schedule& schedule) {
+  if (options_.think_mean <= mean) return;
+  options_.think_mean = mean;
+  for (u32 id = 1; id <= clients_.size(); ++id) think_later(id, schedule, {});
+}
+
+bool Clients::done() const {
+  if (left_ > 0 && options_.clients > 0) return false;
+  if (has_final_read()) return false;
+  return std::ranges::none_of(clients_, [](const Client& client) { return !client.asked.empty(); });
+}
+
+/// Draws the next command of a client that sends several at once. False: it sends no more, because
+/// this one is of the other kind, or because its connection broke.
+bool Clients::sends_more(Client& client, u32 number) {
+  client.more -= 1;
+  if (client.connection == 0 || left_ == 0) return false;
+  workload_.draw(number, client.commands, client.values, words_);
+  if (is_read(words_[0]) != client.reads) return false;
+  left_ -= 1;
+  return true;
+}
+
+/// After a command or an answer: the client sends another command at once, or waits, or thinks.
+void Clients::go_on(u32 client_id, Schedule& schedule, EventId cause) {
+  const Client& client = client_of(client_id);
+  if (client.more == 0 && client.asked.empty()) think_later(client_id, schedule, cause);
+}
+
+std::optional<Invoked> Clients::think(u64 client_id, Schedule& schedule, EventId event) {
+  const u32 number = static_cast<u32>(client_id);
+  Client& client = client_of(number);
+  if (client.more == 0 && !client.asked.empty()) return std::nullopt;
+  bool is_final = false;
+  if (client.more > 0) {
+    if (!sends_more(client, number)) {
+      client.more = 0;
+      go_on(number, schedule, event);
+      return std::nullopt;
+    }
+  } else if (left_ > 0) {
+    left_ -= 1;
+    workload_.draw(number, client.commands, client.values, words_);
+    if (options_.pipeline > 1) {
+      client.more = static_cast<u32>(client.values.below(options_.pipeline));
+      client.reads = is_read(words_[0]);
+    }
+    change_node(client, number, schedule, event);
+  } else if (has_final_read()) {
+    is_final = true;
+    final_read_ = workload_.draw_final_read(final_read_, words_);
+    change_node(client, number, schedule, event);
+  } else {
+    return std::nullopt;
+  }
+  word_views_.assign(words_.begin(), words_.end());
+  const OperationId operation = send(number, word_views_, schedule, event);
+  const Connection& connection = connection_of(client.connection);
+  if (is_final && !connection.dead) {
+    final_asked_.push_back({.operation = operation, .node = connection.node});
+  }
+  if (client.more > 0) {
+    schedule.push(Pending{.at = schedule.now(),
+                          .cause = event,
+                          .argument = client_id,
+                          .kind = EventKind::client_think});
+  }
+  go_on(number, schedule, event);
+  return Invoked{.client = number, .operation = operation};
+}
+
+// Most clients stay with their node. A few change it, so that all nodes are asked.
+void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventId cause) {
+  const bool drawn = client.choice.chance({1, 20}) && !is_loyal(number);
+  const bool avoids = client.connection != 0 && is_avoided(connection_of(client.connection).node);
+  if (client.connection != 0 && !drawn && !avoids) return;
+  if (client.connection != 0) disconnect(client.connection, false, schedule, cause);
+  client.connection = connect(number, choose_node(client, number));
+}
+
+// A loyal client always asks the same node, also when that has just restarted and does not know yet
+// what it has missed.
+bool Clients::is_loyal(u32 client) const {
+  return u64{client} * kMillion <= u64{options_.clients} * options_.loyal_ppm;
+}
+
+NodeId Clients::choose_node(Client& client, u32 number) const {
+  NodeId node{static_cast<u32>(1 + client.choice.below(nodes_))};
+  if (is_loyal(number)) node = NodeId{1 + (number - 1) % nodes_};
+  while (is_avoided(node)) node = NodeId{1 + node.value % nodes_};
+  return node;
+}
+
+OperationId Clients::ask(NodeId node, std::span<const std::string_view> words, Duration patience,
+                         Schedule& schedule, EventId cause) {
+  SNOWFLK_ASSERT(node.value >= 1);
+  SNOWFLK_ASSERT(node.value <= nodes_);
+  const u32 id = add_client(seed_, patience, true);
+  client_of(id).connection = connect(id, node);
+  return send(id, words, schedule, cause);
+}
+
+u64 Clients::connect(u32 client, NodeId node) {
+  Connection connection;
+  connection.client = client;
+  connection.node = node;
+  connections_.push_back(connection);
+  return connections_.size();
+}
+
+OperationId Clients::send(u32 client_id, std::span<const std::string_view> words,
+                          Schedule& schedule, EventId event) {
+  Client& client = client_of(client_id);
+  u64 process = client_id;
+  if (!client.asked.empty()) {
+    process = history_.operation(client.asked.back().operation).process + kProcessStep;
+  }
+  const OperationId operation = history_.invoke(process, world_instant(schedule.now()), words);
+  const u64 slot = parcels_.take();
+  Parcel& parcel = parcels_[slot];
+  parcel.bytes.clear();
+  const auto encoded = encode(words, parcel.bytes);
+  if (!encoded) {
+    release(slot);
+    const std::string answer = "-" + encoded.error().text + "\r\n";
+    history_.complete(operation, world_instant(schedule.now()), Outcome::ok, answer);
+    return operation;
+  }
+  Connection& connection = connection_of(client.connection);
+  connection.requests += 1;
+  parcel.connection = client.connection;
+  parcel.request = connection.requests;
+  parcel.client = client_id;
+  parcel.operation = operation;
+  client.asked.push_back({client.connection, connection.requests, operation});
+  schedule.push(Pending{.at = to_node(connection, schedule.now()),
+                        .cause = event,
+                        .argument = slot,
+                        .node = connection.node.value,
+                        .kind = EventKind::client_request});
+  schedule.push(Pending{.at = schedule.now() + client.patience,
+                        .cause = event,
+                        .argument = operation.value,
+                        .kind = EventKind::client_patience});
+  return operation;
+}
+
+// ---- At a client ----------------------------------------------------------------------------
+
+Returned Clients::finish(u32 client_id, OperationId operation, Outcome outcome,
+                         std::string_view reply, Schedule& schedule, EventId event) {
+  Client& client = client_of(client_id);
+  const auto ended =
+      std::erase_if(client.asked, [&](const Asked& asked) { return asked.operation == operation; });
+  SNOWFLK_ASSERT(ended == 1);
+  history_.complete(operation, world_instant(schedule.now()), outcome, reply);
+  if (outcome == Outcome::ok) answered_ += 1;
+  go_on(client_id, schedule, event);
+  return Returned{.client = client_id, .operation = operation, .outcome = outcome};
+}
+
+std::optional<Returned> Clients::take_reply(u64 slot, Schedule& schedule, EventId event) {
+  const Parcel& parcel = parcels_[slot];
+  const Connection& connection = connection_of(parcel.connection);
+  const std::vector<Asked>& asked = client_of(connection.client).asked;
+  const auto expected = std::ranges::find_if(asked, [&](const Asked& one) {
+    return one.connection == parcel.connection && one.request == parcel.request;
+  });
+  if (!connection.at_client || expected == asked.end()) {
+    release(slot);
+    return std::nullopt;
+  }
+  const OperationId operation = expected->operation;
+  const auto reply = machine::decode_reply(parcel.bytes);
+  SNOWFLK_ASSERT(reply.has_value());
+  const Outcome outcome = outcome_of(*reply);
+  resp_.clear();
+  if (outcome == Outcome::ok) {
+    const bool written = machine::write_resp(parcel.bytes, wire::Protocol::resp2, resp_);
+    SNOWFLK_ASSERT(written);
+  }
+  release(slot);
+  return finish(connection.client, operation, outcome, as_text(resp_), schedule, event);
+}
+
+std::optional<Returned> Clients::give_up(u64 operation, Schedule& schedule, EventId event) {
+  const Operation& asked = history_.operations()[operation];
+  if (asked.outcome != Outcome::pending) return std::nullopt;
+  const u32 id = static_cast<u32>(asked.process % kProcessStep);
+  Client& client = client_of(id);
+  // Commands that were sent with this one end likewise, each in its own event.
+  if (client.connection != 0) disconnect(client.connection, false, schedule, event);
+  client.connection = 0;
+  const OperationId ended{static_cast<u32>(operation)};
+  return finish(id, ended, Outcome::unknown, {}, schedule, event);
+}
+
+std::optional<Returned> Clients::notice_broken(u64 connection_id, Schedule& schedule,
+                                               EventId event) {
+  Connection& connection = connection_of(connection_id);
+  connection.at_client = false;
+  Client& client = client_of(connection.client);
+  if (client.connection == connection_id) client.connection = 0;
+  const auto first = std::ranges::find(client.asked, connection_id, &Asked::connection);
+  if (first == client.asked.end()) return std::nullopt;
+  const OperationId operation = first->operation;
+  // Each command that was sent at once with others ends in its own event.
+  if (client.asked.size() > 1) tell_broken_again(connection_id, schedule, event);
+  // The node never accepted the connection, so it got none of the requests.
+  const bool never_stood = !connection.at_node && connection.dead;
+  const Outcome outcome = never_stood ? Outcome::failed : Outcome::unknown;
+  return finish(connection.client, operation, outcome, {}, schedule, event);
+}
+
+// ---- At a node ------------------------------------------------------------------------------
+
+bool Clients::arrives(u64 slot) {
+  Connection& connection = connection_of(parcels_[slot].connection);
+  if (connection.dead) {
+    release(slot);
+    return false;
+  }
+  connection.at_node = true;
+  return true;
+}
+
+void Clients::refuse(u64 slot, Schedule& schedule, EventId cause) {
+  const u64 id = parcels_[slot].connection;
+  release(slot);
+  Connection& connection = connection_of(id);
+  if (connection.dead) return;
+  connection.dead = true;
+  tell_broken(id, schedule, cause);
+}
+
+std::optional<ClientLeft> Clients::leave(u64 connection_id) {
+  Connection& connection = connection_of(connection_id);
+  if (!connection.at_node || connection.dead) return std::nullopt;
+  connection.dead = true;
+  return ClientLeft{.client = connection.client, .connection = connection_id};
+}
+
+void Clients::answer(const node::Reply& reply, Schedule& schedule, EventId cause) {
+  SNOWFLK_ASSERT(reply.client.value >= 1);
+  SNOWFLK_ASSERT(reply.client.value <= connections_.size());
+  Connection& connection = connection_of(reply.client.value);
+  if (connection.dead) return;
+  const u64 slot = parcels_.take();
+  Parcel& parcel = parcels_[slot];
+  parcel.connection = reply.client.value;
+  parcel.request = reply.request.value;
+  parcel.client = connection.client;
+  parcel.bytes.assign(reply.reply.begin(), reply.reply.end());
+  schedule.push(Pending{.at = to_client(connection, schedule.now()),
+                        .cause = cause,
+                        .argument = slot,
+                        .node = connection.node.value,
+                        .kind = EventKind::client_reply});
+}
+
+void Clients::disconnect(u64 connection_id, bool by_node, Schedule& schedule, EventId cause) {
+  Connection& connection = connection_of(connection_id);
+  if (by_node) {
+    if (connection.dead) return;
+    connection.dead = true;
+    tell_broken(connection_id, schedule, cause);
+    return;
+  }
+  // The client's end closes at once. The node hears of it after all earlier requests.
+  connection.at_client = false;
+  schedule.push(Pending{.at = to_node(connection, schedule.now()),
+                        .cause = cause,
+                        .argument = connection_id,
+                        .node = connection.node.value,
+                        .kind = EventKind::client_gone});
+}
+
+void Clients::reset(u64 connection_id, Schedule& schedule, EventId cause) {
+  Connection& connection = connection_of(connection_id);
+  if (connection.dead) return;
+  tell_broken(connection_id, schedule, cause);
+  schedule.push(Pending{.at = to_node(connection, schedule.now()),
+                        .cause = cause,
+                        .argument = connection_id,
+                        .node = connection.node.value,
+                        .kind = EventKind::client_gone});
+}
+
+void Clients::crash(NodeId node, CrashKind kind, Schedule& schedule, EventId cause) {
+  for (u64 id = 1; id <= connections_.size(); ++id) {
+    Connection& connection = connection_of(id);
+    if (connection.node != node) continue;
+    if (!connection.at_node || connection.dead) continue;
+    connection.dead = true;
+    // A machine without power closes no connection: its clients time out.
+    if (kind == CrashKind::process) tell_broken(id, schedule, cause);
+  }
+}
+
+void Clients::tell_broken(u64 connection_id, Schedule& schedule, EventId cause) {
+  Connection& connection = connection_of(connection_id);
+  schedule.push(Pending{.at = to_client(connection, schedule.now()),
+                        .cause = cause,
+                        .argument = connection_id,
+                        .node = connection.node.value,
+                        .kind = EventKind::client_broken});
+}
+
+void Clients::tell_broken_again(u64 connection_id, Schedule& schedule, EventId cause) {
+  schedule.push(Pending{.at = schedule.now(),
+                        .cause = cause,
+                        .argument = connection_id,
+                        .node = connection_of(connection_id).node.value,
+                        .kind = EventKind::client_broken});
+}
+
+u64 Clients::any_connection(Prng& prng) const {
+  std::vector<u64> standing;
+  for (u64 id = 1; id <= connections_.size(); ++id) {
+    const Connection& connection = connections_[id - 1];
+    if (connection.at_client && connection.at_node && !connection.dead) standing.push_back(id);
+  }
+  return standing.empty() ? 0 : standing[prng.below(standing.size())];
+}
+
+VirtualTime Clients::to_node(Connection& connection, VirtualTime now) {
+  Prng& delay = client_of(connection.client).delay;
+  const VirtualTime when = now + network_.delay_min + geometric(delay, network_.delay_mean);
+  connection.last_to_node = std::max(when, connection.last_to_node + Duration{1});
+  return connection.last_to_node;
+}
+
+VirtualTime Clients::to_client(Connection& connection, VirtualTime now) {
+  Prng& delay = client_of(connection.client).delay;
+  const VirtualTime when = now + network_.delay_min + geometric(delay, network_.delay_mean);
+  connection.last_to_client = std::max(when, connection.last_to_client + Duration{1});
+  return connection.last_to_client;
+}
+
+void Clients::fork(u64 number) {
+  for (Client& client : clients_) {
+    for (Prng* random : {&client.think, &client.choice, &client.commands, &client.delay}) {
+      random->fork(number);
+    }
+  }
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,55 @@
+#include "sim/clients/random_call.hpp"
+
+#include "core/kv/command_table.hpp"
+#include "core/kv/synopsis.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+struct Call {
+  std::string_view name;
+  std::vector<kv::Argument> arguments;
+};
+
+std::vector<Call> calls_of_the_machine() {
+  std::vector<Call> calls;
+  for (const kv::CommandSpec& spec : kv::command_table().rows()) {
+    const bool by_operators = (spec.flags & kv::kAdmin) != 0;
+    if (kv::find_op(spec.op) == nullptr || by_operators) continue;
+    calls.push_back({spec.name, kv::arguments_of(spec.synopsis)});
+  }
+  return calls;
+}
+
+/// Appends the words of one part of a synopsis.
+template <class Part>
+void append_part(const Part& part, const WordFor& word_for, std::vector<std::string>& words) {
+  if (!part.token.empty()) words.emplace_back(part.token);
+  if constexpr (requires { part.parts; }) {
+    for (const auto& inner : part.parts) append_part(inner, word_for, words);
+    if (!part.parts.empty()) return;
+  }
+  if (part.name != part.token) words.push_back(word_for(part.name));
+}
+
+}  // namespace
+
+void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words) {
+  static const std::vector<Call> kCalls = calls_of_the_machine();
+  const Call& call = kCalls[prng.below(kCalls.size())];
+  words.assign(1, std::string{call.name});
+  for (const kv::Argument& argument : call.arguments) {
+    if (argument.optional && prng.chance({1, 2})) continue;
+    u64 times = 1;
+    if (argument.multiple) times += prng.chance({1, 32}) ? prng.below(many) : prng.below(3);
+    for (; times > 0; --times) {
+      if (argument.one_of) {
+        append_part(argument.parts[prng.below(argument.parts.size())], word_for, words);
+      } else {
+        append_part(argument, word_for, words);
+      }
+    }
+  }
+}
+
+}  // namespace snowflk::sim

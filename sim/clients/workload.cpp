@@ -1,0 +1,198 @@
+#include "sim/clients/workload.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "core/kv/service.hpp"
+#include "sim/clients/random_call.hpp"
+#include "sim/swarm/swarm_draws.hpp"
+#include "snowflk/any_machine.hpp"
+#include "snowflk/random.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+using std::literals::operator""sv;
+
+/// Keys that a parser, a hash or a log could get wrong. With longer ones: odd_keys().
+constexpr std::array kOddKeys = {""sv,     "\0"sv,   "k0\0"sv,       "k0 "sv,
+                                 "\r\n"sv, "\xff"sv, "{k0}:*?[a]"sv, "$1\r\nk0\r\n"sv};
+
+std::vector<std::string> odd_keys() {
+  std::vector<std::string> keys{kOddKeys.begin(), kOddKeys.end()};
+  for (const std::size_t size : {255U, 256U, 5'000U}) keys.emplace_back(size, 'k');
+  return keys;
+}
+
+/// Small numbers, both ends of 64 bits, and texts that only look like numbers.
+std::string any_number(Prng& prng) {
+  constexpr std::array kEnds = {INT64_MIN, INT64_MIN + 1, INT64_MAX - 1, INT64_MAX};
+  constexpr std::array kOdd = {
+      ""sv, "-0"sv, "007"sv, "+1"sv, " 1"sv, "1."sv, "0x1"sv, "\0"sv, "9223372036854775808"sv};
+  const u64 die = prng.below(16);
+  if (die == 0) return std::string{kOdd[prng.below(kOdd.size())]};
+  if (die < 4) return std::to_string(kEnds[prng.below(kEnds.size())]);
+  return std::to_string(static_cast<i64>(prng.below(200)) - 100);
+}
+
+constexpr std::size_t kTriesOfEachRead = 5;  // with random arguments
+
+std::vector<std::size_t> reads_of(const AnyType& type) {
+  std::vector<std::size_t> reads;
+  for (std::size_t at = 0; at < type.commands().size(); ++at) {
+    if (type.commands()[at].reads) reads.push_back(at);
+  }
+  return reads;
+}
+
+void draw_of(const AnyType& type, std::size_t command, Random& random,
+             std::vector<std::string>& words) {
+  words.assign(1, type.commands()[command].name);
+  type.draw(command, random, words);
+}
+
+void draw_typed(const AnyType& type, bool only_reads, Prng& prng, std::vector<std::string>& words) {
+  Random random{prng.next()};
+  const std::vector<std::size_t> reads = reads_of(type);
+  const bool reads_now = only_reads && !reads.empty();
+  const std::size_t command =
+      reads_now ? reads[random.below(reads.size())] : random.below(type.commands().size());
+  draw_of(type, command, random, words);
+}
+
+}  // namespace
+
+Workload::Workload(const WorkloadOptions& options)
+    : options_(options),
+      string_keys_(options.keys - options.keys / 4),
+      counter_keys_(options.keys / 4) {
+  for (std::size_t i = 0; i < string_keys_; ++i) keys_.push_back("k" + std::to_string(i));
+  for (std::size_t i = 0; i < counter_keys_; ++i) keys_.push_back("n" + std::to_string(i));
+  if (options.any_ppm != 0) std::ranges::copy(odd_keys(), std::back_inserter(keys_));
+  last_values_.resize(keys_.size());
+}
+
+std::size_t Workload::counter_key(Prng& prng) const {
+  if (counter_keys_ == 0) return string_keys_ - 1;
+  return string_keys_ + prng.below(counter_keys_);
+}
+
+std::string Workload::fresh_value(u32 client, std::size_t key, Prng& values) {
+  written_ += 1;
+  std::string value = "c" + std::to_string(client) + "." + std::to_string(written_);
+  if (value.size() < options_.value_bytes) value.resize(options_.value_bytes, '.');
+  if (happens(values, options_.empty_ppm)) value.clear();
+  last_values_[key] = value;
+  return value;
+}
+
+std::string Workload::any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long) {
+  const u64 die = prng.below(16);
+  if (die == 0) return std::string{"\0\r\n\xff\xfe{}\"'\\ "sv};
+  if (die < 4) return any_number(prng);
+  std::string value = fresh_value(client, key, prng);
+  if (die == 4 && may_be_long && options_.long_value_bytes > 0) {
+    value.resize(octaves(prng, 1, options_.long_value_bytes), '+');
+  }
+  return value;
+}
+
+/// Any command of the table, with arguments of all kinds.
+void Workload::draw_any(u32 client, Prng& prng, std::vector<std::string>& words) {
+  // Neither a command nor its reply may exceed its limit. So long values come in short commands.
+  constexpr std::size_t kWordsWithLongValues = 8;
+  constexpr u64 kWordBytesMax = 1 << 20;
+  const u64 fitting = kWordBytesMax / (options_.value_bytes + 100);
+  const u64 many = options_.long_value_bytes > 0 ? 3 : std::min<u64>(options_.keys, fitting);
+  std::size_t key = 0;
+  const auto word_for = [&](std::string_view name) -> std::string {
+    if (name == "key") {
+      key = any_key(prng);
+      return keys_[key];
+    }
+    if (name == "comparison") return last_values_[key];
+    if (name != "value") return any_number(prng);
+    return any_value(client, key, prng, words.size() < kWordsWithLongValues);
+  };
+  draw_call(prng, many, word_for, words);
+}
+
+std::size_t Workload::final_reads() const {
+  const AnyType* const type = kv::served().type();
+  return type != nullptr ? reads_of(*type).size() * kTriesOfEachRead : keys_.size();
+}
+
+std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::string>& words) const {
+  if (const AnyType* const type = kv::served().type()) {
+    const std::vector<std::size_t> reads = reads_of(*type);
+    Random random{number};
+    draw_of(*type, reads[number % reads.size()], random, words);
+    return number + 1;
+  }
+  constexpr std::size_t kReadsMax = 100;
+  const std::size_t several = (keys_.size() + kReadsMax - 1) / kReadsMax;
+  words = {several > 1 ? "MGET" : "GET"};
+  const std::size_t end = std::min(number + several, keys_.size());
+  for (; number < end; ++number) words.push_back(keys_[number]);
+  return number;
+}
+
+void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words) {
+  if (const AnyType* const type = kv::served().type()) {
+    return draw_typed(*type, client <= options_.readers, prng, words);
+  }
+  if (client <= options_.readers) {
+    words = {"GET", keys_[any_key(prng)]};
+    return;
+  }
+  if (happens(values, options_.any_ppm)) return draw_any(client, values, words);
+  const auto fresh = [&](std::size_t key) { return fresh_value(client, key, values); };
+  const u64 die = prng.below(100);
+  words.clear();
+  if (die < 30) {
+    words = {"GET", keys_[any_key(prng)]};
+  } else if (die < 48) {
+    const std::size_t key = string_key(prng);
+    words = {"SET", keys_[key], fresh(key)};
+  } else if (die < 53) {
+    const std::size_t key = string_key(prng);
+    words = {"SET", keys_[key], fresh(key), "NX"};
+  } else if (die < 58) {
+    const std::size_t key = string_key(prng);
+    words = {"SET", keys_[key], fresh(key), "GET"};
+  } else if (die < 64) {
+    const std::size_t key = string_key(prng);
+    const std::string expected = last_values_[key];
+    words = {"SET", keys_[key], fresh(key), "IFEQ", expected};
+  } else if (die < 70) {
+    const std::size_t key = string_key(prng);
+    words = {"APPEND", keys_[key], fresh(key)};
+  } else if (die < 78) {
+    words = {"INCRBY", keys_[counter_key(prng)]};
+    words.push_back(std::to_string(1 + prng.below(9)));
+  } else if (die < 79) {
+    // Most often this is no integer: an error that all must agree on.
+    words = {"INCR", keys_[string_key(prng)]};
+  } else if (die < 83) {
+    words = {"GETDEL", keys_[string_key(prng)]};
+  } else if (die < 87) {
+    words = {"DEL"};
+    for (int i = 0; i < 2; ++i) words.push_back(keys_[any_key(prng)]);
+  } else if (die < 89) {
+    words = {"STRLEN", keys_[string_key(prng)]};
+  } else if (die < 91) {
+    words = {"EXISTS", keys_[any_key(prng)]};
+  } else if (die < 95) {
+    words = {"MGET"};
+    for (int i = 0; i < 3; ++i) words.push_back(keys_[any_key(prng)]);
+  } else {
+    words = {happens(values, options_.newest_ppm) ? "MSETNX" : "MSET"};
+    for (int i = 0; i < 2; ++i) {
+      const std::size_t key = string_key(prng);
+      words.push_back(keys_[key]);
+      words.push_back(fresh(key));
+    }
+  }
+}
+
+}  // namespace snowflk::sim

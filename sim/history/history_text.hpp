@@ -1,0 +1,52 @@
+// Histories as text, read from any recorder and written for any checker.
+//
+// docs/HISTORIES.md describes the formats. Reading is a gate: any bytes may come in, and an error
+// names its line.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <string_view>
+
+#include "sim/base/history.hpp"
+
+namespace snowflk::sim {
+
+struct InputError {
+  u64 line = 0;      // from 1
+  std::string what;  // "expected ..."
+};
+
+enum class HistoryForm : u8 {
+  ndjson,     // ours: one JSON object per event, one event per line
+  knossos,    // Jepsen's and Knossos' EDN: {:process 0, :type :invoke, :f :write, :value 1}
+  porcupine,  // the key-value logs of Porcupine: {:process 0, :type :invoke, :f :put, :key "x",
+              // ...}
+};
+constexpr std::string_view name_of(HistoryForm form) {
+  switch (form) {
+    case HistoryForm::ndjson: return "ndjson";
+    case HistoryForm::knossos: return "knossos";
+    case HistoryForm::porcupine: return "porcupine";
+  }
+  return "?";
+}
+
+/// The lines that hold no event of a client, such as the other messages of a log. Blank lines and
+/// events of the nemesis do not count.
+struct SkippedLines {
+  u64 count = 0;
+  u64 first = 0;  // from 1
+  void add(u64 line) {
+    if (count++ == 0) first = line;
+  }
+};
+
+/// Reads a history in any of the formats; its first characters tell which one it is.
+std::expected<History, InputError> read_history(std::string_view text, SkippedLines& skipped);
+std::expected<History, InputError> read_history(std::string_view text);
+
+/// `history` as text, or the operation that the format cannot express.
+std::expected<std::string, std::string> write_history(const History& history, HistoryForm form);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,230 @@
+#include "sim/history/linear_explain.hpp"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
+
+namespace snowflk::sim {
+namespace {
+
+/// The steps suffice for at least this many attempts. An attempt that uses up its share proves
+/// nothing.
+constexpr u64 kTriesAtLeast = 100;
+/// A search needs some steps for each operation, so a long history has more of them.
+constexpr u64 kStepsByOperation = 4;
+/// How many operations are near enough to be tried first; then the square of it, its cube ...
+constexpr u64 kNear = 4;
+
+/// Whether a command can bring a key to a few values only, however often it is repeated.
+bool writes_few_values(Verb verb) {
+  constexpr auto kOthers =
+      std::to_array({Verb::append, Verb::incr, Verb::decr, Verb::incrby, Verb::decrby});
+  return std::ranges::find(kOthers, verb) == kOthers.end();
+}
+
+class Explainer {
+ public:
+  Explainer(const LinearProblem& problem, LinearSearch& search, std::span<const u32> members,
+            std::span<const Part> parts, u64 steps_max)
+      : problem_(problem),
+        search_(search),
+        all_{.members = {members.begin(), members.end()}, .parts = {parts.begin(), parts.end()}},
+        steps_max_(steps_max + 5 * kStepsByOperation * members.size()),
+        steps_each_(steps_max / kTriesAtLeast + kStepsByOperation * members.size()) {}
+
+  Explanation run(u64 blocked_at) {
+    relax_all_but_near(blocked_at);
+    relax_all(Part::optional);
+    all_ = shortest_beginning(blocked_at);
+    std::vector<u32> needed = relax_all(Part::required);
+    if (first_set_) needed.insert(needed.begin(), *first_set_);
+    Explanation explanation{.operations = {}, .steps = steps_};
+    for (const u32 member : needed) explanation.operations.push_back(operation(member).id);
+    return explanation;
+  }
+
+ private:
+  struct Some {
+    std::vector<u32> members;
+    std::vector<Part> parts;
+  };
+
+  [[nodiscard]] const LinearOperation& operation(u32 member) const {
+    return problem_.operations[all_.members[member]];
+  }
+
+  /// What an operation becomes that need not be named. One that may be repeated costs the search
+  /// far less than one that may not, because an order cannot use it up.
+  [[nodiscard]] Part relaxed(u32 member) const {
+    return writes_few_values(operation(member).command.verb) ? Part::repeated : Part::optional;
+  }
+
+  /// The history up to the event `end`. What had not returned by then is relaxed.
+  [[nodiscard]] Some beginning(u64 end) const {
+    Some some;
+    for (u32 member = 0; member < all_.members.size(); ++member) {
+      const LinearOperation& op = operation(member);
+      if (op.invoked > end) break;
+      const bool is_open = all_.parts[member] == Part::required && op.returned > end;
+      some.members.push_back(all_.members[member]);
+      some.parts.push_back(is_open ? relaxed(member) : all_.parts[member]);
+    }
+    return some;
+  }
+
+  /// The shortest beginning of the history that has no order. It may end after `blocked_at`,
+  /// because the search compares replies of operations that have not returned yet. But it is likely
+  /// to end soon after it, so the first beginnings to try are short.
+  Some shortest_beginning(u64 blocked_at) {
+    std::vector<u64> returns;
+    for (u32 member = 0; member < all_.members.size(); ++member) {
+      const u64 returned = operation(member).returned;
+      if (all_.parts[member] == Part::required && returned >= blocked_at) {
+        returns.push_back(returned);
+      }
+    }
+    std::ranges::sort(returns);
+    Some shortest = all_;
+    std::size_t first = 0;
+    std::size_t end = returns.size();  // the beginning that ends here has no order
+    std::size_t stride = 1;
+    while (first < end) {
+      const std::size_t middle = first + (end - first) / 2;
+      const std::size_t at = std::min(first + stride - 1, middle);
+      Some some = beginning(returns[at]);
+      if (has_no_order(some)) {
+        shortest = std::move(some);
+        end = at;
+      } else {
+        first = at + 1;
+        stride *= 2;
+      }
+    }
+    return shortest;
+  }
+
+  /// Relaxes the operations with this part as long as there is still no order: first all at once,
+  /// then in halves, and so on. Returns those that are needed as they are.
+  std::vector<u32> relax_all(Part part) {
+    std::vector<u32> needed;
+    for (u32 member = 0; member < all_.members.size(); ++member) {
+      if (all_.parts[member] == part && member != first_set_) needed.push_back(member);
+    }
+    for (std::size_t chunk = needed.size(); chunk > 0; chunk /= 2) relax(needed, chunk);
+    return needed;
+  }
+
+  /// When the operation was invoked that returned at `returned`.
+  [[nodiscard]] u64 invocation_of(u64 returned) const {
+    for (u32 member = 0; member < all_.members.size(); ++member) {
+      if (operation(member).returned == returned) return operation(member).invoked;
+    }
+    return returned;
+  }
+
+  /// The required operations, those first that returned closest to one of the two events.
+  [[nodiscard]] std::vector<u32> nearest_first(u64 one, u64 other) const {
+    std::vector<u32> required;
+    for (u32 member = 0; member < all_.members.size(); ++member) {
+      if (all_.parts[member] == Part::required) required.push_back(member);
+    }
+    std::ranges::sort(required, {}, [&](u32 member) {
+      const u64 returned = operation(member).returned;
+      const auto distance = [&](u64 to) { return std::max(returned, to) - std::min(returned, to); };
+      return std::pair{std::min(distance(one), distance(other)), member};
+    });
+    return required;
+  }
+
+  /// The operations to name are likely to be near the one whose return no order got past. This
+  /// shortcut to them needs no search of the whole history, which may take more steps than an
+  /// attempt has.
+  void relax_all_but_near(u64 blocked_at) {
+    const u64 begun = invocation_of(blocked_at);
+    const std::vector<u32> required = nearest_first(begun, blocked_at);
+    for (u64 near = kNear; near < required.size(); near *= kNear) {
+      std::vector<Part> with_unknown = all_.parts;
+      for (const u32 member : std::span{required}.subspan(near)) {
+        with_unknown[member] = relaxed(member);
+      }
+      // Each operation of unknown outcome doubles the search, unless it is relaxed too.
+      std::vector<Part> parts = with_unknown;
+      for (u32 member = 0; member < parts.size(); ++member) {
+        if (parts[member] == Part::optional) parts[member] = relaxed(member);
+      }
+      if (adopt(parts) || (with_unknown != parts && adopt(with_unknown))) return;
+      if (begin_at_set(parts, std::span{required}.first(near), begun)) return;
+    }
+  }
+
+  /// A past with many different values is costly even if it is relaxed. A plain set of the only key
+  /// makes it irrelevant, so this tries to begin at the first such set among `near` that returned
+  /// before `begun`.
+  bool begin_at_set(std::vector<Part> parts, std::span<const u32> near, u64 begun) {
+    std::optional<u32> first;
+    for (const u32 member : near) {
+      const LinearOperation& op = operation(member);
+      if (op.plain_set && op.returned < begun) first = std::min(first.value_or(member), member);
+    }
+    if (!first) return false;
+    const LinearOperation& set = operation(*first);
+    for (u32 member = 0; member < parts.size(); ++member) {
+      const LinearOperation& op = operation(member);
+      if (op.command.key_count() != 1) return false;
+      if (member != *first && op.invoked < set.returned) {
+        parts[member] = op.returned < set.invoked ? Part::left_out : relaxed(member);
+      }
+    }
+    if (!adopt(parts)) return false;
+    first_set_ = first;
+    return true;
+  }
+
+  /// Goes on with these parts if they have no order.
+  bool adopt(const std::vector<Part>& parts) {
+    const Some some{.members = all_.members, .parts = parts};
+    if (!has_no_order(some)) return false;
+    all_ = some;
+    return true;
+  }
+
+  void relax(std::vector<u32>& needed, std::size_t chunk) {
+    std::vector<u32> kept;
+    for (std::size_t begin = 0; begin < needed.size(); begin += chunk) {
+      const std::span<const u32> some =
+          std::span{needed}.subspan(begin, std::min(chunk, needed.size() - begin));
+      const Part before = all_.parts[some.front()];
+      for (const u32 member : some) all_.parts[member] = relaxed(member);
+      if (has_no_order(all_)) continue;
+      for (const u32 member : some) all_.parts[member] = before;
+      kept.insert(kept.end(), some.begin(), some.end());
+    }
+    needed = std::move(kept);
+  }
+
+  bool has_no_order(const Some& some) {
+    if (steps_ >= steps_max_) return false;
+    const Found found = search_.run(some.members, some.parts, steps_each_);
+    steps_ += found.steps_all;
+    return found.judgement == Judgement::not_linearizable;
+  }
+
+  const LinearProblem& problem_;
+  LinearSearch& search_;
+  Some all_;
+  std::optional<u32> first_set_;  // What came before it is left out, so it must stay required.
+  u64 steps_max_;
+  u64 steps_each_;
+  u64 steps_ = 0;
+};
+
+}  // namespace
+
+Explanation explain(const LinearProblem& problem, LinearSearch& search,
+                    std::span<const u32> members, std::span<const Part> parts, u64 blocked_at,
+                    u64 steps_max) {
+  return Explainer{problem, search, members, parts, steps_max}.run(blocked_at);
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,183 @@
+// Operations of unknown outcome: which can be ignored, and where the others are worth taking.
+#include <algorithm>
+
+#include "core/base/hash.hpp"
+#include "sim/history/linear_search.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Sorting these brings operations with equal words together, in the order of their places.
+struct WordsKey {
+  u64 hash = 0;
+  u32 place = 0;
+  auto operator<=>(const WordsKey&) const = default;
+};
+
+WordsKey words_key(const LinearOperation& operation, u32 place) {
+  WordsKey key{.hash = 0, .place = place};
+  for (const std::string_view word : operation.command.words) {
+    key.hash = hash64(as_bytes(word), key.hash);
+  }
+  return key;
+}
+
+}  // namespace
+
+// ---- Before the search -----------------------------------------------------------------------
+
+/// Drops plain writes of unknown outcome whose value nobody read. Wherever such a write stood,
+/// nobody looked before the next write, so the order without it is valid too. This only holds for
+/// keys with no commands but GET and SET: other commands may read a value without showing it.
+void LinearSearch::drop_unseen() {
+  const bool any = std::ranges::any_of(parts_, is_free);
+  if (!any) return;
+  marked_values_.resize(std::max<std::size_t>(marked_values_.size(), problem_.values.size()));
+  const auto mark = [&](bool as) {
+    for (u32 member = 0; member < members_.size(); ++member) {
+      const LinearOperation& op = operation(member);
+      if (parts_[member] == Part::left_out) continue;
+      if (op.plain_get) marked_values_[op.value] = as;
+      if (op.plain_get || op.plain_set) continue;
+      for (std::size_t key = 0; key < op.command.key_count(); ++key) {
+        marked_cells_[problem_.cell(op, key)] = as;
+      }
+    }
+  };
+  const bool all_seen = std::ranges::any_of(
+      members_, [&](u32 at) { return problem_.operations[at].command.verb == Verb::dbsize; });
+  if (all_seen) return;
+  mark(true);
+  std::vector<u32> unseen;
+  for (u32 member = 0; member < members_.size(); ++member) {
+    const LinearOperation& op = operation(member);
+    if (!is_free(parts_[member]) || !op.plain_set) continue;
+    if (marked_cells_[problem_.cell(op, 0)] || marked_values_[op.value]) continue;
+    unseen.push_back(member);
+  }
+  mark(false);
+  for (const u32 member : unseen) parts_[member] = Part::left_out;
+}
+
+/// Drops each operation that may be repeated if an earlier one with equal words can stand wherever
+/// it can. Those that returned before any required one was invoked can all stand at the beginning
+/// only, so a long past costs no more than its different commands.
+void LinearSearch::drop_needless_repeats() {
+  std::vector<WordsKey> keys;
+  u64 first_call = kNoEvent;
+  for (u32 member = 0; member < members_.size(); ++member) {
+    const LinearOperation& op = operation(member);
+    if (parts_[member] == Part::required) first_call = std::min(first_call, op.invoked);
+    if (parts_[member] == Part::repeated) keys.push_back(words_key(op, member));
+  }
+  std::ranges::sort(keys);
+  const LinearOperation* kept = nullptr;
+  for (const WordsKey& key : keys) {
+    const LinearOperation& op = operation(key.place);
+    const bool is_needless = kept != nullptr &&
+                             (op.returned <= kept->returned || op.returned < first_call) &&
+                             std::ranges::equal(kept->command.words, op.command.words);
+    if (is_needless) {
+      parts_[key.place] = Part::left_out;
+    } else {
+      kept = &op;
+    }
+  }
+}
+
+/// If two operations of unknown outcome have equal words, the earlier one can stand wherever the
+/// later one can. So the later one is only considered once the earlier one is taken.
+void LinearSearch::chain_twins() {
+  std::vector<WordsKey> keys;
+  keys.reserve(optional_.size());
+  twin_.assign(optional_.size(), kNone);
+  for (u32 place = 0; place < optional_.size(); ++place) {
+    if (parts_[optional_[place]] == Part::repeated) continue;  // never used up
+    keys.push_back(words_key(operation(optional_[place]), place));
+  }
+  std::ranges::sort(keys);
+  for (std::size_t at = 1; at < keys.size(); ++at) {
+    const Words before = operation(optional_[keys[at - 1].place]).command.words;
+    const Words words = operation(optional_[keys[at].place]).command.words;
+    if (std::ranges::equal(before, words)) twin_[keys[at].place] = keys[at - 1].place;
+  }
+}
+
+// ---- In the search ---------------------------------------------------------------------------
+
+LinearSearch::Waiting LinearSearch::as_next(u32 member) {
+  const std::size_t undo = changes_.size();
+  const Fingerprint before = configuration_;
+  Waiting waiting{.member = member, .allowed = allowed(member), .result = 0};
+  for (std::size_t at = undo; at < changes_.size(); ++at) {
+    const u32 cell = changes_[at].cell;
+    waiting.result += mix64(u64{cell} << 32 | cells_[cell]);
+  }
+  undo_to(undo, before);
+  return waiting;
+}
+
+void LinearSearch::note_waiting(u32 limit) {
+  waiting_.clear();
+  all_near_ = false;
+  near_now_ += 1;
+  for (u32 at = entries_[kHead].next; at != limit; at = entries_[at].next) {
+    waiting_.push_back(as_next(entries_[at].member));
+    const LinearOperation& op = operation(entries_[at].member);
+    if (op.command.verb == Verb::dbsize) all_near_ = true;
+    for (std::size_t key = 0; key < op.command.key_count(); ++key) {
+      near_[problem_.cell(op, key)] = near_now_;
+    }
+  }
+}
+
+/// Whether the operation taken last makes a difference to a waiting call: the call has become
+/// possible, or its effect has changed. If not, the operation may as well be taken after that call.
+/// So there is an order in which each such operation comes as late as possible: directly before a
+/// call that it matters to, or before another operation of unknown outcome.
+bool LinearSearch::matters() {
+  return std::ranges::any_of(waiting_, [&](const Waiting& before) {
+    const Waiting now = as_next(before.member);
+    return now.allowed && (!before.allowed || now.result != before.result);
+  });
+}
+
+/// Whether the operation shares a key with a waiting call. If not, it matters to none of them.
+bool LinearSearch::is_near(u32 member) const {
+  if (all_near_) return true;
+  const LinearOperation& op = operation(member);
+  for (std::size_t key = 0; key < op.command.key_count(); ++key) {
+    if (near_[problem_.cell(op, key)] == near_now_) return true;
+  }
+  return false;
+}
+
+bool LinearSearch::worth_taking() {
+  if (idle_max_ == kAnyIdle || matters()) return true;
+  const std::size_t before = taken_.size() - 1;
+  Taken& last = taken_.back();
+  last.idle = before == 0 ? 1 : taken_[before - 1].idle + 1;
+  return last.idle <= idle_max_;
+}
+
+/// Takes the next possible operation of unknown outcome, starting at place `from`, that was invoked
+/// before the first return.
+bool LinearSearch::take_optional(u32 from, u32 limit) {
+  if (idle_max_ != kAnyIdle) note_waiting(limit);
+  const auto open = std::ranges::lower_bound(last_chance_, newest_);
+  from = std::max(from, static_cast<u32>(open - last_chance_.begin()));
+  for (u32 place = from; place < optional_.size(); ++place) {
+    if (operation(optional_[place]).invoked > entries_[limit].event) return false;
+    if (optional_taken_[place]) continue;
+    const bool has_end = parts_[optional_[place]] == Part::repeated;
+    if (has_end && operation(optional_[place]).returned < newest_) continue;
+    if (twin_[place] != kNone && !optional_taken_[twin_[place]]) continue;
+    if (idle_max_ != kAnyIdle && !is_near(optional_[place])) continue;
+    if (!take(optional_[place], kRoundRest, place)) continue;
+    if (worth_taking()) return true;
+    give_back_last();
+  }
+  return false;
+}
+
+}  // namespace snowflk::sim

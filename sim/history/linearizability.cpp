@@ -1,0 +1,208 @@
+#include "sim/history/linearizability.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <numeric>
+
+#include "sim/history/linear_explain.hpp"
+#include "sim/history/linear_zones.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Memory grows with the history: most histories are small, and a campaign judges millions of them.
+/// A hard one of 250 operations took 36 thousand steps with this factor, and 27 times as many with
+/// a sixteenth of it.
+u64 memo_slots(const LinearProblem& problem, const LinearLimits& limits) {
+  SNOWFLK_ASSERT(std::has_single_bit(limits.memo_slots_max));
+  const u64 wanted = std::bit_ceil(std::max<u64>(problem.operations.size() * 32, 64));
+  return std::min(wanted, limits.memo_slots_max);
+}
+
+std::vector<Part> parts_of(const LinearProblem& problem, std::span<const u32> members) {
+  std::vector<Part> parts;
+  parts.reserve(members.size());
+  for (const u32 member : members) parts.push_back(problem.operations[member].part);
+  return parts;
+}
+
+constexpr std::size_t kNamedMax = 8;
+
+/// Names at most kNamedMax operations, the first and the last ones. The last ones must be there,
+/// because the others leave no room for them.
+std::string sentence_of(const History& history, std::span<const OperationId> operations) {
+  std::string sentence = "no order of operations explains ";
+  const std::size_t count = operations.size();
+  const bool all = count <= kNamedMax;
+  for (std::size_t at = 0; at < count; ++at) {
+    if (at > 0) sentence += "; ";
+    if (!all && at == kNamedMax / 2) {
+      sentence += std::to_string(count - kNamedMax) + " more; ";
+      at = count - kNamedMax / 2;
+    }
+    sentence += describe(history, operations[at]);
+  }
+  return sentence;
+}
+
+/// Searches one key after another. (A key: a partition of the problem.)
+class KeySearch {
+ public:
+  struct Wrong {
+    u32 key = 0;
+    u64 blocked_at = 0;
+  };
+
+  KeySearch(const LinearProblem& problem, LinearSearch& search)
+      : problem_(problem), search_(search), undecided_(problem.partition_count()) {
+    std::iota(undecided_.begin(), undecided_.end(), 0U);
+  }
+
+  /// The first key found to have no order, if there is any. Up to three rounds go over the keys
+  /// without a verdict, and each may take `steps_max` steps. In the first two, each key has an
+  /// equal share, so a hard key takes nothing from the others. In the last one, each may use up
+  /// what is left.
+  std::optional<Wrong> run(u64 steps_max) {
+    u64 before = 0;
+    for (int round = 0; round < 2 && undecided_.size() != before; ++round) {
+      before = undecided_.size();
+      if (before == 0) return std::nullopt;
+      if (const auto wrong = search_all(steps_max / before, steps_max)) return wrong;
+    }
+    if (before == 1) return std::nullopt;  // it had all steps
+    return search_all(steps_max, steps_max);
+  }
+  [[nodiscard]] bool is_undecided() const { return !undecided_.empty(); }
+  [[nodiscard]] u64 steps() const { return steps_; }
+
+ private:
+  std::optional<Wrong> search_all(u64 steps_each, u64 steps_max) {
+    std::vector<u32> undecided;
+    u64 left = steps_max;
+    for (const u32 key : undecided_) {
+      const std::span<const u32> members = problem_.partition(key);
+      const Found found =
+          search_.run(members, parts_of(problem_, members), std::min(steps_each, left));
+      steps_ += found.steps;
+      left -= std::min(found.steps, left);
+      if (found.judgement == Judgement::not_linearizable) {
+        return Wrong{.key = key, .blocked_at = found.blocked_at};
+      }
+      if (found.judgement == Judgement::undecided) undecided.push_back(key);
+    }
+    undecided_ = std::move(undecided);
+    return std::nullopt;
+  }
+
+  const LinearProblem& problem_;
+  LinearSearch& search_;
+  std::vector<u32> undecided_;
+  u64 steps_ = 0;
+};
+
+}  // namespace
+
+LinearVerdict judge_linearizable(const History& history, const LinearLimits& limits) {
+  LinearProblem problem = make_linear_problem(history);
+  LinearSearch search{problem, memo_slots(problem, limits)};
+  LinearVerdict verdict;
+  verdict.partitions = problem.partition_count();
+  verdict.skipped = problem.skipped;
+  verdict.operations = conflicting_zones(problem);
+  if (!verdict.operations.empty()) {
+    verdict.judgement = Judgement::not_linearizable;
+    verdict.sentence = sentence_of(history, verdict.operations);
+    return verdict;
+  }
+  KeySearch keys{problem, search};
+  const std::optional<KeySearch::Wrong> wrong = keys.run(limits.steps_max);
+  verdict.steps = keys.steps();
+  if (!wrong) {
+    if (keys.is_undecided()) verdict.judgement = Judgement::undecided;
+    return verdict;
+  }
+  const std::span<const u32> members = problem.partition(wrong->key);
+  const Explanation explanation = explain(problem, search, members, parts_of(problem, members),
+                                          wrong->blocked_at, limits.explain_steps_max);
+  verdict.judgement = Judgement::not_linearizable;
+  verdict.operations = explanation.operations;
+  verdict.explain_steps = explanation.steps;
+  verdict.sentence = sentence_of(history, verdict.operations);
+  return verdict;
+}
+
+std::string quoted(std::string_view text, std::size_t size_max) {
+  static constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string out = "\"";
+  for (const char c : text.substr(0, size_max)) {
+    const u8 code = static_cast<u8>(c);
+    if (c == '"' || c == '\\') {
+      out += '\\';
+      out += c;
+    } else if (code < 0x20 || code >= 0x7f) {
+      out += "\\x";
+      out += kDigits[code >> 4];
+      out += kDigits[code & 15];
+    } else {
+      out += c;
+    }
+  }
+  out += text.size() > size_max ? "...\"" : "\"";
+  return out;
+}
+
+namespace {
+
+std::string word_text(std::string_view word) {
+  const bool plain = !word.empty() && word.size() <= 40 && std::ranges::all_of(word, [](char c) {
+    return c > ' ' && c < 0x7f && c != '"' && c != ';';
+  });
+  return plain ? std::string{word} : quoted(word, 40);
+}
+
+/// Seconds with three digits, or with six if the time is not a whole millisecond.
+std::string time_text(Instant at) {
+  // A history without times has the numbers of its lines there.
+  if (at.value > 0 && at.value < 1'000'000) return "time " + std::to_string(at.value);
+  const bool is_whole = at.value % 1'000'000 == 0;
+  const i64 unit = is_whole ? 1'000'000 : 1000;
+  const i64 per_second = 1'000'000'000 / unit;
+  std::string digits = std::to_string(at.value / unit % per_second);
+  digits.insert(0, (is_whole ? 3U : 6U) - digits.size(), '0');
+  return std::to_string(at.value / unit / per_second) + "." + digits + " s";
+}
+
+}  // namespace
+
+std::string reply_text(std::string_view reply) {
+  if (reply == reply::kNil) return "nil";
+  const std::size_t line = reply.find("\r\n");
+  if (reply.empty() || line == std::string_view::npos) return "an answer";
+  const bool simple = reply[0] == '+' || reply[0] == ':' || reply[0] == '-';
+  if (simple) return std::string{reply.substr(1, line - 1)};
+  if (reply[0] == '$') return quoted(reply.substr(line + 2, reply.size() - line - 4), 40);
+  std::string flat;
+  for (const char c : reply.substr(0, 160)) {
+    if (c == '\r') continue;
+    flat += c == '\n' ? ' ' : c;
+  }
+  return quoted(flat, 120);
+}
+
+std::string describe(const History& history, OperationId id) {
+  const Operation& operation = history.operation(id);
+  std::string out = "process " + std::to_string(operation.process) + ":";
+  for (u32 at = 0; at < operation.word_count; ++at) {
+    out += ' ';
+    out += word_text(history.word(operation, at));
+  }
+  if (operation.outcome == Outcome::ok) {
+    out += " -> " + reply_text(history.reply(operation));
+    out += " (" + time_text(operation.invoked_at) + " to " + time_text(operation.returned_at) + ")";
+  } else {
+    out += " with unknown outcome (from " + time_text(operation.invoked_at) + " on)";
+  }
+  return out;
+}
+
+}  // namespace snowflk::sim

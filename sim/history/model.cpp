@@ -1,0 +1,227 @@
+#include "sim/history/model.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace snowflk::sim {
+namespace {
+
+// pairs: a key, its value, a key ...; steps: "r" or "w", a key, its value, "r" ...
+enum class Keys : u8 { none, one, all, pairs, steps };
+
+struct Signature {
+  std::string_view name;
+  Verb verb;
+  std::size_t words_min;
+  std::size_t words_max;
+  Keys keys;
+  bool reads_only = false;
+};
+
+constexpr std::size_t kAny = SIZE_MAX;
+
+/// In the order of Verb, followed by aliases.
+constexpr std::array kSignatures = std::to_array<Signature>({
+    {"GET", Verb::get, 2, 2, Keys::one, true},
+    {"SET", Verb::set, 3, kAny, Keys::one},
+    {"DEL", Verb::del, 2, kAny, Keys::all},
+    {"EXISTS", Verb::exists, 2, kAny, Keys::all, true},
+    {"STRLEN", Verb::strlen, 2, 2, Keys::one, true},
+    {"APPEND", Verb::append, 3, 3, Keys::one},
+    {"INCR", Verb::incr, 2, 2, Keys::one},
+    {"DECR", Verb::decr, 2, 2, Keys::one},
+    {"INCRBY", Verb::incrby, 3, 3, Keys::one},
+    {"DECRBY", Verb::decrby, 3, 3, Keys::one},
+    {"MGET", Verb::mget, 2, kAny, Keys::all, true},
+    {"MSET", Verb::mset, 3, kAny, Keys::pairs},
+    {"GETDEL", Verb::getdel, 2, 2, Keys::one},
+    {"DBSIZE", Verb::dbsize, 1, 1, Keys::none, true},
+    {"GETRANGE", Verb::getrange, 4, 4, Keys::one, true},
+    {"TYPE", Verb::type, 2, 2, Keys::one, true},
+    {"RAFT.REPLACE", Verb::replace_member, 3, 3, Keys::none},
+    {"MSETNX", Verb::msetnx, 3, kAny, Keys::pairs},
+    {"RAFT.GIVEUP", Verb::give_up, 2, 5, Keys::none},
+    {"TXN", Verb::txn, 4, kAny, Keys::steps},
+    {"SUBSTR", Verb::getrange, 4, 4, Keys::one, true},
+    {"SETNX", Verb::set, 3, 3, Keys::one},
+    {"GETSET", Verb::set, 3, 3, Keys::one},
+    {"UNLINK", Verb::del, 2, kAny, Keys::all},
+});
+
+constexpr const Signature& signature_of(Verb verb) {
+  return kSignatures[static_cast<std::size_t>(verb)];
+}
+static_assert(std::ranges::all_of(kSignatures, [](const Signature& row) {
+  return signature_of(row.verb).verb == row.verb;
+}));
+
+bool same_word(std::string_view word, std::string_view upper) {
+  return std::ranges::equal(word, upper, [](char a, char b) {
+    return (a >= 'a' && a <= 'z' ? static_cast<char>(a - 'a' + 'A') : a) == b;
+  });
+}
+
+/// Parses the words of SET after the value. False: an unknown option, or two that exclude each
+/// other.
+bool parse_set_options(Words options, Command& command) {
+  for (std::size_t at = 0; at < options.size(); ++at) {
+    SetWhen when = SetWhen::always;
+    if (same_word(options[at], "GET")) {
+      if (command.returns_old) return false;
+      command.returns_old = true;
+      continue;
+    }
+    if (same_word(options[at], "KEEPTTL")) continue;  // No key has a time to live.
+    if (same_word(options[at], "NX")) when = SetWhen::absent;
+    if (same_word(options[at], "XX")) when = SetWhen::present;
+    if (same_word(options[at], "IFEQ")) when = SetWhen::equal;
+    if (when == SetWhen::always || command.when != SetWhen::always) return false;
+    command.when = when;
+    if (when != SetWhen::equal) continue;
+    at += 1;
+    if (at == options.size()) return false;
+    command.equal_to = options[at];
+  }
+  return true;
+}
+
+}  // namespace
+
+std::string_view name_of(Verb verb) { return signature_of(verb).name; }
+
+std::expected<Command, std::string> parse_command(Words words) {
+  if (words.empty()) return std::unexpected("an empty command");
+  const auto* signature = std::ranges::find_if(
+      kSignatures, [&](const Signature& s) { return same_word(words[0], s.name); });
+  if (signature == kSignatures.end()) {
+    return std::unexpected("the unknown command '" + std::string{words[0].substr(0, 40)} + "'");
+  }
+  const std::string_view name = signature->name;
+  if (words.size() < signature->words_min || words.size() > signature->words_max) {
+    return std::unexpected("a wrong number of words for " + std::string{name});
+  }
+  Command command;
+  command.verb = signature->verb;
+  command.words = words;
+  if (signature->keys == Keys::pairs && words.size() % 2 == 0) {
+    return std::unexpected("a key without a value in " + std::string{name});
+  }
+  if (signature->keys == Keys::steps) {
+    if (words.size() % 3 != 1) {
+      return std::unexpected("a step without a key or a value in " + std::string{name});
+    }
+    for (std::size_t at = 1; at < words.size(); at += 3) {
+      if (words[at] == "r" || words[at] == "w") continue;
+      return std::unexpected("a step that is neither r nor w in " + std::string{name});
+    }
+  }
+  if (name == "SETNX") command.when = SetWhen::absent;
+  command.returns_integer = name == "SETNX";
+  command.returns_old = name == "GETSET";
+  if (command.verb == Verb::set && !parse_set_options(words.subspan(3), command)) {
+    return std::unexpected("SET with unknown or conflicting options");
+  }
+  return command;
+}
+
+std::size_t Command::key_count() const {
+  switch (signature_of(verb).keys) {
+    case Keys::none: return 0;
+    case Keys::one: return 1;
+    case Keys::all: return words.size() - 1;
+    case Keys::pairs: return (words.size() - 1) / 2;
+    case Keys::steps: return (words.size() - 1) / 3;
+  }
+  return 0;
+}
+
+std::string_view Command::key(std::size_t at) const {
+  SNOWFLK_ASSERT(at < key_count());
+  const Keys keys = signature_of(verb).keys;
+  if (keys == Keys::steps) return words[3 * at + 2];
+  return words[keys == Keys::pairs ? 2 * at + 1 : at + 1];
+}
+
+bool Command::reads_only() const { return signature_of(verb).reads_only; }
+
+std::optional<i64> parse_integer(std::string_view text) {
+  i64 value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  // Each number has one valid text: "-0", "007" and "+1" are not numbers.
+  if (std::to_string(value) != text) return std::nullopt;
+  return value;
+}
+
+std::string cut(std::string_view value, i64 start, i64 end) {
+  // Redis compares two negative ends before it converts them to positions.
+  if (start < 0 && end < 0 && start > end) return {};
+  const auto size = static_cast<i64>(value.size());
+  if (start < 0) start = start < -size ? 0 : start + size;
+  if (end < 0) end = end < -size ? 0 : end + size;
+  std::string part;
+  for (i64 at = start; at <= end && at < size; ++at) part += value[static_cast<std::size_t>(at)];
+  return part;
+}
+
+namespace reply {
+
+void integer(i64 value, std::string& out) {
+  out += ':';
+  out += std::to_string(value);
+  out += "\r\n";
+}
+
+void bulk(std::string_view value, std::string& out) {
+  out += '$';
+  out += std::to_string(value.size());
+  out += "\r\n";
+  out += value;
+  out += "\r\n";
+}
+
+void bulk_or_nil(const std::optional<std::string_view>& value, std::string& out) {
+  if (value) {
+    bulk(*value, out);
+  } else {
+    out += kNil;
+  }
+}
+
+void array(std::size_t count, std::string& out) {
+  out += '*';
+  out += std::to_string(count);
+  out += "\r\n";
+}
+
+}  // namespace reply
+
+namespace {
+
+/// The keys of one command within the whole map.
+struct MapState {
+  const Command& command;
+  Model::Map& map;
+
+  std::optional<std::string_view> find(std::size_t at) const {
+    const auto found = map.find(command.key(at));
+    if (found == map.end()) return std::nullopt;
+    return found->second;
+  }
+  void put(std::size_t at, std::string_view value) {
+    map.insert_or_assign(std::string{command.key(at)}, std::string{value});
+  }
+  void erase(std::size_t at) { map.erase(map.find(command.key(at))); }
+  [[nodiscard]] std::size_t size() const { return map.size(); }
+};
+
+}  // namespace
+
+std::string_view Model::apply(const Command& command) {
+  reply_.clear();
+  MapState state{command, map_};
+  run(command, state, reply_);
+  return reply_;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,54 @@
+// What is known in advance of a key that is only read and set: which write to take next, and which
+// branches cannot succeed. After P. B. Gibbons, E. Korach, "Testing shared memories", SIAM J.
+// Comput. 26 (1997): if no value is written twice, the write and the reads of a value form one
+// block, and the blocks can be ordered without a search.
+//
+// Hints only order the search and cut branches that cannot succeed. Values that are written twice
+// make the hints weaker, but never wrong.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "sim/history/linear_problem.hpp"
+
+namespace snowflk::sim {
+
+class RegisterHints {
+ public:
+  /// Analyses the operations that take part. Forgets all earlier ones.
+  void set_up(const LinearProblem& problem, std::span<const u32> members,
+              std::span<const Part> parts);
+  /// Whether there is only one key, and it is only read and set. If not, the functions below must
+  /// not be called.
+  [[nodiscard]] bool on() const { return on_; }
+
+  void taken(const LinearOperation& operation) { count(operation, -1); }
+  void given_back(const LinearOperation& operation) { count(operation, 1); }
+
+  /// Whether no read of the value is invoked after `limit`, so that its whole block fits here.
+  [[nodiscard]] bool whole_by(ValueId value, u64 limit) const {
+    return blocks_[value].last_invoked <= limit;
+  }
+  /// The first return in the value's block. The block must begin before it.
+  [[nodiscard]] u64 due(ValueId value) const { return blocks_[value].first_returned; }
+  /// Whether `value` still has to be read and will not be written again.
+  [[nodiscard]] bool still_wanted(ValueId value) const {
+    return blocks_[value].reads > 0 && blocks_[value].writes == 0;
+  }
+
+ private:
+  struct Block {
+    u64 first_returned = kNoEvent;
+    u64 last_invoked = 0;
+    u32 reads = 0;   // not yet taken
+    u32 writes = 0;  // likewise
+  };
+  void count(const LinearOperation& operation, int by);
+
+  std::vector<Block> blocks_;  // by value
+  std::vector<ValueId> used_;  // values whose blocks the next set_up() clears
+  bool on_ = false;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,105 @@
+// Which links are cut. Faults overlap: a link opens only when the last cut on it has ended.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "core/wire/frame.hpp"
+#include "sim/network/network.hpp"
+
+namespace snowflk::sim {
+
+/// The set of one node: bit id - 1.
+constexpr u32 set_of(NodeId node) { return 1U << (node.value - 1); }
+
+/// Messages from the nodes of one set to those of the other are lost, or wait. Bit: id - 1.
+struct Cut {
+  u32 from = 0;
+  u32 to = 0;
+  bool both_ways = false;
+  LinkState state = LinkState::drop;
+  std::optional<wire::FrameKind> only = {};  // datagrams of this kind are lost, all others pass
+  SNOWFLK_STATE(from, to, both_ways, state, only);
+};
+
+class Cuts {
+ public:
+  /// Returns a number for remove().
+  u64 add(const Cut& cut) {
+    cuts_.push_back({++last_, cut});
+    return last_;
+  }
+  /// Adds all of them under one number.
+  u64 add(std::span<const Cut> cuts) {
+    last_ += 1;
+    for (const Cut& cut : cuts) cuts_.push_back({last_, cut});
+    return last_;
+  }
+  void remove(u64 number) {
+    std::erase_if(cuts_, [&](const Numbered& cut) { return cut.number == number; });
+  }
+  /// Opens one direction of one link, whatever cut it. All other links stay as they are.
+  void open(NodeId from, NodeId to) {
+    std::vector<Numbered> split;
+    for (const Numbered& numbered : cuts_) {
+      for (u32 a = 0; a < kNodesMax; ++a) {
+        for (u32 b = 0; b < kNodesMax; ++b) {
+          const bool there = (numbered.cut.from >> a & 1) != 0 && (numbered.cut.to >> b & 1) != 0;
+          const bool back = numbered.cut.both_ways && (numbered.cut.from >> b & 1) != 0 &&
+                            (numbered.cut.to >> a & 1) != 0;
+          if (!there && !back) continue;
+          if (a + 1 == from.value && b + 1 == to.value) continue;
+          split.push_back({numbered.number, Cut{.from = 1U << a,
+                                                .to = 1U << b,
+                                                .both_ways = false,
+                                                .state = numbered.cut.state,
+                                                .only = numbered.cut.only}});
+        }
+      }
+    }
+    cuts_ = std::move(split);
+  }
+  void clear() { cuts_.clear(); }
+  [[nodiscard]] bool empty() const { return cuts_.empty(); }
+
+  /// The state of the link under all cuts: a drop is stronger than a jam.
+  [[nodiscard]] LinkState state(NodeId from, NodeId to) const {
+    LinkState state = LinkState::open;
+    for (const Numbered& numbered : cuts_) {
+      const Cut& cut = numbered.cut;
+      if (cut.only || !covers(cut, from, to)) continue;
+      if (cut.state == LinkState::drop) return LinkState::drop;
+      state = cut.state;
+    }
+    return state;
+  }
+
+  /// The link loses datagrams of this kind, whatever its state.
+  [[nodiscard]] bool loses(NodeId from, NodeId to, Bytes frame) const {
+    return std::ranges::any_of(cuts_, [&](const Numbered& numbered) {
+      const Cut& cut = numbered.cut;
+      return cut.only && covers(cut, from, to) && wire::frame_kind(frame) == cut.only;
+    });
+  }
+
+ private:
+  struct Numbered {
+    u64 number = 0;
+    Cut cut;
+    SNOWFLK_STATE(number, cut);
+  };
+  static bool has(u32 set, NodeId node) { return (set >> (node.value - 1) & 1) != 0; }
+  static bool covers(const Cut& cut, NodeId from, NodeId to) {
+    if (has(cut.from, from) && has(cut.to, to)) return true;
+    return cut.both_ways && has(cut.from, to) && has(cut.to, from);
+  }
+
+  std::vector<Numbered> cuts_;
+  u64 last_ = 0;
+  SNOWFLK_STATE(cuts_, last_);
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,47 @@
+#include "sim/network/network_shapes.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+u32 set_of(std::span<const u8> ids) {
+  u32 set = 0;
+  for (const u8 id : ids) set |= 1U << (id - 1);
+  return set;
+}
+
+std::vector<Cut> bridge(std::span<const u8> order) {
+  const std::span<const u8> others = order.subspan(1);
+  const std::size_t half = others.size() / 2;
+  return {Cut{
+      .from = set_of(others.first(half)), .to = set_of(others.subspan(half)), .both_ways = true}};
+}
+
+// Each node is cut off from all but its neighbours, one direction at a time.
+std::vector<Cut> ring(std::span<const u8> order) {
+  std::vector<Cut> cuts;
+  const std::size_t count = order.size();
+  for (std::size_t at = 0; at < count; ++at) {
+    const u8 seen[] = {order[at], order[(at + 1) % count], order[(at + count - 1) % count]};
+    cuts.push_back(Cut{.from = set_of(order.subspan(at, 1)), .to = set_of(order) & ~set_of(seen)});
+  }
+  return cuts;
+}
+
+std::vector<Cut> one_friend(std::span<const u8> order) {
+  return {Cut{.from = set_of(order.first(1)), .to = set_of(order.subspan(2)), .both_ways = true}};
+}
+
+}  // namespace
+
+std::vector<Cut> cuts_of(NetworkShape shape, const NodeOrder& order) {
+  const std::span<const u8> all = order.all();
+  if (all.size() < (shape == NetworkShape::ring ? 4U : 3U)) return {};
+  switch (shape) {
+    case NetworkShape::bridge: return bridge(all);
+    case NetworkShape::ring: return ring(all);
+    case NetworkShape::one_friend: return one_friend(all);
+  }
+  return {};
+}
+
+}  // namespace snowflk::sim

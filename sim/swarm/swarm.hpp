@@ -1,0 +1,36 @@
+// The swarm draws a run's options from its seed: which faults happen, how often, and how large
+// everything is.
+//
+// Each class of faults is off in at least half of all seeds, and three runs in ten have no disk
+// fault at all. Rates are drawn evenly over octaves. Only a minority of the nodes gets damaged
+// disks, so the others must converge after the faults; `beyond` has no such limit. No disk lies
+// about a sync. In about half of all worlds, a minority stays faulty when the others are healed.
+#pragma once
+
+#include "sim/base/options.hpp"
+#include "sim/base/random.hpp"
+
+namespace snowflk::sim {
+
+enum class Mode : u8 {
+  lite,    // small worlds, few and mild faults: 100,000 seeds are cheap
+  swarm,   // every fault, within the bounds that a cluster must recover from
+  beyond,  // beyond those bounds: the cluster must stay safe, but need not recover
+};
+constexpr std::string_view name_of(Mode mode) {
+  switch (mode) {
+    case Mode::lite: return "lite";
+    case Mode::swarm: return "swarm";
+    case Mode::beyond: return "beyond";
+  }
+  return "?";
+}
+
+/// Whether that generator version has the mode: `swarm` exists since version 1, the others since 2.
+bool draws(u32 generator, Mode mode);
+
+/// Returns valid options. Equal arguments give equal options, also in every later build. REQUIRES:
+/// draws(generator, mode).
+WorldOptions swarm_options(u64 seed, u32 generator = kGeneratorVersion, Mode mode = Mode::swarm);
+
+}  // namespace snowflk::sim

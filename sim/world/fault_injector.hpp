@@ -1,0 +1,74 @@
+// Carries out the faults that a world draws: how each begins, goes on and ends.
+//
+// Faults with several parts have files of their own: Coup, Swizzle, LostVote.
+#pragma once
+
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+/// Lives for one event of the world. Each function returns false if the fault had no effect; the
+/// event is then not recorded.
+class FaultInjector {
+ public:
+  explicit FaultInjector(World& world) : world_(world) {}
+
+  /// EventKind::fault: a fault of the class `pending.argument` is drawn and begins.
+  bool begin(const Pending& pending, StepRecord& record);
+  /// EventKind::fault_goes_on: the fault at `pending.argument` ends, or its next part begins.
+  bool go_on(const Pending& pending, StepRecord& record);
+
+ private:
+  /// A node whose disk was idle for so long has written a witness, if it ever will.
+  static constexpr Duration kIdle = seconds(1);
+
+  bool begin(const Fault& fault, StepRecord& record);
+  bool go_on(const OngoingFault& ongoing, u64 place, StepRecord& record);
+  bool end(const OngoingFault& ended, StepRecord& record);
+
+  // Links.
+  bool split(const Fault& fault, StepRecord& record);
+  bool cut_links(const Fault& fault, StepRecord& record);
+  bool lose_one_kind(const Fault& fault, StepRecord& record);
+  bool shape_network(const Fault& fault, StepRecord& record);
+  bool reset_streams(const Fault& fault, StepRecord& record);
+  bool cut_off_clients(const Fault& fault, StepRecord& record);
+  // Processes.
+  bool crash(const Fault& fault, CrashKind kind, StepRecord& record);
+  bool cut_power(StepRecord& record);
+  bool relapse(const Fault& fault, StepRecord& record);
+  bool lay_trap(const Fault& fault);
+  [[nodiscard]] bool may_run(const Seat& at, i64 version) const;
+  bool upgrade(const Fault& fault, StepRecord& record);
+  bool pause(const Fault& fault, StepRecord& record);
+  [[nodiscard]] bool all_follow_one_leader() const;
+  bool stop(const Fault& fault, StepRecord& record);
+  // Clocks.
+  bool change_drift(const Fault& fault, StepRecord& record);
+  bool jump_clock(const Fault& fault, StepRecord& record);
+  // Disks.
+  bool stall(const Fault& fault, StepRecord& record);
+  bool fill_disk(const Fault& fault, StepRecord& record);
+  bool rot(const Fault& fault, StepRecord& record);
+  bool blemish(const Fault& fault, BlemishKind kind, StepRecord& record);
+  std::optional<DiskBlemished> stale_last(Seat& at);
+  bool lose_file(const Fault& fault, StepRecord& record);
+  bool wipe(const Fault& fault, StepRecord& record);
+  void replace_later(const Fault& fault);
+  bool replace(const Fault& fault);
+  void order_by_mistake(const Fault& fault);
+  [[nodiscard]] bool would_notice_copy(const Seat& at) const;
+  bool use_older_copy(const Fault& fault, StepRecord& record);
+  bool plant_divergence(const Fault& fault, StepRecord& record);
+
+  /// The seat that the fault hits; the record names it.
+  Seat& hit(const Fault& fault, StepRecord& record);
+  /// The set of one end of a link; nobody: all nodes.
+  [[nodiscard]] u32 end_of(NodeId node) const;
+  /// The incarnation ends, and its supervisor starts another.
+  void end_incarnation(Seat& at, CrashKind kind, StepRecord& record);
+
+  World& world_;
+};
+
+}  // namespace snowflk::sim

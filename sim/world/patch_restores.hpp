@@ -1,0 +1,12 @@
+// A repair writes into files that hold acknowledged data. It may change only what is damaged.
+#pragma once
+
+#include "sim/base/step_view.hpp"
+#include "sim/world/seat.hpp"
+
+namespace snowflk::sim {
+
+/// `op`: what the node asks of its disk next.
+Finding patch_restores(const Seat& seat, const bitcask::DiskOp& op);
+
+}  // namespace snowflk::sim

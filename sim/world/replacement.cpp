@@ -1,0 +1,30 @@
+#include "sim/world/replacement.hpp"
+
+#include <array>
+#include <string>
+
+namespace snowflk::sim {
+
+bool waits_for_replacement(const World& world, NodeId node) {
+  const Seat& seat = world.seat(node);
+  return world.is_up(node) && (seat.wiped || seat.rolled_back) &&
+         world.node(node).phase() == node::Phase::waiting;
+}
+
+u64 directory_of(const World& world, NodeId node) { return world.node(node).roster().own(); }
+
+bool ask_to_replace(const World& world, Hands hands, NodeId node, u64 directory) {
+  constexpr Duration kPatience = seconds(3);
+  const std::string member = std::to_string(node.value);
+  const std::string shown = std::to_string(directory);
+  for (const NodeId other : world.nodes()) {
+    const bool serves = world.is_up(other) && world.node(other).phase() == node::Phase::running;
+    if (other == node || !serves || world.is_paused(other) || world.is_left_out(other)) continue;
+    const std::array<std::string_view, 3> words{"RAFT.REPLACE", member, shown};
+    hands.propose(other, words, kPatience);
+    return true;
+  }
+  return false;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,155 @@
+// Messages that a script holds, and traps: crashes at a named effect, laid by scripts and faults.
+//
+// Where there are none, this costs one comparison for each message.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "sim/base/record.hpp"
+#include "sim/network/network.hpp"
+
+namespace snowflk::sim {
+
+/// The name for frames of unknown kinds, and for bytes that are no frame.
+inline constexpr std::string_view kUnknownKind = "unknown";
+/// The name of the kind in the frame's header, or kUnknownKind.
+std::string_view frame_name(Bytes frame);
+
+/// Selects messages. An empty member matches all.
+struct MessageFilter {
+  NodeId from;
+  NodeId to;
+  std::string kind;  // "append_entries"
+  SNOWFLK_STATE(from, to, kind);
+  [[nodiscard]] bool matches(NodeId sender, NodeId receiver, std::string_view name) const {
+    if (!from.nobody() && from != sender) return false;
+    if (!to.nobody() && to != receiver) return false;
+    return kind.empty() || kind == name;
+  }
+};
+
+struct HeldMessage {
+  u64 number = 0;   // 1, 2, 3 … in the order of holding
+  u64 ordinal = 0;  // likewise, among those of its kind on its link
+  NodeId from;
+  NodeId to;
+  node::Channel channel = node::Channel::datagram;
+  u64 epoch = 0;
+  std::string_view kind;
+  std::vector<std::byte> bytes;
+  EventId cause;
+  SNOWFLK_STATE(number, ordinal, from, to, channel, epoch, kind, bytes, cause);
+};
+
+class Holds {
+ public:
+  void hold(const MessageFilter& filter) { filters_.push_back(filter); }
+  /// Removes all filters that equal `filter`. Messages that are held stay held.
+  void release(const MessageFilter& filter);
+  void release_all() { filters_.clear(); }
+  [[nodiscard]] bool empty() const { return filters_.empty(); }
+  [[nodiscard]] bool matches(NodeId from, NodeId to, Bytes frame) const;
+
+  void keep(HeldMessage message);
+  /// Holds a message again, under a new number, after a copy of it was delivered.
+  void keep_again(HeldMessage message);
+  [[nodiscard]] std::span<const HeldMessage> messages() const { return held_; }
+  /// Takes the message out. REQUIRES: it is held.
+  HeldMessage take(u64 number);
+
+ private:
+  std::vector<MessageFilter> filters_;
+  std::vector<HeldMessage> held_;  // in the order of their numbers
+  struct Count {
+    NodeId from;
+    NodeId to;
+    std::string_view kind;
+    u64 sent = 0;
+    SNOWFLK_STATE(from, to, kind, sent);
+  };
+  std::vector<Count> counts_;
+  u64 last_ = 0;
+  SNOWFLK_STATE(filters_, held_, counts_, last_);
+};
+
+/// A scheduled crash or upgrade. It fits into the argument of its event.
+struct OrderedCrash {
+  CrashKind kind = CrashKind::process;
+  Unsynced unsynced = Unsynced::drawn;
+  bool comes_back = true;    // by its supervisor
+  u8 under_way = kAllLanes;  // Disk::leave_under_way()
+  // Of an upgrade: the version from the next start on. A node that is down can be upgraded too.
+  std::optional<i64> version = std::nullopt;
+
+  [[nodiscard]] u64 packed() const {
+    const u64 upgrade = version ? static_cast<u64>(*version + kVersionShift) : 0;
+    return static_cast<u64>(kind) | static_cast<u64>(unsynced) << 8 | u64{!comes_back} << 16 |
+           u64{under_way} << 17 | upgrade << 25;
+  }
+  static OrderedCrash unpacked(u64 word) {
+    OrderedCrash order{.kind = static_cast<CrashKind>(word & 0xff),
+                       .unsynced = static_cast<Unsynced>(word >> 8 & 0xff),
+                       .comes_back = (word >> 16 & 1) == 0,
+                       .under_way = static_cast<u8>(word >> 17)};
+    if (const u64 upgrade = word >> 25; upgrade != 0) {
+      order.version = static_cast<i64>(upgrade) - kVersionShift;
+    }
+    return order;
+  }
+
+ private:
+  static constexpr i64 kVersionShift = 8;  // so that 0 means: no upgrade
+};
+
+/// The effects at which a random world may crash a node: disk actions, frames, replies to clients.
+/// Worlds draw them by number, so the list is frozen: a longer one needs a new generator version.
+inline constexpr u32 kEffectCount = 21;
+/// REQUIRES: number < kEffectCount.
+std::string_view effect_name(u32 number);
+
+/// A crash at the `nth` effect of a kind, from now on.
+struct Trap {
+  NodeId node;
+  std::string effect;  // a disk action ("sync"), a frame ("request_vote_reply"), or "reply"
+  u32 nth = 1;
+  bool before = false;  // else after: the operation is done, the frame is on its way
+  CrashKind crash = CrashKind::process;
+  Unsynced unsynced = Unsynced::drawn;  // of a machine
+  std::string kept = {};                // if `unsynced` is chosen (Disk::choose)
+  bool comes_back = false;              // of a random fault: a supervisor starts it again
+  VirtualTime until = kEndOfTime;       // then it is taken away
+  bool loses_vote = false;              // springs once the node has told of a vote that can be lost
+  SNOWFLK_STATE(node, effect, nth, before, crash, unsynced, kept, comes_back, until, loses_vote);
+  friend bool operator==(const Trap&, const Trap&) = default;
+};
+
+class Traps {
+ public:
+  void lay(const Trap& trap) { traps_.push_back(trap); }
+  [[nodiscard]] bool empty() const { return traps_.empty(); }
+  void take_away(const Trap& trap) { std::erase(traps_, trap); }
+  [[nodiscard]] bool is_laid(const Trap& trap) const {
+    return std::ranges::find(traps_, trap) != traps_.end();
+  }
+  /// Whether a trap of `node` waits for a vote that can be lost.
+  [[nodiscard]] bool any_for_votes(NodeId node) const {
+    return std::ranges::any_of(
+        traps_, [&](const Trap& trap) { return trap.loses_vote && trap.node == node; });
+  }
+  /// `node` is about to do `effect`. Removes and returns the trap that springs, if any.
+  std::optional<Trap> spring(NodeId node, std::string_view effect, bool vote_at_stake,
+                             VirtualTime now);
+  /// All are taken away.
+  void disarm() { traps_.clear(); }
+
+ private:
+  std::vector<Trap> traps_;
+  SNOWFLK_STATE(traps_);
+};
+
+}  // namespace snowflk::sim

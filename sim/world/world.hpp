@@ -1,0 +1,279 @@
+// A simulated world as one value: nodes with their disks and clocks, the network between them,
+// clients and faults. Each step is one event. Equal options give equal events and digests.
+//
+// Owns the order of events and the life of nodes, and connects nodes, links, disks and clients,
+// which behave by rules of their own. A copy goes on exactly as the original does, so copies
+// are all that it takes to fork a run or to go back in time.
+//
+//   world.cpp          takes the next event to the node or client that it is for
+//   world_inputs.cpp   how messages, deadlines, disks and clients reach a node
+//   world_nodes.cpp    a node's life: boot, input, effects, halt, crash
+//   world_levers.cpp   what faults, scripts and the healing share
+//   world_healing.cpp  the healing, and the nodes that are left out of it
+//   world_journal.cpp  a real node whose inputs were recorded
+//
+// FaultInjector carries out drawn faults; Hands do what a script says.
+#pragma once
+
+#include <expected>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/hash.hpp"
+#include "core/base/state.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/record.hpp"
+#include "sim/base/schedule.hpp"
+#include "sim/base/step_view.hpp"
+#include "sim/base/versions.hpp"
+#include "sim/base/violation.hpp"
+#include "sim/clients/clients.hpp"
+#include "sim/network/cuts.hpp"
+#include "sim/network/network.hpp"
+#include "sim/network/streams.hpp"
+#include "sim/world/faults.hpp"
+#include "sim/world/script_hooks.hpp"
+#include "sim/world/seat.hpp"
+
+namespace snowflk::sim {
+
+namespace journal {
+class Recording;
+}
+
+/// A node that the healing leaves in a fault.
+struct LeftOut {
+  NodeId node;
+  LastingFault fault = LastingFault::down;
+};
+
+struct WorldCounters {
+  u64 events = 0;  // of all kinds
+  u64 inputs = 0;  // events that were an input to a node
+  u64 crashes = 0;
+  u64 boots = 0;
+  u64 halts = 0;
+  SNOWFLK_STATE(events, inputs, crashes, boots, halts);
+};
+
+class World {
+ public:
+  /// All nodes boot at time 0. REQUIRES: !invalid(options).
+  explicit World(const WorldOptions& options);
+  /// The cluster as the journal of one member shows it: that node repeats its steps, and the others
+  /// are down. The error is a sentence.
+  static std::expected<World, std::string> repeating(
+      std::shared_ptr<const journal::Recording> journal);
+
+  // ---- Time goes on --------------------------------------------------------------------------
+
+  /// The next event, if it is due by `limit`; otherwise nothing, and now() is `limit`. The record
+  /// borrows from the world until the next non-const call.
+  std::optional<StepRecord> step(VirtualTime limit = kEndOfTime);
+  /// The next event that a script ordered, if one is left. No time passes.
+  std::optional<StepRecord> step_ordered();
+  /// What the checks see of the last record. REQUIRES: record.stepped.
+  [[nodiscard]] StepView view(const StepRecord& record) const;
+  /// Begins the second phase of a run: faults stop, and what they broke is mended, except at nodes
+  /// that are left out.
+  void heal();
+  /// From now on messages, requests and disks take the same short time whenever they are used.
+  void hasten();
+  /// Draws which nodes the healing leaves in which fault. A majority of nodes with undamaged disks
+  /// always remains. None, if the options say so.
+  [[nodiscard]] std::vector<LeftOut> draw_left_out();
+  [[nodiscard]] bool is_left_out(NodeId id) const { return seat(id).lasting != LastingFault::none; }
+  /// Later draws come from other streams; scheduled events stay. For copies of one world, equal
+  /// numbers give equal futures.
+  void fork(u64 number);
+  /// From now until the healing, or for as many steps as `options` says, priorities decide which
+  /// event is next.
+  void prioritize(const PriorityOptions& options) {
+    schedule_.set_priorities(Priorities{options_.seed, options_.nodes, options});
+  }
+
+  // ---- What can be seen ----------------------------------------------------------------------
+
+  [[nodiscard]] const WorldOptions& options() const { return options_; }
+  [[nodiscard]] VirtualTime now() const { return schedule_.now(); }
+  [[nodiscard]] u32 size() const { return static_cast<u32>(seats_.size()); }
+  /// The ids of all nodes, ascending.
+  [[nodiscard]] std::vector<NodeId> nodes() const;
+  /// As it is, or last was. REQUIRES: 1 <= id <= size().
+  [[nodiscard]] const node::Node& node(NodeId id) const { return seat(id).node; }
+  [[nodiscard]] bool is_up(NodeId id) const { return seat(id).running; }
+  [[nodiscard]] bool is_paused(NodeId id) const { return seat(id).paused; }
+  [[nodiscard]] const Seat& seat(NodeId id) const;
+  /// The leader of the latest term among the nodes that are up; nobody: there is none.
+  [[nodiscard]] NodeId leader() const;
+  [[nodiscard]] const History& history() const { return clients_.history(); }
+  [[nodiscard]] const Clients& clients() const { return clients_; }
+  [[nodiscard]] const Network& network() const { return network_; }
+  [[nodiscard]] const Faults& faults() const { return faults_; }
+  /// No message, request, disk operation or start of a node is under way; only time brings the next
+  /// event. What a script holds does not count.
+  [[nodiscard]] bool idle() const;
+  /// When the next event is due; kEndOfTime: none is scheduled.
+  [[nodiscard]] VirtualTime next_event() const {
+    return schedule_.empty() ? kEndOfTime : schedule_.next().at;
+  }
+  [[nodiscard]] bool healed() const { return healed_; }
+  [[nodiscard]] const WorldCounters& counters() const { return counters_; }
+  /// Of all inputs and effects so far.
+  [[nodiscard]] Digest digest() const { return digest_.finished(); }
+  [[nodiscard]] const Schedule& schedule() const { return schedule_; }
+  [[nodiscard]] const Streams& streams() const { return streams_; }
+  /// A violation that the world itself saw: a node accepted a frame that it had to refuse, refused
+  /// one that it had to accept, or closed a stream because of one that it had to ignore; or it
+  /// wrote its metadata too early.
+  [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
+
+  // ---- The workload --------------------------------------------------------------------------
+
+  /// Clients begin at most `operations` more.
+  void limit_operations(u32 operations) { clients_.limit(operations); }
+  /// Each key is read once more. Clients think so briefly that this ends `within` that time.
+  void begin_final_reads(Duration within) { clients_.begin_final_reads(within, schedule_); }
+  void hurry_clients(Duration think_mean) { clients_.hurry(think_mean, schedule_); }
+
+  // ---- What a script holds or has ordered (sim/world/hands.hpp)
+  // -------------------------------------
+
+  [[nodiscard]] std::span<const HeldMessage> held_messages() const { return holds_.messages(); }
+  [[nodiscard]] std::span<const DiskTask> disk_tasks(NodeId id, bitcask::Lane lane) const {
+    return seat(id).disk.tasks(lane);
+  }
+  /// The disk operation that waits on a held lane; null: none does.
+  [[nodiscard]] const DiskTask* waiting_task(NodeId id, bitcask::Lane lane) const {
+    return seat(id).disk.waiting(lane);
+  }
+  /// Whether an operation or a read of this kind, ordered to fail, is still to come.
+  [[nodiscard]] bool will_fail(NodeId id, DiskActionKind action) const {
+    return seat(id).disk.will_fail(action);
+  }
+  /// Whether the trap has not sprung yet.
+  [[nodiscard]] bool is_laid(const Trap& trap) const { return traps_.is_laid(trap); }
+  /// A trap has sprung: its crash is the next event.
+  [[nodiscard]] bool has_sprung() const { return sprung_.has_value(); }
+  /// Whether the deadline of `id` has come by its own clock. REQUIRES: it is up.
+  [[nodiscard]] bool is_due(NodeId id) const;
+
+ private:
+  friend class WorldDriver;
+  friend class Hands;
+  friend class FaultInjector;
+  friend class Coup;
+  friend class Swizzle;
+  friend class LostVote;
+
+  // world.cpp
+  std::optional<StepRecord> take_next(VirtualTime limit);
+  bool springs(NodeId node, std::string_view effect, EventId by);
+  void spring(StepRecord& record);
+  static std::string_view kept_by(const Seat& at, Unsynced unsynced) {
+    return unsynced == Unsynced::chosen ? std::string_view{at.disk.chosen()} : std::string_view{};
+  }
+  bool happen(const Pending& pending, StepRecord& record);
+  [[nodiscard]] bool is_void(const Pending& pending) const;
+  bool defer(const Pending& pending);
+  void discard(const Pending& pending);
+  bool on_datagram(const Pending& pending, StepRecord& record);
+  bool on_stream_message(const Pending& pending, StepRecord& record);
+  bool on_stream(const Pending& pending, StepRecord& record);
+  bool on_wake(const Pending& pending, StepRecord& record);
+  bool on_scripted_input(const Pending& pending, StepRecord& record);
+  bool on_disk_done(const Pending& pending, StepRecord& record);
+  bool on_read_done(const Pending& pending, StepRecord& record);
+  bool on_crash(const Pending& pending, StepRecord& record);
+  bool on_client(const Pending& pending, StepRecord& record);
+  bool on_request(const Pending& pending, StepRecord& record);
+  // world_journal.cpp
+  bool on_recorded(const Pending& pending, StepRecord& record);
+  bool on_recorded_reply(const Pending& pending, StepRecord& record);
+  void expect_step(u64 number);
+  void add_to_digest(const StepRecord& record);
+
+  // world_nodes.cpp
+  void boot(Seat& at, StepRecord& record);
+  void read_ids(const Seat& at);
+  void deliver_frame(Seat& at, Message& message, StepRecord& record);
+  void judge_reading(Seat& at, const FrameDelivered& frame);
+  void input(Seat& at, const node::Input& what, StepRecord& record);
+  void after_step(Seat& at, StepRecord& record);
+  void set_deadline(Seat& at, Instant deadline);
+  void end_incarnation(Seat& at, CrashKind kind, Unsynced unsynced);
+  void boot_later(Seat& at);
+  void boot_after(Seat& at, Duration down);
+  void put_starting_log(Seat& at, const StartingLog& start);
+
+  // world_levers.cpp
+  /// The fault ends, or goes on, after `wait`.
+  void go_on_later(const OngoingFault& ongoing, Duration wait);
+  void go_on_later(u64 place, Duration wait);
+  void cut_for_a_while(const Fault& fault, std::span<const Cut> cuts);
+  void set_links(ReleaseOrder order = ReleaseOrder::drawn);
+  [[nodiscard]] LinkState link_under_cuts(NodeId from, NodeId to) const;
+  void cut_clients(Seat& at, bool cut);
+  void resume(Seat& at);
+  void set_drift(Seat& at, i64 ppm);
+  void mend_disk(Seat& at);
+
+  // world_healing.cpp
+  bool on_leave_out(const Pending& pending, StepRecord& record);
+  static bool keeps_clients_off(const Seat& at);
+  void set_disk_full(Seat& at, bool full);
+  void stall_disk(Seat& at, VirtualTime until);
+  void calm_network();
+  void mend_node(Seat& at, const DiskOptions& sound);
+
+  [[nodiscard]] Seat& place(NodeId id);
+  [[nodiscard]] EventId current() const { return EventId{counters_.events + 1}; }
+  [[nodiscard]] bool reach(NodeId from, NodeId to) const {
+    return network_.link(from, to) == LinkState::open;
+  }
+  /// A stream between the two can come up.
+  [[nodiscard]] bool can_connect(NodeId first, NodeId second) const {
+    return seat(first).running && seat(second).running &&
+           understand(seat(first).version, seat(second).version);
+  }
+
+  WorldOptions options_;
+  Schedule schedule_;
+  std::vector<Seat> seats_;  // by id - 1
+  Network network_;
+  Streams streams_;
+  Clients clients_;
+  Faults faults_;
+  Cuts cuts_;
+  Cuts lasting_cuts_;                  // of nodes that are left out: the healing keeps them
+  std::vector<OngoingFault> ongoing_;  // by the argument of fault_goes_on; never shrinks
+  Holds holds_;
+  Traps traps_;
+  bool healed_ = false;
+  bool restarts_ = true;  // a supervisor restarts crashed nodes
+  WorldCounters counters_;
+  Digest digest_;
+  std::optional<Violation> violation_;
+
+  // Reused from step to step.
+  node::Effects effects_;
+  std::vector<SendNote> notes_;
+  std::vector<bitcask::FoundFile> files_;
+  std::vector<std::byte> ids_;
+  std::vector<std::byte> forged_;
+  std::optional<Trap> sprung_;                         // its crash is the next event
+  EventId sprung_by_;                                  // the event whose effect it waited for
+  std::shared_ptr<const journal::Recording> journal_;  // null: this is a simulated cluster
+  Digest repeated_;                                    // of all effects since its beginning
+  SNOWFLK_STATE(options_, schedule_, seats_, network_, streams_, clients_, faults_, cuts_,
+                lasting_cuts_, ongoing_, holds_, traps_, healed_, restarts_, counters_,
+                SNOWFLK_NOT_STATE(digest_), violation_,
+                SNOWFLK_NOT_STATE(effects_, notes_, files_, ids_, forged_), sprung_, sprung_by_,
+                SNOWFLK_NOT_STATE(journal_, repeated_));
+};
+
+}  // namespace snowflk::sim

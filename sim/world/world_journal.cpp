@@ -1,0 +1,184 @@
+// A real node whose inputs were recorded (sim/journal). The world gives them to the same core
+// again, so all that shows a simulated run shows this one too.
+#include <fmt/format.h>
+
+#include "sim/base/command_text.hpp"
+#include "sim/journal/journal.hpp"
+#include "sim/journal/node_state.hpp"
+#include "sim/world/effects_digest.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Options of a world whose nodes are like this one.
+WorldOptions options_like(const node::Options& node) {
+  WorldOptions options;
+  options.type = node.type;
+  options.nodes = node.voters.back().value;
+  options.chaos = Duration{0};
+  options.workload.clients = options.workload.operations = 0;
+  options.node.election_timeout_min = node.election_timeout_min;
+  options.node.election_timeout_max = node.election_timeout_max;
+  options.node.heartbeat_interval = node.heartbeat_interval;
+  options.node.park_timeout = node.park_timeout;
+  options.node.request_timeout = node.request_timeout;
+  options.node.segment_bytes = node.segment_bytes;
+  options.node.batch_bytes_max = node.batch_bytes_max;
+  options.node.value_cache_bytes = node.value_cache_bytes;
+  options.node.minor = node.version;
+  options.node.compacts = node.compacts;
+  options.node.repairs = node.repairs;
+  options.node.reserves = node.reserves;
+  options.node.copies_hints = node.copies_hints;
+  options.node.scrub_interval = node.scrub_interval;
+  return options;
+}
+
+/// What the input is in the simulator's words. A start and a request need more than the input.
+Happening happening_of(const node::Input& input) {
+  return std::visit(
+      Overloaded{
+          [](const node::Booted&) -> Happening { return NodeBooted{}; },
+          [](const node::DeadlinePassed&) -> Happening { return DeadlineReached{}; },
+          [](const node::FrameReceived& frame) -> Happening {
+            const auto size = static_cast<u32>(frame.frame.size());
+            return FrameDelivered{
+                .from = frame.from, .channel = node::Channel::stream, .size = size};
+          },
+          [](const node::PeerUp& up) -> Happening {
+            return StreamUp{.peer = up.peer, .epoch = up.epoch};
+          },
+          [](const node::PeerDown& down) -> Happening {
+            return StreamDown{.peer = down.peer, .epoch = down.epoch};
+          },
+          [](const node::ClientRequest&) -> Happening { return RequestArrived{}; },
+          [](const node::ClientGone& gone) -> Happening {
+            return ClientLeft{.client = static_cast<u32>(gone.client.value)};
+          },
+          [](const node::DiskDone& done) -> Happening {
+            return DiskOpFinished{.lane = done.lane, .sequence = done.up_to, .file = {}};
+          },
+          [](const node::DiskRefused& refused) -> Happening {
+            return DiskOpFinished{.lane = refused.lane,
+                                  .sequence = refused.sequence,
+                                  .file = {},
+                                  .refused = true,
+                                  .error = refused.error};
+          },
+          [](const node::ReadDone& read) -> Happening {
+            return ReadFinished{.file = {}, .failed = !read.bytes.has_value()};
+          },
+          [](const node::Stop&) -> Happening { return InputGiven{.input = ScriptedInput::stop}; },
+          [](const node::Compact&) -> Happening {
+            return InputGiven{.input = ScriptedInput::compact};
+          },
+          [](const node::Campaign&) -> Happening {
+            return InputGiven{.input = ScriptedInput::campaign};
+          },
+      },
+      input);
+}
+
+}  // namespace
+
+std::expected<World, std::string> World::repeating(
+    std::shared_ptr<const journal::Recording> journal) {
+  const node::Options& options = journal->head().options;
+  if (auto why = node::invalid(options)) return std::unexpected{"its node's options: " + *why};
+  if (options.voters.back().value > kNodesMax) {
+    return std::unexpected{fmt::format("the simulator shows members 1 to {}, and one has number {}",
+                                       kNodesMax, options.voters.back().value)};
+  }
+  World world{options_like(options)};
+  world.schedule_ = Schedule{world.options_.seed};
+  world.journal_ = std::move(journal);
+  Seat& at = world.place(options.self);
+  at.node = node::Node{options};
+  if (const Bytes state = world.journal_->state(); !state.empty()) {
+    if (!journal::load(state, at.node)) return std::unexpected{"its state is damaged"};
+    at.running = at.has_started = true;
+    at.starts = 1;
+  }
+  if (world.journal_->steps() == 0) return world;
+  const journal::Step first = world.journal_->step(0, world.files_);
+  at.clock = Clock{first.now.monotonic, 0, Duration{0}};
+  world.expect_step(0);
+  return world;
+}
+
+/// The step with this number comes at its time.
+void World::expect_step(u64 number) {
+  if (number >= journal_->steps()) return;
+  const NodeId node = journal_->head().options.self;
+  std::vector<bitcask::FoundFile> files;
+  const Instant at = journal_->step(number, files).now.monotonic;
+  const VirtualTime when = place(node).clock.when(at, schedule_.now());
+  schedule_.push(Pending{.at = when,
+                         .cause = {},
+                         .argument = number,
+                         .node = node.value,
+                         .kind = EventKind::recorded});
+}
+
+bool World::on_recorded(const Pending& pending, StepRecord& record) {
+  if (pending.node == 0) return on_recorded_reply(pending, record);
+  const journal::Step step = journal_->step(pending.argument, files_);
+  Seat& at = place(record.node);
+  if (at.node.phase() == node::Phase::stopped) return false;
+  if (step.before != journal::short_digest(repeated_) && !violation_) {
+    violation_ = Violation{
+        .property = "journal",
+        .kind = ViolationKind::safety,
+        .sentence = fmt::format("up to input {}, node {} did other than when it was recorded",
+                                pending.argument, at.id.value)};
+  }
+  record.what = happening_of(step.input);
+  if (std::holds_alternative<node::Booted>(step.input)) {
+    at.starts += 1;
+    at.running = at.has_started = record.booted = true;
+    record.what = NodeBooted{.start = at.starts};
+  } else if (const auto* frame = std::get_if<node::FrameReceived>(&step.input)) {
+    record.bytes = frame->frame;
+  } else if (const auto* read = std::get_if<node::ReadDone>(&step.input)) {
+    if (read->bytes) record.brought = read->bytes->size();
+  } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {
+    const u64 client = request->client.value;
+    const OperationId operation = clients_.note_request(
+        client, request->request.value, phrase_payload(request->command), schedule_.now());
+    record.what = RequestArrived{
+        .client = static_cast<u32>(client), .operation = operation, .connection = client};
+  }
+  counters_.inputs += 1;
+  record.stepped = true;
+  at.node.step(step.now, step.input, effects_);
+  add_effects(repeated_, effects_);
+  at.deadline = effects_.deadline;
+  if (!effects_.halt.empty()) {
+    at.running = false;
+    record.stopped = true;
+  }
+  for (const node::Reply& reply : effects_.replies) {
+    const auto returned =
+        clients_.note_reply(reply.client.value, reply.request.value, reply.reply, schedule_.now());
+    if (!returned) continue;
+    schedule_.push_first(Pending{.at = schedule_.now(),
+                                 .cause = current(),
+                                 .argument = returned->operation.value,
+                                 .kind = EventKind::recorded});
+  }
+  expect_step(pending.argument + 1);
+  return true;
+}
+
+/// A client has its answer.
+bool World::on_recorded_reply(const Pending& pending, StepRecord& record) {
+  const OperationId operation{static_cast<u32>(pending.argument)};
+  const Operation& ended = clients_.history().operation(operation);
+  record.node = {};
+  record.what = Returned{
+      .client = static_cast<u32>(ended.process), .operation = operation, .outcome = ended.outcome};
+  return true;
+}
+
+}  // namespace snowflk::sim

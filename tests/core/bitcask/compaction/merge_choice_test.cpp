@@ -1,0 +1,67 @@
+// Which files a merge empties.
+#include "core/bitcask/compaction/merge_choice.hpp"
+
+#include <string>
+#include <vector>
+
+#include "tests/catch.hpp"
+
+namespace snowflk::test {
+namespace {
+
+/// Files of a megabyte, of which so many percent are live. Returns an x for each that is chosen.
+std::string chosen_of(const std::vector<u64>& percents, bitcask::MergeRules rules = {}) {
+  std::vector<bitcask::FileUse> files(percents.size());
+  for (std::size_t at = 0; at < files.size(); ++at) {
+    files[at] = {.number = at, .bytes = 1'000'000, .live = percents[at] * 10'000, .records = 1};
+  }
+  rules.next_number += files.size();
+  bitcask::choose_files(files, rules);
+  bitcask::postpone_copies(files, rules);
+  std::string marks;
+  for (const bitcask::FileUse& file : files) marks += file.chosen ? 'x' : '.';
+  return marks;
+}
+
+TEST_CASE("the emptiest files are merged until all take twice the live data") {
+  CHECK(chosen_of({40, 30, 45, 60}) == ".x..");
+  CHECK(chosen_of({40, 30, 100, 100}) == "....");
+  CHECK(chosen_of({0, 10, 100, 100}) == "xx..");
+}
+
+TEST_CASE("a busy node copies only when its slack is used up") {
+  CHECK(chosen_of({0, 30, 30}, {.slack = 1'000'000}) == "x..");
+  CHECK(chosen_of({0, 20, 20}, {.slack = 1'000'000}) == "xxx");
+  CHECK(chosen_of({0, 30, 30}, {.thorough = true, .slack = 1'000'000}) == "xxx");
+}
+
+TEST_CASE("at rest the hints count too, and a dead quarter is enough") {
+  const auto chosen = [](u64 hinted, u64 slack) {
+    std::vector<bitcask::FileUse> files{
+        {.number = 1, .bytes = 1'000'000, .live = 700'000, .records = 1, .hinted = hinted},
+        {.number = 2, .bytes = 1'000'000, .live = 800'000, .records = 1, .hinted = hinted}};
+    bitcask::choose_files(files, {.next_number = 3, .slack = slack});
+    return std::string{files[0].chosen ? 'x' : '.', files[1].chosen ? 'x' : '.'};
+  };
+  CHECK(chosen(1'000'000, 0) == "x.");
+  CHECK(chosen(1'000'000, 1) == "..");
+  CHECK(chosen(10'000, 0) == "..");
+}
+
+TEST_CASE("an old file is merged once it is half dead") {
+  CHECK(chosen_of({40, 60, 100}, {.next_number = 100}) == "x..");
+}
+
+TEST_CASE("many small files are joined") {
+  const bitcask::MergeRules rules{.small_bytes = 2'000'000};
+  CHECK(chosen_of(std::vector<u64>(15, 100), rules) == std::string(15, '.'));
+  CHECK(chosen_of(std::vector<u64>(16, 100), rules) == std::string(16, 'x'));
+}
+
+TEST_CASE("a thorough merge takes what gives back an eighth and fits into the room") {
+  CHECK(chosen_of({80, 90, 70}, {.thorough = true}) == "x.x");
+  CHECK(chosen_of({80, 90, 70}, {.thorough = true, .room = 750'000}) == "..x");
+}
+
+}  // namespace
+}  // namespace snowflk::test

@@ -1,0 +1,34 @@
+// Measures for how long a disk with work to do has finished none of it.
+#include "core/node/disk/disk_watch.hpp"
+#include "tests/catch.hpp"
+
+namespace snowflk::node {
+
+TEST_CASE("a disk without unfinished work is never overdue") {
+  DiskWatch watch;
+  CHECK_FALSE(watch.has_waited(Instant{100}, Duration{10}));
+  watch.look(Instant{0}, false, 0);
+  CHECK_FALSE(watch.has_waited(Instant{100}, Duration{10}));
+}
+
+TEST_CASE("the time is measured from the first look at unfinished work until there is none") {
+  DiskWatch watch;
+  watch.look(Instant{5}, true, 0);
+  watch.look(Instant{9}, true, 0);
+  CHECK_FALSE(watch.has_waited(Instant{14}, Duration{10}));
+  CHECK(watch.has_waited(Instant{15}, Duration{10}));
+  watch.look(Instant{15}, false, 1);
+  CHECK_FALSE(watch.has_waited(Instant{99}, Duration{10}));
+  watch.look(Instant{99}, true, 1);
+  CHECK_FALSE(watch.has_waited(Instant{108}, Duration{10}));
+}
+
+TEST_CASE("the time starts again whenever the disk finishes something") {
+  DiskWatch watch;
+  watch.look(Instant{5}, true, 0);
+  watch.look(Instant{12}, true, 1);
+  CHECK_FALSE(watch.has_waited(Instant{21}, Duration{10}));
+  CHECK(watch.has_waited(Instant{22}, Duration{10}));
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,70 @@
+// Which version a cluster uses, by its log and by what the members say.
+#include "core/node/membership/versions.hpp"
+
+#include "tests/catch.hpp"
+#include "tests/core/node/bench_cluster.hpp"
+
+namespace snowflk::node {
+namespace {
+
+Versions three_versions() { return {{NodeId{1}, NodeId{2}, NodeId{3}}, NodeId{1}, 5, 3}; }
+
+}  // namespace
+
+TEST_CASE("the newest version that all members have been heard in can be used") {
+  Versions versions = three_versions();
+  CHECK(versions.common() == 0);
+  versions.heard(NodeId{2}, 4);
+  CHECK(versions.common() == 0);
+  CHECK(text_of(versions.behind(4)) == "member 3");
+  versions.heard(NodeId{3}, 5);
+  CHECK(versions.common() == 4);
+  versions.heard(NodeId{2}, 3);  // It went back.
+  CHECK(versions.common() == 3);
+  versions.heard(NodeId{9}, 1);  // no member
+  CHECK(versions.common() == 3);
+}
+
+TEST_CASE("a version is needed as soon as the log names it, and used when that is committed") {
+  Versions versions = three_versions();
+  versions.heard(NodeId{2}, 3);
+  versions.appended(LogIndex{1}, raft::EntryKind::no_op);
+  versions.appended(LogIndex{2}, raft::entry_kind_of(4));
+  versions.appended(LogIndex{3}, raft::entry_kind_of(2));  // No leader writes that.
+  versions.appended(LogIndex{4}, raft::entry_kind_of(5));
+  CHECK(versions.needed() == 5);
+  CHECK(versions.refuses(NodeId{2}));
+  CHECK_FALSE(versions.refuses(NodeId{3}));  // It was not heard yet.
+  CHECK(versions.in_use(LogIndex{1}) == 3);
+  CHECK(versions.in_use(LogIndex{3}) == 4);
+  CHECK(versions.in_use(LogIndex{4}) == 5);
+  versions.truncated(LogIndex{3});
+  CHECK(versions.needed() == 4);
+  versions.truncated(LogIndex{1});
+  CHECK(versions.needed() == 3);
+  CHECK_FALSE(versions.refuses(NodeId{2}));
+}
+
+TEST_CASE("a cluster of minors 4 and 5 takes snapshots") {
+  test::BenchCluster cluster(3, 64ULL << 10, [](test::Seat& seat) {
+    if (seat.options.self == NodeId{3}) seat.options.version = 4;
+  });
+  const u32 leader = cluster.elect();
+  for (u32 i = 0; i < 40; ++i) {
+    REQUIRE(cluster.ask(leader, {"SET", "k", std::string(10'000, 'v')}) == "+OK");
+  }
+  cluster.run(seconds(2));
+  for (const u32 id : {1U, 2U, 3U}) {
+    CHECK(cluster.node(id).versions().needed() == 4);
+    CHECK(cluster.node(id).store().floor() > LogIndex{});
+  }
+}
+
+TEST_CASE("a wrong member cannot be given up") {
+  test::BenchCluster cluster(3);
+  const u32 leader = cluster.elect();
+  CHECK(cluster.ask(leader, {"RAFT.GIVEUP", "2"}) == "-ERR the cluster uses its newest version");
+  CHECK(cluster.ask(leader, {"RAFT.GIVEUP", "-1"}) == "-ERR the cluster uses its newest version");
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,84 @@
+// A port at all addresses of a name, its widening, and its rest after an error.
+#include "real/net/listening_port.hpp"
+
+#include <sys/resource.h>
+
+#include "tests/catch.hpp"
+#include "tests/real/counter.hpp"
+
+namespace snowflk::real {
+namespace {
+
+using test::Counter;
+using test::Plain;
+
+/// While it lives, this process can open no more files.
+class NoMoreFiles {
+ public:
+  NoMoreFiles() {
+    // The sanitizers open a descriptor when they first meet a type, here that of the error's text.
+    REQUIRE(!system_failure("try", EMFILE).text.empty());
+    REQUIRE(::getrlimit(RLIMIT_NOFILE, &before_) == 0);
+    const int next = ::dup(0);
+    REQUIRE(next > 0);
+    ::close(next);
+    const rlimit none{.rlim_cur = static_cast<rlim_t>(next), .rlim_max = before_.rlim_max};
+    REQUIRE(::setrlimit(RLIMIT_NOFILE, &none) == 0);
+  }
+  ~NoMoreFiles() { ::setrlimit(RLIMIT_NOFILE, &before_); }
+  NoMoreFiles(const NoMoreFiles&) = delete;
+  NoMoreFiles& operator=(const NoMoreFiles&) = delete;
+
+ private:
+  rlimit before_{};
+};
+
+}  // namespace
+
+TEST_CASE("when accepting fails, the port rests instead of trying without end") {
+  Counter counter;
+  Plain client{counter.port()};
+  client.send("PING\r\n");
+  bool rests = false;
+  {
+    const NoMoreFiles none;
+    counter.turn();
+    rests = counter.poller.wait(Duration{0}).empty();
+  }
+  CHECK(rests);
+  CHECK(counter.clients->deadline() <= monotonic_now() + ListeningPort::kRest);
+  CHECK(counter.gets(client, "+PONG\r\n"));
+}
+
+TEST_CASE("a name that leads to the loopback can be widened, an address cannot") {
+  auto poller = std::move(*Poller::make());
+  const u16 number = test::free_port();
+  auto port = ListeningPort::start({"localhost", number}, Source::client_listener, poller);
+  REQUIRE(port);
+  CHECK(port->text().find("127.0.0.1:" + std::to_string(number)) != std::string::npos);
+  CHECK(port->is_narrow());
+  REQUIRE(port->widen());
+  CHECK(!port->is_narrow());
+  CHECK(port->text().find("127.0.0.1") == std::string::npos);
+  const Plain client{number};
+  CHECK(test::turn_until([&] { poller.wait(milliseconds(1)); },
+                         [&] { return port->accept(monotonic_now()).has_value(); }));
+
+  const auto other =
+      ListeningPort::start({"127.0.0.1", test::free_port()}, Source::peer_listener, poller);
+  REQUIRE(other);
+  CHECK(!other->is_narrow());
+}
+
+TEST_CASE("a port that is in use at one address of a name is refused") {
+  auto poller = std::move(*Poller::make());
+  const u16 number = test::free_port();
+  const auto taken = ListeningPort::start({"127.0.0.1", number}, Source::client_listener, poller);
+  REQUIRE(taken);
+  const auto port = ListeningPort::start({"localhost", number}, Source::peer_listener, poller);
+  REQUIRE(!port);
+  CHECK(port.error().text ==
+        "cannot listen at localhost:" + std::to_string(number) + ": Address already in use");
+}
+
+}  // namespace snowflk::real

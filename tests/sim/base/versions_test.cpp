@@ -1,0 +1,229 @@
+// Nodes of different versions in one world: what is on the wire, what each reads, what is refused.
+#include "sim/base/versions.hpp"
+
+#include <map>
+
+#include "sim/world/hands.hpp"
+#include "tests/catch.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr u16 kBase = kOldestMinor;
+constexpr wire::Sender kSender{
+    .cluster = ClusterId{kClusterIdOfWorlds}, .self = NodeId{2}, .minor = kBase};
+
+std::vector<std::byte> vote(i64 version = 0) {
+  wire::Sender sender = kSender;
+  sender.minor = minor_of(kBase, version);
+  std::vector<std::byte> frame;
+  wire::encode(sender,
+               raft::Message{raft::RequestVote{
+                   .term = Term{3}, .last_log_index = LogIndex{2}, .last_log_term = Term{1}}},
+               frame);
+  return frame;
+}
+
+std::optional<wire::FrameFault> fault_of(Bytes frame, i64 reader = 0) {
+  const auto read = wire::decode(kSender.cluster, frame, minor_of(kBase, reader));
+  return read ? std::nullopt : std::optional{read.error()};
+}
+
+/// Counts the frames between nodes of different versions, by what their receivers did.
+struct Made {
+  u64 newer = 0;
+  u64 older = 0;
+  std::map<wire::FrameFault, u64> refused;
+  u64 upgrades = 0;
+  u64 breaks = 0;
+};
+
+WorldOptions calm(std::vector<i64> versions) {
+  WorldOptions options;
+  options.seed = 7;
+  options.versions = std::move(versions);
+  options.workload.operations = 400;
+  options.workload.think_mean = milliseconds(5);
+  return options;
+}
+
+void note(const StepRecord& record, Made& made) {
+  if (std::holds_alternative<NodeUpgraded>(record.what)) made.upgrades += 1;
+  const auto* frame = std::get_if<FrameDelivered>(&record.what);
+  if (frame == nullptr) return;
+  bool refused = false;
+  for (const node::Event& event : record.effects->events) {
+    const auto* own = std::get_if<node::NodeEvent>(&event);
+    const auto* rejected = own == nullptr ? nullptr : std::get_if<node::FrameRejected>(own);
+    if (rejected == nullptr) continue;
+    refused = true;
+    made.refused[rejected->fault] += 1;
+  }
+  if (refused || frame->foreign) return;
+  if (frame->ahead > 0) made.newer += 1;
+  if (frame->ahead < 0) made.older += 1;
+}
+
+Made run(World& world, Duration span) {
+  Made made;
+  const VirtualTime end = world.now() + span;
+  while (const auto record = world.step(end)) note(*record, made);
+  CHECK_FALSE(world.violation());
+  made.breaks = world.streams().breaks();
+  return made;
+}
+
+u64 answers_of(const World& world) {
+  u64 ok = 0;
+  for (const Operation& operation : world.history().operations()) {
+    if (operation.outcome == Outcome::ok) ok += 1;
+  }
+  return ok;
+}
+
+}  // namespace
+
+TEST_CASE("a frame tells the version of its sender, and only neighbours read it") {
+  for (const i64 sender : {-2, -1, 0, 1, 2}) {
+    for (const i64 reader : {-2, -1, 0, 1, 2}) {
+      INFO(sender << " to " << reader);
+      const std::vector<std::byte> frame = vote(sender);
+      CHECK(version_of_sender(kBase, frame) == sender);
+      CHECK(fault_of(frame, reader).has_value() == !understand(sender, reader));
+      if (!understand(sender, reader)) CHECK(fault_of(frame, reader) == wire::FrameFault::version);
+    }
+  }
+}
+
+TEST_CASE("a frame of a kind that a version has added is refused by the versions before it") {
+  CHECK(version_of_kind(kBase, vote()) == -kVersionsAway);
+  for (i64 version = 1; version <= kVersionsAway; ++version) {
+    for (const u64 number : {0U, 1U, 2U, 3U}) {
+      std::vector<std::byte> news;
+      wire::Sender sender = kSender;
+      sender.minor = minor_of(kBase, version);
+      append_news(sender, version, number, news);
+      CHECK(version_of_kind(kBase, news) == version);
+      CHECK(version_of_sender(kBase, news) == version);
+      CHECK(fault_of(news, version - 1) == wire::FrameFault::kind);
+    }
+  }
+  const std::vector<std::byte> ids(sizeof(u64));
+  std::vector<std::byte> introduction;
+  wire::encode(kSender, wire::Introduction{.term = {}, .as_of = {}, .ids = ids}, introduction);
+  CHECK(version_of_kind(kBase, introduction) == 0);
+  CHECK_FALSE(fault_of(introduction));
+  CHECK_FALSE(fault_of(introduction, 1));
+  CHECK(fault_of(introduction, -1) == wire::FrameFault::kind);
+}
+
+TEST_CASE("of a node that is one version ahead, only frames of its new kinds are refused") {
+  World world{calm({1})};
+  const Made made = run(world, seconds(5));
+  CHECK(made.newer > 50);
+  CHECK(made.older > 50);
+  REQUIRE(made.refused.size() == 1);
+  CHECK(made.refused.begin()->first == wire::FrameFault::kind);
+  CHECK(made.refused.begin()->second > 10);
+  CHECK(made.breaks == 0);
+  CHECK(answers_of(world) >= 390);
+}
+
+TEST_CASE("nodes of equal versions understand each other, whatever the version") {
+  for (const i64 version : {-2, -1, 1, 2}) {
+    INFO(version);
+    World world{calm({version, version, version})};
+    const Made made = run(world, seconds(5));
+    CHECK(made.newer + made.older == 0);
+    CHECK(made.refused.empty());
+    CHECK(answers_of(world) >= 390);
+  }
+}
+
+TEST_CASE(
+    "versions that differ by two do not understand each other, but the one between them does") {
+  World world{calm({1, 0, -1})};
+  const Made made = run(world, seconds(5));
+  CHECK(made.newer > 0);
+  CHECK(made.older > 0);
+  CHECK(made.refused.contains(wire::FrameFault::version));
+  CHECK(made.refused.contains(wire::FrameFault::kind));
+  CHECK_FALSE(world.streams().stands(NodeId{1}, NodeId{3}));
+  CHECK(world.streams().stands(NodeId{1}, NodeId{2}));
+}
+
+TEST_CASE("a node that is two versions ahead takes no part, and the others continue") {
+  World world{calm({0, 0, 2})};
+  const Made made = run(world, seconds(5));
+  CHECK(made.newer + made.older == 0);
+  CHECK(made.refused.contains(wire::FrameFault::version));
+  CHECK(world.node(NodeId{3}).raft()->commit_index().value == 0);
+  REQUIRE_FALSE(world.leader().nobody());
+  CHECK(world.node(world.leader()).raft()->commit_index().value > 50);
+}
+
+TEST_CASE("a node that is upgraded by hand has its new version from its next start on") {
+  World world{calm({})};
+  run(world, seconds(1));
+  Hands{world}.upgrade(NodeId{2}, 1);
+  const auto record = world.step_ordered();
+  REQUIRE(record);
+  REQUIRE(std::holds_alternative<NodeUpgraded>(record->what));
+  CHECK(record->stopped);
+  CHECK_FALSE(world.is_up(NodeId{2}));
+  CHECK(world.seat(NodeId{2}).version == 0);
+  Hands{world}.upgrade(NodeId{2}, -1);  // replaces the order, as the node is down
+  const auto again = world.step_ordered();
+  REQUIRE(again);
+  CHECK_FALSE(again->stopped);
+  Hands{world}.restart(NodeId{2});
+  const Made made = run(world, seconds(1));
+  CHECK(world.seat(NodeId{2}).version == -1);
+  CHECK(made.older > 0);
+}
+
+TEST_CASE("drawn upgrades reach every allowed version, and all nodes still understand each other") {
+  std::map<i64, u64> met;
+  u64 answers = 0;
+  for (u64 seed = 1; seed <= 20; ++seed) {
+    WorldOptions options = calm({});
+    options.seed = seed;
+    options.faults.upgrade_every = seconds(3);
+    options.faults.down_mean = milliseconds(100);
+    World world{options};
+    const Made made = run(world, seconds(10));
+    CHECK(made.upgrades > 2);
+    CHECK(made.upgrades == world.faults().counted(FaultClass::upgrade));
+    CHECK_FALSE(made.refused.contains(wire::FrameFault::version));
+    world.heal();
+    run(world, seconds(3));
+    for (const NodeId id : world.nodes()) {
+      met[world.seat(id).version] += 1;
+      CHECK(world.node(id).applied_index() == world.node(world.leader()).raft()->commit_index());
+    }
+    answers += answers_of(world);
+  }
+  CHECK(met.size() == 2);
+  CHECK(met[0] > 10);
+  CHECK(met[1] > 10);
+  CHECK(answers > 20 * 300);
+}
+
+TEST_CASE("beyond the bounds, an upgrade may bring a node two versions ahead") {
+  WorldOptions options = calm({});
+  options.faults.upgrade_every = seconds(1);
+  options.faults.upgrade_ahead_max = 2;
+  World world{options};
+  const Made made = run(world, seconds(20));
+  CHECK(made.refused.contains(wire::FrameFault::version));
+}
+
+TEST_CASE("the checksum finds a flipped bit in a frame between different versions") {
+  WorldOptions options = calm({1, 0, 1});
+  options.network.flip_ppm = 300'000;
+  World world{options};
+  const Made made = run(world, seconds(5));  // no violation: each was refused
+  CHECK(made.refused.at(wire::FrameFault::checksum) > 100);
+}
+
+}  // namespace snowflk::sim

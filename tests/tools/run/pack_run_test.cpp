@@ -1,0 +1,62 @@
+// A worker process sends the whole result of a run.
+#include "tools/cli/run/pack_run.hpp"
+
+#include "tests/catch.hpp"
+#include "tools/cli/run/judge_seeds.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+Finished failed_run() {
+  Finished run;
+  run.result.seed = 7;
+  run.result.violation = sim::Violation{.property = "refusals",
+                                        .kind = sim::ViolationKind::liveness,
+                                        .sentence = "node 2 refuses to start",
+                                        .rule = "read-back-differs"};
+  run.result.excuse = "none";
+  run.result.events = 1234;
+  run.result.digest = Digest{.high = 1, .low = 2};
+  run.result.steps_passed_over = {3, 5};
+  run.result.picked = {{.step = 1, .place = 2, .of = 3, .frame = 4, .ordinal = 5}};
+  run.other_digest = Digest{.high = 3, .low = 4};
+  run.ledger.emplace().marks[0] = 1;
+  run.failure_file = "seven.trace";
+  return run;
+}
+
+TEST_CASE("a run that is packed and unpacked has every member again") {
+  const Finished run = failed_run();
+  const Finished again = unpack(pack(run));
+  CHECK(again.result.seed == 7);
+  REQUIRE(again.result.violation);
+  CHECK(again.result.violation->property == "refusals");
+  CHECK(again.result.violation->kind == sim::ViolationKind::liveness);
+  CHECK(again.result.violation->sentence == "node 2 refuses to start");
+  CHECK(again.result.events == 1234);
+  CHECK(again.result.digest == run.result.digest);
+  CHECK_FALSE(again.result.state);
+  CHECK(again.result.steps_passed_over == run.result.steps_passed_over);
+  REQUIRE(again.result.picked.size() == 1);
+  CHECK(again.result.picked[0].ordinal == 5);
+  CHECK(again.other_digest == run.other_digest);
+  REQUIRE(again.ledger);
+  CHECK(again.ledger->marks == run.ledger->marks);
+  CHECK(again.failure_file == "seven.trace");
+  CHECK(pack(again) == pack(run));
+}
+
+TEST_CASE("the rule that a failure broke reaches the process that judges the seeds") {
+  JudgeOptions options;
+  options.twice_ppm = 0;
+  std::string rule;
+  judge_seeds([](u64, const sim::scenario::RunManner&) { return failed_run(); }, options,
+              [&](Finished& run) {
+                rule = run.result.violation->rule;
+                return true;
+              });
+  CHECK(rule == "read-back-differs");
+}
+
+}  // namespace
+}  // namespace snowflk::tools

@@ -1,0 +1,16 @@
+// What `campaign merge` prints: each kind of failure, what is missing of each campaign, and a last
+// line with the totals.
+#pragma once
+
+#include <string>
+
+#include "tools/cli/base/exit_codes.hpp"
+#include "tools/cli/campaign/campaign_merge.hpp"
+
+namespace snowflk::tools {
+
+std::string summary_of(const Merged& merged);
+/// 42 if a seed failed, else 8 if seeds were not run, else 0.
+Exit exit_of(const Merged& merged);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,285 @@
+// `snowflk sim campaign`: many seeds over many machines; see docs/CAMPAIGNS.md.
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <memory>
+#include <system_error>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "tools/cli/base/build_id.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/cores.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/campaign/campaign_report.hpp"
+#include "tools/cli/campaign/campaign_results.hpp"
+#include "tools/cli/campaign/campaign_run.hpp"
+#include "tools/cli/campaign/campaign_summary.hpp"
+#include "tools/cli/run/run_many.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr u64 kSeedsByDefault = 1'000'000;
+
+struct RunArguments {
+  std::string scenario;  // empty: random worlds
+  SwarmArguments swarm;
+  std::string seeds;
+  u64 count = 0;
+  std::string shard;
+  std::string shards;
+  std::string name;
+  std::string out;
+  std::string budget;
+  std::string twice = "5%";
+  u64 failures_max = 0;
+  bool fail_fast = false;
+  bool print_directory = false;
+  bool ledger = false;
+  unsigned jobs = 0;  // 0: a worker for each core
+  bool json = false;
+};
+
+const char* environment(const char* name) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets the environment.
+  return std::getenv(name);
+}
+
+std::string environment_or(const char* name, const char* otherwise) {
+  const char* const value = environment(name);
+  return value != nullptr && *value != '\0' ? value : otherwise;
+}
+
+/// The name of a campaign is the name of its directory too.
+bool is_plain_name(std::string_view name) {
+  const auto plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+           c == '_' || c == '.';
+  };
+  return !name.starts_with('.') && name.size() <= 100 && std::ranges::all_of(name, plain);
+}
+
+OrExit<sim::SeedRange> all_seeds(const RunArguments& arguments) {
+  if (arguments.seeds.empty()) {
+    const u64 count = arguments.count == 0 ? kSeedsByDefault : arguments.count;
+    return sim::SeedRange{.first = 1, .last = count};
+  }
+  const auto seeds = parse_seeds(arguments.seeds);
+  if (!seeds) return std::unexpected(refuse("--seeds: " + seeds.error()));
+  return *seeds;
+}
+
+OrExit<Shard> wanted_shard(const RunArguments& arguments) {
+  ShardRequest request{.shard = arguments.shard,
+                       .shards = {},
+                       .seeds_said = !arguments.seeds.empty() || arguments.count != 0};
+  if (!arguments.shards.empty()) {
+    const auto shards = parse_seed(arguments.shards);
+    if (!shards) {
+      return std::unexpected(
+          refuse("--shards: expected how many there are, found " + arguments.shards));
+    }
+    request.shards = *shards;
+  }
+  const auto shard = find_shard(request, environment);
+  if (!shard) return std::unexpected(refuse(shard.error()));
+  return *shard;
+}
+
+OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& loaded) {
+  const auto seeds = all_seeds(arguments);
+  if (!seeds) return std::unexpected(seeds.error());
+  const auto shard = wanted_shard(arguments);
+  if (!shard) return std::unexpected(shard.error());
+  if (!seeds_of(*seeds, *shard)) {
+    return std::unexpected(refuse(
+        fmt::format("{} shards of {} seeds: some would have none", shard->count, size_of(*seeds))));
+  }
+  const auto twice = twice_ppm_of(arguments.twice);
+  if (!twice) return std::unexpected(twice.error());
+  ShardIdentity identity{
+      .campaign = arguments.name,
+      .build = std::string{build_id()},
+      .generator = loaded.scenario.generator,
+      .scenario = loaded.name,
+      .mode = loaded.scenario.swarm ? std::string{name_of(loaded.scenario.mode)} : "scenario",
+      .scenario_hash = loaded.scenario.hash,
+      .seeds = *seeds,
+      .shard = *shard,
+      .twice_ppm = *twice,
+      .ledger = arguments.ledger ? static_cast<u32>(sim::scenario::ledger_ways().size()) : 0};
+  if (!is_plain_name(arguments.name)) {
+    return std::unexpected(
+        refuse("--name: expected up to 100 letters, digits, dots and dashes, found \"" +
+               arguments.name.substr(0, 40) + "\""));
+  }
+  if (arguments.name.empty()) identity.campaign = campaign_name(identity);
+  return identity;
+}
+
+OrExit<ShardOptions> options_of(const RunArguments& arguments) {
+  const auto budget = budget_of(arguments.budget);
+  if (!budget) return std::unexpected(budget.error());
+  ShardOptions options{.out = arguments.out,
+                       .jobs = arguments.jobs == 0 ? usable_cores() : arguments.jobs,
+                       .budget = *budget,
+                       .failures_max = {},
+                       .json = arguments.json};
+  if (options.out.empty()) options.out = environment_or("TEST_UNDECLARED_OUTPUTS_DIR", "campaigns");
+  if (arguments.failures_max != 0) options.failures_max = arguments.failures_max;
+  if (arguments.fail_fast) options.failures_max = 1;
+  return options;
+}
+
+/// Bazel expects a test that supports shards to touch this file. Returns false, after printing why,
+/// if it cannot be touched.
+bool tell_bazel() {
+  const char* const file = environment("TEST_SHARD_STATUS_FILE");
+  if (file == nullptr || *file == '\0' || std::ofstream{file, std::ios::app}) return true;
+  complain(
+      fmt::format("TEST_SHARD_STATUS_FILE: {}: {}", file, std::generic_category().message(errno)));
+  return false;
+}
+
+Exit run(const RunArguments& arguments) {
+  const auto loaded =
+      arguments.scenario.empty() ? swarm_of(arguments.swarm) : load_scenario(arguments.scenario);
+  if (!loaded) return loaded.error();
+  const auto identity = identity_of(arguments, *loaded);
+  if (!identity) return identity.error();
+  const auto options = options_of(arguments);
+  if (!options) return options.error();
+  if (arguments.print_directory) {
+    Output out;
+    out.line((std::filesystem::path{options->out} / identity->campaign).string());
+    return out.finish(Exit::pass);
+  }
+  if (!tell_bazel()) return Exit::environment;
+  return run_shard(*loaded, *identity, *options);
+}
+
+/// Replaces CLI11's check, whose message names the largest double in 309 digits.
+std::string not_at_least_one(const std::string& text) {
+  const auto number = parse_seed(text);
+  if (number && *number > 0) return {};
+  return fmt::format("expected a whole number of at least 1, found \"{}\"", text.substr(0, 40));
+}
+
+void add_run(CLI::App& campaign, Action& action) {
+  const CLI::Validator at_least_one{not_at_least_one, ""};
+  auto* command = campaign.add_subcommand("run", "Run one shard of the seeds, or resume it");
+  const auto arguments = std::make_shared<RunArguments>();
+  RunArguments& to = *arguments;
+  auto* scenario =
+      command->add_option("SCENARIO", to.scenario, "The scenario file [random worlds]");
+  add_swarm_options(*command, to.swarm);
+  for (const char* option : {"--mode", "--generator"}) {
+    command->get_option(option)->excludes(scenario);
+  }
+  auto* seeds =
+      command->add_option("--seeds", to.seeds, "The seeds of all shards together [1..1000000]");
+  command->add_option("--count", to.count, "The same as --seeds 1..COUNT")
+      ->excludes(seeds)
+      ->check(at_least_one);
+  command->add_option("--shard", to.shard, "The shard to run: 0/4 is the first of four [0/1]");
+  command->add_option("--shards", to.shards,
+                      "How many shards there are, if a scheduler says which one to run");
+  command->add_option(
+      "--name", to.name,
+      "The name of the campaign and its directory [made of the scenario and seeds]");
+  command->add_option("--out", to.out, "The directory for all campaigns [campaigns]");
+  command->add_option("--budget", to.budget,
+                      "Stop after this time: 30m; the same command resumes the shard");
+  command->add_option("--twice", to.twice, "The share of seeds to run twice and compare [5%]");
+  command->add_flag("--ledger", to.ledger, "Count which faults met which phase of the protocol");
+  auto* most =
+      command->add_option("--max-failures", to.failures_max, "Stop after this many failures")
+          ->check(at_least_one);
+  command->add_flag("--fail-fast", to.fail_fast, "Stop after the first failure")->excludes(most);
+  command->add_option("--jobs", to.jobs, "How many seeds run at the same time [one for each core]")
+      ->check(CLI::Range(1U, 1024U));
+  command->add_flag("--json", to.json, "Print JSON objects instead of text");
+  command->add_flag("--print-directory", to.print_directory,
+                    "Print the directory of this campaign's results, and run nothing");
+  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+}
+
+struct MergeArguments {
+  std::vector<std::string> from;
+  std::string into;
+};
+
+OrExit<Merged> merge_of(const std::vector<std::string>& from) {
+  Merged merged;
+  for (const std::string& path : from) {
+    if (const auto problem = read_into(path, merged)) return std::unexpected(refuse(*problem));
+  }
+  if (merged.shards().empty()) {
+    complain("none of the shards has results yet");
+    return std::unexpected(Exit::unfinished);
+  }
+  if (const u64 dropped = merged.drop_old_builds(); dropped > 0) {
+    complain(
+        fmt::format("results of {} builds are left out: {} builds are kept", dropped, kBuildsMax));
+  }
+  return merged;
+}
+
+Exit merge(const MergeArguments& arguments) {
+  const auto merged = merge_of(arguments.from);
+  if (!merged) return merged.error();
+  if (const auto problem = write_file(arguments.into, to_text(*merged))) return refuse(*problem);
+  Output out;
+  out.write(summary_of(*merged));
+  return out.finish(exit_of(*merged));
+}
+
+Exit report(const MergeArguments& arguments) {
+  const auto merged = merge_of(arguments.from);
+  if (!merged) return merged.error();
+  std::string into = arguments.into;
+  if (into.empty()) {
+    const std::filesystem::path first{arguments.from.front()};
+    into = (std::filesystem::is_directory(first) ? first : first.parent_path()) / "report.html";
+  }
+  if (const auto problem = write_file(into, html_report(*merged))) return refuse(*problem);
+  Output out;
+  out.line(into);
+  return out.finish(Exit::pass);
+}
+
+void add_merge(CLI::App& campaign, Action& action) {
+  auto* command = campaign.add_subcommand("merge", "Merge the results of many shards");
+  const auto arguments = std::make_shared<MergeArguments>();
+  arguments->into = "merged.ndjson";
+  command->add_option("DIR", arguments->from, "Directories with results, and merged files")
+      ->required();
+  command->add_option("--into", arguments->into, "The file to write [merged.ndjson]");
+  command->callback([arguments, &action] { action = [arguments] { return merge(*arguments); }; });
+}
+
+void add_report(CLI::App& campaign, Action& action) {
+  auto* command = campaign.add_subcommand("report", "Write the results as one HTML page");
+  const auto arguments = std::make_shared<MergeArguments>();
+  command->add_option("DIR", arguments->from, "Directories with results, and merged files")
+      ->required();
+  command->add_option("--into", arguments->into,
+                      "The page to write [report.html in the first DIR]");
+  command->callback([arguments, &action] { action = [arguments] { return report(*arguments); }; });
+}
+
+}  // namespace
+
+void add_sim_campaign(CLI::App& sim, Action& action) {
+  auto* campaign = sim.add_subcommand("campaign", "Run many seeds on many machines");
+  campaign->require_subcommand(1);
+  add_run(*campaign, action);
+  add_merge(*campaign, action);
+  add_report(*campaign, action);
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,135 @@
+// `snowflk backup` and `snowflk restore`: a copy of a node's data, and a new cluster from it.
+#include <fcntl.h>
+#include <sys/file.h>
+
+#include <algorithm>
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "core/bitcask/format/directory_ids.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/data/directory_copy.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct CopyArguments {
+  std::string from;
+  std::string to;
+  bool json = false;
+  bool restores = false;
+  u64 cluster = 0;  // these three: as in the backup, unless they are given
+  u32 node = 0;
+  std::vector<u32> members;
+};
+
+std::expected<NewOwner, std::string> owner_of(const CopyArguments& arguments,
+                                              const bitcask::Manifest& old) {
+  NewOwner owner{.identity = old.identity, .members = {}};
+  if (arguments.cluster != 0) owner.identity.cluster = {arguments.cluster};
+  if (arguments.node != 0) owner.identity.node = {arguments.node};
+  for (const u32 member : arguments.members) owner.members.push_back({member});
+  if (owner.members.empty()) owner.members = old.members;
+  std::ranges::sort(owner.members);
+  if (owner.members.size() > bitcask::kIdsMax ||
+      std::ranges::adjacent_find(owner.members) != owner.members.end()) {
+    return std::unexpected{"--members: expected 1 to 9 different numbers"};
+  }
+  if (!std::ranges::binary_search(owner.members, owner.identity.node)) {
+    return std::unexpected{fmt::format(
+        "node {} is none of the members: see --node-id and --members", owner.identity.node.value)};
+  }
+  if (owner.members.size() > 1 && owner.identity.cluster == old.identity.cluster) {
+    return std::unexpected{fmt::format(
+        "a restored cluster needs another --cluster-id than {}, so that old members cannot join it",
+        old.identity.cluster.value)};
+  }
+  return owner;
+}
+
+bool is_in_use(const std::string& directory) {
+  const real::Fd lock{::open((directory + "/LOCK").c_str(), O_RDONLY | O_CLOEXEC)};
+  return lock.open() && ::flock(lock.get(), LOCK_SH | LOCK_NB) != 0;
+}
+
+/// A directory does not show how far the cluster is. But a leader runs, and has voted for itself.
+void warn_unless_it_may_lead(const CopySource& source, LogIndex last) {
+  if (source.manifest.members.size() < 2) return;
+  const NodeId node = source.meta.identity.node;
+  const bool runs = is_in_use(source.directory.path());
+  if (runs && source.meta.vote == node) return;
+  complain(fmt::format(
+      "warning: node {} {}, so it may be behind. The backup ends at entry {}, and lacks later "
+      "writes: compare that with raft_commit_index of the leader, or back up the leader",
+      node.value, runs ? "is a follower" : "does not run", last.value));
+}
+
+Exit run(const CopyArguments& arguments) {
+  auto source = CopySource::open(arguments.from);
+  if (!source) return refuse(source.error());
+  std::optional<NewOwner> owner;
+  if (arguments.restores) {
+    const auto wanted = owner_of(arguments, source->manifest);
+    if (!wanted) return refuse(wanted.error());
+    owner = *wanted;
+  }
+  const auto made = copy_directory(*source, arguments.to, owner);
+  if (!made) return refuse(made.error());
+  if (!owner) warn_unless_it_may_lead(*source, made->last_index);
+  const bitcask::Identity whose = owner ? owner->identity : source->meta.identity;
+  const std::string_view form =
+      arguments.json ? R"({{"cluster":{},"node":{},"entries":{},"files":{},"bytes":{}}})"
+                     : "cluster={} node={} entries={} files={} bytes={}";
+  Output out;
+  out.line(fmt::format(fmt::runtime(form), whose.cluster.value, whose.node.value,
+                       made->last_index.value, made->files, made->bytes));
+  return out.finish(Exit::pass);
+}
+
+void finish_copy_command(CLI::App& command, const std::shared_ptr<CopyArguments>& arguments,
+                         Action& action, const std::string& footer) {
+  command.add_option("TO", arguments->to, "A new or empty directory")->required();
+  command.add_flag("--json", arguments->json, "Print one JSON object instead of text");
+  command.footer(footer +
+                 "\n\nExit codes: 0 copied and verified; 1 wrong arguments; 2 it cannot be read or "
+                 "written;\n3 data is damaged or missing.");
+  command.callback([&action, arguments] { action = [arguments] { return run(*arguments); }; });
+}
+
+}  // namespace
+
+void add_backup(CLI::App& root, Action& action) {
+  auto& command = *root.add_subcommand("backup", "Copy a node's data, also while the node runs");
+  const auto arguments = std::make_shared<CopyArguments>();
+  command.add_option("DIRECTORY", arguments->from, "A node's data directory")->required();
+  finish_copy_command(
+      command, arguments, action,
+      "A backup of the leader has every write that was acknowledged before it began.");
+}
+
+void add_restore(CLI::App& root, Action& action) {
+  auto& command = *root.add_subcommand(
+      "restore", "Make the data directory of a new cluster's node from a backup");
+  const auto arguments = std::make_shared<CopyArguments>();
+  arguments->restores = true;
+  const CLI::Range number{1U, UINT32_MAX};
+  command.add_option("BACKUP", arguments->from, "What snowflk backup has written")->required();
+  command.add_option("--cluster-id", arguments->cluster, "The number of the new cluster")
+      ->check(CLI::Range{i64{1}, i64{INT64_MAX}});
+  command.add_option("--node-id", arguments->node, "The number of the node [as in the backup]")
+      ->check(number);
+  command
+      .add_option("--members", arguments->members,
+                  "The numbers of all nodes: 1,2,3 [as in the backup]")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(number);
+  finish_copy_command(
+      command, arguments, action,
+      "Restore all nodes from the same backup. For one lost disk, see snowflk member replace.");
+}
+
+}  // namespace snowflk::tools

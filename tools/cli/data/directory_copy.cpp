@@ -1,0 +1,334 @@
+#include "tools/cli/data/directory_copy.hpp"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "core/base/hash.hpp"
+#include "core/bitcask/format/directory_ids.hpp"
+#include "core/bitcask/format/hint.hpp"
+#include "core/bitcask/format/merged_file.hpp"
+#include "real/disk/file_table.hpp"
+#include "real/disk/type_file.hpp"
+#include "real/os/clock.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/data/snapshot_report.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
+                                          const DataDirectory& directory) {
+  using bitcask::FileKind;
+  std::vector<bitcask::FileId> files;
+  for (const auto& row : manifest.segments) files.push_back({FileKind::segment, row.segment});
+  for (const auto& file : manifest.merged) files.push_back({FileKind::merged, file.number});
+  for (const auto& file : manifest.hints) {
+    const bitcask::FileId hint{FileKind::hint, file.number};
+    const bitcask::FileId copy{FileKind::hint_copy, file.number};
+    if (directory.size_of(hint) || !directory.size_of(copy)) files.push_back(hint);
+    if (directory.size_of(copy)) files.push_back(copy);
+  }
+  return files;
+}
+
+/// Takes `directory` if it succeeds. The error names a file that is damaged or missing.
+std::expected<CopySource, std::string> source_in(DataDirectory& directory) {
+  const bitcask::MetaChoice choice = directory.meta();
+  if (choice.kind != bitcask::MetaChoice::Kind::found) return std::unexpected{"the metadata"};
+  const bitcask::FileId named{bitcask::FileKind::manifest, choice.meta.manifest};
+  const Bytes bytes =
+      directory.read(named, 0, directory.size_of(named).value_or(0)).value_or(Bytes{});
+  auto manifest = bitcask::decode_manifest(bytes);
+  if (!manifest || bitcask::manifest_crc(bytes) != choice.meta.manifest_crc) {
+    return std::unexpected{file_name(named)};
+  }
+  std::erase_if(manifest->segments, [](const auto& row) { return row.doomed; });
+  for (const bitcask::FileId file : listed_files(*manifest, directory)) {
+    if (!directory.size_of(file)) return std::unexpected{file_name(file)};
+  }
+  return CopySource{std::move(directory), choice.meta, std::move(*manifest)};
+}
+
+/// Tells logs of equal length apart: by the last entry, whose stamp no other cluster has, or else
+/// by the snapshot that includes it.
+u64 hash_of_end(bitcask::Recovery& recovery, DataDirectory& directory) {
+  const bitcask::BuiltLog& log = recovery.log();
+  if (!log.entries.empty()) {
+    const WallTime time = log.tail.empty() ? log.places.back().time : log.tail.back().row.time;
+    const u32 crc = log.tail.empty() ? log.places.back().crc : log.tail.back().row.crc;
+    return mix64(mix64(log.entries.back().term.value ^ u64{crc} << 32) ^
+                 static_cast<u64>(time.value));
+  }
+  if (recovery.manifest().hints.empty()) return 0;
+  const bitcask::ManifestFile& last = recovery.manifest().hints.back();
+  u64 hash = 0;
+  for (const auto kind : {bitcask::FileKind::hint, bitcask::FileKind::hint_copy}) {
+    directory.read_range({kind, last.number}, 0, last.bytes, [&](u64, Bytes bytes) {
+      hash = hash64(bytes, hash);
+      return true;
+    });
+  }
+  return hash;
+}
+
+class Copier {
+ public:
+  Copier(CopySource& source, const real::Directory& to, const std::optional<NewOwner>& owner)
+      : source_(source), to_(to), files_(to), owner_(owner) {}
+
+  /// The mark comes first and goes last, so that no node starts on a part of the copy.
+  std::expected<CopyMade, FileProblem> run() {
+    const real::Fd mark{
+        ::openat(to_.fd(), real::kBackupMark, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
+    if (!mark.open()) fail(real::system_failure(std::string{"make "} + real::kBackupMark).text);
+    const auto typed = real::claim_type(to_, real::read_type(source_.directory.path()));
+    if (!typed) fail(typed.error().text);
+    perform(bitcask::SyncDirectory{});
+    find_end();
+    for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
+    write_metadata();
+    verify(may_mark());
+    if (owner_ && !problem_) hand_over();
+    if (problem_) return std::unexpected{*problem_};
+    return made_;
+  }
+
+ private:
+  void fail(const std::string& what) {
+    if (!problem_) problem_ = {Exit::environment, to_.path() + ": " + what};
+  }
+  void blame_source(Exit exit, const std::string& what) {
+    if (!problem_) problem_ = source_.directory.failure();
+    if (!problem_) problem_ = {exit, source_.directory.path() + ": " + what};
+  }
+  bool perform(const bitcask::DiskAction& action) {
+    if (problem_) return false;
+    if (const auto failure = files_.perform(action)) problem_ = {Exit::environment, failure->text};
+    return !problem_;
+  }
+  void write_file(bitcask::FileId file, Bytes bytes) {
+    perform(bitcask::Create{.file = file, .size = bytes.size()});
+    perform(bitcask::Write{.file = file, .offset = 0, .bytes = bytes});
+    perform(bitcask::Sync{.file = file});
+  }
+
+  std::optional<bitcask::SegmentHeader> header_of(bitcask::FileId file) {
+    const auto bytes = source_.directory.read(file, 0, bitcask::kSegmentHeaderBytes);
+    const auto decoded = bitcask::decode_segment_header(bytes.value_or(Bytes{}));
+    return decoded ? std::optional{decoded->header} : std::nullopt;
+  }
+
+  /// Finds the last complete batch of a log that may grow. All bytes before its end stay as they
+  /// are. A backup does not grow, so all of it is copied, and judged.
+  void find_end() {
+    if (owner_) return;
+    const auto& rows = source_.manifest.segments;
+    for (auto row = rows.rbegin();
+         row != rows.rend() && row->incarnation == rows.back().incarnation; ++row) {
+      const bitcask::FileId file{bitcask::FileKind::segment, row->segment};
+      const auto header = header_of(file);
+      if (!header) return;
+      bitcask::SegmentScanner scanner{*header};
+      bitcask::SegmentScan scan;
+      const bool read = source_.directory.read_range(file, bitcask::kSegmentHeaderBytes,
+                                                     header->bytes, [&](u64, Bytes bytes) {
+                                                       scanner.feed(bytes, scan);
+                                                       return true;
+                                                     });
+      if (!read) return;
+      u64& end = ends_[file] = bitcask::kSegmentHeaderBytes;
+      for (const bitcask::Piece& piece : scan.pieces) {
+        if (piece.head == bitcask::HeadState::both) end = piece.offset + piece.bytes;
+      }
+      if (end != bitcask::kSegmentHeaderBytes) return;
+    }
+  }
+
+  void copy(bitcask::FileId file) {
+    const u64 size = source_.directory.size_of(file).value_or(0);
+    const u64 end = ends_.contains(file) ? ends_[file] : size;
+    if (!perform(bitcask::Create{.file = file, .size = size})) return;
+    const bool read = source_.directory.read_range(file, 0, end, [&](u64 offset, Bytes bytes) {
+      return bitcask::all_zero(bytes) ||
+             perform(bitcask::Write{.file = file, .offset = offset, .bytes = bytes});
+    });
+    if (!read) blame_source(Exit::environment, "cannot read " + file_name(file));
+    if (owner_) name_owner(file);
+    perform(bitcask::Sync{.file = file});
+    files_.forget(bitcask::Unlink{.file = file});  // Closes it.
+    made_.files += 1;
+    made_.bytes += size;
+  }
+
+  void name_owner(bitcask::FileId file) {
+    std::vector<std::byte> bytes;
+    if (file.kind == bitcask::FileKind::merged) {
+      bitcask::encode_merged_header({.identity = owner_->identity, .number = file.number}, bytes);
+    } else if (const auto header =
+                   file.kind == bitcask::FileKind::segment ? header_of(file) : std::nullopt) {
+      bytes.resize(bitcask::kSegmentHeaderBytes);
+      bitcask::encode_segment_header(with_owner(*header, owner_->identity), bytes);
+    }
+    perform(bitcask::Write{.file = file, .offset = 0, .bytes = bytes});
+  }
+
+  void write_metadata() {
+    bitcask::Manifest manifest = source_.manifest;
+    bitcask::Meta meta = source_.meta;
+    if (owner_) {
+      manifest.identity = meta.identity = owner_->identity;
+      manifest.members = owner_->members;
+      meta.has_ids = true;
+    }
+    std::vector<std::byte> bytes;
+    bitcask::encode_manifest(manifest, bytes);
+    write_file({bitcask::FileKind::manifest, manifest.generation}, bytes);
+    perform(bitcask::SyncDirectory{});
+    meta.manifest_crc = bitcask::manifest_crc(bytes);
+    meta.generation = 1;  // It needs no earlier one as its proof.
+    bytes.assign(bitcask::kMetaBytes, std::byte{0});
+    bitcask::encode_meta(meta, MutableBytes{bytes}.subspan(bitcask::meta_slot_offset(1)));
+    for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
+      write_file({bitcask::FileKind::meta, number}, bytes);
+    }
+    perform(bitcask::SyncDirectory{});
+  }
+
+  /// A value that is damaged is lost only if no other member has it. Members that are restored one
+  /// by one might find other damage, and would differ.
+  [[nodiscard]] bool may_mark() const {
+    const auto& members = owner_ ? owner_->members : source_.manifest.members;
+    return members.size() == 1 && source_.meta.format >= bitcask::kSizedFormat;
+  }
+
+  /// Adds a hint that marks the keys whose values are damaged in the source.
+  void mark_damage() {
+    bitcask::Manifest& manifest = source_.manifest;
+    const SnapshotReport found =
+        judge_snapshot(manifest, source_.directory, RecordsWanted::damaged);
+    if (found.damaged_keys.empty()) return;
+    u64 number = 0;
+    for (const bitcask::FileId file : listed_files(manifest, source_.directory)) {
+      number = std::max(number, file.number + 1);
+    }
+    bitcask::HintEncoder encoder{number};
+    std::vector<std::byte> bytes;
+    for (const std::string& key : found.damaged_keys) {
+      encoder.row(as_bytes(key), bitcask::kDamageMark.pack(), bytes);
+    }
+    encoder.finish(bytes);
+    bytes.resize(bitcask::align_up(bytes.size(), bitcask::kBlockBytes));
+    write_file({bitcask::FileKind::hint, number}, bytes);
+    manifest.hints.push_back({.number = number, .bytes = bytes.size()});
+    made_.files += 1;
+    made_.bytes += bytes.size();
+    write_metadata();
+  }
+
+  /// `marks`: damaged values are marked, and the copy is verified again.
+  void verify(bool marks) {
+    if (problem_) return;
+    auto copied = DataDirectory::open(to_.path());
+    if (!copied) {
+      problem_ = copied.error();
+      return;
+    }
+    bitcask::Recovery recovery = copied->recover();
+    const SnapshotReport snapshot =
+        judge_snapshot(recovery.manifest(), *copied, RecordsWanted::damaged);
+    problem_ = copied->failure();
+    if (marks && !problem_ && recovery.reason().empty() && !snapshot.damaged_keys.empty()) {
+      mark_damage();
+      return verify(false);
+    }
+    for (const std::string& damage :
+         {recovery.reason(), snapshot.damaged_hint, snapshot.damaged_record}) {
+      if (!damage.empty()) blame_source(Exit::safety, damage);
+    }
+    made_.last_index = recovery.log().last_index();
+    if (owner_) end_hash_ = hash_of_end(recovery, *copied);
+    if (problem_ || snapshot.marked_keys.empty()) return;
+    complain(
+        fmt::format("{}: values that are marked as damaged: {}; snowflk inspect lists their keys",
+                    to_.path(), snapshot.marked_keys.size()));
+  }
+
+  /// The directory gets a new id. What its log says of the old cluster's directories does not
+  /// count.
+  void hand_over() {
+    bitcask::DirectoryIds ids;
+    ids.generation = 1;
+    ids.identity = owner_->identity;
+    ids.begun = owner_->members.size() == 1;
+    ids.as_of = made_.last_index;
+    for (const NodeId member : owner_->members) {
+      const bool own = member == ids.identity.node;
+      ids.ids.push_back(own ? bitcask::restored_id(real::entropy(), end_hash_) : 0);
+    }
+    std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
+    bitcask::encode_ids(ids, bytes);
+    write_file({bitcask::FileKind::ids, 1}, bytes);
+    if (!perform(bitcask::SyncDirectory{})) return;
+    if (::unlinkat(to_.fd(), real::kBackupMark, 0) != 0) {
+      fail(real::system_failure(std::string{"remove "} + real::kBackupMark).text);
+    }
+    perform(bitcask::SyncDirectory{});
+  }
+
+  CopySource& source_;
+  const real::Directory& to_;
+  real::FileTable files_;
+  const std::optional<NewOwner>& owner_;
+  std::map<bitcask::FileId, u64> ends_;  // of segments that may still grow
+  CopyMade made_;
+  u64 end_hash_ = 0;
+  std::optional<FileProblem> problem_;  // the first
+};
+
+/// What `path` holds, but for a lock and the directory that file systems make.
+std::vector<std::filesystem::path> contents_of(const std::string& path) {
+  std::vector<std::filesystem::path> contents;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator{path, error}) {
+    const auto name = entry.path().filename();
+    if (name != "LOCK" && name != "lost+found") contents.push_back(entry.path());
+  }
+  return contents;
+}
+
+}  // namespace
+
+std::expected<CopySource, FileProblem> CopySource::open(const std::string& path) {
+  constexpr int kTries = 20;  // The node may change its manifest while the files are opened.
+  for (int tried = 1;; ++tried) {
+    auto directory = DataDirectory::open(path);
+    if (!directory) return std::unexpected{directory.error()};
+    auto source = source_in(*directory);
+    if (source) return *std::move(source);
+    if (tried < kTries) continue;
+    if (directory->failure()) return std::unexpected{*directory->failure()};
+    return std::unexpected{
+        FileProblem{Exit::safety, path + ": " + source.error() + " is damaged or missing"}};
+  }
+}
+
+std::expected<CopyMade, FileProblem> copy_directory(CopySource& source, const std::string& to,
+                                                    const std::optional<NewOwner>& owner) {
+  const FileProblem taken{Exit::usage, to + ": it is not empty; name a new directory"};
+  if (to.empty()) return std::unexpected{FileProblem{Exit::usage, "name a new directory"}};
+  if (!contents_of(to).empty()) return std::unexpected{taken};
+  const auto directory = real::Directory::open(to, true);
+  if (!directory) return std::unexpected{FileProblem{Exit::environment, directory.error().text}};
+  if (!contents_of(to).empty()) return std::unexpected{taken};  // before the lock was ours
+  auto made = Copier{source, *directory, owner}.run();
+  if (made) return made;
+  std::error_code error;
+  for (const auto& file : contents_of(to)) std::filesystem::remove(file, error);
+  return made;
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,95 @@
+// `snowflk inspect DIR`: what a node's data directory holds, and whether the node would start.
+//
+// Uses the node's own recovery and classification, so it prints what a start would decide. It
+// writes nothing. The directory of a running node may change while it is read.
+#include <filesystem>
+#include <memory>
+
+#include <CLI/CLI.hpp>
+
+#include "core/bitcask/format/directory_ids.hpp"
+#include "real/disk/file_table.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/data/inspect_report.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+using bitcask::Recovery;
+using bitcask::RecoveryStep;
+
+struct InspectArguments {
+  std::string directory;
+  bool json = false;
+  bool verify = false;
+  bool records = false;
+};
+
+Exit exit_of(const Recovery& recovery) {
+  switch (recovery.step()) {
+    case RecoveryStep::done: return Exit::pass;
+    case RecoveryStep::refused: return Exit::safety;
+    case RecoveryStep::idle:
+    case RecoveryStep::meta:
+    case RecoveryStep::manifest:
+    case RecoveryStep::segments:
+    case RecoveryStep::unlisted:
+    case RecoveryStep::tail:
+    case RecoveryStep::failed: return Exit::environment;
+  }
+  return Exit::environment;
+}
+
+/// Says what keeps a node out of its cluster, even if all data are intact.
+void warn_of_membership(DataDirectory& directory, const bitcask::Meta& meta) {
+  std::error_code error;
+  if (std::filesystem::exists(directory.path() + "/" + real::kBackupMark, error)) {
+    return complain("this is a backup: a node starts only on what snowflk restore makes of it");
+  }
+  if (!meta.has_ids || meta.term == Term{}) return;
+  for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
+    const auto bytes = directory.read({bitcask::FileKind::ids, number}, 0, bitcask::kIdsFileBytes);
+    if (bytes && bitcask::decode_ids(*bytes)) return;
+  }
+  if (directory.failure()) return;
+  complain("no file ids.* is intact: the other members will not recognise this directory");
+}
+
+Exit run(const InspectArguments& arguments) {
+  auto directory = DataDirectory::open(arguments.directory);
+  if (!directory) return refuse(directory.error());
+  Recovery recovery = directory->recover();
+  const bitcask::Manifest& manifest = recovery.manifest();
+  // Recovery may have stopped early. Then only what it has read is judged.
+  const auto judgement = bitcask::judge_log(recovery.scans(), manifest.start, manifest.witnessed);
+  RecordsWanted wanted = arguments.verify ? RecordsWanted::damaged : RecordsWanted::none;
+  if (arguments.records) wanted = RecordsWanted::all;
+  const SnapshotReport snapshot = judge_snapshot(manifest, *directory, wanted);
+  warn_of_membership(*directory, recovery.meta());
+  if (directory->failure()) return refuse(*directory->failure());
+  Output out;
+  out.line(arguments.json ? inspect_as_json(recovery, judgement, snapshot)
+                          : inspect_as_text(recovery, judgement, snapshot));
+  const bool intact = snapshot.damaged_hint.empty() && snapshot.values_are_intact();
+  return out.finish(intact ? exit_of(recovery) : Exit::safety);
+}
+
+}  // namespace
+
+void add_inspect(CLI::App& root, Action& action) {
+  auto* command = root.add_subcommand(
+      "inspect", "Show what a node's data directory holds, and whether the node would start");
+  auto arguments = std::make_shared<InspectArguments>();
+  command->footer(
+      "Prints each batch of the log and each file of the snapshot, with its class and rule.\n\n"
+      "Exit codes: 0 the node would start; 3 data is damaged or missing;\n"
+      "1 this is not the directory of a node; 2 it cannot be read.");
+  command->add_option("DIRECTORY", arguments->directory, "A node's data directory")->required();
+  command->add_flag("--verify", arguments->verify, "Also read every record of the snapshot");
+  command->add_flag("--records", arguments->records, "Read them, and list each with its key");
+  command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
+  command->callback([&action, arguments] { action = [arguments] { return run(*arguments); }; });
+}
+
+}  // namespace snowflk::tools

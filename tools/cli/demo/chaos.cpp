@@ -1,0 +1,202 @@
+#include "tools/cli/demo/chaos.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <fstream>
+
+#include <fmt/format.h>
+
+#include "core/base/quantity.hpp"
+#include "core/machine/reply.hpp"
+#include "real/client/resp_client.hpp"
+#include "real/os/clock.hpp"
+#include "sim/history/history_text.hpp"
+#include "sim/history/linearizability.hpp"
+#include "tools/cli/base/output.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr unsigned kClients = 5;
+constexpr u64 kKeys = 6;
+constexpr Duration kAnswerMax = seconds(8);  // longer than a server waits for an outcome
+constexpr Duration kCalmAtEnd = seconds(3);  // in which the clients go on after the last harm
+constexpr std::array<std::string_view, 4> kBreaks{"", "kill", "pause", "cut"};
+constexpr std::array<std::string_view, 4> kMends{"", "restart", "resume", "join"};
+
+void sleep_for(Duration time) { std::this_thread::sleep_for(std::chrono::nanoseconds{time.value}); }
+
+/// As RESP2 writes it.
+std::string text_of(const wire::RespValue& value) {
+  std::vector<std::byte> bytes;
+  using Kind = wire::RespValue::Kind;
+  if (value.kind == Kind::null) {
+    wire::append_null(bytes, wire::Protocol::resp2);
+  } else if (value.kind == Kind::simple) {
+    wire::append_simple(bytes, value.text);
+  } else if (value.kind == Kind::integer) {
+    wire::append_integer(bytes, value.integer);
+  } else {
+    wire::append_bulk(bytes, value.text);
+  }
+  return std::string{as_text(bytes)};
+}
+
+/// All errors but one mean that the command had no effect and will have none (docs/SERVER.md).
+sim::Outcome outcome_of(const real::Result<wire::RespValue>& said) {
+  if (!said) return sim::Outcome::unknown;
+  if (!said->is_error()) return sim::Outcome::ok;
+  return said->text == machine::kOutcomeUnknownText ? sim::Outcome::unknown : sim::Outcome::failed;
+}
+
+}  // namespace
+
+Chaos::Chaos(u64 seed, Duration lasts, std::vector<u16> ports)
+    : seed_(seed),
+      lasts_(lasts),
+      ports_(std::move(ports)),
+      random_(seed, 0, 0),
+      harms_(ports_.size()),
+      counts_(kBreaks.size()),
+      keys_(fmt::format("chaos:{:x}:", real::entropy())),
+      begun_(real::monotonic_now()) {}
+
+Instant Chaos::now() const { return Instant{(real::monotonic_now() - begun_).value}; }
+
+void Chaos::begin(LivePage& page) {
+  page_ = &page;
+  for (unsigned client = 0; client < kClients; ++client) {
+    clients_.emplace_back([this, client](const std::stop_token& stop) { ask(stop, client); });
+  }
+  breaker_ = std::jthread{[this](const std::stop_token& stop) { break_and_mend(stop); }};
+}
+
+// ---- The harm ---------------------------------------------------------------------------------
+
+void Chaos::break_and_mend(const std::stop_token& stop) {
+  const Instant end = now() + lasts_;
+  const auto harmed = [this] {
+    return harms_.size() - static_cast<std::size_t>(std::ranges::count(harms_, Harm::none));
+  };
+  while (!stop.stop_requested() && now() < end) {
+    sleep_for(random_.between(milliseconds(100), milliseconds(1500)));
+    // A majority stays, if there is more than one node.
+    const std::size_t most = std::max<std::size_t>(1, (harms_.size() - 1) / 2);
+    const bool breaks = random_.chance({1, 2});
+    if (harmed() == 0 || (breaks && harmed() < most)) {
+      break_one();
+    } else {
+      mend_one();
+    }
+  }
+  while (harmed() > 0) mend_one();
+  if (!stop.stop_requested()) sleep_for(kCalmAtEnd);
+  clients_.clear();
+  page_->order("quit");
+}
+
+void Chaos::break_one() {
+  std::size_t node = random_.below(harms_.size());
+  while (harms_[node] != Harm::none) node = (node + 1) % harms_.size();
+  const auto harm = 1 + random_.below(kBreaks.size() - 1);
+  harms_[node] = static_cast<Harm>(harm);
+  counts_[harm] += 1;
+  page_->order(fmt::format("{} {}", kBreaks[harm], node + 1));
+}
+
+void Chaos::mend_one() {
+  std::size_t node = random_.below(harms_.size());
+  while (harms_[node] == Harm::none) node = (node + 1) % harms_.size();
+  page_->order(fmt::format("{} {}", kMends[static_cast<std::size_t>(harms_[node])], node + 1));
+  harms_[node] = Harm::none;
+}
+
+// ---- The clients ------------------------------------------------------------------------------
+
+void Chaos::ask(const std::stop_token& stop, unsigned client) {
+  Prng random{seed_, client + 1, 0};
+  std::optional<real::RespClient> connection;
+  u64 process = client;
+  for (u64 number = 0; !stop.stop_requested(); ++number) {
+    sleep_for(random.between(milliseconds(1), milliseconds(20)));
+    if (!connection || random.chance({1, 50})) {
+      const u16 port = ports_[random.below(ports_.size())];
+      auto made = real::RespClient::connect({.host = "127.0.0.1", .port = port}, milliseconds(200));
+      if (!made) continue;
+      connection.emplace(std::move(*made));
+    }
+    const u64 kind = random.below(10);
+    const std::string key =
+        fmt::format("{}{}{}", keys_, kind == 9 ? "n" : "k", random.below(kKeys));
+    const std::string value = fmt::format("c{}.{} ", client, number);
+    std::vector<std::string_view> words{"GET", key};
+    if (kind >= 5) words = {"SET", key, value};
+    if (kind >= 7) words = {"APPEND", key, value};
+    if (kind == 9) words = {"INCR", key};
+    sim::OperationId operation;
+    {
+      const std::lock_guard lock{mutex_};
+      operation = history_.invoke(process, now(), words);
+    }
+    const auto said = connection->call(words, kAnswerMax);
+    const sim::Outcome outcome = outcome_of(said);
+    {
+      const std::lock_guard lock{mutex_};
+      const bool is_ok = outcome == sim::Outcome::ok;
+      history_.complete(operation, now(), outcome, is_ok ? text_of(*said) : std::string{});
+    }
+    if (!said) connection.reset();
+    // The command may still take effect, so whatever comes next is of another process.
+    if (outcome == sim::Outcome::unknown) process += sim::kProcessStep;
+  }
+}
+
+// ---- The verdict ------------------------------------------------------------------------------
+
+Exit Chaos::finish() {
+  breaker_ = {};
+  const sim::LinearVerdict verdict = judge_linearizable(history_);
+  const std::string name = fmt::format("snowflk-chaos-seed{}", seed_);
+  const std::string repeat =
+      fmt::format("{} demo --chaos {} --for {}", program_name(), seed_, print(lasts_));
+  Output out;
+  const auto write = [&](const std::string& file, std::string_view text) {
+    std::ofstream to{file, std::ios::binary};
+    to << text << std::flush;
+    if (!to) complain(file + ": cannot be written");
+    return static_cast<bool>(to);
+  };
+  const bool wrong = verdict.judgement == sim::Judgement::not_linearizable;
+  bool written = true;
+  if (wrong) {
+    out.line(verdict.sentence);
+    const auto history = sim::write_history(history_, sim::HistoryForm::ndjson);
+    written = history && write(name + ".ndjson", *history);
+    if (written) out.line(fmt::format("what clients saw: {}.ndjson (sim check)", name));
+  }
+  if (page_ != nullptr) {
+    const std::string page =
+        page_->as_file("A real cluster that was broken by itself.", repeat, verdict.sentence);
+    written = write(name + ".html", page) && written;
+    if (written) out.line(fmt::format("to look at it: open {}.html", name));
+  }
+  u64 unknown = 0;
+  for (const sim::Operation& operation : history_.operations()) {
+    unknown += operation.outcome == sim::Outcome::ok || operation.outcome == sim::Outcome::failed
+                   ? 0U
+                   : 1U;
+  }
+  out.line(fmt::format("verdict={} seed={} kills={} pauses={} cuts={} operations={} unknown={}",
+                       wrong                                            ? "linearizability"
+                       : verdict.judgement == sim::Judgement::undecided ? "undecided"
+                                                                        : "pass",
+                       seed_, counts_[1], counts_[2], counts_[3], history_.operations().size(),
+                       unknown));
+  if (wrong) return out.finish(Exit::linearizability);
+  if (!written) return out.finish(Exit::environment);
+  const bool decided = verdict.judgement == sim::Judgement::linearizable;
+  return out.finish(decided ? Exit::pass : Exit::unfinished);
+}
+
+}  // namespace snowflk::tools

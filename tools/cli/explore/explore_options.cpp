@@ -1,0 +1,185 @@
+#include "tools/cli/explore/explore_options.hpp"
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "tools/cli/explore/explore_crash_points.hpp"
+#include "tools/cli/explore/explore_forks.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct StrategyFlag {
+  Strategies strategy;
+  const char* flag;
+  const char* help;
+};
+constexpr StrategyFlag kStrategyFlags[] = {
+    {kExhaustive, "--exhaustive", "Visit every state of a small cluster"},
+    {kPriorities, "--priorities", "Run many seeds, each scheduled by random priorities"},
+    {kCrashPoints, "--crash-points", "Run one seed, and crash at each of its effects in every way"},
+    {kForks, "--forks", "Run many seeds, and continue them in other ways from rare states"}};
+constexpr Strategies kTryRuns = kPriorities | kCrashPoints | kForks;
+
+/// Adds options of one group, and notes which strategies have them.
+class OptionGroup {
+ public:
+  OptionGroup(CLI::App& command, ExploreOptions& options, const char* name)
+      : command_(&command), owned_(&options.owned), name_(name) {}
+
+  /// An option whose value is kept with the search.
+  CLI::Option* add(Strategies of, const char* name, auto& value, const char* help) {
+    return note(command_->add_option(name, value, help), of, true);
+  }
+  /// An option for this call only. It may be given with --resume.
+  CLI::Option* add_for_call(Strategies of, const char* name, auto& value, const char* help) {
+    return note(command_->add_option(name, value, help), of, false);
+  }
+  void add_flag(Strategies of, const char* name, bool& flag, bool value, const char* help) {
+    note(command_->add_flag_callback(name, [&flag, value] { flag = value; }, help), of, true);
+  }
+
+ private:
+  CLI::Option* note(CLI::Option* option, Strategies of, bool kept) {
+    owned_->push_back({.option = option, .of = of, .kept = kept});
+    return option->group(name_);
+  }
+
+  CLI::App* command_;
+  std::vector<OwnedOption>* owned_;
+  const char* name_;
+};
+
+void add_strategies(CLI::App& command, ExploreOptions& options) {
+  std::vector<CLI::Option*> flags;
+  for (const auto& [strategy, flag, help] : kStrategyFlags) {
+    auto* option = command.add_flag_callback(
+        flag, [&options, chosen = strategy] { options.strategy = chosen; }, help);
+    option->group("Strategies");
+    for (CLI::Option* other : flags) option->excludes(other);
+    flags.push_back(option);
+  }
+}
+
+void add_search_options(CLI::App& command, SearchArguments& search) {
+  command.add_option("--jobs", search.jobs, "How many cores to use; the result is the same")
+      ->check(CLI::Range(1U, 64U));
+  command.add_option("--budget", search.budget,
+                     "Stop after this much CPU time, of all cores together: 60s");
+  command.add_option("--save", search.save,
+                     "The file to keep an unfinished search in, or none [the file of --resume, or "
+                     "snowflk-explore-STRATEGY.search]");
+  command.add_option("--resume", search.resume, "Resume the search that this file keeps");
+  command.add_flag("--json", search.json, "Print one JSON object instead of text");
+}
+
+void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
+  ExhaustiveArguments& to = options.exhaustive;
+  sim::exhaustive::Bounds& bounds = to.bounds;
+  OptionGroup group{command, options, "With --exhaustive"};
+  const auto bound = [&](const char* name, auto& value, const char* help) {
+    group.add(kExhaustive, name, value, help)
+        ->default_str(fmt::format("{}", u32{value}));  // some are bytes, which are no characters
+  };
+  bound("--nodes", bounds.nodes, "How many nodes there are");
+  bound("--terms", bounds.terms, "The last term in which a node can start an election");
+  bound("--entries", bounds.entries, "How many commands clients propose");
+  bound("--crashes", bounds.crashes, "How often nodes crash, all together");
+  bound("--drops", bounds.drops, "How many messages are lost");
+  bound("--duplicates", bounds.duplicates, "How many messages are delivered twice");
+  bound("--overtakes", bounds.overtakes, "How many messages overtake an earlier one of their link");
+  bound("--heartbeats", bounds.heartbeats, "How many rounds of heartbeats leaders send");
+  bound("--entries-per-message", bounds.entries_per_message,
+        "How many entries one AppendEntries carries at most");
+  group.add_flag(kExhaustive, "--old-messages", bounds.old_messages, true,
+                 "Also deliver messages of terms that the receiver has left");
+  group.add_flag(kExhaustive, "--no-symmetry", bounds.symmetry, false,
+                 "Count states that differ only in the nodes' names as different");
+  group
+      .add_for_call(kExhaustive, "--memory", to.memory,
+                    "Stop when the search needs this much memory: 4GiB, 512MiB")
+      ->capture_default_str();
+  group.add_for_call(kExhaustive, "--budget-states", to.states_max, "Stop after this many states");
+  group
+      .add_for_call(kExhaustive, "--scenario", to.scenario,
+                    "The file for a counterexample, as a scenario")
+      ->capture_default_str();
+}
+
+void add_runs_options(CLI::App& command, ExploreOptions& options) {
+  RunsArguments& runs = options.runs;
+  OptionGroup group{command, options, "With --priorities, --crash-points and --forks"};
+  group
+      .add(kTryRuns, "SCENARIO", runs.scenario,
+           "The scenario to run: a file, or swarm [short random worlds]")
+      ->group("Positionals");
+  group.add(kTryRuns, "--seed", runs.seed, "The seed, or the first of many");
+  group.add_for_call(kTryRuns, "--budget-runs", runs.runs_max,
+                     "Stop after this many runs; with --crash-points: after this many points");
+  group.add_for_call(kTryRuns, "--found", runs.found, "The directory for scenarios that fail")
+      ->capture_default_str();
+  PriorityArguments& priorities = options.priorities;
+  group
+      .add(kPriorities, "--depth", priorities.depth,
+           "With --priorities: how often they change, plus one")
+      ->capture_default_str()
+      ->check(CLI::Range(1U, sim::kPriorityDepthMax));
+  group
+      .add(kPriorities, "--steps", priorities.steps,
+           "With --priorities: how many events they schedule")
+      ->capture_default_str()
+      ->check(CLI::Range(u64{1}, kPriorityStepsMax));
+  group.add(kPriorities, "--window", priorities.window,
+            "With --priorities: how long they may delay an event [drawn for each seed]");
+  group
+      .add(kForks, "--forks-per-seed", options.forks.forks,
+           "With --forks: how many forks each seed has")
+      ->capture_default_str()
+      ->check(CLI::Range(1U, kForksOfSeedMax));
+  sim::search::CrashLimits& crashes = options.crash_points;
+  group
+      .add(kCrashPoints, "--choices", crashes.choices_max,
+           "With --crash-points: try all subsets of up to this many unsynced sectors")
+      ->capture_default_str()
+      ->check(CLI::Range(0U, kCrashChoicesMax));
+  group
+      .add(kCrashPoints, "--samples", crashes.samples,
+           "With --crash-points: try this many subsets where there are more sectors")
+      ->capture_default_str()
+      ->check(CLI::Range(2U, kCrashSamplesMax));
+}
+
+}  // namespace
+
+void add_explore_options(CLI::App& command, ExploreOptions& options) {
+  add_strategies(command, options);
+  add_search_options(command, options.search);
+  add_runs_options(command, options);
+  add_exhaustive_options(command, options);
+}
+
+std::string flags_of(Strategies strategies) {
+  std::string flags;
+  for (const auto& [strategy, flag, help] : kStrategyFlags) {
+    if ((strategies & strategy) == 0) continue;
+    flags += fmt::format("{}{}", flags.empty() ? "" : ", ", flag);
+  }
+  return flags;
+}
+
+std::string misplaced_option(const ExploreOptions& options) {
+  for (const auto& [option, of, kept] : options.owned) {
+    if (option->count() == 0) continue;
+    if ((of & options.strategy) == 0) {
+      return fmt::format("{} has no {}: that belongs to {}", flags_of(options.strategy),
+                         option->get_name(), flags_of(of));
+    }
+    if (kept && !options.search.resume.empty()) {
+      return fmt::format("--resume: {} is kept with the search, and cannot be given again",
+                         option->get_name());
+    }
+  }
+  return {};
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,53 @@
+// The options of `snowflk sim explore`: all strategies, and which option belongs to which.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/search/crash_points.hpp"
+#include "sim/search/forks.hpp"
+#include "tools/cli/explore/explore_exhaustive.hpp"
+#include "tools/cli/explore/explore_priorities.hpp"
+#include "tools/cli/explore/explore_runs.hpp"
+#include "tools/cli/explore/explore_search.hpp"
+
+namespace CLI {
+class App;
+class Option;
+}  // namespace CLI
+
+namespace snowflk::tools {
+
+using Strategies = unsigned;  // a bit for each
+inline constexpr Strategies kExhaustive = 1;
+inline constexpr Strategies kPriorities = 2;
+inline constexpr Strategies kCrashPoints = 4;
+inline constexpr Strategies kForks = 8;
+
+/// An option that belongs to some strategies only.
+struct OwnedOption {
+  const CLI::Option* option;
+  Strategies of;
+  bool kept;  // its value is kept with the search, so it cannot be given with --resume
+};
+
+struct ExploreOptions {
+  Strategies strategy = 0;  // 0: none was chosen
+  SearchArguments search;
+  RunsArguments runs;
+  ExhaustiveArguments exhaustive;
+  PriorityArguments priorities;
+  sim::search::CrashLimits crash_points;
+  sim::search::ForkLimits forks;
+  std::vector<OwnedOption> owned;
+};
+
+void add_explore_options(CLI::App& command, ExploreOptions& options);
+
+/// "--exhaustive"; of several "--priorities, --crash-points, --forks".
+std::string flags_of(Strategies strategies);
+/// Says which option was given although the chosen strategy, or --resume, does not allow it. Empty
+/// if there is none.
+std::string misplaced_option(const ExploreOptions& options);
+
+}  // namespace snowflk::tools

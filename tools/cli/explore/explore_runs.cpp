@@ -1,0 +1,384 @@
+#include "tools/cli/explore/explore_runs.hpp"
+
+#include <sys/mman.h>
+
+#include <algorithm>
+#include <charconv>
+#include <cstring>
+#include <filesystem>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "core/base/assert.hpp"
+#include "sim/search/trial.hpp"
+#include "sim/workers/runner.hpp"
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/base/status_line.hpp"
+#include "tools/cli/base/stop_signals.hpp"
+#include "tools/cli/run/failure_file.hpp"
+#include "tools/cli/run/run_report.hpp"
+
+namespace snowflk::tools {
+
+using Json = nlohmann::ordered_json;
+
+namespace {
+
+/// Most failures come early in a run, so many short runs find more than a few long ones.
+constexpr std::string_view kShortWorlds =
+    R"({"story": "A short random world.", "swarm": true, "duration": "4s"})";
+
+/// Leaves room to count on from the first seed.
+constexpr u64 kFirstSeedMax = INT64_MAX / 2;
+constexpr u64 kItemsMax = INT64_MAX;
+
+/// A search that is killed loses at most this much CPU time.
+constexpr u64 kKeepEveryNs = 1'000'000'000;
+
+OrExit<Loaded> load_explored(const std::string& scenario) {
+  if (scenario.empty()) return load_text("short", std::string{kShortWorlds});
+  if (scenario == "swarm") return swarm_scenario(sim::Mode::swarm, sim::kGeneratorVersion);
+  return load_scenario(scenario);
+}
+
+/// Memory that a worker process writes to and that outlives it.
+class SharedNote {
+ public:
+  SharedNote()
+      : page_(::mmap(nullptr, kBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0)) {
+    SNOWFLK_ASSERT(page_ != MAP_FAILED);
+  }
+  SharedNote(const SharedNote&) = delete;
+  SharedNote& operator=(const SharedNote&) = delete;
+  ~SharedNote() { ::munmap(page_, kBytes); }
+
+  void write(std::string_view text) {
+    const std::size_t length = std::min(text.size(), kBytes - 1);
+    std::memcpy(page_, text.data(), length);
+    static_cast<char*>(page_)[length] = '\0';
+  }
+  [[nodiscard]] std::string read() const { return static_cast<const char*>(page_); }
+
+ private:
+  static constexpr std::size_t kBytes = 65'536;
+  void* page_;
+};
+
+// ---- What was found -------------------------------------------------------------------------
+
+struct FoundRun {
+  std::string file;  // empty: it could not be written, and that has been printed
+  sim::search::Failure failure;
+  std::string how;  // "seed 7 of short, with "forks": [...]"
+  std::string page;
+};
+
+/// For the page.
+Finished found_as_run(const sim::search::Failure& failure, u64 seed) {
+  Finished run;
+  run.result.seed = seed;
+  run.result.violation = sim::Violation{
+      .property = failure.property, .kind = failure.kind, .sentence = failure.sentence, .rule = {}};
+  return run;
+}
+
+/// Writes the scenario with this seed and these members, and runs it. Returns nothing, after
+/// printing that, if it passes when it is run by itself.
+std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::string& members,
+                                    std::string_view found_as, const std::string& directory) {
+  Json file = Json::parse(loaded.text, nullptr, false);
+  const Json more = Json::parse("{" + members + "}", nullptr, false);
+  SNOWFLK_ASSERT(file.is_object());
+  SNOWFLK_ASSERT(more.is_object());
+  file.erase("$schema");
+  file["seed"] = seed;
+  for (const auto& [key, value] : more.items()) file[key] = value;
+  const std::string text = file.dump(2) + "\n";
+  const std::string name = fmt::format("{}.{}.json", file_name_of(loaded, seed), found_as);
+  const std::string path = (std::filesystem::path{directory} / name).lexically_normal().string();
+  const auto again = load_text(path, text);
+  if (!again) return std::nullopt;
+  std::error_code created;  // if it fails, write_file() says why
+  std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), created);
+  const auto unwritten = write_file(path, text);
+  if (unwritten) complain(unwritten->sentence);
+  FoundRun found{.file = unwritten ? "" : path,
+                 .failure = sim::search::try_out(again->scenario, seed).failure,
+                 .how = fmt::format("seed {} of {}, with {}", seed, loaded.name, members),
+                 .page = {}};
+  if (!found.failure.none()) {
+    const std::string page = std::filesystem::path{path}.replace_extension(".html").string();
+    const auto run = found_as_run(found.failure, seed);
+    if (!unwritten && leave_page(*again, seed, page, run)) found.page = page;
+    return found;
+  }
+  complain(fmt::format("{}: the run failed, but the scenario made from it passes", path));
+  return std::nullopt;
+}
+
+std::string lines_of_found(const FoundRun& found) {
+  const std::string what =
+      fmt::format("{} does not hold: {}\n", found.failure.property, found.failure.sentence);
+  if (found.file.empty()) {
+    return what + fmt::format("it could not be written as a scenario: {}\n", found.how);
+  }
+  return what +
+         fmt::format("written as a scenario: {}\nto repeat it: {} sim run {}\n", found.file,
+                     program_name(), shell_word(found.file)) +
+         shrink_line(found.failure.property, found.file) +
+         (found.page.empty() ? "" : fmt::format("to look at it: open {}\n", found.page));
+}
+
+// ---- The loop -------------------------------------------------------------------------------
+
+enum class Stop : u8 { none, found, spent, signal, no_process };
+
+class Exploration {
+ public:
+  Exploration(Strategy& strategy, const RunsArguments& runs, const SearchArguments& search)
+      : strategy_(&strategy), runs_(&runs), search_(&search) {}
+
+  Exit run() {
+    const auto budget = cpu_budget_of(search_->budget);
+    if (!budget) return budget.error();
+    budget_ns_ = *budget;
+    const auto begun = search_->resume.empty() ? begin() : resume();
+    if (!begun) return begun.error();
+    if (!search_->saves_back() && !may_keep_at(search_->save, identity())) return Exit::usage;
+    if (const auto refused = strategy_->prepare(explored_)) return *refused;
+    if (explored_.next > items()) {  // only a damaged file says so
+      return refuse(fmt::format("{}: $.next: expected a whole number from 0 to {}", search_->resume,
+                                items()));
+    }
+    const Stop stop = try_items(end_of_call());
+    status_.clear();
+    if (stop == Stop::no_process) {
+      complain("no process could be started");
+      return Exit::environment;
+    }
+    std::optional<FoundRun> found;
+    if (stop == Stop::found) {
+      const u64 seed = is_endless() ? explored_.next - 1 : explored_.seed;
+      found = write_found(explored_.loaded, seed, members_of_found_, strategy_->traits().found_as,
+                          runs_->found);
+      if (!found) return Exit::nondeterminism;
+    }
+    return report(stop, found);
+  }
+
+ private:
+  [[nodiscard]] bool is_endless() const { return strategy_->traits().endless; }
+  [[nodiscard]] u64 items() const { return is_endless() ? kItemsMax : strategy_->items(); }
+
+  // ---- Beginning and resuming ----
+
+  OrExit<void> begin() {
+    auto loaded = load_explored(runs_->scenario);
+    if (!loaded) return std::unexpected(loaded.error());
+    explored_.loaded = *std::move(loaded);
+    explored_.seed = is_endless() ? 1 : explored_.loaded.scenario.seed;
+    if (!runs_->seed.empty()) {
+      const auto seed = parse_seed(runs_->seed);
+      if (!seed) return std::unexpected(refuse("--seed: " + seed.error()));
+      explored_.seed = *seed;
+    }
+    if (is_endless() && explored_.seed > kFirstSeedMax) {
+      return std::unexpected(refuse(fmt::format("--seed: expected at most {}", kFirstSeedMax)));
+    }
+    explored_.next = is_endless() ? explored_.seed : 0;
+    return {};
+  }
+
+  OrExit<void> resume() {
+    const auto state = load_kept_search(search_->resume, strategy_->traits().name);
+    if (!state) return std::unexpected(state.error());
+    KeptMembers members{search_->resume, *state};
+    list_identity(members);
+    list_progress(members);
+    std::string name;
+    std::string text;
+    members.text("scenario", name);
+    members.text("scenario_text", text);
+    if (!members.fault().empty()) return std::unexpected(refuse(members.fault()));
+    auto loaded = load_text(name, text);
+    if (!loaded) return std::unexpected(loaded.error());
+    explored_.loaded = *std::move(loaded);
+    return {};
+  }
+
+  void list_identity(KeptMembers& members) {
+    strategy_->identity(members);
+    members.number("seed", explored_.seed, 0, is_endless() ? kFirstSeedMax : UINT64_MAX);
+  }
+  void list_progress(KeptMembers& members) {
+    members.number("next", explored_.next, is_endless() ? explored_.seed : 0, kItemsMax);
+    members.count("cpu_ns", cpu_ns_);
+    strategy_->progress(members);
+  }
+  Json identity() {
+    Json identity = identity_of_search(strategy_->traits().name, explored_.loaded);
+    KeptMembers members{identity};
+    list_identity(members);
+    return identity;
+  }
+  bool keep() {
+    Json state = identity();
+    KeptMembers members{state};
+    list_progress(members);
+    return keep_search(search_->save, state);
+  }
+
+  // ---- Trying items ----
+
+  /// The item after the last that --budget-runs allows.
+  [[nodiscard]] u64 end_of_call() const {
+    const u64 left = items() - explored_.next;
+    if (runs_->runs_max == 0) return items();
+    const u64 each = strategy_->runs_per_item();
+    const u64 wanted = runs_->runs_max / each + (runs_->runs_max % each == 0 ? 0 : 1);
+    return explored_.next + std::min(left, wanted);
+  }
+  [[nodiscard]] bool is_spent() const { return budget_ns_ && cpu_ns_here_ >= *budget_ns_; }
+
+  Stop try_items(u64 end) {
+    Stop stop = Stop::none;
+    while (explored_.next < end && stop == Stop::none) {
+      const u64 batch_end = std::min(end, strategy_->begin_batch(explored_));
+      stop = try_batch(batch_end, end);
+    }
+    return stop;
+  }
+
+  [[nodiscard]] std::string status_text() const {
+    const auto time = std::chrono::duration_cast<std::chrono::seconds>(status_.elapsed());
+    const std::string of = is_endless() ? "" : fmt::format(" of {}", items());
+    return fmt::format("{}: {}{} tried, {}", strategy_->traits().name,
+                       explored_.next - (is_endless() ? explored_.seed : 0), of, time_text(time));
+  }
+
+  Stop try_batch(u64 batch_end, u64 end) {
+    const auto work = [&](u64 item) {
+      const u64 begun = cpu_time_ns();
+      const std::string result = strategy_->try_item(explored_, item, {});
+      return fmt::format("{:016x}{}", cpu_time_ns() - begun, result);
+    };
+    Stop stop = Stop::none;
+    const auto emit = [&](const sim::SeedResult& result) {
+      members_of_found_ = take(result);
+      explored_.next = result.seed + 1;
+      if (!members_of_found_.empty()) {
+        stop = Stop::found;
+        return false;
+      }
+      if (search_->save != "none" && cpu_ns_here_ - kept_at_ >= kKeepEveryNs) {
+        kept_at_ = cpu_ns_here_;
+        keep();
+      }
+      if (is_spent() && explored_.next < end) stop = Stop::spent;
+      return stop == Stop::none;
+    };
+    const auto goes_on = [&] {
+      status_.show([&] { return status_text(); });
+      if (StopSignals::asked()) stop = Stop::signal;
+      return !StopSignals::asked();
+    };
+    const sim::SeedRange range{.first = explored_.next, .last = batch_end - 1};
+    const u32 jobs = std::max(1U, search_->jobs);
+    return sim::run_seeds(range, jobs, work, emit, goes_on) ? stop : Stop::no_process;
+  }
+
+  /// The members that describe the run which failed; empty: none did.
+  std::string take(const sim::SeedResult& result) {
+    if (result.status != sim::RunStatus::finished) return members_of_last_run(result.seed);
+    constexpr std::size_t kDigits = 16;
+    u64 spent = 0;
+    std::from_chars(result.text.data(), result.text.data() + kDigits, spent, 16);
+    cpu_ns_ += spent;
+    cpu_ns_here_ += spent;
+    return strategy_->count(explored_, result.seed, result.text.substr(kDigits));
+  }
+
+  /// An assertion ended one of the runs of `item`. Trying the item again tells which.
+  [[nodiscard]] std::string members_of_last_run(u64 item) const {
+    SharedNote note;
+    const auto about_to = [&](const std::string& members) { note.write(members); };
+    static_cast<void>(sim::run_seeds(
+        {.first = item, .last = item}, 1,
+        [&](u64) { return strategy_->try_item(explored_, item, about_to); },
+        [](const sim::SeedResult&) { return false; }));
+    return note.read();
+  }
+
+  // ---- Reporting ----
+
+  Exit report(Stop stop, const std::optional<FoundRun>& found) {
+    const ExploreEnd end{.cpu_ns = cpu_ns_,
+                         .complete = !found && explored_.next == items(),
+                         .found = found.has_value()};
+    std::string kept;
+    if (end.complete || (found && !found->file.empty())) forget_search(search_->save);
+    if (!end.complete && !found && search_->save != "none" && keep()) kept = search_->save;
+    Output out;
+    if (search_->json) {
+      Json json;
+      strategy_->add_json(json, explored_, end);
+      json["property"] = found ? found->failure.property : "";
+      json["sentence"] = found ? found->failure.sentence : "";
+      json["scenario"] = found ? found->file : "";
+      json["resume"] = kept;
+      out.line(json.dump(-1, ' ', false, Json::error_handler_t::replace));
+    } else {
+      out.line(strategy_->headline(explored_));
+      if (found) out.write(lines_of_found(*found));
+      if (stop == Stop::signal && !end.complete) out.line("stopped: by a signal");
+      if (!kept.empty()) {
+        out.line(fmt::format("to go on: {} sim explore --{} --resume {}", program_name(),
+                             strategy_->traits().name, shell_word(kept)));
+      }
+      out.line(strategy_->summary(explored_, end));
+    }
+    if (found) return out.finish(exit_of(found->failure));
+    // An endless search has no end of its own: only a signal leaves it without a verdict.
+    const bool judged = is_endless() ? stop != Stop::signal : end.complete;
+    return out.finish(judged ? Exit::pass : Exit::unfinished);
+  }
+
+  Strategy* strategy_;
+  const RunsArguments* runs_;
+  const SearchArguments* search_;
+  Explored explored_;
+  std::string members_of_found_;
+  std::optional<u64> budget_ns_;
+  u64 cpu_ns_ = 0;
+  u64 cpu_ns_here_ = 0;  // of them, spent by this call
+  u64 kept_at_ = 0;      // of cpu_ns_here_
+  StatusLine status_;
+};
+
+}  // namespace
+
+Exit exit_of(const sim::search::Failure& failure) {
+  if (failure.property.starts_with("assertion: ") || failure.property.starts_with("crash: ")) {
+    return Exit::assertion;
+  }
+  switch (failure.kind) {
+    case sim::ViolationKind::mistake: return Exit::usage;
+    case sim::ViolationKind::safety: return Exit::safety;
+    case sim::ViolationKind::liveness: return Exit::liveness;
+    case sim::ViolationKind::linearizability: return Exit::linearizability;
+  }
+  return Exit::safety;
+}
+
+Exit explore_runs(Strategy& strategy, const RunsArguments& runs, const SearchArguments& search) {
+  if (strategy.traits().endless && runs.runs_max == 0 && search.budget.empty()) {
+    return refuse(fmt::format("--{}: it never ends by itself: add --budget-runs N or --budget 60s",
+                              strategy.traits().name));
+  }
+  const StopSignals signals;
+  return Exploration{strategy, runs, search}.run();
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,51 @@
+// `snowflk sim explore`: searches for failures that the random worlds of `sim swarm` seldom reach.
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/explore/explore_crash_points.hpp"
+#include "tools/cli/explore/explore_forks.hpp"
+#include "tools/cli/explore/explore_options.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// Each strategy has a file of its own. A search that was resumed stays in its file.
+std::string default_save(const ExploreOptions& options) {
+  if (!options.search.resume.empty()) return options.search.resume;
+  return fmt::format("snowflk-explore-{}.search", flags_of(options.strategy).substr(2));
+}
+
+std::unique_ptr<Strategy> strategy_of(const ExploreOptions& options) {
+  if (options.strategy == kPriorities) return explore_by_priorities(options.priorities);
+  if (options.strategy == kForks) return explore_by_forks(options.forks);
+  return explore_by_crash_points(options.crash_points);
+}
+
+Exit run(ExploreOptions options) {
+  if (options.strategy == 0) {
+    return refuse(
+        "choose how to explore: --exhaustive, --priorities, --crash-points or --forks (see "
+        "--help)");
+  }
+  if (const std::string why = misplaced_option(options); !why.empty()) return refuse(why);
+  if (options.search.save.empty()) options.search.save = default_save(options);
+  if (options.strategy == kExhaustive) {
+    return explore_exhaustive(options.exhaustive, options.search);
+  }
+  return explore_runs(*strategy_of(options), options.runs, options.search);
+}
+
+}  // namespace
+
+void add_sim_explore(CLI::App& sim, Action& action) {
+  auto* command = sim.add_subcommand("explore", "Search for rare failures; see docs/EXPLORE.md");
+  const auto options = std::make_shared<ExploreOptions>();
+  add_explore_options(*command, *options);
+  command->callback([options, &action] { action = [options] { return run(*options); }; });
+}
+
+}  // namespace snowflk::tools

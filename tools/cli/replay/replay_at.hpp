@@ -1,0 +1,29 @@
+// `snowflk sim replay --at` and `--walk`: the world at any event of a run.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/timeline/timeline.hpp"
+#include "sim/trace_file/trace_file.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/run/failed_run.hpp"
+
+namespace snowflk::tools {
+
+struct ReplayAt {
+  std::vector<std::string> at;  // "4711", "1.203s"
+  bool walk = false;            // lines of standard input say where to go next
+  bool state = false;           // print every part of the state instead of a summary
+  bool json = false;
+};
+
+Exit replay_at(const FailedRun& run, const ReplayAt& wanted);
+
+/// Shows the moments that `wanted` names. `exit` becomes Exit::usage if one of them does not exist.
+/// False: repeated events differed, which is printed.
+bool show_moments(const sim::timeline::Timeline& timeline, const ReplayAt& wanted, Output& out,
+                  Exit& exit);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,143 @@
+#include "tools/cli/replay/replay_journal.hpp"
+
+#include <fstream>
+
+#include <fmt/format.h>
+
+#include "core/kv/service.hpp"
+#include "core/trace/json.hpp"
+#include "sim/journal/journal.hpp"
+#include "tools/cli/base/build_id.hpp"
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/replay/event_finder.hpp"
+#include "tools/cli/run/run_files.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct Opened {
+  sim::World world;
+  bool is_whole = true;
+};
+
+std::expected<Opened, std::string> open_journal(const std::string& file) {
+  auto text = read_file(file);
+  if (!text) return std::unexpected{text.error().sentence};
+  const auto recording = sim::journal::Recording::read(std::move(*text));
+  if (!recording) return std::unexpected{file + ": " + recording.error()};
+  const sim::journal::Head& head = (*recording)->head();
+  if (head.type != kv::served().description()) {
+    return std::unexpected{file + ": it is of a node that replicated another type"};
+  }
+  if (head.build != build_id()) {
+    // The layout of a state follows the program.
+    if (!head.begins_anew) {
+      return std::unexpected{
+          fmt::format("{}: only the build that wrote it can read it, {}", file, head.build)};
+    }
+    complain(fmt::format("recorded by build {}, replayed by build {}", head.build, build_id()));
+  }
+  if (const auto damage = (*recording)->damage()) {
+    complain(fmt::format("{}: damaged or cut off at byte {}: the last {} bytes are not read", file,
+                         damage->at, damage->bytes));
+  }
+  auto world = sim::World::repeating(*recording);
+  if (!world) return std::unexpected{file + ": " + world.error()};
+  return Opened{.world = std::move(*world), .is_whole = !(*recording)->damage()};
+}
+
+/// Repeats all inputs.
+Finished repeat(sim::World& world, const std::string& file, sim::scenario::Watcher* watcher) {
+  Finished run;
+  while (const auto record = world.step()) {
+    if (watcher != nullptr) watcher->event(world, *record);
+    if (world.violation()) break;
+  }
+  run.result.violation = world.violation();
+  run.result.events = world.counters().events;
+  run.result.end = world.now();
+  run.result.digest = world.digest();
+  run.repeated_by = fmt::format("{} sim replay {}", program_name(), shell_word(file));
+  return run;
+}
+
+/// `is_whole`: all of the file was read.
+Exit verdict(const JournalReplay& wanted, const Finished& run, bool is_whole, Output& out) {
+  const bool differs = run.result.violation.has_value();
+  const std::string sentence =
+      differs ? run.result.violation->sentence
+              : fmt::format("{}: all inputs gave the recorded effects again", wanted.file);
+  const std::string_view word = differs ? "diverged" : is_whole ? "pass" : "unfinished";
+  const std::string digest = sim::trace_file::print(run.result.digest);
+  if (wanted.at.json) {
+    std::string line;
+    trace::JsonWriter{line}
+        .begin_object()
+        .member("verdict", word)
+        .member("sentence", sentence)
+        .member("events", run.result.events)
+        .member("virtual_ns", run.result.end.value)
+        .member("digest", digest)
+        .end_object();
+    out.line(line);
+  } else {
+    out.line(sentence);
+    out.line(fmt::format("verdict={} events={} seconds={:.1f} digest={}", word, run.result.events,
+                         static_cast<double>(run.result.end.value) / 1e9, digest));
+  }
+  if (differs) return out.finish(Exit::diverged);
+  return out.finish(is_whole ? Exit::pass : Exit::unfinished);
+}
+
+Exit write_page(const JournalReplay& wanted, Opened& opened) {
+  if (const auto lost = overwriting({{"--page", wanted.page}}, wanted.file)) return refuse(*lost);
+  const auto loaded =
+      load_text(wanted.file,
+                fmt::format(R"({{"story": "What a server did, from its journal.", "nodes": {}}})",
+                            opened.world.size()));
+  if (!loaded) return loaded.error();
+  const auto page = page_file(wanted.page);
+  if (page->failed()) return page->close() ? Exit::pass : Exit::environment;
+  page->begin(*loaded, 1);
+  const Finished run = repeat(opened.world, wanted.file, page.get());
+  page->finish(run);
+  if (!page->close()) return Exit::environment;
+  Output out;
+  return verdict(wanted, run, opened.is_whole, out);
+}
+
+}  // namespace
+
+bool is_journal(const std::string& file) {
+  std::string mark(sim::journal::kMark.size(), '\0');
+  std::ifstream in{file, std::ios::binary};
+  in.read(mark.data(), static_cast<std::streamsize>(mark.size()));
+  return in && mark == sim::journal::kMark;
+}
+
+Exit replay_journal(const JournalReplay& wanted) {
+  auto opened = open_journal(wanted.file);
+  if (!opened) return refuse(opened.error());
+  if (!wanted.page.empty()) return write_page(wanted, *opened);
+  Output out;
+  if (!wanted.find.empty()) {
+    EventFinder finder{wanted.find, out};
+    if (!finder.has_words()) return refuse("--find: expected words, found none");
+    static_cast<void>(repeat(opened->world, wanted.file, &finder));
+    out.line(fmt::format("found={}", finder.found()));
+    return out.finish(Exit::pass);
+  }
+  if (wanted.at.at.empty() && !wanted.at.walk) {
+    const Finished run = repeat(opened->world, wanted.file, nullptr);
+    return verdict(wanted, run, opened->is_whole, out);
+  }
+  sim::timeline::Timeline timeline;
+  const Finished run = repeat(opened->world, wanted.file, &timeline);
+  if (timeline.events() == 0) return refuse(wanted.file + " has no inputs");
+  Exit exit = run.result.violation ? Exit::diverged : Exit::pass;
+  if (run.result.violation) complain(run.result.violation->sentence);
+  return out.finish(show_moments(timeline, wanted.at, out, exit) ? exit : Exit::nondeterminism);
+}
+
+}  // namespace snowflk::tools

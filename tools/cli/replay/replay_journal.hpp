@@ -1,0 +1,23 @@
+// `snowflk sim replay` of the journal that a server kept (tools/cli/server/journal_file.hpp).
+#pragma once
+
+#include <string>
+
+#include "tools/cli/replay/replay_at.hpp"
+
+namespace snowflk::tools {
+
+struct JournalReplay {
+  std::string file;
+  ReplayAt at;       // empty: no moment
+  std::string find;  // words; empty: none
+  std::string page;  // a file; empty: none
+};
+
+/// Whether the file begins as a journal does.
+bool is_journal(const std::string& file);
+
+/// Gives the node its inputs again, and compares what comes of them.
+Exit replay_journal(const JournalReplay& wanted);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,342 @@
+// `snowflk sim bisect`: finds the first event and field in which two runs differ.
+#include <algorithm>
+#include <chrono>
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "core/base/quantity.hpp"
+#include "core/trace/json.hpp"
+#include "sim/world/state.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/base/status_line.hpp"
+#include "tools/cli/base/stop_signals.hpp"
+#include "tools/cli/replay/bisect_side.hpp"
+#include "tools/cli/run/failed_run.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+using sim::chain::Compared;
+using sim::chain::Difference;
+using sim::chain::Parting;
+using sim::chain::Window;
+
+// A difference may not show in every pair of runs. If it shows in half of them, 16 pairs miss it
+// once in 65,536 cases. A look must then see it twice; 32 looks fail at that once in 10,000 cases.
+constexpr int kPairsMax = 16;
+constexpr int kLooksMax = 32;
+
+struct BisectArguments {
+  std::string a;
+  std::string b;
+  std::string seed;
+  std::string with;
+  bool json = false;
+};
+
+struct Finding {
+  u64 events = 0;  // of A, as far as it was recorded
+  std::optional<Parting> parting;
+  std::optional<Difference> difference;
+  std::string note;  // why the finding is not more exact
+};
+
+class Bisection {
+ public:
+  Bisection(const BisectArguments& arguments, const ScratchDirectory& scratch)
+      : arguments_(&arguments),
+        a_("a", Side::kThisBuild, false, scratch, [this] { return goes_on(); }),
+        b_("b", arguments.with.empty() ? Side::kThisBuild : arguments.with, true, scratch,
+           [this] { return goes_on(); }) {}
+
+  OrExit<Finding> find() {
+    auto finding = search();
+    if (finding && finding->difference && is_lacking(*finding->difference)) {
+      compared_ = Compared::effects;
+      finding = search();
+      if (finding && finding->note.empty()) {
+        finding->note = "the two builds keep different states, so only inputs and effects count";
+      }
+    }
+    return finding;
+  }
+
+ private:
+  bool goes_on() {
+    status_.show([&] {
+      const auto time = std::chrono::duration_cast<std::chrono::seconds>(status_.elapsed());
+      return fmt::format("{} {} of {}, {}", pass_, number_, most_, time_text(time));
+    });
+    return !StopSignals::asked();
+  }
+  void begin(std::string_view pass, int number, int most) {
+    pass_ = pass;
+    number_ = number + 1;
+    most_ = most;
+  }
+
+  OrExit<Finding> search() { return arguments_->b.empty() ? in_two_runs() : in_two_files(); }
+
+  /// Whether the difference is a part of the state that only one of two builds has.
+  [[nodiscard]] bool is_lacking(const Difference& difference) const {
+    return !arguments_->with.empty() && difference.state_only &&
+           difference.a.empty() != difference.b.empty();
+  }
+
+  /// Runs what one file names twice, in two processes.
+  OrExit<Finding> in_two_runs() {
+    file_a_ = file_b_ = arguments_->a;
+    // Checks the file first, so that a mistake is reported once and not by both processes.
+    const auto named = load_failed_run(file_a_, arguments_->seed);
+    if (!named) return std::unexpected(named.error());
+    Finding finding;
+    for (int pair = 0; pair < kPairsMax && !finding.parting; ++pair) {
+      begin("pair", pair, kPairsMax);
+      const auto both = run_both("");
+      if (!both) return std::unexpected(both.error());
+      const auto& [a, b] = *both;
+      if (const auto why = not_comparable(a.recording, b.recording)) {
+        return std::unexpected(refuse(*why));
+      }
+      finding.events = events_of(a.recording);
+      finding.parting = parting_of(a.recording, b.recording, compared_);
+      if (!a.recording.ending && !b.recording.ending) {
+        auto in_all = in_all_events();
+        if (!in_all || in_all->parting) return in_all;
+        finding = *std::move(in_all);
+      }
+    }
+    return look_closer(finding);
+  }
+
+  /// For runs that end in an assertion. Their last checkpoint may be long before it, so this
+  /// compares every event.
+  OrExit<Finding> in_all_events() const {
+    const auto both = run_both(fmt::format("1..{}", UINT64_MAX));
+    if (!both) return std::unexpected(both.error());
+    const auto& [a, b] = *both;
+    Finding finding;
+    finding.events = count_events(a.recording);
+    finding.note = fmt::format("an assertion ends both, A after event {}, B after event {}",
+                               finding.events, count_events(b.recording));
+    finding.difference = difference_of(a.recording, b.recording, compared_);
+    if (finding.difference) {
+      const u64 event = finding.difference->event;
+      finding.parting = Parting{.window = {.first = event, .last = event}, .effects = true};
+    }
+    return finding;
+  }
+
+  OrExit<Finding> in_two_files() {
+    file_a_ = arguments_->a;
+    file_b_ = arguments_->b;
+    const auto a = read_side(file_a_);
+    if (!a) return std::unexpected(a.error());
+    const auto b = read_side(file_b_);
+    if (!b) return std::unexpected(b.error());
+    if (const auto why = not_comparable(a->recording, b->recording)) {
+      return std::unexpected(refuse(*why));
+    }
+    Finding finding;
+    finding.events = events_of(a->recording);
+    if (a->recording.is_chain) {
+      finding.parting = parting_of(a->recording, b->recording, compared_);
+    } else if (const auto difference = difference_of(a->recording, b->recording, compared_)) {
+      finding.parting = Parting{.window = {.first = difference->event, .last = difference->event},
+                                .effects = true};
+      finding.difference = difference;
+      // The digest covers more than a trace holds, so an unequal digest needs a closer look.
+      if (difference->field != "d") return finding;
+    }
+    const bool two_builds = a->recording.identity.build != b->recording.identity.build;
+    if (finding.parting && two_builds && arguments_->with.empty()) {
+      finding.note =
+          fmt::format("B was recorded by build {}: give that build with --with to look closer",
+                      b->recording.identity.build);
+      return finding;
+    }
+    return look_closer(finding);
+  }
+
+  /// Compares the events between the checkpoints that differ. Then it compares the few events
+  /// around the first difference again, with a digest of the state after each, and at last the
+  /// parts of the state. Runs that differ in another way each time may begin to differ earlier.
+  /// Then it looks there. After a signal it returns what it has.
+  OrExit<Finding> look_closer(const Finding& begun) {
+    Finding finding = begun;
+    const auto result = looked_closer(finding);
+    if (result || result.error() != Exit::unfinished) return result;
+    finding.note = "stopped: by a signal";
+    return finding;
+  }
+
+  OrExit<Finding> looked_closer(Finding& finding) {
+    if (!finding.parting) return finding;
+    for (int look = 0; look < kLooksMax; ++look) {
+      begin("look", look, kLooksMax);
+      Window& window = finding.parting->window;
+      const auto wide = difference_in(window);
+      if (!wide) return std::unexpected(wide.error());
+      if (!*wide) continue;
+      const Window block = block_before((*wide)->event, window);
+      const auto close = difference_in(block);
+      if (!close) return std::unexpected(close.error());
+      if (!*close) continue;
+      if ((*close)->event == block.first && block.first > window.first) {
+        window.last = block.first;
+        continue;
+      }
+      finding.difference = *close;
+      if (!finding.difference->state_only || name_part(*finding.difference)) return finding;
+    }
+    if (!finding.difference) {
+      finding.note = fmt::format("{} more runs did not differ there", kLooksMax);
+    }
+    return finding;
+  }
+
+  /// The events from the last one whose state was compared, and equal, up to `event`.
+  static Window block_before(u64 event, const Window& window) {
+    const u64 first = (event - 1) / sim::chain::kEventsPerState * sim::chain::kEventsPerState;
+    return Window{.first = std::max(first, window.first), .last = event};
+  }
+
+  /// The first difference in `window`. If the runs part earlier, `window` is moved there.
+  OrExit<std::optional<Difference>> difference_in(Window& window) const {
+    const auto both = run_both(fmt::format("{}..{}", window.first, window.last));
+    if (!both) return std::unexpected(both.error());
+    const auto& [a, b] = *both;
+    const auto parting = parting_of(a.recording, b.recording, compared_);
+    if (parting && parting->window.last < window.first) {
+      window = parting->window;
+      return std::nullopt;
+    }
+    return difference_of(a.recording, b.recording, compared_);
+  }
+  OrExit<std::optional<Difference>> difference_in(const Window& window) const {
+    Window same = window;
+    return difference_in(same);
+  }
+
+  OrExit<std::pair<Read, Read>> run_both(const std::string& window) const {
+    const auto chain_a = a_.chain(file_a_, arguments_->seed, window);
+    if (!chain_a) return std::unexpected(chain_a.error());
+    const auto chain_b = b_.chain(file_b_, arguments_->seed, window);
+    if (!chain_b) return std::unexpected(chain_b.error());
+    auto a = read_side(*chain_a);
+    if (!a) return std::unexpected(a.error());
+    auto b = read_side(*chain_b);
+    if (!b) return std::unexpected(b.error());
+    return std::pair{*std::move(a), *std::move(b)};
+  }
+
+  /// Sets the part of the state that differs. Returns false if none differs this time.
+  bool name_part(Difference& difference) const {
+    const auto a = a_.state(file_a_, arguments_->seed, difference.event);
+    const auto b = b_.state(file_b_, arguments_->seed, difference.event);
+    if (!a || !b) return false;
+    const auto part = sim::state::first_difference(*a, *b);
+    if (!part) return false;
+    difference.field = "state: " + part->part;
+    difference.a = part->a;
+    difference.b = part->b;
+    return true;
+  }
+
+  static u64 events_of(const sim::chain::Recording& recording) {
+    return recording.ending ? recording.ending->events : 0;
+  }
+
+  const BisectArguments* arguments_;
+  Side a_;
+  Side b_;
+  std::string file_a_;
+  std::string file_b_;
+  Compared compared_ = Compared::effects_and_state;
+  StatusLine status_;
+  std::string_view pass_;  // what it does now, and how far it is
+  int number_ = 0;
+  int most_ = 0;
+};
+
+std::string as_json(const Finding& finding) {
+  std::string out;
+  trace::JsonWriter json{out};
+  json.begin_object().member("equal", !finding.parting).member("events", finding.events);
+  if (finding.parting) {
+    json.member("window_first", finding.parting->window.first)
+        .member("window_last", finding.parting->window.last);
+  }
+  if (finding.difference) {
+    json.member("event", finding.difference->event)
+        .member("what", finding.difference->what)
+        .member("field", finding.difference->field)
+        .member("a", finding.difference->a)
+        .member("b", finding.difference->b);
+  }
+  if (!finding.note.empty()) json.member("note", finding.note);
+  json.end_object();
+  return out;
+}
+
+void tell(const Finding& finding, Output& out) {
+  if (!finding.parting) {
+    if (!finding.note.empty()) out.line(finding.note);
+    out.line(fmt::format("verdict=equal events={}", finding.events));
+    return;
+  }
+  const auto [first, last] = finding.parting->window;
+  out.line(fmt::format("equal before event {}, not after event {}", first, last));
+  if (!finding.note.empty()) out.line(finding.note);
+  if (finding.difference) {
+    const Difference& difference = *finding.difference;
+    out.line(difference.what);
+    out.line(fmt::format("  {}", difference.field));
+    out.line(fmt::format("    A: {}", difference.a));
+    out.line(fmt::format("    B: {}", difference.b));
+    out.line(fmt::format("verdict=different event={}", difference.event));
+  } else {
+    out.line(fmt::format("verdict=different between={}..{}", first, last));
+  }
+}
+
+Exit run(const BisectArguments& arguments) {
+  const StopSignals signals;
+  ScratchDirectory scratch;
+  if (!scratch.make()) return Exit::environment;
+  const auto finding = Bisection{arguments, scratch}.find();
+  if (!finding) {
+    if (finding.error() == Exit::unfinished) complain("stopped: by a signal, without a difference");
+    return finding.error();
+  }
+  Output out;
+  if (arguments.json) {
+    out.line(as_json(*finding));
+  } else {
+    tell(*finding, out);
+  }
+  return out.finish(finding->parting ? Exit::nondeterminism : Exit::pass);
+}
+
+}  // namespace
+
+void add_sim_bisect(CLI::App& sim, Action& action) {
+  auto* command =
+      sim.add_subcommand("bisect", "Find the first event and field in which two runs differ");
+  const auto arguments = std::make_shared<BisectArguments>();
+  command
+      ->add_option("A", arguments->a,
+                   "A chain file, a trace or a scenario. Without B it is run twice and compared")
+      ->required();
+  auto* b = command->add_option("B", arguments->b, "The chain file or trace of the other run");
+  command->add_option("--seed", arguments->seed, "The seed, if A is a scenario")->excludes(b);
+  command->add_option("--with", arguments->with, "Another build of snowflk for the second run")
+      ->check(CLI::ExistingFile);
+  command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
+  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,46 @@
+// Runs many seeds and prints their results: `sim run --seeds` and `sim swarm`.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "sim/swarm/swarm.hpp"
+#include "tools/cli/run/judge_seeds.hpp"
+
+namespace CLI {
+class App;
+}
+
+namespace snowflk::tools {
+
+/// What the command line says about the runs and their output.
+struct SeedsArguments {
+  std::string seeds;           // "1..50"; empty: not given
+  std::string budget;          // a duration; empty: no limit
+  std::string failures = ".";  // a directory, or "none"
+  std::string twice = "5%";    // a share
+  std::string ledger;          // a file; empty: none
+  unsigned jobs = 1;
+  bool json = false;
+  bool quiet = false;
+};
+/// Adds the options that `sim run` and `sim swarm` share.
+void add_seeds_options(CLI::App& command, SeedsArguments& arguments);
+
+/// Which random worlds to run.
+struct SwarmArguments {
+  std::string mode = std::string{name_of(sim::Mode::swarm)};
+  u32 generator = sim::kGeneratorVersion;
+};
+void add_swarm_options(CLI::App& command, SwarmArguments& arguments);
+/// The scenario of these worlds. Prints what is wrong with the arguments.
+OrExit<Loaded> swarm_of(const SwarmArguments& arguments);
+
+// The values of `--twice`, in millionths, and of `--budget`. Both print what is wrong with `text`.
+OrExit<u32> twice_ppm_of(const std::string& text);
+OrExit<std::optional<std::chrono::nanoseconds>> budget_of(const std::string& text);
+
+/// Runs all seeds, prints a line for each, and a summary. Prints what is wrong with the arguments.
+Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArguments& arguments);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,57 @@
+// The result of a run, and how it is printed: the verdict line, the JSON object, the command that
+// repeats it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "sim/scenario/ledger.hpp"
+#include "sim/scenario/run.hpp"
+#include "sim/trace_file/trace_file.hpp"
+#include "tools/cli/base/exit_codes.hpp"
+#include "tools/cli/run/load_scenario.hpp"
+
+namespace snowflk::tools {
+
+struct Finished {
+  sim::scenario::RunResult result;
+  u64 wall_ns = 0;
+  bool twice = false;                  // the seed was run twice, to compare the two runs
+  std::optional<Digest> other_digest;  // the digest of the second run, if it differs
+  bool copies_differ = false;          // the digests are equal, but not the states at the end
+  std::string crash;                   // the assertion or the signal that ended the run, if one did
+  std::optional<sim::scenario::LedgerCounts> ledger;  // if one was asked for
+  std::string failure_file;                           // the trace of a failure, if one was written
+  std::string page;                                   // and its page
+  std::string repeated_by;  // a command; empty: the run has a scenario and a seed
+};
+
+/// "pass", "mistake", "safety", "liveness", "linearizability", "nondeterminism" or "assertion".
+std::string_view verdict_of(const Finished& run);
+Exit exit_of(const Finished& run);
+/// The name of the property that does not hold; empty on a pass.
+std::string property_of(const Finished& run);
+std::string sentence_of(const Finished& run);
+
+/// `word` as a shell reads it, in quotes if need be.
+std::string shell_word(std::string_view word);
+/// The command that repeats a run: "snowflk sim run FILE --seed 7".
+std::string repeat_command(const Loaded& loaded, u64 seed);
+/// The same for a run that failed. If two runs of the seed differed, it is run twice again.
+std::string repeat_command(const Loaded& loaded, const Finished& run);
+/// The line that says how to shrink the failure in `file`. Empty for an expectation at the end of a
+/// run, which is no part of a schedule and cannot be shrunk.
+std::string shrink_line(std::string_view property, std::string_view file);
+/// "verdict=pass seed=7 events=61234 virtual_s=60.0 digest=..."
+std::string verdict_line(const Finished& run);
+/// The random faults of a run: "faults seed=7: nodes=5 loss=1.20% ...; came: loss=12 ...".
+std::string faults_line(const Loaded& loaded, const Finished& run);
+/// The lines before the verdict line of a run that failed, each with its end.
+std::string failure_lines(const Loaded& loaded, const Finished& run);
+std::string json_object(const Loaded& loaded, const Finished& run);
+
+sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed);
+sim::trace_file::Ending ending_of(const Finished& run);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,223 @@
+// `snowflk sim run`: runs a scenario with one seed, told as a story, or with many seeds.
+#include <chrono>
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "sim/base/random.hpp"
+#include "sim/story/phrases.hpp"
+#include "sim/story/story.hpp"
+#include "tools/cli/base/build_id.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/current_run.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/run/failure_file.hpp"
+#include "tools/cli/run/run_files.hpp"
+#include "tools/cli/run/run_many.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// If clients have more operations than this, the story only counts them.
+constexpr u32 kOperationsToldMax = 40;
+
+struct SimRunArguments : SeedsArguments {
+  std::string scenario;
+  std::string seed;   // empty: not given
+  std::string trace;  // a file; empty: none. The same for the next seven.
+  std::string chain;
+  std::string tla;
+  std::string history;
+  std::string page;
+  std::string chrome;
+  std::string shiviz;
+  std::string mermaid;
+  bool legend = false;
+};
+
+/// An option that names a file for one run to write.
+struct RunFileOption {
+  const char* name;
+  std::string SimRunArguments::* path;
+  std::unique_ptr<RunFile> (*make)(const std::string& path);
+  const char* help;
+};
+constexpr RunFileOption kRunFileOptions[] = {
+    {"--trace", &SimRunArguments::trace, [](const std::string& path) { return trace_file(path); },
+     "Write every event with its cause to this file"},
+    {"--chain", &SimRunArguments::chain, [](const std::string& path) { return chain_file(path); },
+     "Write digests of the events and of the whole state to this file; see docs/BISECT.md"},
+    {"--tla", &SimRunArguments::tla, tla_file,
+     "Write the actions of Raft's specification to this file; see docs/TRACES.md"},
+    {"--history", &SimRunArguments::history, history_file,
+     "Write what clients asked and were answered to this file; see docs/HISTORIES.md"},
+    {"--page", &SimRunArguments::page, [](const std::string& path) { return page_file(path); },
+     "Write a page that shows the run to this file; see docs/PAGE.md"},
+    {"--chrome", &SimRunArguments::chrome, chrome_file,
+     "Write the run for Perfetto and Chrome's tracing to this file"},
+    {"--shiviz", &SimRunArguments::shiviz, shiviz_file, "Write the run for ShiViz to this file"},
+    {"--mermaid", &SimRunArguments::mermaid, mermaid_file,
+     "Write the run as a sequence diagram of Mermaid to this file"}};
+
+bool wants_files(const SimRunArguments& arguments) {
+  return std::ranges::any_of(kRunFileOptions, [&](const RunFileOption& option) {
+    return !(arguments.*option.path).empty();
+  });
+}
+
+// ---- The story --------------------------------------------------------------------------------
+
+/// Prints what happens, while it happens.
+class StoryTeller final : public sim::scenario::Watcher {
+ public:
+  StoryTeller(const sim::story::Style& style, Output& out) : story_(style, text_), out_(&out) {
+    story_.head();
+  }
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    story_.observe(record, sim::story::actor_of(world, record.node), world.history());
+    print();
+  }
+  void say(const sim::World& world, std::string_view text) override {
+    story_.say(world.now(), text);
+    print();
+  }
+  void finish() {
+    story_.finish();
+    print();
+  }
+
+ private:
+  void print() {
+    if (text_.empty()) return;
+    out_->write(text_);
+    text_.clear();
+    // A long run, or one that a signal ends, shows its story so far.
+    const auto now = std::chrono::steady_clock::now();
+    if (now - flushed_ < kFlushEvery) return;
+    flushed_ = now;
+    out_->flush();
+  }
+
+  static constexpr std::chrono::milliseconds kFlushEvery{100};
+  std::string text_;
+  sim::story::Story story_;
+  Output* out_;
+  std::chrono::steady_clock::time_point flushed_ = std::chrono::steady_clock::now();
+};
+
+sim::story::Style style_of(const Loaded& loaded, u64 seed) {
+  const auto options = sim::scenario::run_options(loaded.scenario, seed);
+  return sim::story::Style{.colour = colour_wanted(),
+                           .every_operation = options.workload.operations <= kOperationsToldMax};
+}
+
+void print_title(const Loaded& loaded, u64 seed, Output& out) {
+  out.line(fmt::format("scenario={} hash={:016x} seed={} build={} generator={}", loaded.name,
+                       loaded.scenario.hash, seed, build_id(), loaded.scenario.generator));
+  out.write(sim::story::wrapped(loaded.scenario.story));
+  if (loaded.scenario.swarm) {
+    out.write(sim::story::wrapped(
+        "drawn: " +
+        sim::scenario::phrase_drawn(sim::scenario::run_options(loaded.scenario, seed))));
+  }
+  out.line("");
+}
+
+// ---- One seed, or many ------------------------------------------------------------------------
+
+/// Runs `seed` with all the files that were asked for. A run that fails leaves a trace in any case.
+/// Returns false, after printing why, if a file could not be written.
+bool run_watched(const Loaded& loaded, u64 seed, const SimRunArguments& arguments,
+                 sim::scenario::Watcher* story, Finished& run) {
+  RunFiles files;
+  for (const RunFileOption& option : kRunFileOptions) {
+    const std::string& path = arguments.*option.path;
+    if (!path.empty()) files.push_back(option.make(path));
+  }
+  if (!run_into_files(loaded, seed, files, story, run)) return false;
+  if (exit_of(run) == Exit::pass) return true;
+  if (!arguments.trace.empty()) {
+    run.failure_file = arguments.trace;
+  } else if (exit_of(run) != Exit::usage && arguments.failures != "none") {
+    leave_failure_file(loaded, arguments.failures, run);
+  }
+  return true;
+}
+
+Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
+  // In a process of its own, so that a crash becomes a JSON object too.
+  if (arguments.json && !wants_files(arguments)) {
+    return run_many(loaded, sim::SeedRange{.first = seed, .last = seed}, arguments);
+  }
+  Output out;
+  Finished run;
+  if (arguments.json) {
+    if (!run_watched(loaded, seed, arguments, nullptr, run)) return Exit::environment;
+    out.line(json_object(loaded, run));
+    return out.finish(exit_of(run));
+  }
+  if (arguments.legend) out.line(sim::story::legend());
+  print_title(loaded, seed, out);
+  StoryTeller teller{style_of(loaded, seed), out};
+  const CurrentStory story_so_far{out};
+  if (!run_watched(loaded, seed, arguments, &teller, run)) return Exit::environment;
+  teller.finish();
+  out.line("");
+  if (loaded.scenario.swarm) {
+    out.write(sim::story::wrapped("came: " + sim::scenario::phrase_fired(run.result.faults)));
+  }
+  out.write(failure_lines(loaded, run));
+  if (!run.result.missed.empty()) out.line("the run shows nothing here: " + run.result.missed);
+  out.line(verdict_line(run));
+  return out.finish(exit_of(run));
+}
+
+/// What is wrong with the files that were asked for; empty: nothing.
+std::string misplaced_file(const SimRunArguments& arguments) {
+  std::vector<OutputFile> outputs;
+  for (const auto& [name, path, make, help] : kRunFileOptions) {
+    if ((arguments.*path).empty()) continue;
+    if (!arguments.seeds.empty()) return fmt::format("{} is for one seed: say --seed N", name);
+    if (arguments.*path == "-") {
+      return fmt::format(
+          "{}: expected a file, found -: standard output has the story and the verdict", name);
+    }
+    outputs.push_back({.option = name, .path = arguments.*path});
+  }
+  return overwriting(outputs, arguments.scenario).value_or("");
+}
+
+Exit run(const SimRunArguments& arguments) {
+  const auto loaded = load_scenario(arguments.scenario);
+  if (!loaded) return loaded.error();
+  if (const std::string why = misplaced_file(arguments); !why.empty()) return refuse(why);
+  if (arguments.seeds.empty()) {
+    const auto seed = arguments.seed.empty() ? loaded->scenario.seed : parse_seed(arguments.seed);
+    return seed ? run_one(*loaded, *seed, arguments) : refuse("--seed: " + seed.error());
+  }
+  const auto seeds = parse_seeds(arguments.seeds);
+  return seeds ? run_many(*loaded, *seeds, arguments) : refuse("--seeds: " + seeds.error());
+}
+
+}  // namespace
+
+void add_sim_run(CLI::App& sim, Action& action) {
+  auto* command = sim.add_subcommand("run", "Run a scenario and judge it");
+  const auto arguments = std::make_shared<SimRunArguments>();
+  command->add_option("SCENARIO", arguments->scenario, "The scenario file; see docs/SCENARIOS.md")
+      ->required();
+  auto* seed = command->add_option(
+      "--seed", arguments->seed, "Run one seed, and tell it as a story [the seed of the scenario]");
+  command->add_option("--seeds", arguments->seeds, "Run a range of seeds: 1..50")->excludes(seed);
+  for (const auto& [name, path, make, help] : kRunFileOptions) {
+    command->add_option(name, (*arguments).*path, help);
+  }
+  command->get_option("--chain")->excludes("--trace");
+  command->add_flag("--legend", arguments->legend, "Explain the columns of the story first");
+  add_seeds_options(*command, *arguments);
+  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+}
+
+}  // namespace snowflk::tools

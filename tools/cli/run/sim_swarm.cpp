@@ -1,0 +1,38 @@
+// `snowflk sim swarm`: random clusters and faults, each drawn from its seed.
+#include <memory>
+
+#include <CLI/CLI.hpp>
+
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/run/run_many.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct SimSwarmArguments : SeedsArguments {
+  SwarmArguments swarm;
+};
+
+Exit run(const SimSwarmArguments& arguments) {
+  const auto seeds = parse_seeds(arguments.seeds);
+  if (!seeds) return refuse("--seeds: " + seeds.error());
+  const auto loaded = swarm_of(arguments.swarm);
+  return loaded ? run_many(*loaded, *seeds, arguments) : loaded.error();
+}
+
+}  // namespace
+
+void add_sim_swarm(CLI::App& sim, Action& action) {
+  auto* command = sim.add_subcommand("swarm", "Run random clusters with random faults");
+  const auto arguments = std::make_shared<SimSwarmArguments>();
+  command->add_option("--seeds", arguments->seeds, "The seeds to run: 1..5000")->required();
+  add_swarm_options(*command, arguments->swarm);
+  command->add_option("--budget", arguments->budget, "Stop after this time: 10m");
+  command->add_option("--ledger", arguments->ledger,
+                      "Write to this file how often each fault came in each phase of the protocol");
+  add_seeds_options(*command, *arguments);
+  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,21 @@
+// The effort of a search that a signal stops, and that shows on a terminal how far it is.
+#pragma once
+
+#include "sim/search/trial.hpp"
+#include "tools/cli/base/status_line.hpp"
+#include "tools/cli/base/stop_signals.hpp"
+
+namespace snowflk::tools {
+
+class WatchedEffort : public sim::search::Effort {
+ public:
+  explicit WatchedEffort(u32 jobs);
+  /// Removes the status line, so that the result can be printed.
+  void clear() { status_.clear(); }
+
+ private:
+  StopSignals signals_;
+  StatusLine status_;
+};
+
+}  // namespace snowflk::tools

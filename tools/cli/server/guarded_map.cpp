@@ -1,0 +1,71 @@
+#include "tools/cli/server/guarded_map.hpp"
+
+#include <sys/mman.h>
+
+#include <atomic>
+#include <csignal>
+#include <cstdint>
+
+#include "core/base/assert.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// What the handler knows of the map.
+struct MapGuard {
+  std::atomic<void*> begin{nullptr};
+  std::atomic<std::size_t> size{0};
+  std::atomic<bool> lost{false};
+  struct sigaction before{};
+};
+
+MapGuard& map_guard() {
+  static MapGuard guard;
+  return guard;
+}
+
+void on_bus_error(int signal, siginfo_t* info, void* /*context*/) {
+  MapGuard& guard = map_guard();
+  void* const begin = guard.begin;
+  const auto offset =
+      reinterpret_cast<std::uintptr_t>(info->si_addr) - reinterpret_cast<std::uintptr_t>(begin);
+  const bool is_ours = info->si_code > 0 && offset < guard.size;  // Otherwise a process sent it.
+  if (is_ours && ::mmap(begin, guard.size, PROT_READ | PROT_WRITE,
+                        MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0) == begin) {
+    guard.lost = true;
+    return;
+  }
+  ::sigaction(signal, &guard.before, nullptr);
+  std::raise(signal);
+}
+
+}  // namespace
+
+std::unique_ptr<GuardedMap> GuardedMap::make(int fd, std::size_t size) {
+  void* const at = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  if (at == MAP_FAILED) return nullptr;
+  return std::unique_ptr<GuardedMap>{new GuardedMap{{static_cast<std::byte*>(at), size}}};
+}
+
+GuardedMap::GuardedMap(MutableBytes bytes) : bytes_(bytes) {
+  MapGuard& guard = map_guard();
+  SNOWFLK_ASSERT(guard.begin == nullptr);
+  guard.begin = bytes.data();
+  guard.size = bytes.size();
+  guard.lost = false;
+  struct sigaction action{};
+  action.sa_sigaction = on_bus_error;
+  action.sa_flags = SA_SIGINFO;
+  ::sigaction(SIGBUS, &action, &guard.before);
+}
+
+GuardedMap::~GuardedMap() {
+  MapGuard& guard = map_guard();
+  ::sigaction(SIGBUS, &guard.before, nullptr);
+  guard.begin = nullptr;
+  ::munmap(bytes_.data(), bytes_.size());
+}
+
+bool GuardedMap::is_lost() { return map_guard().lost; }
+
+}  // namespace snowflk::tools

@@ -1,0 +1,227 @@
+#include "tools/cli/server/journal_file.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <atomic>
+#include <cstdio>
+#include <cstring>
+
+#include "core/kv/service.hpp"
+#include "real/disk/file_table.hpp"
+#include "real/os/log.hpp"
+#include "sim/journal/journal.hpp"
+#include "sim/journal/node_state.hpp"
+#include "sim/world/effects_digest.hpp"
+#include "tools/cli/base/build_id.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+namespace journal = sim::journal;
+
+std::vector<std::byte> head_of(const node::Options& options, bool begins_anew) {
+  std::vector<std::byte> head;
+  journal::append_head({.build = std::string{build_id()},
+                        .type = kv::served().description(),
+                        .options = options,
+                        .begins_anew = begins_anew},
+                       head);
+  return head;
+}
+
+/// Whether the file begins with the mark, or has only zeros, or nothing. Such a journal is left by
+/// a power cut, or by a program that truncates logs. The error is an errno.
+std::expected<bool, int> has_form_of_journal(int fd) {
+  std::vector<std::byte> bytes(64U << 10);
+  for (u64 at = 0;; at += bytes.size()) {
+    const auto got = real::read_whole(fd, bytes, at);
+    if (!got) return std::unexpected{got.error()};
+    const Bytes read = Bytes{bytes}.first(*got);
+    if (at == 0 && as_text(read).starts_with(journal::kMark)) return true;
+    if (as_text(read).find_first_not_of('\0') != std::string_view::npos) return false;
+    if (read.size() < bytes.size()) return true;
+  }
+}
+
+/// A server holds the lock of its journal. File systems without locks are not refused.
+std::expected<void, real::Failure> lock_journal(const real::Fd& file, const std::string& path) {
+  constexpr Duration kLockPatience = seconds(1);  // for a server that was just killed
+  if (real::take_lock(file.get(), kLockPatience) || errno != EWOULDBLOCK) return {};
+  return std::unexpected{real::Failure{"another server writes the journal " + path}};
+}
+
+/// Fails unless `path` is free, or has the journal of a server that has ended.
+std::expected<void, real::Failure> judge_earlier(const std::string& path) {
+  const real::Failure foreign{path + " is there already, and is no journal", true};
+  struct stat status{};
+  if (::lstat(path.c_str(), &status) != 0 && errno == ENOENT) return {};
+  if (status.st_mode != 0 && !S_ISREG(status.st_mode)) return std::unexpected{foreign};
+  const real::Fd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
+  if (!file.open()) return std::unexpected{real::system_failure("open the journal " + path)};
+  const auto ours = has_form_of_journal(file.get());
+  if (!ours) return std::unexpected{real::system_failure("read the journal " + path, ours.error())};
+  if (!*ours) return std::unexpected{foreign};
+  return lock_journal(file, path);
+}
+
+/// A failed write to a map has no errno.
+real::Failure unwritable_journal(const std::string& path) {
+  return {"cannot write to " + path + ": its disk is full, or has failed"};
+}
+
+/// Does nothing if there is no such file.
+std::expected<void, real::Failure> rename_journal(const std::string& from, const std::string& to) {
+  if (std::rename(from.c_str(), to.c_str()) == 0 || errno == ENOENT) return {};
+  return std::unexpected{real::system_failure("rename " + from + " to " + to)};
+}
+
+/// Makes room for a new journal at `path`: those of earlier starts get numbers.
+std::expected<void, real::Failure> keep_earlier(const std::string& path) {
+  if (::access(path.c_str(), F_OK) != 0) return {};
+  for (const auto& [from, to] : {std::pair{".2", ".3"}, std::pair{".1", ".2"}}) {
+    if (auto moved = rename_journal(path + from, path + to); !moved) return moved;
+  }
+  if (auto moved = rename_journal(path, path + ".1"); !moved) return moved;
+  return rename_journal(path + ".old", path + ".1.old");
+}
+
+}  // namespace
+
+JournalFile::JournalFile(std::string path, u64 bytes, const node::Options& options)
+    : path_(std::move(path)),
+      bytes_(bytes),
+      first_head_(head_of(options, true)),
+      head_(head_of(options, false)) {}
+
+JournalFile::~JournalFile() { close(); }
+
+std::expected<void, real::Failure> JournalFile::open() {
+  if (auto judged = judge_earlier(path_); !judged) return judged;
+  if (auto begun = begin(first_head_.size()); !begun) return begun;
+  put(first_head_);
+  return {};
+}
+
+std::expected<void, real::Failure> JournalFile::begin(u64 first) {
+  const std::string fresh = path_ + ".new";
+  real::Fd file{::open(fresh.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, real::kFileMode)};
+  if (!file.open()) return std::unexpected{real::system_failure("create the journal " + fresh)};
+  if (auto locked = lock_journal(file, fresh); !locked) return locked;
+  file_ = std::move(file);
+  named_ = false;
+  if (::lseek(file_.get(), 0, SEEK_END) != 0 && ::ftruncate(file_.get(), 0) != 0) {
+    return std::unexpected{real::system_failure("empty the journal " + fresh)};
+  }
+  const u64 size = std::max(bytes_, first * 2 + bytes_ / 2);
+  const int reserved = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
+  if (reserved != 0) {
+    return std::unexpected{
+        real::system_failure("reserve space for the journal " + path_, reserved)};
+  }
+  map_ = GuardedMap::make(file_.get(), size);
+  if (!map_) return std::unexpected{real::system_failure("map the journal " + path_)};
+  effects_ = {};
+  std::memcpy(map_->bytes().data(), journal::kMark.data(), journal::kMark.size());
+  used_ = journal::kMark.size();
+  // The mark goes to the disk first, so that a start after a power cut knows the file.
+  ::sync_file_range(file_.get(), 0, static_cast<off_t>(used_), SYNC_FILE_RANGE_WRITE);
+  return {};
+}
+
+std::expected<void, real::Failure> JournalFile::take_name() {
+  if (auto renamed = rename_journal(path_ + ".new", path_); !renamed) return renamed;
+  named_ = true;
+  return {};
+}
+
+/// The new file takes the name only when it has the state, so there is always a journal.
+std::expected<void, real::Failure> JournalFile::begin_next(const node::Node& node) {
+  std::vector<std::byte> state;
+  journal::save(node, state);
+  if (state.size() > UINT32_MAX / 2) {
+    return std::unexpected{real::Failure{"the node's state is too large for a journal"}};
+  }
+  const bool truncated = was_truncated();
+  if (truncated) {
+    real::log(real::LogLevel::warn, "the journal {} was truncated: it begins anew", path_);
+  }
+  close();
+  if (auto begun = begin(head_.size() + state.size()); !begun) return begun;
+  put(head_);
+  put(state);
+  if (GuardedMap::is_lost()) return std::unexpected{unwritable_journal(path_ + ".new")};
+  if (!truncated) {
+    if (auto kept = rename_journal(path_, path_ + ".old"); !kept) return kept;
+  }
+  return take_name();
+}
+
+bool JournalFile::fits(u64 payload) const {
+  return used_ + journal::kRecordHeadBytes + payload <= map_->bytes().size();
+}
+
+bool JournalFile::was_truncated() const {
+  return ::lseek(file_.get(), 0, SEEK_END) < static_cast<off_t>(map_->bytes().size());
+}
+
+/// The size comes last: a reader stops at a record without one.
+void JournalFile::put(Bytes payload) {
+  std::byte* const at = map_->bytes().data() + used_;
+  const auto size = static_cast<u32>(payload.size());
+  const u32 check = journal::check_of(payload);
+  std::memcpy(at + journal::kRecordHeadBytes, payload.data(), payload.size());
+  std::memcpy(at + sizeof size, &check, sizeof check);
+  std::atomic_signal_fence(std::memory_order_release);
+  std::memcpy(at, &size, sizeof size);
+  used_ += journal::kRecordHeadBytes + payload.size();
+}
+
+void JournalFile::close() {
+  if (!file_.open()) return;
+  const bool shortens = named_ && !was_truncated();
+  map_.reset();
+  if (!named_) ::unlink((path_ + ".new").c_str());
+  // What is left over is zeros. If it stays, the file is only longer.
+  if (shortens) static_cast<void>(::ftruncate(file_.get(), static_cast<off_t>(used_)) == 0);
+  file_.reset();
+}
+
+void JournalFile::end(std::string_view why) {
+  real::log(real::LogLevel::warn, "the journal ends: {}", why);
+  close();
+}
+
+void JournalFile::before(const node::Node& node, const node::Now& now, const node::Input& input) {
+  if (!map_) return;
+  const bool recovers = node.is_recovering();
+  if (waits_ && recovers) return;
+  const bool lost = GuardedMap::is_lost();
+  if (lost && !was_truncated()) return end(unwritable_journal(path_).text);
+  record_.clear();
+  journal::append_step(journal::short_digest(effects_), now, input, record_);
+  if (waits_ || lost || !fits(record_.size())) {
+    waits_ = recovers;
+    if (waits_) return;
+    if (const auto begun = begin_next(node); !begun) return end(begun.error().text);
+    record_.clear();
+    journal::append_step(journal::short_digest(effects_), now, input, record_);
+    if (!fits(record_.size())) {
+      return end(fmt::format("an input of {} bytes is too large for it", record_.size()));
+    }
+  }
+  put(record_);
+}
+
+void JournalFile::after(const node::Node& node, const node::Effects& effects) {
+  if (!map_) return;
+  sim::add_effects(effects_, effects);
+  if (named_) return;
+  if (node.phase() == node::Phase::booting || node.phase() == node::Phase::stopped) return;
+  auto named = keep_earlier(path_);
+  if (named) named = take_name();
+  if (!named) end(named.error().text);
+}
+
+}  // namespace snowflk::tools

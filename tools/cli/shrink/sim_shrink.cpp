@@ -1,0 +1,226 @@
+// `snowflk sim shrink`: turns a failed run into the smallest scenario that fails in the same way.
+#include <algorithm>
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "core/trace/json.hpp"
+#include "sim/search/explain.hpp"
+#include "sim/search/record.hpp"
+#include "sim/search/shrink.hpp"
+#include "sim/search/simpler_options.hpp"
+#include "sim/search/written.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/run/failed_run.hpp"
+#include "tools/cli/run/failure_file.hpp"
+#include "tools/cli/run/watched_effort.hpp"
+#include "tools/cli/shrink/explained_page.hpp"
+#include "tools/cli/shrink/shrunk_file.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+using sim::search::Effort;
+using sim::search::Failure;
+using sim::search::Recording;
+using sim::search::Shrunk;
+
+struct ShrinkArguments {
+  std::string file;
+  std::string seed;
+  std::string out;
+  std::string page;
+  u64 runs = 20'000;
+  unsigned jobs = 1;
+  bool json = false;
+};
+
+/// The default output: a file in the current directory.
+std::string default_out(const FailedRun& run) {
+  return file_name_of(run.loaded, run.seed) + ".min.json";
+}
+
+/// The run as a schedule. A shrunk scenario is one already. Any other run is recorded with as few
+/// classes of faults as the failure needs or, if that cannot be recorded, with all of them.
+std::expected<Recording, std::string> recorded(const FailedRun& failed, const Failure& failure,
+                                               Effort& effort) {
+  const auto& scenario = failed.loaded.scenario;
+  const sim::WorldOptions drawn = sim::scenario::run_options(scenario, failed.seed);
+  if (auto before = sim::search::recorded_before(scenario, drawn, failure, effort)) {
+    return *std::move(before);
+  }
+  const auto simpler = sim::search::simpler_options(scenario, drawn, failure, effort);
+  if (auto recording = sim::search::record_failure(scenario, simpler, failure, effort)) {
+    return recording;
+  }
+  return sim::search::record_failure(scenario, drawn, failure, effort);
+}
+
+std::string as_json(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs) {
+  std::string line;
+  trace::JsonWriter json{line};
+  json.begin_object()
+      .member("file", file.last() ? file.path() : "")
+      .member("property", failure.property);
+  if (file.last()) {
+    const auto& [scenario, trial] = *file.last();
+    json.member("nodes", scenario.nodes)
+        .member("steps", scenario.script.size())
+        .member("faults", sim::search::count_faults(scenario))
+        .member("inputs", trial.events);
+  }
+  json.member("runs", runs).member("minimal", minimal).end_object();
+  return line;
+}
+
+/// Prints the result. After a signal the file is complete too, and can be shrunk further.
+Exit tell(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs, bool json) {
+  const Exit code = StopSignals::asked() && !minimal ? Exit::unfinished : Exit::pass;
+  Output out;
+  if (json) {
+    out.line(as_json(file, failure, minimal, runs));
+    return out.finish(code);
+  }
+  if (!file.last()) {
+    out.line("stopped: by a signal, before there was a smaller scenario");
+    return out.finish(code);
+  }
+  const auto& [scenario, trial] = *file.last();
+  if (code == Exit::unfinished) {
+    out.line(fmt::format("stopped: by a signal ({} sim shrink {} goes on)", program_name(),
+                         file.path()));
+  }
+  out.line(fmt::format("{} does not hold: {}", failure.property, trial.failure.sentence));
+  out.line(fmt::format("the smallest scenario that fails alike: {} ({} sim run {})", file.path(),
+                       program_name(), file.path()));
+  out.line(fmt::format("shrunk nodes={} events={} faults={} inputs={} runs={} minimal={}",
+                       scenario.nodes, scenario.script.size(), sim::search::count_faults(scenario),
+                       trial.events, runs, minimal ? "yes" : "no"));
+  return out.finish(code);
+}
+
+/// Shrinks the schedule, and then again in the form that the file will have. There a wait counts
+/// from the step before it, and a message is named by its place among those that wait, so other
+/// steps may be needless.
+Shrunk in_both_forms(const Recording& recording, const Failure& failure,
+                     sim::search::ShrinkOptions& options, Effort& effort) {
+  Shrunk shrunk = sim::search::shrink(recording, failure, options, effort);
+  std::size_t before = SIZE_MAX;
+  while (shrunk.recording.scenario.script.size() < before) {
+    before = shrunk.recording.scenario.script.size();
+    options.runs_max -= std::min(options.runs_max, shrunk.runs);
+    const Recording written = sim::search::with_round_waits(
+        sim::search::as_written(shrunk.recording, effort), failure, effort);
+    if (effort.stopped()) return shrunk;
+    shrunk = sim::search::shrink(written, failure, options, effort);
+  }
+  options.runs_max -= std::min(options.runs_max, shrunk.runs);
+  return shrunk;
+}
+
+/// Starts again from the result, as the command would from its file, until that gains nothing.
+Shrunk smallest(const Recording& recording, const Failure& failure,
+                sim::search::ShrinkOptions options, Effort& effort) {
+  Shrunk shrunk = in_both_forms(recording, failure, options, effort);
+  while (shrunk.minimal && !effort.stopped()) {
+    const Recording& last = shrunk.recording;
+    const auto anew = sim::search::recorded_before(last.scenario, last.options, failure, effort);
+    if (!anew) break;
+    Shrunk next = in_both_forms(*anew, failure, options, effort);
+    if (next.recording.scenario.script.size() >= last.scenario.script.size()) break;
+    shrunk = std::move(next);
+  }
+  if (effort.stopped()) return shrunk;
+  shrunk.recording = sim::search::with_leaders_named(shrunk.recording, effort);
+  return shrunk;
+}
+
+/// Writes the result. After a signal there may be no time for that. Then the file has the last
+/// scenario that was kept. Returns why it cannot be written.
+std::optional<FileProblem> write_last(ShrunkFile& file, const Shrunk& shrunk, bool stopped) {
+  Effort last;
+  if (!stopped) return file.write(shrunk.recording, last);
+  last.may_go_on = [](const Effort&) { return !StopSignals::time_is_up(); };
+  return file.write(sim::search::as_written(shrunk.recording, last), last);
+}
+
+/// Writes a page of the schedule, with its needed steps marked, and of the run it was made from.
+bool write_page(const ShrinkArguments& arguments, const FailedRun& original, const ShrunkFile& file,
+                const Failure& failure, Effort& effort) {
+  const auto loaded = load_scenario(file.path());
+  if (!loaded) return false;
+  const u64 seed = loaded->scenario.seed;
+  const Recording schedule{.scenario = loaded->scenario,
+                           .options = sim::scenario::run_options(loaded->scenario, seed)};
+  const auto explanation = sim::search::explain(schedule, failure, effort);
+  const RunOfPage before{.loaded = original.loaded, .seed = original.seed};
+  return leave_explained_page(arguments.page, {.loaded = *loaded, .seed = seed}, failure,
+                              explanation, &before);
+}
+
+Exit run(const ShrinkArguments& arguments) {
+  if (const auto lost =
+          overwriting({{"--out", arguments.out}, {"--page", arguments.page}}, arguments.file)) {
+    return refuse(*lost);
+  }
+  if (const auto why = misplaced_page(arguments.page)) return refuse(*why);
+  const auto failed = load_failed_run(arguments.file, arguments.seed);
+  if (!failed) return failed.error();
+  WatchedEffort effort{arguments.jobs};
+  const Failure failure =
+      sim::search::try_out(failed->loaded.scenario, failed->seed, effort).failure;
+  ShrunkFile file{arguments.out.empty() ? default_out(*failed) : arguments.out, failure,
+                  failed->origin};
+  const auto tell_so_far = [&](bool minimal) {
+    effort.clear();
+    return tell(file, failure, minimal, effort.runs, arguments.json);
+  };
+  if (effort.stopped()) return tell_so_far(false);
+  effort.clear();
+  if (failure.none()) return refuse(fmt::format("{} passes", failed->origin));
+  if (failure.kind == sim::ViolationKind::mistake) {
+    return refuse(fmt::format("{}: {}", failed->loaded.name, failure.sentence));
+  }
+  const auto recording = recorded(*failed, failure, effort);
+  if (effort.stopped()) return tell_so_far(false);
+  effort.clear();
+  if (!recording) return refuse(fmt::format("{}: {}", failed->origin, recording.error()));
+  const auto keep = [&](const Recording& smaller) { file.keep(smaller, effort); };
+  const Shrunk shrunk =
+      smallest(*recording, failure, {.runs_max = arguments.runs, .smaller = keep}, effort);
+  effort.clear();
+  if (const auto problem = write_last(file, shrunk, effort.stopped())) return refuse(*problem);
+  if (!arguments.page.empty() && !effort.stopped()) {
+    const bool written = write_page(arguments, *failed, file, failure, effort);
+    effort.clear();
+    if (!written) return Exit::environment;
+  }
+  return tell_so_far(shrunk.minimal);
+}
+
+}  // namespace
+
+void add_sim_shrink(CLI::App& sim, Action& action) {
+  auto* command =
+      sim.add_subcommand("shrink", "Turn a failed run into the smallest scenario that still fails");
+  const auto arguments = std::make_shared<ShrinkArguments>();
+  command
+      ->add_option("FILE", arguments->file,
+                   "The trace that a failed run left, or a scenario that fails")
+      ->required();
+  command->add_option("--seed", arguments->seed, "The seed that fails, if FILE is a scenario");
+  command->add_option("--out", arguments->out,
+                      "The scenario file to write [snowflk-NAME-seedN.min.json]");
+  command->add_option("--page", arguments->page,
+                      "Write a page that shows the scenario beside the whole run to this file");
+  command->add_option("--runs", arguments->runs, "How many runs to try at most [20000]");
+  command->add_option("--jobs", arguments->jobs, "How many processes try runs")
+      ->check(CLI::Range(1U, 1024U));
+  command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
+  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+}
+
+}  // namespace snowflk::tools

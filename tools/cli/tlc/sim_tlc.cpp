@@ -1,0 +1,75 @@
+// `snowflk sim tlc`: has TLC check a trace of `sim run --tla` against Raft's published
+// specification.
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/tlc/tlc_run.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct TlcArguments {
+  std::string trace;
+  std::string raft;
+  std::string jar;
+};
+
+Exit print_verdict(const TlcLines& lines, const WrongLine& wrong) {
+  Output out;
+  if (wrong.sentence.empty()) {
+    out.line(fmt::format("verdict=accepted lines={}", lines.last));
+    return out.finish(Exit::pass);
+  }
+  out.line(fmt::format("line {}: {}", wrong.line, wrong.sentence));
+  out.line(fmt::format("verdict=refused line={}{}{}", wrong.line,
+                       wrong.variable.empty() ? "" : " variable=", wrong.variable));
+  return out.finish(Exit::safety);
+}
+
+Exit run(const TlcArguments& arguments) {
+  const auto trace = read_file(arguments.trace);
+  if (!trace) return refuse(trace.error());
+  const auto lines = tlc_lines(*trace);
+  if (!lines) {
+    const WrongLine& wrong = lines.error();
+    return refuse(fmt::format("{}:{}: {}", arguments.trace, wrong.line, wrong.sentence));
+  }
+  const auto raft = read_file(arguments.raft);
+  if (!raft) return refuse(raft.error());
+  if (raft->find("MODULE raft ") == std::string::npos) {
+    return refuse(fmt::format("{}: it does not hold the TLA+ module raft", arguments.raft));
+  }
+  const auto jar = read_file(arguments.jar);
+  if (!jar) return refuse(jar.error());
+  if (!jar->starts_with("PK")) return refuse(fmt::format("{}: it is no jar", arguments.jar));
+
+  const auto printed = run_tlc(*lines, {.raft = *raft, .jar = arguments.jar});
+  if (!printed) return printed.error();
+  const auto report = tlc_report(*printed);
+  if (!report) {
+    complain(fmt::format("TLC failed: {}", tlc_error(*printed)));
+    return Exit::environment;
+  }
+  return print_verdict(*lines, report->variable.empty() ? lines->after : *report);
+}
+
+}  // namespace
+
+void add_sim_tlc(CLI::App& sim, Action& action) {
+  const auto arguments = std::make_shared<TlcArguments>();
+  auto& tlc = *sim.add_subcommand("tlc", "Check a run against Raft's TLA+ specification with TLC");
+  tlc.add_option("TRACE", arguments->trace,
+                 "A file that `sim run --tla` has written; see docs/TRACES.md")
+      ->required();
+  tlc.add_option("--raft", arguments->raft, "The specification: Diego Ongaro's raft.tla")
+      ->required();
+  tlc.add_option("--tlc", arguments->jar, "The model checker: tla2tools.jar")->required();
+  tlc.callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,135 @@
+#include "tools/cli/tlc/tlc_run.hpp"
+
+#include <unistd.h>
+
+#include <charconv>
+#include <cstdlib>
+#include <filesystem>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "real/os/process.hpp"
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/base/scratch_directory.hpp"
+#include "tools/cli/base/stop_signals.hpp"
+#include "tools/cli/tlc/tlc_module.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+std::unexpected<Exit> cannot_check(const std::string& sentence) {
+  complain(sentence);
+  return std::unexpected(Exit::environment);
+}
+
+/// The first executable file `name` in the directories of PATH; empty: there is none.
+std::string find_program(std::string_view name) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): this process has one thread.
+  const char* variable = std::getenv("PATH");
+  std::string_view rest = variable == nullptr ? "" : variable;
+  while (!rest.empty()) {
+    const std::string_view directory = rest.substr(0, rest.find(':'));
+    rest.remove_prefix(std::min(rest.size(), directory.size() + 1));
+    const std::filesystem::path path = std::filesystem::path{directory} / name;
+    std::error_code ignored;
+    const bool is_file = std::filesystem::is_regular_file(path, ignored);
+    if (is_file && ::access(path.c_str(), X_OK) == 0) return path.string();
+  }
+  return {};
+}
+
+/// Writes the modules, and links the jar, so that no path of the user has to pass through Java's
+/// lists of paths.
+OrExit<void> prepare(const ScratchDirectory& scratch, const TlcLines& lines,
+                     const TlcFiles& files) {
+  std::error_code error;
+  const auto jar = std::filesystem::absolute(files.jar, error);
+  if (!error) std::filesystem::create_symlink(jar, scratch.file("tla2tools.jar"), error);
+  if (!error) std::filesystem::create_directory(scratch.file(".tlaplus"), error);
+  if (error) return cannot_check(fmt::format("{}: {}", scratch.file(""), error.message()));
+  const std::pair<std::string_view, std::string_view> texts[] = {
+      {"raft.tla", files.raft},
+      {"snowflk_trace.tla", tlc_module()},
+      {"snowflk_trace.cfg", tlc_settings()},
+      {"snowflk_lines.tla", lines.module},
+      // Without this file, TLC looks for a host that collects statistics.
+      {".tlaplus/esc.txt", "NO_STATISTICS\n"}};
+  for (const auto& [name, text] : texts) {
+    if (const auto problem = write_file(scratch.file(name), text)) {
+      return std::unexpected(refuse(*problem));
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files) {
+  const std::string java = find_program("java");
+  if (java.empty()) return cannot_check("java: not found in PATH; TLC needs it");
+  const StopSignals signals;
+  ScratchDirectory scratch;
+  if (!scratch.make()) return std::unexpected(Exit::environment);
+  if (const auto prepared = prepare(scratch, lines, files); !prepared) {
+    return std::unexpected(prepared.error());
+  }
+  // The trace has one behaviour, so more workers would only wait. It ends in a deadlock.
+  const std::vector<std::string> words{java,
+                                       "-XX:+UseSerialGC",
+                                       "-Duser.home=" + scratch.file(""),
+                                       "-Djava.io.tmpdir=" + scratch.file(""),
+                                       "-cp",
+                                       scratch.file("tla2tools.jar"),
+                                       "tlc2.TLC",
+                                       "-workers",
+                                       "1",
+                                       "-deadlock",
+                                       "-metadir",
+                                       scratch.file("states"),
+                                       "-config",
+                                       scratch.file("snowflk_trace.cfg"),
+                                       scratch.file("snowflk_trace.tla")};
+  const std::string log = scratch.file("log");
+  auto process = real::Process::start(words, log);
+  if (!process) return cannot_check(process.error().text);
+  constexpr int kPatienceMs = 100;
+  while (!process->wait(kPatienceMs)) {
+    if (!StopSignals::asked()) continue;
+    complain("stopped before TLC had read the whole trace");
+    return std::unexpected(Exit::unfinished);
+  }
+  auto printed = read_file(log);
+  if (!printed) return cannot_check(printed.error().sentence);
+  return *std::move(printed);
+}
+
+std::optional<WrongLine> tlc_report(std::string_view printed) {
+  constexpr std::string_view kMark = "\"snowflk: ";
+  const std::size_t start = printed.find(kMark);
+  if (start == std::string_view::npos) return std::nullopt;
+  std::string_view text = printed.substr(start + kMark.size());
+  text = text.substr(0, text.find("\"\n"));
+  WrongLine report;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), report.line);
+  if (error != std::errc{} || end == text.data() + text.size()) return std::nullopt;
+  text.remove_prefix(static_cast<std::size_t>(end - text.data()) + 1);
+  const std::size_t variable = std::min(text.size(), text.find(' '));
+  report.variable = text.substr(0, variable);
+  report.sentence = text.substr(std::min(text.size(), variable + 1));
+  return report;
+}
+
+std::string tlc_error(std::string_view printed) {
+  constexpr std::string_view kMarks[] = {"Error: ", "rror", "xception"};
+  for (const std::string_view mark : kMarks) {
+    const std::size_t at = printed.find(mark);
+    if (at == std::string_view::npos) continue;
+    const std::size_t start = printed.rfind('\n', at) + 1;  // npos + 1 is 0.
+    return std::string{printed.substr(start, printed.find('\n', at) - start)};
+  }
+  return "it gave no reason";
+}
+
+}  // namespace snowflk::tools

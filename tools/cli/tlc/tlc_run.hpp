@@ -1,0 +1,28 @@
+// Runs TLC, the model checker of TLA+, on tools/tlc/snowflk_trace.tla, and reads what it prints.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "tools/cli/run/load_scenario.hpp"
+#include "tools/cli/tlc/tlc_lines.hpp"
+
+namespace snowflk::tools {
+
+struct TlcFiles {
+  std::string_view raft;  // the text of raft.tla
+  std::string jar;        // the path of tla2tools.jar
+};
+
+/// Returns what TLC printed about `lines`. If it could not run, or a signal ended the command,
+/// prints why.
+OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files);
+
+/// The line that TLC refused, as the module reports it. Without a sentence: it accepted all of
+/// them. Nothing: TLC failed.
+std::optional<WrongLine> tlc_report(std::string_view printed);
+/// The first error in what TLC printed.
+std::string tlc_error(std::string_view printed);
+
+}  // namespace snowflk::tools

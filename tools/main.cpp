@@ -1,4 +1,0 @@
-// The `snowflk` command, which replicates the key-value store.
-#include "tools/program.hpp"
-
-int main(int argc, char** argv) { return snowflk::tools::run_command(argc, argv); }
