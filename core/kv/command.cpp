@@ -119,11 +119,11 @@ std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 versi
   return view;
 }
 
-std::optional<machine::Order> order_of(const CommandView& command) {
-  using Kind = machine::Order::Kind;
+std::optional<machine::AdminCommand> order_of(const CommandView& command) {
+  using Kind = machine::AdminCommand::Kind;
   const bool replaces = command.op() == Op::replace_member;
   if (!replaces && command.op() != Op::give_up) return std::nullopt;
-  machine::Order order{.kind = replaces ? Kind::replace_member : Kind::give_up};
+  machine::AdminCommand order{.kind = replaces ? Kind::replace_member : Kind::give_up};
   for (u32 at = 0; at < command.spec().operands; ++at) order.operands[at] = command.operand(at);
   return order;
 }

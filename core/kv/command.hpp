@@ -127,7 +127,7 @@ std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 versi
 }
 
 /// What `command` orders the node to do; nothing if it is an ordinary command.
-std::optional<machine::Order> order_of(const CommandView& command);
+std::optional<machine::AdminCommand> order_of(const CommandView& command);
 
 /// Whether the machine must know which values the keys of `command` have now.
 [[nodiscard]] inline bool sees_values(const CommandView& command) {

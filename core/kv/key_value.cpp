@@ -8,13 +8,13 @@
 namespace snowflk::kv {
 namespace {
 
-using machine::Ran;
+using machine::ApplyStatus;
 
-static_assert(kOperandsMax == machine::Order::kOperandsMax);
+static_assert(kOperandsMax == machine::AdminCommand::kOperandsMax);
 
 class KeyValue final : public machine::Machine {
  public:
-  [[nodiscard]] machine::Judgement judge(Bytes command, u16 version) const override {
+  [[nodiscard]] machine::CommandInfo judge(Bytes command, u16 version) const override {
     const auto view = decode_command(command, version);
     if (!view) return {};
     const bool reads = is_read_only(*view);
@@ -26,27 +26,27 @@ class KeyValue final : public machine::Machine {
         .needs = !reads && sees_values(*view) ? std::optional{view->first().key} : std::nullopt};
   }
 
-  Ran apply(Bytes command, u16 version, machine::Change& state) override {
+  ApplyStatus apply(Bytes command, u16 version, machine::Change& state) override {
     const auto view = decode_command(command, version);
-    if (!view) return Ran::malformed;
+    if (!view) return ApplyStatus::malformed;
     Change change{*view, state};
     if (change.has_values()) {
       run(change);
     } else if (change.needs_damaged_value()) {
       run_without_value(change);
     } else {
-      return Ran::waits;
+      return ApplyStatus::waits;
     }
-    return Ran::done;
+    return ApplyStatus::done;
   }
 
-  [[nodiscard]] Ran read(Bytes command, const machine::Query& state) const override {
+  [[nodiscard]] ApplyStatus read(Bytes command, const machine::Query& state) const override {
     const auto view = decode_command(command);
     SNOWFLK_ASSERT(view && is_read_only(*view));
     const Query query{*view, state};
-    if (!query.has_values()) return Ran::waits;
+    if (!query.has_values()) return ApplyStatus::waits;
     run(query);
-    return Ran::done;
+    return ApplyStatus::done;
   }
 
   [[nodiscard]] std::unique_ptr<machine::Machine> clone() const override {

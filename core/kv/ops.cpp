@@ -180,7 +180,7 @@ void run_op<Op::getdel>(Change& change) {
   change.erase(key);
 }
 
-/// Changes no data: the node takes note of it (core/node/membership/roster.hpp).
+/// Changes no data: the node takes note of it (core/node/membership/member_directories.hpp).
 template <>
 void run_op<Op::replace_member>(Change& change) {
   change.leave_to_node();

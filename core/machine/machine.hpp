@@ -44,7 +44,7 @@ struct EntryPlace {
 };
 
 /// The values that were read from disk for a command, and the list of those that it lacks.
-struct Given {
+struct LoadedValues {
   const bitcask::Operands& operands;
   std::vector<bitcask::RecordLocation>& wanted;
 };
@@ -52,7 +52,7 @@ struct Given {
 /// What a command that reads is given: the records, and where to write its reply.
 class Query {
  public:
-  Query(const bitcask::Records& records, const Given& given, ReplyWriter& answer)
+  Query(const bitcask::Records& records, const LoadedValues& given, ReplyWriter& answer)
       : reply(answer), records_(records), given_(given) {}
 
   ReplyWriter& reply;
@@ -82,11 +82,11 @@ class Query {
 
  private:
   const bitcask::Records& records_;
-  const Given given_;
+  const LoadedValues given_;
 };
 
 /// A command that the node itself carries out. It changes nothing in the machine.
-struct Order {
+struct AdminCommand {
   enum class Kind : u8 {
     replace_member,  // a member, and the directory that it has instead of its lost one
     give_up,         // members that the cluster does not wait for; 0: none
@@ -100,13 +100,13 @@ struct Order {
 struct Outcome {
   ReplyWriter& reply;                      // one reply is appended
   std::vector<bitcask::Derived>& derived;  // what was computed is appended
-  std::optional<Order>& order;             // set if the command is one
+  std::optional<AdminCommand>& order;      // set if the command is one
 };
 
 /// What a command from the log is given. It may change the records as well.
 class Change : public Query {
  public:
-  Change(bitcask::Records& records, const Given& given, const EntryHead& head,
+  Change(bitcask::Records& records, const LoadedValues& given, const EntryHead& head,
          const EntryPlace& place, const Outcome& outcome, std::vector<std::byte>& computed)
       : Query(records, given, outcome.reply),
         records_(records),
@@ -133,7 +133,7 @@ class Change : public Query {
   /// Deletes `key`. Returns whether it existed.
   bool erase(Bytes key) { return records_.erase(key); }
   /// The command is an order to the node.
-  void order(const Order& order) { outcome_.order = order; }
+  void order(const AdminCommand& order) { outcome_.order = order; }
 
  private:
   bitcask::Records& records_;
@@ -150,16 +150,16 @@ enum class Access : u8 {
   write,      // through the log
 };
 
-struct Judgement {
+struct CommandInfo {
   Access access = Access::malformed;
   u16 since = 0;  // the version of the wire that has added the command; 0: the first
-  std::optional<Order> order = std::nullopt;
+  std::optional<AdminCommand> order = std::nullopt;
   bool frees = false;  // it only deletes, so it may use the reserve of a full disk
   std::optional<Bytes> needs = std::nullopt;  // the key whose value a write needs; in the command
 };
 
 /// What came of an attempt to run a command.
-enum class Ran : u8 {
+enum class ApplyStatus : u8 {
   done,
   malformed,  // nothing has changed
   waits,      // nothing has changed; it needs values that are not at hand
@@ -184,11 +184,11 @@ class Machine {
 
   /// Judges any bytes of a client or a peer. `version`: a reader of this version lacks what came
   /// later.
-  [[nodiscard]] virtual Judgement judge(Bytes command, u16 version) const = 0;
+  [[nodiscard]] virtual CommandInfo judge(Bytes command, u16 version) const = 0;
   /// Carries out a command from the log. Any bytes are allowed.
-  virtual Ran apply(Bytes command, u16 version, Change& change) = 0;
+  virtual ApplyStatus apply(Bytes command, u16 version, Change& change) = 0;
   /// Answers a command that changes nothing. REQUIRES: judge() says read.
-  virtual Ran read(Bytes command, const Query& query) const = 0;
+  virtual ApplyStatus read(Bytes command, const Query& query) const = 0;
 
   /// A node is a copyable value, and its machine a part of it.
   [[nodiscard]] virtual std::unique_ptr<Machine> clone() const = 0;

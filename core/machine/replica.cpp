@@ -5,12 +5,13 @@
 
 namespace snowflk::machine {
 
-Ran Replica::apply(const EntryHead& head, Bytes command, u16 version, const EntryPlace& place,
-                   const Given& given, const Outcome& outcome) {
+ApplyStatus Replica::apply(const EntryHead& head, Bytes command, u16 version,
+                           const EntryPlace& place, const LoadedValues& given,
+                           const Outcome& outcome) {
   const std::size_t reply_from = outcome.reply.position();
   Change change{records_, given, head, place, outcome, computed_};
-  const Ran ran = machine_->apply(command, version, change);
-  if (ran != Ran::waits) chain(head, command, outcome.reply.since(reply_from));
+  const ApplyStatus ran = machine_->apply(command, version, change);
+  if (ran != ApplyStatus::waits) chain(head, command, outcome.reply.since(reply_from));
   return ran;
 }
 

@@ -21,8 +21,8 @@ class Replica {
   /// Carries out the next entry, or skips it if it is malformed: every replica sees the same bytes.
   /// REQUIRES: head.index == applied().next(), the entry is durable at `place`. `command` and
   /// `given` borrow nothing from this replica.
-  Ran apply(const EntryHead& head, Bytes command, u16 version, const EntryPlace& place,
-            const Given& given, const Outcome& outcome);
+  ApplyStatus apply(const EntryHead& head, Bytes command, u16 version, const EntryPlace& place,
+                    const LoadedValues& given, const Outcome& outcome);
   /// Passes over an entry that has no command. REQUIRES: head.index == applied().next().
   void skip(const EntryHead& head) { chain(head, Bytes{}, Bytes{}); }
   /// The digest forgets the entries so far, except for their number.
@@ -35,7 +35,7 @@ class Replica {
   }
   /// Answers a command that changes nothing from the present state. REQUIRES: the machine judges it
   /// as one that reads.
-  Ran read(Bytes command, const Given& given, ReplyWriter& reply) const {
+  ApplyStatus read(Bytes command, const LoadedValues& given, ReplyWriter& reply) const {
     return machine_->read(command, Query{records_, given, reply});
   }
 

@@ -36,7 +36,7 @@ void Node::finish_apply(const AppliedEntry& entry, Effects& effects) {
     effects.events.emplace_back(NodeEvent{VersionBegun{.version = version}});
   }
   if (entry.replacement) {
-    roster_.replace(entry.replacement->member, entry.replacement->directory, entry.index);
+    directories_.replace(entry.replacement->member, entry.replacement->directory, entry.index);
   }
   proposals_.applied(entry.index, entry.term, [&](const Proposal& proposal, bool executed) {
     if (executed) return answer(proposal.origin, entry.reply, effects);
@@ -81,46 +81,46 @@ void Node::serve_reads(Effects& effects) {
 /// a merge, for a follower's snapshot, for a write that waits or for the scrub.
 void Node::on_fetched(const ReadDone& input, Effects& effects) {
   const bitcask::Output out = store_output();
-  const bitcask::Fetched to_apply = applier_.on_read(input.id, input.bytes, store_, out);
-  if (to_apply == bitcask::Fetched::failed) {
+  const bitcask::ReadStatus to_apply = applier_.on_read(input.id, input.bytes, store_, out);
+  if (to_apply == bitcask::ReadStatus::failed) {
     return halt(HaltKind::disk_failed, "the disk could not read an entry of the log", effects);
   }
-  if (to_apply == bitcask::Fetched::rot && applier_.rot_is_in_value()) {
+  if (to_apply == bitcask::ReadStatus::rot && applier_.rot_is_in_value()) {
     return on_rotten_value(applier_.rotten());
   }
-  if (to_apply == bitcask::Fetched::rot)
+  if (to_apply == bitcask::ReadStatus::rot)
     return store_.refuse_rotten(applier_.rotten(), store_output());
-  if (to_apply == bitcask::Fetched::taken) return;
+  if (to_apply == bitcask::ReadStatus::taken) return;
 
-  const bitcask::Fetched to_send = pending_sends_.on_read(
+  const bitcask::ReadStatus to_send = pending_sends_.on_read(
       input.id, input.bytes, store_, out,
       [&](NodeId to, const raft::AppendEntries& message, std::span<const wire::Entry> entries) {
         send_entries(to, message, entries, effects);
       });
-  if (to_send == bitcask::Fetched::rot)
+  if (to_send == bitcask::ReadStatus::rot)
     store_.refuse_rotten(pending_sends_.rotten(), store_output());
-  if (to_send != bitcask::Fetched::not_mine) return;
+  if (to_send != bitcask::ReadStatus::not_mine) return;
 
   bitcask::Records& records = applier_.replica().records();
-  const bitcask::Fetched to_merge =
+  const bitcask::ReadStatus to_merge =
       merges_.on_read(input.id, input.bytes, records, store_, store_output());
-  if (to_merge == bitcask::Fetched::rot) on_rotten_value(merges_.rotten());
-  if (to_merge == bitcask::Fetched::rot && serves_with_damage()) merges_.skip_rotten();
-  if (to_merge != bitcask::Fetched::not_mine) return;
+  if (to_merge == bitcask::ReadStatus::rot) on_rotten_value(merges_.rotten());
+  if (to_merge == bitcask::ReadStatus::rot && serves_with_damage()) merges_.skip_rotten();
+  if (to_merge != bitcask::ReadStatus::not_mine) return;
 
-  const bitcask::Fetched to_install =
+  const bitcask::ReadStatus to_install =
       snapshot_sender_.on_read(input.id, input.bytes, store_, store_output());
-  if (to_install != bitcask::Fetched::not_mine) return on_read_for_follower(to_install, effects);
+  if (to_install != bitcask::ReadStatus::not_mine) return on_read_for_follower(to_install, effects);
 
-  const bitcask::Fetched to_write =
+  const bitcask::ReadStatus to_write =
       write_check_.on_read(input.id, input.bytes, store_, records, out);
-  if (to_write == bitcask::Fetched::rot) on_rotten_value(write_check_.rotten());
-  if (to_write != bitcask::Fetched::not_mine) return;
+  if (to_write == bitcask::ReadStatus::rot) on_rotten_value(write_check_.rotten());
+  if (to_write != bitcask::ReadStatus::not_mine) return;
 
-  const bitcask::Fetched to_read =
+  const bitcask::ReadStatus to_read =
       reads_.on_read(input.id, input.bytes, store_, records, store_output());
-  if (to_read == bitcask::Fetched::rot) on_rotten_value(reads_.rotten());
-  if (to_read == bitcask::Fetched::not_mine) on_scrubbed(input, effects);
+  if (to_read == bitcask::ReadStatus::rot) on_rotten_value(reads_.rotten());
+  if (to_read == bitcask::ReadStatus::not_mine) on_scrubbed(input, effects);
 }
 
 // ---- Answers --------------------------------------------------------------------------------

@@ -42,21 +42,22 @@ void Node::follow_store(const Now& now, Effects& effects) {
 void Node::follow_ready_store(const Now& now, Effects& effects) {
   if (installing_ || reopens_ || phase_ == Phase::stopped) return;
   if (!ids_writer_.confirm(store_output())) return;
-  if (roster_.differs()) {
+  if (directories_.differs()) {
     store_.refuse_all(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
     return refuse(effects);
   }
   if (phase_ == Phase::booting && knows_ids(options_) && !store_.recovered().has_ids) {
-    roster_.is_early();
+    directories_.is_early();
   }
-  if (phase_ == Phase::booting && !roster_.begun()) {
+  if (phase_ == Phase::booting && !directories_.begun()) {
     const bool has_term = store_.recovered().term != Term{};
-    if (audits(options_) && has_term) roster_.has_lost_ids();
+    if (audits(options_) && has_term) directories_.has_lost_ids();
     phase_ = Phase::waiting;
     effects.events.emplace_back(NodeEvent{Waiting{}});
     wait_for_cluster(now, effects);
   }
-  if ((phase_ == Phase::booting || phase_ == Phase::waiting) && roster_.begun() && restored()) {
+  if ((phase_ == Phase::booting || phase_ == Phase::waiting) && directories_.begun() &&
+      restored()) {
     start(now, effects);
   }
 }
@@ -66,11 +67,11 @@ void Node::start(const Now& now, Effects& effects) {
   incarnation_ = recovered.incarnation;
   stored_hard_state_ = {.current_term = recovered.term, .voted_for = recovered.vote};
   raft::HardState hard_state = stored_hard_state_;
-  const bool may_have_forgotten = hard_state.current_term.value == 0 || roster_.is_reused();
-  if (may_have_forgotten && hard_state.current_term < roster_.lost_votes()) {
+  const bool may_have_forgotten = hard_state.current_term.value == 0 || directories_.is_reused();
+  if (may_have_forgotten && hard_state.current_term < directories_.lost_votes()) {
     // The directory that this one replaces may have voted. Such a vote counts as one for the node
     // itself, so it stands only in later terms. Once that is stored, the node knows all its votes.
-    hard_state = {.current_term = roster_.lost_votes(), .voted_for = options_.self};
+    hard_state = {.current_term = directories_.lost_votes(), .voted_for = options_.self};
   }
   raft_.emplace(raft_options(options_), hard_state, log_of(recovered, restore_.terms()),
                 recovered.commit, random_, now.monotonic);
@@ -86,14 +87,14 @@ void Node::start(const Now& now, Effects& effects) {
   applier_.start(std::vector(recovered.derived), options_.voters.size() > 1);
   last_stamp_ = restore_.stamp();
   versions_.restore(restore_.version_since(), restore_.version());
-  roster_.restore(restore_.as_of(), restore_.directories());
+  directories_.restore(restore_.as_of(), restore_.directories());
   for (LogIndex index = store_.floor().next(); index <= store_.last_index(); index = index.next()) {
     last_stamp_ = std::max(last_stamp_, store_.time_at(index));
     versions_.appended(index, raft_->log().entry(index).kind);
   }
   // The version may have come with a snapshot, or a crash came before the metadata said so.
   store_.need_format(meta_format_of(versions_.begun_by(store_.last_index()).second));
-  comparison_.resume(roster_.doubt());
+  comparison_.resume(directories_.doubt());
   checkpoint_search_.begin(recovered.unlisted);
   store_.forget_recovered();
   if (restore_.used_copy()) renew_snapshot(effects);

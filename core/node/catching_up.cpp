@@ -154,10 +154,10 @@ void Node::on_behind(Instant now, NodeId from, const wire::Behind& told, Effects
   if (raft_ && is_merging()) return shortage_.end();
   const bool for_snapshot = snapshot_receiver_.lacks_space();
   if (!for_snapshot && !(raft_ && (out_of_space() || has_spent_its_share(now)))) return;
-  const Duration patience = options_.election_timeout_max;
+  const Duration timeout = options_.election_timeout_max;
   const Duration lasted = shortage_.lasts(
-      now, {.last = store_.last_index(), .part = snapshot_receiver_.next_part()}, patience);
-  if (lasted < patience) return;
+      now, {.last = store_.last_index(), .part = snapshot_receiver_.next_part()}, timeout);
+  if (lasted < timeout) return;
   // The snapshot may have shrunk, so that it would fit in the place of what came of it.
   const u64 received = snapshot_receiver_.bytes();
   if (for_snapshot && told.bytes <= received && snapshot_receiver_.can_drop() &&
@@ -165,7 +165,7 @@ void Node::on_behind(Instant now, NodeId from, const wire::Behind& told, Effects
     shortage_.end();
     return snapshot_receiver_.drop(store_);
   }
-  const bool has_waited = lasted >= patience + kWaitPerByte * static_cast<i64>(told.bytes);
+  const bool has_waited = lasted >= timeout + kWaitPerByte * static_cast<i64>(told.bytes);
   const u64 own = store_.stored_bytes();
   const bool would_fit = own != 0 && told.bytes + reserve_.bytes() <= own + received;
   if (has_waited && would_fit && can_do_without_data(told)) {

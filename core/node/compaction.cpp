@@ -32,11 +32,13 @@ bool Node::restored() {
 
 void Node::on_restored(const ReadDone& input, Effects& effects) {
   machine::Replica& replica = applier_.replica();
-  const bitcask::Fetched fetched = restore_.on_read(input.id, input.bytes, replica, store_output());
-  if (fetched == bitcask::Fetched::rot) store_.refuse_rotten(restore_.rotten(), 0, store_output());
-  if (fetched == bitcask::Fetched::failed && !restore_.refusal().empty()) {
+  const bitcask::ReadStatus fetched =
+      restore_.on_read(input.id, input.bytes, replica, store_output());
+  if (fetched == bitcask::ReadStatus::rot)
+    store_.refuse_rotten(restore_.rotten(), 0, store_output());
+  if (fetched == bitcask::ReadStatus::failed && !restore_.refusal().empty()) {
     halt(HaltKind::refused, "the snapshot is refused: " + restore_.refusal(), effects);
-  } else if (fetched == bitcask::Fetched::failed) {
+  } else if (fetched == bitcask::ReadStatus::failed) {
     halt(HaltKind::disk_failed, "the disk could not read the snapshot", effects);
   }
 }
@@ -46,7 +48,7 @@ std::vector<std::byte> Node::snapshot_state() const {
   std::vector<std::byte> terms;
   std::vector<std::byte> machine;
   std::vector<std::byte> directories;
-  encode_directories(roster_.directories(), directories);
+  encode_directories(directories_.ids(), directories);
   encode_terms(terms_until(raft_->log(), applier_.applied()), terms);
   save_machine(replica().machine(), versions_.in_use(applier_.applied()), machine);
   const auto [since, version] = versions_.begun_by(applier_.applied());
@@ -56,7 +58,7 @@ std::vector<std::byte> Node::snapshot_state() const {
                               .stamp = last_stamp_,
                               .version_since = since,
                               .version = version,
-                              .as_of = roster_.as_of(),
+                              .as_of = directories_.as_of(),
                               .directories = directories,
                               .terms = terms,
                               .machine = machine},

@@ -10,7 +10,7 @@ void Node::compare_states(const Now& now, Effects& effects) {
                      versions_.in_use(raft_->commit_index()) >= wire::Compare::kSince;
   const Term term = leads ? raft_->hard_state().current_term : Term{};
   const auto takes_part = [this](NodeId peer) {
-    return peers_.epoch(peer) != 0 && !roster_.refuses(peer) && !versions_.refuses(peer);
+    return peers_.epoch(peer) != 0 && !directories_.refuses(peer) && !versions_.refuses(peer);
   };
   const LogIndex last = raft_->log().last_index();
   if (const auto question =
@@ -49,10 +49,10 @@ void Node::on_compared(const Now& now, NodeId from, const wire::Compared& table,
                                  .differing = comparison_.result().differing.size(),
                                  .disputed = comparison_.is_disputed()}});
   }
-  roster_.set_doubt(comparison_.doubt());
+  directories_.set_doubt(comparison_.doubt());
   if (comparison_.is_disputed()) comparison_.hurry(now.monotonic);
   if (!comparison_.is_outvoted()) return;
-  roster_.set_differs(true);
+  directories_.set_differs(true);
   follow_store(now, effects);
 }
 

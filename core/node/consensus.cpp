@@ -142,9 +142,9 @@ void Node::watch_disk(const Now& now, Effects& effects) {
 /// Followers replace a leader that is silent for one election timeout (section 5.2). A disk may be
 /// silent for two, because disks are slower than networks.
 bool Node::disk_is_unfit(Instant now) const {
-  const Duration patience = options_.election_timeout_max * 2;
-  const bool writes_stall = write_watch_.has_waited(now, patience);
-  const bool reads_stall = read_watch_.has_waited(now, patience);
+  const Duration timeout = options_.election_timeout_max * 2;
+  const bool writes_stall = write_watch_.has_waited(now, timeout);
+  const bool reads_stall = read_watch_.has_waited(now, timeout);
   return out_of_space() || writes_stall || reads_stall;
 }
 

@@ -46,7 +46,7 @@ void Node::on(const Now& now, const FrameReceived& input, Effects& effects) {
   if (const auto* said = std::get_if<wire::Introduction>(&frame->body)) {
     return on_introduction(now, input.from, *said, effects);
   }
-  if (phase_ != Phase::running || roster_.refuses(input.from)) return;
+  if (phase_ != Phase::running || directories_.refuses(input.from)) return;
   if (versions_.refuses(input.from) && !takes_from_older(input.from, frame->body, effects)) return;
   on_message(now, input.from, frame->body, effects);
 }

@@ -24,11 +24,11 @@ void Node::send_snapshot(const Now& now, Effects& effects) {
   const bool leads = raft_->role() == raft::Role::leader;
   rebuilds_.expire(now.monotonic, raft_->hard_state().current_term);
   if (leads) watch_followers(now, effects);
-  const Duration patience = options_.election_timeout_max * 8;
+  const Duration timeout = options_.election_timeout_max * 8;
   if (snapshot_sender_.active() && !is_served_by(snapshot_sender_.to(), snapshot_sender_.index())) {
     snapshot_sender_.end(store_);
   }
-  if (snapshot_sender_.active() && snapshot_sender_.is_ignored(now.monotonic, patience)) {
+  if (snapshot_sender_.active() && snapshot_sender_.is_ignored(now.monotonic, timeout)) {
     give_up_install(now.monotonic, Hindrance::silent, effects);
   }
   review_refused_install();
@@ -49,7 +49,7 @@ void Node::send_snapshot(const Now& now, Effects& effects) {
     if (next == voters.end()) next = std::find_if(voters.begin(), after, waits);
     if (next != voters.end() && waits(*next)) {
       last_helped_ = *next;
-      snapshot_sender_.begin(*next, roster_.own(), now.monotonic, store_);
+      snapshot_sender_.begin(*next, directories_.own(), now.monotonic, store_);
     }
   }
   if (!snapshot_sender_.active()) return;
@@ -66,9 +66,9 @@ void Node::send_snapshot(const Now& now, Effects& effects) {
             part->piece, effects);
 }
 
-void Node::on_read_for_follower(bitcask::Fetched fetched, Effects& effects) {
-  if (fetched == bitcask::Fetched::taken) return;
-  if (fetched == bitcask::Fetched::rot) {
+void Node::on_read_for_follower(bitcask::ReadStatus fetched, Effects& effects) {
+  if (fetched == bitcask::ReadStatus::taken) return;
+  if (fetched == bitcask::ReadStatus::rot) {
     if (snapshot_sender_.rotten_is_in(replica().records().keydir())) {
       return store_.refuse_rotten(snapshot_sender_.rotten(), store_output());
     }
@@ -172,14 +172,14 @@ void Node::install(const Now& now, Effects& effects) {
   if (store_.installed()) {
     if (!listing_.is_settled(disk_)) return;
     installing_ = false;
-    roster_.set_differs(false);
-    roster_.set_doubt(0);
+    directories_.set_differs(false);
+    directories_.set_doubt(0);
     return reopen(now, effects);
   }
   if (snapshots_.busy() || merges_.busy() || hint_copies_.busy() || !store_.at_rest()) return;
   if (phase_ == Phase::refusing) {
     if (!listing_.is_settled(disk_)) return;
-    patcher_ = Patcher{};  // Its files are about to go.
+    block_repair_ = BlockRepair{};  // Its files are about to go.
     return store_.replace(snapshot_receiver_.edit(), snapshot_receiver_.term(), store_output());
   }
   store_.install(snapshot_receiver_.edit(), store_output());

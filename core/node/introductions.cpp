@@ -1,4 +1,4 @@
-// Which directories the members know, and who takes part (roster.hpp).
+// Which directories the members know, and who takes part (member_directories.hpp).
 #include "core/node/node.hpp"
 
 namespace snowflk::node {
@@ -13,35 +13,35 @@ void Node::wait_for_cluster(const Now& now, Effects& effects) {
 /// Tells `to` which directories this node knows. If there is no stream, it is told when there is.
 void Node::introduce(NodeId to, Effects& effects) {
   if (phase_ != Phase::running && phase_ != Phase::waiting) return;
-  if (!knows_ids(options_) || !roster_.has_stored_id()) return;
-  if (phase_ == Phase::waiting && roster_.begun()) return;  // It cannot tell its term yet.
+  if (!knows_ids(options_) || !directories_.has_stored_id()) return;
+  if (phase_ == Phase::waiting && directories_.begun()) return;  // It cannot tell its term yet.
   const u64 epoch = peers_.epoch(to);
   if (to == options_.self || epoch == 0) return;
   writer_.send(effects, to, Channel::stream, epoch, [&](std::vector<std::byte>& arena) {
     const Term term = raft_ ? raft_->hard_state().current_term : Term{};
-    wire::encode(sender(), roster_.introduction(term, introduction_), arena);
+    wire::encode(sender(), directories_.introduction(term, introduction_), arena);
   });
 }
 
 void Node::introduce_to_all(Effects& effects) {
   const bool all = phase_ == Phase::waiting || options_.introduces;
   for (const NodeId member : options_.voters) {
-    if (all || roster_.waits(member)) introduce(member, effects);
+    if (all || directories_.waits(member)) introduce(member, effects);
   }
 }
 
 void Node::on_introduction(const Now& now, NodeId from, const wire::Introduction& said,
                            Effects& effects) {
-  if (phase_ == Phase::running && audits(options_) && roster_.is_replaced(said)) {
+  if (phase_ == Phase::running && audits(options_) && directories_.is_replaced(said)) {
     return give_up_directory(from, effects);
   }
-  const bool refused = roster_.begun() && roster_.refuses(from);
-  const NodeId refused_by = roster_.refused_by();
-  const bool answers = roster_.hear(from, said);
-  const bool newly_refused = roster_.begun() && roster_.refuses(from) && !refused;
+  const bool refused = directories_.begun() && directories_.refuses(from);
+  const NodeId refused_by = directories_.refused_by();
+  const bool answers = directories_.hear(from, said);
+  const bool newly_refused = directories_.begun() && directories_.refuses(from) && !refused;
   if (newly_refused) effects.events.emplace_back(NodeEvent{MemberRefused{.member = from}});
-  if (!roster_.refused_by().nobody() && refused_by.nobody()) {
-    effects.events.emplace_back(NodeEvent{NotKnown{.by = roster_.refused_by()}});
+  if (!directories_.refused_by().nobody() && refused_by.nobody()) {
+    effects.events.emplace_back(NodeEvent{NotKnown{.by = directories_.refused_by()}});
   }
   // A replaced directory may still have been starting when this node introduced itself.
   if (answers || (newly_refused && audits(options_))) introduce(from, effects);
@@ -72,7 +72,7 @@ void Node::on_acknowledged(NodeId from, const wire::Acknowledged& said, Effects&
 /// The node takes part in nothing more. It starts again once its new id is durable (settle()).
 void Node::give_up_directory(NodeId told_by, Effects& effects) {
   effects.events.emplace_back(NodeEvent{OlderCopy{.told_by = told_by}});
-  roster_.give_up(random_.next());
+  directories_.give_up(random_.next());
   phase_ = Phase::booting;
   reopens_ = true;
   leave_raft(effects);
@@ -80,14 +80,14 @@ void Node::give_up_directory(NodeId told_by, Effects& effects) {
 
 void Node::store_ids() {
   if (ids_writer_.busy()) return;
-  const bitcask::DirectoryIds* ids = roster_.unwritten();
+  const bitcask::DirectoryIds* ids = directories_.unwritten();
   if (ids == nullptr) return;
   ids_writer_.write(*ids, store_output());
 }
 
 void Node::on_ids_durable(const Now& now, Effects& effects) {
-  roster_.written();
-  if (roster_.has_stored_id()) store_.set_has_ids();
+  directories_.written();
+  if (directories_.has_stored_id()) store_.set_has_ids();
   const bool waited = phase_ == Phase::waiting;
   follow_store(now, effects);
   if (waited && phase_ == Phase::running) return;  // It has introduced itself as it started.

@@ -26,7 +26,6 @@ bitcask::Records::Options records_options(const Options& options) {
 void clear(Effects& effects) {
   effects.sends.clear();
   effects.replies.clear();
-  effects.disconnects.clear();
   effects.disk.clear();
   effects.reads.clear();
   effects.halt.clear();
@@ -42,7 +41,7 @@ Node::Node(const Options& options)
       store_(store_options(options, 0)),
       applier_(*options.type, records_options(options), options.version),
       budget_(options.applies_per_step_max, options.reply_bytes_per_step_max),
-      roster_({.cluster = options.cluster, .node = options.self}, options.voters),
+      directories_({.cluster = options.cluster, .node = options.self}, options.voters),
       versions_(options.voters, options.self, options.version, options.first_version),
       comparison_(options),
       peers_(options.voters),
@@ -68,10 +67,10 @@ void Node::on(const Now& now, const Booted& input, Effects& effects) {
   store_ = bitcask::Store(store_options(options_, input.entropy));
   if (knows_ids(options_)) {
     ids_writer_.open(input.files, input.ids);
-    roster_.open(bitcask::decode_ids(input.ids), input.entropy);
-    if (options_.trusts_state) roster_.set_doubt(0);
+    directories_.open(bitcask::decode_ids(input.ids), input.entropy);
+    if (options_.trusts_state) directories_.set_doubt(0);
   } else {
-    roster_.know_none();
+    directories_.know_none();
   }
   listing_.open(input.files);
   if (options_.reserves) reserve_.open(input.files, options_.segment_bytes);
@@ -111,7 +110,7 @@ void Node::forget_chores() {
   snapshot_receiver_ = SnapshotReceiver{options_.segment_bytes};
   checkpoint_search_ = {};
   shortage_ = {};
-  patcher_ = Patcher{};
+  block_repair_ = BlockRepair{};
   scrub_ = bitcask::Scrub{};
   hint_copies_.forget_work();
 }
@@ -131,7 +130,7 @@ void Node::on(const Now& now, const DeadlinePassed&, Effects& effects) {
 void Node::on(const Now& now, const PeerUp& input, Effects& effects) {
   peers_.up(input.peer, input.epoch);
   if (peers_.epoch(input.peer) != input.epoch) return;
-  roster_.forget(input.peer);
+  directories_.forget(input.peer);
   comparison_.hurry(now.monotonic);
   if (phase_ == Phase::waiting || options_.introduces) introduce(input.peer, effects);
 }
@@ -171,7 +170,7 @@ void Node::on(const Now& now, const DiskDone& input, Effects& effects) {
     reserve_.on_done(input.up_to, store_output());
     size_segments();
   } else {
-    patcher_.on_done(input.up_to, store_output());
+    block_repair_.on_done(input.up_to, store_output());
   }
   store_.on_done(input.lane, input.up_to, store_output());
   follow_store(now, effects);
@@ -217,7 +216,7 @@ void Node::on(const Now& now, const ReadDone& input, Effects& effects) {
       renew_snapshot(effects);
     }
     on_fetched(input, effects);
-  } else if (!patcher_.on_read(input.id, input.bytes, store_output())) {
+  } else if (!block_repair_.on_read(input.id, input.bytes, store_output())) {
     on_restored(input, effects);
   }
   follow_store(now, effects);
@@ -242,7 +241,7 @@ void Node::on(const Now& now, const Campaign&, Effects& effects) {
 /// it has started.
 void Node::settle(const Now& now, bool ran, Effects& effects) {
   if (phase_ == Phase::booting && now.monotonic >= stop_deadline_) return leave(effects);
-  if (reopens_ && phase_ == Phase::booting && !roster_.owes_reason() &&
+  if (reopens_ && phase_ == Phase::booting && !directories_.owes_reason() &&
       listing_.is_settled(disk_)) {
     reopen(now, effects);
   }
@@ -299,7 +298,7 @@ void Node::finish(const Now& now, Effects& effects) {
     store_.flush(now.monotonic, commit, store_output());
     follow_store(now, effects);
   }
-  const bool owes_ids = phase_ != Phase::stopped && roster_.owes_reason();
+  const bool owes_ids = phase_ != Phase::stopped && directories_.owes_reason();
   if ((phase_ == Phase::running || phase_ == Phase::waiting || owes_ids) && knows_ids(options_)) {
     store_ids();
   }

@@ -41,13 +41,13 @@
 #include "core/node/apply/applier.hpp"
 #include "core/node/audit/comparison.hpp"
 #include "core/node/disk/disk_watch.hpp"
-#include "core/node/membership/roster.hpp"
+#include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
 #include "core/node/outbox/effects_writer.hpp"
 #include "core/node/outbox/peers.hpp"
 #include "core/node/outbox/step_budget.hpp"
-#include "core/node/repair/copies.hpp"
-#include "core/node/repair/patcher.hpp"
+#include "core/node/repair/block_repair.hpp"
+#include "core/node/repair/repair_source.hpp"
 #include "core/node/replication/durability_gate.hpp"
 #include "core/node/replication/pending_sends.hpp"
 #include "core/node/requests/forwards.hpp"
@@ -105,7 +105,7 @@ class Node {
   [[nodiscard]] const machine::Replica& replica() const { return applier_.replica(); }
   [[nodiscard]] const bitcask::Store& store() const { return store_; }
   [[nodiscard]] Incarnation incarnation() const { return incarnation_; }
-  [[nodiscard]] const Roster& roster() const { return roster_; }
+  [[nodiscard]] const MemberDirectories& directories() const { return directories_; }
   [[nodiscard]] const Versions& versions() const { return versions_; }
   [[nodiscard]] const Comparison& comparison() const { return comparison_; }
   /// How many requests of clients and peers it has accepted and not answered.
@@ -224,7 +224,7 @@ class Node {
   void take_snapshot(const Now& now, Effects& effects);
   void take_part(NodeId from, const wire::InstallSnapshot& message,
                  const std::optional<StatePiece>& piece);
-  void on_read_for_follower(bitcask::Fetched fetched, Effects& effects);
+  void on_read_for_follower(bitcask::ReadStatus fetched, Effects& effects);
   [[nodiscard]] bool is_served_by(NodeId voter, LogIndex snapshot) const;
   void begin_install(Effects& effects);
   void install(const Now& now, Effects& effects);
@@ -308,8 +308,9 @@ class Node {
   void begin_version(const Now& now, Effects& effects);
   void append_version(const Now& now, u16 version, Effects& effects);
   [[nodiscard]] bool takes_from_older(NodeId from, const wire::Body& body, Effects& effects);
-  [[nodiscard]] std::optional<std::string> why_not_given_up(const machine::Order& order) const;
-  [[nodiscard]] std::string why_too_new(const machine::Judgement& judged) const;
+  [[nodiscard]] std::optional<std::string> why_not_given_up(
+      const machine::AdminCommand& order) const;
+  [[nodiscard]] std::string why_too_new(const machine::CommandInfo& judged) const;
 
   // consensus.cpp
   void absorb(const Now& now, const wire::AppendEntriesView* view, Effects& effects);
@@ -344,10 +345,10 @@ class Node {
   Admitted admit(const Now& now, const Origin& origin, Bytes command, Effects& effects);
   Admitted admit_read(const Now& now, const Origin& origin, Bytes command, Effects& effects);
   Admitted admit_as_leader(const Now& now, const Origin& origin, Bytes command,
-                           const machine::Judgement& judged, Effects& effects);
+                           const machine::CommandInfo& judged, Effects& effects);
   Admitted admit_write(const Now& now, const Origin& origin, Bytes command, Effects& effects);
   Admitted forward(const Now& now, const Origin& origin, Bytes command,
-                   const machine::Judgement& judged, Effects& effects);
+                   const machine::CommandInfo& judged, Effects& effects);
   void propose(const Now& now, const Origin& origin, raft::EntryKind kind, Bytes payload,
                Effects& effects);
   void park(const Now& now, const Origin& origin, Bytes command, Effects& effects);
@@ -387,7 +388,7 @@ class Node {
   u64 disk_reads_ended_ = 0;
   StepBudget budget_;  // of this step
 
-  Roster roster_;
+  MemberDirectories directories_;
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;  // once more, while the node waits
   bool reopens_ = false;           // it has given up its id, and starts again soon
@@ -423,10 +424,10 @@ class Node {
   bool installing_ = false;          // the node starts again from what snapshot_receiver_ has
 
   bitcask::Listing listing_;
-  Patcher patcher_;
+  BlockRepair block_repair_;
   Rebuild rebuild_;
   std::optional<bitcask::Rot> last_rot_;  // for which a repair began
-  Copies copies_;
+  RepairSource copies_;
   Instant expects_repairs_until_;
   Rebuilds rebuilds_;
   bitcask::Scrub scrub_;
@@ -443,18 +444,20 @@ class Node {
   std::vector<wire::Entry> entries_;
   std::vector<std::byte> error_;
   std::vector<std::byte> introduction_;
-  SNOWFLK_STATE(
-      SNOWFLK_NOT_STATE(options_), phase_, refusing_reason_, stopping_, stop_deadline_,
-      hand_over_deadline_, random_, incarnation_, last_read_, last_stamp_, store_, raft_,
-      stored_hard_state_, applier_, refused_room_, write_watch_, read_watch_, disk_reads_begun_,
-      disk_reads_ended_, SNOWFLK_NOT_STATE(budget_), roster_, ids_writer_, introduce_at_, reopens_,
-      versions_, comparison_, peers_, gate_, pending_sends_, proposals_, forwards_, awaits_leader_,
-      parking_, reads_, write_check_, restore_, snapshots_, merges_, compacts_on_, merged_after_,
-      seen_snapshots_, told_, told_at_, snapshot_sender_, last_helped_, helped_segments_,
-      snapshot_receiver_, laggards_, shortage_, data_drop_, checkpoint_search_, refused_install_,
-      installing_, listing_, patcher_, rebuild_, last_rot_, copies_, expects_repairs_until_,
-      rebuilds_, scrub_, hint_copies_, reserve_, full_, SNOWFLK_NOT_STATE(raft_output_), disk_,
-      SNOWFLK_NOT_STATE(store_events_, writer_, entry_infos_, entries_, error_, introduction_));
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, refusing_reason_, stopping_, stop_deadline_,
+                hand_over_deadline_, random_, incarnation_, last_read_, last_stamp_, store_, raft_,
+                stored_hard_state_, applier_, refused_room_, write_watch_, read_watch_,
+                disk_reads_begun_, disk_reads_ended_, SNOWFLK_NOT_STATE(budget_), directories_,
+                ids_writer_, introduce_at_, reopens_, versions_, comparison_, peers_, gate_,
+                pending_sends_, proposals_, forwards_, awaits_leader_, parking_, reads_,
+                write_check_, restore_, snapshots_, merges_, compacts_on_, merged_after_,
+                seen_snapshots_, told_, told_at_, snapshot_sender_, last_helped_, helped_segments_,
+                snapshot_receiver_, laggards_, shortage_, data_drop_, checkpoint_search_,
+                refused_install_, installing_, listing_, block_repair_, rebuild_, last_rot_,
+                copies_, expects_repairs_until_, rebuilds_, scrub_, hint_copies_, reserve_, full_,
+                SNOWFLK_NOT_STATE(raft_output_), disk_,
+                SNOWFLK_NOT_STATE(store_events_, writer_, entry_infos_, entries_, error_,
+                                  introduction_));
 };
 
 }  // namespace snowflk::node

@@ -1,8 +1,8 @@
 // Finds damage and repairs it from the peers. Helps peers with theirs.
 //
 // A damaged node takes no part in Raft. It waits for its disk, surveys its directory, and patches
-// what it can (patcher.hpp). If that fails, it asks for a snapshot (rebuild.hpp). Then it starts
-// again.
+// what it can (block_repair.hpp). If that fails, it asks for a snapshot (rebuild.hpp). Then it
+// starts again.
 #include <algorithm>
 
 #include "core/node/node.hpp"
@@ -16,25 +16,26 @@ bool Node::is_repairing() const {
   // No peer can tell it how it has voted.
   const bitcask::Rot* rot = store_.rot();
   if (rot == nullptr || rot->rule == bitcask::rules::kTwoVotes) return false;
-  return options_.voters.size() > 1 || !patcher_.is_stuck();
+  return options_.voters.size() > 1 || !block_repair_.is_stuck();
 }
 
 void Node::repair(const Now& now, Effects& effects) {
   if (stopping_) return leave(effects);
   if (installing_) return;
   if (data_drop_.active()) return drop_data(now, effects);
-  const bool settled = listing_.is_settled(disk_) && !roster_.owes_reason();
+  const bool settled = listing_.is_settled(disk_) && !directories_.owes_reason();
   if (store_.survey() == nullptr) {
     if (store_.is_surveying() || !settled) return;
     forget_chores();
     return store_.begin_survey(listing_.files(), store_output());
   }
-  if (!patcher_.has_begun()) begin_repair(now.monotonic);
+  if (!block_repair_.has_begun()) begin_repair(now.monotonic);
   const bitcask::Keydir& keys = replica().records().keydir();
-  if (const auto question = patcher_.go_on(now.monotonic, options_, peers_, keys, store_output())) {
+  if (const auto question =
+          block_repair_.go_on(now.monotonic, options_, peers_, keys, store_output())) {
     send_on_stream(question->to, question->message, effects);
   }
-  if (patcher_.done()) {
+  if (block_repair_.done()) {
     if (settled) reopen(now, effects);
     return;
   }
@@ -50,12 +51,12 @@ void Node::begin_repair(Instant now) {
   const bool again = last_rot_ && last_rot_->file == rot->file && last_rot_->offset == rot->offset;
   last_rot_ = *rot;
   rebuild_ = {.token = random_.next(), .ask_at = again ? now : kNever};
-  patcher_.begin(store_, again ? now + options_.election_timeout_max * 4 : now);
+  block_repair_.begin(store_, again ? now + options_.election_timeout_max * 4 : now);
 }
 
 void Node::ask_for_rebuild(Instant now, Effects& effects) {
   if (options_.voters.size() == 1) rebuild_.ask_at = kNever;
-  if (options_.voters.size() > 1 && rebuild_.ask_at == kNever && patcher_.is_stuck()) {
+  if (options_.voters.size() > 1 && rebuild_.ask_at == kNever && block_repair_.is_stuck()) {
     effects.events.emplace_back(NodeEvent{SnapshotWanted{}});
     rebuild_.ask_at = now;
   }
@@ -65,8 +66,8 @@ void Node::ask_for_rebuild(Instant now, Effects& effects) {
   SNOWFLK_ASSERT(survey != nullptr);
   // A new directory may not have stored yet that it must not vote up to lost_votes().
   const bool unstored = survey->meta.term == Term{} ||
-                        (roster_.is_reused() && survey->meta.term < roster_.lost_votes());
-  const Term term = unstored ? roster_.lost_votes().next() : survey->meta.term;
+                        (directories_.is_reused() && survey->meta.term < directories_.lost_votes());
+  const Term term = unstored ? directories_.lost_votes().next() : survey->meta.term;
   const wire::Rebuild request{
       .token = rebuild_.token, .last_term = term, .members = wire::members_hash(options_.voters)};
   for (const NodeId peer : options_.voters) send_on_stream(peer, request, effects);
@@ -75,17 +76,19 @@ void Node::ask_for_rebuild(Instant now, Effects& effects) {
 Instant Node::repair_deadline() const {
   if (installing_) return store_.deadline();
   if (data_drop_.active()) return kNever;
-  if (!is_repairing() || !patcher_.has_begun() || patcher_.done()) return kNever;
+  if (!is_repairing() || !block_repair_.has_begun() || block_repair_.done()) return kNever;
   if (compacts_on_) return Instant{0};
-  return std::min({patcher_.deadline(), rebuild_.ask_at, snapshot_receiver_.deadline()});
+  return std::min({block_repair_.deadline(), rebuild_.ask_at, snapshot_receiver_.deadline()});
 }
 
 /// The node does not introduce itself meanwhile: it cannot tell a new member the current term.
 void Node::on_frame_while_damaged(const Now& now, NodeId from, const wire::Body& body,
                                   Effects& effects) {
   const auto* said = std::get_if<wire::Introduction>(&body);
-  if (said != nullptr && roster_.begun()) roster_.hear(from, *said);
-  if (roster_.refuses(from) || !patcher_.has_begun() || installing_ || data_drop_.active()) return;
+  if (said != nullptr && directories_.begun()) directories_.hear(from, *said);
+  if (directories_.refuses(from) || !block_repair_.has_begun() || installing_ ||
+      data_drop_.active())
+    return;
   const auto take = [&](const wire::InstallSnapshot& part, const std::optional<StatePiece>& piece) {
     const LogEnd end{part.last_included_term, part.last_included_index};
     if (!rebuild_.accepts(end)) return;
@@ -95,7 +98,7 @@ void Node::on_frame_while_damaged(const Now& now, NodeId from, const wire::Body&
   std::visit(Overloaded{
                  [&](const wire::Repair& request) { on_repair(now, from, request, effects); },
                  [&](const wire::RepairReply& reply) {
-                   if (!patcher_.on_reply(from, reply, store_output())) return;
+                   if (!block_repair_.on_reply(from, reply, store_output())) return;
                    effects.events.emplace_back(NodeEvent{CopyReceived{
                        .from = from, .index = reply.index, .bytes = reply.data.size()}});
                  },
@@ -164,7 +167,7 @@ void Node::pause_scrub(Instant now) {
 void Node::scrub(Instant now) {
   if (now < scrub_.deadline()) return;
   const bool all_are_there = std::ranges::all_of(options_.voters, [&](NodeId voter) {
-    return voter == options_.self || (peers_.epoch(voter) != 0 && !roster_.refuses(voter));
+    return voter == options_.self || (peers_.epoch(voter) != 0 && !directories_.refuses(voter));
   });
   if (!all_are_there || raft_->leader().nobody()) {
     return scrub_.pause(now + options_.election_timeout_max);

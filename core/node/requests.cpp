@@ -13,12 +13,12 @@ namespace {
 
 /// Whether the command names the directory that a refused member shows. So nobody can shut out a
 /// member that counts.
-bool can_replace(const Roster& roster, const machine::Order& order) {
+bool can_replace(const MemberDirectories& directories, const machine::AdminCommand& order) {
   const i64 number = order.operands[0];
   const i64 directory = order.operands[1];
   if (number < 1 || number > UINT32_MAX || directory <= 0) return false;
   const NodeId member{static_cast<u32>(number)};
-  return roster.refuses(member) && roster.shown_by(member) == static_cast<u64>(directory);
+  return directories.refuses(member) && directories.shown_by(member) == static_cast<u64>(directory);
 }
 
 }  // namespace
@@ -35,14 +35,14 @@ Node::Admitted Node::admit(const Now& now, const Origin& origin, Bytes command, 
     return refuse(machine::ErrorKind::refused, "MISCONF " + refusing_reason_);
   }
   if (stopping_) return refuse(machine::ErrorKind::refused, machine::kNoLeaderText);
-  if (roster_.is_refused()) {
+  if (directories_.is_refused()) {
     return refuse(machine::ErrorKind::refused,
                   "CLUSTERDOWN this node does not count: see INFO raft");
   }
   SNOWFLK_ASSERT(phase_ == Phase::running);
 
   const machine::Machine& machine = replica().machine();
-  const machine::Judgement judged = machine.judge(command, options_.version);
+  const machine::CommandInfo judged = machine.judge(command, options_.version);
   if (judged.access == machine::Access::malformed) {
     const bool is_new = machine.judge(command, UINT16_MAX).access != machine::Access::malformed;
     if (is_new) return refuse(machine::ErrorKind::refused, "ERR unknown command");
@@ -54,7 +54,7 @@ Node::Admitted Node::admit(const Now& now, const Origin& origin, Bytes command, 
 }
 
 Node::Admitted Node::admit_as_leader(const Now& now, const Origin& origin, Bytes command,
-                                     const machine::Judgement& judged, Effects& effects) {
+                                     const machine::CommandInfo& judged, Effects& effects) {
   const auto refuse = [&](std::string_view text) {
     answer_error(origin, machine::ErrorKind::refused, text, effects);
     return Admitted::done;
@@ -66,7 +66,7 @@ Node::Admitted Node::admit_as_leader(const Now& now, const Origin& origin, Bytes
     }
     if (is_full()) return refuse(machine::kDiskFullText);
   }
-  using Kind = machine::Order::Kind;
+  using Kind = machine::AdminCommand::Kind;
   if (judged.order && judged.order->kind == Kind::give_up) {
     const auto why = why_not_given_up(*judged.order);
     if (why) return refuse(*why);
@@ -80,7 +80,7 @@ Node::Admitted Node::admit_as_leader(const Now& now, const Origin& origin, Bytes
     return refuse(why_too_new(judged));
   }
   const bool replaces = judged.order && judged.order->kind == Kind::replace_member;
-  if (replaces && !can_replace(roster_, *judged.order)) {
+  if (replaces && !can_replace(directories_, *judged.order)) {
     return refuse("ERR no refused member shows this directory");
   }
   if (judged.needs) {
@@ -142,7 +142,7 @@ void Node::propose(const Now& now, const Origin& origin, raft::EntryKind kind, B
 /// Sends the command to the leader. It then waits in forwards_ for the leader's answer, or until
 /// its outcome counts as unknown. It is sent again only if the other node has refused it.
 Node::Admitted Node::forward(const Now& now, const Origin& origin, Bytes command,
-                             const machine::Judgement& judged, Effects& effects) {
+                             const machine::CommandInfo& judged, Effects& effects) {
   const NodeId leader = raft_->leader();
   if (origin.kind == Origin::Kind::peer) {
     answer_error(origin, machine::ErrorKind::refused, machine::kNoLeaderText, effects);

@@ -46,7 +46,7 @@ bool Node::takes_from_older(NodeId from, const wire::Body& body, Effects& effect
 
 /// An operator wants the cluster to use this node's version without some members. Returns why that
 /// is refused; nothing if it is not.
-std::optional<std::string> Node::why_not_given_up(const machine::Order& order) const {
+std::optional<std::string> Node::why_not_given_up(const machine::AdminCommand& order) const {
   if (versions_.needed() >= options_.version) return "ERR the cluster uses its newest version";
   std::vector<NodeId> behind = versions_.behind(options_.version);
   std::size_t given_up = 0;
@@ -65,8 +65,8 @@ std::optional<std::string> Node::why_not_given_up(const machine::Order& order) c
 }
 
 /// Why the command cannot be written yet.
-std::string Node::why_too_new(const machine::Judgement& judged) const {
-  if (judged.order && judged.order->kind == machine::Order::Kind::give_up) {
+std::string Node::why_too_new(const machine::CommandInfo& judged) const {
+  if (judged.order && judged.order->kind == machine::AdminCommand::Kind::give_up) {
     return "ERR stop member " + std::to_string(raft_->leader().value) +
            " first: it leads, in an earlier version";
   }

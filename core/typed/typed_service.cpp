@@ -93,7 +93,7 @@ class TypedMachine final : public machine::Machine {
  public:
   explicit TypedMachine(const AnyType& type) : type_(type), state_(type) {}
 
-  [[nodiscard]] machine::Judgement judge(Bytes command, u16 version) const override {
+  [[nodiscard]] machine::CommandInfo judge(Bytes command, u16 version) const override {
     if (const auto order = order_in(command, version)) {
       return {.access = machine::Access::write,
               .since = order->spec().since,
@@ -106,27 +106,28 @@ class TypedMachine final : public machine::Machine {
             .frees = type_.commands()[call->command].stored == StoredAs::erase};
   }
 
-  machine::Ran apply(Bytes command, u16 version, machine::Change& change) override {
+  machine::ApplyStatus apply(Bytes command, u16 version, machine::Change& change) override {
     if (const auto order = order_in(command, version)) {
       change.order(*kv::order_of(*order));
       change.reply.ok();
-      return machine::Ran::done;
+      return machine::ApplyStatus::done;
     }
     const auto call = read_call(type_, command);
     if (call && is_stored(*call)) return run_stored(*call, change, &change);
     const Context context = Context::at(change.index().value, change.time().value);
     const bool done = call && typed::apply(state_, *call, context, change.reply.buffer());
-    return done ? machine::Ran::done : machine::Ran::malformed;
+    return done ? machine::ApplyStatus::done : machine::ApplyStatus::malformed;
   }
 
-  [[nodiscard]] machine::Ran read(Bytes command, const machine::Query& query) const override {
+  [[nodiscard]] machine::ApplyStatus read(Bytes command,
+                                          const machine::Query& query) const override {
     const auto call = read_call(type_, command);
     SNOWFLK_ASSERT(call.has_value());
     if (is_stored(*call)) return run_stored(*call, query, nullptr);
     if (!typed::read(state_.state(), *call, query.reply.buffer())) {
       query.reply.error(machine::ErrorKind::command, machine::kMalformedText);
     }
-    return machine::Ran::done;
+    return machine::ApplyStatus::done;
   }
 
   [[nodiscard]] std::unique_ptr<machine::Machine> clone() const override {
@@ -158,8 +159,8 @@ class TypedMachine final : public machine::Machine {
   }
 
   /// Carries out a command on the records of the log. `change`: null for one that reads.
-  machine::Ran run_stored(const Call& call, const machine::Query& query,
-                          machine::Change* change) const {
+  machine::ApplyStatus run_stored(const Call& call, const machine::Query& query,
+                                  machine::Change* change) const {
     const Bytes key = as_bytes(call.fields).first(type_.key_bytes(call.command, call.fields));
     const Bytes value = as_bytes(call.fields).subspan(key.size());
     switch (type_.commands()[call.command].stored) {
@@ -167,26 +168,27 @@ class TypedMachine final : public machine::Machine {
         if (change == nullptr) break;
         change->put(bitcask::kPayloadPrefixBytes, bitcask::record_bytes(key.size(), value.size()),
                     key, value);
-        return query.reply.ok(), machine::Ran::done;
+        return query.reply.ok(), machine::ApplyStatus::done;
       case StoredAs::erase:
         if (change == nullptr) break;
-        return query.reply.integer(change->erase(key) ? 1 : 0), machine::Ran::done;
+        return query.reply.integer(change->erase(key) ? 1 : 0), machine::ApplyStatus::done;
       case StoredAs::get: {
-        if (!query.at_hand(key)) return machine::Ran::waits;
+        if (!query.at_hand(key)) return machine::ApplyStatus::waits;
         const auto held = query.value_of(key);
-        if (!held) return query.reply.nil(), machine::Ran::done;
+        if (!held) return query.reply.nil(), machine::ApplyStatus::done;
         ReplyAnswer answer{query.reply.buffer()};
         const bool good = type_.answer_value(as_text(*held), answer);
         answer.finish();
         if (!good) query.reply.error(machine::ErrorKind::command, "ERR the value has another type");
-        return machine::Ran::done;
+        return machine::ApplyStatus::done;
       }
-      case StoredAs::exists: return query.reply.integer(query.has(key) ? 1 : 0), machine::Ran::done;
+      case StoredAs::exists:
+        return query.reply.integer(query.has(key) ? 1 : 0), machine::ApplyStatus::done;
       case StoredAs::size:
-        return query.reply.integer(static_cast<i64>(query.size())), machine::Ran::done;
+        return query.reply.integer(static_cast<i64>(query.size())), machine::ApplyStatus::done;
       case StoredAs::nothing: break;
     }
-    return machine::Ran::malformed;
+    return machine::ApplyStatus::malformed;
   }
 
   const AnyType& type_;

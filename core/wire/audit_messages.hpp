@@ -54,7 +54,8 @@ struct Compared {
 };
 
 /// The last entry that the receiver has acknowledged to the leader of `term`. The leader sends it
-/// when a refusal suggests that the receiver has lost that entry (core/node/membership/roster.hpp).
+/// when a refusal suggests that the receiver has lost that entry
+/// (core/node/membership/member_directories.hpp).
 struct Acknowledged {
   static constexpr std::string_view kName = "acknowledged";
   static constexpr u8 kFrameKind = 28;

@@ -143,7 +143,7 @@ struct ForwardReply {
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// Which directories the sender knows (core/node/membership/roster.hpp).
+/// Which directories the sender knows (core/node/membership/member_directories.hpp).
 struct Introduction {
   static constexpr std::string_view kName = "introduction";
   static constexpr u8 kFrameKind = 22;

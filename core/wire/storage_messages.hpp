@@ -10,7 +10,7 @@
 
 namespace snowflk::wire {
 
-/// Asks for a copy of what is damaged at the sender (core/node/repair/patcher.hpp).
+/// Asks for a copy of what is damaged at the sender (core/node/repair/block_repair.hpp).
 struct Repair {
   static constexpr std::string_view kName = "repair";
   static constexpr u8 kFrameKind = 16;

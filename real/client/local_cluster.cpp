@@ -175,11 +175,11 @@ LocalNode* LocalCluster::find(u64 id) {
   return nullptr;
 }
 
-std::optional<LocalStatus> LocalCluster::status(LocalNode& node, Duration patience) {
+std::optional<LocalStatus> LocalCluster::status(LocalNode& node, Duration timeout) {
   if (!node.running()) return std::nullopt;
-  auto client = RespClient::connect({.host = "127.0.0.1", .port = node.port}, patience);
+  auto client = RespClient::connect({.host = "127.0.0.1", .port = node.port}, timeout);
   if (!client) return std::nullopt;
-  const auto info = client->call({"INFO", "replication", "raft"}, patience);
+  const auto info = client->call({"INFO", "replication", "raft"}, timeout);
   if (!info || info->is_error()) return std::nullopt;
   const std::string_view text = info->text;
   return LocalStatus{.leader = text.find("\nrole:master") != std::string_view::npos,
@@ -188,8 +188,8 @@ std::optional<LocalStatus> LocalCluster::status(LocalNode& node, Duration patien
                      .applied = field_of(text, "raft_last_applied_index")};
 }
 
-LocalNode* LocalCluster::wait_for_leader(Duration patience, const std::function<bool()>& give_up) {
-  const Instant end = monotonic_now() + patience;
+LocalNode* LocalCluster::wait_for_leader(Duration timeout, const std::function<bool()>& give_up) {
+  const Instant end = monotonic_now() + timeout;
   constexpr Duration kAnswers = milliseconds(200);
   while (monotonic_now() < end && !(give_up && give_up())) {
     LocalNode* leader = nullptr;

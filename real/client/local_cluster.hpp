@@ -58,10 +58,10 @@ class LocalCluster {
   void remove_files();
 
   /// The status of `node` from INFO; nothing if it does not answer in time.
-  static std::optional<LocalStatus> status(LocalNode& node, Duration patience);
-  /// Waits until a node leads and a majority follows it. Null after `patience`, or once `give_up`
+  static std::optional<LocalStatus> status(LocalNode& node, Duration timeout);
+  /// Waits until a node leads and a majority follows it. Null after `timeout`, or once `give_up`
   /// returns true.
-  LocalNode* wait_for_leader(Duration patience, const std::function<bool()>& give_up = {});
+  LocalNode* wait_for_leader(Duration timeout, const std::function<bool()>& give_up = {});
 
   std::vector<LocalNode>& nodes() { return nodes_; }
   LocalNode* find(u64 id);

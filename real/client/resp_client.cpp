@@ -16,14 +16,14 @@ std::unexpected<Failure> fail(std::string text) {
 
 }  // namespace
 
-Result<RespClient> RespClient::connect(const Address& address, Duration patience) {
+Result<RespClient> RespClient::connect(const Address& address, Duration timeout) {
   const auto endpoints = Endpoint::find(address);
   if (!endpoints) return std::unexpected{endpoints.error()};
-  return dial_any(*endpoints, patience);
+  return dial_any(*endpoints, timeout);
 }
 
-Result<RespClient> RespClient::dial_any(std::span<const Endpoint> endpoints, Duration patience) {
-  const Instant end = monotonic_now() + patience;
+Result<RespClient> RespClient::dial_any(std::span<const Endpoint> endpoints, Duration timeout) {
+  const Instant end = monotonic_now() + timeout;
   Result<RespClient> client = fail("the host has no address");
   for (; !client && !endpoints.empty(); endpoints = endpoints.subspan(1)) {
     const Duration left = end - monotonic_now();
@@ -32,11 +32,11 @@ Result<RespClient> RespClient::dial_any(std::span<const Endpoint> endpoints, Dur
   return client;
 }
 
-Result<RespClient> RespClient::dial(const Endpoint& endpoint, Duration patience) {
+Result<RespClient> RespClient::dial(const Endpoint& endpoint, Duration timeout) {
   auto fd = endpoint.dial();
   if (!fd) return std::unexpected{fd.error()};
   RespClient client{std::move(*fd)};
-  const auto writable = client.wait_for(POLLOUT, monotonic_now() + patience);
+  const auto writable = client.wait_for(POLLOUT, monotonic_now() + timeout);
   if (!writable) return std::unexpected{writable.error()};
   int error = 0;
   socklen_t size = sizeof error;
@@ -71,8 +71,8 @@ std::expected<void, Failure> RespClient::send_all(Bytes bytes, Instant end) {
 }
 
 Result<wire::RespValue> RespClient::call(std::span<const std::string_view> words,
-                                         Duration patience) {
-  const Instant end = monotonic_now() + patience;
+                                         Duration timeout) {
+  const Instant end = monotonic_now() + timeout;
   std::vector<std::byte> request;
   wire::append_request(request, words);
   if (auto sent = send_all(request, end); !sent) return std::unexpected{sent.error()};

@@ -16,16 +16,16 @@ namespace snowflk::real {
 class RespClient {
  public:
   /// Connects to the first address of the host that accepts.
-  static Result<RespClient> connect(const Address& address, Duration patience);
+  static Result<RespClient> connect(const Address& address, Duration timeout);
   /// Tries `endpoints` in their order, each with an equal share of the time that is left.
-  static Result<RespClient> dial_any(std::span<const Endpoint> endpoints, Duration patience);
-  static Result<RespClient> dial(const Endpoint& endpoint, Duration patience);
+  static Result<RespClient> dial_any(std::span<const Endpoint> endpoints, Duration timeout);
+  static Result<RespClient> dial(const Endpoint& endpoint, Duration timeout);
 
   /// Sends a request and waits for its reply. After a failure, the outcome of the request is
   /// unknown and the connection can no longer be used.
-  Result<wire::RespValue> call(std::span<const std::string_view> words, Duration patience);
-  Result<wire::RespValue> call(std::initializer_list<std::string_view> words, Duration patience) {
-    return call(std::span{words.begin(), words.size()}, patience);
+  Result<wire::RespValue> call(std::span<const std::string_view> words, Duration timeout);
+  Result<wire::RespValue> call(std::initializer_list<std::string_view> words, Duration timeout) {
+    return call(std::span{words.begin(), words.size()}, timeout);
   }
 
  private:

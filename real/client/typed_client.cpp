@@ -124,7 +124,7 @@ class NodeRound {
 /// The time of one call, and the part of it that one silent node may take.
 class CallTime {
  public:
-  explicit CallTime(Duration patience) : end_(real::monotonic_now() + patience) {}
+  explicit CallTime(Duration timeout) : end_(real::monotonic_now() + timeout) {}
 
   [[nodiscard]] Duration left() const { return end_ - real::monotonic_now(); }
   [[nodiscard]] Duration turn() const { return std::min(turn_, left() / 2); }
@@ -151,7 +151,7 @@ NodeAnswer without_error(NodeAnswer answer) {
 struct AnyClient::State {
   const AnyType& type;
   NodeRound nodes;
-  Duration patience;
+  Duration timeout;
   std::optional<real::RespClient> connection;
   bool reserves_codes = false;  // as the node of `connection` has said
 
@@ -217,10 +217,10 @@ struct AnyClient::State {
 };
 
 AnyClient::AnyClient(const AnyType& type, const std::vector<std::string>& addresses,
-                     std::chrono::milliseconds patience)
+                     std::chrono::milliseconds timeout)
     : state_(new State{.type = type,
                        .nodes = NodeRound{addresses},
-                       .patience = milliseconds(patience.count()),
+                       .timeout = milliseconds(timeout.count()),
                        .connection = {}}) {}
 AnyClient::~AnyClient() = default;
 AnyClient::AnyClient(AnyClient&&) noexcept = default;
@@ -230,7 +230,7 @@ Received AnyClient::call(std::size_t command, const std::vector<std::string>& wo
   const CommandShape& shape = state_->type.commands()[command];
   std::vector<std::string_view> request{shape.name};
   request.insert(request.end(), words.begin(), words.end());
-  CallTime time{state_->patience};
+  CallTime time{state_->timeout};
   std::string why = "no node could be reached";
   while (time.left() > Duration{0}) {
     const Instant begun = real::monotonic_now();

@@ -100,9 +100,9 @@ std::expected<void, Failure> check_type_is_readable(const std::string& path) {
   return read_if_there(path + "/" + kTypeFile, first);
 }
 
-bool take_lock(int fd, Duration patience) {
+bool take_lock(int fd, Duration timeout) {
   constexpr Duration kPause = milliseconds(20);
-  for (const Instant end = monotonic_now() + patience;;) {
+  for (const Instant end = monotonic_now() + timeout;;) {
     if (::flock(fd, LOCK_EX | LOCK_NB) == 0) return true;
     if (errno == EINTR) continue;
     if (errno != EWOULDBLOCK || monotonic_now() >= end) return false;
@@ -110,7 +110,7 @@ bool take_lock(int fd, Duration patience) {
   }
 }
 
-Result<Directory> Directory::open(const std::string& path, bool create, Duration patience,
+Result<Directory> Directory::open(const std::string& path, bool create, Duration timeout,
                                   const std::string& journal) {
   Directory directory{path};
   if (create) {
@@ -123,13 +123,13 @@ Result<Directory> Directory::open(const std::string& path, bool create, Duration
     }
     if (auto ours = refuse_foreign(path, journal); !ours) return std::unexpected{ours.error()};
   }
-  const auto locked = directory.lock(patience);
+  const auto locked = directory.lock(timeout);
   if (locked) return directory;
   if (locked.error().error != 0) directory.undo_open();  // Otherwise another server may use it.
   return std::unexpected{locked.error()};
 }
 
-std::expected<void, Failure> Directory::lock(Duration patience) {
+std::expected<void, Failure> Directory::lock(Duration timeout) {
   directory_ = Fd{::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!directory_.open()) return std::unexpected{system_failure("open the directory " + path_)};
   if (::faccessat(fd(), kBackupMark, F_OK, 0) == 0) {
@@ -141,12 +141,12 @@ std::expected<void, Failure> Directory::lock(Duration patience) {
   const Failure in_use{"another server uses the directory " + path_};
   // The file LOCK may have been removed, but there is one directory. Some network file systems
   // cannot lock it.
-  if (!take_lock(fd(), patience) && errno == EWOULDBLOCK) return std::unexpected{in_use};
+  if (!take_lock(fd(), timeout) && errno == EWOULDBLOCK) return std::unexpected{in_use};
   const std::string lock = path_ + "/LOCK";
   if (::faccessat(fd(), "LOCK", F_OK, 0) != 0) made_.push_back(lock);
   lock_ = Fd{::openat(fd(), "LOCK", O_RDWR | O_CREAT | O_CLOEXEC, kFileMode)};
   if (!lock_.open()) return std::unexpected{system_failure("open " + lock)};
-  if (take_lock(lock_.get(), patience)) return {};
+  if (take_lock(lock_.get(), timeout)) return {};
   return std::unexpected{errno == EWOULDBLOCK ? in_use : system_failure("lock " + lock)};
 }
 

@@ -24,11 +24,11 @@ class Directory {
  public:
   /// Opens `path` and locks it. `create`: makes a missing directory durably, with those above it,
   /// and refuses one that holds only foreign files; the files of `journal` are not foreign. If
-  /// another process uses the directory, waits up to `patience` for its end: after a kill, the
+  /// another process uses the directory, waits up to `timeout` for its end: after a kill, the
   /// kernel may take a while to finish its writes. The failure says in a sentence what is wrong: it
   /// is missing, no directory, not permitted, or in use.
   static Result<Directory> open(const std::string& path, bool create,
-                                Duration patience = Duration{0}, const std::string& journal = {});
+                                Duration timeout = Duration{0}, const std::string& journal = {});
 
   [[nodiscard]] int fd() const { return directory_.get(); }
   [[nodiscard]] const std::string& path() const { return path_; }
@@ -44,7 +44,7 @@ class Directory {
 
  private:
   explicit Directory(std::string path) : path_(std::move(path)) {}
-  std::expected<void, Failure> lock(Duration patience);
+  std::expected<void, Failure> lock(Duration timeout);
   std::expected<void, Failure> read_ids(BootFiles& into) const;
 
   std::string path_;
@@ -60,7 +60,7 @@ Result<std::vector<std::string>> names_in(const std::string& path);
 std::expected<void, Failure> check_type_is_readable(const std::string& path);
 
 /// Takes a lock that another process may hold until it has ended. False, with errno: EWOULDBLOCK if
-/// it still does after `patience`.
-bool take_lock(int fd, Duration patience);
+/// it still does after `timeout`.
+bool take_lock(int fd, Duration timeout);
 
 }  // namespace snowflk::real

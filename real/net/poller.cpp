@@ -26,9 +26,9 @@ epoll_event wish(Token token, bool readable, bool writable) {
   return event;
 }
 
-int whole_milliseconds(Duration patience) {
+int whole_milliseconds(Duration timeout) {
   constexpr i64 kLongest = 60'000;
-  const i64 rounded_up = (patience.value + 999'999) / 1'000'000;
+  const i64 rounded_up = (timeout.value + 999'999) / 1'000'000;
   return static_cast<int>(std::clamp<i64>(rounded_up, 0, kLongest));
 }
 
@@ -54,9 +54,9 @@ void Poller::change(int fd, Token token, bool readable, bool writable) {
   SNOWFLK_ASSERT(result == 0);
 }
 
-std::span<const Ready> Poller::wait(Duration patience) {
+std::span<const Ready> Poller::wait(Duration timeout) {
   const int count = ::epoll_wait(epoll_.get(), events_.data(), static_cast<int>(kReadyMax),
-                                 whole_milliseconds(patience));
+                                 whole_milliseconds(timeout));
   if (count < 0) {
     SNOWFLK_ASSERT(errno == EINTR);
     return {};

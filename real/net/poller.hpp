@@ -36,9 +36,9 @@ class Poller {
   /// Changes what is watched for. REQUIRES: fd was added.
   void change(int fd, Token token, bool readable, bool writable);
 
-  /// Waits until a descriptor is ready, at most for `patience` (rounded up to whole milliseconds;
+  /// Waits until a descriptor is ready, at most for `timeout` (rounded up to whole milliseconds;
   /// negative means zero). The result is borrowed until the next call.
-  std::span<const Ready> wait(Duration patience);
+  std::span<const Ready> wait(Duration timeout);
 
  private:
   explicit Poller(Fd epoll) : epoll_(std::move(epoll)) {}

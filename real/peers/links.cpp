@@ -96,8 +96,8 @@ Link* Links::adopt(Fd fd, bool connecting, Instant now) {
 // ---- Dialling and accepting ------------------------------------------------------------------
 
 void Links::dial_later(Peer& peer, Instant now) {
-  peer.patience = std::clamp(peer.patience * 2, kPatienceMin, kPatienceMax);
-  peer.dial_at = now + peer.patience;
+  peer.timeout = std::clamp(peer.timeout * 2, kPatienceMin, kPatienceMax);
+  peer.dial_at = now + peer.timeout;
 }
 
 /// Whether to look up the address of `peer`: to dial it, or to learn whether it is on another
@@ -119,7 +119,7 @@ void Links::on_names(Instant now) {
     Peer& peer = *find_peer(host.member);
     peer.asked = false;
     if (!host.endpoints) {
-      tell_failure(peer, host.endpoints.error().text);
+      log_failure(peer, host.endpoints.error().text);
       continue;
     }
     const Endpoint& endpoint = (*host.endpoints)[peer.tries % host.endpoints->size()];
@@ -146,7 +146,7 @@ void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
   if (cut_off_) return dial_later(peer, now);
   peer.tries += 1;
   auto fd = endpoint.dial();
-  if (!fd) return tell_failure(peer, fd.error().text);  // on_time() tries again.
+  if (!fd) return log_failure(peer, fd.error().text);  // on_time() tries again.
   Link* link = adopt(std::move(*fd), true, now);
   if (link == nullptr) return;
   link->state = LinkState::connecting;
@@ -156,7 +156,7 @@ void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
 }
 
 /// Logs one line for a peer that is away, not one for each try to connect.
-void Links::tell_failure(Peer& peer, std::string_view why) {
+void Links::log_failure(Peer& peer, std::string_view why) {
   peer.failures += 1;
   if (peer.failures == 1) log(LogLevel::warn, "peer {} is down: {}", peer.id.value, why);
 }
@@ -282,7 +282,7 @@ void Links::come_up(Link& link, Peer& peer) {
   link.peer = peer.id;
   link.epoch = ++peer.epochs;
   peer.link = link.number;
-  peer.patience = Duration{0};
+  peer.timeout = Duration{0};
   peer.failures = 0;
   log(LogLevel::info, "peer {} is up ({})", peer.id.value, remote_name(link.stream.fd()));
   target_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});
@@ -409,7 +409,7 @@ bool Links::close(u64 number, Instant now) {
     dial_later(*peer, now);
   }
   if (was_up) peer->failures = 0;
-  tell_failure(*peer, why);
+  log_failure(*peer, why);
   if (epoch == 0) return false;
   target_.step(node::PeerDown{.peer = id, .epoch = epoch});
   return true;

@@ -73,7 +73,7 @@ class Links {
     u64 link = 0;           // the number of its link; 0: it has none
     u64 epochs = 0;         // how many it has had
     Instant dial_at{0};     // only if we dial it
-    Duration patience{0};   // before the next dial
+    Duration timeout{0};    // before the next dial
     u64 failures = 0;       // since it was last up
   };
 
@@ -87,7 +87,7 @@ class Links {
   [[nodiscard]] bool needs_address(const Peer& peer) const;
   void look_up(Peer& peer, Instant now);
   void dial(Peer& peer, const Endpoint& endpoint, Instant now);
-  void tell_failure(Peer& peer, std::string_view why);
+  void log_failure(Peer& peer, std::string_view why);
   void widen(const Peer& peer, const Endpoint& endpoint);
   void dial_later(Peer& peer, Instant now);
   Link* adopt(Fd fd, bool connecting, Instant now);

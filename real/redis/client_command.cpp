@@ -194,7 +194,7 @@ void kill(Call& call) {
   wire::append_integer(call.out, static_cast<i64>(found.size()));
 }
 
-void tell_name(Call& call) {
+void answer_name(Call& call) {
   if (call.session.name.empty()) return wire::append_null(call.out, call.session.protocol);
   wire::append_bulk(call.out, call.session.name);
 }
@@ -224,7 +224,7 @@ struct Subcommand {
 };
 constexpr std::array kSubcommands{
     Subcommand{"caching", 3, set_caching},
-    Subcommand{"getname", 2, tell_name},
+    Subcommand{"getname", 2, answer_name},
     Subcommand{"help", 2, [](Call& call) { answer_lines(call, kClientHelp); }},
     Subcommand{
         "id", 2,

@@ -335,13 +335,6 @@ void Clients::reply(const node::Reply& reply) {
   touch(client);
 }
 
-void Clients::disconnect(node::ClientId id) {
-  const auto found = clients_.find(id.value);
-  if (found == clients_.end()) return;
-  found->second.end("the outcome of its requests is unknown");
-  touch(found->second);
-}
-
 void Clients::send(Client& client, Instant now) {
   if (client.broken) return;
   const u64 before = client.stream.sent();

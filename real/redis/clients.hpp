@@ -48,7 +48,6 @@ class Clients {
 
   // ---- Effects of the core -------------------------------------------------------------------
   void reply(const node::Reply& reply);
-  void disconnect(node::ClientId id);
 
   // ---- The end of a turn --------------------------------------------------------------------
   /// For each client with work to do: parses requests, steps the core, sends replies. True if there
@@ -90,7 +89,7 @@ class Clients {
   [[nodiscard]] bool is_crowded() const;
   void let_in_crowded_out();
   void make_room(Instant now);
-  void end_largest(Instant now, Duration patience, u64 (*bytes_of)(const Client&), u64 goal);
+  void end_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&), u64 goal);
 
   void send(Client& client, Instant now);
   void watch(Client& client);

@@ -71,15 +71,14 @@ void Clients::make_room(Instant now) {
   look_at_ = std::min(look_at_, make_room_at_);
 }
 
-/// Cuts off clients that have been inactive for `patience`, the largest first, until all together
+/// Cuts off clients that have been inactive for `timeout`, the largest first, until all together
 /// use no more than `goal`.
-void Clients::end_largest(Instant now, Duration patience, u64 (*bytes_of)(const Client&),
-                          u64 goal) {
+void Clients::end_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&), u64 goal) {
   std::vector<Client*> candidates;
   u64 sum = 0;
   for (auto& [id, client] : clients_) {
     sum += bytes_of(client);
-    if (!client.ending.empty() || bytes_of(client) == 0 || now - client.moved < patience) continue;
+    if (!client.ending.empty() || bytes_of(client) == 0 || now - client.moved < timeout) continue;
     candidates.push_back(&client);
   }
   std::ranges::sort(candidates, [&](const Client* a, const Client* b) {

@@ -61,7 +61,7 @@ void reset(Call& call) {
   wire::append_simple(call.out, "RESET");
 }
 
-void tell_hello(Call& call) {
+void answer_hello(Call& call) {
   const Protocol protocol = call.session.protocol;
   const bool leads = call.server.node.role == raft::Role::leader;
   auto& out = call.out;
@@ -115,7 +115,7 @@ void hello(Call& call) {
   }
   call.session.protocol = protocol;
   if (name) call.session.name = *name;
-  tell_hello(call);
+  answer_hello(call);
 }
 
 void tell_time(Call& call) {

@@ -25,7 +25,6 @@ struct EffectsDriver {
 
   void perform(const node::Send& send) { links.send(send); }
   void perform(const node::Reply& reply) { clients.reply(reply); }
-  void perform(const node::Disconnect& close) { clients.disconnect(close.client); }
   void perform(const bitcask::DiskOp& op) { disk.submit(op); }
   void perform(const bitcask::DiskRead& read) { disk.submit(read); }
   void perform(const node::Halt& halt) { halted = halt; }

@@ -23,21 +23,21 @@ std::string version_note(const node::Node& node) {
 }
 
 std::string waiting_note(const node::Node& node) {
-  const node::Roster& roster = node.roster();
-  if (roster.is_reused() && !roster.begun()) {
+  const node::MemberDirectories& directories = node.directories();
+  if (directories.is_reused() && !directories.begun()) {
     return "this node takes no part: its data directory is an older copy, or has lost its ids. "
            "To admit it, see snowflk member replace";
   }
-  if (const NodeId by = roster.refused_by(); !by.nobody()) {
+  if (const NodeId by = directories.refused_by(); !by.nobody()) {
     return "this node takes no part: its data directory is new, and the cluster of member " +
            std::to_string(by.value) +
            " has begun without it. If the old one is lost, see snowflk member replace";
   }
-  const std::vector<NodeId> missing = roster.missing();
+  const std::vector<NodeId> missing = directories.missing();
   if (missing.empty()) return {};
   std::string note = "a new cluster begins when all members have confirmed each other: waits for " +
                      node::text_of(missing);
-  if (roster.as_of() != LogIndex{}) note += ". All must be restored from the same backup";
+  if (directories.as_of() != LogIndex{}) note += ". All must be restored from the same backup";
   for (const NodeId member : missing) {
     const u16 version = node.versions().of(member);
     if (version == 0 || version >= node.options().version) continue;
@@ -51,16 +51,16 @@ std::string waiting_note(const node::Node& node) {
 
 std::string membership_note(const node::Node& node) {
   if (!node.refused_install().empty()) return node.refused_install();
-  const node::Roster& roster = node.roster();
+  const node::MemberDirectories& directories = node.directories();
   if (node.phase() == node::Phase::waiting) return waiting_note(node);
   if (node.phase() != node::Phase::running) return {};
-  if (const NodeId by = roster.refused_by(); !by.nobody()) {
+  if (const NodeId by = directories.refused_by(); !by.nobody()) {
     return "this node does not count: member " + std::to_string(by.value) +
            " knows another data directory of it. It may have been replaced";
   }
   std::vector<NodeId> refused;
   for (const NodeId member : node.options().voters) {
-    if (member != node.options().self && roster.refuses(member)) refused.push_back(member);
+    if (member != node.options().self && directories.refuses(member)) refused.push_back(member);
   }
   if (!refused.empty()) {
     return node::text_of(refused) + (refused.size() == 1 ? " does" : " do") +

@@ -153,14 +153,14 @@ void Server::join_once_judged() {
 }
 
 /// Logs why the node refuses, when that changes.
-void Server::tell_damage() {
+void Server::log_damage() {
   if (node_.refusing_reason() == damage_) return;
   damage_ = node_.refusing_reason();
   if (!damage_.empty()) log(LogLevel::error, "does not take part in the cluster: {}", damage_);
 }
 
 /// Logs who does not take part, when that changes.
-void Server::tell_membership() {
+void Server::log_membership() {
   std::string note = membership_note(node_);
   if (note == membership_note_ || driver_->halted) return;
   log(LogLevel::warn, "{}", note.empty() ? "all members count" : note);
@@ -168,7 +168,7 @@ void Server::tell_membership() {
 }
 
 /// Logs whose state differs, when that changes.
-void Server::tell_divergence() {
+void Server::log_divergence() {
   std::string note = divergence_note(node_);
   if (note == divergence_note_) return;
   if (!note.empty()) log(LogLevel::error, "{}", note);
@@ -211,10 +211,10 @@ void Server::dispatch(const Ready& ready) {
 /// from ending. So after kTurnMax the rest waits for the next turn, which first serves peers and
 /// deadlines.
 void Server::finish_turn() {
-  tell_damage();
+  log_damage();
   join_once_judged();
-  tell_membership();
-  tell_divergence();
+  log_membership();
+  log_divergence();
   const Instant end = now_.monotonic + kTurnMax;
   unfinished_ = true;
   while (unfinished_) {
@@ -329,7 +329,7 @@ NodeStatus Server::status() const {
   status.phase = name_of(node_.phase());
   status.loading = node_.phase() == node::Phase::booting;
   status.running = node_.phase() == node::Phase::running;
-  status.admitted = !node_.roster().is_refused();
+  status.admitted = !node_.directories().is_refused();
   status.cut_off = links_->is_cut_off();
   status.refusing_reason = node_.refusing_reason();
   status.membership_note = membership_note_;
@@ -355,8 +355,8 @@ NodeStatus Server::status() const {
   status.voted_for = raft->hard_state().voted_for;
   status.leader = raft->leader();
   for (const NodeId member : config_.options.voters) {
-    if (member != config_.options.self && node_.roster().refuses(member)) {
-      status.refused.emplace_back(member, node_.roster().shown_by(member));
+    if (member != config_.options.self && node_.directories().refuses(member)) {
+      status.refused.emplace_back(member, node_.directories().shown_by(member));
     }
   }
   status.commit_index = raft->commit_index();

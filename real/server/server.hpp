@@ -45,9 +45,9 @@ class Server final : private StepTarget, private StatusSource {
   void undo_start();
   void boot();
   void join_once_judged();
-  void tell_membership();
-  void tell_divergence();
-  void tell_damage();
+  void log_membership();
+  void log_divergence();
+  void log_damage();
   void turn();
   void dispatch(const Ready& ready);
   void on_signal();

@@ -23,19 +23,19 @@ constexpr std::string_view name_of(NetworkShape shape) {
   return "?";
 }
 
-/// How a place of a disk differs from what was written there (sim/disk/blemishes.hpp).
-enum class BlemishKind : u8 {
+/// How a place of a disk differs from what was written there (sim/disk/sector_faults.hpp).
+enum class SectorFaultKind : u8 {
   bad_sector,         // a latent sector error: reads fail until it is written again
   stale_read,         // the place reads as before its last write
   misdirected_read,   // the place reads as another one
   misdirected_write,  // what was written there went to another place
 };
-constexpr std::string_view name_of(BlemishKind kind) {
+constexpr std::string_view name_of(SectorFaultKind kind) {
   switch (kind) {
-    case BlemishKind::bad_sector: return "bad_sector";
-    case BlemishKind::stale_read: return "stale_read";
-    case BlemishKind::misdirected_read: return "misdirected_read";
-    case BlemishKind::misdirected_write: return "misdirected_write";
+    case SectorFaultKind::bad_sector: return "bad_sector";
+    case SectorFaultKind::stale_read: return "stale_read";
+    case SectorFaultKind::misdirected_read: return "misdirected_read";
+    case SectorFaultKind::misdirected_write: return "misdirected_write";
   }
   return "?";
 }

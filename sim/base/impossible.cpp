@@ -69,7 +69,7 @@ bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, By
   if (raft == nullptr || !minor) return false;
   const u16 own = hearer.options().version;
   if (!understand(*minor, own)) return false;  // It is refused anyway.
-  if (hearer.roster().refuses(from) || hearer.versions().refuses(from)) return false;
+  if (hearer.directories().refuses(from) || hearer.versions().refuses(from)) return false;
   wire::Sender sender{.cluster = peek_cluster(sent), .self = from, .minor = *minor};
   raft::RequestVote request;
   request.term = raft->hard_state().current_term.next();

@@ -68,7 +68,7 @@ std::optional<std::string> invalid_workload(const WorkloadOptions& workload) {
   if (workload.keys > 100'000) return "there are more than 100,000 keys";
   if (workload.value_bytes > 60'000) return "values are longer than 60,000 bytes";
   if (workload.think_mean < Duration{0}) return "the mean time to think is negative";
-  if (workload.patience <= Duration{0}) return "the patience of clients is 0 or negative";
+  if (workload.timeout <= Duration{0}) return "the patience of clients is 0 or negative";
   if (workload.empty_ppm > kMillion) return "empty_ppm is more than a million";
   if (workload.loyal_ppm > kMillion) return "loyal_ppm is more than a million";
   if (workload.newest_ppm > kMillion) return "newest_ppm is more than a million";

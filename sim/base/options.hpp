@@ -144,7 +144,7 @@ struct WorkloadOptions {
   u32 keys = 5;          // 1 to 100,000
   u32 value_bytes = 16;  // 0 to 60,000
   Duration think_mean = milliseconds(20);
-  Duration patience = milliseconds(3000);
+  Duration timeout = milliseconds(3000);
   u32 empty_ppm = 0;  // since generator version 3
   u32 loyal_ppm = 0;  // since version 4
   // Since version 8.
@@ -162,7 +162,7 @@ struct WorkloadOptions {
         Field{"value_bytes", &WorkloadOptions::value_bytes, "About how long values are"},
         Field{"think_mean_ns", &WorkloadOptions::think_mean,
               "Mean time between an answer and the next operation"},
-        Field{"patience_ns", &WorkloadOptions::patience,
+        Field{"patience_ns", &WorkloadOptions::timeout,
               "How long a client waits before it takes the outcome as unknown and moves on"},
         Field{"empty_ppm", &WorkloadOptions::empty_ppm, "Share of values that are empty"},
         Field{"loyal_ppm", &WorkloadOptions::loyal_ppm, "Share of clients that know only one node"},

@@ -226,7 +226,7 @@ struct DriftChanged {
 /// blemish; the digest covers only the fields.
 struct DiskBlemished {
   static constexpr std::string_view kName = "disk_blemished";
-  BlemishKind kind = BlemishKind::bad_sector;
+  SectorFaultKind kind = SectorFaultKind::bad_sector;
   bitcask::FileId file;
   u64 offset = 0;
   u8 sectors = 0xff;           // of the page at `offset`, a bit each

@@ -158,7 +158,7 @@ class Schedule {
   Prng ties_;
   u64 sequence_ = 0;
   VirtualTime now_;
-  // in_order() stands for the heap in the state: how a heap is laid out is the library's choice.
+  // in_order() stands for the heap in the state: how a heap is armed out is the library's choice.
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(heap_), priorities_, ties_, sequence_, now_);
 };
 

@@ -12,12 +12,12 @@ constexpr std::size_t kKindOffset = 16;
 
 // The two kinds of frames that `version` added. Both have the body of a ping. The low byte of the
 // second is that of a ping's kind: a reader that looks at this byte alone takes it for a ping.
-constexpr u32 kind_of_news(i64 version, bool first) {
+constexpr u32 kind_of_future_frame(i64 version, bool first) {
   const auto step = static_cast<u32>(version);
   return first ? 100 + step : step << 8 | wire::Ping::kFrameKind;
 }
-static_assert(!is_named(static_cast<wire::FrameKind>(kind_of_news(1, true))));
-static_assert(!is_named(static_cast<wire::FrameKind>(kind_of_news(kVersionsAway, true))));
+static_assert(!is_named(static_cast<wire::FrameKind>(kind_of_future_frame(1, true))));
+static_assert(!is_named(static_cast<wire::FrameKind>(kind_of_future_frame(kVersionsAway, true))));
 
 u32 right_checksum(Bytes frame) {
   return crc32c(frame.subspan(wire::kFrameHeaderBytes), crc32c(frame.first(wire::kFrameCrcOffset)));
@@ -29,7 +29,8 @@ i64 version_of_kind(u32 base, Bytes frame) {
   if (frame.size() < wire::kFrameHeaderBytes) return -kVersionsAway;
   const u32 kind = trace::loaded<u32>(frame.data() + kKindOffset);
   for (i64 version = 1; version <= kVersionsAway; ++version) {
-    if (kind == kind_of_news(version, true) || kind == kind_of_news(version, false)) return version;
+    if (kind == kind_of_future_frame(version, true) || kind == kind_of_future_frame(version, false))
+      return version;
   }
   i64 since = 0;
   const bool known =
@@ -40,12 +41,13 @@ i64 version_of_kind(u32 base, Bytes frame) {
   return known ? std::max(since, -kVersionsAway) : -kVersionsAway;
 }
 
-void append_news(wire::Sender sender, i64 version, u64 number, std::vector<std::byte>& out) {
+void append_future_frame(wire::Sender sender, i64 version, u64 number,
+                         std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(version > 0);
   SNOWFLK_ASSERT(version <= kVersionsAway);
   const wire::FrameHeader header{.minor = sender.minor,
                                  .cluster = sender.cluster,
-                                 .kind = kind_of_news(version, number % 2 != 0),
+                                 .kind = kind_of_future_frame(version, number % 2 != 0),
                                  .from = sender.self,
                                  .body_length = trace::kEncodedSize<wire::Ping>};
   const std::size_t before = out.size();

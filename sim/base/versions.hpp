@@ -41,10 +41,10 @@ i64 version_of_kind(u32 base, Bytes frame);
 
 /// Appends a valid frame of one of the two kinds that `version` added: of the first if `number` is
 /// odd, else of the second. It has the minor of `sender`. REQUIRES: 0 < version <= kVersionsAway.
-void append_news(wire::Sender sender, i64 version, u64 number, std::vector<std::byte>& out);
+void append_future_frame(wire::Sender sender, i64 version, u64 number, std::vector<std::byte>& out);
 
 /// A node of a newer version sends such a frame before its first frame and before each eleventh
 /// after that: a prime, so that all peers get some.
-inline constexpr u64 kFramesPerNews = 11;
+inline constexpr u64 kFramesPerFutureFrame = 11;
 
 }  // namespace snowflk::sim

@@ -34,15 +34,15 @@ std::optional<std::string> why_invalid(const Certificate::Refusal& refusal, cons
   if (refusal.reason != refusal_reason(world, refusal.node)) {
     return fmt::format("n{} gives another reason than: {}", refusal.node.value, refusal.reason);
   }
-  if (refusal.harms.empty()) {
+  if (refusal.damages.empty()) {
     return fmt::format("n{} refuses, though nothing on its disk was damaged there: {}",
                        refusal.node.value, refusal.reason);
   }
-  const std::vector<Harm> excused = excuses(world, refusal.node);
-  for (const Harm& harm : refusal.harms) {
-    if (std::ranges::find(excused, harm) != excused.end()) continue;
+  const std::vector<DiskDamage> excused = excuses(world, refusal.node);
+  for (const DiskDamage& damage : refusal.damages) {
+    if (std::ranges::find(excused, damage) != excused.end()) continue;
     return fmt::format("n{} does not refuse because of this damage: {}", refusal.node.value,
-                       phrase_harms({&harm, 1}));
+                       phrase_damages({&damage, 1}));
   }
   return std::nullopt;
 }
@@ -89,9 +89,9 @@ Certificate certify(const World& world, const CommittedLog& committed) {
     const NodeId node{id};
     if (refuses(world, node)) {
       certificate.refusals.push_back(
-          {.node = node, .reason = refusal_reason(world, node), .harms = excuses(world, node)});
+          {.node = node, .reason = refusal_reason(world, node), .damages = excuses(world, node)});
     } else if (world.is_left_out(node)) {
-      certificate.left_out.push_back({.node = node, .fault = world.seat(node).lasting});
+      certificate.left_out.push_back({.node = node, .fault = world.host(node).lasting});
     } else if (holds(world, node, certificate.entry, certificate.term)) {
       certificate.holders.push_back(node);
     }
@@ -121,7 +121,7 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
     if (refuses(world, node)) {
       return fmt::format("n{} refuses, so it does not count as left out", node.value);
     }
-    if (!world.is_left_out(node) || world.seat(node).lasting != left_out.fault) {
+    if (!world.is_left_out(node) || world.host(node).lasting != left_out.fault) {
       return fmt::format("it is not true that n{} {}", node.value, phrase_of(left_out.fault));
     }
   }
@@ -147,7 +147,7 @@ std::string print(const Certificate& certificate) {
   std::vector<std::string> refusals;
   for (const Certificate::Refusal& refusal : certificate.refusals) {
     refusals.push_back(fmt::format("n{} refuses: {} [{}]", refusal.node.value, refusal.reason,
-                                   phrase_harms(refusal.harms)));
+                                   phrase_damages(refusal.damages)));
   }
   for (const LeftOut& left_out : certificate.left_out) {
     refusals.push_back(fmt::format("n{} {}", left_out.node.value, phrase_of(left_out.fault)));

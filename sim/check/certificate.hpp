@@ -22,8 +22,8 @@ namespace snowflk::sim {
 struct Certificate {
   struct Refusal {
     NodeId node;
-    std::string reason;       // in the node's words
-    std::vector<Harm> harms;  // what was done to the place that it names
+    std::string reason;               // in the node's words
+    std::vector<DiskDamage> damages;  // what was done to the place that it names
   };
   u32 nodes = 0;
   LogIndex entry;                 // the newest entry that any node has applied; 0: none

@@ -6,10 +6,10 @@
 #include "core/node/node.hpp"
 #include "sim/check/judge_history.hpp"
 #include "sim/check/keydir_matches_map.hpp"
+#include "sim/check/log_order.hpp"
 #include "sim/check/log_replay.hpp"
 #include "sim/check/refusals.hpp"
 #include "sim/check/true_alarms.hpp"
-#include "sim/check/witness.hpp"
 #include "sim/world/tampering.hpp"
 #include "sim/world/world.hpp"
 
@@ -115,7 +115,7 @@ Finding Checks::compare_keydirs(const World& world) const {
     const Instant now{world.now().value};
     // The convergence judges the key that the world has changed.
     const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};
-    if (Finding finding = keydir_matches_map(world.seat(id), replay.map(), now, spared)) {
+    if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, spared)) {
       return finding;
     }
   }

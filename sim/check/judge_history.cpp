@@ -1,6 +1,6 @@
 #include "sim/check/judge_history.hpp"
 
-#include "sim/check/witness.hpp"
+#include "sim/check/log_order.hpp"
 
 namespace snowflk::sim {
 namespace {

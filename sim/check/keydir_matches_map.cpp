@@ -7,11 +7,11 @@ namespace {
 
 class Comparison {
  public:
-  Comparison(const Seat& seat, const Model::Map& map, Instant at, std::string_view spared)
-      : seat_(seat), map_(map), at_(at), spared_(spared) {}
+  Comparison(const Host& host, const Model::Map& map, Instant at, std::string_view spared)
+      : host_(host), map_(map), at_(at), spared_(spared) {}
 
   Finding run() {
-    const bitcask::Records& records = seat_.node.replica().records();
+    const bitcask::Records& records = host_.node.replica().records();
     records.for_each([&](Bytes key, const bitcask::Found& found) {
       if (!finding_ && counts(as_text(key))) check(as_text(key), found);
     });
@@ -37,7 +37,7 @@ class Comparison {
     } else if (found.where == bitcask::Found::Where::memory) {
       if (as_text(found.value) != expected->second) finding_ = wrong(key, "has another value");
     } else if (found.location == bitcask::kDamageMark) {
-      const DiskCounters& disk = seat_.disk.counters();
+      const DiskCounters& disk = host_.disk.counters();
       if (disk.rotted + disk.blemished_reads == 0) finding_ = wrong(key, "is marked as damaged");
     } else {
       check_file(key, found.location, expected->second);
@@ -46,17 +46,17 @@ class Comparison {
 
   void check_file(std::string_view key, const bitcask::RecordLocation& location,
                   std::string_view expected) {
-    const bitcask::Store& store = seat_.node.store();
+    const bitcask::Store& store = host_.node.store();
     bitcask::DiskRequests requests;
     std::vector<bitcask::Event> events;
     static_cast<void>(store.read_record(location, {requests, events}));
     SNOWFLK_ASSERT(requests.reads().size() == 1);
     const bitcask::DiskRead& read = requests.reads().front();
     bytes_.resize(read.length);
-    bytes_.resize(seat_.disk.peek(read.file, read.offset, bytes_));
+    bytes_.resize(host_.disk.peek(read.file, read.offset, bytes_));
     const auto record = store.check_record(location, bytes_);
     const bool good = record && as_text(record->key) == key;
-    if (!good && seat_.disk.counters().rotted > 0) return;
+    if (!good && host_.disk.counters().rotted > 0) return;
     if (!good) {
       finding_ = wrong(key, "points to byte " + std::to_string(location.offset) + " of " +
                                 bitcask::file_name(read.file) + ", which is not its record");
@@ -66,9 +66,9 @@ class Comparison {
 
   [[nodiscard]] Violation wrong(std::string_view key, std::string_view what) const {
     const auto expected = map_.find(key);
-    std::string sentence = "node " + text_of(seat_.id) + ": key " + quoted(key, 40) + " ";
+    std::string sentence = "node " + text_of(host_.id) + ": key " + quoted(key, 40) + " ";
     sentence += what;
-    sentence += " after entry " + std::to_string(seat_.node.applied_index().value);
+    sentence += " after entry " + std::to_string(host_.node.applied_index().value);
     sentence += ", but according to the log it has ";
     sentence += expected == map_.end() ? "none" : quoted(expected->second, 40);
     sentence += " (seen at " + text_of(at_) + ")";
@@ -77,7 +77,7 @@ class Comparison {
                      .sentence = std::move(sentence)};
   }
 
-  const Seat& seat_;
+  const Host& host_;
   const Model::Map& map_;
   Instant at_;
   std::string_view spared_;
@@ -87,19 +87,19 @@ class Comparison {
 
 }  // namespace
 
-Finding keydir_matches_map(const Seat& seat, const Model::Map& map, Instant at,
+Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
                            std::string_view spared) {
-  return Comparison{seat, map, at, spared}.run();
+  return Comparison{host, map, at, spared}.run();
 }
 
-bool has_lost_value(const Seat& seat, std::string_view key) {
-  const bitcask::Found found = seat.node.replica().records().find(as_bytes(key));
+bool has_lost_value(const Host& host, std::string_view key) {
+  const bitcask::Found found = host.node.replica().records().find(as_bytes(key));
   if (found.where != bitcask::Found::Where::file) return false;
   const bitcask::RecordLocation& place = found.location;
   if (place == bitcask::kDamageMark) return true;
   std::vector<std::byte> bytes(place.length);
-  bytes.resize(seat.disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
-  return !seat.node.store().check_record(place, bytes);
+  bytes.resize(host.disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
+  return !host.node.store().check_record(place, bytes);
 }
 
 }  // namespace snowflk::sim

@@ -9,16 +9,16 @@
 
 #include "sim/base/step_view.hpp"
 #include "sim/history/model.hpp"
-#include "sim/world/seat.hpp"
+#include "sim/world/host.hpp"
 
 namespace snowflk::sim {
 
 /// `map`: the state at the node's applied index. `at`: the time for the sentence.
 /// `spared`: a key that is not compared; empty: all are.
-Finding keydir_matches_map(const Seat& seat, const Model::Map& map, Instant at,
+Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
                            std::string_view spared = {});
 
 /// Whether the node has the key, but neither its memory nor its disk has the value.
-bool has_lost_value(const Seat& seat, std::string_view key);
+bool has_lost_value(const Host& host, std::string_view key);
 
 }  // namespace snowflk::sim

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -32,7 +32,8 @@ class RoomTrial {
     for (const NodeId id : world_.nodes()) {
       reserve_ = std::min(reserve_, reserve_of(world_.node(id)));
     }
-    for (const NodeId id : world_.nodes()) Hands{world_}.leave_room(id, reserve_ * halves / 2);
+    for (const NodeId id : world_.nodes())
+      ScriptControls{world_}.leave_room(id, reserve_ * halves / 2);
   }
 
   /// One follower's disk gets full first, so it falls behind. Then most of what filled it is
@@ -53,14 +54,15 @@ class RoomTrial {
     write(2 * (reserve + world_.options().node.segment_bytes) +
           world_.node(behind).file_bytes() / 4);
     run_for(milliseconds(200));
-    Hands{world_}.leave_room(behind, 0);
+    ScriptControls{world_}.leave_room(behind, 0);
     write(2 * reserve);
     deletion.erase(deletion.begin() + 1, deletion.begin() + 1 + staying);
     if (!ask(deletion, seconds(1))) return broken("one full follower has stopped a deletion");
     const LogIndex deleted = world_.node(world_.leader()).applied_index();
     for (int waited = 0; waited < 30; ++waited) {
       if (world_.node(behind).applied_index() >= deleted) return std::nullopt;
-      for (const NodeId id : world_.nodes()) Hands{world_}.give(id, ScriptedInput::compact);
+      for (const NodeId id : world_.nodes())
+        ScriptControls{world_}.give(id, ScriptedInput::compact);
       run_for(world_.options().node.election_timeout_max * 3);
     }
     return broken(fmt::format("n{} stays behind, though its keys were deleted", behind.value));
@@ -74,7 +76,7 @@ class RoomTrial {
       if (seen % 4 == 0 && seen <= 1024) call.emplace_back(as_text(key));
     });
     ask(call, seconds(1));
-    for (const NodeId id : world_.nodes()) Hands{world_}.give(id, ScriptedInput::compact);
+    for (const NodeId id : world_.nodes()) ScriptControls{world_}.give(id, ScriptedInput::compact);
     run_for(seconds(2));
     for (const NodeId id : world_.nodes()) {
       if (has_cheap_merge(world_.node(id))) {
@@ -127,7 +129,7 @@ class RoomTrial {
     const std::vector<std::string_view> words{call.begin(), call.end()};
     const NodeId to = world_.leader().nobody() ? world_.nodes().front() : world_.leader();
     const OperationId asked =
-        Hands{world_}.propose(to, words, world_.options().node.request_timeout);
+        ScriptControls{world_}.propose(to, words, world_.options().node.request_timeout);
     run_for(span);
     return world_.history().operation(asked).outcome == Outcome::ok;
   }
@@ -144,7 +146,7 @@ Finding judge_little_room(const World& world) {
   if (!were_small || world.leader().nobody()) return std::nullopt;
   const bool all_are_fit = std::ranges::all_of(world.nodes(), [&](NodeId id) {
     return world.node(id).can_compact() && reserve_of(world.node(id)) != 0 &&
-           world.seat(id).disk.harms().empty();
+           world.host(id).disk.damages().empty();
   });
   if (!all_are_fit) return std::nullopt;
   if (Finding finding = RoomTrial{world, 1}.merges()) return finding;

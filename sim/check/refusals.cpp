@@ -34,19 +34,20 @@ bool is_next_segment(bitcask::FileId file, bitcask::FileId of, const Disk& disk)
 /// Whether the harm can explain why a node refuses: because of what it found at `rot` or, if that
 /// is null, because of its metadata. Compares files, not bytes: if a header is lost, or lies where
 /// another batch was, the rest of its segment is read differently.
-bool explains(const Harm& harm, const bitcask::Rot* rot, const Disk& disk) {
-  if (harm.kind == HarmKind::wiped) return true;
-  if (harm.kind == HarmKind::rolled_back) return rot == nullptr;
-  if (rot == nullptr) return harm.file.kind == FileKind::meta;
+bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& disk) {
+  if (damage.kind == DamageKind::wiped) return true;
+  if (damage.kind == DamageKind::rolled_back) return rot == nullptr;
+  if (rot == nullptr) return damage.file.kind == FileKind::meta;
   // A stale page is stale only once, and a running node reads it again.
   const bool served = rot->rule == bitcask::rules::kReadBack;
-  if (served && harm.kind == HarmKind::stale_once) return false;
-  if (harm.file == rot->file) return true;
-  if (rot->rule == bitcask::rules::kWitnessedLost && is_next_segment(harm.file, rot->file, disk)) {
+  if (served && damage.kind == DamageKind::stale_once) return false;
+  if (damage.file == rot->file) return true;
+  if (rot->rule == bitcask::rules::kWitnessedLost &&
+      is_next_segment(damage.file, rot->file, disk)) {
     return true;  // The loss shows at the end of the segment before it.
   }
-  return misses_something(rot->rule) && harm.file.kind == FileKind::segment &&
-         harm.file.number < rot->file.number;
+  return misses_something(rot->rule) && damage.file.kind == FileKind::segment &&
+         damage.file.number < rot->file.number;
 }
 
 /// From minor 5 on, a single node serves all other keys if a value outside its log is damaged.
@@ -57,26 +58,27 @@ bool stops_for_a_value(const node::Node& node) {
          node.store().rot()->bytes != 0;
 }
 
-std::string phrase(const Harm& harm) {
-  const bool of_all = harm.kind == HarmKind::wiped || harm.kind == HarmKind::rolled_back ||
-                      harm.kind == HarmKind::dropped;
-  if (of_all) return std::string{phrase_of(harm.kind)};
-  const std::string file = bitcask::file_name(harm.file);
-  if (harm.kind == HarmKind::lost_file) return fmt::format("{}: {}", file, phrase_of(harm.kind));
-  return fmt::format("{} at byte {}: {}", file, harm.offset, phrase_of(harm.kind));
+std::string phrase(const DiskDamage& damage) {
+  const bool of_all = damage.kind == DamageKind::wiped || damage.kind == DamageKind::rolled_back ||
+                      damage.kind == DamageKind::dropped;
+  if (of_all) return std::string{phrase_of(damage.kind)};
+  const std::string file = bitcask::file_name(damage.file);
+  if (damage.kind == DamageKind::lost_file)
+    return fmt::format("{}: {}", file, phrase_of(damage.kind));
+  return fmt::format("{} at byte {}: {}", file, damage.offset, phrase_of(damage.kind));
 }
 
 }  // namespace
 
 bool refuses(const World& world, NodeId node) {
-  const Seat& seat = world.seat(node);
+  const Host& host = world.host(node);
   // The cluster knows another directory of this node.
   const bool stranger =
-      (seat.wiped || seat.rolled_back) && seat.node.phase() == node::Phase::waiting;
+      (host.wiped || host.rolled_back) && host.node.phase() == node::Phase::waiting;
   const bool is_over =
-      seat.mended || seat.node.store().installed();  // The damaged files may be gone.
-  const bool found_rot = seat.node.phase() == node::Phase::refusing && !is_over;
-  return seat.given_up || stranger || found_rot;
+      host.mended || host.node.store().installed();  // The damaged files may be gone.
+  const bool found_rot = host.node.phase() == node::Phase::refusing && !is_over;
+  return host.given_up || stranger || found_rot;
 }
 
 std::string refusal_reason(const World& world, NodeId node) {
@@ -85,16 +87,17 @@ std::string refusal_reason(const World& world, NodeId node) {
   return reason.empty() ? world.node(node).store().reason() : std::string{reason};
 }
 
-std::vector<Harm> excuses(const World& world, NodeId node) {
-  const Seat& seat = world.seat(node);
-  const bitcask::Rot* rot = seat.node.store().rot();
+std::vector<DiskDamage> excuses(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  const bitcask::Rot* rot = host.node.store().rot();
   if (rot != nullptr && rot->rule == bitcask::rules::kDropped) {
-    return {Harm{.kind = HarmKind::dropped, .file = rot->file}};
+    return {DiskDamage{.kind = DamageKind::dropped, .file = rot->file}};
   }
-  if (stops_for_a_value(seat.node)) return {};
-  std::vector<Harm> harms = seat.disk.harms();
-  std::erase_if(harms, [&](const Harm& harm) { return !explains(harm, rot, seat.disk); });
-  return harms;
+  if (stops_for_a_value(host.node)) return {};
+  std::vector<DiskDamage> damages = host.disk.damages();
+  std::erase_if(damages,
+                [&](const DiskDamage& damage) { return !explains(damage, rot, host.disk); });
+  return damages;
 }
 
 Finding unexcused_refusal(const World& world) {
@@ -115,13 +118,13 @@ Finding unexcused_refusal(const World& world) {
   return std::nullopt;
 }
 
-std::string phrase_harms(std::span<const Harm> harms) {
+std::string phrase_damages(std::span<const DiskDamage> damages) {
   constexpr std::size_t kShown = 3;
   std::vector<std::string> phrases;
-  for (const Harm& harm : harms.first(std::min(harms.size(), kShown))) {
-    phrases.push_back(phrase(harm));
+  for (const DiskDamage& damage : damages.first(std::min(damages.size(), kShown))) {
+    phrases.push_back(phrase(damage));
   }
-  const std::size_t more = harms.size() - phrases.size();
+  const std::size_t more = damages.size() - phrases.size();
   return fmt::format("{}{}", fmt::join(phrases, "; "),
                      more == 0 ? "" : fmt::format("; and {} more", more));
 }

@@ -19,12 +19,12 @@ std::string refusal_reason(const World& world, NodeId node);
 
 /// The harms that can have led to this refusal: those done to the node's disk at the place that it
 /// names. Empty: the refusal has no excuse. REQUIRES: it refuses.
-std::vector<Harm> excuses(const World& world, NodeId node);
+std::vector<DiskDamage> excuses(const World& world, NodeId node);
 
 /// A node that refuses although the place that it names was not damaged.
 Finding unexcused_refusal(const World& world);
 
 /// "seg-0000000000000001.log at byte 4711: a flipped bit; ...", with only the first few of many.
-std::string phrase_harms(std::span<const Harm> harms);
+std::string phrase_damages(std::span<const DiskDamage> damages);
 
 }  // namespace snowflk::sim

@@ -10,8 +10,8 @@
 
 #include "core/base/quantity.hpp"
 #include "sim/check/little_room.hpp"
-#include "sim/world/hands.hpp"
 #include "sim/world/metadata.hpp"
+#include "sim/world/script_controls.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -64,7 +64,7 @@ class Trial {
 
   [[nodiscard]] const NodeTimes& options() const { return world_.options().node; }
   [[nodiscard]] const DiskCounters& disk(NodeId node) const {
-    return world_.seat(node).disk.counters();
+    return world_.host(node).disk.counters();
   }
   /// How many operations its disk has done. Reads count too, unless there is a scrub, or they
   /// are for a comparison of the members' states.
@@ -76,8 +76,8 @@ class Trial {
   bool step(VirtualTime end) {
     const auto record = world_.step(end);
     if (!record || !record->stepped || found_damage_) return record.has_value();
-    const Seat& seat = world_.seat(record->node);
-    const auto note = [&] { found_damage_ = !seat.disk.harms().empty(); };
+    const Host& host = world_.host(record->node);
+    const auto note = [&] { found_damage_ = !host.disk.damages().empty(); };
     for_each_event(world_.view(*record),
                    Overloaded{[&](const node::Refusing&) { note(); },
                               [&](const node::SnapshotDamaged&) { note(); }, [](const auto&) {}});
@@ -118,7 +118,7 @@ class Trial {
       const std::size_t held = world_.node(node).unanswered();
       unless(held == 0, fmt::format("n{} still keeps {} requests", node.value, held));
       std::vector<bitcask::FoundFile> files;
-      world_.seat(node).disk.list(files);
+      world_.host(node).disk.list(files);
       const auto others = static_cast<u64>(std::ranges::count_if(files, [](const auto& found) {
         const bitcask::FileKind kind = found.file.kind;
         return !bitcask::is_numbered(kind) && kind != bitcask::FileKind::reserve;
@@ -149,10 +149,10 @@ class Trial {
     const DiskCounters& errors = disk(id);
     const bool failed =
         errors.read_errors + errors.bad_sector_reads + errors.no_space + errors.ordered_errors != 0;
-    if (!node.can_compact() || failed || !world_.seat(id).disk.harms().empty()) return;
+    if (!node.can_compact() || failed || !world_.host(id).disk.damages().empty()) return;
     const bitcask::Manifest& manifest = node.store().counted();
     std::vector<bitcask::FoundFile> files;
-    world_.seat(id).disk.list(files);
+    world_.host(id).disk.list(files);
     const auto found = static_cast<std::size_t>(std::ranges::count_if(files, [](const auto& one) {
       return one.file.kind == bitcask::FileKind::merged || one.file.kind == bitcask::FileKind::hint;
     }));
@@ -169,7 +169,7 @@ class Trial {
     const auto place = bitcask::RecordLocation::unpack(slot);
     if (place == bitcask::kDamageMark) return 0;
     std::vector<std::byte> bytes(place.length);
-    bytes.resize(world_.seat(id).disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
+    bytes.resize(world_.host(id).disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
     const auto record = world_.node(id).store().check_record(place, bytes);
     return record ? record->bytes : 0;
   }
@@ -202,7 +202,7 @@ class Trial {
   void has_copies(NodeId id, std::span<const bitcask::FoundFile> files) {
     const auto content = [&](bitcask::FileId file, u64 size) {
       std::vector<std::byte> bytes(size);
-      bytes.resize(world_.seat(id).disk.peek(file, 0, bytes));
+      bytes.resize(world_.host(id).disk.peek(file, 0, bytes));
       return bytes;
     };
     std::vector<bitcask::ManifestFile> copies;
@@ -219,10 +219,10 @@ class Trial {
   /// They would skip the commands of the version that the log has begun.
   void keeps_older_programs_out() {
     for (const NodeId node : world_.nodes()) {
-      const Seat& seat = world_.seat(node);
-      const u16 version = seat.node.versions().begun_by(seat.node.applied_index()).second;
-      if (version == 0 || !seat.disk.harms().empty()) continue;
-      unless(is_too_new_for(seat, static_cast<u16>(version - 1)),
+      const Host& host = world_.host(node);
+      const u16 version = host.node.versions().begun_by(host.node.applied_index()).second;
+      if (version == 0 || !host.disk.damages().empty()) continue;
+      unless(is_too_new_for(host, static_cast<u16>(version - 1)),
              fmt::format("an earlier version would open the directory of n{}", node.value));
     }
   }
@@ -255,7 +255,8 @@ class Trial {
 
   /// Whether the answer came in time.
   bool ask(NodeId node, std::span<const std::string_view> words) {
-    const OperationId asked = Hands{world_}.propose(node, words, options().request_timeout);
+    const OperationId asked =
+        ScriptControls{world_}.propose(node, words, options().request_timeout);
     return wait(kAnswerMax,
                 [&] { return world_.history().operation(asked).outcome == Outcome::ok; });
   }
@@ -272,9 +273,9 @@ class Trial {
     unless(ask(asked, kWrite),
            fmt::format("n{} did not answer a write within {}", asked.value, print(kAnswerMax)));
     reads(NodeId{1 + asked.value % world_.size()});  // Another node has not applied it yet.
-    const Duration patience = heartbeat_ * 2 + kAnswerMax;
-    unless(wait(patience, [&] { return all_have_applied(); }),
-           fmt::format("not all nodes applied a write within {}", print(patience)));
+    const Duration timeout = heartbeat_ * 2 + kAnswerMax;
+    unless(wait(timeout, [&] { return all_have_applied(); }),
+           fmt::format("not all nodes applied a write within {}", print(timeout)));
     run_for(kSettling);
     for (const NodeId node : world_.nodes()) {
       const DiskCounters& old = before[node.value - 1];

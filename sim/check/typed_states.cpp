@@ -76,7 +76,7 @@ Finding compare_typed_states(const World& world, const CommittedLog& log) {
     if (const auto* const records = there.records()) {
       const Model::Map map{records->begin(), records->end()};
       const Instant now{world.now().value};
-      if (Finding finding = keydir_matches_map(world.seat(NodeId{id}), map, now)) return finding;
+      if (Finding finding = keydir_matches_map(world.host(NodeId{id}), map, now)) return finding;
       continue;
     }
     const AnyMachine& here = *node.replica().machine().typed();

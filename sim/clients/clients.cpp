@@ -41,13 +41,13 @@ Clients::Clients(u64 seed, u32 nodes, const WorkloadOptions& options, const Netw
       network_(network),
       workload_(options),
       left_(options.operations) {
-  for (u32 i = 0; i < options.clients; ++i) add_client(seed, options.patience, false);
+  for (u32 i = 0; i < options.clients; ++i) add_client(seed, options.timeout, false);
 }
 
-u32 Clients::add_client(u64 seed, Duration patience, bool scripted) {
+u32 Clients::add_client(u64 seed, Duration timeout, bool scripted) {
   const u32 id = static_cast<u32>(clients_.size()) + 1;
   Client client;
-  client.patience = patience;
+  client.timeout = timeout;
   client.scripted = scripted;
   client.think = stream_of(seed, id, Stream::client_think);
   client.choice = stream_of(seed, id, Stream::client_node);
@@ -187,7 +187,7 @@ void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventI
   const bool drawn = client.choice.chance({1, 20}) && !is_loyal(number);
   const bool avoids = client.connection != 0 && is_avoided(connection_of(client.connection).node);
   if (client.connection != 0 && !drawn && !avoids) return;
-  if (client.connection != 0) disconnect(client.connection, false, schedule, cause);
+  if (client.connection != 0) disconnect(client.connection, schedule, cause);
   client.connection = connect(number, choose_node(client, number));
 }
 
@@ -204,11 +204,11 @@ NodeId Clients::choose_node(Client& client, u32 number) const {
   return node;
 }
 
-OperationId Clients::ask(NodeId node, std::span<const std::string_view> words, Duration patience,
+OperationId Clients::ask(NodeId node, std::span<const std::string_view> words, Duration timeout,
                          Schedule& schedule, EventId cause) {
   SNOWFLK_ASSERT(node.value >= 1);
   SNOWFLK_ASSERT(node.value <= nodes_);
-  const u32 id = add_client(seed_, patience, true);
+  const u32 id = add_client(seed_, timeout, true);
   client_of(id).connection = connect(id, node);
   return send(id, words, schedule, cause);
 }
@@ -251,7 +251,7 @@ OperationId Clients::send(u32 client_id, std::span<const std::string_view> words
                         .argument = slot,
                         .node = connection.node.value,
                         .kind = EventKind::client_request});
-  schedule.push(Pending{.at = schedule.now() + client.patience,
+  schedule.push(Pending{.at = schedule.now() + client.timeout,
                         .cause = event,
                         .argument = operation.value,
                         .kind = EventKind::client_patience});
@@ -302,7 +302,7 @@ std::optional<Returned> Clients::give_up(u64 operation, Schedule& schedule, Even
   const u32 id = static_cast<u32>(asked.process % kProcessStep);
   Client& client = client_of(id);
   // Commands that were sent with this one end likewise, each in its own event.
-  if (client.connection != 0) disconnect(client.connection, false, schedule, event);
+  if (client.connection != 0) disconnect(client.connection, schedule, event);
   client.connection = 0;
   const OperationId ended{static_cast<u32>(operation)};
   return finish(id, ended, Outcome::unknown, {}, schedule, event);
@@ -371,14 +371,8 @@ void Clients::answer(const node::Reply& reply, Schedule& schedule, EventId cause
                         .kind = EventKind::client_reply});
 }
 
-void Clients::disconnect(u64 connection_id, bool by_node, Schedule& schedule, EventId cause) {
+void Clients::disconnect(u64 connection_id, Schedule& schedule, EventId cause) {
   Connection& connection = connection_of(connection_id);
-  if (by_node) {
-    if (connection.dead) return;
-    connection.dead = true;
-    tell_broken(connection_id, schedule, cause);
-    return;
-  }
   // The client's end closes at once. The node hears of it after all earlier requests.
   connection.at_client = false;
   schedule.push(Pending{.at = to_node(connection, schedule.now()),

@@ -44,9 +44,9 @@ class Clients {
   void avoid(u32 nodes) { avoided_ = nodes == (1U << nodes_) - 1 ? 0 : nodes; }
   /// No operation is left to begin, and no client waits.
   [[nodiscard]] bool done() const;
-  /// For scripts: a new client asks `node` and waits for `patience`. An unknown command is answered
+  /// For scripts: a new client asks `node` and waits for `timeout`. An unknown command is answered
   /// at once, as a server does.
-  OperationId ask(NodeId node, std::span<const std::string_view> words, Duration patience,
+  OperationId ask(NodeId node, std::span<const std::string_view> words, Duration timeout,
                   Schedule& schedule, EventId cause);
 
   // ---- Events at a client; nothing: there is nothing to record --------------------------------
@@ -90,8 +90,8 @@ class Clients {
 
   /// Ignored if the connection is gone.
   void answer(const node::Reply& reply, Schedule& schedule, EventId cause);
-  /// The node or the client closes the connection. The other end hears of it.
-  void disconnect(u64 connection_id, bool by_node, Schedule& schedule, EventId cause);
+  /// The client closes the connection, and the node hears of it.
+  void disconnect(u64 connection_id, Schedule& schedule, EventId cause);
   /// The connection breaks; both ends hear of it.
   void reset(u64 connection_id, Schedule& schedule, EventId cause);
   /// All connections of `node` end. Their clients hear of it, unless the machine lost its power.
@@ -128,9 +128,9 @@ class Clients {
     u32 more = 0;              // commands that it sends before it waits
     bool reads = false;        // whether these are reads
     bool scripted = false;     // asks once, for a script
-    Duration patience;
+    Duration timeout;
     Prng think, choice, commands, values, delay;
-    SNOWFLK_STATE(connection, asked, more, reads, scripted, patience, think, choice, commands,
+    SNOWFLK_STATE(connection, asked, more, reads, scripted, timeout, think, choice, commands,
                   values, delay);
   };
   struct Connection {
@@ -147,7 +147,7 @@ class Clients {
 
   [[nodiscard]] Client& client_of(u32 id) { return clients_[id - 1]; }
   [[nodiscard]] Connection& connection_of(u64 id) { return connections_[id - 1]; }
-  u32 add_client(u64 seed, Duration patience, bool scripted);
+  u32 add_client(u64 seed, Duration timeout, bool scripted);
   void think_later(u32 client_id, Schedule& schedule, EventId cause);
   [[nodiscard]] bool is_loyal(u32 client) const;
   [[nodiscard]] bool is_avoided(NodeId node) const {

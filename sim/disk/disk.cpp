@@ -240,8 +240,8 @@ void Disk::write_part(DiskTask& task, u64 bytes) {
   const Bytes part = Bytes{task.bytes}.subspan(task.done, bytes);
   counters_.writebacks +=
       content->write(task.offset + task.done, part, writeback_, options_.writeback_ppm);
-  if (!blemishes_.empty()) {
-    blemishes_.written(names_.at(task.file), task.offset + task.done, bytes);
+  if (!sector_faults_.empty()) {
+    sector_faults_.written(names_.at(task.file), task.offset + task.done, bytes);
   }
   task.done += bytes;
 }

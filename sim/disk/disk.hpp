@@ -20,9 +20,9 @@
 #include "sim/base/record.hpp"
 #include "sim/base/schedule.hpp"
 #include "sim/base/slots.hpp"
-#include "sim/disk/blemishes.hpp"
 #include "sim/disk/content.hpp"
-#include "sim/disk/harm.hpp"
+#include "sim/disk/disk_damage.hpp"
+#include "sim/disk/sector_faults.hpp"
 
 namespace snowflk::sim {
 
@@ -128,7 +128,7 @@ class Disk {
   /// Puts a blemish on a drawn settled page of a segment; with `recent`, on one of the last three.
   /// Nothing: there is no such page, or without `recent` a page is misdirected already.
   /// `only_once`: a stale page is so for one read.
-  std::optional<DiskBlemished> blemish(BlemishKind kind, Prng& prng, bool recent = false,
+  std::optional<DiskBlemished> blemish(SectorFaultKind kind, Prng& prng, bool recent = false,
                                        bool only_once = false);
   /// The last page that was written to the log reads as before. By then, a log that may write an
   /// empty batch as witness has done so. Nothing: the disk was busy after `since`, or has no batch.
@@ -197,11 +197,11 @@ class Disk {
   /// Flips a bit of the durable byte at `offset`. False: there is no such byte.
   bool rot_at(bitcask::FileId file, u64 offset);
   /// Makes `sectors` of the page at `offset` bad or stale. Nothing: there is no such page.
-  std::optional<DiskBlemished> blemish_at(BlemishKind kind, bitcask::FileId file, u64 offset,
+  std::optional<DiskBlemished> blemish_at(SectorFaultKind kind, bitcask::FileId file, u64 offset,
                                           u8 sectors, bool once);
   /// Misdirects a read or a write of the page at `offset` to another one. Nothing: one of the
   /// pages does not exist.
-  std::optional<DiskBlemished> misdirect(BlemishKind kind, bitcask::FileId file, u64 offset,
+  std::optional<DiskBlemished> misdirect(SectorFaultKind kind, bitcask::FileId file, u64 offset,
                                          bitcask::FileId other_file, u64 other_offset);
   /// Repeats on this disk the blemish that `told` describes. False: there is no such page.
   bool blemish_like(const DiskBlemished& told);
@@ -213,7 +213,7 @@ class Disk {
   [[nodiscard]] const DiskCounters& counters() const { return counters_; }
   /// The damage to bytes that are still there, in the order in which it happened. Damage that was
   /// undone is not among it, except lost files that came back.
-  [[nodiscard]] std::vector<Harm> harms() const;
+  [[nodiscard]] std::vector<DiskDamage> damages() const;
   [[nodiscard]] u64 used_bytes() const;
 
  private:
@@ -257,10 +257,10 @@ class Disk {
     u64 inode = 0;
     u64 page = 0;
   };
-  struct Harmed {
-    Harm harm;      // its file has the name of that time
-    u64 inode = 0;  // 0: none
-    SNOWFLK_STATE(harm, inode);
+  struct Damaged {
+    DiskDamage damage;  // its file has the name of that time
+    u64 inode = 0;      // 0: none
+    SNOWFLK_STATE(damage, inode);
   };
   struct FailingRead {
     std::optional<bitcask::FileId> file;  // nothing: any file
@@ -314,7 +314,7 @@ class Disk {
   Content* find(bitcask::FileId file);
   [[nodiscard]] std::optional<Place> settled_place(Prng& prng, bool recent) const;
   [[nodiscard]] bool is_misdirected() const;
-  void note_harm(HarmKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes);
+  void note_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes);
   bool show_blemishes(bitcask::FileId file, u64 offset, MutableBytes bytes);
 
   DiskOptions options_;
@@ -334,9 +334,9 @@ class Disk {
   bool lies_ = false;
   bool has_misled_ = false;
   std::string chosen_;  // see choose()
-  Blemishes blemishes_;
+  SectorFaults sector_faults_;
   std::vector<Lost> lost_;
-  std::vector<Harmed> harms_;
+  std::vector<Damaged> damages_;
   std::vector<DiskActionKind> fail_next_;  // by a script
   std::vector<FailingRead> fail_reads_;    // likewise
   u8 begun_ = kAllLanes;                   // see leave_under_way()
@@ -348,7 +348,7 @@ class Disk {
   DiskCounters counters_;
   SNOWFLK_STATE(options_, lanes_, reads_, reads_are_held_, held_reads_, inodes_, names_,
                 durable_names_, unsynced_names_, last_inode_, node_, stalled_until_, last_finished_,
-                full_, lies_, has_misled_, chosen_, blemishes_, lost_, harms_, fail_next_,
+                full_, lies_, has_misled_, chosen_, sector_faults_, lost_, damages_, fail_next_,
                 fail_reads_, begun_, under_way_at_crash_, latency_, errors_, crashes_, writeback_,
                 counters_);
 };

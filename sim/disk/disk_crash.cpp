@@ -53,7 +53,7 @@ void Disk::lose_power(Unsynced unsynced) {
       case Unsynced::drawn:
         for (const u64 offset : content.lose_power(crashes_, options_.garbage_ppm)) {
           counters_.garbage += 1;
-          note_harm(HarmKind::garbage, {}, number, offset, kSectorBytes);
+          note_damage(DamageKind::garbage, {}, number, offset, kSectorBytes);
         }
         break;
       case Unsynced::lost: content.lose_all(); break;

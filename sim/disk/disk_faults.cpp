@@ -14,31 +14,31 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr HarmKind harm_of(BlemishKind kind) {
+constexpr DamageKind damage_of(SectorFaultKind kind) {
   switch (kind) {
-    case BlemishKind::bad_sector: return HarmKind::bad_sector;
-    case BlemishKind::stale_read: return HarmKind::stale_read;
-    case BlemishKind::misdirected_read: return HarmKind::misdirected_read;
-    case BlemishKind::misdirected_write: return HarmKind::misdirected_write;
+    case SectorFaultKind::bad_sector: return DamageKind::bad_sector;
+    case SectorFaultKind::stale_read: return DamageKind::stale_read;
+    case SectorFaultKind::misdirected_read: return DamageKind::misdirected_read;
+    case SectorFaultKind::misdirected_write: return DamageKind::misdirected_write;
   }
-  return HarmKind::bad_sector;
+  return DamageKind::bad_sector;
 }
 
 /// What lift_faults() undoes. A lost file stays on record: when it comes back, the node may have
 /// given it up.
-constexpr bool can_be_lifted(HarmKind kind) {
+constexpr bool can_be_lifted(DamageKind kind) {
   switch (kind) {
-    case HarmKind::turned_bit:
-    case HarmKind::garbage:
-    case HarmKind::lost_file:
-    case HarmKind::rolled_back:
-    case HarmKind::dropped:
-    case HarmKind::wiped: return false;
-    case HarmKind::bad_sector:
-    case HarmKind::stale_read:
-    case HarmKind::stale_once:
-    case HarmKind::misdirected_read:
-    case HarmKind::misdirected_write: return true;
+    case DamageKind::turned_bit:
+    case DamageKind::garbage:
+    case DamageKind::lost_file:
+    case DamageKind::rolled_back:
+    case DamageKind::dropped:
+    case DamageKind::wiped: return false;
+    case DamageKind::bad_sector:
+    case DamageKind::stale_read:
+    case DamageKind::stale_once:
+    case DamageKind::misdirected_read:
+    case DamageKind::misdirected_write: return true;
   }
   return false;
 }
@@ -49,23 +49,23 @@ constexpr u64 page_start(u64 offset) { return offset / kPageBytes * kPageBytes; 
 
 // ---- The record -----------------------------------------------------------------------------
 
-void Disk::note_harm(HarmKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes) {
-  harms_.push_back(
-      {.harm = {.kind = kind, .file = file, .offset = offset, .bytes = bytes}, .inode = inode});
+void Disk::note_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes) {
+  damages_.push_back(
+      {.damage = {.kind = kind, .file = file, .offset = offset, .bytes = bytes}, .inode = inode});
 }
 
 // Reports the present names: a manifest is renamed after it was written. Damage to a removed file
 // is left out.
-std::vector<Harm> Disk::harms() const {
-  std::vector<Harm> found;
-  for (const Harmed& harmed : harms_) {
-    if (harmed.inode == 0) {
-      found.push_back(harmed.harm);
+std::vector<DiskDamage> Disk::damages() const {
+  std::vector<DiskDamage> found;
+  for (const Damaged& damaged : damages_) {
+    if (damaged.inode == 0) {
+      found.push_back(damaged.damage);
       continue;
     }
     for (const auto& [name, inode] : names_) {
-      if (inode != harmed.inode) continue;
-      found.push_back(harmed.harm);
+      if (inode != damaged.inode) continue;
+      found.push_back(damaged.damage);
       found.back().file = name;
     }
   }
@@ -94,7 +94,7 @@ std::optional<DiskRotted> Disk::rot(Prng& prng, bool spares_metadata) {
     const u64 offset = page + prng.below(std::min(kPageBytes, content.size() - page));
     own(inodes_.at(inode)).rot(offset, static_cast<unsigned>(prng.below(8)));
     counters_.rotted += 1;
-    note_harm(HarmKind::turned_bit, name, inode, offset, 1);
+    note_damage(DamageKind::turned_bit, name, inode, offset, 1);
     return DiskRotted{.file = name, .offset = offset};
   }
   return std::nullopt;
@@ -105,7 +105,7 @@ bool Disk::rot_at(bitcask::FileId file, u64 offset) {
   if (content == nullptr || offset >= content->size()) return false;
   content->rot(offset, 0);
   counters_.rotted += 1;
-  note_harm(HarmKind::turned_bit, file, names_.at(file), offset, 1);
+  note_damage(DamageKind::turned_bit, file, names_.at(file), offset, 1);
   return true;
 }
 
@@ -131,7 +131,7 @@ std::optional<Disk::Place> Disk::settled_place(Prng& prng, bool recent) const {
   return std::nullopt;
 }
 
-std::optional<DiskBlemished> Disk::blemish(BlemishKind kind, Prng& prng, bool recent,
+std::optional<DiskBlemished> Disk::blemish(SectorFaultKind kind, Prng& prng, bool recent,
                                            bool only_once) {
   const auto place = settled_place(prng, recent);
   const auto other = settled_place(prng, recent && prng.chance({1, 2}));
@@ -140,10 +140,10 @@ std::optional<DiskBlemished> Disk::blemish(BlemishKind kind, Prng& prng, bool re
   if (!place) return std::nullopt;
   const u64 offset = place->page * kPageBytes;
   switch (kind) {
-    case BlemishKind::bad_sector: return blemish_at(kind, place->file, offset, sector, false);
-    case BlemishKind::stale_read: return blemish_at(kind, place->file, offset, 0xff, once);
-    case BlemishKind::misdirected_read:
-    case BlemishKind::misdirected_write:
+    case SectorFaultKind::bad_sector: return blemish_at(kind, place->file, offset, sector, false);
+    case SectorFaultKind::stale_read: return blemish_at(kind, place->file, offset, 0xff, once);
+    case SectorFaultKind::misdirected_read:
+    case SectorFaultKind::misdirected_write:
       if (place->inode == other->inode && place->page == other->page) return std::nullopt;
       if (is_misdirected() && !recent) return std::nullopt;
       return misdirect(kind, place->file, offset, other->file, other->page * kPageBytes);
@@ -160,7 +160,7 @@ std::optional<DiskBlemished> Disk::stale_last(VirtualTime since) {
     if (file.kind != bitcask::FileKind::segment) continue;
     const auto page = inodes_.at(inode).content->last_appended_page();
     if (!page) continue;
-    return blemish_at(BlemishKind::stale_read, file, *page * kPageBytes, 0xff, false);
+    return blemish_at(SectorFaultKind::stale_read, file, *page * kPageBytes, 0xff, false);
   }
   return std::nullopt;
 }
@@ -171,38 +171,39 @@ std::optional<DiskBlemished> Disk::bad_meta_sector(Prng& prng) {
   // Only the first sector of a slot holds data; the others may be read with it.
   const bool first_alone = prng.chance({1, 2});
   const auto sector = static_cast<u8>(first_alone ? 1U : 1U << prng.below(kSectorsPerPage));
-  return blemish_at(BlemishKind::bad_sector, file, slot * bitcask::kMetaSlotBytes, sector, false);
+  return blemish_at(SectorFaultKind::bad_sector, file, slot * bitcask::kMetaSlotBytes, sector,
+                    false);
 }
 
 bool Disk::is_misdirected() const {
-  return blemishes_.any(BlemishKind::misdirected_read) ||
-         blemishes_.any(BlemishKind::misdirected_write);
+  return sector_faults_.any(SectorFaultKind::misdirected_read) ||
+         sector_faults_.any(SectorFaultKind::misdirected_write);
 }
 
 // A page of a segment is written once, so it held zeros before. Only a stale read may be limited to
 // one read.
-std::optional<DiskBlemished> Disk::blemish_at(BlemishKind kind, bitcask::FileId file, u64 offset,
-                                              u8 sectors, bool once) {
+std::optional<DiskBlemished> Disk::blemish_at(SectorFaultKind kind, bitcask::FileId file,
+                                              u64 offset, u8 sectors, bool once) {
   const auto name = names_.find(file);
   if (name == names_.end() || offset >= inodes_.at(name->second).content->size()) {
     return std::nullopt;
   }
   counters_.blemishes += 1;
-  note_harm(once ? HarmKind::stale_once : harm_of(kind), file, name->second, page_start(offset),
-            kPageBytes);
-  blemishes_.add(Blemish{.kind = kind,
-                         .inode = name->second,
-                         .page = offset / kPageBytes,
-                         .sectors = sectors,
-                         .once = once,
-                         .shows = {}});
+  note_damage(once ? DamageKind::stale_once : damage_of(kind), file, name->second,
+              page_start(offset), kPageBytes);
+  sector_faults_.add(SectorFault{.kind = kind,
+                                 .inode = name->second,
+                                 .page = offset / kPageBytes,
+                                 .sectors = sectors,
+                                 .once = once,
+                                 .shows = {}});
   return DiskBlemished{
       .kind = kind, .file = file, .offset = offset, .sectors = sectors, .once = once};
 }
 
 // A misdirected read returns the other page. After a misdirected write, the bytes lie at the other
 // page, and this one reads as before that write.
-std::optional<DiskBlemished> Disk::misdirect(BlemishKind kind, bitcask::FileId file, u64 offset,
+std::optional<DiskBlemished> Disk::misdirect(SectorFaultKind kind, bitcask::FileId file, u64 offset,
                                              bitcask::FileId other_file, u64 other_offset) {
   const auto name = names_.find(file);
   const auto other = names_.find(other_file);
@@ -210,18 +211,19 @@ std::optional<DiskBlemished> Disk::misdirect(BlemishKind kind, bitcask::FileId f
   const Content& here = *inodes_.at(name->second).content;
   const Content& there = *inodes_.at(other->second).content;
   if (offset >= here.size() || other_offset >= there.size()) return std::nullopt;
-  const bool reads = kind == BlemishKind::misdirected_read;
+  const bool reads = kind == SectorFaultKind::misdirected_read;
   counters_.blemishes += 1;
-  note_harm(harm_of(kind), file, name->second, page_start(offset), kPageBytes);
-  Blemish blemish{.kind = kind, .inode = name->second, .page = offset / kPageBytes, .shows = {}};
+  note_damage(damage_of(kind), file, name->second, page_start(offset), kPageBytes);
+  SectorFault blemish{
+      .kind = kind, .inode = name->second, .page = offset / kPageBytes, .shows = {}};
   if (reads) blemish.shows = there.page(other_offset / kPageBytes);
-  blemishes_.add(blemish);
+  sector_faults_.add(blemish);
   if (!reads) {
-    note_harm(harm_of(kind), other_file, other->second, page_start(other_offset), kPageBytes);
-    blemishes_.add(Blemish{.kind = kind,
-                           .inode = other->second,
-                           .page = other_offset / kPageBytes,
-                           .shows = here.page(offset / kPageBytes)});
+    note_damage(damage_of(kind), other_file, other->second, page_start(other_offset), kPageBytes);
+    sector_faults_.add(SectorFault{.kind = kind,
+                                   .inode = other->second,
+                                   .page = other_offset / kPageBytes,
+                                   .shows = here.page(offset / kPageBytes)});
   }
   return DiskBlemished{.kind = kind,
                        .file = file,
@@ -232,17 +234,17 @@ std::optional<DiskBlemished> Disk::misdirect(BlemishKind kind, bitcask::FileId f
 
 bool Disk::blemish_like(const DiskBlemished& told) {
   switch (told.kind) {
-    case BlemishKind::bad_sector:
-    case BlemishKind::stale_read:
+    case SectorFaultKind::bad_sector:
+    case SectorFaultKind::stale_read:
       return blemish_at(told.kind, told.file, told.offset, told.sectors, told.once).has_value();
-    case BlemishKind::misdirected_read:
-    case BlemishKind::misdirected_write: break;
+    case SectorFaultKind::misdirected_read:
+    case SectorFaultKind::misdirected_write: break;
   }
   return misdirect(told.kind, told.file, told.offset, told.other, told.other_offset).has_value();
 }
 
 bool Disk::show_blemishes(bitcask::FileId file, u64 offset, MutableBytes bytes) {
-  const Blemishes::Shown shown = blemishes_.show(names_.at(file), offset, bytes);
+  const SectorFaults::Shown shown = sector_faults_.show(names_.at(file), offset, bytes);
   if (shown.met) has_misled_ = true;
   if (shown.met) counters_.blemished_reads += 1;
   if (!shown.readable) counters_.bad_sector_reads += 1;
@@ -280,7 +282,7 @@ bool Disk::lose_file(bitcask::FileId file) {
     unnamed(inode);
   }
   counters_.lost_files += 1;
-  note_harm(HarmKind::lost_file, file, 0, 0, 0);
+  note_damage(DamageKind::lost_file, file, 0, 0, 0);
   return true;
 }
 
@@ -291,10 +293,10 @@ bool Disk::wipe() {
   unsynced_names_.clear();
   inodes_.clear();
   lost_.clear();
-  blemishes_.clear();
+  sector_faults_.clear();
   counters_.wipes += 1;
-  harms_.clear();
-  note_harm(HarmKind::wiped, {}, 0, 0, 0);
+  damages_.clear();
+  note_damage(DamageKind::wiped, {}, 0, 0, 0);
   return true;
 }
 
@@ -304,15 +306,15 @@ void Disk::roll_back(const Disk& copy) {
   unsynced_names_ = copy.unsynced_names_;
   inodes_ = copy.inodes_;
   lost_ = copy.lost_;
-  blemishes_ = copy.blemishes_;
-  harms_ = copy.harms_;
-  note_harm(HarmKind::rolled_back, {}, 0, 0, 0);
+  sector_faults_ = copy.sector_faults_;
+  damages_ = copy.damages_;
+  note_damage(DamageKind::rolled_back, {}, 0, 0, 0);
 }
 
 // If a new file has taken the name since, the old one is gone for good.
 bool Disk::lift_faults() {
   const bool lifted = counters_.blemishes + counters_.lost_files > 0;
-  blemishes_.clear();
+  sector_faults_.clear();
   for (const Lost& lost : lost_) {
     if (!names_.contains(lost.file) && !durable_names_.contains(lost.file)) {
       set_name(names_, lost.file, lost.inode);
@@ -322,7 +324,8 @@ bool Disk::lift_faults() {
   }
   lost_.clear();
   counters_.blemishes = counters_.lost_files = 0;
-  std::erase_if(harms_, [](const Harmed& harmed) { return can_be_lifted(harmed.harm.kind); });
+  std::erase_if(damages_,
+                [](const Damaged& damaged) { return can_be_lifted(damaged.damage.kind); });
   return lifted;
 }
 

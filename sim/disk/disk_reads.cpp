@@ -47,7 +47,7 @@ Disk::Read Disk::finish_read(u64 slot) {
     job.bytes.clear();
     content->append_to(job.bytes, job.asked.offset, job.asked.length);
     u64 length = job.bytes.size();
-    if (!blemishes_.empty() && !show_blemishes(job.asked.file, job.asked.offset, job.bytes)) {
+    if (!sector_faults_.empty() && !show_blemishes(job.asked.file, job.asked.offset, job.bytes)) {
       reads_.give_back(slot);
       return read;
     }

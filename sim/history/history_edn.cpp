@@ -36,7 +36,7 @@ bool names_key(const Edn& value, const PlainEvent& event) {
 }
 
 /// [[:w x 1] [:r y nil]], or [key [[:w x 1] ...]] for registers that belong to an independent key.
-Gate set_steps(const Edn& whole, PlainEvent& event) {
+Validity set_steps(const Edn& whole, PlainEvent& event) {
   const bool keyed = names_key(whole, event);
   const Edn& steps = keyed ? whole.items[1] : whole;
   const std::string prefix = keyed ? whole.items[0].text + "/" : "";
@@ -57,7 +57,7 @@ Gate set_steps(const Edn& whole, PlainEvent& event) {
 }
 
 /// Sets `value` and `old_value` of `event`, and its key if the value is [key value].
-Gate set_value(const Edn& whole, PlainEvent& event) {
+Validity set_value(const Edn& whole, PlainEvent& event) {
   if (event.f == "txn") return set_steps(whole, event);
   const bool keyed = !is_exchange(whole, event) && names_key(whole, event);
   if (keyed) event.key = whole.items[0].text;
@@ -78,13 +78,13 @@ Gate set_value(const Edn& whole, PlainEvent& event) {
 
 }  // namespace
 
-Gate set_event_value(const Edn& value, PlainEvent& event) {
-  const Gate gate = set_value(value, event);
+Validity set_event_value(const Edn& value, PlainEvent& event) {
+  const Validity valid = set_value(value, event);
   // A failed or unknown operation needs no value, and Jepsen sometimes gives it a different one.
-  return event.type == EventType::invoke || event.type == EventType::ok ? gate : Gate{};
+  return event.type == EventType::invoke || event.type == EventType::ok ? valid : Validity{};
 }
 
-Gate add_edn_event(const Edn& edn, HistoryEvents& events, SkippedLines& skipped) {
+Validity add_edn_event(const Edn& edn, HistoryEvents& events, SkippedLines& skipped) {
   if (edn.kind != Edn::Kind::map) return std::unexpected("expected a map {:process ...}");
   const Edn* process = edn.find("process");
   if (process != nullptr && process->kind == Edn::Kind::keyword) {
@@ -110,7 +110,7 @@ Gate add_edn_event(const Edn& edn, HistoryEvents& events, SkippedLines& skipped)
     event.key = key->text;
   }
   if (const Edn* value = edn.find("value"); value != nullptr) {
-    if (const Gate gate = set_event_value(*value, event); !gate) return gate;
+    if (const Validity valid = set_event_value(*value, event); !valid) return valid;
   }
   return add_plain_event(event, events);
 }
@@ -125,8 +125,8 @@ std::expected<History, InputError> read_edn(std::string_view text, SkippedLines&
     const bool all = form->kind == Edn::Kind::sequence;
     const std::span<const Edn> some = all ? std::span{form->items} : std::span{&*form, 1};
     for (const Edn& edn : some) {
-      const Gate gate = add_edn_event(edn, events, skipped);
-      if (!gate) return std::unexpected(InputError{.line = edn.line, .what = gate.error()});
+      const Validity valid = add_edn_event(edn, events, skipped);
+      if (!valid) return std::unexpected(InputError{.line = edn.line, .what = valid.error()});
     }
   }
   return events.take();

@@ -21,7 +21,7 @@ std::optional<OperationId> HistoryEvents::running(u64 process) const {
   return found->second;
 }
 
-Gate HistoryEvents::invoke(u64 process, Instant at, const std::vector<std::string>& words) {
+Validity HistoryEvents::invoke(u64 process, Instant at, const std::vector<std::string>& words) {
   const std::vector<std::string_view> views(words.begin(), words.end());
   const auto command = parse_command(views);
   if (!command) {
@@ -51,7 +51,7 @@ void HistoryEvents::named(u64 process, std::string_view f, std::string_view key)
   names_[process] = Name{.f = upper(f), .key = std::string{key}};
 }
 
-Gate HistoryEvents::fits(u64 process, std::string_view f, std::string_view key) const {
+Validity HistoryEvents::fits(u64 process, std::string_view f, std::string_view key) const {
   const auto begun = names_.find(process);
   if (begun == names_.end() || !running(process)) return {};
   const auto expected = [&](std::string_view what, std::string_view began, std::string_view found) {
@@ -67,7 +67,7 @@ Gate HistoryEvents::fits(u64 process, std::string_view f, std::string_view key) 
   return {};
 }
 
-Gate HistoryEvents::finish(u64 process, Instant at, EventType type, std::string_view reply) {
+Validity HistoryEvents::finish(u64 process, Instant at, EventType type, std::string_view reply) {
   const std::optional<OperationId> operation = running(process);
   if (!operation) {
     return std::unexpected("expected an invoke of process " + std::to_string(process) +
@@ -159,18 +159,18 @@ std::string reply_of(const PlainEvent& event) {
 
 }  // namespace
 
-Gate add_plain_event(const PlainEvent& event, HistoryEvents& events) {
+Validity add_plain_event(const PlainEvent& event, HistoryEvents& events) {
   // If the register has no name, or the value contained the key, the end need not repeat it.
   const std::string_view key = event.key == kRegisterKey ? std::string_view{} : event.key;
   if (event.type != EventType::invoke) {
-    if (const Gate gate = events.fits(event.process, event.f, key); !gate) return gate;
+    if (const Validity valid = events.fits(event.process, event.f, key); !valid) return valid;
     return events.finish(event.process, event.at, event.type, reply_of(event));
   }
   const MaybeWords words = words_of(event);
   if (!words) return std::unexpected(words.error());
-  const Gate gate = events.invoke(event.process, event.at, *words);
-  if (gate) events.named(event.process, event.f, event.key);
-  return gate;
+  const Validity valid = events.invoke(event.process, event.at, *words);
+  if (valid) events.named(event.process, event.f, event.key);
+  return valid;
 }
 
 namespace {

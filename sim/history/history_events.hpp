@@ -16,21 +16,21 @@
 
 namespace snowflk::sim {
 
-using Gate = std::expected<void, std::string>;
+using Validity = std::expected<void, std::string>;
 
 enum class EventType : u8 { invoke, ok, fail, info };
 std::optional<EventType> parse_event_type(std::string_view word);
 
 class HistoryEvents {
  public:
-  Gate invoke(u64 process, Instant at, const std::vector<std::string>& words);
+  Validity invoke(u64 process, Instant at, const std::vector<std::string>& words);
   /// Checks that an end names the same command and the same key as the operation that the process
   /// has begun. `f` may be in any case; an empty `key` matches any key.
-  Gate fits(u64 process, std::string_view f, std::string_view key) const;
+  Validity fits(u64 process, std::string_view f, std::string_view key) const;
   /// Remembers the file's own name for the operation that the process has just begun.
   void named(u64 process, std::string_view f, std::string_view key);
   /// `reply` is RESP2; empty: not recorded.
-  Gate finish(u64 process, Instant at, EventType type, std::string_view reply);
+  Validity finish(u64 process, Instant at, EventType type, std::string_view reply);
   /// The operation that the process has begun and not ended.
   [[nodiscard]] std::optional<OperationId> running(u64 process) const;
   [[nodiscard]] const History& history() const { return history_; }
@@ -66,16 +66,16 @@ struct PlainEvent {
 };
 
 /// Adds the event, or returns what was expected instead.
-Gate add_plain_event(const PlainEvent& event, HistoryEvents& events);
+Validity add_plain_event(const PlainEvent& event, HistoryEvents& events);
 
 /// The key of a register without a name.
 inline constexpr std::string_view kRegisterKey = "register";
 
 /// Sets the value of `event`, and its key if the value is [key value]. REQUIRES: its type, `f` and
 /// key are set.
-Gate set_event_value(const Edn& value, PlainEvent& event);
+Validity set_event_value(const Edn& value, PlainEvent& event);
 /// Adds the event {:process ...}, or returns what was expected instead.
-Gate add_edn_event(const Edn& edn, HistoryEvents& events, SkippedLines& skipped);
+Validity add_edn_event(const Edn& edn, HistoryEvents& events, SkippedLines& skipped);
 
 // In all of these, a line ends with '\n' alone.
 std::expected<History, InputError> read_json(std::string_view text);

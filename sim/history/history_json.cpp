@@ -112,17 +112,17 @@ bool is_plain_event(const Json& json, std::string_view f) {
   return (f == "get" || f == "append") && (json.contains("key") || json.contains("value"));
 }
 
-Gate add_plain(const Json& json, PlainEvent event, HistoryEvents& events) {
+Validity add_plain(const Json& json, PlainEvent event, HistoryEvents& events) {
   event.key =
       json.contains("key") ? string_in(json["key"]).value_or("") : std::string{kRegisterKey};
   if (event.key.empty()) return std::unexpected("expected a string or a number as \"key\"");
   if (json.contains("value")) {
-    if (const Gate gate = set_event_value(edn_of(json["value"]), event); !gate) return gate;
+    if (const Validity valid = set_event_value(edn_of(json["value"]), event); !valid) return valid;
   }
   return add_plain_event(event, events);
 }
 
-Gate add_command(const Json& json, const PlainEvent& event, HistoryEvents& events) {
+Validity add_command(const Json& json, const PlainEvent& event, HistoryEvents& events) {
   if (event.type == EventType::invoke) {
     std::vector<std::string> words{event.f};
     const Json args = json.value("args", Json::array());
@@ -132,11 +132,11 @@ Gate add_command(const Json& json, const PlainEvent& event, HistoryEvents& event
       if (!word) return std::unexpected("expected strings or numbers in \"args\"");
       words.push_back(*word);
     }
-    const Gate gate = events.invoke(event.process, event.at, words);
-    if (gate) events.named(event.process, event.f, {});
-    return gate;
+    const Validity valid = events.invoke(event.process, event.at, words);
+    if (valid) events.named(event.process, event.f, {});
+    return valid;
   }
-  if (const Gate gate = events.fits(event.process, event.f, {}); !gate) return gate;
+  if (const Validity valid = events.fits(event.process, event.f, {}); !valid) return valid;
   std::string reply;
   if (json.contains("reply") && !write_reply(json["reply"], reply)) {
     return std::unexpected(
@@ -147,7 +147,7 @@ Gate add_command(const Json& json, const PlainEvent& event, HistoryEvents& event
 }
 
 /// `line` serves as the time of an event that has none, so that messages can tell events apart.
-Gate add_event(const Json& json, u64 line, HistoryEvents& events) {
+Validity add_event(const Json& json, u64 line, HistoryEvents& events) {
   if (!json.is_object()) return std::unexpected("expected a JSON object, one event per line");
   const Json process = json.value("process", Json{});
   if (process == "nemesis") return {};
@@ -193,7 +193,7 @@ std::optional<std::string> operation_name(const Json& op) {
 
 /// {"ClientId": 0, "Input": {"Op": 1, "Key": "x", "Value": "1"}, "Call": 0, "Output": ...,
 /// "Return": 10}: `call` receives the invocation, `end` its end.
-Gate parse_operation(const Json& json, PlainEvent& call, PlainEvent& end) {
+Validity parse_operation(const Json& json, PlainEvent& call, PlainEvent& end) {
   if (!json.is_object()) return std::unexpected("expected an object with \"Input\" and \"Call\"");
   const Json input = json.value("Input", Json{});
   const std::optional<std::string> name =
@@ -236,8 +236,8 @@ std::expected<History, InputError> read_operations(const Json& array) {
         InputError{.line = at + 1, .what = what + " (operation " + std::to_string(at + 1) + ")"});
   };
   for (std::size_t at = 0; at < array.size(); ++at) {
-    if (const Gate gate = parse_operation(array[at], calls[at], ends[at]); !gate) {
-      return wrong(at, gate.error());
+    if (const Validity valid = parse_operation(array[at], calls[at], ends[at]); !valid) {
+      return wrong(at, valid.error());
     }
     order.push_back({.time = calls[at].at.value, .is_return = false, .operation = at});
     order.push_back({.time = ends[at].at.value, .is_return = true, .operation = at});
@@ -251,8 +251,8 @@ std::expected<History, InputError> read_operations(const Json& array) {
     if (!event.is_return && events.running(plain.process)) {
       plain.process = ends[event.operation].process = 1'000'000'000 + event.operation;
     }
-    if (const Gate gate = add_plain_event(plain, events); !gate) {
-      return wrong(event.operation, gate.error());
+    if (const Validity valid = add_plain_event(plain, events); !valid) {
+      return wrong(event.operation, valid.error());
     }
   }
   return events.take();
@@ -261,9 +261,9 @@ std::expected<History, InputError> read_operations(const Json& array) {
 std::expected<History, InputError> read_events(const Json& array) {
   HistoryEvents events;
   for (std::size_t at = 0; at < array.size(); ++at) {
-    if (const Gate gate = add_event(array[at], at + 1, events); !gate) {
+    if (const Validity valid = add_event(array[at], at + 1, events); !valid) {
       return std::unexpected(InputError{
-          .line = at + 1, .what = gate.error() + " (element " + std::to_string(at + 1) + ")"});
+          .line = at + 1, .what = valid.error() + " (element " + std::to_string(at + 1) + ")"});
     }
   }
   return events.take();
@@ -319,8 +319,8 @@ std::expected<History, InputError> read_json(std::string_view text) {
     Json json = Json::parse(row, nullptr, /*allow_exceptions=*/false);
     if (json.is_object() && json.contains("Input")) {
       operations.push_back(std::move(json));
-    } else if (const Gate gate = add_event(json, line, events); !gate) {
-      return std::unexpected(InputError{.line = line, .what = gate.error()});
+    } else if (const Validity valid = add_event(json, line, events); !valid) {
+      return std::unexpected(InputError{.line = line, .what = valid.error()});
     }
     if (!operations.empty() && !events.history().operations().empty()) {
       return std::unexpected(

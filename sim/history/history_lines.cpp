@@ -90,7 +90,7 @@ class LineReader {
  public:
   LineReader(bool is_log, SkippedLines& skipped) : is_log_(is_log), skipped_(skipped) {}
 
-  Gate add(std::string_view line, u64 number) {
+  Validity add(std::string_view line, u64 number) {
     if (line.find_first_not_of(kBetweenWords) == std::string_view::npos) return {};
     const bool is_comment = without_first_comments(line).empty();
     if (!is_comment && !is_log_ && !in_error_ && begins_like_event(line)) {
@@ -108,7 +108,7 @@ class LineReader {
 
  private:
   /// Turns the columns into the map that history.edn has for the same event.
-  Gate add_columns(std::string_view text, u64 number) {
+  Validity add_columns(std::string_view text, u64 number) {
     const std::string_view process = take_word(text);
     const std::string_view type = take_word(text);
     if (process.starts_with(':')) {
@@ -178,8 +178,8 @@ bool has_jepsen_lines(std::string_view text) {
 std::expected<History, InputError> read_jepsen_lines(std::string_view text, SkippedLines& skipped) {
   LineReader reader{!begins_like_event(first_line_of(text)), skipped};
   for (u64 number = 1; !text.empty(); ++number) {
-    const Gate gate = reader.add(take_text_line(text), number);
-    if (!gate) return std::unexpected(InputError{.line = number, .what = gate.error()});
+    const Validity valid = reader.add(take_text_line(text), number);
+    if (!valid) return std::unexpected(InputError{.line = number, .what = valid.error()});
   }
   return reader.take();
 }

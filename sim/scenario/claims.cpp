@@ -301,7 +301,7 @@ std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_
     return Scalar{std::string{as_text(found.value)}};
   }
   std::vector<std::byte> bytes(found.location.length);
-  bytes.resize(world.seat(node).disk.peek(bitcask::data_file(found.location.segment),
+  bytes.resize(world.host(node).disk.peek(bitcask::data_file(found.location.segment),
                                           found.location.offset, bytes));
   const auto record = bitcask::decode_record(
       bytes, bitcask::place_mask(found.location.segment, found.location.offset));

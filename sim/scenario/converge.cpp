@@ -56,7 +56,7 @@ bool all_have_started(const World& world) {
 std::string behind(const World& world, NodeId node, const raft::Raft& leader) {
   const raft::Raft* raft = world.node(node).raft();
   if (!world.is_up(node) || raft == nullptr) return fmt::format("n{} is not up", node.value);
-  if (world.seat(node).comes_back) return fmt::format("n{} is about to stop", node.value);
+  if (world.host(node).comes_back) return fmt::format("n{} is about to stop", node.value);
   if (raft->hard_state().current_term != leader.hard_state().current_term) {
     return fmt::format("n{} is in term {}, the leader in {}", node.value,
                        raft->hard_state().current_term.value,
@@ -81,17 +81,18 @@ std::string behind(const World& world, NodeId node, const raft::Raft& leader) {
 /// A node whose disk keeps a fault may lead as long as nothing needs its disk. serves_writes()
 /// checks that the cluster works all the same.
 bool can_lead(const World& world, NodeId leader) {
-  const LastingFault lasting = world.seat(leader).lasting;
+  const LastingFault lasting = world.host(leader).lasting;
   return lasting == LastingFault::none || lasting == LastingFault::disk_full ||
          lasting == LastingFault::disk_stalled;
 }
 
 /// Whether nothing keeps `leader` from repairing the node.
 bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
-  const Seat& seat = world.seat(node);
-  if (!seat.node.is_repairing() || seat.misled || world.is_left_out(node)) return false;
+  const Host& host = world.host(node);
+  if (!host.node.is_repairing() || host.misled || world.is_left_out(node)) return false;
   if (world.is_left_out(leader) || !world.node(leader).can_compact()) return false;
-  return !seat.node.roster().refuses(leader) && !world.node(leader).roster().refuses(node);
+  return !host.node.directories().refuses(leader) &&
+         !world.node(leader).directories().refuses(node);
 }
 
 /// Why the cluster is not at rest yet; empty: it is.
@@ -100,13 +101,13 @@ std::string unrest(const RunState& run) {
   const NodeId leader = world.leader();
   if (leader.nobody()) return "there is no leader";
   if (!can_lead(world, leader)) {
-    return fmt::format("the leader, n{}, {}", leader.value, phrase_of(world.seat(leader).lasting));
+    return fmt::format("the leader, n{}, {}", leader.value, phrase_of(world.host(leader).lasting));
   }
   for (u32 id = 1; id <= world.size(); ++id) {
     if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
     if (!is_in_core(world, NodeId{id})) continue;
     if (auto why = behind(world, NodeId{id}, *world.node(leader).raft()); !why.empty()) return why;
-    if (planted_in(world.seat(NodeId{id})) != planted_in(world.seat(leader))) {
+    if (planted_in(world.host(NodeId{id})) != planted_in(world.host(leader))) {
       return fmt::format("n{} and the leader have different states", id);
     }
   }
@@ -124,24 +125,24 @@ bool end_dispute(RunState& run) {
   std::vector<NodeId> rare;
   for (const NodeId node : world.nodes()) {
     const auto equal = std::ranges::count_if(world.nodes(), [&](NodeId other) {
-      return planted_in(world.seat(other)) == planted_in(world.seat(node));
+      return planted_in(world.host(other)) == planted_in(world.host(node));
     });
-    const bool is_wrong = planted_in(world.seat(node)) != Planted::right;
+    const bool is_wrong = planted_in(world.host(node)) != Planted::right;
     if (equal * 2 < world.size() && (node == leader || is_wrong)) rare.push_back(node);
   }
   rare.resize(std::min<std::size_t>(rare.size(), (world.size() - 1) / 2));
-  for (const NodeId node : rare) run.hands().crash(node, CrashKind::process);
+  for (const NodeId node : rare) run.controls().crash(node, CrashKind::process);
   // Without a majority, only a restart with --trust-state ends the doubt of the others.
   for (const NodeId node : world.nodes()) {
     if (!world.is_up(node) || !world.node(node).comparison().is_in_doubt()) continue;
     if (std::ranges::find(rare, node) != rare.end()) continue;
-    run.hands().crash(node, CrashKind::process);
+    run.controls().crash(node, CrashKind::process);
     if (!run.run_for(milliseconds(1))) return false;  // A node that is still up ignores a restart.
-    run.hands().seat(node).trusted = true;
-    run.hands().restart(node);
+    run.controls().host(node).trusted = true;
+    run.controls().restart(node);
   }
   if (!run.run_for(world.options().node.election_timeout_max * 16)) return false;
-  for (const NodeId node : rare) run.hands().restart(node);
+  for (const NodeId node : rare) run.controls().restart(node);
   return run.settle();
 }
 
@@ -192,9 +193,9 @@ bool is_excused(RunState& run) {
 
 /// Whether the node is on its way up with a new directory.
 bool starts_anew(const World& world, NodeId node) {
-  const Seat& seat = world.seat(node);
-  if ((!(seat.wiped && seat.bootstraps) && !seat.rolled_back) || seat.given_up) return false;
-  return !world.is_up(node) || seat.node.phase() == node::Phase::booting;
+  const Host& host = world.host(node);
+  if ((!(host.wiped && host.bootstraps) && !host.rolled_back) || host.given_up) return false;
+  return !world.is_up(node) || host.node.phase() == node::Phase::booting;
 }
 
 /// An operator admits the new directories of nodes that have lost theirs and were started as if
@@ -208,7 +209,7 @@ bool admit_new_directories(RunState& run, VirtualTime limit) {
     }
     while (waits_for_replacement(run.world, node) && majority_is_possible(run.world)) {
       if (run.world.now() >= limit) return true;  // find_rest() says what is missing.
-      ask_to_replace(run.world, run.hands(), node, directory_of(run.world, node));
+      ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node));
       if (!run.run_for(kPause)) return false;
     }
   }
@@ -216,24 +217,24 @@ bool admit_new_directories(RunState& run, VirtualTime limit) {
 }
 
 void let_go(RunState& run) {
-  Hands hands = run.hands();
-  hands.stop_holding_all();
-  hands.hold_streams(false);
+  ScriptControls controls = run.controls();
+  controls.stop_holding_all();
+  controls.hold_streams(false);
   std::vector<u64> held;
   for (const HeldMessage& message : run.world.held_messages()) held.push_back(message.number);
-  for (const u64 number : held) hands.deliver(number);
+  for (const u64 number : held) controls.deliver(number);
   for (const NodeId id : run.world.nodes()) {
-    hands.hold_timers(id, false);
-    hands.hold_disk(id, bitcask::Lane::log, false);
-    hands.hold_disk(id, bitcask::Lane::background, false);
-    hands.hold_reads(id, false);
-    hands.fill_disk(id, false);
+    controls.hold_timers(id, false);
+    controls.hold_disk(id, bitcask::Lane::log, false);
+    controls.hold_disk(id, bitcask::Lane::background, false);
+    controls.hold_reads(id, false);
+    controls.fill_disk(id, false);
   }
 }
 
 bool leave_out_drawn(RunState& run) {
   for (const LeftOut& left_out : run.change().draw_left_out()) {
-    run.hands().leave_out(left_out.node, left_out.fault);
+    run.controls().leave_out(left_out.node, left_out.fault);
   }
   return run.settle();
 }
@@ -246,8 +247,8 @@ bool anybody_is_left_out(const World& world) {
 Outcome try_to_write(RunState& run, NodeId node) {
   constexpr Duration kPause = milliseconds(20);
   const std::string value = run.bindings.print(node);
-  const OperationId asked =
-      run.hands().propose(node, std::array<std::string_view, 3>{"SET", "served", value}, kPatience);
+  const OperationId asked = run.controls().propose(
+      node, std::array<std::string_view, 3>{"SET", "served", value}, kPatience);
   const auto outcome = [&] { return run.world.history().operation(asked).outcome; };
   while (outcome() == Outcome::pending && run.run_for(kPause)) {
   }
@@ -278,7 +279,7 @@ bool reads_a_lost_value(const World& world, const Clients::FinalRead& read) {
   std::vector<std::string_view> words;
   world.history().words(world.history().operation(read.operation), words);
   return std::any_of(words.begin() + 1, words.end(), [&](std::string_view key) {
-    return has_lost_value(world.seat(read.node), key);
+    return has_lost_value(world.host(read.node), key);
   });
 }
 
@@ -287,7 +288,7 @@ bool reads_a_lost_value(const World& world, const Clients::FinalRead& read) {
 /// - a read may find rot, and then that node stops answering others too;
 /// - a single node refuses the read of a damaged value.
 std::optional<Clients::FinalRead> unanswered(const World& world) {
-  const bool impatient = world.options().workload.patience < kPatience;
+  const bool impatient = world.options().workload.timeout < kPatience;
   for (const Clients::FinalRead& read : world.clients().final_reads()) {
     const Outcome outcome = world.history().operation(read.operation).outcome;
     if (outcome == Outcome::ok || !is_in_core(world, read.node)) continue;
@@ -374,7 +375,7 @@ bool converge(RunState& run) {
   if (!admit_new_directories(run, limit)) return false;
   if (!find_rest(run, limit)) return false;
   const auto waits_as_copy = [&](NodeId node) {
-    return run.world.seat(node).rolled_back && waits_for_replacement(run.world, node);
+    return run.world.host(node).rolled_back && waits_for_replacement(run.world, node);
   };
   // An older copy may have learned only now what it is.
   if (std::ranges::any_of(run.world.nodes(), waits_as_copy)) {

@@ -43,7 +43,7 @@ struct Deviations {
 /// Reads the deviations of a scenario file. REQUIRES: `file` fits scenario_form().
 std::expected<Deviations, ParseError> parse_deviations(const Value& file);
 
-/// The trap that causes the crash. It must be laid right before the event of the crash point.
+/// The trap that causes the crash. It must be armed right before the event of the crash point.
 Trap trap_of(const CrashPoint& point);
 
 /// As members of a scenario file's object: `"crash_point": {...}`.

@@ -65,7 +65,7 @@ void count_fault(const Happening& what, FiredFaults& fired) {
           },
           [&](const ClusterSplit&) { count(partition); }, [&](const DiskRotted&) { count(rot); },
           [&](const DiskBlemished& e) {
-            if (e.kind == BlemishKind::bad_sector) count(bad_sector);
+            if (e.kind == SectorFaultKind::bad_sector) count(bad_sector);
           },
           [&](const FileLost&) { count(lost_file); }, [&](const NodeUpgraded&) { count(upgrade); },
           [&](const NodeLeftOut&) { fired[fired_place("left_out")] += 1; }, [](const auto&) {}},
@@ -82,7 +82,7 @@ void add_counters(const World& world, FiredFaults& fired) {
   fired[fired_place("late_answer")] += network.late_answers;
   fired[fired_place("impossible")] += network.impossible;
   for (u32 id = 1; id <= world.size(); ++id) {
-    const DiskCounters& disk = world.seat(NodeId{id}).disk.counters();
+    const DiskCounters& disk = world.host(NodeId{id}).disk.counters();
     fired[fired_place("write_error")] += disk.write_errors;
     fired[fired_place("sync_error")] += disk.sync_errors;
     fired[fired_place("read_error")] += disk.read_errors;
@@ -139,7 +139,7 @@ std::string phrase_drawn(const WorldOptions& options) {
   text += fmt::format(
       " full={} clients={} operations={} keys={} value_bytes={} think={} patience={}",
       rounded(options.faults.disk_full_mean), workload.clients, workload.operations, workload.keys,
-      workload.value_bytes, rounded(workload.think_mean), rounded(workload.patience));
+      workload.value_bytes, rounded(workload.think_mean), rounded(workload.timeout));
   text += fmt::format(
       " election={}..{} heartbeat={} park={} request={} segment={} batch={} cache={}",
       rounded(node.election_timeout_min), rounded(node.election_timeout_max),

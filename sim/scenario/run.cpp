@@ -114,7 +114,7 @@ void RunState::take_deviations() {
   const auto& point = deviations.crash_point;
   if (!point || crash_trap || point->event != events + 1) return;
   if (point->node.value > world.size()) return;
-  lay(trap_of(*point));
+  arm(trap_of(*point));
 }
 
 // The trap is for one event only. It is removed if the event did not have the effect.
@@ -123,7 +123,7 @@ void RunState::look_for_crash(const StepRecord& record) {
   if (std::holds_alternative<NodeCrashed>(record.what)) {
     chaos_is_over = !world.is_laid(*crash_trap);
   }
-  hands().take_away(*crash_trap);
+  controls().take_away(*crash_trap);
   crash_trap.reset();
 }
 

@@ -11,7 +11,7 @@
 #include "sim/check/checks.hpp"
 #include "sim/scenario/claims.hpp"
 #include "sim/scenario/run.hpp"
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 
 namespace snowflk::sim::scenario {
 
@@ -77,11 +77,11 @@ struct RunState : RunParts {
     return world_;
   }
   /// What a script does to the world by hand.
-  Hands hands() { return Hands{change()}; }
+  ScriptControls controls() { return ScriptControls{change()}; }
   /// A crash at an effect of the next event, which ends the chaos.
-  void lay(const Trap& trap) {
+  void arm(const Trap& trap) {
     crash_trap = trap;
-    hands().lay_trap(trap);
+    controls().arm_trap(trap);
   }
   /// Runs the next event if it is due by `limit`. False: there is none, or there is a violation.
   bool advance(VirtualTime limit);

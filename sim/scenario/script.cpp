@@ -44,17 +44,17 @@ void take_over(RunState& run, const std::vector<std::string>& words) {
     return std::ranges::find(words, word) != words.end();
   };
   if (has("messages")) {
-    run.hands().hold_messages(MessageFilter{});
+    run.controls().hold_messages(MessageFilter{});
   } else {
-    run.hands().stop_holding(MessageFilter{});
-    run.hands().deliver_unheld();
+    run.controls().stop_holding(MessageFilter{});
+    run.controls().deliver_unheld();
   }
-  run.hands().hold_streams(has("streams"));
+  run.controls().hold_streams(has("streams"));
   for (const NodeId node : run.world.nodes()) {
-    run.hands().hold_timers(node, has("timers"));
-    run.hands().hold_disk(node, bitcask::Lane::log, has("disks"));
-    run.hands().hold_disk(node, bitcask::Lane::background, has("disks"));
-    run.hands().hold_reads(node, has("reads"));
+    run.controls().hold_timers(node, has("timers"));
+    run.controls().hold_disk(node, bitcask::Lane::log, has("disks"));
+    run.controls().hold_disk(node, bitcask::Lane::background, has("disks"));
+    run.controls().hold_reads(node, has("reads"));
   }
 }
 
@@ -111,7 +111,7 @@ bool all_orders_came(RunState& run) {
 bool do_script(RunState& run) {
   const Scenario& scenario = *run.scenario;
   if (!scenario.by_hand.empty()) take_over(run, scenario.by_hand);
-  if (scenario.recorded) run.hands().dismiss_supervisor();
+  if (scenario.recorded) run.controls().dismiss_supervisor();
   if (!scenario.script.empty() && !run.run_for(Duration{0})) return false;
   if (scenario.comes_to_rest() && !come_to_rest(run)) return false;
   for (const Step& step : scenario.script) {

@@ -15,7 +15,7 @@ constexpr std::array kLanes{bitcask::Lane::log, bitcask::Lane::background};
 bool do_hold_disk(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
     for (const bitcask::Lane lane : kLanes) {
-      run.hands().hold_disk(node, lane, step.verb == Verb::hold_disk);
+      run.controls().hold_disk(node, lane, step.verb == Verb::hold_disk);
     }
   }
   return true;
@@ -48,7 +48,7 @@ bool finish_oldest(RunState& run, const Step& step) {
     if (task == nullptr) continue;
     if (!step.lane.empty() && step.lane != name_of(lane)) continue;
     if (!step.operation.empty() && step.operation != name_of(task->action)) continue;
-    run.hands().finish_disk(node, lane, error_of(step.error));
+    run.controls().finish_disk(node, lane, error_of(step.error));
     return true;
   }
   return false;
@@ -90,7 +90,7 @@ std::optional<ParseError> wrong_finish_read(const StepText& text) {
 bool do_finish_read(RunState& run, const Step& step) {
   const auto file = bitcask::parse_file_name(step.file);
   const u64 older = step.number - 1;
-  if (run.hands().finish_read(node_of(run, step), file, step.byte, older)) return true;
+  if (run.controls().finish_read(node_of(run, step), file, step.byte, older)) return true;
   return run.mistake(
       step,
       fmt::format("{} of {} {}{}", older == 0 ? "no read" : fmt::format("no {} reads", step.number),
@@ -136,9 +136,9 @@ bool do_fail(RunState& run, const Step& step) {
   const DiskActionKind action = action_of(step.operation);
   for (const NodeId node : nodes_of(run, step)) {
     if (step.file.empty() && step.bytes == 0) {
-      run.hands().fail_next(node, action);
+      run.controls().fail_next(node, action);
     } else {
-      run.hands().fail_read(node, bitcask::parse_file_name(step.file), step.byte, step.bytes);
+      run.controls().fail_read(node, bitcask::parse_file_name(step.file), step.byte, step.bytes);
     }
     run.orders.push_back({.step = &step, .node = node, .trap = {}, .fails = action});
   }
@@ -157,14 +157,14 @@ std::string tell_fail(const RunState& run, const Step& step) {
 
 bool do_fill(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    run.hands().fill_disk(node, step.verb == Verb::fill);
+    run.controls().fill_disk(node, step.verb == Verb::fill);
   }
   return true;
 }
 
 bool do_lie(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    run.hands().set_lying(node, step.verb == Verb::lie);
+    run.controls().set_lying(node, step.verb == Verb::lie);
   }
   return true;
 }

@@ -28,28 +28,28 @@ ReleaseOrder release_order(const Step& step) {
 }
 
 bool do_isolate(RunState& run, const Step& step) {
-  for (const NodeId node : nodes_of(run, step)) run.hands().isolate(node);
+  for (const NodeId node : nodes_of(run, step)) run.controls().isolate(node);
   return true;
 }
 
 bool do_cut(RunState& run, const Step& step) {
   const LinkState state = step.verb == Verb::jam ? LinkState::jam : LinkState::drop;
-  for (const auto& [from, to] : links_of(run, step)) run.hands().cut(from, to, state);
+  for (const auto& [from, to] : links_of(run, step)) run.controls().cut(from, to, state);
   return true;
 }
 
 bool do_heal(RunState& run, const Step& step) {
   const ReleaseOrder order = release_order(step);
-  if (step.all_nodes) run.hands().mend_all(order);
-  for (const auto& [from, to] : links_of(run, step)) run.hands().mend(from, to, order);
-  for (const NodeRef& node : step.nodes) run.hands().rejoin(run.bindings.node(node), order);
+  if (step.all_nodes) run.controls().mend_all(order);
+  for (const auto& [from, to] : links_of(run, step)) run.controls().mend(from, to, order);
+  for (const NodeRef& node : step.nodes) run.controls().rejoin(run.bindings.node(node), order);
   return true;
 }
 
 bool do_split(RunState& run, const Step& step) {
   u32 side = 0;
   for (const NodeId node : nodes_of(run, step)) side |= bit_of(node);
-  run.hands().split(side);
+  run.controls().split(side);
   return true;
 }
 
@@ -59,7 +59,7 @@ bool do_bridge(RunState& run, const Step& step) {
   for (const NodeId node : run.world.nodes()) {
     if (node != bridge) nodes.push_back(node);
   }
-  if (run.hands().shape(NetworkShape::bridge, order_of(nodes))) return true;
+  if (run.controls().shape(NetworkShape::bridge, order_of(nodes))) return true;
   return run.mistake(step, "a bridge needs three nodes or more");
 }
 
@@ -72,7 +72,8 @@ bool do_ring(RunState& run, const Step& step) {
     }
     seen |= bit_of(node);
   }
-  if (nodes.size() == run.world.size() && run.hands().shape(NetworkShape::ring, order_of(nodes))) {
+  if (nodes.size() == run.world.size() &&
+      run.controls().shape(NetworkShape::ring, order_of(nodes))) {
     return true;
   }
   return run.mistake(step, "a ring needs all nodes, and at least four");

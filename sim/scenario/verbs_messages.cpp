@@ -43,7 +43,7 @@ bool do_propose(RunState& run, const Step& step) {
   const NodeId leader = run.world.leader();
   const NodeId to = !step.nodes.empty() ? node_of(run, step) : leader.nobody() ? NodeId{1} : leader;
   const std::vector<std::string_view> words{step.words.begin(), step.words.end()};
-  const OperationId operation = run.hands().propose(to, words, kPatienceOfScripts);
+  const OperationId operation = run.controls().propose(to, words, kPatienceOfScripts);
   run.proposals.push_back(operation);
   if (!step.as.empty()) run.bindings.name_reply(step.as, operation);
   const History& history = run.world.history();
@@ -62,7 +62,7 @@ std::optional<ParseError> wrong_give_up(const StepText& text) {
 bool do_give_up(RunState& run, const Step& step) {
   const auto& replies = run.bindings.replies();
   const auto named = std::ranges::find(replies, step.word, [](const auto& of) { return of.first; });
-  const bool waits = named != replies.end() && run.hands().give_up(named->second);
+  const bool waits = named != replies.end() && run.controls().give_up(named->second);
   return waits || run.mistake(step, fmt::format("no client waits for \"{}\"", step.word));
 }
 
@@ -164,9 +164,9 @@ bool do_with_messages(RunState& run, const Step& step) {
   note_picked(run, step, numbers.front());
   for (const u64 number : numbers) {
     if (step.verb == Verb::drop) {
-      run.hands().drop(number);
+      run.controls().drop(number);
     } else {
-      run.hands().deliver(number, step.verb == Verb::duplicate, spoiling_of(step));
+      run.controls().deliver(number, step.verb == Verb::duplicate, spoiling_of(step));
     }
   }
   return true;
@@ -186,7 +186,7 @@ bool do_exchange(RunState& run, const Step& step) {
     if (next == held.end()) {
       return count > 0 || run.mistake(step, "no message waits between these nodes");
     }
-    run.hands().deliver(next->number);
+    run.controls().deliver(next->number);
     if (!run.settle()) return false;
     if (run.scenario->comes_to_rest() && !come_to_rest(run)) return false;
   }
@@ -194,17 +194,17 @@ bool do_exchange(RunState& run, const Step& step) {
 }
 
 bool do_hold(RunState& run, const Step& step) {
-  for (const MessageFilter& filter : filters_of(run, step)) run.hands().hold_messages(filter);
+  for (const MessageFilter& filter : filters_of(run, step)) run.controls().hold_messages(filter);
   return true;
 }
 
 bool do_release(RunState& run, const Step& step) {
   if (step.word == "any" && step.links.empty()) {
-    run.hands().stop_holding_all();
+    run.controls().stop_holding_all();
   } else {
-    for (const MessageFilter& filter : filters_of(run, step)) run.hands().stop_holding(filter);
+    for (const MessageFilter& filter : filters_of(run, step)) run.controls().stop_holding(filter);
   }
-  for (const u64 number : all_fitting(run, step)) run.hands().deliver(number);
+  for (const u64 number : all_fitting(run, step)) run.controls().deliver(number);
   return true;
 }
 
@@ -216,7 +216,7 @@ bool do_hear_stream(RunState& run, const Step& step) {
     if (!run.world.is_up(node)) {
       return run.mistake(step, fmt::format("{} is down", run.bindings.print(node)));
     }
-    if (run.hands().hear_stream(node, peer, up)) continue;
+    if (run.controls().hear_stream(node, peer, up)) continue;
     return run.mistake(
         step, fmt::format("{} cannot hear that its stream with {} is {}", run.bindings.print(node),
                           run.bindings.print(peer), up ? "up" : "down"));

@@ -38,9 +38,9 @@ void crash_now(RunState& run, const Step& step, NodeId node, CrashKind kind) {
     run.passed_over = true;
   }
   if (step.keep.empty()) {
-    run.hands().crash(node, kind, unsynced_of(step), false, under_way_of(step));
+    run.controls().crash(node, kind, unsynced_of(step), false, under_way_of(step));
   } else {
-    run.hands().power_cut(node, step.keep);
+    run.controls().power_cut(node, step.keep);
   }
 }
 
@@ -52,7 +52,7 @@ void crash_later(RunState& run, const Step& step, NodeId node, CrashKind kind) {
                   .crash = kind,
                   .unsynced = unsynced_of(step),
                   .kept = step.keep};
-  run.hands().lay_trap(trap);
+  run.controls().arm_trap(trap);
   run.orders.push_back({.step = &step, .node = node, .trap = trap});
 }
 
@@ -77,40 +77,40 @@ std::string tell_crash(const RunState& run, const Step& step) {
 
 bool do_upgrade(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    run.hands().upgrade(node, step.version, under_way_of(step));
+    run.controls().upgrade(node, step.version, under_way_of(step));
   }
   return true;
 }
 
 bool do_wipe(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    run.hands().crash(node, CrashKind::process);
+    run.controls().crash(node, CrashKind::process);
     if (!run.settle()) return false;
-    run.hands().wipe(node);
+    run.controls().wipe(node);
   }
   return true;
 }
 
 bool do_copy(RunState& run, const Step& step) {
-  for (const NodeId node : nodes_of(run, step)) copy_directory(run.hands().seat(node));
+  for (const NodeId node : nodes_of(run, step)) copy_directory(run.controls().host(node));
   return true;
 }
 
 bool do_roll_back(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    if (!run.world.seat(node).copy) {
+    if (!run.world.host(node).copy) {
       return run.mistake(step, fmt::format("{} was never copied", run.bindings.print(node)));
     }
-    run.hands().crash(node, CrashKind::process);
+    run.controls().crash(node, CrashKind::process);
     if (!run.settle()) return false;
-    roll_back(run.hands().seat(node));
+    roll_back(run.controls().host(node));
   }
   return true;
 }
 
 bool do_diverge(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    if (diverge(run.hands().seat(node))) continue;
+    if (diverge(run.controls().host(node))) continue;
     return run.mistake(step, fmt::format("{} must run, merge no files, and have applied "
                                          "MSET planted wrong planted right",
                                          run.bindings.print(node)));
@@ -124,7 +124,7 @@ bool do_replace(RunState& run, const Step& step) {
       return run.mistake(
           step, fmt::format("{} does not wait with a new directory", run.bindings.print(node)));
     }
-    if (!ask_to_replace(run.world, run.hands(), node, directory_of(run.world, node))) {
+    if (!ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node))) {
       return run.mistake(step, "no other node serves");
     }
   }
@@ -135,7 +135,7 @@ bool do_replace(RunState& run, const Step& step) {
 
 /// Why the process of `node` cannot be stopped, started, paused or resumed; empty if it can.
 std::string_view hindrance(const World& world, Verb verb, NodeId node) {
-  const LastingFault lasting = world.seat(node).lasting;
+  const LastingFault lasting = world.host(node).lasting;
   if (verb == Verb::restart && lasting == LastingFault::down) return phrase_of(lasting);
   if (verb == Verb::restart) return world.is_up(node) ? "is up" : "";
   if (verb == Verb::resume && lasting == LastingFault::frozen) return phrase_of(lasting);
@@ -155,10 +155,11 @@ bool do_process(RunState& run, const Step& step) {
       return run.mistake(step, fmt::format("{} {}", run.bindings.print(node), why));
     }
     if (!why.empty()) continue;
-    if (step.verb == Verb::stop) run.hands().give(node, ScriptedInput::stop);
-    if (step.verb == Verb::restart) run.hands().restart(node, step.bootstrap, step.wrong_members);
-    if (step.verb == Verb::pause) run.hands().pause(node);
-    if (step.verb == Verb::resume) run.hands().resume(node);
+    if (step.verb == Verb::stop) run.controls().give(node, ScriptedInput::stop);
+    if (step.verb == Verb::restart)
+      run.controls().restart(node, step.bootstrap, step.wrong_members);
+    if (step.verb == Verb::pause) run.controls().pause(node);
+    if (step.verb == Verb::resume) run.controls().resume(node);
   }
   return true;
 }
@@ -179,7 +180,7 @@ bool do_leave_out(RunState& run, const Step& step) {
     if (run.world.is_left_out(node)) {
       return run.mistake(step, fmt::format("{} is left out already", run.bindings.print(node)));
     }
-    run.hands().leave_out(node, lasting_fault(step.how));
+    run.controls().leave_out(node, lasting_fault(step.how));
     if (!run.settle()) return false;
   }
   return true;
@@ -208,7 +209,7 @@ bool do_campaign(RunState& run, const Step& step) {
   }
   if (!step.pre_vote) {
     if (role == "leader") return run.mistake(step, run.bindings.print(node) + " leads already");
-    run.hands().give(node, ScriptedInput::campaign);
+    run.controls().give(node, ScriptedInput::campaign);
     return true;
   }
   // Other deadlines of the node may come first.
@@ -217,7 +218,7 @@ bool do_campaign(RunState& run, const Step& step) {
   const Instant next = heartbeat();
   const u64 before = run.tally.stood(node);
   for (int at = 0; at < kDeadlinesMax && run.tally.stood(node) == before; ++at) {
-    run.hands().pass_deadline(node);
+    run.controls().pass_deadline(node);
     if (!run.settle()) return false;
     if (role_of(run.world, node) == "leader" && (!leads || heartbeat() != next)) return true;
   }
@@ -226,7 +227,7 @@ bool do_campaign(RunState& run, const Step& step) {
 
 bool do_compact(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    run.hands().give(node, ScriptedInput::compact);
+    run.controls().give(node, ScriptedInput::compact);
     if (!run.settle()) return false;
   }
   return true;
@@ -241,7 +242,7 @@ bool do_wake(RunState& run, const Step& step) {
     return run.mistake(step,
                        fmt::format("the deadline of {} has not come", run.bindings.print(node)));
   }
-  run.hands().pass_deadline(node);
+  run.controls().pass_deadline(node);
   return true;
 }
 
@@ -250,11 +251,11 @@ Duration jump_of(const Step& step) { return Duration{step.ms * kNanosecondsPerMs
 bool do_clock(RunState& run, const Step& step) {
   const NodeId node = node_of(run, step);
   if (step.verb == Verb::drift) {
-    run.hands().set_drift(node, step.ppm);
+    run.controls().set_drift(node, step.ppm);
   } else if (step.verb == Verb::advance) {
-    run.hands().advance_clock(node, step.by);
+    run.controls().advance_clock(node, step.by);
   } else {
-    run.hands().jump_clock(node, jump_of(step));
+    run.controls().jump_clock(node, jump_of(step));
   }
   return true;
 }

@@ -76,21 +76,22 @@ bool no_such_byte(RunState& run, const Step& step) {
 bool do_rot(RunState& run, const Step& step) {
   const NodeId node = node_of(run, step);
   if (!step.file.empty()) {
-    return run.hands().rot_byte(node, file_named(step.file), step.byte) || no_such_byte(run, step);
+    return run.controls().rot_byte(node, file_named(step.file), step.byte) ||
+           no_such_byte(run, step);
   }
-  if (run.hands().rot_entry(node, LogIndex{step.entry}, step.byte)) return true;
+  if (run.controls().rot_entry(node, LogIndex{step.entry}, step.byte)) return true;
   return run.mistake(
       step,
       fmt::format("{} has no durable entry {}{}", print_nodes(run, step), step.entry,
                   step.byte == 0 ? " with a payload" : fmt::format(" with a byte {}", step.byte)));
 }
 
-BlemishKind blemish_of(Verb verb) {
-  if (verb == Verb::stale_read) return BlemishKind::stale_read;
-  if (verb == Verb::misdirected_read) return BlemishKind::misdirected_read;
-  if (verb == Verb::misdirected_write) return BlemishKind::misdirected_write;
+SectorFaultKind blemish_of(Verb verb) {
+  if (verb == Verb::stale_read) return SectorFaultKind::stale_read;
+  if (verb == Verb::misdirected_read) return SectorFaultKind::misdirected_read;
+  if (verb == Verb::misdirected_write) return SectorFaultKind::misdirected_write;
   SNOWFLK_ASSERT(verb == Verb::bad_sector);
-  return BlemishKind::bad_sector;
+  return SectorFaultKind::bad_sector;
 }
 
 /// Only one sector of the page goes bad. The other faults hit the whole page.
@@ -104,13 +105,13 @@ bool do_blemish_by_file(RunState& run, const Step& step) {
   }
   if (!step.other_file.empty()) blemish.other = file_named(step.other_file);
   blemish.other_offset = step.other_byte;
-  return run.hands().blemish_place(node_of(run, step), blemish) || no_such_byte(run, step);
+  return run.controls().blemish_place(node_of(run, step), blemish) || no_such_byte(run, step);
 }
 
 bool do_blemish(RunState& run, const Step& step) {
   if (!step.file.empty()) return do_blemish_by_file(run, step);
-  if (run.hands().blemish_entry(node_of(run, step), blemish_of(step.verb), LogIndex{step.entry},
-                                LogIndex{step.other}, step.once)) {
+  if (run.controls().blemish_entry(node_of(run, step), blemish_of(step.verb), LogIndex{step.entry},
+                                   LogIndex{step.other}, step.once)) {
     return true;
   }
   return run.mistake(
@@ -120,9 +121,9 @@ bool do_blemish(RunState& run, const Step& step) {
 
 bool do_lose_file(RunState& run, const Step& step) {
   const NodeId node = node_of(run, step);
-  run.hands().crash(node, CrashKind::machine);
+  run.controls().crash(node, CrashKind::machine);
   if (!run.settle()) return false;
-  if (run.hands().lose_file(node, file_named(step.file))) return true;
+  if (run.controls().lose_file(node, file_named(step.file))) return true;
   return run.mistake(step, fmt::format("{} has no file {}", print_nodes(run, step), step.file));
 }
 
@@ -131,7 +132,7 @@ std::string tell_lose_file(const RunState& run, const Step& step) {
 }
 
 bool do_mend(RunState& run, const Step& step) {
-  for (const NodeId node : nodes_of(run, step)) run.hands().lift_faults(node);
+  for (const NodeId node : nodes_of(run, step)) run.controls().lift_faults(node);
   return true;
 }
 

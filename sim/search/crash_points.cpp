@@ -120,14 +120,14 @@ class Crasher final : public scenario::Explorer {
     RunState fork = run;
     fork.explorer = nullptr;
     fork.watcher = nullptr;
-    fork.lay(trap_of(point));
+    fork.arm(trap_of(point));
     about_to_(point);
     while (fork.crash_trap && !fork.violation) {
       const u64 before = fork.world.counters().events;
       ordered ? fork.settle() : fork.advance(limit);
       if (fork.world.counters().events == before) return false;
     }
-    choices_ = fork.world.seat(point.node).disk.counters().choices;
+    choices_ = fork.world.host(point.node).disk.counters().choices;
     finish(fork);
     trial_.counts.forks += 1;
     trial_.counts.events += fork.world.counters().events - run.world.counters().events;

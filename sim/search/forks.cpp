@@ -50,11 +50,11 @@ u64 links_of(const World& world, NodeId node) {
 u64 look_of(const World& world, NodeId node, const Highest& highest) {
   u64 look = 1;
   const auto add = [&look](u64 value) { look = look * 4 + std::min<u64>(value, 3); };
-  const Seat& seat = world.seat(node);
-  add(seat.running ? seat.paused ? 1 : 0 : seat.given_up ? 3 : 2);
+  const Host& host = world.host(node);
+  add(host.running ? host.paused ? 1 : 0 : host.given_up ? 3 : 2);
   add(links_of(world, node));
   add(world.disk_tasks(node, bitcask::Lane::log).empty() ? 0 : 1);
-  const raft::Raft* raft = seat.node.raft();
+  const raft::Raft* raft = host.node.raft();
   if (raft == nullptr) return look;
   const u64 last = raft->log().last_index().value;
   const u64 commit = raft->commit_index().value;

@@ -48,12 +48,12 @@ WorldOptions without_draws(WorldOptions options) {
   return options;
 }
 
-Verb verb_of(BlemishKind kind) {
+Verb verb_of(SectorFaultKind kind) {
   switch (kind) {
-    case BlemishKind::bad_sector: return Verb::bad_sector;
-    case BlemishKind::stale_read: return Verb::stale_read;
-    case BlemishKind::misdirected_read: return Verb::misdirected_read;
-    case BlemishKind::misdirected_write: return Verb::misdirected_write;
+    case SectorFaultKind::bad_sector: return Verb::bad_sector;
+    case SectorFaultKind::stale_read: return Verb::stale_read;
+    case SectorFaultKind::misdirected_read: return Verb::misdirected_read;
+    case SectorFaultKind::misdirected_write: return Verb::misdirected_write;
   }
   return Verb::none;
 }
@@ -91,8 +91,8 @@ void Recorder::event(const World& world, const StepRecord& record) {
   const auto* boot = std::get_if<NodeBooted>(&record.what);
   if (boot != nullptr && boot->start > 1) {
     Step& step = add(record, Verb::restart, record.node);
-    step.bootstrap = world.seat(record.node).bootstraps;
-    step.wrong_members = world.seat(record.node).misled;
+    step.bootstrap = world.host(record.node).bootstraps;
+    step.wrong_members = world.host(record.node).misled;
   }
   if (std::holds_alternative<DeadlineReached>(record.what)) add(record, Verb::wake, record.node);
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
@@ -255,7 +255,7 @@ void Recorder::add_blemish(const StepRecord& record, const DiskBlemished& blemis
   step.file = bitcask::file_name(blemished.file);
   step.byte = blemished.offset;
   step.once = blemished.once;
-  if (blemished.kind == BlemishKind::bad_sector) {
+  if (blemished.kind == SectorFaultKind::bad_sector) {
     step.byte += static_cast<u64>(std::countr_zero(blemished.sectors)) * kSectorBytes;
   }
   if (step.verb != Verb::misdirected_read && step.verb != Verb::misdirected_write) return;
@@ -268,7 +268,7 @@ void Recorder::add_blemish(const StepRecord& record, const DiskBlemished& blemis
 void Recorder::add_crash(const World& world, const StepRecord& record, Verb verb) {
   Step& step = add(record, verb, record.node);
   step.keep = record.kept;
-  const u8 lanes = world.seat(record.node).disk.under_way_at_crash();
+  const u8 lanes = world.host(record.node).disk.under_way_at_crash();
   if (lanes != kAllLanes) step.under_way = scenario::kUnderWayWords[lanes];
 }
 

@@ -48,7 +48,7 @@ void Recorder::add_read(const World& world, const StepRecord& record, const Read
   std::vector<std::byte> whole(read.length);
   const bool is_short =
       !read.failed &&
-      record.brought < world.seat(record.node).disk.peek(read.file, read.offset, whole);
+      record.brought < world.host(record.node).disk.peek(read.file, read.offset, whole);
   if (is_short || (read.failed && !explained)) {
     order_failure(record, read, is_short);
     if (moves) move_before(steps_.size() - 1, asked_by);

@@ -6,7 +6,7 @@ namespace snowflk::sim::state {
 namespace {
 
 constexpr u64 kHashKey = 0x7374617465;
-constexpr std::string_view kSeats = "seats";  // of a world: listed as n1, n2 ...
+constexpr std::string_view kHosts = "hosts";  // of a world: listed as n1, n2 ...
 
 }  // namespace
 
@@ -47,18 +47,18 @@ void Visitor::enter_member(std::string_view name) {
 
 void Visitor::enter_element(std::size_t place) {
   lengths_.push_back(path_.size());
-  if (path_ == kSeats) {
+  if (path_ == kHosts) {
     path_ = fmt::format("n{}", place + 1);
-    in_seat_ = true;
+    in_host_ = true;
   } else {
     path_ += fmt::format("[{}]", place);
   }
 }
 
 void Visitor::leave_part() {
-  if (in_seat_ && lengths_.size() == 2) {
-    path_ = kSeats;
-    in_seat_ = false;
+  if (in_host_ && lengths_.size() == 2) {
+    path_ = kHosts;
+    in_host_ = false;
   }
   path_.resize(lengths_.back());
   lengths_.pop_back();

@@ -74,7 +74,7 @@ class Visitor {
   std::string* list_ = nullptr;
   std::string path_;                  // "n2.node.raft.commit_index"
   std::vector<std::size_t> lengths_;  // of the path, before each of its names was added
-  bool in_seat_ = false;
+  bool in_host_ = false;
 };
 
 }  // namespace snowflk::sim::state

@@ -37,7 +37,7 @@ Actor actor_of(const World& world, NodeId node) {
   if (node.nobody()) return actor;
   const node::Node& state = world.node(node);
   actor.state = &state;
-  actor.disk = &world.seat(node).disk;
+  actor.disk = &world.host(node).disk;
   const raft::Raft* raft = state.raft();
   if (raft != nullptr) actor.term = raft->hard_state().current_term;
   if (state.phase() == node::Phase::refusing) {

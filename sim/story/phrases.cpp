@@ -169,7 +169,7 @@ std::string of_node(const node::NodeEvent& event, const node::Node& node) {
             return fmt::format("refuses a message from {}: {}", n(e.from), why(e.fault));
           },
           [&](const node::Refusing&) {
-            return fmt::format("refuses to vote, stand or serve: {}", node.roster().differs()
+            return fmt::format("refuses to vote, stand or serve: {}", node.directories().differs()
                                                                           ? "its state differs"
                                                                           : "its log is damaged");
           },
@@ -274,13 +274,13 @@ std::string of_shape(const ClusterShaped& shaped) {
 std::string of_blemish(const DiskBlemished& e) {
   const std::string place = fmt::format("{}, offset {}", bitcask::file_name(e.file), e.offset);
   switch (e.kind) {
-    case BlemishKind::bad_sector:
+    case SectorFaultKind::bad_sector:
       return fmt::format("a sector of its disk cannot be read ({})", place);
-    case BlemishKind::stale_read:
+    case SectorFaultKind::stale_read:
       return fmt::format("a page of its disk reads as it was before its last write ({})", place);
-    case BlemishKind::misdirected_read:
+    case SectorFaultKind::misdirected_read:
       return fmt::format("reads of a page of its disk return another page ({})", place);
-    case BlemishKind::misdirected_write:
+    case SectorFaultKind::misdirected_write:
       return fmt::format("a write to a page of its disk went to another page ({})", place);
   }
   return {};

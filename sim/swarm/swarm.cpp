@@ -82,7 +82,7 @@ void draw_workload(Prng& prng, Duration chaos, bool narrow, WorkloadOptions& wor
   if (narrow) workload.value_bytes = static_cast<u32>(wide_value);
   const i64 each = std::max<i64>(1, workload.operations / workload.clients);
   workload.think_mean = octaves(prng, chaos / (each * 4), chaos / each);
-  workload.patience = octaves(prng, milliseconds(500), seconds(4));
+  workload.timeout = octaves(prng, milliseconds(500), seconds(4));
 }
 
 // "broadcastTime << electionTimeout" (§5.6): a pre-vote and a vote, there and back, fit well.

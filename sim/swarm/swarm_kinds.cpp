@@ -34,7 +34,7 @@ void restart_one_by_one(Prng prng, WorldOptions& options) {
   options.workload.loyal_ppm = 1'000'000;
   options.workload.think_mean = octaves(prng, milliseconds(50), milliseconds(800));
   options.node.request_timeout = options.node.election_timeout_max * 12;
-  options.workload.patience = options.node.request_timeout;
+  options.workload.timeout = options.node.request_timeout;
   options.workload.pipeline = static_cast<u32>(octaves(prng, 1, 4));
 }
 

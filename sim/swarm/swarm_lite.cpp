@@ -30,7 +30,7 @@ WorldOptions draw_lite(u64 seed, u32 generator) {
   workload.value_bytes = static_cast<u32>(octaves(prng, 4, 32));
   const i64 each = std::max<i64>(1, workload.operations / workload.clients);
   workload.think_mean = octaves(prng, options.chaos / (each * 4), options.chaos / each);
-  workload.patience = octaves(prng, milliseconds(500), seconds(2));
+  workload.timeout = octaves(prng, milliseconds(500), seconds(2));
   options.node.segment_bytes = 64ULL << 10;
   options.node.batch_bytes_max = options.node.segment_bytes / 4;
   options.node.value_cache_bytes = octaves(prng, 1 << 10, 16 << 10);

@@ -28,7 +28,7 @@ void weaken_members(Prng prng, WorldOptions& options) {
   options.workload = {.clients = 4, .operations = 1'200, .think_mean = milliseconds(20)};
   options.workload.keys = static_cast<u32>(octaves(prng, 40, 200));
   options.workload.value_bytes = static_cast<u32>(octaves(prng, 4'000, 10'000));
-  options.workload.patience = milliseconds(300);
+  options.workload.timeout = milliseconds(300);
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
 }

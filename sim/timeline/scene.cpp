@@ -8,16 +8,16 @@
 namespace snowflk::sim::timeline {
 namespace {
 
-std::string disk_faults_of(const Seat& seat) {
+std::string disk_faults_of(const Host& host) {
   std::string faults;
   const auto add = [&](bool there, const std::string& what) {
     if (!there) return;
     if (!faults.empty()) faults += ", ";
     faults += what;
   };
-  const DiskCounters& counters = seat.disk.counters();
-  add(seat.disk_full, "full");
-  add(seat.lasting == LastingFault::disk_stalled, "stalled for good");
+  const DiskCounters& counters = host.disk.counters();
+  add(host.disk_full, "full");
+  add(host.lasting == LastingFault::disk_stalled, "stalled for good");
   add(counters.blemishes != 0, fmt::format("{} blemished", counters.blemishes));
   add(counters.lost_files != 0, fmt::format("{} files lost", counters.lost_files));
   add(counters.rotted != 0, fmt::format("{} bits rotted", counters.rotted));
@@ -36,13 +36,13 @@ std::string chores_of(const node::Node& node) {
 }
 
 NodeScene node_scene(const World& world, NodeId id) {
-  const Seat& seat = world.seat(id);
+  const Host& host = world.host(id);
   NodeScene scene;
   scene.node = id;
   scene.standing = story::name_of(story::actor_of(world, id).standing);
-  scene.starts = seat.starts;
-  scene.version = seat.version;
-  if (const raft::Raft* raft = seat.node.raft(); raft != nullptr) {
+  scene.starts = host.starts;
+  scene.version = host.version;
+  if (const raft::Raft* raft = host.node.raft(); raft != nullptr) {
     scene.term = raft->hard_state().current_term;
     scene.vote = raft->hard_state().voted_for;
     scene.leader = raft->leader();
@@ -50,23 +50,23 @@ NodeScene node_scene(const World& world, NodeId id) {
     scene.log_last = raft->log().last_index();
     scene.last_term = raft->log().last_term();
     scene.commit = raft->commit_index();
-    scene.durable = seat.node.durable_index();
+    scene.durable = host.node.durable_index();
   }
-  scene.applied = seat.node.applied_index();
-  scene.refuses = seat.node.refusing_reason();
-  scene.snapshot = seat.node.store().snapshot();
-  if (seat.running) scene.chores = chores_of(seat.node);
-  scene.clock = seat.clock.monotonic(world.now());
-  scene.deadline = seat.running ? seat.deadline : kNever;
-  scene.drift_ppm = seat.clock.drift_ppm();
-  scene.wall_offset = seat.clock.wall_offset();
+  scene.applied = host.node.applied_index();
+  scene.refuses = host.node.refusing_reason();
+  scene.snapshot = host.node.store().snapshot();
+  if (host.running) scene.chores = chores_of(host.node);
+  scene.clock = host.clock.monotonic(world.now());
+  scene.deadline = host.running ? host.deadline : kNever;
+  scene.drift_ppm = host.clock.drift_ppm();
+  scene.wall_offset = host.clock.wall_offset();
   std::vector<bitcask::FoundFile> files;
-  seat.disk.list(files);
+  host.disk.list(files);
   scene.files = files.size();
-  scene.disk_bytes = seat.disk.used_bytes();
-  scene.waiting_log = seat.disk.tasks(bitcask::Lane::log).size();
-  scene.waiting_background = seat.disk.tasks(bitcask::Lane::background).size();
-  scene.disk_faults = disk_faults_of(seat);
+  scene.disk_bytes = host.disk.used_bytes();
+  scene.waiting_log = host.disk.tasks(bitcask::Lane::log).size();
+  scene.waiting_background = host.disk.tasks(bitcask::Lane::background).size();
+  scene.disk_faults = disk_faults_of(host);
   return scene;
 }
 

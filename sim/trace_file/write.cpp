@@ -111,10 +111,7 @@ void write_rest(JsonWriter& json, const StepRecord& record) {
   for (const bitcask::DiskRead& read : effects.reads) {
     json.begin_object().members(read).end_object();
   }
-  json.end_array().key("g").begin_array();
-  for (const node::Disconnect& gone : effects.disconnects) {
-    json.begin_object().member("client", gone.client.value).end_object();
-  }
+  json.end_array().key("g").begin_array();  // It is always empty, but is part of the form.
   json.end_array().key("h").begin_array();
   for (const node::Halt& halt : effects.halt) {
     json.begin_object().member("kind", name_of(halt.kind)).end_object();

@@ -36,8 +36,8 @@ void Coup::look_later() {
 
 bool Coup::is_over() const {
   const NodeId first = fault_.node;
-  const Seat& seat = world_.seat(first);
-  const raft::Raft* raft = seat.running ? seat.node.raft() : nullptr;
+  const Host& host = world_.host(first);
+  const raft::Raft* raft = host.running ? host.node.raft() : nullptr;
   if (raft == nullptr) return false;
   const NodeId leader = world_.leader();
   switch (part()) {

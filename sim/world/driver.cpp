@@ -4,8 +4,8 @@
 
 namespace snowflk::sim {
 
-bool WorldDriver::springs(std::string_view effect) {
-  return world_.springs(seat_.id, effect, world_.current());
+bool WorldDriver::fires(std::string_view effect) {
+  return world_.fires(host_.id, effect, world_.current());
 }
 
 void WorldDriver::record(std::span<const node::Event> events) {
@@ -14,49 +14,49 @@ void WorldDriver::record(std::span<const node::Event> events) {
     if (own == nullptr) continue;
     // It starts in a term of which it has not heard, as a new directory does.
     const bool waits = std::holds_alternative<node::Waiting>(*own);
-    if (waits && seat_.node.roster().is_reused()) seat_.forgot = true;
+    if (waits && host_.node.directories().is_reused()) host_.forgot = true;
     if (!std::holds_alternative<node::Started>(*own)) continue;
-    seat_.has_started = true;
-    seat_.began_anew = std::exchange(seat_.forgot, false);
+    host_.has_started = true;
+    host_.began_anew = std::exchange(host_.forgot, false);
   }
 }
 
-// A trap on an operation springs when it is done (world_inputs.cpp), not when it is issued.
+// A trap on an operation fires when it is done (world_inputs.cpp), not when it is issued.
 void WorldDriver::perform(const bitcask::DiskOp& op) {
   if (dead()) return;
-  if (!world_.violation_) world_.violation_ = metadata_in_turn(seat_, op);
-  if (!world_.violation_) world_.violation_ = id_stored_twice(seat_, op);
-  if (!world_.violation_) world_.violation_ = patch_restores(seat_, op);
-  seat_.disk.issue(op, world_.schedule_, seat_.starts, world_.current());
+  if (!world_.violation_) world_.violation_ = metadata_in_turn(host_, op);
+  if (!world_.violation_) world_.violation_ = id_stored_twice(host_, op);
+  if (!world_.violation_) world_.violation_ = patch_restores(host_, op);
+  host_.disk.issue(op, world_.schedule_, host_.starts, world_.current());
 }
 
 void WorldDriver::perform(const bitcask::DiskRead& read) {
   if (dead()) return;
-  seat_.disk.issue(read, world_.schedule_, seat_.starts, world_.current());
+  host_.disk.issue(read, world_.schedule_, host_.starts, world_.current());
 }
 
 // Now and then, a node of a newer version sends a frame of an unknown kind before another frame. No
 // draw decides when, so a recorded schedule has the same frames.
-void WorldDriver::send_news(const node::Send& send) {
-  seat_.frames_sent += 1;
-  if (seat_.frames_sent % kFramesPerNews != 1) return;
-  if (!world_.traps_.empty() && springs(kUnknownKind)) return;
+void WorldDriver::send_future_frame(const node::Send& send) {
+  host_.frames_sent += 1;
+  if (host_.frames_sent % kFramesPerFutureFrame != 1) return;
+  if (!world_.traps_.empty() && fires(kUnknownKind)) return;
   std::vector<std::byte> frame;
   // The number makes all frames differ, because a recorded frame is found by its bytes.
-  const u64 number = u64{seat_.starts} << 32 | seat_.frames_sent / kFramesPerNews;
-  const node::Options& own = seat_.node.options();
-  append_news({.cluster = own.cluster, .self = own.self, .minor = own.version}, seat_.version,
-              number, frame);
-  node::Send news = send;
-  news.frame = frame;
-  put_on_wire(news);
+  const u64 number = u64{host_.starts} << 32 | host_.frames_sent / kFramesPerFutureFrame;
+  const node::Options& own = host_.node.options();
+  append_future_frame({.cluster = own.cluster, .self = own.self, .minor = own.version},
+                      host_.version, number, frame);
+  node::Send future_frame = send;
+  future_frame.frame = frame;
+  put_on_wire(future_frame);
 }
 
 SendNote WorldDriver::put_on_wire(const node::Send& send) {
-  if (!world_.holds_.empty() && world_.holds_.matches(seat_.id, send.to, send.frame)) {
+  if (!world_.holds_.empty() && world_.holds_.matches(host_.id, send.to, send.frame)) {
     world_.holds_.keep(HeldMessage{.number = 0,
                                    .ordinal = 0,
-                                   .from = seat_.id,
+                                   .from = host_.id,
                                    .to = send.to,
                                    .channel = send.channel,
                                    .epoch = send.epoch,
@@ -66,40 +66,35 @@ SendNote WorldDriver::put_on_wire(const node::Send& send) {
     return SendNote{.fate = Fate::held};
   }
   if (send.channel == node::Channel::stream) {
-    return world_.streams_.send(seat_.id, send.to, send.epoch, send.frame, world_.schedule_,
+    return world_.streams_.send(host_.id, send.to, send.epoch, send.frame, world_.schedule_,
                                 world_.current());
   }
-  if (world_.cuts_.loses(seat_.id, send.to, send.frame)) {
+  if (world_.cuts_.loses(host_.id, send.to, send.frame)) {
     return SendNote{.fate = Fate::lost, .copies = 0};
   }
-  return world_.network_.send(seat_.id, send.to, send.frame, world_.schedule_, world_.current());
+  return world_.network_.send(host_.id, send.to, send.frame, world_.schedule_, world_.current());
 }
 
 void WorldDriver::perform(const node::Send& send) {
   if (dead()) return;
-  if (seat_.version > 0) send_news(send);
+  if (host_.version > 0) send_future_frame(send);
   if (dead()) return;
-  if (!world_.traps_.empty() && springs(frame_name(send.frame))) return;
+  if (!world_.traps_.empty() && fires(frame_name(send.frame))) return;
   world_.notes_.push_back(put_on_wire(send));
 }
 
 void WorldDriver::perform(const node::Reply& reply) {
   if (dead()) return;
-  if (springs("reply")) return;
+  if (fires("reply")) return;
   world_.clients_.answer(reply, world_.schedule_, world_.current());
-}
-
-void WorldDriver::perform(const node::Disconnect& disconnect) {
-  if (dead()) return;
-  world_.clients_.disconnect(disconnect.client.value, true, world_.schedule_, world_.current());
 }
 
 // World::after_step() ends the incarnation.
 void WorldDriver::perform(const node::Halt&) {}
 
 void WorldDriver::wake_at(Instant deadline) {
-  if (seat_.deadline != deadline) seat_.deadline_cause = world_.current();
-  world_.set_deadline(seat_, deadline);
+  if (host_.deadline != deadline) host_.deadline_cause = world_.current();
+  world_.set_deadline(host_, deadline);
 }
 
 }  // namespace snowflk::sim

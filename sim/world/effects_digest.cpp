@@ -15,9 +15,6 @@ void add_effects(Digest& digest, const node::Effects& effects) {
     digest.add(reply.request.value);
     digest.add(frame_hash(reply.reply));
   }
-  for (const node::Disconnect& disconnect : effects.disconnects) {
-    digest.add(disconnect.client.value);
-  }
   for (const bitcask::DiskOp& op : effects.disk) {
     digest.add(op.sequence << 8 | static_cast<u64>(op.lane) << 4 | op.action.index());
     std::visit(Overloaded{[&](const bitcask::Write& write) {

@@ -12,7 +12,7 @@ namespace snowflk::sim {
 namespace {
 
 /// A page of a hint or of a merged file reads as before it was written. Nothing: there is none.
-std::optional<DiskBlemished> stale_snapshot(Seat& at, Prng& prng) {
+std::optional<DiskBlemished> stale_snapshot(Host& at, Prng& prng) {
   const bitcask::Manifest& manifest = at.node.store().counted();
   const bool of_hint = prng.chance({1, 2});
   const auto& files = of_hint ? manifest.hints : manifest.merged;
@@ -20,7 +20,7 @@ std::optional<DiskBlemished> stale_snapshot(Seat& at, Prng& prng) {
   const bitcask::ManifestFile& file = files[prng.below(files.size())];
   const auto kind = of_hint ? bitcask::FileKind::hint : bitcask::FileKind::merged;
   const u64 offset = prng.below(file.bytes) / kPageBytes * kPageBytes;
-  return at.disk.blemish_at(BlemishKind::stale_read, {kind, file.number}, offset, 0xff, false);
+  return at.disk.blemish_at(SectorFaultKind::stale_read, {kind, file.number}, offset, 0xff, false);
 }
 
 }  // namespace
@@ -51,11 +51,12 @@ bool FaultInjector::begin(const Fault& fault, StepRecord& record) {
     case FaultClass::rot: return rot(fault, record);
     case FaultClass::shape: return shape_network(fault, record);
     case FaultClass::drift_change: return change_drift(fault, record);
-    case FaultClass::bad_sector: return blemish(fault, BlemishKind::bad_sector, record);
-    case FaultClass::stale_read: return blemish(fault, BlemishKind::stale_read, record);
-    case FaultClass::misdirected_read: return blemish(fault, BlemishKind::misdirected_read, record);
+    case FaultClass::bad_sector: return blemish(fault, SectorFaultKind::bad_sector, record);
+    case FaultClass::stale_read: return blemish(fault, SectorFaultKind::stale_read, record);
+    case FaultClass::misdirected_read:
+      return blemish(fault, SectorFaultKind::misdirected_read, record);
     case FaultClass::misdirected_write:
-      return blemish(fault, BlemishKind::misdirected_write, record);
+      return blemish(fault, SectorFaultKind::misdirected_write, record);
     case FaultClass::lost_file: return lose_file(fault, record);
     case FaultClass::wipe: return wipe(fault, record);
     case FaultClass::relapse: return relapse(fault, record);
@@ -65,10 +66,10 @@ bool FaultInjector::begin(const Fault& fault, StepRecord& record) {
     case FaultClass::roll_back: return use_older_copy(fault, record);
     case FaultClass::diverge: return plant_divergence(fault, record);
     // These only prepare later events, and are counted when those happen.
-    case FaultClass::effect_crash: return lay_trap(fault);
+    case FaultClass::effect_crash: return arm_trap(fault);
     case FaultClass::swizzle: Swizzle{world_}.begin(fault); return false;
     case FaultClass::coup: Coup::begin(world_, fault); return false;
-    case FaultClass::lost_vote: LostVote{world_}.lay_trap(fault); return false;
+    case FaultClass::lost_vote: LostVote{world_}.arm_trap(fault); return false;
     case FaultClass::mistake: order_by_mistake(fault); return false;
   }
   return false;
@@ -125,7 +126,7 @@ bool FaultInjector::end(const OngoingFault& ended, StepRecord& record) {
   return true;
 }
 
-Seat& FaultInjector::hit(const Fault& fault, StepRecord& record) {
+Host& FaultInjector::hit(const Fault& fault, StepRecord& record) {
   record.node = fault.node;
   return world_.place(fault.node);
 }
@@ -189,7 +190,7 @@ bool FaultInjector::reset_streams(const Fault& fault, StepRecord& record) {
 }
 
 bool FaultInjector::cut_off_clients(const Fault& fault, StepRecord& record) {
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (at.clients_cut) return false;
   world_.cut_clients(at, true);
   record.what = ClientsCut{};
@@ -199,14 +200,14 @@ bool FaultInjector::cut_off_clients(const Fault& fault, StepRecord& record) {
 
 // ---- Processes ------------------------------------------------------------------------------
 
-void FaultInjector::end_incarnation(Seat& at, CrashKind kind, StepRecord& record) {
+void FaultInjector::end_incarnation(Host& at, CrashKind kind, StepRecord& record) {
   record.stopped = true;
   world_.end_incarnation(at, kind, Unsynced::drawn);
   world_.boot_later(at);
 }
 
 bool FaultInjector::crash(const Fault& fault, CrashKind kind, StepRecord& record) {
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (!at.running) return false;
   record.what = NodeCrashed{.kind = kind};
   end_incarnation(at, kind, record);
@@ -215,7 +216,7 @@ bool FaultInjector::crash(const Fault& fault, CrashKind kind, StepRecord& record
 
 bool FaultInjector::cut_power(StepRecord& record) {
   record.what = PowerCut{};
-  for (const Seat& at : world_.seats_) {
+  for (const Host& at : world_.hosts_) {
     world_.schedule_.push_first(Pending{.at = world_.now(),
                                         .cause = world_.current(),
                                         .argument = static_cast<u64>(CrashKind::machine),
@@ -240,7 +241,7 @@ bool FaultInjector::relapse(const Fault& fault, StepRecord& record) {
   const bool fails = happens(prng, power);
   const CrashKind drawn = fails ? CrashKind::machine : CrashKind::process;
   const CrashKind kind = power != 0 ? drawn : fault.crash;
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (!at.running) return false;
   record.what = NodeCrashed{.kind = kind};
   record.stopped = true;
@@ -249,8 +250,8 @@ bool FaultInjector::relapse(const Fault& fault, StepRecord& record) {
   return true;
 }
 
-bool FaultInjector::lay_trap(const Fault& fault) {
-  world_.traps_.lay(Trap{.node = fault.node,
+bool FaultInjector::arm_trap(const Fault& fault) {
+  world_.traps_.arm(Trap{.node = fault.node,
                          .effect = std::string{effect_name(fault.effect)},
                          .nth = fault.nth,
                          .before = fault.before,
@@ -265,15 +266,15 @@ bool FaultInjector::lay_trap(const Fault& fault) {
 /// never run the later version, because the cluster does not use it yet. The last node gets the
 /// later version when all others run it. Only worlds that are cruel on purpose have members that
 /// cannot talk.
-bool FaultInjector::may_run(const Seat& at, i64 version) const {
-  const bool all_talk = std::ranges::all_of(world_.seats_, [&](const Seat& other) {
+bool FaultInjector::may_run(const Host& at, i64 version) const {
+  const bool all_talk = std::ranges::all_of(world_.hosts_, [&](const Host& other) {
     return other.id == at.id || understand(version, other.next_version);
   });
   if (!all_talk && world_.faults_.options().upgrade_ahead_max == 1) return false;
   for (i64 later = 1; later <= kVersionsAway; ++later) {
     bool all_had = true;
     bool all_have = true;
-    for (const Seat& other : world_.seats_) {
+    for (const Host& other : world_.hosts_) {
       if (other.id == at.id) continue;
       all_had = all_had && other.newest_version >= later;
       all_have = all_have && other.next_version >= later;
@@ -286,7 +287,7 @@ bool FaultInjector::may_run(const Seat& at, i64 version) const {
 
 // One node of a rolling upgrade or downgrade: it restarts with another version.
 bool FaultInjector::upgrade(const Fault& fault, StepRecord& record) {
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (!at.running) return false;
   // An earlier version stores no ids. Until its first start is complete, its directory says
   // nothing, and a later version would take it for a new one.
@@ -305,14 +306,14 @@ bool FaultInjector::upgrade(const Fault& fault, StepRecord& record) {
 /// Whether an operator who is careful would stop the next node.
 bool FaultInjector::all_follow_one_leader() const {
   const NodeId leader = world_.leader();
-  return !leader.nobody() && std::ranges::all_of(world_.seats_, [&](const Seat& at) {
+  return !leader.nobody() && std::ranges::all_of(world_.hosts_, [&](const Host& at) {
     const raft::Raft* raft = at.running ? at.node.raft() : nullptr;
     return raft != nullptr && raft->leader() == leader;
   });
 }
 
 bool FaultInjector::stop(const Fault& fault, StepRecord& record) {
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (!at.running || at.paused) return false;
   if (world_.faults_.options().stop_one_by_one && !all_follow_one_leader()) return false;
   at.comes_back = true;
@@ -322,7 +323,7 @@ bool FaultInjector::stop(const Fault& fault, StepRecord& record) {
 }
 
 bool FaultInjector::pause(const Fault& fault, StepRecord& record) {
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (!at.running || at.paused) return false;
   at.paused = true;
   record.what = NodePaused{};
@@ -358,7 +359,7 @@ bool FaultInjector::stall(const Fault& fault, StepRecord& record) {
 }
 
 bool FaultInjector::fill_disk(const Fault& fault, StepRecord& record) {
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (at.disk_full) return false;
   world_.set_disk_full(at, true);
   record.what = DiskFilled{};
@@ -374,22 +375,23 @@ bool FaultInjector::rot(const Fault& fault, StepRecord& record) {
   return rotted.has_value();
 }
 
-bool FaultInjector::blemish(const Fault& fault, BlemishKind kind, StepRecord& record) {
-  Seat& at = hit(fault, record);
+bool FaultInjector::blemish(const Fault& fault, SectorFaultKind kind, StepRecord& record) {
+  Host& at = hit(fault, record);
   Prng& prng = world_.faults_.place_stream(fault.kind);
   const FaultOptions& options = world_.faults_.options();
   const auto blemished = [&] {
-    if (kind == BlemishKind::bad_sector && happens(prng, options.bad_sector_meta_ppm)) {
+    if (kind == SectorFaultKind::bad_sector && happens(prng, options.bad_sector_meta_ppm)) {
       return at.disk.bad_meta_sector(prng);
     }
-    if (kind == BlemishKind::stale_read && happens(prng, options.stale_last_ppm)) {
+    if (kind == SectorFaultKind::stale_read && happens(prng, options.stale_last_ppm)) {
       return stale_last(at);
     }
     const NodeTimes& node = world_.options().node;
-    if (kind == BlemishKind::stale_read && node.repairs && node.compacts && prng.chance({1, 2})) {
+    if (kind == SectorFaultKind::stale_read && node.repairs && node.compacts &&
+        prng.chance({1, 2})) {
       return stale_snapshot(at, prng);
     }
-    const bool wrong_bytes = kind != BlemishKind::bad_sector;
+    const bool wrong_bytes = kind != SectorFaultKind::bad_sector;
     const bool recent = wrong_bytes && happens(prng, options.recent_pages_ppm);
     return at.disk.blemish(kind, prng, recent, options.stale_once);
   }();
@@ -397,7 +399,7 @@ bool FaultInjector::blemish(const Fault& fault, BlemishKind kind, StepRecord& re
   return blemished.has_value();
 }
 
-std::optional<DiskBlemished> FaultInjector::stale_last(Seat& at) {
+std::optional<DiskBlemished> FaultInjector::stale_last(Host& at) {
   const VirtualTime since = world_.now() - kIdle;
   const bool takes_part = at.running && at.node.phase() == node::Phase::running;
   const bool could_write = takes_part && !at.paused && at.awake_since <= since;
@@ -406,7 +408,7 @@ std::optional<DiskBlemished> FaultInjector::stale_last(Seat& at) {
 
 // The power fails first, so that no process has the file open when it is lost.
 bool FaultInjector::lose_file(const Fault& fault, StepRecord& record) {
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (at.disk.used_bytes() == 0) return false;
   if (at.running) {
     record.what = NodeCrashed{.kind = CrashKind::machine};
@@ -421,7 +423,7 @@ bool FaultInjector::lose_file(const Fault& fault, StepRecord& record) {
 
 // The supervisor starts the node again, and it finds an empty directory.
 bool FaultInjector::wipe(const Fault& fault, StepRecord& record) {
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (!at.has_started || at.disk.used_bytes() == 0) return false;
   const bool ran = at.running;
   record.stopped = ran;
@@ -445,9 +447,9 @@ void FaultInjector::replace_later(const Fault& fault) {
 
 // An operator asks until the node takes part, while other faults come.
 bool FaultInjector::replace(const Fault& fault) {
-  if (world_.seat(fault.node).forgot) {
+  if (world_.host(fault.node).forgot) {
     if (waits_for_replacement(world_, fault.node)) {
-      ask_to_replace(world_, Hands{world_}, fault.node, directory_of(world_, fault.node));
+      ask_to_replace(world_, ScriptControls{world_}, fault.node, directory_of(world_, fault.node));
     }
     replace_later(fault);
   }
@@ -458,9 +460,9 @@ bool FaultInjector::replace(const Fault& fault) {
 void FaultInjector::order_by_mistake(const Fault& fault) {
   const bool mistyped = world_.faults_.place_stream(fault.kind).chance({1, 2});
   const u64 directory = directory_of(world_, fault.node) + (mistyped ? 1 : 0);
-  const Seat& at = world_.seat(fault.node);
+  const Host& at = world_.host(fault.node);
   if (at.wiped || at.rolled_back) return;  // That could be the right order.
-  if (ask_to_replace(world_, Hands{world_}, fault.node, directory)) {
+  if (ask_to_replace(world_, ScriptControls{world_}, fault.node, directory)) {
     world_.faults_.count(fault.kind);
   }
 }
@@ -469,20 +471,20 @@ void FaultInjector::order_by_mistake(const Fault& fault) {
 
 /// An older copy that nobody notices can break any promise (docs/SERVER.md). So can one that gets a
 /// request for a vote of a term that it has forgotten.
-bool FaultInjector::would_notice_copy(const Seat& at) const {
+bool FaultInjector::would_notice_copy(const Host& at) const {
   if (!at.copy) return false;
   const raft::Raft& leader = *world_.node(world_.leader()).raft();
   const bool same_term = at.copy->term == leader.hard_state().current_term;
   if (!same_term && world_.options().network.straggler_ppm != 0) return false;
-  const bool was_replaced = at.copy->id != at.node.roster().own();
+  const bool was_replaced = at.copy->id != at.node.directories().own();
   return was_replaced || at.copy->last_index < leader.progress(at.id).match_index;
 }
 
 // The operator does the next of three things: copy, roll back, admit.
 bool FaultInjector::use_older_copy(const Fault& fault, StepRecord& record) {
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (waits_for_replacement(world_, at.id)) {
-    ask_to_replace(world_, Hands{world_}, at.id, directory_of(world_, at.id));
+    ask_to_replace(world_, ScriptControls{world_}, at.id, directory_of(world_, at.id));
     return false;
   }
   if (!all_follow_one_leader() || world_.leader() == at.id) return false;
@@ -500,10 +502,10 @@ bool FaultInjector::use_older_copy(const Fault& fault, StepRecord& record) {
 
 bool FaultInjector::plant_divergence(const Fault& fault, StepRecord& record) {
   constexpr Duration kPatience = seconds(3);
-  Seat& at = hit(fault, record);
+  Host& at = hit(fault, record);
   if (!at.running || kv::served().type() != nullptr) return false;
   if (planted_in(at) == Planted::absent && !any_has_diverged(world_)) {
-    Hands{world_}.propose(at.id, kPlantingCommand, kPatience);
+    ScriptControls{world_}.propose(at.id, kPlantingCommand, kPatience);
     return false;
   }
   record.what = NodeTampered{.how = Tampering::diverge};

@@ -37,8 +37,8 @@ class FaultInjector {
   bool crash(const Fault& fault, CrashKind kind, StepRecord& record);
   bool cut_power(StepRecord& record);
   bool relapse(const Fault& fault, StepRecord& record);
-  bool lay_trap(const Fault& fault);
-  [[nodiscard]] bool may_run(const Seat& at, i64 version) const;
+  bool arm_trap(const Fault& fault);
+  [[nodiscard]] bool may_run(const Host& at, i64 version) const;
   bool upgrade(const Fault& fault, StepRecord& record);
   bool pause(const Fault& fault, StepRecord& record);
   [[nodiscard]] bool all_follow_one_leader() const;
@@ -50,23 +50,23 @@ class FaultInjector {
   bool stall(const Fault& fault, StepRecord& record);
   bool fill_disk(const Fault& fault, StepRecord& record);
   bool rot(const Fault& fault, StepRecord& record);
-  bool blemish(const Fault& fault, BlemishKind kind, StepRecord& record);
-  std::optional<DiskBlemished> stale_last(Seat& at);
+  bool blemish(const Fault& fault, SectorFaultKind kind, StepRecord& record);
+  std::optional<DiskBlemished> stale_last(Host& at);
   bool lose_file(const Fault& fault, StepRecord& record);
   bool wipe(const Fault& fault, StepRecord& record);
   void replace_later(const Fault& fault);
   bool replace(const Fault& fault);
   void order_by_mistake(const Fault& fault);
-  [[nodiscard]] bool would_notice_copy(const Seat& at) const;
+  [[nodiscard]] bool would_notice_copy(const Host& at) const;
   bool use_older_copy(const Fault& fault, StepRecord& record);
   bool plant_divergence(const Fault& fault, StepRecord& record);
 
   /// The seat that the fault hits; the record names it.
-  Seat& hit(const Fault& fault, StepRecord& record);
+  Host& hit(const Fault& fault, StepRecord& record);
   /// The set of one end of a link; nobody: all nodes.
   [[nodiscard]] u32 end_of(NodeId node) const;
   /// The incarnation ends, and its supervisor starts another.
-  void end_incarnation(Seat& at, CrashKind kind, StepRecord& record);
+  void end_incarnation(Host& at, CrashKind kind, StepRecord& record);
 
   World& world_;
 };

@@ -10,9 +10,9 @@ constexpr u32 kFileLost = 2;
 
 }  // namespace
 
-void LostVote::lay_trap(const Fault& fault) {
+void LostVote::arm_trap(const Fault& fault) {
   constexpr Duration kWait = seconds(4);
-  world_.traps_.lay(Trap{.node = fault.node,
+  world_.traps_.arm(Trap{.node = fault.node,
                          .effect = std::string{raft::RequestVoteReply::kName},
                          .crash = CrashKind::machine,
                          .comes_back = true,
@@ -39,7 +39,7 @@ void LostVote::begin(NodeId node) {
 }
 
 bool LostVote::lose_copy(const Fault& part, StepRecord& record) {
-  Seat& at = world_.place(part.node);
+  Host& at = world_.place(part.node);
   record.node = at.id;
   const auto slot = at.disk.vote_slot();
   if (!slot) return false;
@@ -51,7 +51,7 @@ bool LostVote::lose_copy(const Fault& part, StepRecord& record) {
     return true;
   }
   if (part.nth == kUnreadable) {
-    const auto blemished = at.disk.blemish_at(BlemishKind::bad_sector, file, *slot, 1, false);
+    const auto blemished = at.disk.blemish_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
     if (blemished) record.what = *blemished;
     return blemished.has_value();
   }

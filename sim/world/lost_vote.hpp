@@ -11,8 +11,8 @@ class LostVote {
  public:
   explicit LostVote(World& world) : world_(world) {}
   /// Waits for the next vote of the node.
-  void lay_trap(const Fault& fault);
-  /// The trap has sprung: both copies are lost in the next events.
+  void arm_trap(const Fault& fault);
+  /// The trap has fired: both copies are lost in the next events.
   void begin(NodeId node);
   /// Damages one copy of the vote. False: there is none.
   bool lose_copy(const Fault& part, StepRecord& record);

@@ -14,53 +14,53 @@ auto meta_in(const Disk& disk, bitcask::FileId file, u64 slot, u16 format) {
 
 }  // namespace
 
-Finding metadata_in_turn(const Seat& seat, const bitcask::DiskOp& op) {
+Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
-  const Disk& disk = seat.disk;
+  const Disk& disk = host.disk;
   const u64 slot = write->offset / bitcask::kMetaSlotBytes;
   const u64 other = 1 - slot;
   if (!disk.is_unsynced(write->file, other * bitcask::kMetaSlotBytes)) return std::nullopt;
-  if (disk.counters().lies != 0 || !disk.harms().empty()) return std::nullopt;
+  if (disk.counters().lies != 0 || !disk.damages().empty()) return std::nullopt;
   const auto next = bitcask::decode_meta(write->bytes, slot, UINT16_MAX);
   const auto before = meta_in(disk, write->file, other, UINT16_MAX);
   if (!next || !before || before->generation + 1 != next->generation) return std::nullopt;
   return Violation{.property = "metadata_in_turn",
                    .kind = ViolationKind::safety,
-                   .sentence = "node " + text_of(seat.id) + " wrote generation " +
+                   .sentence = "node " + text_of(host.id) + " wrote generation " +
                                std::to_string(next->generation) + " to " +
                                bitcask::file_name(write->file) +
                                " before the previous one was durable"};
 }
 
-Finding id_stored_twice(const Seat& seat, const bitcask::DiskOp& op) {
+Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
-  const Disk& disk = seat.disk;
-  if (seat.node.raft() == nullptr || disk.counters().lies != 0 || !disk.harms().empty()) {
+  const Disk& disk = host.disk;
+  if (host.node.raft() == nullptr || disk.counters().lies != 0 || !disk.damages().empty()) {
     return std::nullopt;
   }
   std::vector<bitcask::FoundFile> files;
   disk.list(files);
   std::erase_if(files, [](const auto& found) { return found.file.kind != bitcask::FileKind::ids; });
-  if (files.size() != 1 || !node::knows_ids(seat.node.options())) return std::nullopt;
+  if (files.size() != 1 || !node::knows_ids(host.node.options())) return std::nullopt;
   std::vector<std::byte> bytes(files.front().size);
   disk.peek(files.front().file, 0, bytes);
   const auto ids = bitcask::decode_ids(bytes);
   if (!ids || !ids->early) return std::nullopt;
   // The world keeps the ids with which it began, without a file (World::read_ids).
-  if (seat.node.roster().own() == bitcask::directory_id(seat.id.value)) return std::nullopt;
+  if (host.node.directories().own() == bitcask::directory_id(host.id.value)) return std::nullopt;
   return Violation{
       .property = "id_stored_twice",
       .kind = ViolationKind::liveness,
-      .sentence = "node " + text_of(seat.id) + " takes part with its id in one file only"};
+      .sentence = "node " + text_of(host.id) + " takes part with its id in one file only"};
 }
 
-bool is_too_new_for(const Seat& seat, u16 version) {
+bool is_too_new_for(const Host& host, u16 version) {
   for (u64 file = 0; file < bitcask::kMetaFiles; ++file) {
     for (u64 slot = 0; slot < 2; ++slot) {
       const auto meta =
-          meta_in(seat.disk, {bitcask::FileKind::meta, file}, slot, node::meta_format_of(version));
+          meta_in(host.disk, {bitcask::FileKind::meta, file}, slot, node::meta_format_of(version));
       if (!meta && meta.error() == bitcask::HeaderFault::newer) return true;
     }
   }

@@ -2,18 +2,18 @@
 #pragma once
 
 #include "sim/base/step_view.hpp"
-#include "sim/world/seat.hpp"
+#include "sim/world/host.hpp"
 
 namespace snowflk::sim {
 
 /// A node writes a generation only when the one before it is durable. Otherwise a power cut could
 /// leave no proof of which is the newest. `op`: what the node asks of its disk next.
-Finding metadata_in_turn(const Seat& seat, const bitcask::DiskOp& op);
+Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op);
 
 /// An upgraded node that stores a term or a vote has both files with ids.
-Finding id_stored_twice(const Seat& seat, const bitcask::DiskOp& op);
+Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op);
 
 /// Whether a program of `version` would refuse the node's directory as too new.
-bool is_too_new_for(const Seat& seat, u16 version);
+bool is_too_new_for(const Host& host, u16 version);
 
 }  // namespace snowflk::sim

@@ -2,11 +2,11 @@
 #pragma once
 
 #include "sim/base/step_view.hpp"
-#include "sim/world/seat.hpp"
+#include "sim/world/host.hpp"
 
 namespace snowflk::sim {
 
 /// `op`: what the node asks of its disk next.
-Finding patch_restores(const Seat& seat, const bitcask::DiskOp& op);
+Finding patch_restores(const Host& host, const bitcask::DiskOp& op);
 
 }  // namespace snowflk::sim

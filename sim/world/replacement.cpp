@@ -6,14 +6,14 @@
 namespace snowflk::sim {
 
 bool waits_for_replacement(const World& world, NodeId node) {
-  const Seat& seat = world.seat(node);
-  return world.is_up(node) && (seat.wiped || seat.rolled_back) &&
+  const Host& host = world.host(node);
+  return world.is_up(node) && (host.wiped || host.rolled_back) &&
          world.node(node).phase() == node::Phase::waiting;
 }
 
-u64 directory_of(const World& world, NodeId node) { return world.node(node).roster().own(); }
+u64 directory_of(const World& world, NodeId node) { return world.node(node).directories().own(); }
 
-bool ask_to_replace(const World& world, Hands hands, NodeId node, u64 directory) {
+bool ask_to_replace(const World& world, ScriptControls controls, NodeId node, u64 directory) {
   constexpr Duration kPatience = seconds(3);
   const std::string member = std::to_string(node.value);
   const std::string shown = std::to_string(directory);
@@ -21,7 +21,7 @@ bool ask_to_replace(const World& world, Hands hands, NodeId node, u64 directory)
     const bool serves = world.is_up(other) && world.node(other).phase() == node::Phase::running;
     if (other == node || !serves || world.is_paused(other) || world.is_left_out(other)) continue;
     const std::array<std::string_view, 3> words{"RAFT.REPLACE", member, shown};
-    hands.propose(other, words, kPatience);
+    controls.propose(other, words, kPatience);
     return true;
   }
   return false;

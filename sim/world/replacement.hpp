@@ -1,7 +1,7 @@
 // What an operator does about a lost disk: `snowflk member replace`.
 #pragma once
 
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -13,6 +13,6 @@ bool waits_for_replacement(const World& world, NodeId node);
 u64 directory_of(const World& world, NodeId node);
 
 /// Asks another node to admit `directory` as that of `node`. False: no other node serves.
-bool ask_to_replace(const World& world, Hands hands, NodeId node, u64 directory);
+bool ask_to_replace(const World& world, ScriptControls controls, NodeId node, u64 directory);
 
 }  // namespace snowflk::sim

@@ -14,8 +14,8 @@ std::string_view frame_name(Bytes frame) {
 }
 
 void Holds::release(const MessageFilter& filter) {
-  std::erase_if(filters_, [&](const MessageFilter& laid) {
-    return laid.from == filter.from && laid.to == filter.to && laid.kind == filter.kind;
+  std::erase_if(filters_, [&](const MessageFilter& armed) {
+    return armed.from == filter.from && armed.to == filter.to && armed.kind == filter.kind;
   });
 }
 
@@ -69,8 +69,8 @@ std::string_view effect_name(u32 number) {
   return kNames[number];
 }
 
-std::optional<Trap> Traps::spring(NodeId node, std::string_view effect, bool vote_at_stake,
-                                  VirtualTime now) {
+std::optional<Trap> Traps::fire(NodeId node, std::string_view effect, bool vote_at_stake,
+                                VirtualTime now) {
   std::erase_if(traps_, [&](const Trap& trap) { return trap.until < now; });
   for (std::size_t i = 0; i < traps_.size(); ++i) {
     Trap& trap = traps_[i];
@@ -78,9 +78,9 @@ std::optional<Trap> Traps::spring(NodeId node, std::string_view effect, bool vot
     if (trap.loses_vote && !vote_at_stake) continue;
     trap.nth -= 1;
     if (trap.nth > 0) continue;
-    Trap sprung = std::move(trap);
+    Trap fired = std::move(trap);
     traps_.erase(traps_.begin() + static_cast<std::ptrdiff_t>(i));
-    return sprung;
+    return fired;
   }
   return std::nullopt;
 }

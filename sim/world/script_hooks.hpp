@@ -1,4 +1,4 @@
-// Messages that a script holds, and traps: crashes at a named effect, laid by scripts and faults.
+// Messages that a script holds, and traps: crashes at a named effect, armed by scripts and faults.
 //
 // Where there are none, this costs one comparison for each message.
 #pragma once
@@ -123,14 +123,14 @@ struct Trap {
   std::string kept = {};                // if `unsynced` is chosen (Disk::choose)
   bool comes_back = false;              // of a random fault: a supervisor starts it again
   VirtualTime until = kEndOfTime;       // then it is taken away
-  bool loses_vote = false;              // springs once the node has told of a vote that can be lost
+  bool loses_vote = false;              // fires once the node has told of a vote that can be lost
   SNOWFLK_STATE(node, effect, nth, before, crash, unsynced, kept, comes_back, until, loses_vote);
   friend bool operator==(const Trap&, const Trap&) = default;
 };
 
 class Traps {
  public:
-  void lay(const Trap& trap) { traps_.push_back(trap); }
+  void arm(const Trap& trap) { traps_.push_back(trap); }
   [[nodiscard]] bool empty() const { return traps_.empty(); }
   void take_away(const Trap& trap) { std::erase(traps_, trap); }
   [[nodiscard]] bool is_laid(const Trap& trap) const {
@@ -141,9 +141,9 @@ class Traps {
     return std::ranges::any_of(
         traps_, [&](const Trap& trap) { return trap.loses_vote && trap.node == node; });
   }
-  /// `node` is about to do `effect`. Removes and returns the trap that springs, if any.
-  std::optional<Trap> spring(NodeId node, std::string_view effect, bool vote_at_stake,
-                             VirtualTime now);
+  /// `node` is about to do `effect`. Removes and returns the trap that fires, if any.
+  std::optional<Trap> fire(NodeId node, std::string_view effect, bool vote_at_stake,
+                           VirtualTime now);
   /// All are taken away.
   void disarm() { traps_.clear(); }
 

@@ -12,21 +12,21 @@ constexpr u32 kPlantedBytes = bitcask::record_bytes(kPlantedKey.size(), kRightVa
 
 }  // namespace
 
-void copy_directory(Seat& at) {
+void copy_directory(Host& at) {
   const raft::Raft* raft = at.node.raft();
   at.copy = DirectoryCopy{.disk = at.disk,
-                          .id = at.node.roster().own(),
+                          .id = at.node.directories().own(),
                           .term = raft == nullptr ? Term{} : raft->hard_state().current_term,
                           .last_index = at.node.store().last_index()};
 }
 
-void roll_back(Seat& at) {
+void roll_back(Host& at) {
   SNOWFLK_ASSERT(!at.running);
   at.disk.roll_back(at.copy.value().disk);
   at.rolled_back = at.forgot = true;
 }
 
-Planted planted_in(const Seat& at) {
+Planted planted_in(const Host& at) {
   const bitcask::Found found = at.node.replica().records().find(as_bytes(kPlantedKey));
   if (found.where == bitcask::Found::Where::absent) return Planted::absent;
   const bitcask::RecordLocation& place = found.location;
@@ -37,7 +37,7 @@ Planted planted_in(const Seat& at) {
   return record && as_text(record->value) == kRightValue ? Planted::right : Planted::wrong;
 }
 
-bool diverge(Seat& at) {
+bool diverge(Host& at) {
   if (!at.running || at.node.raft() == nullptr || at.node.is_merging()) return false;
   if (planted_in(at) != Planted::right) return false;
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): the fault is that its memory changes.
@@ -52,7 +52,7 @@ bool diverge(Seat& at) {
 }
 
 bool any_has_diverged(const World& world) {
-  return std::ranges::any_of(world.nodes(), [&](NodeId id) { return world.seat(id).diverged; });
+  return std::ranges::any_of(world.nodes(), [&](NodeId id) { return world.host(id).diverged; });
 }
 
 }  // namespace snowflk::sim

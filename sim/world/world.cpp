@@ -24,7 +24,7 @@ World::World(const WorldOptions& options)
     const Instant origin{static_cast<i64>(random.below(1'000'000'000'000))};
     const Duration wall = random.between(Duration{-options.clock.wall_offset_max.value},
                                          options.clock.wall_offset_max);
-    seats_.push_back(Seat{.id = NodeId{id},
+    hosts_.push_back(Host{.id = NodeId{id},
                           .node = node::Node{node_options(options, NodeId{id})},
                           .clock = Clock{origin, drift, wall},
                           .disk = Disk{options.seed, NodeId{id}, disk_options(options, NodeId{id})},
@@ -34,8 +34,8 @@ World::World(const WorldOptions& options)
                           .backlog = {},
                           .client_backlog = {}});
     const i64 version = id <= options.versions.size() ? options.versions[id - 1] : 0;
-    seats_.back().next_version = seats_.back().newest_version = version;
-    if (id <= options.start.size()) put_starting_log(seats_.back(), options.start[id - 1]);
+    hosts_.back().next_version = hosts_.back().newest_version = version;
+    if (id <= options.start.size()) put_starting_log(hosts_.back(), options.start[id - 1]);
     schedule_.push(Pending{
         .at = schedule_.now(), .cause = {}, .node = id, .incarnation = 0, .kind = EventKind::boot});
   }
@@ -43,28 +43,28 @@ World::World(const WorldOptions& options)
   faults_.begin(schedule_);
 }
 
-const Seat& World::seat(NodeId id) const {
+const Host& World::host(NodeId id) const {
   SNOWFLK_ASSERT(id.value >= 1);
-  SNOWFLK_ASSERT(id.value <= seats_.size());
-  return seats_[id.value - 1];
+  SNOWFLK_ASSERT(id.value <= hosts_.size());
+  return hosts_[id.value - 1];
 }
-Seat& World::place(NodeId id) { return const_cast<Seat&>(std::as_const(*this).seat(id)); }
+Host& World::place(NodeId id) { return const_cast<Host&>(std::as_const(*this).host(id)); }
 
 std::vector<NodeId> World::nodes() const {
   std::vector<NodeId> ids;
-  for (const Seat& seat : seats_) ids.push_back(seat.id);
+  for (const Host& host : hosts_) ids.push_back(host.id);
   return ids;
 }
 
 NodeId World::leader() const {
   NodeId found;
   Term latest;
-  for (const Seat& seat : seats_) {
-    const raft::Raft* raft = seat.running ? seat.node.raft() : nullptr;
+  for (const Host& host : hosts_) {
+    const raft::Raft* raft = host.running ? host.node.raft() : nullptr;
     if (raft == nullptr || raft->role() != raft::Role::leader) continue;
     if (raft->hard_state().current_term <= latest) continue;
     latest = raft->hard_state().current_term;
-    found = seat.id;
+    found = host.id;
   }
   return found;
 }
@@ -101,7 +101,7 @@ bool World::idle() const {
 }
 
 bool World::is_due(NodeId id) const {
-  const Seat& at = seat(id);
+  const Host& at = host(id);
   SNOWFLK_ASSERT(at.running);
   return at.deadline != kNever && at.clock.monotonic(schedule_.now()) >= at.deadline;
 }
@@ -109,7 +109,7 @@ bool World::is_due(NodeId id) const {
 // ---- Events ---------------------------------------------------------------------------------
 
 std::optional<StepRecord> World::step(VirtualTime limit) {
-  while (sprung_ || (!schedule_.empty() && schedule_.next().at <= limit)) {
+  while (fired_ || (!schedule_.empty() && schedule_.next().at <= limit)) {
     if (auto record = take_next(limit)) return record;
   }
   if (limit != kEndOfTime) schedule_.advance_to(limit);
@@ -117,7 +117,7 @@ std::optional<StepRecord> World::step(VirtualTime limit) {
 }
 
 std::optional<StepRecord> World::step_ordered() {
-  while (sprung_ || schedule_.first_is_due()) {
+  while (fired_ || schedule_.first_is_due()) {
     if (auto record = take_next(schedule_.now())) return record;
   }
   return std::nullopt;
@@ -129,7 +129,7 @@ void World::fork(u64 number) {
   streams_.fork(number);
   clients_.fork(number);
   faults_.fork(number);
-  for (Seat& at : seats_) {
+  for (Host& at : hosts_) {
     at.disk.fork(number);
     at.entropy.fork(number);
   }
@@ -139,8 +139,8 @@ std::optional<StepRecord> World::take_next(VirtualTime limit) {
   StepRecord record;
   record.event = current();
   notes_.clear();
-  if (sprung_) {
-    spring(record);
+  if (fired_) {
+    fire(record);
   } else {
     const Pending pending = schedule_.pop(limit);
     record.cause = pending.cause;
@@ -156,25 +156,25 @@ std::optional<StepRecord> World::take_next(VirtualTime limit) {
   return record;
 }
 
-// Springs a trap that waits for this effect. True: the node crashes before it.
-bool World::springs(NodeId node, std::string_view effect, EventId by) {
+// Fires a trap that waits for this effect. True: the node crashes before it.
+bool World::fires(NodeId node, std::string_view effect, EventId by) {
   if (traps_.empty()) return false;
-  const bool vote_at_stake = traps_.any_for_votes(node) && seat(node).disk.vote_slot();
-  sprung_ = traps_.spring(node, effect, vote_at_stake, schedule_.now());
+  const bool vote_at_stake = traps_.any_for_votes(node) && host(node).disk.vote_slot();
+  fired_ = traps_.fire(node, effect, vote_at_stake, schedule_.now());
   sprung_by_ = by;
-  return sprung_ && sprung_->before;
+  return fired_ && fired_->before;
 }
 
 // The crash of a trap is an event of its own, right after the one whose effect it waited for.
-void World::spring(StepRecord& record) {
-  const Trap trap = *sprung_;
-  sprung_.reset();
+void World::fire(StepRecord& record) {
+  const Trap trap = *fired_;
+  fired_.reset();
   record.cause = sprung_by_;
   record.at = schedule_.now();
   record.node = trap.node;
   record.what = NodeCrashed{.kind = trap.crash};
   record.stopped = true;
-  Seat& at = place(trap.node);
+  Host& at = place(trap.node);
   if (trap.unsynced == Unsynced::chosen) at.disk.choose(trap.kept);
   end_incarnation(at, trap.crash, trap.unsynced);
   record.kept = kept_by(at, trap.unsynced);
@@ -189,7 +189,7 @@ void World::spring(StepRecord& record) {
 
 StepView World::view(const StepRecord& record) const {
   SNOWFLK_ASSERT(record.stepped);
-  const node::Node& node = seat(record.node).node;
+  const node::Node& node = host(record.node).node;
   StepView view;
   view.node = record.node;
   view.at = Instant{record.at.value};
@@ -200,7 +200,7 @@ StepView World::view(const StepRecord& record) const {
   view.halt = effects_.halt;
   view.undisturbed = counters_.crashes == counters_.halts && cuts_.empty() &&
                      lasting_cuts_.empty() && !schedule_.has_priorities();
-  view.clock = seat(record.node).clock.monotonic(record.at);
+  view.clock = host(record.node).clock.monotonic(record.at);
   view.deadline = effects_.deadline;
   view.client_events = clients_.history().events();
   if (const raft::Raft* raft = node.raft(); raft != nullptr) {
@@ -211,9 +211,9 @@ StepView World::view(const StepRecord& record) const {
     view.log = &raft->log();
   }
   view.applied = node.applied_index();
-  view.began_anew = seat(record.node).began_anew;
-  view.rolled_back = seat(record.node).rolled_back;
-  view.any_diverged = !view.events.empty() && std::ranges::any_of(seats_, &Seat::diverged);
+  view.began_anew = host(record.node).began_anew;
+  view.rolled_back = host(record.node).rolled_back;
+  view.any_diverged = !view.events.empty() && std::ranges::any_of(hosts_, &Host::diverged);
   view.woken_in_vain =
       std::holds_alternative<DeadlineReached>(record.what) && view.deadline <= view.clock;
   if (const auto* given = std::get_if<InputGiven>(&record.what)) {
@@ -223,7 +223,7 @@ StepView World::view(const StepRecord& record) const {
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     view.heard_from = frame->from;
     // What a member with another directory says, the node does not hear.
-    const bool counts = view.log == nullptr || !node.roster().refuses(frame->from);
+    const bool counts = view.log == nullptr || !node.directories().refuses(frame->from);
     view.impossible = frame->impossible;
     if (counts && frame->impossible == Impossible::none) view.heard = record.bytes;
     view.heard_wrong = frame->damaged || frame->foreign;
@@ -241,7 +241,7 @@ bool World::happen(const Pending& pending, StepRecord& record) {
   if (pending.node != 0 && defer(pending)) return false;
   switch (pending.kind) {
     case EventKind::boot: {
-      Seat& at = place(record.node);
+      Host& at = place(record.node);
       if (at.running || pending.incarnation != at.starts) return false;
       if (at.lasting == LastingFault::down) return false;
       boot(at, record);
@@ -279,7 +279,7 @@ bool World::happen(const Pending& pending, StepRecord& record) {
     case EventKind::scripted_input: return on_scripted_input(pending, record);
     case EventKind::recorded: return on_recorded(pending, record);
     case EventKind::resume: {
-      Seat& at = place(record.node);
+      Host& at = place(record.node);
       if (!at.paused || at.lasting == LastingFault::frozen) return false;
       resume(at);
       record.what = NodeResumed{};
@@ -292,14 +292,14 @@ bool World::happen(const Pending& pending, StepRecord& record) {
 // Whether the event belongs to an incarnation that is over.
 bool World::is_void(const Pending& pending) const {
   if (pending.node == 0 || pending.incarnation == 0) return false;
-  const Seat& at = seat(NodeId{pending.node});
+  const Host& at = host(NodeId{pending.node});
   if (pending.incarnation != at.starts) return true;
   return !at.running && pending.kind != EventKind::boot;
 }
 
 // A paused process takes no input, and clients that are cut off reach no node.
 bool World::defer(const Pending& pending) {
-  Seat& at = place(NodeId{pending.node});
+  Host& at = place(NodeId{pending.node});
   switch (pending.kind) {
     case EventKind::client_request:
     case EventKind::client_gone:

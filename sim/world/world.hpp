@@ -8,7 +8,7 @@
 //   world.cpp          takes the next event to the node or client that it is for
 //   world_inputs.cpp   how messages, deadlines, disks and clients reach a node
 //   world_nodes.cpp    a node's life: boot, input, effects, halt, crash
-//   world_levers.cpp   what faults, scripts and the healing share
+//   world_faults.cpp   what faults, scripts and the healing share
 //   world_healing.cpp  the healing, and the nodes that are left out of it
 //   world_journal.cpp  a real node whose inputs were recorded
 //
@@ -36,8 +36,8 @@
 #include "sim/network/network.hpp"
 #include "sim/network/streams.hpp"
 #include "sim/world/faults.hpp"
+#include "sim/world/host.hpp"
 #include "sim/world/script_hooks.hpp"
-#include "sim/world/seat.hpp"
 
 namespace snowflk::sim {
 
@@ -86,7 +86,7 @@ class World {
   /// Draws which nodes the healing leaves in which fault. A majority of nodes with undamaged disks
   /// always remains. None, if the options say so.
   [[nodiscard]] std::vector<LeftOut> draw_left_out();
-  [[nodiscard]] bool is_left_out(NodeId id) const { return seat(id).lasting != LastingFault::none; }
+  [[nodiscard]] bool is_left_out(NodeId id) const { return host(id).lasting != LastingFault::none; }
   /// Later draws come from other streams; scheduled events stay. For copies of one world, equal
   /// numbers give equal futures.
   void fork(u64 number);
@@ -100,14 +100,14 @@ class World {
 
   [[nodiscard]] const WorldOptions& options() const { return options_; }
   [[nodiscard]] VirtualTime now() const { return schedule_.now(); }
-  [[nodiscard]] u32 size() const { return static_cast<u32>(seats_.size()); }
+  [[nodiscard]] u32 size() const { return static_cast<u32>(hosts_.size()); }
   /// The ids of all nodes, ascending.
   [[nodiscard]] std::vector<NodeId> nodes() const;
   /// As it is, or last was. REQUIRES: 1 <= id <= size().
-  [[nodiscard]] const node::Node& node(NodeId id) const { return seat(id).node; }
-  [[nodiscard]] bool is_up(NodeId id) const { return seat(id).running; }
-  [[nodiscard]] bool is_paused(NodeId id) const { return seat(id).paused; }
-  [[nodiscard]] const Seat& seat(NodeId id) const;
+  [[nodiscard]] const node::Node& node(NodeId id) const { return host(id).node; }
+  [[nodiscard]] bool is_up(NodeId id) const { return host(id).running; }
+  [[nodiscard]] bool is_paused(NodeId id) const { return host(id).paused; }
+  [[nodiscard]] const Host& host(NodeId id) const;
   /// The leader of the latest term among the nodes that are up; nobody: there is none.
   [[nodiscard]] NodeId leader() const;
   [[nodiscard]] const History& history() const { return clients_.history(); }
@@ -140,31 +140,31 @@ class World {
   void begin_final_reads(Duration within) { clients_.begin_final_reads(within, schedule_); }
   void hurry_clients(Duration think_mean) { clients_.hurry(think_mean, schedule_); }
 
-  // ---- What a script holds or has ordered (sim/world/hands.hpp)
+  // ---- What a script holds or has ordered (sim/world/script_controls.hpp)
   // -------------------------------------
 
   [[nodiscard]] std::span<const HeldMessage> held_messages() const { return holds_.messages(); }
   [[nodiscard]] std::span<const DiskTask> disk_tasks(NodeId id, bitcask::Lane lane) const {
-    return seat(id).disk.tasks(lane);
+    return host(id).disk.tasks(lane);
   }
   /// The disk operation that waits on a held lane; null: none does.
   [[nodiscard]] const DiskTask* waiting_task(NodeId id, bitcask::Lane lane) const {
-    return seat(id).disk.waiting(lane);
+    return host(id).disk.waiting(lane);
   }
   /// Whether an operation or a read of this kind, ordered to fail, is still to come.
   [[nodiscard]] bool will_fail(NodeId id, DiskActionKind action) const {
-    return seat(id).disk.will_fail(action);
+    return host(id).disk.will_fail(action);
   }
-  /// Whether the trap has not sprung yet.
+  /// Whether the trap has not fired yet.
   [[nodiscard]] bool is_laid(const Trap& trap) const { return traps_.is_laid(trap); }
-  /// A trap has sprung: its crash is the next event.
-  [[nodiscard]] bool has_sprung() const { return sprung_.has_value(); }
+  /// A trap has fired: its crash is the next event.
+  [[nodiscard]] bool has_sprung() const { return fired_.has_value(); }
   /// Whether the deadline of `id` has come by its own clock. REQUIRES: it is up.
   [[nodiscard]] bool is_due(NodeId id) const;
 
  private:
   friend class WorldDriver;
-  friend class Hands;
+  friend class ScriptControls;
   friend class FaultInjector;
   friend class Coup;
   friend class Swizzle;
@@ -172,9 +172,9 @@ class World {
 
   // world.cpp
   std::optional<StepRecord> take_next(VirtualTime limit);
-  bool springs(NodeId node, std::string_view effect, EventId by);
-  void spring(StepRecord& record);
-  static std::string_view kept_by(const Seat& at, Unsynced unsynced) {
+  bool fires(NodeId node, std::string_view effect, EventId by);
+  void fire(StepRecord& record);
+  static std::string_view kept_by(const Host& at, Unsynced unsynced) {
     return unsynced == Unsynced::chosen ? std::string_view{at.disk.chosen()} : std::string_view{};
   }
   bool happen(const Pending& pending, StepRecord& record);
@@ -198,52 +198,52 @@ class World {
   void add_to_digest(const StepRecord& record);
 
   // world_nodes.cpp
-  void boot(Seat& at, StepRecord& record);
-  void read_ids(const Seat& at);
-  void deliver_frame(Seat& at, Message& message, StepRecord& record);
-  void judge_reading(Seat& at, const FrameDelivered& frame);
-  void input(Seat& at, const node::Input& what, StepRecord& record);
-  void after_step(Seat& at, StepRecord& record);
-  void set_deadline(Seat& at, Instant deadline);
-  void end_incarnation(Seat& at, CrashKind kind, Unsynced unsynced);
-  void boot_later(Seat& at);
-  void boot_after(Seat& at, Duration down);
-  void put_starting_log(Seat& at, const StartingLog& start);
+  void boot(Host& at, StepRecord& record);
+  void read_ids(const Host& at);
+  void deliver_frame(Host& at, Message& message, StepRecord& record);
+  void judge_reading(Host& at, const FrameDelivered& frame);
+  void input(Host& at, const node::Input& what, StepRecord& record);
+  void after_step(Host& at, StepRecord& record);
+  void set_deadline(Host& at, Instant deadline);
+  void end_incarnation(Host& at, CrashKind kind, Unsynced unsynced);
+  void boot_later(Host& at);
+  void boot_after(Host& at, Duration down);
+  void put_starting_log(Host& at, const StartingLog& start);
 
-  // world_levers.cpp
+  // world_faults.cpp
   /// The fault ends, or goes on, after `wait`.
   void go_on_later(const OngoingFault& ongoing, Duration wait);
   void go_on_later(u64 place, Duration wait);
   void cut_for_a_while(const Fault& fault, std::span<const Cut> cuts);
   void set_links(ReleaseOrder order = ReleaseOrder::drawn);
   [[nodiscard]] LinkState link_under_cuts(NodeId from, NodeId to) const;
-  void cut_clients(Seat& at, bool cut);
-  void resume(Seat& at);
-  void set_drift(Seat& at, i64 ppm);
-  void mend_disk(Seat& at);
+  void cut_clients(Host& at, bool cut);
+  void resume(Host& at);
+  void set_drift(Host& at, i64 ppm);
+  void mend_disk(Host& at);
 
   // world_healing.cpp
   bool on_leave_out(const Pending& pending, StepRecord& record);
-  static bool keeps_clients_off(const Seat& at);
-  void set_disk_full(Seat& at, bool full);
-  void stall_disk(Seat& at, VirtualTime until);
+  static bool keeps_clients_off(const Host& at);
+  void set_disk_full(Host& at, bool full);
+  void stall_disk(Host& at, VirtualTime until);
   void calm_network();
-  void mend_node(Seat& at, const DiskOptions& sound);
+  void mend_node(Host& at, const DiskOptions& sound);
 
-  [[nodiscard]] Seat& place(NodeId id);
+  [[nodiscard]] Host& place(NodeId id);
   [[nodiscard]] EventId current() const { return EventId{counters_.events + 1}; }
   [[nodiscard]] bool reach(NodeId from, NodeId to) const {
     return network_.link(from, to) == LinkState::open;
   }
   /// A stream between the two can come up.
   [[nodiscard]] bool can_connect(NodeId first, NodeId second) const {
-    return seat(first).running && seat(second).running &&
-           understand(seat(first).version, seat(second).version);
+    return host(first).running && host(second).running &&
+           understand(host(first).version, host(second).version);
   }
 
   WorldOptions options_;
   Schedule schedule_;
-  std::vector<Seat> seats_;  // by id - 1
+  std::vector<Host> hosts_;  // by id - 1
   Network network_;
   Streams streams_;
   Clients clients_;
@@ -265,14 +265,14 @@ class World {
   std::vector<bitcask::FoundFile> files_;
   std::vector<std::byte> ids_;
   std::vector<std::byte> forged_;
-  std::optional<Trap> sprung_;                         // its crash is the next event
+  std::optional<Trap> fired_;                          // its crash is the next event
   EventId sprung_by_;                                  // the event whose effect it waited for
   std::shared_ptr<const journal::Recording> journal_;  // null: this is a simulated cluster
   Digest repeated_;                                    // of all effects since its beginning
-  SNOWFLK_STATE(options_, schedule_, seats_, network_, streams_, clients_, faults_, cuts_,
+  SNOWFLK_STATE(options_, schedule_, hosts_, network_, streams_, clients_, faults_, cuts_,
                 lasting_cuts_, ongoing_, holds_, traps_, healed_, restarts_, counters_,
                 SNOWFLK_NOT_STATE(digest_), violation_,
-                SNOWFLK_NOT_STATE(effects_, notes_, files_, ids_, forged_), sprung_, sprung_by_,
+                SNOWFLK_NOT_STATE(effects_, notes_, files_, ids_, forged_), fired_, sprung_by_,
                 SNOWFLK_NOT_STATE(journal_, repeated_));
 };
 

@@ -12,11 +12,11 @@ bool cuts_links(LastingFault fault) {
 }
 
 /// Whether its disk is undamaged.
-bool is_sound(const Seat& at) { return at.disk.harms().empty(); }
+bool is_sound(const Host& at) { return at.disk.damages().empty(); }
 
 }  // namespace
 
-bool World::keeps_clients_off(const Seat& at) { return cuts_links(at.lasting); }
+bool World::keeps_clients_off(const Host& at) { return cuts_links(at.lasting); }
 
 // A node with a damaged disk may refuse to take part. So a majority of the other nodes must remain.
 std::vector<LeftOut> World::draw_left_out() {
@@ -32,13 +32,13 @@ std::vector<LeftOut> World::draw_left_out() {
   const auto found = std::ranges::find(order, leader());
   if (prng.chance({1, 2}) && found != order.end()) std::swap(*found, order.front());
   auto sound = static_cast<std::size_t>(std::ranges::count_if(
-      seats_, [](const Seat& at) { return is_sound(at) && at.lasting == LastingFault::none; }));
+      hosts_, [](const Host& at) { return is_sound(at) && at.lasting == LastingFault::none; }));
   for (const NodeId id : order) {
     LastingFault fault{static_cast<u8>(1 + prng.below(kLastingFaultCount))};
     if (happens(prng, options_.faults.left_out_stalled_ppm)) fault = LastingFault::disk_stalled;
     if (drawn.size() == wanted || is_left_out(id)) continue;
-    const std::size_t stays = sound - (is_sound(seat(id)) ? 1 : 0);
-    if (stays * 2 <= seats_.size()) continue;
+    const std::size_t stays = sound - (is_sound(host(id)) ? 1 : 0);
+    if (stays * 2 <= hosts_.size()) continue;
     sound = stays;
     drawn.push_back({.node = id, .fault = fault});
   }
@@ -46,12 +46,12 @@ std::vector<LeftOut> World::draw_left_out() {
 }
 
 bool World::on_leave_out(const Pending& pending, StepRecord& record) {
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   if (at.lasting != LastingFault::none) return false;
   at.lasting = static_cast<LastingFault>(pending.argument);
   record.what = NodeLeftOut{.fault = at.lasting};
   const u32 alone = 1U << (at.id.value - 1);
-  const u32 others = ((1U << seats_.size()) - 1) & ~alone;
+  const u32 others = ((1U << hosts_.size()) - 1) & ~alone;
   switch (at.lasting) {
     case LastingFault::none: break;
     case LastingFault::down:
@@ -75,12 +75,12 @@ bool World::on_leave_out(const Pending& pending, StepRecord& record) {
 }
 
 // A lasting fault stays, whatever drawn faults begin or end.
-void World::set_disk_full(Seat& at, bool full) {
+void World::set_disk_full(Host& at, bool full) {
   at.disk_full = full || at.lasting == LastingFault::disk_full;
   at.disk.set_full(at.disk_full);
 }
 
-void World::stall_disk(Seat& at, VirtualTime until) {
+void World::stall_disk(Host& at, VirtualTime until) {
   constexpr Duration kForGood = seconds(1'000'000);
   if (at.lasting == LastingFault::disk_stalled) until = schedule_.now() + kForGood;
   // What waits for the end of a stall waits for its new end.
@@ -110,9 +110,9 @@ void World::heal() {
   sound.write_error_ppm = sound.sync_error_ppm = sound.read_error_ppm = sound.short_ppm = 0;
   sound.garbage_ppm = sound.lying_sync_ppm = 0;
   sound.capacity_bytes = 0;
-  for (Seat& at : seats_) mend_node(at, sound);
+  for (Host& at : hosts_) mend_node(at, sound);
   u32 left_out = 0;
-  for (const Seat& at : seats_) {
+  for (const Host& at : hosts_) {
     if (at.lasting != LastingFault::none) left_out |= 1U << (at.id.value - 1);
   }
   clients_.avoid(left_out);
@@ -136,14 +136,14 @@ void World::hasten() {
   network_.set_options(fast);
   streams_.set_options(fast);
   clients_.set_network(fast);
-  for (Seat& at : seats_) {
+  for (Host& at : hosts_) {
     DiskOptions disk = at.disk.options();
     disk.write_mean = disk.sync_mean = disk.read_mean = Duration{0};
     at.disk.set_options(disk);
   }
 }
 
-void World::mend_node(Seat& at, const DiskOptions& sound) {
+void World::mend_node(Host& at, const DiskOptions& sound) {
   at.disk.set_options(sound);
   set_disk_full(at, false);
   at.disk.set_lying(false);

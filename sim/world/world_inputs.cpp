@@ -7,7 +7,7 @@ namespace {
 
 /// Whether the node's newer version knows the frame's kind and this build does not: the node
 /// ignores the frame.
-bool is_known_news(const Seat& at, const Message& message) {
+bool is_known_future_frame(const Host& at, const Message& message) {
   if (at.version <= 0 || message.damaged) return false;
   const i64 version = version_of_kind(wire::kFrameMinor, message.bytes);
   return version > 0 && version <= at.version;
@@ -18,8 +18,8 @@ bool is_known_news(const Seat& at, const Message& message) {
 bool World::on_datagram(const Pending& pending, StepRecord& record) {
   Message* message = network_.arrive(pending.argument);
   if (message == nullptr) return false;
-  Seat& at = place(record.node);
-  if (at.running && !is_known_news(at, *message)) deliver_frame(at, *message, record);
+  Host& at = place(record.node);
+  if (at.running && !is_known_future_frame(at, *message)) deliver_frame(at, *message, record);
   network_.release(pending.argument);
   return record.stepped;
 }
@@ -28,15 +28,15 @@ bool World::on_stream_message(const Pending& pending, StepRecord& record) {
   const NodeId from = streams_.message(pending.argument).from;
   Message* message = streams_.arrive(pending.argument, reach(from, record.node));
   if (message == nullptr) return false;
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   SNOWFLK_ASSERT(at.running);  // a crash breaks the stream
-  if (!is_known_news(at, *message)) deliver_frame(at, *message, record);
+  if (!is_known_future_frame(at, *message)) deliver_frame(at, *message, record);
   streams_.release(pending.argument);
   return record.stepped;
 }
 
 bool World::on_stream(const Pending& pending, StepRecord& record) {
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   if (!at.running) return false;
   if (pending.kind == EventKind::stream_up) {
     StreamUp up;
@@ -53,7 +53,7 @@ bool World::on_stream(const Pending& pending, StepRecord& record) {
 }
 
 bool World::on_wake(const Pending& pending, StepRecord& record) {
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   if (pending.argument != at.wake_number) return false;  // an earlier one took its place
   at.wake_at = kEndOfTime;
   if (at.timers_held) return false;
@@ -68,7 +68,7 @@ bool World::on_wake(const Pending& pending, StepRecord& record) {
 }
 
 bool World::on_scripted_input(const Pending& pending, StepRecord& record) {
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   if (!at.running) return false;
   const auto given = static_cast<ScriptedInput>(pending.argument);
   record.what = InputGiven{.input = given};
@@ -85,17 +85,17 @@ bool World::on_scripted_input(const Pending& pending, StepRecord& record) {
 }
 
 bool World::on_disk_done(const Pending& pending, StepRecord& record) {
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   const auto lane = static_cast<bitcask::Lane>(pending.argument);
   const DiskTask& task = at.disk.tasks(lane).front();
   record.cause = task.cause;
-  // A trap springs when the whole operation ends, not at a part of it or while the disk stalls.
+  // A trap fires when the whole operation ends, not at a part of it or while the disk stalls.
   const bool finishes = at.disk.would_finish(lane, schedule_.now());
-  if (finishes && springs(record.node, name_of(task.action), task.cause)) return false;
+  if (finishes && fires(record.node, name_of(task.action), task.cause)) return false;
   const auto done = at.disk.finish(lane, schedule_, at.starts);
   if (!done) return false;
   record.what = *done;
-  if (sprung_) {  // the operation is done, and the node never hears of it
+  if (fired_) {  // the operation is done, and the node never hears of it
     sprung_by_ = record.event;
     return true;
   }
@@ -109,7 +109,7 @@ bool World::on_disk_done(const Pending& pending, StepRecord& record) {
 }
 
 bool World::on_read_done(const Pending& pending, StepRecord& record) {
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   const Disk::Read read = at.disk.finish_read(pending.argument);
   record.what = ReadFinished{.file = read.asked.file,
                              .offset = read.asked.offset,
@@ -122,7 +122,7 @@ bool World::on_read_done(const Pending& pending, StepRecord& record) {
 }
 
 bool World::on_crash(const Pending& pending, StepRecord& record) {
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   const OrderedCrash order = OrderedCrash::unpacked(pending.argument);
   record.what = NodeCrashed{.kind = order.kind};
   if (order.version) {
@@ -146,7 +146,7 @@ bool World::on_crash(const Pending& pending, StepRecord& record) {
 // ---- Clients --------------------------------------------------------------------------------
 
 bool World::on_request(const Pending& pending, StepRecord& record) {
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   if (!at.running) {
     clients_.refuse(pending.argument, schedule_, current());
     return false;
@@ -169,7 +169,7 @@ bool World::on_client(const Pending& pending, StepRecord& record) {
     const auto left = clients_.leave(pending.argument);
     if (!left) return false;
     record.what = *left;
-    Seat& at = place(record.node);
+    Host& at = place(record.node);
     SNOWFLK_ASSERT(at.running);  // a crash ends its connections
     input(at, node::ClientGone{.client = node::ClientId{pending.argument}}, record);
     return true;

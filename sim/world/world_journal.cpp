@@ -93,7 +93,7 @@ std::expected<World, std::string> World::repeating(
   World world{options_like(options)};
   world.schedule_ = Schedule{world.options_.seed};
   world.journal_ = std::move(journal);
-  Seat& at = world.place(options.self);
+  Host& at = world.place(options.self);
   at.node = node::Node{options};
   if (const Bytes state = world.journal_->state(); !state.empty()) {
     if (!journal::load(state, at.node)) return std::unexpected{"its state is damaged"};
@@ -124,7 +124,7 @@ void World::expect_step(u64 number) {
 bool World::on_recorded(const Pending& pending, StepRecord& record) {
   if (pending.node == 0) return on_recorded_reply(pending, record);
   const journal::Step step = journal_->step(pending.argument, files_);
-  Seat& at = place(record.node);
+  Host& at = place(record.node);
   if (at.node.phase() == node::Phase::stopped) return false;
   if (step.before != journal::short_digest(repeated_) && !violation_) {
     violation_ = Violation{

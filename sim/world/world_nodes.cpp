@@ -63,7 +63,7 @@ void mislead(node::Options& options) {
 
 }  // namespace
 
-void World::boot(Seat& at, StepRecord& record) {
+void World::boot(Host& at, StepRecord& record) {
   SNOWFLK_ASSERT(!at.running);
   node::Options options = node_options(options_, at.id);
   // If the node has taken part before, an empty directory means lost data.
@@ -100,7 +100,7 @@ void World::boot(Seat& at, StepRecord& record) {
 
 /// What a driver reads before it starts the node. A world begins with known ids, of which its disks
 /// hold nothing until the first change is written whole.
-void World::read_ids(const Seat& at) {
+void World::read_ids(const Host& at) {
   ids_.clear();
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
     const std::size_t before = ids_.size();
@@ -126,7 +126,7 @@ void World::read_ids(const Seat& at) {
   bitcask::encode_ids(known, ids_);
 }
 
-void World::deliver_frame(Seat& at, Message& message, StepRecord& record) {
+void World::deliver_frame(Host& at, Message& message, StepRecord& record) {
   FrameDelivered frame{.from = message.from,
                        .channel = message.channel,
                        .size = static_cast<u32>(message.bytes.size()),
@@ -155,7 +155,7 @@ void World::deliver_frame(Seat& at, Message& message, StepRecord& record) {
 
 // The events of a node tell whether it accepted the frame. The driver closes the stream if the
 // frame cannot be skipped.
-void World::judge_reading(Seat& at, const FrameDelivered& frame) {
+void World::judge_reading(Host& at, const FrameDelivered& frame) {
   const bool on_stream = frame.channel == node::Channel::stream;
   if (!frame.damaged && !frame.foreign && frame.ahead == 0 && !on_stream) return;
   const std::optional<wire::FrameFault> fault = refused(effects_.events);
@@ -166,7 +166,7 @@ void World::judge_reading(Seat& at, const FrameDelivered& frame) {
   if (!violation_) violation_ = misread(at.id, frame, fault);
 }
 
-void World::input(Seat& at, const node::Input& what, StepRecord& record) {
+void World::input(Host& at, const node::Input& what, StepRecord& record) {
   SNOWFLK_ASSERT(at.running);
   SNOWFLK_ASSERT(!at.paused);
   counters_.inputs += 1;
@@ -178,8 +178,8 @@ void World::input(Seat& at, const node::Input& what, StepRecord& record) {
 }
 
 // A Halt ends the incarnation, unless a trap does it already.
-void World::after_step(Seat& at, StepRecord& record) {
-  if (sprung_ || effects_.halt.empty()) return;
+void World::after_step(Host& at, StepRecord& record) {
+  if (fired_ || effects_.halt.empty()) return;
   counters_.halts += 1;
   const node::HaltKind kind = effects_.halt.front().kind;
   const bool misled = at.misled;
@@ -192,7 +192,7 @@ void World::after_step(Seat& at, StepRecord& record) {
 
 // Only the earliest wake counts. If the deadline has moved to a later time by then, the wake is
 // scheduled again, so moving it costs nothing.
-void World::set_deadline(Seat& at, Instant deadline) {
+void World::set_deadline(Host& at, Instant deadline) {
   at.deadline = deadline;
   if (deadline == kNever || at.timers_held) return;
   constexpr Duration kTimerGrain = microseconds(1);  // no timer fires at once
@@ -216,7 +216,7 @@ void World::set_deadline(Seat& at, Instant deadline) {
 }
 
 // A paused node loses its backlog with its process.
-void World::end_incarnation(Seat& at, CrashKind kind, Unsynced unsynced) {
+void World::end_incarnation(Host& at, CrashKind kind, Unsynced unsynced) {
   SNOWFLK_ASSERT(at.running);
   at.running = false;
   at.misled = false;
@@ -235,13 +235,13 @@ void World::end_incarnation(Seat& at, CrashKind kind, Unsynced unsynced) {
 }
 
 // The supervisor starts it again after a while.
-void World::boot_later(Seat& at) {
+void World::boot_later(Host& at) {
   if (at.given_up) return;
   if (!restarts_ && !healed_) return;
   boot_after(at, faults_.down_time(at.id));
 }
 
-void World::boot_after(Seat& at, Duration down) {
+void World::boot_after(Host& at, Duration down) {
   schedule_.push(Pending{.at = schedule_.now() + down,
                          .cause = current(),
                          .node = at.id.value,
@@ -249,7 +249,7 @@ void World::boot_after(Seat& at, Duration down) {
                          .kind = EventKind::boot});
 }
 
-void World::put_starting_log(Seat& at, const StartingLog& start) {
+void World::put_starting_log(Host& at, const StartingLog& start) {
   put_files(at.id, start, options_, at.disk);
 }
 

@@ -12,7 +12,7 @@
 
 #include "sim/check/checks.hpp"
 #include "sim/scenario/run.hpp"
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 #include "tests/bench/bench.hpp"
 #include "tests/bench/peer.hpp"
 
@@ -144,8 +144,8 @@ class LongRun {
   double restart(double ns_per_event) {
     const double begin = cpu_seconds();
     const u64 inputs = world_.counters().inputs;
-    sim::Hands{world_}.crash(NodeId{1}, sim::CrashKind::process);
-    sim::Hands{world_}.restart(NodeId{1});
+    sim::ScriptControls{world_}.crash(NodeId{1}, sim::CrashKind::process);
+    sim::ScriptControls{world_}.restart(NodeId{1});
     while (!world_.is_up(NodeId{1}) || world_.node(NodeId{1}).raft() == nullptr) step();
     const auto others = static_cast<double>(world_.counters().inputs - inputs);
     return cpu_seconds() - begin - others * ns_per_event * 1e-9;

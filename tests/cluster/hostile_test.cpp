@@ -19,13 +19,13 @@ struct Visit {
   std::string said;
 };
 
-Visit visit(u16 port, const std::string& bytes, Duration patience) {
+Visit visit(u16 port, const std::string& bytes, Duration timeout) {
   Visit visit;
   const auto endpoints = Endpoint::find({"127.0.0.1", port});
   const auto fd = endpoints->front().dial();
   REQUIRE(fd);
   std::size_t sent = 0;
-  wait_until(patience, [&] {
+  wait_until(timeout, [&] {
     if (sent < bytes.size()) {
       const ssize_t took =
           ::send(fd->get(), bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL | MSG_DONTWAIT);

@@ -21,9 +21,9 @@ std::string program(const std::string& name = "snowflk");
 /// other runs.
 u16 first_port();
 
-/// Waits until enough() is true, for at most `patience`. Returns the last enough().
+/// Waits until enough() is true, for at most `timeout`. Returns the last enough().
 template <class Enough>
-bool wait_until(Duration patience, Enough&& enough);
+bool wait_until(Duration timeout, Enough&& enough);
 
 /// A new directory. The destructor removes it.
 class TemporaryDirectory {
@@ -100,9 +100,9 @@ class Load {
 std::string judge(const Ledger& ledger, std::vector<LocalNode>& nodes);
 
 template <class Enough>
-bool wait_until(Duration patience, Enough&& enough) {
+bool wait_until(Duration timeout, Enough&& enough) {
   constexpr useconds_t kStep = 10'000;
-  for (i64 waited = 0; waited < patience.value; waited += i64{kStep} * 1000) {
+  for (i64 waited = 0; waited < timeout.value; waited += i64{kStep} * 1000) {
     if (enough()) return true;
     ::usleep(kStep);
   }

@@ -2,9 +2,9 @@
 // that it converges once the faults are over.
 #include "sim/check/committed_log.hpp"
 #include "sim/check/figure2_rules.hpp"
+#include "sim/check/log_order.hpp"
 #include "sim/check/promises_kept.hpp"
 #include "sim/check/state_digest.hpp"
-#include "sim/check/witness.hpp"
 #include "sim/history/linearizability.hpp"
 #include "sim/scenario/run.hpp"
 #include "tests/catch.hpp"

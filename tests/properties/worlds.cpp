@@ -106,7 +106,7 @@ WorkloadOptions draw_workload() {
   workload.keys = number(1, 8);
   workload.value_bytes = static_cast<u32>(octaves(4, 4'096));
   workload.think_mean = octaves(milliseconds(2), milliseconds(100));
-  workload.patience = octaves(seconds(4), milliseconds(500));
+  workload.timeout = octaves(seconds(4), milliseconds(500));
   return workload;
 }
 

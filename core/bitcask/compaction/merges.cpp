@@ -223,9 +223,9 @@ void Merges::ask_back(Output out) {
   reading_ = true;
 }
 
-Fetched Merges::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Records& records,
-                        Store& store, Output out) {
-  if (!reading_ || id != read_.id) return Fetched::not_mine;
+ReadStatus Merges::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Records& records,
+                           Store& store, Output out) {
+  if (!reading_ || id != read_.id) return ReadStatus::not_mine;
   reading_ = false;
   const Bytes got =
       bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{};
@@ -234,7 +234,7 @@ Fetched Merges::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Re
 }
 
 /// Copies the records that still count.
-Fetched Merges::take(Bytes bytes, const Keydir& keys, Store& store, Output out) {
+ReadStatus Merges::take(Bytes bytes, const Keydir& keys, Store& store, Output out) {
   const u64 number = file_.file().number | kMergedBit;
   for (; next_ < window_end_; ++next_) {
     Move& move = moves_[next_];
@@ -257,7 +257,7 @@ Fetched Merges::take(Bytes bytes, const Keydir& keys, Store& store, Output out) 
     encode_record(record->key, record->value, portion_);
     mask_records(MutableBytes{portion_}.subspan(from), number, offset);
   }
-  return Fetched::taken;
+  return ReadStatus::taken;
 }
 
 void Merges::keep_key(Move& move, Bytes key) {
@@ -266,14 +266,15 @@ void Merges::keep_key(Move& move, Bytes key) {
   keys_.insert(keys_.end(), key.begin(), key.end());
 }
 
-Fetched Merges::missed(const RecordLocation& location, ReadFault fault, Store& store, Output out) {
+ReadStatus Merges::missed(const RecordLocation& location, ReadFault fault, Store& store,
+                          Output out) {
   switch (tries_.missed(fault)) {
-    case ReadVerdict::again: ask(store, out); return Fetched::taken;
-    case ReadVerdict::failed: give_up(store); return Fetched::taken;
+    case ReadVerdict::again: ask(store, out); return ReadStatus::taken;
+    case ReadVerdict::failed: give_up(store); return ReadStatus::taken;
     case ReadVerdict::rot: break;
   }
   rotten_ = location;
-  return Fetched::rot;
+  return ReadStatus::rot;
 }
 
 void Merges::skip_rotten() {
@@ -282,14 +283,14 @@ void Merges::skip_rotten() {
 }
 
 /// Compares what was written with what the disk returns.
-Fetched Merges::check(Bytes bytes, Store& store, Output out) {
+ReadStatus Merges::check(Bytes bytes, Store& store, Output out) {
   if (bytes.empty()) {
     if (tries_.missed(ReadFault::too_short) != ReadVerdict::again) {
       give_up(store);
     } else {
       ask_back(out);
     }
-    return Fetched::taken;
+    return ReadStatus::taken;
   }
   read_crc_ = crc32c(bytes, read_crc_);
   read_.offset += bytes.size();
@@ -300,7 +301,7 @@ Fetched Merges::check(Bytes bytes, Store& store, Output out) {
   } else {
     start_moving();
   }
-  return Fetched::taken;
+  return ReadStatus::taken;
 }
 
 /// The new file is not what was written. The old ones are as they were.

@@ -18,7 +18,7 @@
 #include "core/bitcask/compaction/snapshots.hpp"
 #include "core/bitcask/io/file_writer.hpp"
 #include "core/bitcask/keys/records.hpp"
-#include "core/bitcask/store/read_tries.hpp"
+#include "core/bitcask/store/read_retries.hpp"
 #include "core/bitcask/store/store.hpp"
 
 namespace snowflk::bitcask {
@@ -64,8 +64,8 @@ class Merges {
   /// kNever: it waits for nothing but the disk.
   [[nodiscard]] Instant deadline() const { return pauses_ ? next_copy_ : kNever; }
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
-  Fetched on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Records& records,
-                  Store& store, Output out);
+  ReadStatus on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Records& records,
+                     Store& store, Output out);
   /// The place of the rot. REQUIRES: on_read returned rot.
   [[nodiscard]] const RecordLocation& rotten() const { return rotten_; }
   /// Goes on without that record. Its key gets bitcask::kDamageMark. REQUIRES: the same.
@@ -98,10 +98,10 @@ class Merges {
   void start_copying(Store& store, Output out);
   void copy(Instant now, const Store& store, Output out);
   void ask(const Store& store, Output out);
-  Fetched take(Bytes bytes, const Keydir& keys, Store& store, Output out);
+  ReadStatus take(Bytes bytes, const Keydir& keys, Store& store, Output out);
   void keep_key(Move& move, Bytes key);
-  Fetched missed(const RecordLocation& location, ReadFault fault, Store& store, Output out);
-  Fetched check(Bytes bytes, Store& store, Output out);
+  ReadStatus missed(const RecordLocation& location, ReadFault fault, Store& store, Output out);
+  ReadStatus check(Bytes bytes, Store& store, Output out);
   void ask_back(Output out);
   void start_moving();
   void name(const Keydir& keys);
@@ -124,7 +124,7 @@ class Merges {
   std::size_t window_end_ = 0;   // of moves_: those that the read covers
   DiskRead read_;
   bool reading_ = false;
-  ReadTries tries_;
+  ReadRetries tries_;
   RecordLocation rotten_;
   FileWriter file_;
   std::vector<std::byte> portion_;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/bitcask/store/read_tries.hpp"
+#include "core/bitcask/store/read_retries.hpp"
 
 namespace snowflk::bitcask {
 

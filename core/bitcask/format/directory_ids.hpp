@@ -2,7 +2,7 @@
 //
 // A directory draws a random id when it is made. If a disk is lost, the new directory has another
 // id, and the members notice that the node has lost its votes and its log.
-// core/node/membership/roster.hpp says what follows from it.
+// core/node/membership/member_directories.hpp says what follows from it.
 //
 // Each generation goes into both files, one after the other, so one of them may be lost.
 #pragma once

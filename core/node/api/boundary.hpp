@@ -127,10 +127,6 @@ struct Reply {
   RequestId request;
   Bytes reply;
 };
-/// Close the connection: the outcome of its unanswered requests stays unknown.
-struct Disconnect {
-  ClientId client;
-};
 
 enum class HaltKind : u8 {
   stopped,      // as asked
@@ -156,7 +152,6 @@ struct Halt {
 struct Effects {
   std::vector<Send> sends;
   std::vector<Reply> replies;
-  std::vector<Disconnect> disconnects;
   std::vector<bitcask::DiskOp> disk;
   std::vector<bitcask::DiskRead> reads;
   std::vector<Halt> halt;        // at most one
@@ -168,12 +163,11 @@ struct Effects {
 /// A driver carries out each kind of effect. A new kind gets a line here and one in perform(). Then
 /// a driver compiles only if it can carry it out.
 template <class D>
-concept Driver = requires(D driver, const Send& send, const Reply& reply, const Disconnect& close,
-                          const bitcask::DiskOp& op, const bitcask::DiskRead& read,
-                          const Halt& halt, Instant deadline, std::span<const Event> events) {
+concept Driver = requires(D driver, const Send& send, const Reply& reply, const bitcask::DiskOp& op,
+                          const bitcask::DiskRead& read, const Halt& halt, Instant deadline,
+                          std::span<const Event> events) {
   driver.perform(send);
   driver.perform(reply);
-  driver.perform(close);
   driver.perform(op);
   driver.perform(read);
   driver.perform(halt);
@@ -188,7 +182,6 @@ void perform(const Effects& effects, D& driver) {
   for (const auto& read : effects.reads) driver.perform(read);
   for (const auto& send : effects.sends) driver.perform(send);
   for (const auto& reply : effects.replies) driver.perform(reply);
-  for (const auto& disconnect : effects.disconnects) driver.perform(disconnect);
   driver.wake_at(effects.deadline);
   for (const auto& halt : effects.halt) driver.perform(halt);
 }

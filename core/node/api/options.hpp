@@ -67,7 +67,8 @@ struct Options {
   bool check_expensive_invariants = false;  // the O(n) parts, on in the simulator
 };
 
-/// Whether the node's version knows the ids of directories (core/node/membership/roster.hpp).
+/// Whether the node's version knows the ids of directories
+/// (core/node/membership/member_directories.hpp).
 constexpr bool knows_ids(const Options& options) {
   return options.version >= wire::kSinceOf<wire::Introduction>;
 }

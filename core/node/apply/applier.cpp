@@ -9,8 +9,8 @@
 namespace snowflk::node {
 namespace {
 
-std::optional<Replacement> replacement_in(const std::optional<machine::Order>& order) {
-  if (!order || order->kind != machine::Order::Kind::replace_member) return std::nullopt;
+std::optional<Replacement> replacement_in(const std::optional<machine::AdminCommand>& order) {
+  if (!order || order->kind != machine::AdminCommand::Kind::replace_member) return std::nullopt;
   return Replacement{.member = {static_cast<u32>(order->operands[0])},
                      .directory = static_cast<u64>(order->operands[1])};
 }
@@ -58,14 +58,14 @@ bool Applier::apply_command(const machine::EntryHead& head, u32 size, Bytes payl
   machine::ReplyWriter reply{reply_};
   derived_.clear();
   // Every node has the same bytes and uses the same version, so every node skips the same entries.
-  const machine::Ran ran =
+  const machine::ApplyStatus ran =
       replica_.apply(head, payload, version_, place_of(head.index, size, store), fetch_.given(),
                      {reply, derived_, order_});
-  if (ran == machine::Ran::waits) {
+  if (ran == machine::ApplyStatus::waits) {
     fetch_.ask(store, out);
     return false;
   }
-  if (ran == machine::Ran::malformed) {
+  if (ran == machine::ApplyStatus::malformed) {
     reply.error(machine::ErrorKind::command, machine::kMalformedText);
   }
   return true;
@@ -86,14 +86,14 @@ machine::EntryPlace Applier::place_of(LogIndex index, u32 size, const bitcask::S
   return place;
 }
 
-bitcask::Fetched Applier::on_read(bitcask::DiskReadId id,
-                                  std::expected<Bytes, bitcask::DiskError> bytes,
-                                  const bitcask::Store& store, bitcask::Output out) {
-  const bitcask::Fetched payload = ahead_.on_read(id, bytes, store, out);
-  if (payload == bitcask::Fetched::rot) rotten_ = ahead_.rotten();
-  if (payload != bitcask::Fetched::not_mine) return payload;
-  const bitcask::Fetched operand = fetch_.on_read(id, bytes, store, replica_.records(), out);
-  if (operand == bitcask::Fetched::rot) rotten_ = fetch_.rotten();
+bitcask::ReadStatus Applier::on_read(bitcask::DiskReadId id,
+                                     std::expected<Bytes, bitcask::DiskError> bytes,
+                                     const bitcask::Store& store, bitcask::Output out) {
+  const bitcask::ReadStatus payload = ahead_.on_read(id, bytes, store, out);
+  if (payload == bitcask::ReadStatus::rot) rotten_ = ahead_.rotten();
+  if (payload != bitcask::ReadStatus::not_mine) return payload;
+  const bitcask::ReadStatus operand = fetch_.on_read(id, bytes, store, replica_.records(), out);
+  if (operand == bitcask::ReadStatus::rot) rotten_ = fetch_.rotten();
   return operand;
 }
 

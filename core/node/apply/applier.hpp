@@ -53,8 +53,9 @@ class Applier {
   std::optional<AppliedEntry> next(LogIndex last, const raft::Log& log, bitcask::Store& store,
                                    bitcask::Output out);
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
-  bitcask::Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
-                           const bitcask::Store& store, bitcask::Output out);
+  bitcask::ReadStatus on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              const bitcask::Store& store, bitcask::Output out);
   /// The place of the rot. REQUIRES: on_read returned rot.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
   /// Whether that is a value that a command needs, and not an entry.
@@ -83,7 +84,7 @@ class Applier {
   // Reused from entry to entry.
   std::vector<std::byte> reply_;
   std::vector<bitcask::Derived> derived_;
-  std::optional<machine::Order> order_;
+  std::optional<machine::AdminCommand> order_;
   SNOWFLK_STATE(replica_, SNOWFLK_NOT_STATE(version_), ahead_, fetch_, rotten_, recovered_,
                 recovered_next_, has_peers_, SNOWFLK_NOT_STATE(reply_, derived_, order_));
 };

@@ -53,20 +53,20 @@ void ApplyAhead::ask(LogIndex first, LogIndex last, const bitcask::Store& store,
   issue();
 }
 
-bitcask::Fetched ApplyAhead::on_read(bitcask::DiskReadId id,
-                                     std::expected<Bytes, bitcask::DiskError> bytes,
-                                     const bitcask::Store& store, bitcask::Output out) {
-  bitcask::Fetched fetched = bitcask::Fetched::not_mine;
+bitcask::ReadStatus ApplyAhead::on_read(bitcask::DiskReadId id,
+                                        std::expected<Bytes, bitcask::DiskError> bytes,
+                                        const bitcask::Store& store, bitcask::Output out) {
+  bitcask::ReadStatus fetched = bitcask::ReadStatus::not_mine;
   for (std::size_t at = 0; at < ahead_.size(); ++at) {
     if (ahead_[at].id != id || ahead_[at].arrived) continue;
     fetched = take(at, bytes, store, out);
-    if (fetched != bitcask::Fetched::taken) return fetched;
+    if (fetched != bitcask::ReadStatus::taken) return fetched;
   }
   return fetched;
 }
 
-bitcask::Fetched ApplyAhead::take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
-                                  const bitcask::Store& store, bitcask::Output out) {
+bitcask::ReadStatus ApplyAhead::take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
+                                     const bitcask::Store& store, bitcask::Output out) {
   Ahead& ahead = ahead_[at];
   ahead.payload.resize(store.payload_location(ahead.index).length);
   const auto read = [&] { return bytes->subspan(std::min<u64>(ahead.offset, bytes->size())); };
@@ -74,17 +74,17 @@ bitcask::Fetched ApplyAhead::take(std::size_t at, std::expected<Bytes, bitcask::
                           : std::unexpected{bitcask::ReadFault::too_short};
   if (good) {
     ahead.arrived = true;
-    return bitcask::Fetched::taken;
+    return bitcask::ReadStatus::taken;
   }
   const bitcask::ReadVerdict verdict = ahead.tries.missed(good.error());
   if (verdict == bitcask::ReadVerdict::again) {
     ahead.id = store.read_payload(ahead.index, out);  // This one alone.
     ahead.offset = 0;
-    return bitcask::Fetched::taken;
+    return bitcask::ReadStatus::taken;
   }
-  if (verdict == bitcask::ReadVerdict::failed) return bitcask::Fetched::failed;
+  if (verdict == bitcask::ReadVerdict::failed) return bitcask::ReadStatus::failed;
   rotten_ = store.payload_location(ahead.index);
-  return bitcask::Fetched::rot;
+  return bitcask::ReadStatus::rot;
 }
 
 void ApplyAhead::applied(LogIndex index) {

@@ -22,8 +22,9 @@ class ApplyAhead {
   std::optional<Bytes> payload(LogIndex index, LogIndex last, const bitcask::Store& store,
                                bitcask::Output out);
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
-  bitcask::Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
-                           const bitcask::Store& store, bitcask::Output out);
+  bitcask::ReadStatus on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              const bitcask::Store& store, bitcask::Output out);
   /// The place of the rot. REQUIRES: on_read returned rot.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
   /// Entries up to `index` are applied: drops what was read of them.
@@ -31,13 +32,13 @@ class ApplyAhead {
 
  private:
   void ask(LogIndex first, LogIndex last, const bitcask::Store& store, bitcask::Output out);
-  bitcask::Fetched take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
-                        const bitcask::Store& store, bitcask::Output out);
+  bitcask::ReadStatus take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
+                           const bitcask::Store& store, bitcask::Output out);
 
   struct Ahead {
     LogIndex index;
     bitcask::DiskReadId id;
-    bitcask::ReadTries tries;
+    bitcask::ReadRetries tries;
     bool arrived = false;
     u64 offset = 0;  // of the payload, in what is read
     std::vector<std::byte> payload;

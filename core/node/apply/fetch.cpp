@@ -33,12 +33,12 @@ bool Fetch::is_asked(const bitcask::RecordLocation& location) const {
   return std::ranges::find(asked_, location, &Asked::location) != asked_.end();
 }
 
-bitcask::Fetched Fetch::on_read(bitcask::DiskReadId id,
-                                std::expected<Bytes, bitcask::DiskError> bytes,
-                                const bitcask::Store& store, bitcask::Records& records,
-                                bitcask::Output out) {
+bitcask::ReadStatus Fetch::on_read(bitcask::DiskReadId id,
+                                   std::expected<Bytes, bitcask::DiskError> bytes,
+                                   const bitcask::Store& store, bitcask::Records& records,
+                                   bitcask::Output out) {
   const auto asked = std::ranges::find(asked_, id, &Asked::id);
-  if (asked == asked_.end()) return bitcask::Fetched::not_mine;
+  if (asked == asked_.end()) return bitcask::ReadStatus::not_mine;
 
   const bitcask::RecordLocation location = asked->location;
   const auto record =
@@ -47,23 +47,23 @@ bitcask::Fetched Fetch::on_read(bitcask::DiskReadId id,
     operands_.add(location, record->value);
     records.remember(location, record->value);
     asked_.erase(asked);
-    return bitcask::Fetched::taken;
+    return bitcask::ReadStatus::taken;
   }
   if (store.was_merged(location)) {
     // The key is elsewhere by now. The command runs again and asks for it there.
     asked_.erase(asked);
-    return bitcask::Fetched::taken;
+    return bitcask::ReadStatus::taken;
   }
   const bitcask::ReadVerdict verdict = asked->tries.missed(record.error());
   if (verdict == bitcask::ReadVerdict::again) {
     asked->id = store.read_record(location, out);
-    return bitcask::Fetched::taken;
+    return bitcask::ReadStatus::taken;
   }
   rotten_ = location;
   asked_.erase(asked);
-  if (verdict == bitcask::ReadVerdict::failed) return bitcask::Fetched::failed;
+  if (verdict == bitcask::ReadVerdict::failed) return bitcask::ReadStatus::failed;
   operands_.add_damaged(location);
-  return bitcask::Fetched::rot;
+  return bitcask::ReadStatus::rot;
 }
 
 }  // namespace snowflk::node

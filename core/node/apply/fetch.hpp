@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "core/bitcask/store/read_tries.hpp"
+#include "core/bitcask/store/read_retries.hpp"
 #include "core/bitcask/store/store.hpp"
 #include "core/machine/machine.hpp"
 
@@ -19,7 +19,7 @@ std::string damage_text(const bitcask::RecordLocation& location);
 class Fetch {
  public:
   /// For an attempt to run the command.
-  machine::Given given() {
+  machine::LoadedValues given() {
     wanted_.clear();
     return {operands_, wanted_};
   }
@@ -34,9 +34,10 @@ class Fetch {
   void ask(const bitcask::Store& store, bitcask::Output out);
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
   /// `records` may cache the value.
-  bitcask::Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
-                           const bitcask::Store& store, bitcask::Records& records,
-                           bitcask::Output out);
+  bitcask::ReadStatus on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              const bitcask::Store& store, bitcask::Records& records,
+                              bitcask::Output out);
 
   /// The place of the rot. REQUIRES: on_read returned rot.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
@@ -49,7 +50,7 @@ class Fetch {
   struct Asked {
     bitcask::DiskReadId id;
     bitcask::RecordLocation location;
-    bitcask::ReadTries tries;
+    bitcask::ReadRetries tries;
     SNOWFLK_STATE(id, location, tries);
   };
   [[nodiscard]] bool is_asked(const bitcask::RecordLocation& location) const;

@@ -15,7 +15,7 @@ class PeerPoll {
  public:
   PeerPoll() = default;
   explicit PeerPoll(const Options& options)
-      : peers_(options.voters), patience_(options.election_timeout_max) {
+      : peers_(options.voters), timeout_(options.election_timeout_max) {
     std::erase(peers_, options.self);
   }
 
@@ -32,7 +32,7 @@ class PeerPoll {
     while (!is_over() && (silent_ >> at_ & 1U) != 0) pass();
     if (is_over() || sent_) return {};
     sent_ = streams.epoch(peers_[at_]) != 0;
-    if (sent_ || until_ == kNever) until_ = now + patience_;
+    if (sent_ || until_ == kNever) until_ = now + timeout_;
     return sent_ ? peers_[at_] : NodeId{};
   }
 
@@ -50,13 +50,13 @@ class PeerPoll {
   }
 
   std::vector<NodeId> peers_;
-  Duration patience_;
+  Duration timeout_;
   std::size_t at_ = 0;
   std::size_t passed_ = 0;
   u32 silent_ = 0;  // a bit for each peer
   bool sent_ = false;
   Instant until_ = kNever;
-  SNOWFLK_STATE(peers_, patience_, at_, passed_, silent_, sent_, until_);
+  SNOWFLK_STATE(peers_, timeout_, at_, passed_, silent_, sent_, until_);
 };
 
 }  // namespace snowflk::node

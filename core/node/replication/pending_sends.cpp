@@ -51,9 +51,9 @@ std::size_t PendingSends::find(bitcask::DiskReadId id) const {
   return waiting_.size();
 }
 
-bitcask::Fetched PendingSends::fill(Waiting& waiting, bitcask::DiskReadId id,
-                                    std::expected<Bytes, bitcask::DiskError> bytes,
-                                    const bitcask::Store& store, bitcask::Output out) {
+bitcask::ReadStatus PendingSends::fill(Waiting& waiting, bitcask::DiskReadId id,
+                                       std::expected<Bytes, bitcask::DiskError> bytes,
+                                       const bitcask::Store& store, bitcask::Output out) {
   const auto wanted = std::ranges::find(waiting.wanted, id, &Wanted::id);
   const u32 row = wanted->row;
   const LogIndex index = waiting.message.prev_log_index + row + 1;
@@ -63,16 +63,16 @@ bitcask::Fetched PendingSends::fill(Waiting& waiting, bitcask::DiskReadId id,
                           : std::unexpected{bitcask::ReadFault::too_short};
   if (good) {
     waiting.wanted.erase(wanted);
-    return bitcask::Fetched::taken;
+    return bitcask::ReadStatus::taken;
   }
   const bitcask::ReadVerdict verdict = wanted->tries.missed(good.error());
   if (verdict == bitcask::ReadVerdict::again) {
     wanted->id = store.read_payload(index, out);
-    return bitcask::Fetched::taken;
+    return bitcask::ReadStatus::taken;
   }
-  if (verdict == bitcask::ReadVerdict::failed) return bitcask::Fetched::failed;
+  if (verdict == bitcask::ReadVerdict::failed) return bitcask::ReadStatus::failed;
   rotten_ = store.payload_location(index);
-  return bitcask::Fetched::rot;
+  return bitcask::ReadStatus::rot;
 }
 
 std::span<const wire::Entry> PendingSends::entries(std::size_t at) {

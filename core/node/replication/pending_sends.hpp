@@ -25,16 +25,17 @@ class PendingSends {
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
   /// Calls send(to, message, entries) for the message that it completes.
   template <class Send>
-  bitcask::Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
-                           const bitcask::Store& store, bitcask::Output out, Send send) {
+  bitcask::ReadStatus on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              const bitcask::Store& store, bitcask::Output out, Send send) {
     const std::size_t at = find(id);
-    if (at == waiting_.size()) return bitcask::Fetched::not_mine;
-    const bitcask::Fetched fetched = fill(waiting_[at], id, bytes, store, out);
+    if (at == waiting_.size()) return bitcask::ReadStatus::not_mine;
+    const bitcask::ReadStatus fetched = fill(waiting_[at], id, bytes, store, out);
     const bool complete = waiting_[at].wanted.empty();
     if (complete) send(waiting_[at].to, waiting_[at].message, entries(at));
     // A message with an unreadable entry is not sent at all. The follower refuses the next
     // heartbeat, and the leader sends the entries again.
-    if (complete || fetched != bitcask::Fetched::taken) {
+    if (complete || fetched != bitcask::ReadStatus::taken) {
       waiting_.erase(waiting_.begin() + static_cast<std::ptrdiff_t>(at));
     }
     return fetched;
@@ -48,7 +49,7 @@ class PendingSends {
   struct Wanted {
     bitcask::DiskReadId id;
     u32 row = 0;
-    bitcask::ReadTries tries;
+    bitcask::ReadRetries tries;
     SNOWFLK_STATE(id, row, tries);
   };
   struct Waiting {
@@ -61,9 +62,9 @@ class PendingSends {
   };
 
   [[nodiscard]] std::size_t find(bitcask::DiskReadId id) const;
-  bitcask::Fetched fill(Waiting& waiting, bitcask::DiskReadId id,
-                        std::expected<Bytes, bitcask::DiskError> bytes, const bitcask::Store& store,
-                        bitcask::Output out);
+  bitcask::ReadStatus fill(Waiting& waiting, bitcask::DiskReadId id,
+                           std::expected<Bytes, bitcask::DiskError> bytes,
+                           const bitcask::Store& store, bitcask::Output out);
   std::span<const wire::Entry> entries(std::size_t at);
 
   std::vector<Waiting> waiting_;

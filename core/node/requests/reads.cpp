@@ -93,27 +93,27 @@ std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
 bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch) {
   reply_.clear();
   machine::ReplyWriter reply{reply_};
-  const machine::Ran ran = replica.read(command, fetch.given(), reply);
-  SNOWFLK_ASSERT(ran != machine::Ran::malformed);  // Judged when it was admitted.
-  if (ran == machine::Ran::done) return true;
+  const machine::ApplyStatus ran = replica.read(command, fetch.given(), reply);
+  SNOWFLK_ASSERT(ran != machine::ApplyStatus::malformed);  // Judged when it was admitted.
+  if (ran == machine::ApplyStatus::done) return true;
   const auto damaged = fetch.damaged();
   if (damaged) reply.error(machine::ErrorKind::refused, damage_text(*damaged));
   return damaged.has_value();
 }
 
-bitcask::Fetched Reads::on_read(bitcask::DiskReadId id,
-                                std::expected<Bytes, bitcask::DiskError> bytes,
-                                const bitcask::Store& store, bitcask::Records& records,
-                                bitcask::Output out) {
+bitcask::ReadStatus Reads::on_read(bitcask::DiskReadId id,
+                                   std::expected<Bytes, bitcask::DiskError> bytes,
+                                   const bitcask::Store& store, bitcask::Records& records,
+                                   bitcask::Output out) {
   for (FetchingRead& fetching : fetching_) {
-    const bitcask::Fetched fetched = fetching.fetch.on_read(id, bytes, store, records, out);
-    if (fetched == bitcask::Fetched::not_mine) continue;
-    if (fetched == bitcask::Fetched::rot) rotten_ = fetching.fetch.rotten();
-    fetching.failed = fetched == bitcask::Fetched::failed;
+    const bitcask::ReadStatus fetched = fetching.fetch.on_read(id, bytes, store, records, out);
+    if (fetched == bitcask::ReadStatus::not_mine) continue;
+    if (fetched == bitcask::ReadStatus::rot) rotten_ = fetching.fetch.rotten();
+    fetching.failed = fetched == bitcask::ReadStatus::failed;
     fetching.news = true;
-    return fetched == bitcask::Fetched::failed ? bitcask::Fetched::taken : fetched;
+    return fetched == bitcask::ReadStatus::failed ? bitcask::ReadStatus::taken : fetched;
   }
-  return bitcask::Fetched::not_mine;
+  return bitcask::ReadStatus::not_mine;
 }
 
 void Reads::forget(ClientId client) {

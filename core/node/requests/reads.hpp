@@ -71,9 +71,10 @@ class Reads {
   std::optional<ReadAnswer> next_answer(const machine::Replica& replica,
                                         const bitcask::Store& store, bitcask::Output out);
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
-  bitcask::Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
-                           const bitcask::Store& store, bitcask::Records& records,
-                           bitcask::Output out);
+  bitcask::ReadStatus on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              const bitcask::Store& store, bitcask::Records& records,
+                              bitcask::Output out);
   /// The place of the rot. REQUIRES: on_read returned rot.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
 

@@ -13,14 +13,14 @@ WriteCheck::Verdict WriteCheck::of(const bitcask::RecordLocation& location,
   return verdict_;
 }
 
-bitcask::Fetched WriteCheck::on_read(bitcask::DiskReadId id,
-                                     std::expected<Bytes, bitcask::DiskError> bytes,
-                                     const bitcask::Store& store, bitcask::Records& records,
-                                     bitcask::Output out) {
-  const bitcask::Fetched fetched = fetch_.on_read(id, bytes, store, records, out);
-  if (fetched == bitcask::Fetched::taken && !fetch_.is_reading()) verdict_ = Verdict::intact;
-  if (fetched == bitcask::Fetched::rot) verdict_ = Verdict::damaged;
-  if (fetched == bitcask::Fetched::failed) verdict_ = Verdict::unreadable;
+bitcask::ReadStatus WriteCheck::on_read(bitcask::DiskReadId id,
+                                        std::expected<Bytes, bitcask::DiskError> bytes,
+                                        const bitcask::Store& store, bitcask::Records& records,
+                                        bitcask::Output out) {
+  const bitcask::ReadStatus fetched = fetch_.on_read(id, bytes, store, records, out);
+  if (fetched == bitcask::ReadStatus::taken && !fetch_.is_reading()) verdict_ = Verdict::intact;
+  if (fetched == bitcask::ReadStatus::rot) verdict_ = Verdict::damaged;
+  if (fetched == bitcask::ReadStatus::failed) verdict_ = Verdict::unreadable;
   return fetched;
 }
 

@@ -40,13 +40,13 @@ bool Restore::turn_to_copy(Hint& hint) {
 }
 
 /// One of the hints has lost whole chunks at its end, which no checksum shows.
-bitcask::Fetched Restore::read_all_copies(bitcask::Output out) {
+bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
   bool any = false;
   for (Hint& hint : hints_) any = turn_to_copy(hint) || any;
-  if (!any) return bitcask::Fetched::rot;
+  if (!any) return bitcask::ReadStatus::rot;
   next_ = 0;
   read_file(out);
-  return bitcask::Fetched::taken;
+  return bitcask::ReadStatus::taken;
 }
 
 /// Reads the file from its start. Its rows may be taken twice: the later ones count.
@@ -57,13 +57,14 @@ void Restore::read_file(bitcask::Output out) {
   ask(out);
 }
 
-bitcask::Fetched Restore::missed(bitcask::ReadFault fault, bitcask::Output out) {
+bitcask::ReadStatus Restore::missed(bitcask::ReadFault fault, bitcask::Output out) {
   const bitcask::ReadVerdict verdict = tries_.missed(fault);
   if (verdict != bitcask::ReadVerdict::again && !turn_to_copy(hints_[next_])) {
-    return verdict == bitcask::ReadVerdict::rot ? bitcask::Fetched::rot : bitcask::Fetched::failed;
+    return verdict == bitcask::ReadVerdict::rot ? bitcask::ReadStatus::rot
+                                                : bitcask::ReadStatus::failed;
   }
   read_file(out);
-  return bitcask::Fetched::taken;
+  return bitcask::ReadStatus::taken;
 }
 
 void Restore::ask(bitcask::Output out) {
@@ -72,18 +73,18 @@ void Restore::ask(bitcask::Output out) {
   read_.id = out.disk.read(read_.file, read_.offset, read_.length);
 }
 
-bitcask::Fetched Restore::on_read(bitcask::DiskReadId id,
-                                  std::expected<Bytes, bitcask::DiskError> bytes,
-                                  machine::Replica& replica, bitcask::Output out) {
-  if (!begun_ || done() || id != read_.id) return bitcask::Fetched::not_mine;
+bitcask::ReadStatus Restore::on_read(bitcask::DiskReadId id,
+                                     std::expected<Bytes, bitcask::DiskError> bytes,
+                                     machine::Replica& replica, bitcask::Output out) {
+  if (!begun_ || done() || id != read_.id) return bitcask::ReadStatus::not_mine;
   if (!bytes || bytes->empty()) return missed(bitcask::ReadFault::too_short, out);
   const Bytes got = bytes->first(std::min<std::size_t>(bytes->size(), read_.length));
   read_.offset += got.size();
   if (!take(got, replica)) return missed(bitcask::ReadFault::checksum, out);
-  if (!refusal_.empty()) return bitcask::Fetched::failed;
+  if (!refusal_.empty()) return bitcask::ReadStatus::failed;
   if (read_.offset < hints_[next_].bytes) {
     ask(out);
-    return bitcask::Fetched::taken;
+    return bitcask::ReadStatus::taken;
   }
   const bool is_last = next_ + 1 == hints_.size();
   // The last hint says which entry the snapshot is of.
@@ -94,7 +95,7 @@ bitcask::Fetched Restore::on_read(bitcask::DiskReadId id,
   next_ += 1;
   tries_ = {};
   if (!is_last) read_file(out);
-  return bitcask::Fetched::taken;
+  return bitcask::ReadStatus::taken;
 }
 
 bool Restore::take(Bytes bytes, machine::Replica& replica) {

@@ -24,8 +24,9 @@ class Restore {
   /// Whether the state machine is as the snapshot has it. Without a snapshot, that is at once.
   [[nodiscard]] bool done() const { return begun_ && next_ == hints_.size(); }
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
-  bitcask::Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
-                           machine::Replica& replica, bitcask::Output out);
+  bitcask::ReadStatus on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              machine::Replica& replica, bitcask::Output out);
 
   /// The file that is damaged. REQUIRES: on_read returned rot.
   [[nodiscard]] bitcask::FileId rotten() const { return read_.file; }
@@ -54,10 +55,10 @@ class Restore {
   };
 
   bool turn_to_copy(Hint& hint);
-  bitcask::Fetched read_all_copies(bitcask::Output out);
+  bitcask::ReadStatus read_all_copies(bitcask::Output out);
   void ask(bitcask::Output out);
   void read_file(bitcask::Output out);
-  bitcask::Fetched missed(bitcask::ReadFault fault, bitcask::Output out);
+  bitcask::ReadStatus missed(bitcask::ReadFault fault, bitcask::Output out);
   [[nodiscard]] bool take(Bytes bytes, machine::Replica& replica);
   [[nodiscard]] bool take_state(Bytes bytes, machine::Replica& replica);
 
@@ -70,7 +71,7 @@ class Restore {
   std::vector<Hint> hints_;
   std::size_t next_ = 0;  // the hint that is read
   bitcask::DiskRead read_;
-  bitcask::ReadTries tries_;
+  bitcask::ReadRetries tries_;
   bitcask::HintDecoder decoder_;
   LogIndex index_;
   WallTime stamp_;

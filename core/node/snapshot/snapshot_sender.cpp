@@ -71,7 +71,7 @@ void SnapshotSender::wants(u64 part, Instant now) {
   part_.clear();
 }
 
-std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration patience, u64 piece_bytes,
+std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration timeout, u64 piece_bytes,
                                                   const bitcask::Store& store,
                                                   bitcask::Output out) {
   if (!ready_) piece_.reset();
@@ -97,7 +97,7 @@ std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration patience
   }
   if (!ready_ || (sent_ && now < again_at_)) return std::nullopt;
   sent_ = true;
-  again_at_ = now + patience;
+  again_at_ = now + timeout;
   return SnapshotPart{.number = number_, .done = done_, .data = part_, .piece = piece_};
 }
 
@@ -127,7 +127,7 @@ void SnapshotSender::add_row(Bytes key, u64 place, u64 part_bytes) {
   cut_bytes_ = 0;
 }
 
-bitcask::Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store) {
+bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store) {
   rows_.clear();
   keys_.clear();
   asked_ = added_ = 0;
@@ -142,9 +142,9 @@ bitcask::Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& st
     const auto fault = bytes.empty() ? bitcask::ReadFault::too_short : bitcask::ReadFault::checksum;
     const bitcask::ReadVerdict verdict = tries_.missed(fault);
     go_to(number_);
-    if (verdict == bitcask::ReadVerdict::rot) return bitcask::Fetched::rot;
-    return verdict == bitcask::ReadVerdict::again ? bitcask::Fetched::taken
-                                                  : bitcask::Fetched::failed;
+    if (verdict == bitcask::ReadVerdict::rot) return bitcask::ReadStatus::rot;
+    return verdict == bitcask::ReadVerdict::again ? bitcask::ReadStatus::taken
+                                                  : bitcask::ReadStatus::failed;
   }
   read_.offset += bytes.size();
   if (ends) {
@@ -152,7 +152,7 @@ bitcask::Fetched SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& st
     read_.offset = 0;
     if (std::exchange(cut_bytes_, 0) != 0) cutting_ += 1;
   }
-  return bitcask::Fetched::taken;
+  return bitcask::ReadStatus::taken;
 }
 
 void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output out) {
@@ -187,10 +187,10 @@ void SnapshotSender::add_values() {
   ready_ = (added_ < rows_.size() ? rows_[added_].part : cutting_) > number_;
 }
 
-bitcask::Fetched SnapshotSender::on_read(bitcask::DiskReadId id,
-                                         std::expected<Bytes, bitcask::DiskError> bytes,
-                                         const bitcask::Store& store, bitcask::Output out) {
-  if (!active()) return bitcask::Fetched::not_mine;
+bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,
+                                            std::expected<Bytes, bitcask::DiskError> bytes,
+                                            const bitcask::Store& store, bitcask::Output out) {
+  if (!active()) return bitcask::ReadStatus::not_mine;
   if (reading_ && id == read_.id) {
     reading_ = false;
     return take_hint(
@@ -205,17 +205,18 @@ bitcask::Fetched SnapshotSender::on_read(bitcask::DiskReadId id,
     if (record) {
       row.value.assign(record->value.begin(), record->value.end());
       row.arrived = true;
-      return bitcask::Fetched::taken;
+      return bitcask::ReadStatus::taken;
     }
     const bitcask::ReadVerdict verdict = row.tries.missed(record.error());
     if (verdict == bitcask::ReadVerdict::again) {
       row.id = store.read_record(location, out);
-      return bitcask::Fetched::taken;
+      return bitcask::ReadStatus::taken;
     }
     rotten_ = location;
-    return verdict == bitcask::ReadVerdict::rot ? bitcask::Fetched::rot : bitcask::Fetched::failed;
+    return verdict == bitcask::ReadVerdict::rot ? bitcask::ReadStatus::rot
+                                                : bitcask::ReadStatus::failed;
   }
-  return bitcask::Fetched::not_mine;
+  return bitcask::ReadStatus::not_mine;
 }
 
 bool SnapshotSender::rotten_is_in(const bitcask::Keydir& keys) const {

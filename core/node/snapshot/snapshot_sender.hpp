@@ -31,24 +31,25 @@ class SnapshotSender {
   /// Of the snapshot's files that are no part of the log.
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
-  /// `directory`: Roster::own(). REQUIRES: !active(); the store has a snapshot.
+  /// `directory`: MemberDirectories::own(). REQUIRES: !active(); the store has a snapshot.
   void begin(NodeId to, u64 directory, Instant now, bitcask::Store& store);
   void end(bitcask::Store& store);
   /// Reads what the next part needs. Returns a part that is to be sent now, perhaps once more.
   /// `piece_bytes`: a larger state is cut into pieces.
-  std::optional<SnapshotPart> go_on(Instant now, Duration patience, u64 piece_bytes,
+  std::optional<SnapshotPart> go_on(Instant now, Duration timeout, u64 piece_bytes,
                                     const bitcask::Store& store, bitcask::Output out);
   /// The follower waits for this part.
   void wants(u64 part, Instant now);
-  /// Whether the follower has not answered for `patience`. After the last part it starts again, and
+  /// Whether the follower has not answered for `timeout`. After the last part it starts again, and
   /// may also take as long as the transfer did.
-  [[nodiscard]] bool is_ignored(Instant now, Duration patience) const {
-    return now - heard_at_ > (done_ ? patience + (heard_at_ - begun_at_) : patience);
+  [[nodiscard]] bool is_ignored(Instant now, Duration timeout) const {
+    return now - heard_at_ > (done_ ? timeout + (heard_at_ - begun_at_) : timeout);
   }
   [[nodiscard]] Instant deadline() const { return again_at_; }
 
-  bitcask::Fetched on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
-                           const bitcask::Store& store, bitcask::Output out);
+  bitcask::ReadStatus on_read(bitcask::DiskReadId id,
+                              std::expected<Bytes, bitcask::DiskError> bytes,
+                              const bitcask::Store& store, bitcask::Output out);
   /// Whether the rot is in a record that `keys` names. Otherwise it is in a hint or a dead record.
   /// REQUIRES: on_read returned rot.
   [[nodiscard]] bool rotten_is_in(const bitcask::Keydir& keys) const;
@@ -63,7 +64,7 @@ class SnapshotSender {
     u64 place = 0;
     u64 part = 0;
     bitcask::DiskReadId id{};
-    bitcask::ReadTries tries{};
+    bitcask::ReadRetries tries{};
     bool arrived = false;
     std::vector<std::byte> value{};
     SNOWFLK_STATE(key_at, key_bytes, place, part, id, tries, arrived, value);
@@ -72,7 +73,7 @@ class SnapshotSender {
   void go_to(u64 part);
   void add_row(Bytes key, u64 place, u64 part_bytes);
   void read_hint(const bitcask::Store& store, bitcask::Output out);
-  bitcask::Fetched take_hint(Bytes bytes, const bitcask::Store& store);
+  bitcask::ReadStatus take_hint(Bytes bytes, const bitcask::Store& store);
   void ask_for_values(const bitcask::Store& store, bitcask::Output out);
   void add_values();
 
@@ -85,7 +86,7 @@ class SnapshotSender {
   std::size_t hint_ = 0;      // the one that is read
   bitcask::DiskRead read_;
   bool reading_ = false;
-  bitcask::ReadTries tries_;
+  bitcask::ReadRetries tries_;
   bitcask::HintDecoder decoder_;
   std::vector<Row> rows_;
   std::size_t asked_ = 0;  // of rows_: how many were asked for, or need no value

@@ -22,7 +22,7 @@ struct SnapshotState {
   LogIndex version_since;  // the entry that began the cluster's version; 0: no entry did
   u16 version = 0;
   LogIndex as_of;     // of the last entry that has replaced a member's directory
-  Bytes directories;  // a u64 for each member (roster.hpp)
+  Bytes directories;  // a u64 for each member (member_directories.hpp)
   Bytes terms;        // of all entries up to `index`: {last u64, term u64} for each term
   Bytes machine;      // what the state machine keeps besides its records
   static constexpr auto fields() {

@@ -28,11 +28,11 @@ class Path {
     machine::ReplyWriter reply(reply_);
     derived_.clear();
     const LogIndex index = replica_.applied().next();
-    const machine::Ran ran =
+    const machine::ApplyStatus ran =
         replica_.apply({.index = index, .term = Term{1}, .time = {}}, payload_, UINT16_MAX,
                        {.segment = 1, .offset = 8 * (index.value % 1000)}, {operands_, wanted_},
                        {reply, derived_, order_});
-    require(ran == machine::Ran::done);
+    require(ran == machine::ApplyStatus::done);
     for (const bitcask::Derived& derived : derived_) {
       replica_.records().derived_durable(
           derived.index, derived.sub, bitcask::RecordLocation::of(2, 8 * (index.value % 1000), 64));
@@ -69,7 +69,7 @@ class Path {
   bitcask::Operands operands_;
   std::vector<bitcask::RecordLocation> wanted_;
   std::vector<bitcask::Derived> derived_;
-  std::optional<machine::Order> order_;
+  std::optional<machine::AdminCommand> order_;
   std::vector<std::byte> payload_;
   std::vector<std::byte> frame_;
   std::vector<std::byte> reply_;

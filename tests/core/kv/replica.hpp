@@ -46,7 +46,7 @@ class Replica {
     std::vector<std::byte> out;
     machine::ReplyWriter reply(out);
     derived_.clear();
-    run([&](const machine::Given& given) {
+    run([&](const machine::LoadedValues& given) {
       return replica_.apply({.index = index, .term = Term{1}, .time = {}}, payload, UINT16_MAX,
                             place, given, {reply, derived_, order_});
     });
@@ -60,14 +60,14 @@ class Replica {
   std::vector<std::byte> read(Bytes payload) {
     std::vector<std::byte> out;
     machine::ReplyWriter reply(out);
-    run([&](const machine::Given& given) { return replica_.read(payload, given, reply); });
+    run([&](const machine::LoadedValues& given) { return replica_.read(payload, given, reply); });
     return out;
   }
 
   /// Executes a command and returns the reply as redis-cli prints it.
   std::string call(const std::vector<std::string_view>& words) {
     const auto payload = command_of(words);
-    const machine::Judgement judged = replica_.machine().judge(payload, UINT16_MAX);
+    const machine::CommandInfo judged = replica_.machine().judge(payload, UINT16_MAX);
     const auto reply = judged.access == machine::Access::read ? read(payload) : apply(payload);
     return shown(reply);
   }
@@ -124,9 +124,9 @@ class Replica {
     operands_.clear();
     while (true) {
       wanted_.clear();
-      const machine::Ran ran = attempt({operands_, wanted_});
-      REQUIRE(ran != machine::Ran::malformed);
-      if (ran == machine::Ran::done) return;
+      const machine::ApplyStatus ran = attempt({operands_, wanted_});
+      REQUIRE(ran != machine::ApplyStatus::malformed);
+      if (ran == machine::ApplyStatus::done) return;
       REQUIRE(!wanted_.empty());
       for (const bitcask::RecordLocation& location : wanted_) fetch(location);
     }
@@ -143,7 +143,7 @@ class Replica {
   bitcask::Operands operands_;
   std::vector<bitcask::RecordLocation> wanted_;
   std::vector<bitcask::Derived> derived_;
-  std::optional<machine::Order> order_;
+  std::optional<machine::AdminCommand> order_;
   std::vector<std::byte> log_;
   std::vector<Unwritten> unwritten_;
   std::map<u64, bitcask::RecordLocation> derived_on_disk_;

@@ -22,9 +22,9 @@ TEST_CASE("a warm step allocates nothing, on a leader and on its followers") {
     }
   };
   round(800);
-  for (u32 node = 1; node <= 3; ++node) cluster.seat(node).allocations = 0;
+  for (u32 node = 1; node <= 3; ++node) cluster.host(node).allocations = 0;
   round(100);
-  for (u32 node = 1; node <= 3; ++node) CHECK(cluster.seat(node).allocations == 0);
+  for (u32 node = 1; node <= 3; ++node) CHECK(cluster.host(node).allocations == 0);
 }
 
 }  // namespace snowflk::test

@@ -59,13 +59,13 @@ std::vector<bitcask::FoundFile> MemoryDisk::files() const {
 }
 
 /// A driver needs a perform() for each kind of effect. If one is missing, this does not compile.
-struct SeatDriver {
+struct HostDriver {
   BenchCluster& cluster;
   u32 self;
   std::vector<bitcask::DiskRead>& reads;
 
   void perform(const node::Send& send) {
-    cluster.seat(self).sent[name_of(*wire::frame_kind(send.frame))] += send.frame.size();
+    cluster.host(self).sent[name_of(*wire::frame_kind(send.frame))] += send.frame.size();
     cluster.flying_.push_back(BenchCluster::Flying{
         .from = self, .to = send.to.value, .frame = {send.frame.begin(), send.frame.end()}});
   }
@@ -80,29 +80,28 @@ struct SeatDriver {
     }
     cluster.replies_[reply.request.value] = line;
   }
-  void perform(const node::Disconnect&) {}
   void perform(const bitcask::DiskOp& op) {
-    Seat& seat = cluster.seat(self);
-    seat.operations.push_back(op);
-    seat.written.emplace_back();
-    if (auto* write = std::get_if<bitcask::Write>(&seat.operations.back().action)) {
-      seat.written.back().assign(write->bytes.begin(), write->bytes.end());
-      seat.bytes_written += write->bytes.size();
+    Host& host = cluster.host(self);
+    host.operations.push_back(op);
+    host.written.emplace_back();
+    if (auto* write = std::get_if<bitcask::Write>(&host.operations.back().action)) {
+      host.written.back().assign(write->bytes.begin(), write->bytes.end());
+      host.bytes_written += write->bytes.size();
     }
   }
   void perform(const bitcask::DiskRead& read) { reads.push_back(read); }
-  void perform(const node::Halt& halt) { cluster.seat(self).halts.push_back(halt); }
+  void perform(const node::Halt& halt) { cluster.host(self).halts.push_back(halt); }
   void wake_at(Instant) {}
   void record(std::span<const node::Event> events) {
-    Seat& seat = cluster.seat(self);
-    seat.events.insert(seat.events.end(), events.begin(), events.end());
+    Host& host = cluster.host(self);
+    host.events.insert(host.events.end(), events.begin(), events.end());
   }
 };
 
-BenchCluster::BenchCluster(u32 count, u64 segment_bytes, const std::function<void(Seat&)>& prepare)
-    : seats_(count) {
+BenchCluster::BenchCluster(u32 count, u64 segment_bytes, const std::function<void(Host&)>& prepare)
+    : hosts_(count) {
   for (u32 node = 1; node <= count; ++node) {
-    node::Options& options = seat(node).options;
+    node::Options& options = host(node).options;
     options.type = &kv::key_value_type();
     options.cluster = ClusterId{7};
     options.self = NodeId{node};
@@ -114,7 +113,7 @@ BenchCluster::BenchCluster(u32 count, u64 segment_bytes, const std::function<voi
     options.value_cache_bytes = 1ULL << 20;
     options.check_expensive_invariants = true;
     options.reserves = false;  // It takes time to fill with zeros.
-    if (prepare) prepare(seat(node));
+    if (prepare) prepare(host(node));
     boot(node);
   }
   for (u32 a = 1; a <= count; ++a) {
@@ -126,7 +125,7 @@ BenchCluster::BenchCluster(u32 count, u64 segment_bytes, const std::function<voi
 }
 
 void BenchCluster::boot(u32 node) {
-  Seat& booting = seat(node);
+  Host& booting = host(node);
   booting.operations.clear();
   booting.written.clear();
   booting.halts.clear();
@@ -150,7 +149,7 @@ void BenchCluster::boot(u32 node) {
 
 void BenchCluster::restart(u32 node) {
   boot(node);
-  for (u32 other = 1; other <= seats_.size(); ++other) {
+  for (u32 other = 1; other <= hosts_.size(); ++other) {
     if (other == node) continue;
     step(node, node::PeerUp{.peer = NodeId{other}, .epoch = boots_});
     step(other, node::PeerUp{.peer = NodeId{node}, .epoch = boots_});
@@ -159,18 +158,18 @@ void BenchCluster::restart(u32 node) {
 
 void BenchCluster::forget() {
   replies_.clear();
-  for (Seat& each : seats_) each.events.clear();
+  for (Host& each : hosts_) each.events.clear();
 }
 
 void BenchCluster::step(u32 node, const node::Input& input) {
-  Seat& stepped = seat(node);
+  Host& stepped = host(node);
   if (stepped.node->phase() == node::Phase::stopped) return;
   std::vector<bitcask::DiskRead> reads;
   const u64 before = count_allocations();
   stepped.node->step(now_, input, stepped.effects);
   stepped.allocations += count_allocations() - before;
   stepped.largest_step = std::max(stepped.largest_step, stepped.effects.arena.size());
-  SeatDriver driver{.cluster = *this, .self = node, .reads = reads};
+  HostDriver driver{.cluster = *this, .self = node, .reads = reads};
   node::perform(stepped.effects, driver);
   for (const bitcask::DiskRead& read : reads) {
     step(node, node::ReadDone{.id = read.id, .bytes = stepped.disk.read(read)});
@@ -178,7 +177,7 @@ void BenchCluster::step(u32 node, const node::Input& input) {
 }
 
 bool BenchCluster::complete_disk(u32 node) {
-  Seat& served = seat(node);
+  Host& served = host(node);
   if (served.disk_stopped || served.operations.empty()) return false;
   std::vector<bitcask::DiskOp> operations;
   std::vector<std::vector<std::byte>> written;
@@ -205,7 +204,7 @@ bool BenchCluster::complete_disk(u32 node) {
 }
 
 bool BenchCluster::deliver() {
-  for (Seat& each : seats_) {
+  for (Host& each : hosts_) {
     if (each.bytes_written < each.cut_off_at_written) continue;
     each.cut_off = true;
     each.cut_off_at_written = UINT64_MAX;
@@ -214,7 +213,7 @@ bool BenchCluster::deliver() {
   std::vector<Flying> arriving;
   std::swap(arriving, flying_);
   for (const Flying& frame : arriving) {
-    if (seat(frame.from).cut_off || seat(frame.to).cut_off) continue;
+    if (host(frame.from).cut_off || host(frame.to).cut_off) continue;
     step(frame.to, node::FrameReceived{.from = NodeId{frame.from}, .frame = frame.frame});
   }
   return true;
@@ -223,7 +222,7 @@ bool BenchCluster::deliver() {
 void BenchCluster::settle() {
   for (bool moved = true; moved;) {
     moved = deliver();
-    for (u32 node = 1; node <= seats_.size(); ++node) moved = complete_disk(node) || moved;
+    for (u32 node = 1; node <= hosts_.size(); ++node) moved = complete_disk(node) || moved;
   }
 }
 
@@ -231,8 +230,8 @@ void BenchCluster::run(Duration time) {
   for (Duration passed{0}; passed < time; passed = passed + milliseconds(1)) {
     now_.monotonic = now_.monotonic + milliseconds(1);
     now_.wall.value += 1;
-    for (u32 node = 1; node <= seats_.size(); ++node) {
-      if (seat(node).effects.deadline <= now_.monotonic) step(node, node::DeadlinePassed{});
+    for (u32 node = 1; node <= hosts_.size(); ++node) {
+      if (host(node).effects.deadline <= now_.monotonic) step(node, node::DeadlinePassed{});
     }
     settle();
   }
@@ -240,13 +239,13 @@ void BenchCluster::run(Duration time) {
 
 u32 BenchCluster::elect() {
   for (u32 tries = 0; tries < 10'000; ++tries) {
-    for (u32 leader = 1; leader <= seats_.size(); ++leader) {
+    for (u32 leader = 1; leader <= hosts_.size(); ++leader) {
       const raft::Raft* raft = node(leader).raft();
-      if (seat(leader).cut_off || raft == nullptr || raft->role() != raft::Role::leader) continue;
+      if (host(leader).cut_off || raft == nullptr || raft->role() != raft::Role::leader) continue;
       bool followed = true;
-      for (u32 other = 1; other <= seats_.size(); ++other) {
+      for (u32 other = 1; other <= hosts_.size(); ++other) {
         const raft::Raft* follower = node(other).raft();
-        if (seat(other).cut_off || follower == nullptr) continue;
+        if (host(other).cut_off || follower == nullptr) continue;
         followed = followed && follower->leader() == NodeId{leader};
       }
       if (followed) return leader;

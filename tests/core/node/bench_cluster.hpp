@@ -35,7 +35,7 @@ class MemoryDisk {
 };
 
 /// One node with its disk, and the effects that are not done yet.
-struct Seat {
+struct Host {
   node::Options options;
   MemoryDisk disk;
   std::optional<node::Node> node;
@@ -56,16 +56,16 @@ struct Seat {
 };
 
 template <class Wanted>
-std::size_t events_of(const Seat& seat) {
-  return static_cast<std::size_t>(std::ranges::count_if(seat.events, [](const node::Event& event) {
+std::size_t events_of(const Host& host) {
+  return static_cast<std::size_t>(std::ranges::count_if(host.events, [](const node::Event& event) {
     const auto* own = std::get_if<node::NodeEvent>(&event);
     return own != nullptr && std::holds_alternative<Wanted>(*own);
   }));
 }
 
 /// How many installs its node has given up for this reason.
-inline std::size_t given_up(const Seat& seat, node::Hindrance why) {
-  return static_cast<std::size_t>(std::ranges::count_if(seat.events, [&](const node::Event& event) {
+inline std::size_t given_up(const Host& host, node::Hindrance why) {
+  return static_cast<std::size_t>(std::ranges::count_if(host.events, [&](const node::Event& event) {
     const auto* given = std::get_if<node::InstallGivenUp>(std::get_if<node::NodeEvent>(&event));
     return given != nullptr && given->why == why;
   }));
@@ -83,10 +83,10 @@ class BenchCluster {
  public:
   /// Nodes 1 to `count`, bootstrapped and booted.
   explicit BenchCluster(u32 count, u64 segment_bytes = 1ULL << 20,
-                        const std::function<void(Seat&)>& prepare = {});
+                        const std::function<void(Host&)>& prepare = {});
 
-  Seat& seat(u32 node) { return seats_.at(node - 1); }
-  node::Node& node(u32 node) { return *seat(node).node; }
+  Host& host(u32 node) { return hosts_.at(node - 1); }
+  node::Node& node(u32 node) { return *host(node).node; }
 
   /// Starts a new incarnation on the same disk. Unfinished operations are lost.
   void boot(u32 node);
@@ -110,7 +110,7 @@ class BenchCluster {
   void forget();
 
  private:
-  friend struct SeatDriver;
+  friend struct HostDriver;
   struct Flying {
     u32 from = 0;
     u32 to = 0;
@@ -119,7 +119,7 @@ class BenchCluster {
   bool complete_disk(u32 node);
   bool deliver();
 
-  std::vector<Seat> seats_;
+  std::vector<Host> hosts_;
   std::vector<Flying> flying_;
   std::map<u64, std::string> replies_;
   node::Now now_{.monotonic = Instant{1'000'000'000}, .wall = WallTime{1'000}};

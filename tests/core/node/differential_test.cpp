@@ -112,37 +112,37 @@ class Differential {
   /// snapshot.
   void depose() {
     const u32 old = cluster_.elect();
-    cluster_.seat(old).cut_off = true;
+    cluster_.host(old).cut_off = true;
     for (int i = 0; i < 20; ++i) {
       const Words words = draw();
       cluster_.request(old, {words.begin(), words.end()});
     }
     cluster_.run(seconds(2));
     for (int rounds = random_.chance({1, 3}) ? 60 : 1; rounds > 0; --rounds) write();
-    cluster_.seat(old).cut_off = false;
+    cluster_.host(old).cut_off = false;
     compare(old);
   }
 
   void count_events() {
     for (u32 node = 1; node <= 3; ++node) {
-      const Seat& seat = cluster_.seat(node);
-      counts["merges"] += events_of<node::FilesMerged>(seat);
-      counts["snapshots"] += events_of<node::SnapshotTaken>(seat);
-      counts["installs"] += events_of<node::SnapshotReceived>(seat);
-      for (const node::Event& event : seat.events) {
+      const Host& host = cluster_.host(node);
+      counts["merges"] += events_of<node::FilesMerged>(host);
+      counts["snapshots"] += events_of<node::SnapshotTaken>(host);
+      counts["installs"] += events_of<node::SnapshotReceived>(host);
+      for (const node::Event& event : host.events) {
         const auto* of_raft = std::get_if<raft::Event>(&event);
         if (of_raft != nullptr && std::holds_alternative<raft::LogTruncated>(*of_raft)) {
           counts["truncations"] += 1;
         }
       }
-      REQUIRE(events_of<node::Refusing>(seat) == 0);
+      REQUIRE(events_of<node::Refusing>(host) == 0);
     }
     cluster_.forget();
   }
 
-  BenchCluster cluster_{3, 256ULL << 10, [](Seat& seat) {
-                          seat.options.value_cache_bytes = 64 << 10;
-                          seat.options.check_expensive_invariants = false;
+  BenchCluster cluster_{3, 256ULL << 10, [](Host& host) {
+                          host.options.value_cache_bytes = 64 << 10;
+                          host.options.check_expensive_invariants = false;
                         }};
   PlainStore plain_;
   Prng random_{1, 0, 0};

@@ -111,8 +111,8 @@ class Life {
     }
     if (!ran_ && node_.phase() == node::Phase::running) {
       ran_ = true;
-      if (at_.id == 0) at_.id = node_.roster().own();
-      REQUIRE(node_.roster().own() == at_.id);
+      if (at_.id == 0) at_.id = node_.directories().own();
+      REQUIRE(node_.directories().own() == at_.id);
     }
     at_.disk.submit(effects_.disk);
     at_.least += effects_.replies.size();

@@ -8,9 +8,9 @@ namespace snowflk::test {
 namespace {
 
 template <class E>
-u32 count_events(const Seat& seat) {
+u32 count_events(const Host& host) {
   u32 count = 0;
-  for (const node::Event& event : seat.events) {
+  for (const node::Event& event : host.events) {
     const auto is_one = [](const auto& inner) {
       return std::is_same_v<std::remove_cvref_t<decltype(inner)>, E>;
     };
@@ -38,14 +38,14 @@ TEST_CASE("a single node elects itself and serves clients") {
 
 TEST_CASE("a node refuses an empty directory unless it is told to bootstrap") {
   BenchCluster cluster(1);
-  Seat& seat = cluster.seat(1);
-  seat.disk = MemoryDisk{};
-  seat.options.bootstrap = false;
+  Host& host = cluster.host(1);
+  host.disk = MemoryDisk{};
+  host.options.bootstrap = false;
   cluster.boot(1);
   cluster.settle();
-  REQUIRE(seat.halts.size() == 1);
-  CHECK(seat.halts[0].kind == node::HaltKind::refused);
-  CHECK(seat.halts[0].reason.find("bootstrap") != std::string::npos);
+  REQUIRE(host.halts.size() == 1);
+  CHECK(host.halts[0].kind == node::HaltKind::refused);
+  CHECK(host.halts[0].reason.find("bootstrap") != std::string::npos);
 }
 
 TEST_CASE("acknowledged writes survive a restart of all nodes") {
@@ -69,17 +69,17 @@ TEST_CASE("a forwarded write that a former leader refuses waits for the next one
   BenchCluster cluster(3);
   const u32 leader = cluster.elect();
   const u32 follower = other_than(leader);
-  cluster.seat(leader).cut_off = true;
+  cluster.host(leader).cut_off = true;
   const auto id = cluster.request(follower, {"SET", "k", "v"});
   cluster.settle();
   std::vector<std::byte> refusal;
   machine::ReplyWriter{refusal}.error(machine::ErrorKind::refused, machine::kNoLeaderText);
   std::vector<std::byte> frame;
-  wire::encode({.cluster = cluster.seat(leader).options.cluster, .self = NodeId{leader}},
+  wire::encode({.cluster = cluster.host(leader).options.cluster, .self = NodeId{leader}},
                wire::ForwardReply{.id = 1, .reply = refusal}, frame);
   cluster.step(follower, node::FrameReceived{.from = NodeId{leader}, .frame = frame});
   CHECK(cluster.reply(id).empty());
-  cluster.seat(leader).cut_off = false;
+  cluster.host(leader).cut_off = false;
   cluster.run(milliseconds(100));
   CHECK(cluster.reply(id) == "+OK");
 }
@@ -101,14 +101,14 @@ TEST_CASE("writes that wait for space in the log take effect in their order of a
     const u32 leader = cluster.elect();
     const u32 asked = forwarded ? other_than(leader) : leader;
     REQUIRE(cluster.ask(asked, {"SET", "k", "before"}) == "+OK");
-    cluster.seat(leader).disk_stopped = true;
+    cluster.host(leader).disk_stopped = true;
     std::vector<node::RequestId> requests;
     for (char letter = 'a'; letter <= 'z'; ++letter) {
       requests.push_back(cluster.request(asked, {"SET", "k", std::string(30'000, letter)}));
     }
     requests.push_back(cluster.request(asked, {"SET", "k", "last"}));  // It alone would fit.
     cluster.settle();
-    cluster.seat(leader).disk_stopped = false;
+    cluster.host(leader).disk_stopped = false;
     cluster.run(milliseconds(300));
     for (const auto request : requests) CHECK(cluster.reply(request) == "+OK");
     CHECK(cluster.ask(asked, {"GET", "k"}) == "$4last");
@@ -118,7 +118,7 @@ TEST_CASE("writes that wait for space in the log take effect in their order of a
 TEST_CASE("without a leader a request waits, and is refused when it times out") {
   BenchCluster cluster(3);
   cluster.elect();
-  for (u32 node = 1; node <= 3; ++node) cluster.seat(node).cut_off = true;
+  for (u32 node = 1; node <= 3; ++node) cluster.host(node).cut_off = true;
   cluster.run(seconds(2));
   CHECK(cluster.ask(1, {"SET", "k", "v"}) == "-CLUSTERDOWN No Raft leader");
 }
@@ -127,7 +127,7 @@ TEST_CASE("a write that reaches no majority times out with an unknown outcome") 
   BenchCluster cluster(3);
   const u32 leader = cluster.elect();
   const auto id = cluster.request(leader, {"SET", "k", "v"});
-  cluster.seat(leader).cut_off = true;
+  cluster.host(leader).cut_off = true;
   cluster.settle();
   cluster.run(seconds(1));
   CHECK(cluster.reply(id).empty());
@@ -138,12 +138,12 @@ TEST_CASE("a write that reaches no majority times out with an unknown outcome") 
 TEST_CASE("a write whose entry another leader has replaced is reported as aborted") {
   BenchCluster cluster(3);
   const u32 old = cluster.elect();
-  cluster.seat(old).cut_off = true;
+  cluster.host(old).cut_off = true;
   const auto lost = cluster.request(old, {"SET", "k", "lost"});
   cluster.settle();
   const u32 leader = cluster.elect();
   CHECK(cluster.ask(leader, {"SET", "k", "won"}) == "+OK");
-  cluster.seat(old).cut_off = false;
+  cluster.host(old).cut_off = false;
   cluster.run(seconds(1));
   CHECK(cluster.reply(lost).starts_with("-ABORTED"));
   CHECK(cluster.ask(old, {"GET", "k"}) == "$3won");
@@ -155,7 +155,7 @@ TEST_CASE("a write is acknowledged only when it is durable on a majority") {
   const u32 leader = cluster.elect();
   CHECK(cluster.ask(leader, {"SET", "k", "v"}) == "+OK");
   for (u32 node = 1; node <= 3; ++node) {
-    if (node != leader) cluster.seat(node).disk_stopped = true;
+    if (node != leader) cluster.host(node).disk_stopped = true;
   }
   const auto id = cluster.request(leader, {"SET", "k", "w"});
   cluster.settle();
@@ -163,7 +163,7 @@ TEST_CASE("a write is acknowledged only when it is durable on a majority") {
   CHECK(cluster.reply(id).empty());
   CHECK(cluster.node(leader).raft()->commit_index() <
         cluster.node(leader).raft()->log().last_index());
-  cluster.seat(other_than(leader)).disk_stopped = false;
+  cluster.host(other_than(leader)).disk_stopped = false;
   cluster.run(milliseconds(100));
   CHECK(cluster.reply(id) == "+OK");
 }
@@ -172,17 +172,17 @@ TEST_CASE("a failed disk operation stops the node, and it recovers at its next s
   BenchCluster cluster(1);
   cluster.elect();
   CHECK(cluster.ask(1, {"SET", "k", "v"}) == "+OK");
-  cluster.seat(1).disk_stopped = true;
+  cluster.host(1).disk_stopped = true;
   const auto id = cluster.request(1, {"SET", "k", "w"});
-  REQUIRE_FALSE(cluster.seat(1).operations.empty());
-  const bitcask::DiskOp failing = cluster.seat(1).operations.back();
+  REQUIRE_FALSE(cluster.host(1).operations.empty());
+  const bitcask::DiskOp failing = cluster.host(1).operations.back();
   cluster.step(
       1, node::DiskRefused{
              .lane = failing.lane, .sequence = failing.sequence, .error = bitcask::DiskError::io});
-  REQUIRE(cluster.seat(1).halts.size() == 1);
-  CHECK(cluster.seat(1).halts[0].kind == node::HaltKind::disk_failed);
+  REQUIRE(cluster.host(1).halts.size() == 1);
+  CHECK(cluster.host(1).halts[0].kind == node::HaltKind::disk_failed);
   CHECK(cluster.reply(id).empty());
-  cluster.seat(1).disk_stopped = false;
+  cluster.host(1).disk_stopped = false;
   cluster.boot(1);
   cluster.settle();
   cluster.elect();
@@ -197,7 +197,7 @@ TEST_CASE("a node with rot in its log refuses to serve, and says why") {
   }
   // Damages a batch in the middle of the log. In its record the value follows the key.
   const auto record = as_bytes("kb");
-  for (auto& [file, bytes] : cluster.seat(1).disk.contents()) {
+  for (auto& [file, bytes] : cluster.host(1).disk.contents()) {
     const auto found = std::ranges::search(bytes, record);
     if (file.kind == bitcask::FileKind::segment && !found.empty()) found[1] ^= std::byte{0x10};
   }
@@ -206,7 +206,7 @@ TEST_CASE("a node with rot in its log refuses to serve, and says why") {
   CHECK(cluster.node(1).phase() == node::Phase::refusing);
   CHECK_FALSE(cluster.node(1).refusing_reason().empty());
   CHECK(cluster.ask(1, {"GET", "k"}).starts_with("-MISCONF"));
-  CHECK(count_events<node::Refusing>(cluster.seat(1)) == 1);
+  CHECK(count_events<node::Refusing>(cluster.host(1)) == 1);
 }
 
 TEST_CASE("an invalid frame is reported as rejected") {
@@ -214,7 +214,7 @@ TEST_CASE("an invalid frame is reported as rejected") {
   cluster.elect();
   const std::vector<std::byte> garbage(64, std::byte{0x5a});
   cluster.step(1, node::FrameReceived{.from = NodeId{2}, .frame = garbage});
-  CHECK(count_events<node::FrameRejected>(cluster.seat(1)) == 1);
+  CHECK(count_events<node::FrameRejected>(cluster.host(1)) == 1);
 }
 
 TEST_CASE("a leader that is told to stop first commits what it has accepted") {
@@ -222,10 +222,10 @@ TEST_CASE("a leader that is told to stop first commits what it has accepted") {
   const u32 leader = cluster.elect();
   const auto write = cluster.request(leader, {"SET", "k", "v"});
   cluster.step(leader, node::Stop{});
-  CHECK(count_events<raft::SteppedDown>(cluster.seat(leader)) == 0);
+  CHECK(count_events<raft::SteppedDown>(cluster.host(leader)) == 0);
   cluster.settle();
   CHECK(cluster.reply(write) == "+OK");
-  CHECK(count_events<raft::SteppedDown>(cluster.seat(leader)) == 1);
+  CHECK(count_events<raft::SteppedDown>(cluster.host(leader)) == 1);
 }
 
 TEST_CASE("a leader that is told to stop refuses forwarded writes until there is a new leader") {
@@ -234,13 +234,13 @@ TEST_CASE("a leader that is told to stop refuses forwarded writes until there is
   const u32 follower = other_than(leader);
   cluster.step(leader, node::Stop{});
   cluster.settle();
-  CHECK(cluster.seat(leader).halts.empty());
+  CHECK(cluster.host(leader).halts.empty());
   const auto write = cluster.request(follower, {"SET", "k", "v"});
   cluster.run(seconds(2));
   CHECK(cluster.reply(write) == "+OK");
-  REQUIRE(cluster.seat(leader).halts.size() == 1);
-  CHECK(cluster.seat(leader).halts[0].kind == node::HaltKind::stopped);
-  CHECK(count_events<raft::SteppedDown>(cluster.seat(leader)) == 1);
+  REQUIRE(cluster.host(leader).halts.size() == 1);
+  CHECK(cluster.host(leader).halts[0].kind == node::HaltKind::stopped);
+  CHECK(count_events<raft::SteppedDown>(cluster.host(leader)) == 1);
 }
 
 TEST_CASE("a node that is told to stop first answers the requests that it has accepted") {
@@ -249,25 +249,25 @@ TEST_CASE("a node that is told to stop first answers the requests that it has ac
   const auto write = cluster.request(follower, {"SET", "k", "v"});
   const auto read = cluster.request(follower, {"GET", "other"});
   cluster.step(follower, node::Stop{});
-  CHECK(cluster.seat(follower).halts.empty());
+  CHECK(cluster.host(follower).halts.empty());
   CHECK(cluster.ask(follower, {"GET", "k"}) == "-CLUSTERDOWN No Raft leader");
   cluster.settle();
   CHECK(cluster.reply(write) == "+OK");
   CHECK(cluster.reply(read) == "$-1");
-  CHECK(cluster.seat(follower).halts.size() == 1);
+  CHECK(cluster.host(follower).halts.size() == 1);
 }
 
 TEST_CASE("a node that gets no more answers stops all the same, and tells its clients") {
   BenchCluster cluster(3);
   const u32 follower = other_than(cluster.elect());
-  cluster.seat(follower).cut_off = true;
+  cluster.host(follower).cut_off = true;
   const auto write = cluster.request(follower, {"SET", "k", "v"});
   const auto read = cluster.request(follower, {"GET", "k"});
   cluster.step(follower, node::Stop{});
   cluster.run(seconds(3));
   CHECK(cluster.reply(write).starts_with("-TIMEOUT outcome unknown"));
   CHECK(cluster.reply(read) == "-TIMEOUT no quorum for read");
-  CHECK(cluster.seat(follower).halts.size() == 1);
+  CHECK(cluster.host(follower).halts.size() == 1);
 }
 
 TEST_CASE("a single node commits what it has accepted before it stops") {
@@ -277,7 +277,7 @@ TEST_CASE("a single node commits what it has accepted before it stops") {
   cluster.step(1, node::Stop{});
   cluster.settle();
   CHECK(cluster.reply(write) == "+OK");
-  CHECK(cluster.seat(1).halts.size() == 1);
+  CHECK(cluster.host(1).halts.size() == 1);
 }
 
 TEST_CASE("a member that counts cannot be replaced") {
@@ -296,11 +296,11 @@ TEST_CASE("a follower that is told to campaign starts an election without a pre-
   const u32 leader = cluster.elect();
   const u32 follower = other_than(leader);
   const Term term = cluster.node(follower).raft()->hard_state().current_term;
-  const u32 pre_votes = count_events<raft::PreVoteStarted>(cluster.seat(follower));
+  const u32 pre_votes = count_events<raft::PreVoteStarted>(cluster.host(follower));
   cluster.step(follower, node::Campaign{});
   CHECK(cluster.node(follower).raft()->role() == raft::Role::candidate);
   CHECK(cluster.node(follower).raft()->hard_state().current_term == term.next());
-  CHECK(count_events<raft::PreVoteStarted>(cluster.seat(follower)) == pre_votes);
+  CHECK(count_events<raft::PreVoteStarted>(cluster.host(follower)) == pre_votes);
   CHECK(cluster.ask(cluster.elect(), {"SET", "k", "v"}) == "+OK");
 }
 
@@ -335,12 +335,12 @@ TEST_CASE("a step sends a limited amount of replies, however many are due") {
     const std::string large(bytes, 'v');
     REQUIRE(cluster.ask(leader, {"SET", "k", large}) == "+OK");
     cluster.run(milliseconds(100));
-    cluster.seat(leader).largest_step = 0;
+    cluster.host(leader).largest_step = 0;
     std::vector<node::RequestId> asked;
     for (int i = 0; i < 60; ++i) asked.push_back(cluster.request(leader, {"GET", "k"}));
     cluster.run(milliseconds(30));  // Less than a heartbeat: the node must not wait for one.
     for (const node::RequestId request : asked) CHECK(cluster.reply(request).size() > large.size());
-    CHECK(cluster.seat(leader).largest_step < limits::kReplyBytesPerStepMax + 2 * large.size());
+    CHECK(cluster.host(leader).largest_step < limits::kReplyBytesPerStepMax + 2 * large.size());
   }
 }
 
@@ -349,14 +349,14 @@ TEST_CASE("one batch costs one sync of the log") {
   cluster.elect();
   CHECK(cluster.ask(1, {"SET", "k", "v"}) == "+OK");
   cluster.run(seconds(1));
-  cluster.seat(1).disk_stopped = true;
+  cluster.host(1).disk_stopped = true;
   cluster.request(1, {"SET", "k", "first"});  // It gets a batch of its own; the others share one.
   for (int i = 0; i < 100; ++i) cluster.request(1, {"SET", "k", "more"});
-  const u64 before = cluster.seat(1).disk.syncs();
-  cluster.seat(1).disk_stopped = false;
+  const u64 before = cluster.host(1).disk.syncs();
+  cluster.host(1).disk_stopped = false;
   cluster.settle();
   CHECK(cluster.ask(1, {"GET", "k"}) == "$4more");
-  CHECK(cluster.seat(1).disk.syncs() - before == 2);
+  CHECK(cluster.host(1).disk.syncs() - before == 2);
 }
 
 }  // namespace snowflk::test

@@ -19,22 +19,22 @@ struct Replace {
 };
 
 /// Counts how often a state is copied.
-struct Copies {
+struct RepairSource {
   static int& count() {
     static int copies = 0;
     return copies;
   }
   static constexpr auto fields() { return std::tuple{}; }
-  Copies() = default;
-  Copies(const Copies&) { count() += 1; }
-  Copies& operator=(const Copies&) = default;
-  ~Copies() = default;
+  RepairSource() = default;
+  RepairSource(const RepairSource&) { count() += 1; }
+  RepairSource& operator=(const RepairSource&) = default;
+  ~RepairSource() = default;
 };
 
 struct Pile {
   using commands = Commands<Keep, Drop, Count, Replace>;
   std::vector<std::string> texts;
-  Copies copies;
+  RepairSource copies;
   void apply(const Replace& replace) { texts.back() = replace.text; }
   std::int64_t apply(const Keep& keep) {
     texts.push_back(keep.text);
@@ -199,12 +199,12 @@ TEST_CASE("replicas that have lost their count agree from the entry that begins 
 
 TEST_CASE("past the bound, few commands cost a copy of the state") {
   Bounded machine = full_pile(5);
-  const int before = Copies::count();
+  const int before = RepairSource::count();
   for (i64 time_ms = 0; time_ms < 2500; time_ms += 10) {
     REQUIRE(keep(machine, 100, time_ms).starts_with("OOM "));
     REQUIRE(replace(machine, 100, time_ms) == "done");
   }
-  CHECK(Copies::count() - before == 3);
+  CHECK(RepairSource::count() - before == 3);
 }
 
 TEST_CASE("a refusal stands for a second, for commands of its kind that are no shorter") {

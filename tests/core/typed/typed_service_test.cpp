@@ -59,11 +59,11 @@ class Desk {
   }
 
   std::string run(Bytes payload) {
-    const machine::Judgement judged = replica_.machine().judge(payload, UINT16_MAX);
+    const machine::CommandInfo judged = replica_.machine().judge(payload, UINT16_MAX);
     std::vector<std::byte> out;
     machine::ReplyWriter reply{out};
-    const machine::Given given{operands_, wanted_};
-    machine::Ran ran{};
+    const machine::LoadedValues given{operands_, wanted_};
+    machine::ApplyStatus ran{};
     if (judged.access == machine::Access::read) {
       ran = replica_.read(payload, given, reply);
     } else {
@@ -72,7 +72,7 @@ class Desk {
                            UINT16_MAX, {.segment = 1, .offset = index.value * 4096}, given,
                            {reply, derived_, order_});
     }
-    if (ran != machine::Ran::done) return "not done";
+    if (ran != machine::ApplyStatus::done) return "not done";
     std::vector<std::byte> resp;
     REQUIRE(machine::write_resp(out, wire::Protocol::resp3, resp));
     wire::ReplyParser parser;
@@ -81,7 +81,7 @@ class Desk {
   }
 
   [[nodiscard]] const kv::Service& service() const { return *service_; }
-  [[nodiscard]] const std::optional<machine::Order>& order() const { return order_; }
+  [[nodiscard]] const std::optional<machine::AdminCommand>& order() const { return order_; }
 
  private:
   std::unique_ptr<kv::Service> service_;
@@ -89,7 +89,7 @@ class Desk {
   bitcask::Operands operands_;
   std::vector<bitcask::RecordLocation> wanted_;
   std::vector<bitcask::Derived> derived_;
-  std::optional<machine::Order> order_;
+  std::optional<machine::AdminCommand> order_;
 };
 
 TEST_CASE("a struct is a state machine, and its commands are words") {

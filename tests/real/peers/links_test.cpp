@@ -36,8 +36,8 @@ struct Station {
     links = std::move(*Links::start(config, poller, core));
     links->open();
   }
-  void turn(Duration patience = milliseconds(1)) {
-    const auto ready = poller.wait(patience);
+  void turn(Duration timeout = milliseconds(1)) {
+    const auto ready = poller.wait(timeout);
     const Instant now = monotonic_now();
     for (const auto& each : ready) {
       if (each.token.source == Source::peer_listener) links->on_listener(now);

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {
@@ -99,13 +99,13 @@ TEST_CASE("a frame of a kind that a version has added is refused by the versions
   CHECK(version_of_kind(kBase, vote()) == -kVersionsAway);
   for (i64 version = 1; version <= kVersionsAway; ++version) {
     for (const u64 number : {0U, 1U, 2U, 3U}) {
-      std::vector<std::byte> news;
+      std::vector<std::byte> future_frame;
       wire::Sender sender = kSender;
       sender.minor = minor_of(kBase, version);
-      append_news(sender, version, number, news);
-      CHECK(version_of_kind(kBase, news) == version);
-      CHECK(version_of_sender(kBase, news) == version);
-      CHECK(fault_of(news, version - 1) == wire::FrameFault::kind);
+      append_future_frame(sender, version, number, future_frame);
+      CHECK(version_of_kind(kBase, future_frame) == version);
+      CHECK(version_of_sender(kBase, future_frame) == version);
+      CHECK(fault_of(future_frame, version - 1) == wire::FrameFault::kind);
     }
   }
   const std::vector<std::byte> ids(sizeof(u64));
@@ -165,20 +165,20 @@ TEST_CASE("a node that is two versions ahead takes no part, and the others conti
 TEST_CASE("a node that is upgraded by hand has its new version from its next start on") {
   World world{calm({})};
   run(world, seconds(1));
-  Hands{world}.upgrade(NodeId{2}, 1);
+  ScriptControls{world}.upgrade(NodeId{2}, 1);
   const auto record = world.step_ordered();
   REQUIRE(record);
   REQUIRE(std::holds_alternative<NodeUpgraded>(record->what));
   CHECK(record->stopped);
   CHECK_FALSE(world.is_up(NodeId{2}));
-  CHECK(world.seat(NodeId{2}).version == 0);
-  Hands{world}.upgrade(NodeId{2}, -1);  // replaces the order, as the node is down
+  CHECK(world.host(NodeId{2}).version == 0);
+  ScriptControls{world}.upgrade(NodeId{2}, -1);  // replaces the order, as the node is down
   const auto again = world.step_ordered();
   REQUIRE(again);
   CHECK_FALSE(again->stopped);
-  Hands{world}.restart(NodeId{2});
+  ScriptControls{world}.restart(NodeId{2});
   const Made made = run(world, seconds(1));
-  CHECK(world.seat(NodeId{2}).version == -1);
+  CHECK(world.host(NodeId{2}).version == -1);
   CHECK(made.older > 0);
 }
 
@@ -198,7 +198,7 @@ TEST_CASE("drawn upgrades reach every allowed version, and all nodes still under
     world.heal();
     run(world, seconds(3));
     for (const NodeId id : world.nodes()) {
-      met[world.seat(id).version] += 1;
+      met[world.host(id).version] += 1;
       CHECK(world.node(id).applied_index() == world.node(world.leader()).raft()->commit_index());
     }
     answers += answers_of(world);

@@ -3,7 +3,7 @@
 
 #include "sim/check/refusals.hpp"
 #include "sim/scenario/run.hpp"
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/check/checked_run.hpp"
 
@@ -20,9 +20,9 @@ WorldOptions small_world() {
 }
 
 void restart_after_power_cut(CheckedRun& run, NodeId node) {
-  Hands{run.world}.crash(node, CrashKind::machine);
+  ScriptControls{run.world}.crash(node, CrashKind::machine);
   CHECK(run.run_for(Duration{0}));
-  Hands{run.world}.restart(node);
+  ScriptControls{run.world}.restart(node);
   CHECK(run.run_for(seconds(2)));
 }
 
@@ -30,7 +30,7 @@ void restart_after_power_cut(CheckedRun& run, NodeId node) {
 void spoil_all_but(CheckedRun& run, NodeId one) {
   for (const NodeId node : run.world.nodes()) {
     if (node == one) continue;
-    REQUIRE(Hands{run.world}.rot_entry(node, LogIndex{2}));
+    REQUIRE(ScriptControls{run.world}.rot_entry(node, LogIndex{2}));
     restart_after_power_cut(run, node);
     REQUIRE(refuses(run.world, node));
   }
@@ -54,7 +54,7 @@ TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a clust
     return why_invalid(certify(run.world, committed), run.world, committed);
   };
   CHECK(why() == "the other 3 of 3 nodes are a majority");
-  REQUIRE(Hands{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
+  REQUIRE(ScriptControls{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
   restart_after_power_cut(run, NodeId{1});
   CHECK(refuses(run.world, NodeId{1}));
   CHECK_FALSE(unexcused_refusal(run.world));
@@ -66,7 +66,7 @@ TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a clust
   CHECK(certificate.holders == std::vector<NodeId>{NodeId{3}});
   CHECK(certificate.entry == stuck.world.node(NodeId{3}).applied_index());
   CHECK(certificate.missing == LogIndex{});
-  CHECK(certificate.refusals[0].harms.size() == 1);
+  CHECK(certificate.refusals[0].damages.size() == 1);
   CHECK(print(certificate).starts_with("no majority is possible: 2 of 3 nodes refuse; entry "));
 }
 
@@ -74,8 +74,8 @@ TEST_CASE("damage elsewhere on the disk is no excuse") {
   CheckedRun run = two_of_three_refuse();
   Certificate certificate = certify(run.world, run.checks.committed_log());
   // Damage in another file, or damage that never happened, does not explain the refusal.
-  const Harm real = certificate.refusals[0].harms[0];
-  Harm& claimed = certificate.refusals[0].harms[0];
+  const DiskDamage real = certificate.refusals[0].damages[0];
+  DiskDamage& claimed = certificate.refusals[0].damages[0];
   const auto why = [&] { return why_invalid(certificate, run.world, run.checks.committed_log()); };
   claimed.offset += 1;
   CHECK(why()->starts_with("n1 does not refuse because of this damage"));
@@ -86,8 +86,9 @@ TEST_CASE("damage elsewhere on the disk is no excuse") {
   CHECK_FALSE(why());
 
   // The refusal must match the place, not just the disk: rotten metadata does not excuse the log.
-  REQUIRE(Hands{run.world}.rot_byte(NodeId{1}, bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
-  CHECK(excuses(run.world, NodeId{1}) == std::vector<Harm>{real});
+  REQUIRE(ScriptControls{run.world}.rot_byte(NodeId{1}, bitcask::FileId{bitcask::FileKind::meta, 0},
+                                             0));
+  CHECK(excuses(run.world, NodeId{1}) == std::vector<DiskDamage>{real});
 }
 
 TEST_CASE("every claim of a certificate is checked against the world") {
@@ -107,7 +108,7 @@ TEST_CASE("every claim of a certificate is checked against the world") {
   CHECK(why([](Certificate& c) { c.refusals[1].reason = "no"; }) ==
         "n2 gives another reason than: no");
   CHECK(why([](Certificate& c) {
-          c.refusals[1].harms.clear();
+          c.refusals[1].damages.clear();
         }).starts_with("n2 refuses, though nothing on its disk was damaged there: seg-"));
   CHECK(why([](Certificate& c) { c.holders.clear(); }).starts_with("n3 holds entry "));
   CHECK(why([](Certificate& c) {
@@ -130,7 +131,7 @@ TEST_CASE("a certificate also claims which nodes are left out, and that is check
   CheckedRun run{small_world()};
   REQUIRE(run.run_for(seconds(3)));
   spoil_all_but(run, NodeId{3});
-  Hands{run.world}.leave_out(NodeId{3}, LastingFault::deaf);
+  ScriptControls{run.world}.leave_out(NodeId{3}, LastingFault::deaf);
   REQUIRE(run.run_for(Duration{0}));
   const Certificate certificate = certify(run.world, run.checks.committed_log());
   const auto why = [&](auto change) {
@@ -153,11 +154,11 @@ TEST_CASE("a certificate also claims which nodes are left out, and that is check
 TEST_CASE("a certificate names the first committed entry that no participating node can supply") {
   WorldOptions options = small_world();
   options.workload.operations = 10'000;
-  options.workload.patience = milliseconds(200);
+  options.workload.timeout = milliseconds(200);
   CheckedRun run{options};
   REQUIRE(run.run_for(milliseconds(600)));
   const NodeId behind{run.world.leader() == NodeId{3} ? 2U : 3U};
-  Hands{run.world}.isolate(behind);
+  ScriptControls{run.world}.isolate(behind);
   REQUIRE(run.run_for(seconds(1)));
   spoil_all_but(run, behind);
   const CommittedLog& committed = run.checks.committed_log();
@@ -199,13 +200,13 @@ TEST_CASE("a cluster counts as stuck only when all nodes have started") {
 TEST_CASE("a turned bit is recorded with its file") {
   CheckedRun run{small_world()};
   REQUIRE(run.run_for(seconds(1)));
-  CHECK(run.world.seat(NodeId{1}).disk.harms().empty());
-  REQUIRE(Hands{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
-  const std::vector<Harm> harms = run.world.seat(NodeId{1}).disk.harms();
-  REQUIRE(harms.size() == 1);
-  CHECK(harms[0].kind == HarmKind::turned_bit);
-  CHECK(harms[0].file.kind == bitcask::FileKind::segment);
-  CHECK(phrase_harms(harms).ends_with(": a flipped bit"));
+  CHECK(run.world.host(NodeId{1}).disk.damages().empty());
+  REQUIRE(ScriptControls{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
+  const std::vector<DiskDamage> damages = run.world.host(NodeId{1}).disk.damages();
+  REQUIRE(damages.size() == 1);
+  CHECK(damages[0].kind == DamageKind::turned_bit);
+  CHECK(damages[0].file.kind == bitcask::FileKind::segment);
+  CHECK(phrase_damages(damages).ends_with(": a flipped bit"));
 }
 
 TEST_CASE("no false alarm if a segment loses its first batch, or an unlisted file comes back") {

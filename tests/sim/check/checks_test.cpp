@@ -32,16 +32,16 @@ TEST_CASE("a node whose keys differ from those of the log is found") {
   options.node.value_cache_bytes = 0;  // every value is read from its file
   CheckedRun run{options};
   CHECK_FALSE(run.run());
-  const Seat& seat = std::as_const(run.world).seat(NodeId{1});
+  const Host& host = std::as_const(run.world).host(NodeId{1});
   Model::Map map;
-  seat.node.replica().records().for_each(
+  host.node.replica().records().for_each(
       [&](Bytes key, const bitcask::Found&) { map.emplace(as_text(key), "nothing of the kind"); });
   REQUIRE_FALSE(map.empty());
-  CHECK(keydir_matches_map(seat, map, Instant{})->property == "keydir_matches_map");
+  CHECK(keydir_matches_map(host, map, Instant{})->property == "keydir_matches_map");
   map.clear();
-  CHECK(keydir_matches_map(seat, map, Instant{}));
+  CHECK(keydir_matches_map(host, map, Instant{}));
   const CheckedRun unused{options};
-  const Seat& fresh = unused.world.seat(NodeId{1});
+  const Host& fresh = unused.world.host(NodeId{1});
   CHECK_FALSE(keydir_matches_map(fresh, map, Instant{}));
   map.emplace("k", "v");
   CHECK(keydir_matches_map(fresh, map, Instant{})->sentence ==

@@ -490,9 +490,9 @@ TEST_CASE("Blemishes only hit settled pages, and disappear when they are lifted"
     bench.finish_all();
     Prng prng{seed, 1, 1};
     append_pages(bench, 0, 1);
-    CHECK(!bench.disk.blemish(BlemishKind::stale_read, prng));
+    CHECK(!bench.disk.blemish(SectorFaultKind::stale_read, prng));
     append_pages(bench, 2, 4);
-    const auto bad = bench.disk.blemish(BlemishKind::bad_sector, prng);
+    const auto bad = bench.disk.blemish(SectorFaultKind::bad_sector, prng);
     REQUIRE(bad);
     CHECK(bad->offset < 4096 * 3);
     CHECK(!bench.read(kSegment, bad->offset, 4096));
@@ -503,9 +503,10 @@ TEST_CASE("Blemishes only hit settled pages, and disappear when they are lifted"
 }
 
 TEST_CASE("A blemish that is repeated on an equal disk has the same effect") {
-  constexpr std::array kKinds{BlemishKind::bad_sector, BlemishKind::stale_read,
-                              BlemishKind::misdirected_read, BlemishKind::misdirected_write};
-  for (const BlemishKind kind : kKinds) {
+  constexpr std::array kKinds{SectorFaultKind::bad_sector, SectorFaultKind::stale_read,
+                              SectorFaultKind::misdirected_read,
+                              SectorFaultKind::misdirected_write};
+  for (const SectorFaultKind kind : kKinds) {
     for (u64 seed = 1; seed <= 8; ++seed) {
       INFO(name_of(kind) << ", seed " << seed);
       DiskBench drawn;
@@ -521,7 +522,7 @@ TEST_CASE("A blemish that is repeated on an equal disk has the same effect") {
       const auto blemished = drawn.disk.blemish(kind, prng);
       if (!blemished) continue;  // both places were the same
       REQUIRE(told.disk.blemish_like(*blemished));
-      CHECK(told.disk.harms() == drawn.disk.harms());
+      CHECK(told.disk.damages() == drawn.disk.damages());
       for (int read = 0; read < 2; ++read) {
         for (const FileId file : {kSegment, kOther}) {
           for (u64 at = 0; at < 4 * kPageBytes; at += kSectorBytes) {
@@ -539,13 +540,13 @@ TEST_CASE("A misdirected write goes to another place, and there is only one at a
   bench.issue(Create{.file = kSegment, .size = 4096 * 6});
   bench.finish_all();
   append_pages(bench, 0, 4);
-  CHECK(!bench.disk.misdirect(BlemishKind::misdirected_write, kSegment, 0, kOther, 0));
-  REQUIRE(bench.disk.misdirect(BlemishKind::misdirected_write, kSegment, 0, kSegment, 4096));
+  CHECK(!bench.disk.misdirect(SectorFaultKind::misdirected_write, kSegment, 0, kOther, 0));
+  REQUIRE(bench.disk.misdirect(SectorFaultKind::misdirected_write, kSegment, 0, kSegment, 4096));
   CHECK(bench.first(kSegment, 0) == 0);
   CHECK(bench.first(kSegment, 4096) == 1);
   CHECK(bench.disk.has_misled());
   Prng prng{1, 1, 1};
-  CHECK(!bench.disk.blemish(BlemishKind::misdirected_read, prng));
+  CHECK(!bench.disk.blemish(SectorFaultKind::misdirected_read, prng));
   bench.write(kSegment, 4096, 9, 4096);  // replaces what went there by mistake
   bench.finish_all();
   CHECK(bench.first(kSegment, 4096) == 9);

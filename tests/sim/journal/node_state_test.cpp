@@ -1,7 +1,7 @@
 #include "sim/journal/node_state.hpp"
 
 #include "sim/swarm/swarm.hpp"
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::journal {
@@ -21,7 +21,7 @@ void reload(World& world, Saved& saved) {
     std::vector<std::byte> again;
     save(loaded, again);
     REQUIRE(again == bytes);
-    Hands{world}.put_node(id, loaded);
+    ScriptControls{world}.put_node(id, loaded);
   }
 }
 

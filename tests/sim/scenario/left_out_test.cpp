@@ -4,7 +4,7 @@
 #include "sim/scenario/run.hpp"
 #include "sim/scenario/words.hpp"
 #include "sim/swarm/swarm.hpp"
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
 
@@ -55,7 +55,7 @@ TEST_CASE("whatever lasting fault the leader has, the other nodes agree and serv
     const World& world = *last.last;
     const NodeId out = left_out(world);
     REQUIRE(out != NodeId{});
-    CHECK(name_of(world.seat(out).lasting) == how);
+    CHECK(name_of(world.host(out).lasting) == how);
     CHECK(world.healed());
     const bool may_lead = how == "disk_full" || how == "disk_stalled";
     CHECK((world.leader() != out || may_lead));
@@ -89,7 +89,7 @@ TEST_CASE("clients leave a node that is left out, even if they have used no othe
 
 TEST_CASE("if all nodes are left out, clients may ask any of them") {
   World world{WorldOptions{}};
-  for (const NodeId node : world.nodes()) Hands{world}.leave_out(node, LastingFault::deaf);
+  for (const NodeId node : world.nodes()) ScriptControls{world}.leave_out(node, LastingFault::deaf);
   while (world.step_ordered()) {
   }
   world.heal();
@@ -118,7 +118,7 @@ TEST_CASE("healing does not change a node that is left out") {
   const std::set open{LinkState::open};
   const World isolated = after("isolated");
   CHECK((links(isolated, true) == cut && links(isolated, false) == cut));
-  CHECK(isolated.seat(left_out(isolated)).clients_cut);
+  CHECK(isolated.host(left_out(isolated)).clients_cut);
   const World deaf = after("deaf");
   CHECK((links(deaf, true) == open && links(deaf, false) == cut));
   const World mute = after("mute");
@@ -129,7 +129,7 @@ TEST_CASE("healing does not change a node that is left out") {
   const World down = after("down");
   CHECK_FALSE(down.is_up(left_out(down)));
   const World full = after("disk_full");
-  CHECK(full.seat(left_out(full)).disk_full);
+  CHECK(full.host(left_out(full)).disk_full);
 }
 
 TEST_CASE("a node that is left out cannot be restored, nor left out again") {
@@ -196,7 +196,8 @@ TEST_CASE("a node with a good disk is not left out if a majority needs it") {
     while (world.step(VirtualTime{seconds(2).value})) {
     }
     for (const u32 id : {1U, 2U}) {
-      REQUIRE(Hands{world}.rot_byte(NodeId{id}, bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
+      REQUIRE(ScriptControls{world}.rot_byte(NodeId{id},
+                                             bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
     }
     for (const LeftOut& out : world.draw_left_out()) CHECK(out.node <= NodeId{2});
   }

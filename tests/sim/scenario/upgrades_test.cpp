@@ -123,7 +123,7 @@ class Watching final : public Watcher {
   }
   void ended(const World& world) override {
     for (const NodeId id : world.nodes()) {
-      versions.push_back(world.seat(id).version);
+      versions.push_back(world.host(id).version);
       commits.push_back(
           world.node(id).raft() == nullptr ? 0 : world.node(id).raft()->commit_index().value);
     }

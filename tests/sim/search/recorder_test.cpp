@@ -15,7 +15,7 @@ namespace {
 
 /// What each disk has gone through by the end of a run, and how wrong each wall clock is.
 struct Traces {
-  std::vector<std::vector<Harm>> harms;
+  std::vector<std::vector<DiskDamage>> damages;
   std::vector<u64> bad_sector_reads;
   std::vector<bool> misled;
   std::vector<i64> wall_offsets;
@@ -39,15 +39,15 @@ class Watching final : public scenario::Watcher {
   }
   void ended(const World& world) override {
     for (const NodeId node : world.nodes()) {
-      const Seat& seat = world.seat(node);
-      traces.harms.push_back(seat.disk.harms());
-      traces.bad_sector_reads.push_back(seat.disk.counters().bad_sector_reads);
-      traces.misled.push_back(seat.disk.has_misled());
-      traces.wall_offsets.push_back(seat.clock.wall_offset().value);
-      traces.sectors_at_risk.push_back(seat.disk.counters().sectors_at_risk);
-      traces.used_bytes.push_back(seat.disk.used_bytes());
-      short_reads += seat.disk.counters().short_reads;
-      const raft::Raft* raft = seat.node.raft();
+      const Host& host = world.host(node);
+      traces.damages.push_back(host.disk.damages());
+      traces.bad_sector_reads.push_back(host.disk.counters().bad_sector_reads);
+      traces.misled.push_back(host.disk.has_misled());
+      traces.wall_offsets.push_back(host.clock.wall_offset().value);
+      traces.sectors_at_risk.push_back(host.disk.counters().sectors_at_risk);
+      traces.used_bytes.push_back(host.disk.used_bytes());
+      short_reads += host.disk.counters().short_reads;
+      const raft::Raft* raft = host.node.raft();
       traces.commits.push_back(raft == nullptr ? 0 : raft->commit_index().value);
     }
   }
@@ -119,11 +119,11 @@ Twice run_twice(const scenario::Scenario& scenario, u64 seed,
   return {.first = first.traces, .again = again.traces, .short_reads = first.short_reads};
 }
 
-u64 count_of(const Traces& traces, HarmKind kind) {
+u64 count_of(const Traces& traces, DamageKind kind) {
   u64 count = 0;
-  for (const auto& harms : traces.harms) {
-    for (const Harm& harm : harms) {
-      if (harm.kind == kind) count += 1;
+  for (const auto& damages : traces.damages) {
+    for (const DiskDamage& damage : damages) {
+      if (damage.kind == kind) count += 1;
     }
   }
   return count;
@@ -143,29 +143,29 @@ u64 misled_nodes(const Traces& traces) {
 TEST_CASE("damage to single pages is recorded, and the same reads meet it again") {
   struct Case {
     std::string faults;
-    std::vector<HarmKind> harms;
+    std::vector<DamageKind> damages;
   };
   const std::array cases{
-      Case{R"("bad_sector_every": "700ms")", {HarmKind::bad_sector}},
-      Case{R"("bad_sector_every": "700ms", "bad_sector_meta": "100%")", {HarmKind::bad_sector}},
-      Case{R"("stale_read_every": "700ms")", {HarmKind::stale_read, HarmKind::stale_once}},
-      Case{R"("misdirected_read_every": "700ms")", {HarmKind::misdirected_read}},
-      Case{R"("misdirected_write_every": "700ms")", {HarmKind::misdirected_write}}};
+      Case{R"("bad_sector_every": "700ms")", {DamageKind::bad_sector}},
+      Case{R"("bad_sector_every": "700ms", "bad_sector_meta": "100%")", {DamageKind::bad_sector}},
+      Case{R"("stale_read_every": "700ms")", {DamageKind::stale_read, DamageKind::stale_once}},
+      Case{R"("misdirected_read_every": "700ms")", {DamageKind::misdirected_read}},
+      Case{R"("misdirected_write_every": "700ms")", {DamageKind::misdirected_write}}};
   for (const Case& one : cases) {
     const scenario::Scenario scenario = of_faults(one.faults);
-    std::vector<u64> harmed(one.harms.size(), 0);
+    std::vector<u64> damaged(one.damages.size(), 0);
     u64 met = 0;
     for (u64 seed = 1; seed <= 6; ++seed) {
       INFO(one.faults << ", seed " << seed);
       const Twice times = run_twice(scenario, seed);
       CHECK(times.first == times.again);
-      for (std::size_t at = 0; at < one.harms.size(); ++at) {
-        harmed[at] += count_of(times.first, one.harms[at]);
+      for (std::size_t at = 0; at < one.damages.size(); ++at) {
+        damaged[at] += count_of(times.first, one.damages[at]);
       }
       met += misled_nodes(times.first);
     }
     INFO(one.faults);
-    for (const u64 count : harmed) CHECK(count > 0);
+    for (const u64 count : damaged) CHECK(count > 0);
     CHECK(met > 0);
   }
 }

@@ -35,7 +35,7 @@ void note(Shares& shares, std::string_view name, bool enabled, u64 times) {
 DiskCounters disks_of(const World& world) {
   DiskCounters sum;
   for (u32 id = 1; id <= world.size(); ++id) {
-    const DiskCounters& one = world.seat(NodeId{id}).disk.counters();
+    const DiskCounters& one = world.host(NodeId{id}).disk.counters();
     sum.write_errors += one.write_errors;
     sum.sync_errors += one.sync_errors;
     sum.read_errors += one.read_errors;

@@ -6,7 +6,7 @@
 
 #include "sim/state/walk.hpp"
 #include "sim/swarm/swarm.hpp"
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/property.hpp"
 
@@ -78,12 +78,13 @@ TEST_CASE("a change to a fork is named, and does not affect the original") {
     const auto difference = state::first_difference(list_of(world), list_of(fork));
     return difference ? difference->part : std::string{};
   };
-  CHECK(named([](World& fork) { Hands{fork}.jump_clock(NodeId{2}, seconds(1)); }) ==
+  CHECK(named([](World& fork) { ScriptControls{fork}.jump_clock(NodeId{2}, seconds(1)); }) ==
         "n2.clock.wall_offset");
-  CHECK(named([](World& fork) { Hands{fork}.fail_next(NodeId{1}, DiskActionKind::sync); }) ==
-        "n1.disk.fail_next.size");
+  CHECK(named([](World& fork) {
+          ScriptControls{fork}.fail_next(NodeId{1}, DiskActionKind::sync);
+        }) == "n1.disk.fail_next.size");
   CHECK(named([](World& fork) { fork.limit_operations(1); }) == "clients.left");
-  CHECK(named([](World& fork) { Hands{fork}.dismiss_supervisor(); }) == "restarts");
+  CHECK(named([](World& fork) { ScriptControls{fork}.dismiss_supervisor(); }) == "restarts");
   CHECK(state::digest_of(world) == before);
 }
 
@@ -92,10 +93,10 @@ TEST_CASE("a bit that rots on a disk is in the state") {
   run(world, 3000);
   const NodeId node{1};
   std::vector<bitcask::FoundFile> files;
-  world.seat(node).disk.list(files);
+  world.host(node).disk.list(files);
   REQUIRE_FALSE(files.empty());
   World fork = world;
-  REQUIRE(Hands{fork}.rot_byte(node, files.front().file, 100));
+  REQUIRE(ScriptControls{fork}.rot_byte(node, files.front().file, 100));
   CHECK(state::digest_of(world) != state::digest_of(fork));
   const auto difference = state::first_difference(list_of(world), list_of(fork));
   REQUIRE(difference);

@@ -1,4 +1,4 @@
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 
 #include <array>
 #include <map>
@@ -112,13 +112,13 @@ TEST_CASE("Every event names an earlier one as its cause, or none") {
 TEST_CASE("A leader that is cut off is replaced, and follows when its links are restored") {
   World world{quiet(3)};
   const NodeId old = elect(world);
-  Hands{world}.isolate(old);
+  ScriptControls{world}.isolate(old);
   run_for(world, seconds(3));
   const NodeId fresh = world.leader();
   REQUIRE_FALSE(fresh.nobody());
   CHECK(fresh != old);
   CHECK(world.node(old).raft()->role() != raft::Role::leader);  // check-quorum
-  Hands{world}.mend_all();
+  ScriptControls{world}.mend_all();
   run_for(world, seconds(2));
   CHECK(world.node(old).raft()->leader() == world.leader());
 }
@@ -128,12 +128,12 @@ TEST_CASE("Committed entries survive a power cut of all machines") {
   run_until(world, VirtualTime{seconds(10).value});
   const LogIndex commit = commit_of(world, 1);
   REQUIRE(commit.value > 10);
-  Hands{world}.power_cut(Unsynced::lost, true);
+  ScriptControls{world}.power_cut(Unsynced::lost, true);
   run_for(world, seconds(10));
   REQUIRE_FALSE(world.leader().nobody());
   for (u32 id = 1; id <= 3; ++id) {
     CHECK(commit_of(world, id) >= commit);
-    CHECK(std::as_const(world).seat(NodeId{id}).starts == 2);
+    CHECK(std::as_const(world).host(NodeId{id}).starts == 2);
   }
 }
 
@@ -141,13 +141,13 @@ TEST_CASE("A node that crashed comes back with its log and catches up") {
   World world{quiet(5)};
   const NodeId leader = elect(world);
   const NodeId victim{leader.value % 3 + 1};
-  Hands{world}.crash(victim, CrashKind::process);
+  ScriptControls{world}.crash(victim, CrashKind::process);
   const auto crash = world.step_ordered();
   REQUIRE(crash);
   CHECK(std::holds_alternative<NodeCrashed>(crash->what));
   CHECK_FALSE(world.is_up(victim));
   run_for(world, seconds(2));
-  Hands{world}.restart(victim);
+  ScriptControls{world}.restart(victim);
   run_for(world, seconds(2));
   REQUIRE(world.is_up(victim));
   CHECK(commit_of(world, victim.value) == commit_of(world, leader.value));
@@ -157,20 +157,21 @@ TEST_CASE("A paused node takes no steps, and catches up when it is resumed") {
   World world{quiet(6)};
   const NodeId leader = elect(world);
   const NodeId victim{leader.value % 3 + 1};
-  Hands{world}.pause(victim);
+  ScriptControls{world}.pause(victim);
   const VirtualTime end = world.now() + seconds(1);
   while (const auto record = world.step(end)) {
     REQUIRE_FALSE((record->stepped && record->node == victim));
   }
-  Hands{world}.resume(victim);
+  ScriptControls{world}.resume(victim);
   run_for(world, seconds(1));
   CHECK(commit_of(world, victim.value) == commit_of(world, leader.value));
 }
 
 TEST_CASE("A trap kills a node right after the effect that it names") {
   World world{quiet(7)};
-  Hands{world}.lay_trap(Trap{.node = NodeId{2}, .effect = "sync", .nth = 3, .before = false});
-  bool sprung = false;
+  ScriptControls{world}.arm_trap(
+      Trap{.node = NodeId{2}, .effect = "sync", .nth = 3, .before = false});
+  bool fired = false;
   EventId unheard;  // the last sync that was done without the node being told
   while (const auto record = world.step(VirtualTime{seconds(5).value})) {
     const auto* done = std::get_if<DiskOpFinished>(&record->what);
@@ -178,27 +179,28 @@ TEST_CASE("A trap kills a node right after the effect that it names") {
       unheard = record->event;
     }
     if (!record->stopped) continue;
-    sprung = true;
+    fired = true;
     CHECK(record->node == NodeId{2});
     CHECK(std::holds_alternative<NodeCrashed>(record->what));
     CHECK(record->cause == unheard);
     CHECK(record->event.value == unheard.value + 1);
     CHECK(record->effects->events.empty());
   }
-  CHECK(sprung);
+  CHECK(fired);
   CHECK_FALSE(world.is_up(NodeId{2}));
 }
 
 TEST_CASE("A script can deliver, double or drop messages that are held") {
   World world{quiet(8)};
   elect(world);
-  Hands{world}.hold_messages(MessageFilter{.from = {}, .to = {}, .kind = "append_entries_reply"});
+  ScriptControls{world}.hold_messages(
+      MessageFilter{.from = {}, .to = {}, .kind = "append_entries_reply"});
   run_for(world, milliseconds(300));
   REQUIRE(world.held_messages().size() >= 2);
   const HeldMessage first = world.held_messages()[0];
   CHECK(first.kind == "append_entries_reply");
-  Hands{world}.deliver(first.number, true);
-  Hands{world}.drop(world.held_messages()[0].number);
+  ScriptControls{world}.deliver(first.number, true);
+  ScriptControls{world}.drop(world.held_messages()[0].number);
   bool delivered = false;
   const VirtualTime end = world.now();
   while (const auto record = world.step(end)) {
@@ -243,14 +245,14 @@ TEST_CASE("While timers and messages are held, a script can have a chosen node e
   WorldOptions options = quiet(9);
   options.workload.clients = 0;
   World world{options};
-  for (u32 id = 1; id <= 3; ++id) Hands{world}.hold_timers(NodeId{id}, true);
-  Hands{world}.hold_messages(MessageFilter{});
+  for (u32 id = 1; id <= 3; ++id) ScriptControls{world}.hold_timers(NodeId{id}, true);
+  ScriptControls{world}.hold_messages(MessageFilter{});
   run_for(world, seconds(1));
   REQUIRE(world.leader().nobody());
   for (int round = 0; round < 40 && world.leader().nobody(); ++round) {
-    if (round == 0) Hands{world}.pass_deadline(NodeId{2});
+    if (round == 0) ScriptControls{world}.pass_deadline(NodeId{2});
     while (!world.held_messages().empty()) {
-      Hands{world}.deliver(world.held_messages()[0].number);
+      ScriptControls{world}.deliver(world.held_messages()[0].number);
       run_for(world, milliseconds(50));
     }
     run_for(world, milliseconds(50));
@@ -266,8 +268,8 @@ TEST_CASE("A node starts with the log, the term and the vote that it is given") 
                                       .entry_terms = {Term{1}, Term{1}, Term{3}},
                                       .commit_index = LogIndex{1}});
   World world{options};
-  Hands{world}.hold_timers(NodeId{1}, true);
-  Hands{world}.isolate(NodeId{1});
+  ScriptControls{world}.hold_timers(NodeId{1}, true);
+  ScriptControls{world}.isolate(NodeId{1});
   run_for(world, milliseconds(100));
   const raft::Raft* raft = world.node(NodeId{1}).raft();
   REQUIRE(raft != nullptr);
@@ -283,7 +285,7 @@ TEST_CASE("A script's proposal is answered and recorded in the history") {
   World world{options};
   const NodeId leader = elect(world);
   const std::string_view set[] = {"SET", "k", "v"};
-  const OperationId id = Hands{world}.propose(leader, set, seconds(2));
+  const OperationId id = ScriptControls{world}.propose(leader, set, seconds(2));
   run_for(world, seconds(1));
   CHECK(world.history().operation(id).outcome == Outcome::ok);
   CHECK(world.history().reply(world.history().operation(id)) == "+OK\r\n");
@@ -292,11 +294,11 @@ TEST_CASE("A script's proposal is answered and recorded in the history") {
 TEST_CASE("A failed sync stops the node, and it recovers when it restarts") {
   World world{quiet(12)};
   const NodeId leader = elect(world);
-  Hands{world}.fail_next(leader, DiskActionKind::sync);
+  ScriptControls{world}.fail_next(leader, DiskActionKind::sync);
   run_for(world, seconds(10));
   CHECK(world.counters().halts == 1);
   CHECK(world.is_up(leader));
-  CHECK(std::as_const(world).seat(leader).starts == 2);
+  CHECK(std::as_const(world).host(leader).starts == 2);
   CHECK(commit_of(world, 1) == commit_of(world, 2));
 }
 
@@ -305,8 +307,8 @@ TEST_CASE("A node that finds rot in its log refuses to serve, and the others con
   const NodeId leader = elect(world);
   const NodeId victim{leader.value % 3 + 1};
   run_for(world, seconds(2));
-  REQUIRE(Hands{world}.rot_entry(victim, LogIndex{3}));
-  Hands{world}.crash(victim, CrashKind::machine, Unsynced::lost, true);
+  REQUIRE(ScriptControls{world}.rot_entry(victim, LogIndex{3}));
+  ScriptControls{world}.crash(victim, CrashKind::machine, Unsynced::lost, true);
   run_for(world, seconds(5));
   CHECK(world.node(victim).phase() == node::Phase::refusing);
   CHECK(answered(world) > 0);
@@ -355,7 +357,7 @@ TEST_CASE("Fifty worlds of the swarm run, heal and answer their clients") {
     u32 out = 0;
     for (u32 id = 1; id <= world.size(); ++id) {
       const bool refuses = world.node(NodeId{id}).phase() == node::Phase::refusing;
-      if (refuses || std::as_const(world).seat(NodeId{id}).given_up) out += 1;
+      if (refuses || std::as_const(world).host(NodeId{id}).given_up) out += 1;
     }
     if (out * 2 >= world.size()) {
       refusing_majorities += 1;
@@ -379,11 +381,11 @@ TEST_CASE("A leader with a full disk steps down when it cannot store new entries
   const std::string half(12'000, 'x');
   const auto set = [&](NodeId at, std::string_view key) {
     const std::array<std::string_view, 3> words{"SET", key, half};
-    const OperationId operation = Hands{world}.propose(at, words, seconds(5));
+    const OperationId operation = ScriptControls{world}.propose(at, words, seconds(5));
     run_for(world, seconds(1));
     return world.history().operation(operation).outcome;
   };
-  Hands{world}.fill_disk(full, true);
+  ScriptControls{world}.fill_disk(full, true);
   // The first few values still fit. Then some space is left, but too little for another one.
   for (int i = 0; i < 8; ++i) set(full, "k");
   CHECK(world.leader() != full);

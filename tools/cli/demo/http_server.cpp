@@ -124,9 +124,9 @@ void HttpServer::serve(const std::stop_token& stop) {
     if (::poll(&wait, 1, kLookForStopMilliseconds) <= 0) continue;
     const real::Fd connection{::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC)};
     if (!connection.open()) continue;
-    const timeval patience{.tv_sec = 1, .tv_usec = 0};
-    ::setsockopt(connection.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
-    ::setsockopt(connection.get(), SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
+    const timeval timeout{.tv_sec = 1, .tv_usec = 0};
+    ::setsockopt(connection.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
+    ::setsockopt(connection.get(), SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof timeout);
     talk(connection.get());
   }
 }

@@ -20,7 +20,7 @@ struct Audited {
   u32 third = follower % 3 + 1;
 
   explicit Audited(u32 nodes = 3)
-      : cluster{nodes, 64ULL << 10, [](Seat& seat) { seat.options.value_cache_bytes = 0; }} {
+      : cluster{nodes, 64ULL << 10, [](Host& host) { host.options.value_cache_bytes = 0; }} {
     cluster.run(milliseconds(100));
     REQUIRE(cluster.ask(leader, {"MSET", "k", "wrong", "k", "right"}) == "+OK");
     cluster.run(seconds(1));
@@ -47,15 +47,15 @@ struct Audited {
   }
   Agreement agreement(u32 id) { return cluster.node(id).comparison().result().agreement; }
   template <class Done>
-  bool until(Duration patience, Done done) {
-    for (Duration waited{0}; waited < patience && !done(); waited = waited + milliseconds(1)) {
+  bool until(Duration timeout, Done done) {
+    for (Duration waited{0}; waited < timeout && !done(); waited = waited + milliseconds(1)) {
       cluster.run(milliseconds(1));
     }
     return done();
   }
   /// The leader's state is wrong, and the third member, which is cut off, needs a snapshot.
   void dispute_while_third_is_behind() {
-    cluster.seat(third).cut_off = true;
+    cluster.host(third).cut_off = true;
     diverge(leader);
     for (u32 i = 0; i < 60; ++i) {
       REQUIRE(cluster.ask(leader, {"SET", "other", std::string(10'000, 'v')}) == "+OK");
@@ -65,7 +65,7 @@ struct Audited {
     REQUIRE(cluster.node(leader).store().floor() > cluster.node(third).applied_index());
   }
   std::string replace(u32 id) {
-    const std::string shown = std::to_string(cluster.node(id).roster().own());
+    const std::string shown = std::to_string(cluster.node(id).directories().own());
     return cluster.ask(leader, {"RAFT.REPLACE", std::to_string(id), shown});
   }
 };
@@ -77,7 +77,7 @@ TEST_CASE("members confirm their states soon after a start, and write nothing fo
   at.cluster.run(milliseconds(500));
   CHECK(at.cluster.node(at.follower).comparison().confirmed() == last);
   CHECK(at.cluster.node(at.leader).store().last_index() == last);
-  CHECK(events_of<node::StatesCompared>(at.cluster.seat(at.leader)) == 0);
+  CHECK(events_of<node::StatesCompared>(at.cluster.host(at.leader)) == 0);
 }
 
 TEST_CASE("a follower whose state differs is rebuilt") {
@@ -85,26 +85,26 @@ TEST_CASE("a follower whose state differs is rebuilt") {
   at.diverge(at.follower);
   REQUIRE(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("wrong"));
   at.cluster.run(kRound);
-  CHECK(events_of<node::Refusing>(at.cluster.seat(at.follower)) == 1);
-  CHECK(events_of<node::Refusing>(at.cluster.seat(at.third)) == 0);
+  CHECK(events_of<node::Refusing>(at.cluster.host(at.follower)) == 1);
+  CHECK(events_of<node::Refusing>(at.cluster.host(at.third)) == 0);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
   at.cluster.restart(at.follower);
   at.cluster.run(kRound);
-  CHECK(events_of<node::Refusing>(at.cluster.seat(at.follower)) == 1);
+  CHECK(events_of<node::Refusing>(at.cluster.host(at.follower)) == 1);
   CHECK(at.agreement(at.leader) == Agreement::all);
 }
 
 TEST_CASE("a follower whose state differs takes no part, also after a restart") {
   Audited at;
   at.diverge(at.follower);
-  Seat& seat = at.cluster.seat(at.follower);
+  Host& host = at.cluster.host(at.follower);
   at.cluster.run(milliseconds(100));
-  seat.cut_off_at_written = seat.bytes_written + 1;  // It hears the result, and nothing after it.
-  REQUIRE(at.until(kRound, [&] { return seat.node->phase() == Phase::refusing; }));
+  host.cut_off_at_written = host.bytes_written + 1;  // It hears the result, and nothing after it.
+  REQUIRE(at.until(kRound, [&] { return host.node->phase() == Phase::refusing; }));
   at.cluster.run(milliseconds(100));
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(100));
-  CHECK(seat.node->phase() == Phase::refusing);
+  CHECK(host.node->phase() == Phase::refusing);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}).starts_with("-MISCONF the state of this node"));
 }
 
@@ -117,9 +117,9 @@ TEST_CASE("if the leader's state differs, all say so, keep serving, and nothing 
     CHECK(at.cluster.ask(id, {"GET", "k"}) == bulk(id == at.leader ? "wrong" : "right"));
   }
   // Under another leader, it is outvoted.
-  at.cluster.seat(at.leader).cut_off = true;
+  at.cluster.host(at.leader).cut_off = true;
   at.cluster.run(seconds(1));
-  at.cluster.seat(at.leader).cut_off = false;
+  at.cluster.host(at.leader).cut_off = false;
   at.cluster.run(kRound * 2);
   CHECK(at.cluster.ask(at.leader, {"GET", "k"}) == bulk("right"));
   CHECK(at.agreement(at.third) == Agreement::all);
@@ -128,17 +128,17 @@ TEST_CASE("if the leader's state differs, all say so, keep serving, and nothing 
 TEST_CASE("a leader whose state no majority confirms sends no snapshot") {
   Audited at;
   at.dispute_while_third_is_behind();
-  at.cluster.seat(at.third).cut_off = false;
+  at.cluster.host(at.third).cut_off = false;
   at.cluster.run(kRound * 2);
-  CHECK(events_of<node::SnapshotReceived>(at.cluster.seat(at.third)) == 0);
+  CHECK(events_of<node::SnapshotReceived>(at.cluster.host(at.third)) == 0);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
 
   // The operator stops the wrong one, and trusts the right one. That can commit nothing before it
   // has sent a snapshot.
-  at.cluster.seat(at.leader).cut_off = true;
+  at.cluster.host(at.leader).cut_off = true;
   at.cluster.run(kRound * 2);
-  CHECK(events_of<node::SnapshotReceived>(at.cluster.seat(at.third)) == 0);
-  at.cluster.seat(at.follower).options.trusts_state = true;
+  CHECK(events_of<node::SnapshotReceived>(at.cluster.host(at.third)) == 0);
+  at.cluster.host(at.follower).options.trusts_state = true;
   at.cluster.restart(at.follower);
   at.cluster.run(kRound * 2);
   CHECK(at.cluster.ask(at.third, {"GET", "k"}) == bulk("right"));
@@ -148,27 +148,27 @@ TEST_CASE("a node whose state is in doubt sends no snapshot after a restart") {
   Audited at;
   at.add_keys(GENERATE(0U, 7U) + 1);
   at.dispute_while_third_is_behind();
-  at.cluster.seat(at.follower).cut_off = true;
-  at.cluster.seat(at.third).cut_off = false;
+  at.cluster.host(at.follower).cut_off = true;
+  at.cluster.host(at.third).cut_off = false;
   at.cluster.restart(at.leader);
   at.cluster.run(kRound * 2);
   REQUIRE(at.cluster.node(at.leader).raft()->role() == raft::Role::leader);
-  CHECK(events_of<node::SnapshotReceived>(at.cluster.seat(at.third)) == 0);
+  CHECK(events_of<node::SnapshotReceived>(at.cluster.host(at.third)) == 0);
 }
 
 TEST_CASE("a stored doubt ends when a majority agrees on the keys in question") {
   Audited at;
   at.add_keys(7);
-  at.cluster.seat(at.third).cut_off = true;
+  at.cluster.host(at.third).cut_off = true;
   at.diverge(at.leader);
-  REQUIRE(
-      at.until(kRound * 12, [&] { return at.cluster.node(at.follower).roster().doubt() != 0; }));
+  REQUIRE(at.until(kRound * 12,
+                   [&] { return at.cluster.node(at.follower).directories().doubt() != 0; }));
   at.cluster.run(milliseconds(100));
-  at.cluster.seat(at.leader).cut_off = true;
+  at.cluster.host(at.leader).cut_off = true;
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(100));
   REQUIRE(at.cluster.node(at.follower).comparison().is_in_doubt());
-  at.cluster.seat(at.third).cut_off = false;
+  at.cluster.host(at.third).cut_off = false;
   at.cluster.run(kRound);
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(100));
@@ -183,7 +183,7 @@ TEST_CASE("a dispute stands while the store grows, and while members miss rounds
   REQUIRE(!ends());
   at.add_keys(7);
   CHECK(!at.until(kRound * 2, ends));
-  at.cluster.seat(at.third).cut_off = true;
+  at.cluster.host(at.third).cut_off = true;
   CHECK(!at.until(kRound * 2, ends));
   CHECK(at.cluster.node(at.leader).comparison().is_in_doubt());
 }
@@ -194,16 +194,16 @@ TEST_CASE("a former leader that has differed is compared on those keys when it r
   at.cluster.run(kRound);
   at.add_keys(15);
   at.cluster.run(kRound * 3);
-  at.cluster.seat(at.leader).cut_off = true;
+  at.cluster.host(at.leader).cut_off = true;
   REQUIRE(at.until(kRound * 3, [&] { return at.agreement(at.third) == Agreement::all; }));
   at.cluster.run(kRound);
-  at.cluster.seat(at.leader).cut_off = false;
+  at.cluster.host(at.leader).cut_off = false;
   at.cluster.run(kRound * 3);
   CHECK(at.cluster.ask(at.leader, {"GET", "k"}) == bulk("right"));
 }
 
 TEST_CASE("replies that differed before minor 5 are no difference of states") {
-  BenchCluster cluster{3, 64ULL << 10, [](Seat& seat) { seat.options.version = 4; }};
+  BenchCluster cluster{3, 64ULL << 10, [](Host& host) { host.options.version = 4; }};
   REQUIRE(cluster.ask(cluster.elect(), {"SET", "k", "v"}) == "+OK");
   cluster.run(milliseconds(200));
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): as if it had given another reply.
@@ -212,13 +212,13 @@ TEST_CASE("replies that differed before minor 5 are no difference of states") {
   cluster.step(2, node::Compact{});
   cluster.run(milliseconds(200));
   for (const u32 id : {1U, 2U, 3U}) {
-    cluster.seat(id).options.version = 5;
+    cluster.host(id).options.version = 5;
     cluster.restart(id);
     cluster.run(seconds(1));
   }
   cluster.run(kRound);
   CHECK(cluster.node(2).comparison().confirmed() == cluster.node(2).applied_index());
-  CHECK(events_of<node::StatesCompared>(cluster.seat(2)) == 0);
+  CHECK(events_of<node::StatesCompared>(cluster.host(2)) == 0);
 }
 
 TEST_CASE("a dispute about replies alone ends with the next election") {
@@ -230,19 +230,19 @@ TEST_CASE("a dispute about replies alone ends with the next election") {
   }
   at.cluster.run(kRound);
   REQUIRE(at.agreement(at.third) == Agreement::no_majority);
-  at.cluster.seat(at.leader).cut_off = true;
+  at.cluster.host(at.leader).cut_off = true;
   at.cluster.run(seconds(1));
-  at.cluster.seat(at.leader).cut_off = false;
+  at.cluster.host(at.leader).cut_off = false;
   at.cluster.run(kRound);
   for (const u32 id : {1U, 2U, 3U}) {
     CHECK(at.agreement(id) == Agreement::all);
-    CHECK(events_of<node::Refusing>(at.cluster.seat(id)) == 0);
+    CHECK(events_of<node::Refusing>(at.cluster.host(id)) == 0);
   }
 }
 
 TEST_CASE("a member that has applied later entries gives no hash for an earlier one") {
   Audited at;
-  node::Comparison comparison{at.cluster.seat(at.follower).options};
+  node::Comparison comparison{at.cluster.host(at.follower).options};
   const node::Node& follower = at.cluster.node(at.follower);
   bitcask::DiskRequests requests;
   std::vector<bitcask::Event> events;
@@ -257,46 +257,46 @@ TEST_CASE("successive comparisons cover the values of all keys") {
   at.add_keys(3);
   at.cluster.run(milliseconds(100));
   at.diverge(at.follower);
-  const Seat& seat = at.cluster.seat(at.follower);
-  CHECK(at.until(kRound * 4, [&] { return seat.node->comparison().hash().reads() > 0; }));
+  const Host& host = at.cluster.host(at.follower);
+  CHECK(at.until(kRound * 4, [&] { return host.node->comparison().hash().reads() > 0; }));
   at.cluster.run(milliseconds(10));
-  CHECK(seat.node->comparison().hash().reads() <= 2 * node::StateHash::kSliceKeys);
+  CHECK(host.node->comparison().hash().reads() <= 2 * node::StateHash::kSliceKeys);
   at.cluster.run(kRound * 4);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
 }
 
 TEST_CASE("a follower on an older copy gives up its id for good, and catches up once admitted") {
   Audited at;
-  Seat& seat = at.cluster.seat(at.follower);
-  const MemoryDisk copy = seat.disk;
-  const u64 old_id = seat.node->roster().own();
+  Host& host = at.cluster.host(at.follower);
+  const MemoryDisk copy = host.disk;
+  const u64 old_id = host.node->directories().own();
   REQUIRE(at.cluster.ask(at.leader, {"SET", "k", "newer"}) == "+OK");
   at.cluster.run(milliseconds(100));
-  seat.disk = copy;
+  host.disk = copy;
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(500));
-  CHECK(seat.node->phase() == Phase::waiting);
-  CHECK(at.cluster.node(at.leader).roster().refuses(NodeId{at.follower}));
+  CHECK(host.node->phase() == Phase::waiting);
+  CHECK(at.cluster.node(at.leader).directories().refuses(NodeId{at.follower}));
 
   const u64 lost = GENERATE(0U, 1U);
-  seat.disk.contents().erase({bitcask::FileKind::ids, lost});
+  host.disk.contents().erase({bitcask::FileKind::ids, lost});
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(500));
-  CHECK(seat.node->phase() == Phase::waiting);
-  CHECK(seat.node->roster().own() != old_id);
+  CHECK(host.node->phase() == Phase::waiting);
+  CHECK(host.node->directories().own() != old_id);
 
   const Term before = at.cluster.node(at.leader).raft()->hard_state().current_term;
   REQUIRE(at.replace(at.follower) == "+OK");
   at.cluster.run(seconds(2));
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("newer"));
-  CHECK(seat.node->raft()->hard_state().current_term > before);
-  CHECK(events_of<node::OlderCopy>(seat) == 1);
+  CHECK(host.node->raft()->hard_state().current_term > before);
+  CHECK(events_of<node::OlderCopy>(host) == 1);
 
   // The cluster has replaced this copy's id.
-  seat.disk = copy;
+  host.disk = copy;
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(500));
-  CHECK(seat.node->phase() == Phase::waiting);
+  CHECK(host.node->phase() == Phase::waiting);
   REQUIRE(at.replace(at.follower) == "+OK");
   at.cluster.run(seconds(2));
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("newer"));
@@ -304,15 +304,15 @@ TEST_CASE("a follower on an older copy gives up its id for good, and catches up 
 
 TEST_CASE("an older copy without its ids catches up once admitted") {
   Audited at;
-  Seat& seat = at.cluster.seat(at.follower);
-  const MemoryDisk copy = seat.disk;
+  Host& host = at.cluster.host(at.follower);
+  const MemoryDisk copy = host.disk;
   REQUIRE(at.cluster.ask(at.leader, {"SET", "k", "newer"}) == "+OK");
   at.cluster.run(milliseconds(100));
-  seat.disk = copy;
-  seat.disk.contents()[{bitcask::FileKind::ids, 0}].assign(bitcask::kIdsFileBytes, std::byte{0});
+  host.disk = copy;
+  host.disk.contents()[{bitcask::FileKind::ids, 0}].assign(bitcask::kIdsFileBytes, std::byte{0});
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(500));
-  REQUIRE(seat.node->phase() == Phase::waiting);
+  REQUIRE(host.node->phase() == Phase::waiting);
   REQUIRE(at.replace(at.follower) == "+OK");
   at.cluster.run(seconds(2));
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("newer"));
@@ -323,14 +323,14 @@ TEST_CASE("a late word of a former leader does not make a directory an older cop
   const raft::Raft& raft = *at.cluster.node(at.follower).raft();
   const Term former = raft.hard_state().current_term;
   at.cluster.step(at.third, node::Campaign{});
-  at.cluster.seat(at.leader).cut_off = true;
+  at.cluster.host(at.leader).cut_off = true;
   at.cluster.run(seconds(1));
   REQUIRE(raft.hard_state().current_term > former);
   // A later leader may have removed such an entry.
   const wire::Acknowledged late{
       .term = former, .index = raft.log().last_index().next(), .entry_term = former};
   std::vector<std::byte> frame;
-  wire::encode({.cluster = at.cluster.seat(1).options.cluster, .self = NodeId{at.leader}}, late,
+  wire::encode({.cluster = at.cluster.host(1).options.cluster, .self = NodeId{at.leader}}, late,
                frame);
   at.cluster.step(at.follower, node::FrameReceived{.from = NodeId{at.leader}, .frame = frame});
   CHECK(at.cluster.node(at.follower).phase() == Phase::running);

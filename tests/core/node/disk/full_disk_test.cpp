@@ -12,9 +12,9 @@ constexpr u64 kSmallDisk = 6ULL << 20;
 std::string filler() { return std::string(20'000, 'f') + "."; }
 
 BenchCluster on_small_disks(u32 nodes, u64 segment_bytes = 1ULL << 20) {
-  return BenchCluster{nodes, segment_bytes, [](Seat& seat) {
-                        seat.options.reserves = true;
-                        seat.disk.set_capacity(kSmallDisk);
+  return BenchCluster{nodes, segment_bytes, [](Host& host) {
+                        host.options.reserves = true;
+                        host.disk.set_capacity(kSmallDisk);
                       }};
 }
 
@@ -56,9 +56,9 @@ TEST_CASE("on full disks reads go on, and deletions make room for writes") {
     fill_up(cluster, std::to_string(restarts) + ".");  // A sealed segment may give back some room.
   }
   const u32 leader = cluster.elect();
-  const u64 written = cluster.seat(leader).bytes_written;
+  const u64 written = cluster.host(leader).bytes_written;
   cluster.run(seconds(3));
-  CHECK(cluster.seat(leader).bytes_written == written);
+  CHECK(cluster.host(leader).bytes_written == written);
 
   for (u32 key = 0; key < keys; key += 2) {
     REQUIRE(cluster.ask(leader, {"DEL", std::to_string(key)}) == ":1");
@@ -110,13 +110,13 @@ TEST_CASE("a leader holds no more uncommitted entries than a full follower can t
   BenchCluster cluster = on_small_disks(3);
   const u32 leader = cluster.elect();
   cluster.run(milliseconds(200));
-  cluster.seat(leader).cut_off = true;
+  cluster.host(leader).cut_off = true;
   for (u32 key = 0; key < 60; ++key) {
     cluster.request(leader, {"SET", std::to_string(key), filler()});
     cluster.settle();
   }
   CHECK(cluster.node(leader).raft()->uncommitted_bytes() < (256U << 10) + 2 * filler().size());
-  cluster.seat(leader).cut_off = false;
+  cluster.host(leader).cut_off = false;
   cluster.run(milliseconds(500));
   CHECK(cluster.ask(leader, {"DBSIZE"}) == ":60");
 }
@@ -125,14 +125,14 @@ TEST_CASE("a leader with a full disk gives way to a majority with room") {
   BenchCluster cluster = on_small_disks(3);
   const u32 first = cluster.elect();
   for (u32 node = 1; node <= 3; ++node) {
-    if (node != first) cluster.seat(node).disk.set_capacity(UINT64_MAX);
+    if (node != first) cluster.host(node).disk.set_capacity(UINT64_MAX);
   }
   for (u32 key = 0; key < 400; ++key) {
     REQUIRE(cluster.ask(first, {"SET", std::to_string(key), filler()}) == "+OK");
     cluster.run(milliseconds(2));
   }
   CHECK(cluster.elect() != first);
-  cluster.seat(first).disk.set_capacity(UINT64_MAX);
+  cluster.host(first).disk.set_capacity(UINT64_MAX);
   cluster.run(seconds(5));
   CHECK(!cluster.node(first).is_full());
   CHECK(cluster.ask(first, {"DBSIZE"}) == ":400");
@@ -141,11 +141,11 @@ TEST_CASE("a leader with a full disk gives way to a majority with room") {
 TEST_CASE("a leader with room refuses writes when the majority has none") {
   BenchCluster cluster = on_small_disks(3);
   const u32 leader = cluster.elect();
-  cluster.seat(leader).disk.set_capacity(UINT64_MAX);
+  cluster.host(leader).disk.set_capacity(UINT64_MAX);
   fill_up(cluster);
   CHECK(refuses_at_once(cluster, leader));
   CHECK(cluster.ask(leader, {"DEL", "1"}) == ":1");
-  cluster.seat(1 + leader % 3).disk.set_capacity(UINT64_MAX);
+  cluster.host(1 + leader % 3).disk.set_capacity(UINT64_MAX);
   cluster.run(seconds(1));
   CHECK(cluster.ask(leader, {"SET", "one", "more"}) == "+OK");
 }
@@ -154,17 +154,17 @@ TEST_CASE("a leader with room refuses writes when the majority has none") {
 struct OneSmallDisk {
   static constexpr u64 kSegment = 256ULL << 10;
   static constexpr u64 kCapacity = 2ULL << 20;
-  BenchCluster cluster{3, kSegment, [](Seat& seat) {
-                         seat.options.reserves = true;
-                         seat.disk.set_capacity(kCapacity);
+  BenchCluster cluster{3, kSegment, [](Host& host) {
+                         host.options.reserves = true;
+                         host.disk.set_capacity(kCapacity);
                        }};
   u32 leader = cluster.elect();
   u32 small = 1 + leader % 3;
   u32 third = 1 + small % 3;
 
   OneSmallDisk() {
-    cluster.seat(leader).disk.set_capacity(UINT64_MAX);
-    cluster.seat(third).disk.set_capacity(UINT64_MAX);
+    cluster.host(leader).disk.set_capacity(UINT64_MAX);
+    cluster.host(third).disk.set_capacity(UINT64_MAX);
     cluster.run(seconds(2));
   }
   void write(u32 count, u32 keys) {
@@ -176,11 +176,11 @@ struct OneSmallDisk {
   /// It falls behind, and hears nothing while all keys but 10 are deleted.
   void strand(u32 keys) {
     write(keys, keys);
-    cluster.seat(small).cut_off = true;
+    cluster.host(small).cut_off = true;
     for (u32 key = 10; key < keys; ++key) cluster.request(leader, {"DEL", std::to_string(key)});
     cluster.run(milliseconds(400));
   }
-  std::size_t drops() { return events_of<node::DataDropped>(cluster.seat(small)); }
+  std::size_t drops() { return events_of<node::DataDropped>(cluster.host(small)); }
   void check_all_serve() {
     for (u32 node = 1; node <= 3; ++node) {
       CHECK(cluster.ask(node, {"DBSIZE"}) == ":10");
@@ -193,56 +193,56 @@ struct OneSmallDisk {
 TEST_CASE_METHOD(OneSmallDisk, "a leader keeps nothing for a follower that has no room") {
   write(600, 150);
   cluster.run(seconds(1));
-  CHECK(events_of<node::MemberLacksRoom>(cluster.seat(leader)) > 0);
-  CHECK(given_up(cluster.seat(leader), node::Hindrance::no_room) == 1);
-  const u64 sent = cluster.seat(leader).sent["install_snapshot"];
+  CHECK(events_of<node::MemberLacksRoom>(cluster.host(leader)) > 0);
+  CHECK(given_up(cluster.host(leader), node::Hindrance::no_room) == 1);
+  const u64 sent = cluster.host(leader).sent["install_snapshot"];
   write(150, 150);
   cluster.run(seconds(3));
-  CHECK(cluster.seat(leader).sent["install_snapshot"] == sent);
+  CHECK(cluster.host(leader).sent["install_snapshot"] == sent);
   CHECK(cluster.node(leader).store().sealed_segments() == 1);
   CHECK(drops() == 0);  // The snapshot would not fit anyway.
 
-  cluster.seat(small).disk.set_capacity(UINT64_MAX);
+  cluster.host(small).disk.set_capacity(UINT64_MAX);
   cluster.run(seconds(1));
   CHECK(cluster.ask(small, {"DBSIZE"}) == ":150");
 }
 
 TEST_CASE_METHOD(OneSmallDisk, "a leader gives up an install before its own disk is full") {
-  cluster.seat(small).disk.set_capacity(UINT64_MAX);
-  cluster.seat(small).cut_off = true;
+  cluster.host(small).disk.set_capacity(UINT64_MAX);
+  cluster.host(small).cut_off = true;
   cluster.run(seconds(1));
   write(250, 250);
   cluster.run(milliseconds(200));
-  cluster.seat(small).cut_off = false;
-  cluster.seat(small).disk_stopped = true;
+  cluster.host(small).cut_off = false;
+  cluster.host(small).disk_stopped = true;
   cluster.run(milliseconds(200));
   REQUIRE(cluster.node(leader).is_installing());
   // The bound alone would allow 7 MB more.
-  cluster.seat(leader).disk.set_capacity(cluster.seat(leader).disk.used() + (6ULL << 20));
-  const auto changes = events_of<node::RoomChanged>(cluster.seat(leader));
+  cluster.host(leader).disk.set_capacity(cluster.host(leader).disk.used() + (6ULL << 20));
+  const auto changes = events_of<node::RoomChanged>(cluster.host(leader));
   write(400, 20);
-  CHECK(given_up(cluster.seat(leader), node::Hindrance::own_room) == 1);
-  CHECK(events_of<node::RoomChanged>(cluster.seat(leader)) == changes);
+  CHECK(given_up(cluster.host(leader), node::Hindrance::own_room) == 1);
+  CHECK(events_of<node::RoomChanged>(cluster.host(leader)) == changes);
 }
 
 TEST_CASE("an install goes on while the log holds many entries that wait for it") {
-  BenchCluster cluster{3, 64ULL << 10, [](Seat&) {}};
+  BenchCluster cluster{3, 64ULL << 10, [](Host&) {}};
   const u32 leader = cluster.elect();
   const u32 behind = 1 + leader % 3;
   const u32 other = 1 + behind % 3;
-  cluster.seat(behind).cut_off = true;
+  cluster.host(behind).cut_off = true;
   cluster.run(seconds(1));
   const std::string value(10'000, 'v');
   for (u32 i = 0; i < 60; ++i) REQUIRE(cluster.ask(leader, {"SET", "k", value}) == "+OK");
   cluster.run(seconds(1));
   REQUIRE(cluster.node(leader).store().floor() > cluster.node(behind).applied_index());
-  cluster.seat(other).cut_off = true;
+  cluster.host(other).cut_off = true;
   for (u32 i = 0; i < 100; ++i) cluster.request(leader, {"SET", "k", value});
   cluster.run(milliseconds(10));
   REQUIRE(cluster.node(leader).store().sealed_segments() > 12);
-  cluster.seat(behind).cut_off = false;
+  cluster.host(behind).cut_off = false;
   cluster.run(seconds(3));
-  CHECK(given_up(cluster.seat(leader), node::Hindrance::too_slow) == 0);
+  CHECK(given_up(cluster.host(leader), node::Hindrance::too_slow) == 0);
   CHECK(cluster.ask(leader, {"SET", "k", "last"}) == "+OK");
 }
 
@@ -252,17 +252,17 @@ TEST_CASE_METHOD(OneSmallDisk, "a full follower drops its data for a snapshot th
   CAPTURE(keys);
   strand(keys);
   const raft::HardState before = cluster.node(small).raft()->hard_state();
-  cluster.seat(small).cut_off = false;
+  cluster.host(small).cut_off = false;
   cluster.run(seconds(3));
   CHECK(drops() == 1);
   check_all_serve();
   CHECK(cluster.node(small).raft()->hard_state() == before);
-  CHECK(!cluster.seat(small).disk.contents().contains(bitcask::kDroppedManifest));
+  CHECK(!cluster.host(small).disk.contents().contains(bitcask::kDroppedManifest));
 }
 
 TEST_CASE_METHOD(OneSmallDisk, "a full follower that cannot answer its leader drops its data") {
   write(60, 60);
-  cluster.seat(small).disk.set_capacity(0);
+  cluster.host(small).disk.set_capacity(0);
   for (u32 key = 0; key < 60; ++key) {
     cluster.request(leader, {"SET", std::to_string(key), filler()});
   }
@@ -271,20 +271,20 @@ TEST_CASE_METHOD(OneSmallDisk, "a full follower that cannot answer its leader dr
   REQUIRE(cluster.node(small).durable_index() < cluster.node(small).store().last_index());
   cluster.restart(leader);
   cluster.elect();
-  cluster.seat(small).cut_off = false;
+  cluster.host(small).cut_off = false;
   cluster.run(seconds(2));
   CHECK(drops() == 1);
-  cluster.seat(small).disk.set_capacity(kCapacity);
+  cluster.host(small).disk.set_capacity(kCapacity);
   cluster.run(seconds(3));
   check_all_serve();
 }
 
 TEST_CASE_METHOD(OneSmallDisk, "a follower keeps its data while the majority needs it") {
   strand(300);
-  cluster.seat(small).cut_off = false;
-  cluster.seat(third).cut_off = true;
+  cluster.host(small).cut_off = false;
+  cluster.host(third).cut_off = true;
   cluster.run(seconds(2));
-  REQUIRE(events_of<node::MemberLacksRoom>(cluster.seat(leader)) > 0);
+  REQUIRE(events_of<node::MemberLacksRoom>(cluster.host(leader)) > 0);
   REQUIRE(drops() == 0);
 
   // A majority that holds only what the follower has too may have dropped the rest since.
@@ -301,7 +301,7 @@ TEST_CASE_METHOD(OneSmallDisk, "a follower keeps its data while the majority nee
   }
   REQUIRE(drops() == 0);
 
-  cluster.seat(third).cut_off = false;
+  cluster.host(third).cut_off = false;
   cluster.run(seconds(2));
   CHECK(drops() == 1);
   check_all_serve();
@@ -309,30 +309,30 @@ TEST_CASE_METHOD(OneSmallDisk, "a follower keeps its data while the majority nee
 
 TEST_CASE_METHOD(OneSmallDisk, "a node that crashes while it drops its data has all or none") {
   strand(300);
-  cluster.seat(small).cut_off = false;
+  cluster.host(small).cut_off = false;
   const raft::HardState before = cluster.node(small).raft()->hard_state();
   const LogIndex last = cluster.node(small).durable_index();
   const BenchCluster stranded = cluster;
   for (const int operations : {0, 1, 2, 3, 9, 60}) {
     CAPTURE(operations);
     cluster = stranded;
-    Seat& seat = cluster.seat(small);
+    Host& host = cluster.host(small);
     int done = -1;
     bool is_durable = false;
-    seat.fails_before = [&](const bitcask::DiskAction& action) {
+    host.fails_before = [&](const bitcask::DiskAction& action) {
       const auto* rename = std::get_if<bitcask::Rename>(&action);
       if (done < 0 && (rename == nullptr || rename->to != bitcask::kDroppedManifest)) return false;
       is_durable = is_durable || std::holds_alternative<bitcask::SyncDirectory>(action);
       if (std::holds_alternative<bitcask::Unlink>(action)) REQUIRE(is_durable);
       return ++done == operations;
     };
-    for (int waited = 0; waited < 3000 && !seat.disk_stopped; ++waited) {
+    for (int waited = 0; waited < 3000 && !host.disk_stopped; ++waited) {
       cluster.run(milliseconds(1));
     }
-    REQUIRE(seat.disk_stopped);
-    seat.fails_before = nullptr;
-    seat.disk_stopped = false;
-    seat.cut_off = true;
+    REQUIRE(host.disk_stopped);
+    host.fails_before = nullptr;
+    host.disk_stopped = false;
+    host.cut_off = true;
     cluster.restart(small);
     cluster.run(milliseconds(10));
     if (operations == 0) {
@@ -340,7 +340,7 @@ TEST_CASE_METHOD(OneSmallDisk, "a node that crashes while it drops its data has 
     } else {
       CHECK(cluster.node(small).refusing_reason().contains("dropped its data"));
     }
-    seat.cut_off = false;
+    host.cut_off = false;
     cluster.run(seconds(2));
     check_all_serve();
     CHECK(cluster.node(small).raft()->hard_state() == before);
@@ -348,10 +348,10 @@ TEST_CASE_METHOD(OneSmallDisk, "a node that crashes while it drops its data has 
 }
 
 TEST_CASE_METHOD(OneSmallDisk, "a damaged node is no part of a majority with room") {
-  auto& files = cluster.seat(third).disk.contents();
+  auto& files = cluster.host(third).disk.contents();
   std::erase_if(files,
                 [](const auto& one) { return one.first.kind == bitcask::FileKind::manifest; });
-  cluster.seat(third).disk.set_capacity(0);  // So it stays out.
+  cluster.host(third).disk.set_capacity(0);  // So it stays out.
   cluster.restart(third);
   fill_up(cluster);
   CHECK(refuses_at_once(cluster, leader));

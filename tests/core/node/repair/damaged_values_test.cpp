@@ -12,7 +12,7 @@ using Call = std::vector<std::string_view>;
 /// A node that keeps no values in memory. It has the keys "victim" and "other".
 class LoneNode {
  public:
-  LoneNode() : cluster{1, 64ULL << 10, [](Seat& seat) { seat.options.value_cache_bytes = 0; }} {
+  LoneNode() : cluster{1, 64ULL << 10, [](Host& host) { host.options.value_cache_bytes = 0; }} {
     cluster.elect();
     REQUIRE(ask({"MSET", "victim", "41", "other", "fine"}) == "+OK");
   }
@@ -35,7 +35,7 @@ class LoneNode {
   }
   /// Turns a bit in the record of "victim". Its key begins at byte 16, and its value at 22.
   void damage(const bitcask::RecordLocation& record, u64 byte = 22) {
-    auto& file = cluster.seat(1).disk.contents().at(bitcask::data_file(record.segment));
+    auto& file = cluster.host(1).disk.contents().at(bitcask::data_file(record.segment));
     file.at(record.offset + byte) ^= std::byte{2};
   }
   void restart() {
@@ -91,13 +91,13 @@ TEST_CASE_METHOD(LoneNode, "commands that need a damaged value fail, and are not
 TEST_CASE_METHOD(LoneNode, "pipelined writes to a damaged key take effect in their order") {
   age();
   damage(place());
-  cluster.seat(1).disk_stopped = true;
+  cluster.host(1).disk_stopped = true;
   const auto early = cluster.request(1, {"INCR", "victim"});
   const auto set = cluster.request(1, {"SET", "victim", "1"});
   const auto late = cluster.request(1, {"INCR", "victim"});
   const auto last = cluster.request(1, {"APPEND", "victim", "0"});
   cluster.run(milliseconds(5));
-  cluster.seat(1).disk_stopped = false;
+  cluster.host(1).disk_stopped = false;
   cluster.run(milliseconds(5));
   CHECK(cluster.reply(early).starts_with("-MISCONF"));
   CHECK(cluster.reply(set) == "+OK");
@@ -112,7 +112,7 @@ TEST_CASE_METHOD(LoneNode, "a merge keeps a damaged value marked, also after a r
   damage(damaged, GENERATE(as<u64>{}, 0, 4, 17, 22));
   REQUIRE(ask({"DEL", "filler1", "filler2"}) == ":2");
   cluster.run(milliseconds(300));
-  CHECK_FALSE(cluster.seat(1).disk.contents().contains(bitcask::data_file(damaged.segment)));
+  CHECK_FALSE(cluster.host(1).disk.contents().contains(bitcask::data_file(damaged.segment)));
   check_only_the_victim_fails();
   restart();
   check_only_the_victim_fails();
@@ -144,7 +144,7 @@ TEST_CASE_METHOD(LoneNode, "a replay without a value leaves its key right or dam
   damage(old);
   restart();
   CHECK(ask({"GET", "later"}) == bulk("1"));
-  CHECK(events_of<node::ValueLacked>(cluster.seat(1)) == 1);
+  CHECK(events_of<node::ValueLacked>(cluster.host(1)) == 1);
   if (replayed.value.empty()) return check_only_the_victim_fails();
   CHECK(ask({"GET", "victim"}) == replayed.value);
 }
@@ -177,7 +177,7 @@ TEST_CASE("a snapshot brings the mark of a damaged value to a follower") {
   const u32 leader = cluster.elect();
   const u32 away = leader % 3 + 1;
   cluster.run(milliseconds(100));
-  cluster.seat(away).cut_off = true;
+  cluster.host(away).cut_off = true;
   for (const u32 id : {leader, away % 3 + 1}) {  // as after a restore
     const bitcask::Records& records = cluster.node(id).replica().records();
     const_cast<bitcask::Records&>(records).put_unread(as_bytes("victim"), bitcask::kDamageMark);
@@ -185,9 +185,9 @@ TEST_CASE("a snapshot brings the mark of a damaged value to a follower") {
   cluster.run(seconds(2));
   for (int i = 0; i < 8; ++i) cluster.ask(leader, {"SET", "filler", std::string(38'000, 'f')});
   cluster.run(milliseconds(200));
-  cluster.seat(away).cut_off = false;
+  cluster.host(away).cut_off = false;
   cluster.run(seconds(1));
-  REQUIRE(events_of<node::SnapshotReceived>(cluster.seat(away)) == 1);
+  REQUIRE(events_of<node::SnapshotReceived>(cluster.host(away)) == 1);
   CHECK(cluster.ask(away, {"GET", "victim"}).starts_with("-MISCONF the value of a key is damaged"));
   CHECK(cluster.ask(away, {"INCR", "victim"}).starts_with("-MISCONF the value of a key is"));
 }

@@ -19,9 +19,9 @@ std::string value_number(u32 number) {
 
 /// Nodes that keep no values in memory.
 BenchCluster with_values(u32 count, u32 nodes = 3, Duration scrub = Duration{0}) {
-  BenchCluster cluster{nodes, 64ULL << 10, [&](Seat& seat) {
-                         seat.options.value_cache_bytes = 0;
-                         seat.options.scrub_interval = scrub;
+  BenchCluster cluster{nodes, 64ULL << 10, [&](Host& host) {
+                         host.options.value_cache_bytes = 0;
+                         host.options.scrub_interval = scrub;
                        }};
   const u32 leader = cluster.elect();
   cluster.run(milliseconds(100));
@@ -44,18 +44,18 @@ void check_values(BenchCluster& cluster, u32 node, u32 count) {
 std::byte& stored_value(BenchCluster& cluster, u32 node, u32 number) {
   const std::string key = key_number(number);
   const auto place = cluster.node(node).replica().records().find(as_bytes(key)).location;
-  auto& file = cluster.seat(node).disk.contents().at(bitcask::data_file(place.segment));
+  auto& file = cluster.host(node).disk.contents().at(bitcask::data_file(place.segment));
   return file.at(place.offset + bitcask::kRecordHeaderBytes + key.size());
 }
 
-auto first_file(Seat& seat, FileKind kind) {
-  const auto found = seat.disk.contents().lower_bound({kind, 0});
-  REQUIRE((found != seat.disk.contents().end() && found->first.kind == kind));
+auto first_file(Host& host, FileKind kind) {
+  const auto found = host.disk.contents().lower_bound({kind, 0});
+  REQUIRE((found != host.disk.contents().end() && found->first.kind == kind));
   return found;
 }
 
 u64 sent_by_all(BenchCluster& cluster, std::string_view kind) {
-  return cluster.seat(1).sent[kind] + cluster.seat(2).sent[kind] + cluster.seat(3).sent[kind];
+  return cluster.host(1).sent[kind] + cluster.host(2).sent[kind] + cluster.host(3).sent[kind];
 }
 
 /// Damages entry e of node n if bit 4 n + e is set. Returns what the cluster is then.
@@ -117,11 +117,11 @@ TEST_CASE("a flipped bit anywhere in a batch is patched without a snapshot") {
   for (u64 at = 512; at < 4096 - 512; at += testing::cases_of(101, 3, 1)) {
     CAPTURE(at);
     BenchCluster cluster = intact;
-    cluster.seat(2).disk.contents().at(file)[batch + at] ^= std::byte{1} << at % 8;
+    cluster.host(2).disk.contents().at(file)[batch + at] ^= std::byte{1} << at % 8;
     cluster.restart(2);
     cluster.run(milliseconds(10));
     REQUIRE(cluster.node(2).phase() == node::Phase::running);
-    REQUIRE((cluster.seat(2).disk.contents().at(file) == intact.seat(2).disk.contents().at(file)));
+    REQUIRE((cluster.host(2).disk.contents().at(file) == intact.host(2).disk.contents().at(file)));
   }
 }
 
@@ -130,13 +130,13 @@ TEST_CASE("a damaged batch that shows up in the place of another is not patched 
   stored_value(cluster, 2, 1) ^= std::byte{1};
   const auto place = cluster.node(2).replica().records().find(as_bytes("key1")).location;
   std::byte* const batch =
-      cluster.seat(2).disk.contents().at(bitcask::data_file(place.segment)).data() +
+      cluster.host(2).disk.contents().at(bitcask::data_file(place.segment)).data() +
       place.offset / bitcask::kBlockBytes * bitcask::kBlockBytes;
   std::copy_n(batch, bitcask::kBlockBytes, batch + bitcask::kBlockBytes);
   std::fill_n(batch, bitcask::kBlockBytes, std::byte{0});
   cluster.restart(2);
   cluster.run(seconds(2));
-  CHECK(events_of<node::CopyReceived>(cluster.seat(2)) == 0);
+  CHECK(events_of<node::CopyReceived>(cluster.host(2)) == 0);
   check_values(cluster, 2, 4);
 }
 
@@ -145,13 +145,13 @@ TEST_CASE("a single node repairs damage that has hit no data") {
   (&stored_value(cluster, 1, 1))[1500] ^= std::byte{1};
   cluster.restart(1);
   check_values(cluster, 1, 3);
-  CHECK(events_of<node::Repaired>(cluster.seat(1)) == 1);
+  CHECK(events_of<node::Repaired>(cluster.host(1)) == 1);
 }
 
 TEST_CASE("a copy of another entry does not pass for the damaged one") {
   BenchCluster cluster = with_values(2);
   const u32 old = cluster.elect();
-  cluster.seat(old).cut_off = true;
+  cluster.host(old).cut_off = true;
   cluster.request(old, {"SET", "key2", value_number(7)});
   cluster.run(milliseconds(10));
   cluster.request(old, {"SET", "key2", value_number(8)});  // The others put value 2 at its index.
@@ -159,13 +159,13 @@ TEST_CASE("a copy of another entry does not pass for the damaged one") {
   REQUIRE(cluster.ask(cluster.elect(), {"SET", "key2", value_number(2)}) == "+OK");
   const bitcask::Store& store = cluster.node(old).store();
   const auto place = store.payload_location(store.last_index());
-  auto& file = cluster.seat(old).disk.contents().at(bitcask::data_file(place.segment));
+  auto& file = cluster.host(old).disk.contents().at(bitcask::data_file(place.segment));
   file.at(place.offset + 100) ^= std::byte{1};
-  cluster.seat(old).cut_off = false;
+  cluster.host(old).cut_off = false;
   cluster.restart(old);
   cluster.run(seconds(2));
-  CHECK(events_of<node::SnapshotReceived>(cluster.seat(old)) == 1);
-  CHECK(events_of<node::Repaired>(cluster.seat(old)) == 1);
+  CHECK(events_of<node::SnapshotReceived>(cluster.host(old)) == 1);
+  CHECK(events_of<node::Repaired>(cluster.host(old)) == 1);
   check_values(cluster, old, 3);
 }
 
@@ -175,7 +175,7 @@ TEST_CASE("the scrub finds a damaged record in a merged file, and a peer has its
   REQUIRE(bitcask::data_file(place.segment).kind == FileKind::merged);
   (&stored_value(cluster, 2, 3))[GENERATE(-1, 0)] ^= std::byte{1};  // in the key, or in the value
   cluster.run(seconds(4));
-  CHECK(events_of<node::CopyReceived>(cluster.seat(2)) == 1);
+  CHECK(events_of<node::CopyReceived>(cluster.host(2)) == 1);
   CHECK(sent_by_all(cluster, "rebuild") == 0);
   CHECK(cluster.node(2).scrubs() > 0);
   check_values(cluster, 2, 80);
@@ -189,39 +189,39 @@ TEST_CASE("a newer value does not pass for the damaged one") {
   // It needs the old value to apply this, and the others have only the new one.
   cluster.ask(leader, {"APPEND", "key3", "+"});
   cluster.run(seconds(3));
-  CHECK(events_of<node::Repaired>(cluster.seat(damaged)) == 1);
+  CHECK(events_of<node::Repaired>(cluster.host(damaged)) == 1);
   CHECK(cluster.ask(damaged, {"GET", "key3"}) == bulk(value_number(3) + "+"));
 }
 
 TEST_CASE("a running node replaces a damaged hint by itself") {
   BenchCluster cluster = with_values(80, 3, seconds(1));
-  first_file(cluster.seat(2), FileKind::hint)->second[20] ^= std::byte{1};
+  first_file(cluster.host(2), FileKind::hint)->second[20] ^= std::byte{1};
   cluster.run(seconds(3));
-  CHECK(events_of<node::SnapshotDamaged>(cluster.seat(2)) == 1);
+  CHECK(events_of<node::SnapshotDamaged>(cluster.host(2)) == 1);
   cluster.restart(2);
   cluster.run(seconds(1));
   check_values(cluster, 2, 80);
-  CHECK(events_of<node::Refusing>(cluster.seat(2)) == 0);
+  CHECK(events_of<node::Refusing>(cluster.host(2)) == 0);
 }
 
 TEST_CASE("a leader sends no snapshot from a hint that hides some of its rows") {
   BenchCluster cluster = with_values(0);
   const u32 leader = cluster.elect();
   const u32 away = 1 + leader % 3;
-  cluster.seat(away).cut_off = true;
+  cluster.host(away).cut_off = true;
   cluster.run(seconds(1));
   for (u32 i = 0; i < 80; ++i) cluster.ask(leader, {"SET", key_number(i), value_number(i)});
   cluster.run(seconds(1));
-  for (auto& [file, bytes] : cluster.seat(leader).disk.contents()) {
+  for (auto& [file, bytes] : cluster.host(leader).disk.contents()) {
     const bool is_last = file.number == cluster.node(leader).store().counted().hints.back().number;
     if (file.kind == FileKind::hint && !is_last) {
       bytes[6] = std::byte{1};  // the first chunk's length
     }
   }
   cluster.run(seconds(3));  // What it had read before is forgotten.
-  cluster.seat(away).cut_off = false;
+  cluster.host(away).cut_off = false;
   cluster.run(seconds(5));
-  CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) > 0);
+  CHECK(events_of<node::SnapshotReceived>(cluster.host(away)) > 0);
   check_values(cluster, away, 80);
 }
 
@@ -232,16 +232,16 @@ TEST_CASE("a node gets a snapshot for a file that is lost or blank") {
   CAPTURE(name_of(kind), blank);
   BenchCluster cluster = with_values(80, 3, seconds(1));
   const u32 damaged = cluster.elect();
-  Seat& seat = cluster.seat(damaged);
-  const auto file = first_file(seat, kind);
+  Host& host = cluster.host(damaged);
+  const auto file = first_file(host, kind);
   std::ranges::fill(file->second, std::byte{0});
-  if (!blank) seat.disk.contents().erase(file);
-  std::erase_if(seat.disk.contents(),
+  if (!blank) host.disk.contents().erase(file);
+  std::erase_if(host.disk.contents(),
                 [](const auto& one) { return one.first.kind == FileKind::hint_copy; });
-  seat.disk.contents().erase({FileKind::meta, 1});
+  host.disk.contents().erase({FileKind::meta, 1});
   cluster.restart(damaged);
   cluster.run(seconds(5));
-  CHECK(events_of<node::SnapshotReceived>(seat) == 1);
+  CHECK(events_of<node::SnapshotReceived>(host) == 1);
   check_values(cluster, damaged, 80);
 }
 
@@ -252,8 +252,8 @@ TEST_CASE("a node that is rebuilt keeps all entries that it has acknowledged") {
   REQUIRE(cluster.ask(leader, {"SET", key_number(80), value_number(80)}) == "+OK");
   const LogIndex acknowledged = cluster.node(damaged).durable_index();
   REQUIRE(cluster.node(leader).store().snapshot() < acknowledged);
-  cluster.seat(damaged).disk.contents().erase(
-      first_file(cluster.seat(damaged), FileKind::manifest));
+  cluster.host(damaged).disk.contents().erase(
+      first_file(cluster.host(damaged), FileKind::manifest));
   cluster.restart(damaged);
   cluster.run(seconds(2));
   CHECK(cluster.node(damaged).store().snapshot() >= acknowledged);
@@ -263,13 +263,13 @@ TEST_CASE("a leader of an earlier term rebuilds nobody") {
   BenchCluster cluster = with_values(2);
   const u32 leader = cluster.elect();
   const u32 damaged = 1 + leader % 3;
-  cluster.seat(damaged).cut_off = true;
+  cluster.host(damaged).cut_off = true;
   cluster.step(damaged, node::Campaign{});
   cluster.settle();
   const Term term = cluster.node(damaged).raft()->hard_state().current_term;
-  cluster.seat(damaged).disk.contents().erase(
-      first_file(cluster.seat(damaged), FileKind::manifest));
-  cluster.seat(damaged).cut_off = false;
+  cluster.host(damaged).disk.contents().erase(
+      first_file(cluster.host(damaged), FileKind::manifest));
+  cluster.host(damaged).cut_off = false;
   cluster.restart(damaged);
   cluster.run(seconds(3));
   const node::Node& node = cluster.node(damaged);
@@ -284,7 +284,7 @@ TEST_CASE("random damage to the blocks of one node loses nothing") {
     Prng random{seed, 0, 0};
     BenchCluster cluster = intact;
     const u32 node = 1 + seed % 3;
-    for (auto& [file, bytes] : cluster.seat(node).disk.contents()) {
+    for (auto& [file, bytes] : cluster.host(node).disk.contents()) {
       if (file == bitcask::FileId{FileKind::meta, 0} || !random.chance({1, 4})) continue;
       const u64 size = random.chance({1, 2}) ? bitcask::kUnitBytes : bitcask::kBlockBytes;
       const u64 from = random.below(bytes.size()) / size * size;

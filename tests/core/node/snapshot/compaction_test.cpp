@@ -65,10 +65,10 @@ TEST_CASE("a single node gives back the space of what was overwritten") {
     writes.check(1);
   }
   cluster.run(seconds(1));
-  CHECK(events_of<node::SnapshotTaken>(cluster.seat(1)) > 5);
-  CHECK(events_of<node::Restored>(cluster.seat(1)) == 6);
+  CHECK(events_of<node::SnapshotTaken>(cluster.host(1)) > 5);
+  CHECK(events_of<node::Restored>(cluster.host(1)) == 6);
   // "at most 3 times the live data and four segments"
-  CHECK(cluster.seat(1).disk.used() < 3 * 40 * 4000 + 4 * kSmallSegment);
+  CHECK(cluster.host(1).disk.used() < 3 * 40 * 4000 + 4 * kSmallSegment);
 }
 
 TEST_CASE("a node gives back the space of deleted values without further writes") {
@@ -79,10 +79,10 @@ TEST_CASE("a node gives back the space of deleted values without further writes"
   }
   cluster.ask(1, {"SET", "small", "v"});
   cluster.run(seconds(1));
-  const u64 before = cluster.seat(1).disk.used();
+  const u64 before = cluster.host(1).disk.used();
   REQUIRE(cluster.ask(1, {"DEL", "a", "b", "c"}) == ":3");
   cluster.run(seconds(1));
-  CHECK(cluster.seat(1).disk.used() < before - 2'500'000);
+  CHECK(cluster.host(1).disk.used() < before - 2'500'000);
 }
 
 TEST_CASE("what was deleted stays deleted after a start from a snapshot") {
@@ -112,13 +112,13 @@ TEST_CASE("a node that is told to merge gives back what was overwritten") {
   }
   cluster.run(seconds(1));
   REQUIRE(!cluster.node(1).is_compacting());
-  const u64 before = cluster.seat(1).disk.used();
+  const u64 before = cluster.host(1).disk.used();
   cluster.step(1, node::Compact{});
   CHECK(cluster.node(1).is_compacting());
   cluster.run(seconds(1));
   CHECK(!cluster.node(1).is_compacting());
   CHECK(cluster.node(1).store().snapshot() == cluster.node(1).applied_index());
-  CHECK(cluster.seat(1).disk.used() < before);
+  CHECK(cluster.host(1).disk.used() < before);
   writes.check(1);
 }
 
@@ -128,11 +128,11 @@ TEST_CASE("a follower that lacks what the log has lost gets a snapshot") {
   const u32 away = leader % 3 + 1;
   Writes writes{cluster};
   for (int round = 0; round < 3; ++round) {
-    cluster.seat(away).cut_off = true;
+    cluster.host(away).cut_off = true;
     writes.run(leader, 500);
-    cluster.seat(away).cut_off = false;
+    cluster.host(away).cut_off = false;
     cluster.run(seconds(4));
-    CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) ==
+    CHECK(events_of<node::SnapshotReceived>(cluster.host(away)) ==
           static_cast<std::size_t>(round + 1));
     const u32 leads = cluster.elect();
     CHECK(cluster.node(away).applied_index() == cluster.node(leads).applied_index());
@@ -154,27 +154,27 @@ struct HalfInstalled {
 
   HalfInstalled() {
     cluster.run(milliseconds(100));
-    cluster.seat(away).cut_off = true;
+    cluster.host(away).cut_off = true;
     cluster.run(seconds(2));
     for (int i = 0; i < 100; ++i) {
       writes.set(leader, "cold" + std::to_string(i), std::string(kBytes / 100, 'c'));
     }
     cluster.run(seconds(3));
-    cluster.seat(away).cut_off = false;
-    cluster.seat(away).cut_off_at_written = cluster.seat(away).bytes_written + kBytes * 2 / 3;
+    cluster.host(away).cut_off = false;
+    cluster.host(away).cut_off_at_written = cluster.host(away).bytes_written + kBytes * 2 / 3;
     cluster.run(seconds(4));
     REQUIRE(cluster.node(away).is_installing());
     cluster.forget();
   }
   void finish() {
     cluster.run(seconds(3));  // The leader begins again, with its newest snapshot.
-    cluster.seat(away).cut_off = false;
+    cluster.host(away).cut_off = false;
     cluster.restart(away);
     cluster.run(seconds(4));
-    CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) == 1);
+    CHECK(events_of<node::SnapshotReceived>(cluster.host(away)) == 1);
     writes.check(away);
     const auto merged = std::ranges::count_if(
-        cluster.seat(away).disk.files(),
+        cluster.host(away).disk.files(),
         [](const auto& found) { return found.file.kind == bitcask::FileKind::merged; });
     CHECK(merged == std::ssize(cluster.node(away).store().counted().merged));
   }
@@ -188,15 +188,15 @@ struct HalfInstalled {
   }
   /// The install goes on, and then waits for the follower's disk.
   void stall() {
-    cluster.seat(away).disk_stopped = true;
-    cluster.seat(away).cut_off = false;
+    cluster.host(away).disk_stopped = true;
+    cluster.host(away).cut_off = false;
     cluster.run(milliseconds(300));
     REQUIRE(cluster.node(leader).is_installing());
   }
   void overwrite(int key) {
     writes.set(leader, "cold" + std::to_string(key % 100), std::string(kBytes / 100, 'o'));
   }
-  u64 sent() { return cluster.seat(leader).sent["install_snapshot"]; }
+  u64 sent() { return cluster.host(leader).sent["install_snapshot"]; }
 };
 
 TEST_CASE_METHOD(HalfInstalled, "an install goes on after a restart on either side") {
@@ -217,40 +217,40 @@ TEST_CASE_METHOD(HalfInstalled, "half of an earlier snapshot revives no deleted 
 }
 
 TEST_CASE_METHOD(HalfInstalled, "an install begins anew if a file of its checkpoint is lost") {
-  auto& files = cluster.seat(away).disk.contents();
+  auto& files = cluster.host(away).disk.contents();
   files.erase(files.lower_bound({bitcask::FileKind::merged, 0}));
   finish();
-  CHECK(events_of<node::Refusing>(cluster.seat(away)) == 0);
+  CHECK(events_of<node::Refusing>(cluster.host(away)) == 0);
 }
 
 TEST_CASE_METHOD(HalfInstalled, "what was written during an install needs no second snapshot") {
   stall();
   for (int i = 0; i < 120; ++i) overwrite(i);
   REQUIRE(cluster.node(leader).store().sealed_segments() > 16);
-  cluster.seat(away).disk_stopped = false;
+  cluster.host(away).disk_stopped = false;
   cluster.run(seconds(4));
-  CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) == 1);
+  CHECK(events_of<node::SnapshotReceived>(cluster.host(away)) == 1);
   writes.check(away);
   CHECK(cluster.node(leader).store().sealed_segments() == 1);
 }
 
 TEST_CASE_METHOD(HalfInstalled, "an install that is slower than the clients is given up") {
   stall();
-  const u64 before = cluster.seat(leader).disk.used();
+  const u64 before = cluster.host(leader).disk.used();
   u64 most = 0;
   for (int i = 0; i < 500; ++i) {
     overwrite(i);
     cluster.run(milliseconds(1));
-    most = std::max(most, cluster.seat(leader).disk.used());
+    most = std::max(most, cluster.host(leader).disk.used());
   }
   // As much log as the snapshot has bytes, eight segments, and the two that cause a snapshot.
   CHECK(most <= 2 * before + 10 * kSmallSegment);
-  CHECK(given_up(cluster.seat(leader), node::Hindrance::too_slow) == 1);
+  CHECK(given_up(cluster.host(leader), node::Hindrance::too_slow) == 1);
   CHECK(!cluster.node(leader).is_installing());
-  CHECK(cluster.node(leader).file_bytes() == cluster.seat(leader).disk.used());
+  CHECK(cluster.node(leader).file_bytes() == cluster.host(leader).disk.used());
   CHECK(cluster.node(leader).laggards().of({away}).lacks_since < WallTime{4'000});
 
-  cluster.seat(away).disk_stopped = false;
+  cluster.host(away).disk_stopped = false;
   cluster.run(seconds(1));
   writes.check(away);
   CHECK(!cluster.node(leader).laggards().of({away}).lacks_since);
@@ -259,7 +259,7 @@ TEST_CASE_METHOD(HalfInstalled, "an install that is slower than the clients is g
 TEST_CASE_METHOD(HalfInstalled, "a leader keeps no file for an install that came after it began") {
   stall();
   const auto hints = [&] {
-    return std::ranges::count_if(cluster.seat(leader).disk.files(), [](const auto& found) {
+    return std::ranges::count_if(cluster.host(leader).disk.files(), [](const auto& found) {
       return found.file.kind == bitcask::FileKind::hint;
     });
   };
@@ -271,17 +271,17 @@ TEST_CASE_METHOD(HalfInstalled, "a leader keeps no file for an install that came
   }
   REQUIRE(cluster.node(leader).is_installing());
   CHECK(hints() <= before + 17);
-  cluster.seat(away).disk_stopped = false;
+  cluster.host(away).disk_stopped = false;
   cluster.run(seconds(1));
   writes.check(away);
 }
 
 TEST_CASE_METHOD(HalfInstalled, "a leader keeps nothing for a follower that is silent") {
   stall();
-  cluster.seat(away).cut_off = true;
+  cluster.host(away).cut_off = true;
   for (int i = 0; i < 100; ++i) overwrite(i);
   cluster.run(seconds(3));
-  CHECK(given_up(cluster.seat(leader), node::Hindrance::silent) == 1);
+  CHECK(given_up(cluster.host(leader), node::Hindrance::silent) == 1);
   CHECK(!cluster.node(leader).is_installing());
   CHECK(cluster.node(leader).store().sealed_segments() == 1);
 }
@@ -290,7 +290,7 @@ TEST_CASE_METHOD(HalfInstalled, "a checkpoint that names impossible things does 
   const std::size_t word = GENERATE(0U, 1U, 2U, 3U, 4U, 6U, 7U);
   CAPTURE(word);
   u32 changed = 0;
-  for (auto& [file, bytes] : cluster.seat(away).disk.contents()) {
+  for (auto& [file, bytes] : cluster.host(away).disk.contents()) {
     if (file.kind != bitcask::FileKind::hint) continue;
     std::vector<std::byte> state;
     bitcask::HintDecoder{file.number}.feed(
@@ -312,12 +312,12 @@ TEST_CASE("a merge keeps to its rate") {
   Writes writes{cluster};
   for (int i = 0; i < 200; ++i) writes.set(1, std::to_string(i * 3 / 4), std::string(100'000, 'c'));
   cluster.run(seconds(1));
-  const u64 before = cluster.seat(1).bytes_written;
+  const u64 before = cluster.host(1).bytes_written;
   cluster.step(1, node::Compact{});
   cluster.run(milliseconds(20));
-  CHECK(cluster.seat(1).bytes_written - before < 4'000'000);
+  CHECK(cluster.host(1).bytes_written - before < 4'000'000);
   cluster.run(milliseconds(200));
-  CHECK(cluster.seat(1).bytes_written - before > 10'000'000);
+  CHECK(cluster.host(1).bytes_written - before > 10'000'000);
   CHECK(!cluster.node(1).is_compacting());
 }
 
@@ -326,14 +326,14 @@ TEST_CASE("a snapshot with many keys does not wait for heartbeats") {
   const u32 leader = cluster.elect();
   const u32 away = 1 + leader % 3;
   cluster.run(milliseconds(100));
-  cluster.seat(away).cut_off = true;
+  cluster.host(away).cut_off = true;
   cluster.step(leader, node::PeerDown{.peer = {away}, .epoch = 1});
   cluster.run(seconds(1));
   for (int i = 0; i < 2000; ++i) cluster.ask(leader, {"SET", std::to_string(i), "v"});
-  cluster.seat(away).cut_off = false;
+  cluster.host(away).cut_off = false;
   cluster.restart(away);
   cluster.run(milliseconds(400));
-  CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) == 1);
+  CHECK(events_of<node::SnapshotReceived>(cluster.host(away)) == 1);
 }
 
 TEST_CASE("a node that was asked to stop starts from a snapshot, answers, and ends") {
@@ -342,20 +342,20 @@ TEST_CASE("a node that was asked to stop starts from a snapshot, answers, and en
     BenchCluster cluster{3, kSmallSegment};
     const u32 leader = cluster.elect();
     const u32 away = leader % 3 + 1;
-    Seat& seat = cluster.seat(away);
-    seat.cut_off = true;
+    Host& host = cluster.host(away);
+    host.cut_off = true;
     Writes{cluster}.run(leader, 500);
     const node::RequestId asked = cluster.request(away, {"DBSIZE"});
     if (!stops_late) cluster.step(away, node::Stop{});
-    REQUIRE(seat.halts.empty());
-    seat.cut_off = false;
-    while (events_of<node::SnapshotReceived>(seat) == 0) cluster.run(milliseconds(1));
+    REQUIRE(host.halts.empty());
+    host.cut_off = false;
+    while (events_of<node::SnapshotReceived>(host) == 0) cluster.run(milliseconds(1));
     if (stops_late) cluster.step(away, node::Stop{});
-    for (int i = 0; i < 2000 && seat.halts.empty(); ++i) cluster.run(milliseconds(1));
-    CHECK(events_of<node::Started>(seat) == 2);
+    for (int i = 0; i < 2000 && host.halts.empty(); ++i) cluster.run(milliseconds(1));
+    CHECK(events_of<node::Started>(host) == 2);
     CHECK(cluster.reply(asked) == cluster.ask(leader, {"DBSIZE"}));
-    REQUIRE(seat.halts.size() == 1);
-    CHECK(seat.halts[0].kind == node::HaltKind::stopped);
+    REQUIRE(host.halts.size() == 1);
+    CHECK(host.halts[0].kind == node::HaltKind::stopped);
   }
 }
 
@@ -364,7 +364,7 @@ TEST_CASE("a part of a snapshot with bytes that no leader sends changes nothing"
   const u32 leader = cluster.elect();
   const u32 away = leader % 3 + 1;
   Writes writes{cluster};
-  cluster.seat(away).cut_off = true;
+  cluster.host(away).cut_off = true;
   writes.run(leader, 500);
   std::vector<std::byte> rows(64, std::byte{0x7f});
   std::vector<std::byte> frame;
@@ -378,15 +378,15 @@ TEST_CASE("a part of a snapshot with bytes that no leader sends changes nothing"
                frame);
   cluster.step(away, node::FrameReceived{.from = NodeId{leader}, .frame = frame});
   cluster.settle();
-  CHECK(events_of<node::SnapshotReceived>(cluster.seat(away)) == 0);
-  cluster.seat(away).cut_off = false;
+  CHECK(events_of<node::SnapshotReceived>(cluster.host(away)) == 0);
+  cluster.host(away).cut_off = false;
   cluster.run(seconds(4));
   writes.check(away);
 }
 
 /// Whether the last step of `seat` has sent that it needs no snapshot.
-bool says_installed(const Seat& seat) {
-  return std::ranges::any_of(seat.effects.sends, [](const node::Send& send) {
+bool says_installed(const Host& host) {
+  return std::ranges::any_of(host.effects.sends, [](const node::Send& send) {
     const auto frame = wire::decode(ClusterId{7}, send.frame);
     const auto* reply = frame ? std::get_if<wire::InstallSnapshotReply>(&frame->body) : nullptr;
     return reply != nullptr && reply->installed;
@@ -399,8 +399,8 @@ TEST_CASE("a follower whose log has the last entry of a snapshot keeps its log")
   BenchCluster cluster{3};
   const u32 leader = cluster.elect();
   const u32 follower = leader % 3 + 1;
-  cluster.seat(follower % 3 + 1).cut_off = true;
-  cluster.seat(follower).disk_stopped = true;  // So nothing new is committed.
+  cluster.host(follower % 3 + 1).cut_off = true;
+  cluster.host(follower).disk_stopped = true;  // So nothing new is committed.
   cluster.request(leader, {"SET", "x", "1"});
   cluster.request(leader, {"SET", "x", "2"});
   cluster.settle();
@@ -418,7 +418,7 @@ TEST_CASE("a follower whose log has the last entry of a snapshot keeps its log")
                                      .data = {}},
                frame);
   cluster.step(follower, node::FrameReceived{.from = NodeId{leader}, .frame = frame});
-  CHECK(says_installed(cluster.seat(follower)));
+  CHECK(says_installed(cluster.host(follower)));
   CHECK(cluster.node(follower).raft()->log().last_index() == last);
 }
 

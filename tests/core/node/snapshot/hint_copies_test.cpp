@@ -33,17 +33,17 @@ void check_copied_keys(BenchCluster& cluster, u32 node) {
   }
 }
 
-std::map<u64, std::string> files_of_kind(Seat& seat, bitcask::FileKind kind) {
+std::map<u64, std::string> files_of_kind(Host& host, bitcask::FileKind kind) {
   std::map<u64, std::string> files;
-  for (const auto& [file, bytes] : seat.disk.contents()) {
+  for (const auto& [file, bytes] : host.disk.contents()) {
     if (file.kind == kind) files[file.number] = as_text(bytes);
   }
   return files;
 }
 
-bool each_hint_equals_its_copy(Seat& seat) {
-  const auto hints = files_of_kind(seat, bitcask::FileKind::hint);
-  return !hints.empty() && hints == files_of_kind(seat, bitcask::FileKind::hint_copy);
+bool each_hint_equals_its_copy(Host& host) {
+  const auto hints = files_of_kind(host, bitcask::FileKind::hint);
+  return !hints.empty() && hints == files_of_kind(host, bitcask::FileKind::hint_copy);
 }
 
 TEST_CASE("nodes that lose all their hints rebuild them without a peer") {
@@ -52,7 +52,7 @@ TEST_CASE("nodes that lose all their hints rebuild them without a peer") {
   for (const std::string_view harm : {"removed", "flipped", "blank", "short"}) {
     CAPTURE(nodes, harm);
     for (u32 node = 1; node <= nodes; ++node) {
-      auto& disk = cluster.seat(node).disk.contents();
+      auto& disk = cluster.host(node).disk.contents();
       for (const auto& hint : cluster.node(node).store().counted().hints) {
         const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
         if (harm == "removed") disk.erase(file);
@@ -65,30 +65,30 @@ TEST_CASE("nodes that lose all their hints rebuild them without a peer") {
     cluster.run(seconds(3));
     for (u32 node = 1; node <= nodes; ++node) {
       check_copied_keys(cluster, node);
-      CHECK(events_of<node::Refusing>(cluster.seat(node)) == 0);
-      REQUIRE(each_hint_equals_its_copy(cluster.seat(node)));
+      CHECK(events_of<node::Refusing>(cluster.host(node)) == 0);
+      REQUIRE(each_hint_equals_its_copy(cluster.host(node)));
     }
   }
 }
 
 TEST_CASE("a node keeps one copy of each hint, and no other") {
   BenchCluster cluster = with_copied_hints(1);
-  Seat& seat = cluster.seat(1);
-  CHECK(each_hint_equals_its_copy(seat));
+  Host& host = cluster.host(1);
+  CHECK(each_hint_equals_its_copy(host));
   const u64 first = cluster.node(1).store().counted().hints.front().number;
-  seat.disk.contents().at({bitcask::FileKind::hint_copy, first}).resize(100);
-  seat.disk.contents()[{bitcask::FileKind::hint_copy, 5000}].resize(4096);
+  host.disk.contents().at({bitcask::FileKind::hint_copy, first}).resize(100);
+  host.disk.contents()[{bitcask::FileKind::hint_copy, 5000}].resize(4096);
   cluster.restart(1);
   cluster.run(seconds(1));
-  CHECK(each_hint_equals_its_copy(seat));
+  CHECK(each_hint_equals_its_copy(host));
 }
 
 TEST_CASE("a start mends the copy of a hint, and says so") {
   BenchCluster cluster = with_copied_hints(1);
-  Seat& seat = cluster.seat(1);
+  Host& host = cluster.host(1);
   for (const std::string_view harm : {"none", "removed", "flipped", "blank end", "short"}) {
     CAPTURE(harm);
-    auto& disk = seat.disk.contents();
+    auto& disk = host.disk.contents();
     const bitcask::FileId copy{bitcask::FileKind::hint_copy,
                                cluster.node(1).store().counted().hints.front().number};
     const auto is_used = [](std::byte byte) { return byte != std::byte{0}; };
@@ -100,8 +100,8 @@ TEST_CASE("a start mends the copy of a hint, and says so") {
     cluster.forget();
     cluster.restart(1);
     cluster.run(seconds(1));
-    CHECK(each_hint_equals_its_copy(seat));
-    const auto told = std::ranges::count_if(seat.events, [&](const node::Event& event) {
+    CHECK(each_hint_equals_its_copy(host));
+    const auto told = std::ranges::count_if(host.events, [&](const node::Event& event) {
       const auto* mended = std::get_if<bitcask::FileMended>(std::get_if<bitcask::Event>(&event));
       return mended != nullptr && bitcask::FileId{mended->kind, mended->number} == copy;
     });
@@ -111,25 +111,25 @@ TEST_CASE("a start mends the copy of a hint, and says so") {
 
 TEST_CASE("a part of a copy does not count after a crash") {
   BenchCluster cluster = with_copied_hints(1);
-  Seat& seat = cluster.seat(1);
-  std::erase_if(seat.disk.contents(),
+  Host& host = cluster.host(1);
+  std::erase_if(host.disk.contents(),
                 [](const auto& one) { return one.first.kind == bitcask::FileKind::hint_copy; });
   bitcask::Store store = cluster.node(1).store();
   bitcask::DiskRequests disk;
   std::vector<bitcask::Event> events;
-  bitcask::HintCopies{}.go_on(seat.disk.files(), true, store, {disk, events});
+  bitcask::HintCopies{}.go_on(host.disk.files(), true, store, {disk, events});
   REQUIRE(disk.operations().size() == 1);
   const auto create = std::get<bitcask::Create>(disk.operations().front().action);
-  seat.disk.contents()[create.file].resize(create.size);
+  host.disk.contents()[create.file].resize(create.size);
   cluster.restart(1);
   cluster.run(seconds(1));
-  CHECK(each_hint_equals_its_copy(seat));
+  CHECK(each_hint_equals_its_copy(host));
 }
 
 TEST_CASE("a hint that has lost its last chunks hides no keys") {
   const bool has_copy = GENERATE(true, false);
   BenchCluster cluster = with_copied_hints(1);
-  auto& disk = cluster.seat(1).disk.contents();
+  auto& disk = cluster.host(1).disk.contents();
   const auto first_hint = [&](bitcask::FileKind kind) {
     return bitcask::FileId{kind, cluster.node(1).store().counted().hints.front().number};
   };

@@ -14,7 +14,7 @@ constexpr u64 kTinySegment = 64ULL << 10;
 class SmallRecords {
  public:
   SmallRecords(u32 key_bytes, u32 value_bytes, u16 version = wire::kFrameMinor)
-      : cluster{1, kTinySegment, [&](Seat& seat) { seat.options.version = version; }},
+      : cluster{1, kTinySegment, [&](Host& host) { host.options.version = version; }},
         key_bytes_(key_bytes),
         value_(value_bytes, 'v') {
     cluster.elect();
@@ -52,12 +52,12 @@ class SmallRecords {
   [[nodiscard]] u64 live() { return keys() * bitcask::record_bytes(key_bytes_, value_.size()); }
   /// That of docs/STORAGE.md.
   [[nodiscard]] u64 bound() { return 3 * (live() + keys() * key_bytes_) + 4 * kTinySegment; }
-  [[nodiscard]] u64 used() { return cluster.seat(1).disk.used(); }
+  [[nodiscard]] u64 used() { return cluster.host(1).disk.used(); }
 
   /// Whether a hint has the size of a small record.
   bool hints_are_sized() {
     bool sized = false;
-    for (const auto& [file, bytes] : cluster.seat(1).disk.contents()) {
+    for (const auto& [file, bytes] : cluster.host(1).disk.contents()) {
       if (file.kind != bitcask::FileKind::hint) continue;
       const auto take_row = [&](Bytes, u64 place) {
         sized = sized || bitcask::RecordLocation::unpack(place).is_sized();
@@ -97,7 +97,7 @@ TEST_CASE("hints have the sizes of small records only when earlier versions are 
   store.rest();
   REQUIRE(store.cluster.node(1).store().snapshot() != LogIndex{});
   CHECK_FALSE(store.hints_are_sized());
-  store.cluster.seat(1).options.version = 5;
+  store.cluster.host(1).options.version = 5;
   store.restart();
   store.change("MSET", 6'000, 5);
   store.rest();
@@ -112,7 +112,7 @@ TEST_CASE("records that a hint has without their sizes are measured, and copied 
   const auto merged = store.cluster.node(1).store().manifest().merged;
   store.restart();
   for (const auto& file : merged) {
-    CHECK(store.cluster.seat(1).disk.contents().contains({bitcask::FileKind::merged, file.number}));
+    CHECK(store.cluster.host(1).disk.contents().contains({bitcask::FileKind::merged, file.number}));
   }
   CHECK(store.cluster.ask(1, {"STRLEN", store.key(17)}) == ":70");
 

@@ -63,10 +63,10 @@ class Shops {
  public:
   Shops(u32 nodes, u16 version, u64 bound = machine::kStateBytesMax)
       : cluster(nodes, 256U << 10,
-                [&](Seat& seat) {
-                  seat.options.type = service_of<shop_first::Shop>();
-                  seat.options.version = version;
-                  seat.options.state_bytes_max = bound;
+                [&](Host& host) {
+                  host.options.type = service_of<shop_first::Shop>();
+                  host.options.version = version;
+                  host.options.state_bytes_max = bound;
                 }),
         leader(cluster.elect()),
         other(leader % nodes + 1) {
@@ -98,7 +98,7 @@ class Shops {
   }
   /// Cuts `other` off until its next start, and writes until it needs a snapshot.
   void leave_behind(int count, std::size_t bytes) {
-    cluster.seat(other).cut_off = true;
+    cluster.host(other).cut_off = true;
     cluster.step(leader, node::PeerDown{.peer = NodeId{other}, .epoch = 1});
     cluster.run(seconds(2));
     REQUIRE(stock(count, bytes) == count);
@@ -107,17 +107,17 @@ class Shops {
   }
   template <class State>
   void restart_as(u32 node, u16 version = wire::kFrameMinor) {
-    cluster.seat(node).cut_off = false;
-    cluster.seat(node).options.type = service_of<State>();
-    cluster.seat(node).options.version = version;
+    cluster.host(node).cut_off = false;
+    cluster.host(node).options.type = service_of<State>();
+    cluster.host(node).options.version = version;
     cluster.restart(node);
     cluster.run(seconds(1));
   }
   std::string halt_of(u32 node) {
-    const auto& halts = cluster.seat(node).halts;
+    const auto& halts = cluster.host(node).halts;
     REQUIRE(halts.size() == 1);
     CHECK(halts[0].kind == node::HaltKind::refused);
-    CHECK(events_of<node::Refusing>(cluster.seat(node)) == 0);
+    CHECK(events_of<node::Refusing>(cluster.host(node)) == 0);
     return halts[0].reason;
   }
 
@@ -134,7 +134,7 @@ TEST_CASE("a replica whose fields differ is rebuilt, although it has given the s
   shops.restart_as<shop_swapped::Shop>(shops.other);  // Its apply() fills no shelves.
   REQUIRE(shops.stock(1, 10) == 1);
   shops.cluster.run(seconds(5));
-  CHECK(events_of<node::Refusing>(shops.cluster.seat(shops.other)) == 1);
+  CHECK(events_of<node::Refusing>(shops.cluster.host(shops.other)) == 1);
   shops.cluster.run(seconds(4));
   const node::Node& rebuilt = shops.cluster.node(shops.other);
   CHECK(rebuilt.comparison().confirmed() == rebuilt.applied_index());
@@ -182,7 +182,7 @@ TEST_CASE("a large state is in one hint, however many snapshots were taken") {
 
 TEST_CASE("pieces of two states never make one") {
   Shops shops{3, 5};
-  shops.cluster.seat(shops.other).cut_off = true;
+  shops.cluster.host(shops.other).cut_off = true;
   const auto send = [&](u64 number, u64 hash) {
     const Term term = shops.cluster.node(shops.leader).raft()->hard_state().current_term;
     const wire::InstallSnapshot part{.term = term,
@@ -197,7 +197,7 @@ TEST_CASE("pieces of two states never make one") {
     shops.cluster.step(shops.other, node::FrameReceived{NodeId{shops.leader}, frame});
     shops.cluster.settle();
     shops.cluster.run(milliseconds(10));
-    return events_of<node::SnapshotReceived>(shops.cluster.seat(shops.other));
+    return events_of<node::SnapshotReceived>(shops.cluster.host(shops.other));
   };
   CHECK(send(0, 1) == 0);
   CHECK(send(1, 2) == 0);
@@ -227,9 +227,9 @@ TEST_CASE("a snapshot of minor 4 is read by position, and the upgrade replaces i
   shops.restart_as<shop_first::Shop>(1, 4);
   CHECK(shops.ask(1, "tally") == ":2");
 
-  shops.cluster.seat(1).options.version = 5;
+  shops.cluster.host(1).options.version = 5;
   shops.cluster.restart(1);
-  while (events_of<node::VersionBegun>(shops.cluster.seat(1)) < 2) {
+  while (events_of<node::VersionBegun>(shops.cluster.host(1)) < 2) {
     shops.cluster.run(milliseconds(1));
   }
   shops.cluster.run(milliseconds(5));
@@ -244,7 +244,7 @@ TEST_CASE("an install of other fields is refused, and the follower keeps its dat
   const node::Node& follower = shops.cluster.node(shops.other);
   CHECK(follower.refused_install().contains("is refused: its Shop has the field 'deliveries'"));
   CHECK(follower.phase() == node::Phase::running);
-  CHECK(events_of<node::SnapshotReceived>(shops.cluster.seat(shops.other)) == 0);
+  CHECK(events_of<node::SnapshotReceived>(shops.cluster.host(shops.other)) == 0);
 
   shops.restart_as<shop_swapped::Shop>(shops.other);
   shops.cluster.run(seconds(4));

@@ -1,4 +1,4 @@
-#include "core/node/repair/patcher.hpp"
+#include "core/node/repair/block_repair.hpp"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 
 namespace snowflk::node {
 
-void Patcher::begin(const bitcask::Store& store, Instant start) {
+void BlockRepair::begin(const bitcask::Store& store, Instant start) {
   SNOWFLK_ASSERT(store.survey() != nullptr);
   SNOWFLK_ASSERT(store.rot() != nullptr);
   const bitcask::Survey& survey = *store.survey();
@@ -28,14 +28,14 @@ void Patcher::begin(const bitcask::Store& store, Instant start) {
 }
 
 /// No checksum is left that could prove a copy.
-void Patcher::give_up() {
+void BlockRepair::give_up() {
   step_ = Step::pausing;
   again_at_ = kNever;
   stuck_ = true;
 }
 
 /// The key in the record may be damaged too.
-void Patcher::find_key(const bitcask::Keydir& keys) {
+void BlockRepair::find_key(const bitcask::Keydir& keys) {
   if (table_ == keys.tables()) return give_up();
   keys.for_each_in(table_++, [&](Bytes key, u64 slot) {
     if (!bitcask::Records::is_placed(slot)) return;
@@ -45,9 +45,10 @@ void Patcher::find_key(const bitcask::Keydir& keys) {
   });
 }
 
-std::optional<Patcher::Question> Patcher::go_on(Instant now, const Options& options,
-                                                const Peers& streams, const bitcask::Keydir& keys,
-                                                bitcask::Output out) {
+std::optional<BlockRepair::Question> BlockRepair::go_on(Instant now, const Options& options,
+                                                        const Peers& streams,
+                                                        const bitcask::Keydir& keys,
+                                                        bitcask::Output out) {
   if (step_ == Step::finding_key) find_key(keys);
   if (step_ == Step::pausing && now >= again_at_) {
     poll_ = PeerPoll{options};
@@ -69,13 +70,13 @@ std::optional<Patcher::Question> Patcher::go_on(Instant now, const Options& opti
   return std::nullopt;
 }
 
-Instant Patcher::deadline() const {
+Instant BlockRepair::deadline() const {
   if (step_ == Step::finding_key) return Instant{0};
   if (step_ == Step::asking) return poll_.deadline();
   return step_ == Step::pausing ? again_at_ : kNever;
 }
 
-void Patcher::read_next(bitcask::Output out) {
+void BlockRepair::read_next(bitcask::Output out) {
   step_ = Step::reading;
   if (place_) {
     reader_.begin(bitcask::data_file(place_->segment), place_->offset, place_->length, out);
@@ -87,8 +88,8 @@ void Patcher::read_next(bitcask::Output out) {
   }
 }
 
-bool Patcher::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
-                      bitcask::Output out) {
+bool BlockRepair::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+                          bitcask::Output out) {
   if (!reader_.on_read(id, bytes, out)) return false;
   if (reader_.busy()) return true;
   if (place_) {
@@ -104,7 +105,7 @@ bool Patcher::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::Disk
 
 /// The first attempt believes the entry table. Each further one believes another peer instead:
 /// peers may have different entries at one index.
-void Patcher::try_batch(bitcask::Output out) {
+void BlockRepair::try_batch(bitcask::Output out) {
   for (; attempt_ <= poll_.size(); ++attempt_) {
     if (!batch_.open(batches_.back(), reader_.bytes(), attempt_ > 0)) break;
     if (attempt_ > 0) poll_.prefer(attempt_ - 1);
@@ -114,7 +115,7 @@ void Patcher::try_batch(bitcask::Output out) {
 }
 
 /// Asks for the next entry, or writes the batch. False: this attempt has failed.
-bool Patcher::advance_batch(bitcask::Output out) {
+bool BlockRepair::advance_batch(bitcask::Output out) {
   if (const auto index = batch_.wanted()) {
     wanted_ = *index;
     poll_.begin();
@@ -127,13 +128,13 @@ bool Patcher::advance_batch(bitcask::Output out) {
   return true;
 }
 
-void Patcher::next_entry(bool has_last, bitcask::Output out) {
+void BlockRepair::next_entry(bool has_last, bitcask::Output out) {
   if (has_last && advance_batch(out)) return;
   attempt_ += 1;
   try_batch(out);
 }
 
-bool Patcher::on_reply(NodeId from, const wire::RepairReply& reply, bitcask::Output out) {
+bool BlockRepair::on_reply(NodeId from, const wire::RepairReply& reply, bitcask::Output out) {
   if (step_ != Step::asking || !poll_.awaits(from) || reply.index != wanted_) return false;
   if (reply.found && place_ && take_value(reply.data, out)) return true;
   const bitcask::EntryRow row{.term = reply.entry_term,
@@ -150,7 +151,7 @@ bool Patcher::on_reply(NodeId from, const wire::RepairReply& reply, bitcask::Out
 }
 
 /// The peer's value may be an older or a newer one. Only the record's own checksum can tell.
-bool Patcher::take_value(Bytes value, bitcask::Output out) {
+bool BlockRepair::take_value(Bytes value, bitcask::Output out) {
   record_.clear();
   bitcask::encode_record(key_, value, record_);
   bitcask::mask_records(record_, place_->segment, place_->offset);
@@ -164,7 +165,7 @@ bool Patcher::take_value(Bytes value, bitcask::Output out) {
 
 /// Writes from the first byte that differs from what was read to the last one. If a crash cuts that
 /// short, each unit is as damaged as before, or intact.
-void Patcher::write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::Output out) {
+void BlockRepair::write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::Output out) {
   const Bytes found = reader_.bytes();
   std::size_t begin = 0;
   std::size_t end = restored.size();
@@ -180,7 +181,7 @@ void Patcher::write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::O
   step_ = Step::writing;
 }
 
-void Patcher::on_done(u64 up_to, bitcask::Output out) {
+void BlockRepair::on_done(u64 up_to, bitcask::Output out) {
   if (step_ == Step::writing && up_to >= synced_by_) read_next(out);
 }
 

@@ -1,8 +1,8 @@
-#include "core/bitcask/store/read_tries.hpp"
+#include "core/bitcask/store/read_retries.hpp"
 
 namespace snowflk::bitcask {
 
-ReadVerdict ReadTries::missed(ReadFault fault) {
+ReadVerdict ReadRetries::missed(ReadFault fault) {
   const bool is_wrong = fault == ReadFault::checksum;
   if (is_wrong) wrong_ += 1;
   if (made_ < kReadAttemptsMax) {

@@ -8,9 +8,9 @@
 namespace snowflk::sim {
 
 /// Borrows its world.
-class Hands {
+class ScriptControls {
  public:
-  explicit Hands(World& world) : world_(world) {}
+  explicit ScriptControls(World& world) : world_(world) {}
 
   // ---- Nodes ---------------------------------------------------------------------------------
 
@@ -31,10 +31,10 @@ class Hands {
   void pause(NodeId id);
   void resume(NodeId id);
   /// The node crashes at a named effect, and does not come back by itself.
-  void lay_trap(const Trap& trap) { world_.traps_.lay(trap); }
+  void arm_trap(const Trap& trap) { world_.traps_.arm(trap); }
   void take_away(const Trap& trap) { world_.traps_.take_away(trap); }
   /// For sim/world/tampering.hpp.
-  Seat& seat(NodeId id) { return world_.place(id); }
+  Host& host(NodeId id) { return world_.place(id); }
   /// `id` goes on as `node`. REQUIRES: its options are those of the node that is there.
   void put_node(NodeId id, const node::Node& node) { world_.place(id).node = node; }
   /// `id` stays in `fault` from now on, also when the others are healed. REQUIRES: `fault` is not
@@ -92,7 +92,7 @@ class Hands {
 
   // ---- Clients -------------------------------------------------------------------------------
 
-  OperationId propose(NodeId id, std::span<const std::string_view> words, Duration patience);
+  OperationId propose(NodeId id, std::span<const std::string_view> words, Duration timeout);
   /// The client stops waiting for `operation` and closes its connection. False: it has its answer.
   bool give_up(OperationId operation);
 
@@ -128,7 +128,7 @@ class Hands {
   }
   /// The page of the entry cannot be read, is stale, or is mistaken for that of `other`. False:
   /// there is no such entry on disk.
-  bool blemish_entry(NodeId id, BlemishKind kind, LogIndex index, LogIndex other,
+  bool blemish_entry(NodeId id, SectorFaultKind kind, LogIndex index, LogIndex other,
                      bool once = false);
   /// Repeats on this disk the blemish that `told` describes. False: there is no such page.
   bool blemish_place(NodeId id, const DiskBlemished& told) { return disk(id).blemish_like(told); }

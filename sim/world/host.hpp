@@ -23,7 +23,7 @@ struct DirectoryCopy {
   SNOWFLK_STATE(disk, id, term, last_index);
 };
 
-struct Seat {
+struct Host {
   NodeId id;
   node::Node node;  // of this incarnation; when it is over, as it last was
   Clock clock;

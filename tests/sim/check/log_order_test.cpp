@@ -1,5 +1,5 @@
 // The committed log as the witness: histories that it explains, and histories that it does not.
-#include "sim/check/witness.hpp"
+#include "sim/check/log_order.hpp"
 
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"

@@ -1,4 +1,4 @@
-#include "core/node/repair/copies.hpp"
+#include "core/node/repair/repair_source.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -8,9 +8,12 @@
 namespace snowflk::node {
 namespace {
 
-Copies::Answer no_copy(NodeId to, LogIndex index) { return {.to = to, .reply = {.index = index}}; }
+RepairSource::Answer no_copy(NodeId to, LogIndex index) {
+  return {.to = to, .reply = {.index = index}};
+}
 
-Copies::Answer with_copy(NodeId to, LogIndex index, const bitcask::EntryRow& row, Bytes data) {
+RepairSource::Answer with_copy(NodeId to, LogIndex index, const bitcask::EntryRow& row,
+                               Bytes data) {
   return {.to = to,
           .reply = {.index = index,
                     .found = true,
@@ -22,8 +25,10 @@ Copies::Answer with_copy(NodeId to, LogIndex index, const bitcask::EntryRow& row
 
 }  // namespace
 
-std::optional<Copies::Answer> Copies::of_entry(NodeId peer, LogIndex index, const raft::Log* log,
-                                               const bitcask::Store& store, bitcask::Output out) {
+std::optional<RepairSource::Answer> RepairSource::of_entry(NodeId peer, LogIndex index,
+                                                           const raft::Log* log,
+                                                           const bitcask::Store& store,
+                                                           bitcask::Output out) {
   if (const bitcask::Survey* survey = store.survey()) {
     const auto batch = std::find_if(survey->batches.rbegin(), survey->batches.rend(),
                                     [&](const auto& extent) { return extent.has(index); });
@@ -45,15 +50,15 @@ std::optional<Copies::Answer> Copies::of_entry(NodeId peer, LogIndex index, cons
               out);
 }
 
-std::optional<Copies::Answer> Copies::of_value(NodeId peer, const bitcask::Found& found,
-                                               bitcask::Output out) {
+std::optional<RepairSource::Answer> RepairSource::of_value(NodeId peer, const bitcask::Found& found,
+                                                           bitcask::Output out) {
   if (found.where == bitcask::Found::Where::absent) return no_copy(peer, {});
   if (found.where == bitcask::Found::Where::memory) return with_copy(peer, {}, {}, found.value);
   if (found.location == bitcask::kDamageMark) return no_copy(peer, {});
   return read({.peer = peer, .place = found.location}, out);
 }
 
-std::nullopt_t Copies::read(Wanted wanted, bitcask::Output out) {
+std::nullopt_t RepairSource::read(Wanted wanted, bitcask::Output out) {
   std::erase_if(wanted_, [&](const Wanted& earlier) { return earlier.peer == wanted.peer; });
   const bitcask::RecordLocation& place = wanted.place;
   wanted.reader.begin(bitcask::data_file(place.segment), place.offset, place.length, out);
@@ -62,7 +67,7 @@ std::nullopt_t Copies::read(Wanted wanted, bitcask::Output out) {
 }
 
 /// Puts what was read into data_. Nothing: it is damaged here too.
-std::optional<bitcask::EntryRow> Copies::take_data(const Wanted& wanted) {
+std::optional<bitcask::EntryRow> RepairSource::take_data(const Wanted& wanted) {
   const Bytes bytes = wanted.reader.bytes();
   const bitcask::RecordLocation& place = wanted.place;
   if (wanted.batch) {
@@ -82,9 +87,8 @@ std::optional<bitcask::EntryRow> Copies::take_data(const Wanted& wanted) {
   return crc32c(data_) == wanted.row.crc ? std::optional{wanted.row} : std::nullopt;
 }
 
-std::optional<Copies::Answer> Copies::on_read(bitcask::DiskReadId id,
-                                              std::expected<Bytes, bitcask::DiskError> bytes,
-                                              bitcask::Output out) {
+std::optional<RepairSource::Answer> RepairSource::on_read(
+    bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes, bitcask::Output out) {
   for (auto wanted = wanted_.begin(); wanted != wanted_.end(); ++wanted) {
     if (!wanted->reader.on_read(id, bytes, out) || wanted->reader.busy()) continue;
     const auto row = take_data(*wanted);

@@ -1,4 +1,4 @@
-#include "core/node/membership/roster.hpp"
+#include "core/node/membership/member_directories.hpp"
 
 #include <algorithm>
 
@@ -7,7 +7,7 @@
 
 namespace snowflk::node {
 
-Roster::Roster(bitcask::Identity self, const std::vector<NodeId>& members)
+MemberDirectories::MemberDirectories(bitcask::Identity self, const std::vector<NodeId>& members)
     : members_(members), heard_(members.size()) {
   self_ = place_of(self.node).value();
   durable_.identity = self;
@@ -15,13 +15,13 @@ Roster::Roster(bitcask::Identity self, const std::vector<NodeId>& members)
   wanted_ = durable_;
 }
 
-std::optional<std::size_t> Roster::place_of(NodeId member) const {
+std::optional<std::size_t> MemberDirectories::place_of(NodeId member) const {
   const auto found = std::ranges::lower_bound(members_, member);
   if (found == members_.end() || *found != member) return std::nullopt;
   return static_cast<std::size_t>(found - members_.begin());
 }
 
-void Roster::open(std::optional<bitcask::DirectoryIds> found, u64 entropy) {
+void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 entropy) {
   const bool ours = found && found->identity == durable_.identity &&
                     found->ids.size() == members_.size() && found->ids[self_] != 0;
   if (ours) {
@@ -33,17 +33,17 @@ void Roster::open(std::optional<bitcask::DirectoryIds> found, u64 entropy) {
   wanted_.begun = members_.size() == 1;  // A single member needs nobody's word.
 }
 
-void Roster::is_early() {
+void MemberDirectories::is_early() {
   if (has_stored_id()) return;
   wanted_.early = true;
   wanted_.begun = true;
 }
 
-void Roster::has_lost_ids() {
+void MemberDirectories::has_lost_ids() {
   if (durable_.generation == 0 && !wanted_.begun) wanted_.reused = true;
 }
 
-void Roster::give_up(u64 entropy) {
+void MemberDirectories::give_up(u64 entropy) {
   wanted_.ids.assign(members_.size(), 0);
   wanted_.ids[self_] = bitcask::directory_id(entropy);
   wanted_.begun = wanted_.early = false;
@@ -51,14 +51,14 @@ void Roster::give_up(u64 entropy) {
 }
 
 /// A member that has applied all replacements that this node knows of has the right id for it.
-bool Roster::is_replaced(const wire::Introduction& said) const {
+bool MemberDirectories::is_replaced(const wire::Introduction& said) const {
   if (!begun() || !said.begun || said.ids.size() != members_.size() * sizeof(u64)) return false;
   if (said.as_of == LogIndex{} || said.as_of < wanted_.as_of) return false;
   const u64 known = trace::loaded<u64>(said.ids.data() + self_ * sizeof(u64));
   return known != 0 && known != own();
 }
 
-bool Roster::refuses(NodeId member) const {
+bool MemberDirectories::refuses(NodeId member) const {
   if (!begun()) return true;
   const auto at = place_of(member);
   // A member of an earlier version introduces itself never, any other soon.
@@ -68,25 +68,25 @@ bool Roster::refuses(NodeId member) const {
 
 /// A member that has begun knows another directory for this node. If it knows none, it belongs to a
 /// cluster that has begun without this new directory.
-bool Roster::knows_another(const Heard& heard) const {
+bool MemberDirectories::knows_another(const Heard& heard) const {
   if (!heard.begun || heard.ids[self_] == wanted_.ids[self_]) return false;
   return heard.ids[self_] != 0 || !begun();
 }
 
-NodeId Roster::refused_by() const {
+NodeId MemberDirectories::refused_by() const {
   for (std::size_t at = 0; at < members_.size(); ++at) {
     if (knows_another(heard_[at])) return members_[at];
   }
   return {};
 }
 
-bool Roster::is_refused() const {
+bool MemberDirectories::is_refused() const {
   const auto count =
       std::ranges::count_if(heard_, [&](const Heard& heard) { return knows_another(heard); });
   return static_cast<std::size_t>(count) * 2 > members_.size();
 }
 
-std::vector<NodeId> Roster::missing() const {
+std::vector<NodeId> MemberDirectories::missing() const {
   std::vector<NodeId> missing;
   for (std::size_t at = 0; at < members_.size(); ++at) {
     if (at != self_ && heard_[at].ids != durable_.ids) missing.push_back(members_[at]);
@@ -94,17 +94,17 @@ std::vector<NodeId> Roster::missing() const {
   return missing;
 }
 
-u64 Roster::shown_by(NodeId member) const {
+u64 MemberDirectories::shown_by(NodeId member) const {
   const auto at = place_of(member);
   return !at || heard_[*at].ids.empty() ? 0 : heard_[*at].ids[*at];
 }
 
-bool Roster::waits(NodeId member) const {
+bool MemberDirectories::waits(NodeId member) const {
   const auto at = place_of(member);
   return at && !heard_[*at].ids.empty() && !heard_[*at].begun;
 }
 
-void Roster::replace(NodeId member, u64 directory, LogIndex index) {
+void MemberDirectories::replace(NodeId member, u64 directory, LogIndex index) {
   const auto at = place_of(member);
   // A restarted node applies its log again.
   if (!at || index <= wanted_.as_of) return;
@@ -112,7 +112,7 @@ void Roster::replace(NodeId member, u64 directory, LogIndex index) {
   if (*at != self_) wanted_.ids[*at] = directory;
 }
 
-void Roster::restore(LogIndex as_of, const std::vector<u64>& directories) {
+void MemberDirectories::restore(LogIndex as_of, const std::vector<u64>& directories) {
   if (as_of <= wanted_.as_of || directories.size() != members_.size()) return;
   wanted_.as_of = as_of;
   for (std::size_t at = 0; at < members_.size(); ++at) {
@@ -120,7 +120,8 @@ void Roster::restore(LogIndex as_of, const std::vector<u64>& directories) {
   }
 }
 
-wire::Introduction Roster::introduction(Term term, std::vector<std::byte>& scratch) const {
+wire::Introduction MemberDirectories::introduction(Term term,
+                                                   std::vector<std::byte>& scratch) const {
   scratch.resize(durable_.ids.size() * sizeof(u64));
   std::byte* at = scratch.data();
   for (const u64 id : durable_.ids) at = trace::store(at, id);
@@ -131,7 +132,7 @@ wire::Introduction Roster::introduction(Term term, std::vector<std::byte>& scrat
           .ids = scratch};
 }
 
-bool Roster::hear(NodeId from, const wire::Introduction& said) {
+bool MemberDirectories::hear(NodeId from, const wire::Introduction& said) {
   const auto place = place_of(from);
   if (!place || *place == self_ || said.ids.size() != members_.size() * sizeof(u64)) return false;
   const std::size_t at = *place;
@@ -167,19 +168,19 @@ bool Roster::hear(NodeId from, const wire::Introduction& said) {
   return false;
 }
 
-void Roster::forget(NodeId member) {
+void MemberDirectories::forget(NodeId member) {
   if (const auto at = place_of(member)) heard_[*at] = {};
 }
 
 /// Every member has told that it has stored the ids that are durable here.
-void Roster::begin_if_all_agree() {
+void MemberDirectories::begin_if_all_agree() {
   if (wanted_.ids != durable_.ids || std::ranges::find(durable_.ids, 0U) != durable_.ids.end()) {
     return;
   }
   if (missing().empty()) wanted_.begun = true;
 }
 
-const bitcask::DirectoryIds* Roster::unwritten() {
+const bitcask::DirectoryIds* MemberDirectories::unwritten() {
   const bool same = wanted_.ids == durable_.ids && wanted_.begun == durable_.begun &&
                     wanted_.as_of == durable_.as_of && wanted_.differs == durable_.differs &&
                     wanted_.doubt == durable_.doubt;
@@ -189,7 +190,7 @@ const bitcask::DirectoryIds* Roster::unwritten() {
   return &writing_;
 }
 
-void Roster::written() {
+void MemberDirectories::written() {
   durable_ = writing_;
   if (!wanted_.begun) begin_if_all_agree();
 }

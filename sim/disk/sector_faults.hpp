@@ -14,8 +14,8 @@
 
 namespace snowflk::sim {
 
-struct Blemish {
-  BlemishKind kind = BlemishKind::bad_sector;
+struct SectorFault {
+  SectorFaultKind kind = SectorFaultKind::bad_sector;
   u64 inode = 0;
   u64 page = 0;
   u8 sectors = 0xff;  // of that page, a bit each
@@ -24,12 +24,12 @@ struct Blemish {
   SNOWFLK_STATE(kind, inode, page, sectors, once, shows);
 };
 
-class Blemishes {
+class SectorFaults {
  public:
   [[nodiscard]] bool empty() const { return all_.empty(); }
   [[nodiscard]] std::size_t size() const { return all_.size(); }
-  [[nodiscard]] bool any(BlemishKind kind) const;
-  void add(Blemish blemish) { all_.push_back(std::move(blemish)); }
+  [[nodiscard]] bool any(SectorFaultKind kind) const;
+  void add(SectorFault blemish) { all_.push_back(std::move(blemish)); }
   struct Shown {
     bool met = false;      // the read touched a blemish
     bool readable = true;  // else an I/O error
@@ -41,7 +41,7 @@ class Blemishes {
   void clear() { all_.clear(); }
 
  private:
-  std::vector<Blemish> all_;
+  std::vector<SectorFault> all_;
   SNOWFLK_STATE(all_);
 };
 

@@ -1,4 +1,4 @@
-#include "sim/check/witness.hpp"
+#include "sim/check/log_order.hpp"
 
 #include <algorithm>
 #include <map>
@@ -25,10 +25,10 @@ std::string joined(std::span<const std::string_view> words) {
 /// One run of the check. `Replay` carries out the log: LogReplay with the reference model,
 /// TypedReplay with the user's own type.
 template <class Replay>
-class Witness {
+class LogOrder {
  public:
   template <class Manner>
-  Witness(const History& history, const CommittedLog& log, Manner manner)
+  LogOrder(const History& history, const CommittedLog& log, Manner manner)
       : history_(history),
         log_(log),
         replay_(history, manner),
@@ -225,12 +225,12 @@ class Witness {
 }  // namespace
 
 Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries) {
-  return Witness<LogReplay>{history, log, starting_entries}.run();
+  return LogOrder<LogReplay>{history, log, starting_entries}.run();
 }
 
 Finding judge_by_type(const History& history, const CommittedLog& log) {
   using States = TypedReplay::States;
-  if (Finding finding = Witness<TypedReplay>{history, log, States::kept}.run()) return finding;
+  if (Finding finding = LogOrder<TypedReplay>{history, log, States::kept}.run()) return finding;
   TypedReplay kept{history, States::kept};
   TypedReplay rebuilt{history, States::rebuilt};
   const u64 size = log.entries().size();

@@ -27,10 +27,10 @@
 namespace snowflk::node {
 
 /// A copyable value.
-class Roster {
+class MemberDirectories {
  public:
   /// `members`: all, ascending.
-  Roster(bitcask::Identity self, const std::vector<NodeId>& members);
+  MemberDirectories(bitcask::Identity self, const std::vector<NodeId>& members);
 
   /// Continues from the ids that the directory holds. Nothing: it has none, and its own is made
   /// from `entropy`. It is then a new directory to the others, even if it had ids that are lost.
@@ -85,7 +85,7 @@ class Roster {
 
   /// The entry that has replaced a member last, and the directories of all since then.
   [[nodiscard]] LogIndex as_of() const { return wanted_.as_of; }
-  [[nodiscard]] const std::vector<u64>& directories() const { return wanted_.ids; }
+  [[nodiscard]] const std::vector<u64>& ids() const { return wanted_.ids; }
   /// What a snapshot says of both. No effect if this node knows of a later entry.
   void restore(LogIndex as_of, const std::vector<u64>& directories);
 

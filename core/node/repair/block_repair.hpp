@@ -16,7 +16,7 @@
 namespace snowflk::node {
 
 /// A copyable value.
-class Patcher {
+class BlockRepair {
  public:
   struct Question {
     NodeId to;

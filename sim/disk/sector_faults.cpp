@@ -1,4 +1,4 @@
-#include "sim/disk/blemishes.hpp"
+#include "sim/disk/sector_faults.hpp"
 
 #include <algorithm>
 
@@ -8,7 +8,7 @@ namespace {
 /// Calls visit(sector, from, to) for each sector of `blemish` that the bytes from `offset` to `end`
 /// touch; `from` and `to` are clipped to those bytes.
 template <class Visit>
-void for_each_met(const Blemish& blemish, u64 offset, u64 end, Visit visit) {
+void for_each_met(const SectorFault& blemish, u64 offset, u64 end, Visit visit) {
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
     if ((blemish.sectors >> sector & 1) == 0) continue;
     const u64 first = blemish.page * kPageBytes + sector * kSectorBytes;
@@ -20,18 +20,18 @@ void for_each_met(const Blemish& blemish, u64 offset, u64 end, Visit visit) {
 
 }  // namespace
 
-bool Blemishes::any(BlemishKind kind) const {
-  return std::ranges::any_of(all_, [&](const Blemish& one) { return one.kind == kind; });
+bool SectorFaults::any(SectorFaultKind kind) const {
+  return std::ranges::any_of(all_, [&](const SectorFault& one) { return one.kind == kind; });
 }
 
-Blemishes::Shown Blemishes::show(u64 inode, u64 offset, MutableBytes out) {
+SectorFaults::Shown SectorFaults::show(u64 inode, u64 offset, MutableBytes out) {
   Shown shown;
-  std::erase_if(all_, [&](const Blemish& blemish) {
+  std::erase_if(all_, [&](const SectorFault& blemish) {
     if (blemish.inode != inode) return false;
     bool met = false;
     for_each_met(blemish, offset, offset + out.size(), [&](unsigned, u64 from, u64 to) {
       met = true;
-      if (blemish.kind == BlemishKind::bad_sector) {
+      if (blemish.kind == SectorFaultKind::bad_sector) {
         shown.readable = false;
       } else {
         blemish.shows.read(from % kPageBytes, out.subspan(from - offset, to - from));
@@ -43,8 +43,8 @@ Blemishes::Shown Blemishes::show(u64 inode, u64 offset, MutableBytes out) {
   return shown;
 }
 
-void Blemishes::written(u64 inode, u64 offset, u64 size) {
-  std::erase_if(all_, [&](Blemish& blemish) {
+void SectorFaults::written(u64 inode, u64 offset, u64 size) {
+  std::erase_if(all_, [&](SectorFault& blemish) {
     if (blemish.inode != inode) return false;
     u8 over = 0;
     for_each_met(blemish, offset, offset + size,

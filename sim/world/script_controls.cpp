@@ -1,4 +1,4 @@
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -20,15 +20,16 @@ bitcask::FileId file_of(const bitcask::RecordLocation& place) {
 
 }  // namespace
 
-void Hands::order(Pending pending) {
+void ScriptControls::order(Pending pending) {
   pending.at = world_.now();
   world_.schedule_.push_first(pending);
 }
 
 // ---- Nodes ----------------------------------------------------------------------------------
 
-void Hands::crash(NodeId id, CrashKind kind, Unsynced unsynced, bool comes_back, u8 under_way) {
-  const Seat& at = world_.seat(id);
+void ScriptControls::crash(NodeId id, CrashKind kind, Unsynced unsynced, bool comes_back,
+                           u8 under_way) {
+  const Host& at = world_.host(id);
   if (!at.running && kind == CrashKind::process) return;
   const OrderedCrash crash{
       .kind = kind, .unsynced = unsynced, .comes_back = comes_back, .under_way = under_way};
@@ -38,66 +39,66 @@ void Hands::crash(NodeId id, CrashKind kind, Unsynced unsynced, bool comes_back,
          .kind = EventKind::crash});
 }
 
-void Hands::power_cut(NodeId id, std::string_view kept) {
+void ScriptControls::power_cut(NodeId id, std::string_view kept) {
   disk(id).choose(kept);
   crash(id, CrashKind::machine, Unsynced::chosen);
 }
 
-void Hands::power_cut(Unsynced unsynced, bool comes_back) {
+void ScriptControls::power_cut(Unsynced unsynced, bool comes_back) {
   for (const NodeId id : world_.nodes()) crash(id, CrashKind::machine, unsynced, comes_back);
 }
 
-void Hands::restart(NodeId id, bool bootstrap, bool wrong_members) {
-  Seat& at = world_.place(id);
+void ScriptControls::restart(NodeId id, bool bootstrap, bool wrong_members) {
+  Host& at = world_.place(id);
   if (at.running) return;
   at.bootstraps = bootstrap;
   at.misled = wrong_members;
   order({.node = id.value, .incarnation = at.starts, .kind = EventKind::boot});
 }
 
-void Hands::upgrade(NodeId id, i64 version, u8 under_way) {
+void ScriptControls::upgrade(NodeId id, i64 version, u8 under_way) {
   const OrderedCrash crash{.comes_back = false, .under_way = under_way, .version = version};
   order({.argument = crash.packed(), .node = id.value, .kind = EventKind::crash});
 }
 
-void Hands::pause(NodeId id) {
+void ScriptControls::pause(NodeId id) {
   if (world_.is_up(id)) world_.place(id).paused = true;
 }
 
-void Hands::resume(NodeId id) {
+void ScriptControls::resume(NodeId id) {
   if (world_.is_paused(id)) world_.resume(world_.place(id));
 }
 
-void Hands::leave_out(NodeId id, LastingFault fault) {
+void ScriptControls::leave_out(NodeId id, LastingFault fault) {
   SNOWFLK_ASSERT(fault != LastingFault::none);
   order({.argument = static_cast<u64>(fault), .node = id.value, .kind = EventKind::leave_out});
 }
 
 // ---- Time -----------------------------------------------------------------------------------
 
-void Hands::hold_timers(NodeId id, bool held) {
-  Seat& at = world_.place(id);
+void ScriptControls::hold_timers(NodeId id, bool held) {
+  Host& at = world_.place(id);
   at.timers_held = held;
   at.wake_at = kEndOfTime;
   if (!held && at.running) world_.set_deadline(at, at.deadline);
 }
 
-void Hands::pass_deadline(NodeId id) {
-  Seat& at = world_.place(id);
+void ScriptControls::pass_deadline(NodeId id) {
+  Host& at = world_.place(id);
   if (!at.running || at.deadline == kNever) return;
   const Instant shows = at.clock.monotonic(world_.now());
   if (shows < at.deadline) at.clock.advance(world_.now(), at.deadline - shows);
   give(id, ScriptedInput::deadline);
 }
 
-void Hands::advance_clock(NodeId id, Duration by) {
-  Seat& at = world_.place(id);
+void ScriptControls::advance_clock(NodeId id, Duration by) {
+  Host& at = world_.place(id);
   at.clock.advance(world_.now(), by);
   world_.set_drift(at, at.clock.drift_ppm());  // The deadline comes sooner now.
 }
 
-void Hands::give(NodeId id, ScriptedInput input) {
-  const Seat& at = world_.seat(id);
+void ScriptControls::give(NodeId id, ScriptedInput input) {
+  const Host& at = world_.host(id);
   if (!at.running) return;
   order({.argument = static_cast<u64>(input),
          .node = id.value,
@@ -107,38 +108,38 @@ void Hands::give(NodeId id, ScriptedInput input) {
 
 // ---- Links ----------------------------------------------------------------------------------
 
-void Hands::cut(NodeId from, NodeId to, LinkState state) {
+void ScriptControls::cut(NodeId from, NodeId to, LinkState state) {
   world_.cuts_.add(Cut{.from = set_of(from), .to = set_of(to), .state = state});
   world_.set_links();
 }
 
-void Hands::mend(NodeId from, NodeId to, ReleaseOrder order) {
+void ScriptControls::mend(NodeId from, NodeId to, ReleaseOrder order) {
   world_.cuts_.open(from, to);
   world_.set_links(order);
 }
 
-void Hands::isolate(NodeId id) {
+void ScriptControls::isolate(NodeId id) {
   split(set_of(id));
   world_.cut_clients(world_.place(id), true);
 }
 
-void Hands::rejoin(NodeId id, ReleaseOrder order) {
+void ScriptControls::rejoin(NodeId id, ReleaseOrder order) {
   for (const NodeId other : world_.nodes()) {
     if (other == id) continue;
     world_.cuts_.open(id, other);
     world_.cuts_.open(other, id);
   }
   world_.set_links(order);
-  if (world_.seat(id).clients_cut) world_.cut_clients(world_.place(id), false);
+  if (world_.host(id).clients_cut) world_.cut_clients(world_.place(id), false);
 }
 
-void Hands::split(u32 side) {
+void ScriptControls::split(u32 side) {
   const u32 all = (1U << world_.size()) - 1;
   world_.cuts_.add(Cut{.from = side & all, .to = all & ~side, .both_ways = true});
   world_.set_links();
 }
 
-bool Hands::shape(NetworkShape shape, const NodeOrder& order) {
+bool ScriptControls::shape(NetworkShape shape, const NodeOrder& order) {
   const std::vector<Cut> cuts = cuts_of(shape, order);
   if (cuts.empty()) return false;
   world_.cuts_.add(cuts);
@@ -146,17 +147,17 @@ bool Hands::shape(NetworkShape shape, const NodeOrder& order) {
   return true;
 }
 
-void Hands::mend_all(ReleaseOrder order) {
+void ScriptControls::mend_all(ReleaseOrder order) {
   world_.cuts_.clear();
   world_.set_links(order);
-  for (Seat& at : world_.seats_) {
+  for (Host& at : world_.hosts_) {
     if (at.clients_cut) world_.cut_clients(at, false);
   }
 }
 
 // ---- Messages and streams -------------------------------------------------------------------
 
-void Hands::deliver(u64 held, bool keep_copy, const Spoiling& spoiling) {
+void ScriptControls::deliver(u64 held, bool keep_copy, const Spoiling& spoiling) {
   HeldMessage message = world_.holds_.take(held);
   if (message.channel == node::Channel::datagram) {
     world_.network_.send_exactly(message.from, message.to, message.bytes, world_.schedule_,
@@ -168,18 +169,19 @@ void Hands::deliver(u64 held, bool keep_copy, const Spoiling& spoiling) {
   if (keep_copy) world_.holds_.keep_again(std::move(message));
 }
 
-bool Hands::hear_stream(NodeId id, NodeId peer, bool up) {
+bool ScriptControls::hear_stream(NodeId id, NodeId peer, bool up) {
   if (!world_.is_up(id)) return false;
   return world_.streams_.hear(id, peer, up, world_.can_connect(id, peer), world_.schedule_, {});
 }
 
 // ---- Clients --------------------------------------------------------------------------------
 
-OperationId Hands::propose(NodeId id, std::span<const std::string_view> words, Duration patience) {
-  return world_.clients_.ask(id, words, patience, world_.schedule_, {});
+OperationId ScriptControls::propose(NodeId id, std::span<const std::string_view> words,
+                                    Duration timeout) {
+  return world_.clients_.ask(id, words, timeout, world_.schedule_, {});
 }
 
-void Hands::deliver_unheld() {
+void ScriptControls::deliver_unheld() {
   std::vector<u64> free;
   for (const HeldMessage& message : world_.holds_.messages()) {
     if (!world_.holds_.matches(message.from, message.to, message.bytes)) {
@@ -189,7 +191,7 @@ void Hands::deliver_unheld() {
   for (const u64 number : free) deliver(number);
 }
 
-bool Hands::give_up(OperationId operation) {
+bool ScriptControls::give_up(OperationId operation) {
   if (world_.history().operation(operation).outcome != Outcome::pending) return false;
   order({.argument = operation.value, .kind = EventKind::client_patience});
   return true;
@@ -197,27 +199,29 @@ bool Hands::give_up(OperationId operation) {
 
 // ---- Disks ----------------------------------------------------------------------------------
 
-void Hands::hold_disk(NodeId id, bitcask::Lane lane, bool held) {
-  disk(id).hold(lane, held, world_.schedule_, world_.seat(id).starts);
+void ScriptControls::hold_disk(NodeId id, bitcask::Lane lane, bool held) {
+  disk(id).hold(lane, held, world_.schedule_, world_.host(id).starts);
 }
 
-void Hands::finish_disk(NodeId id, bitcask::Lane lane, std::optional<bitcask::DiskError> error) {
-  disk(id).finish_held(lane, error, world_.schedule_, world_.seat(id).starts);
+void ScriptControls::finish_disk(NodeId id, bitcask::Lane lane,
+                                 std::optional<bitcask::DiskError> error) {
+  disk(id).finish_held(lane, error, world_.schedule_, world_.host(id).starts);
 }
 
-void Hands::fill_disk(NodeId id, bool full) {
-  if (world_.seat(id).lasting != LastingFault::disk_full) disk(id).set_full(full);
+void ScriptControls::fill_disk(NodeId id, bool full) {
+  if (world_.host(id).lasting != LastingFault::disk_full) disk(id).set_full(full);
 }
 
-bool Hands::rot_entry(NodeId id, LogIndex index, u64 byte) {
+bool ScriptControls::rot_entry(NodeId id, LogIndex index, u64 byte) {
   const auto here = place_of(world_.node(id), index, byte);
   return here && disk(id).rot_at(file_of(*here), here->offset);
 }
 
-bool Hands::blemish_entry(NodeId id, BlemishKind kind, LogIndex index, LogIndex other, bool once) {
+bool ScriptControls::blemish_entry(NodeId id, SectorFaultKind kind, LogIndex index, LogIndex other,
+                                   bool once) {
   const auto here = place_of(world_.node(id), index, 0);
   if (!here) return false;
-  if (kind == BlemishKind::misdirected_read || kind == BlemishKind::misdirected_write) {
+  if (kind == SectorFaultKind::misdirected_read || kind == SectorFaultKind::misdirected_write) {
     const auto there = place_of(world_.node(id), other, 0);
     return there &&
            disk(id).misdirect(kind, file_of(*here), here->offset, file_of(*there), there->offset);
@@ -226,12 +230,12 @@ bool Hands::blemish_entry(NodeId id, BlemishKind kind, LogIndex index, LogIndex 
   return disk(id).blemish_at(kind, file_of(*here), here->offset, kWholePage, once).has_value();
 }
 
-bool Hands::lose_file(NodeId id, bitcask::FileId file) {
+bool ScriptControls::lose_file(NodeId id, bitcask::FileId file) {
   SNOWFLK_ASSERT(!world_.is_up(id));
   return disk(id).lose_file(file);
 }
 
-void Hands::wipe(NodeId id) {
+void ScriptControls::wipe(NodeId id) {
   SNOWFLK_ASSERT(!world_.is_up(id));
   static_cast<void>(disk(id).wipe());
   world_.place(id).wiped = true;

@@ -1,5 +1,5 @@
 // Which directories the members know: how a cluster begins, and whom it refuses.
-#include "core/node/membership/roster.hpp"
+#include "core/node/membership/member_directories.hpp"
 
 #include <array>
 #include <map>
@@ -13,30 +13,31 @@ const std::vector<NodeId> kMembers{NodeId{1}, NodeId{2}, NodeId{3}};
 
 /// Members whose rosters talk to each other directly, and store at once.
 struct Members {
-  std::map<u32, Roster> rosters;
+  std::map<u32, MemberDirectories> members;
   std::map<u32, bitcask::DirectoryIds> disks;
 
   void start(u32 id, bool early = false) {
     const bitcask::Identity self{.cluster = ClusterId{7}, .node = NodeId{id}};
-    rosters.erase(id);
-    Roster& roster = rosters.emplace(id, Roster{self, kMembers}).first->second;
+    members.erase(id);
+    MemberDirectories& directories =
+        members.emplace(id, MemberDirectories{self, kMembers}).first->second;
     const auto disk = disks.find(id);
     std::optional<bitcask::DirectoryIds> found;
     if (disk != disks.end()) found = disk->second;
-    roster.open(found, 1000 * id + starts);
-    if (early) roster.is_early();
+    directories.open(found, 1000 * id + starts);
+    if (early) directories.is_early();
     starts += 1;
     store(id);
   }
   void store(u32 id) {
-    while (const bitcask::DirectoryIds* ids = rosters.at(id).unwritten()) {
+    while (const bitcask::DirectoryIds* ids = members.at(id).unwritten()) {
       disks[id] = *ids;
-      rosters.at(id).written();
+      members.at(id).written();
     }
   }
   void tell(u32 from, u32 to) {
     std::vector<std::byte> scratch;
-    rosters.at(to).hear(NodeId{from}, rosters.at(from).introduction(Term{5}, scratch));
+    members.at(to).hear(NodeId{from}, members.at(from).introduction(Term{5}, scratch));
     store(to);
   }
   /// Everybody tells everybody, a few times.
@@ -53,8 +54,8 @@ struct Members {
   void lose_disk(u32 id) {
     disks.erase(id);
     start(id);
-    for (auto& [other, roster] : rosters) {
-      if (other != id) roster.forget(NodeId{id});
+    for (auto& [other, directories] : members) {
+      if (other != id) directories.forget(NodeId{id});
     }
   }
   u64 starts = 0;
@@ -71,11 +72,11 @@ Members three() {
 TEST_CASE("a cluster begins when every member has stored the ids of all") {
   Members members = three();
   members.talk({1, 2});
-  CHECK(!members.rosters.at(1).begun());
-  CHECK(members.rosters.at(1).missing() == std::vector{NodeId{3}});
+  CHECK(!members.members.at(1).begun());
+  CHECK(members.members.at(1).missing() == std::vector{NodeId{3}});
   members.talk();
-  for (const u32 id : {1U, 2U, 3U}) CHECK(members.rosters.at(id).begun());
-  CHECK(!members.rosters.at(1).refuses(NodeId{2}));
+  for (const u32 id : {1U, 2U, 3U}) CHECK(members.members.at(id).begun());
+  CHECK(!members.members.at(1).refuses(NodeId{2}));
 }
 
 TEST_CASE("a disk that is lost before the cluster begins is replaced by the next one") {
@@ -83,7 +84,7 @@ TEST_CASE("a disk that is lost before the cluster begins is replaced by the next
   members.talk({1, 2});
   members.lose_disk(2);
   members.talk();
-  for (const u32 id : {1U, 2U, 3U}) CHECK(members.rosters.at(id).begun());
+  for (const u32 id : {1U, 2U, 3U}) CHECK(members.members.at(id).begun());
 }
 
 TEST_CASE("restored directories begin a cluster unless their ids show different backups") {
@@ -99,7 +100,7 @@ TEST_CASE("restored directories begin a cluster unless their ids show different 
       members.start(id);
     }
     members.talk();
-    return members.rosters.at(1).begun();
+    return members.members.at(1).begun();
   };
   using bitcask::restored_id;
   CHECK(begins({restored_id(1, 50), restored_id(2, 50), restored_id(3, 50)}));
@@ -113,11 +114,11 @@ TEST_CASE("a member that comes back with another directory is refused, and does 
   members.talk();
   members.lose_disk(2);
   members.talk();
-  CHECK(!members.rosters.at(2).begun());
-  CHECK(members.rosters.at(2).refused_by() == NodeId{1});
-  CHECK(members.rosters.at(1).refuses(NodeId{2}));
-  CHECK(members.rosters.at(3).refuses(NodeId{2}));
-  CHECK(!members.rosters.at(1).refuses(NodeId{3}));
+  CHECK(!members.members.at(2).begun());
+  CHECK(members.members.at(2).refused_by() == NodeId{1});
+  CHECK(members.members.at(1).refuses(NodeId{2}));
+  CHECK(members.members.at(3).refuses(NodeId{2}));
+  CHECK(!members.members.at(1).refuses(NodeId{3}));
 }
 
 TEST_CASE("a member that has begun tells the others, also when one is gone") {
@@ -126,32 +127,32 @@ TEST_CASE("a member that has begun tells the others, also when one is gone") {
   // Member 3 has forgotten that the cluster has begun: its newest ids were damaged.
   members.disks.at(3).begun = false;
   members.start(3);
-  CHECK(!members.rosters.at(3).begun());
+  CHECK(!members.members.at(3).begun());
   members.tell(1, 3);
-  CHECK(members.rosters.at(3).begun());
+  CHECK(members.members.at(3).begun());
 }
 
 TEST_CASE("after a restart the ids are known") {
   Members members = three();
   members.talk();
   for (const u32 id : {1U, 2U, 3U}) members.start(id);
-  for (const u32 id : {1U, 2U, 3U}) CHECK(members.rosters.at(id).begun());
-  CHECK(!members.rosters.at(1).refuses(NodeId{2}));  // It has said nothing yet.
+  for (const u32 id : {1U, 2U, 3U}) CHECK(members.members.at(id).begun());
+  CHECK(!members.members.at(1).refuses(NodeId{2}));  // It has said nothing yet.
 }
 
 TEST_CASE("directories from before there were ids take part at once, and a lost one is noticed") {
   Members members;
   for (const u32 id : {1U, 2U, 3U}) members.start(id, true);
-  for (const u32 id : {1U, 2U, 3U}) CHECK(members.rosters.at(id).begun());
+  for (const u32 id : {1U, 2U, 3U}) CHECK(members.members.at(id).begun());
   members.talk({1, 2});
-  CHECK(!members.rosters.at(1).refuses(NodeId{2}));
+  CHECK(!members.members.at(1).refuses(NodeId{2}));
   members.lose_disk(2);  // known
   members.lose_disk(3);  // never seen
   members.talk();
-  CHECK(members.rosters.at(1).refuses(NodeId{2}));
-  CHECK(members.rosters.at(1).refuses(NodeId{3}));
-  CHECK(!members.rosters.at(2).begun());
-  CHECK(!members.rosters.at(3).begun());
+  CHECK(members.members.at(1).refuses(NodeId{2}));
+  CHECK(members.members.at(1).refuses(NodeId{3}));
+  CHECK(!members.members.at(2).begun());
+  CHECK(!members.members.at(3).begun());
 }
 
 TEST_CASE("a directory that comes back after it was replaced is refused by a majority") {
@@ -160,27 +161,27 @@ TEST_CASE("a directory that comes back after it was replaced is refused by a maj
   const bitcask::DirectoryIds old = members.disks.at(3);
   members.lose_disk(3);
   members.talk();
-  const u64 directory = members.rosters.at(3).own();
+  const u64 directory = members.members.at(3).own();
   for (const u32 id : {1U, 2U}) {
-    members.rosters.at(id).replace(NodeId{3}, directory, LogIndex{9});
+    members.members.at(id).replace(NodeId{3}, directory, LogIndex{9});
     members.store(id);
   }
   members.disks[3] = old;
   members.start(3);
   members.tell(1, 3);
-  CHECK(members.rosters.at(3).refused_by() == NodeId{1});
-  CHECK_FALSE(members.rosters.at(3).is_refused());
+  CHECK(members.members.at(3).refused_by() == NodeId{1});
+  CHECK_FALSE(members.members.at(3).is_refused());
   members.tell(2, 3);
-  CHECK(members.rosters.at(3).is_refused());
+  CHECK(members.members.at(3).is_refused());
 }
 
 TEST_CASE("a single member needs nobody") {
-  Roster roster{{.cluster = ClusterId{7}, .node = NodeId{4}}, {NodeId{4}}};
-  roster.open(std::nullopt, 1);
-  CHECK(!roster.begun());
-  REQUIRE(roster.unwritten() != nullptr);
-  roster.written();
-  CHECK(roster.begun());
+  MemberDirectories directories{{.cluster = ClusterId{7}, .node = NodeId{4}}, {NodeId{4}}};
+  directories.open(std::nullopt, 1);
+  CHECK(!directories.begun());
+  REQUIRE(directories.unwritten() != nullptr);
+  directories.written();
+  CHECK(directories.begun());
 }
 
 TEST_CASE("ids survive in their file, and damaged ones are passed over") {

@@ -11,7 +11,7 @@ inline constexpr u32 kReadAttemptsMax = 3;
 inline constexpr u32 kWrongReadingsMin = 2;
 
 /// What has become of a disk read that was offered to a part of the node.
-enum class Fetched : u8 {
+enum class ReadStatus : u8 {
   not_mine,  // the read belongs to another part
   taken,
   rot,     // the bytes are not those that were written
@@ -25,7 +25,7 @@ enum class ReadVerdict : u8 {
 };
 
 /// The tries of one read. A copyable value.
-class ReadTries {
+class ReadRetries {
  public:
   /// Takes a bad result and says what follows from it. Too few bytes do not count as wrong bytes.
   /// And one wrong result among failed ones is no proof of rot: the next one may be right.

@@ -1,5 +1,5 @@
 // What a read of a blemished page returns, and when a blemish ends.
-#include "sim/disk/blemishes.hpp"
+#include "sim/disk/sector_faults.hpp"
 
 #include <algorithm>
 
@@ -11,16 +11,16 @@ namespace {
 constexpr u64 kInode = 7;
 
 /// Reads `size` bytes at `offset` of a file that holds only ones.
-std::vector<std::byte> read(Blemishes& blemishes, u64 offset, u64 size, bool& readable) {
+std::vector<std::byte> read(SectorFaults& blemishes, u64 offset, u64 size, bool& readable) {
   std::vector<std::byte> bytes(size, std::byte{1});
   readable = blemishes.show(kInode, offset, bytes).readable;
   return bytes;
 }
 
 TEST_CASE("a bad sector fails reads that touch it, until it is written again") {
-  Blemishes blemishes;
+  SectorFaults blemishes;
   blemishes.add(
-      {.kind = BlemishKind::bad_sector, .inode = kInode, .page = 1, .sectors = 2, .shows = {}});
+      {.kind = SectorFaultKind::bad_sector, .inode = kInode, .page = 1, .sectors = 2, .shows = {}});
   bool readable = false;
   static_cast<void>(read(blemishes, 4096, 512, readable));
   CHECK(readable);
@@ -38,8 +38,8 @@ TEST_CASE("a bad sector fails reads that touch it, until it is written again") {
 }
 
 TEST_CASE("a stale page reads as zero, and the bytes around it as they are") {
-  Blemishes blemishes;
-  blemishes.add({.kind = BlemishKind::stale_read, .inode = kInode, .page = 0, .shows = {}});
+  SectorFaults blemishes;
+  blemishes.add({.kind = SectorFaultKind::stale_read, .inode = kInode, .page = 0, .shows = {}});
   bool readable = false;
   const auto bytes = read(blemishes, 4000, 200, readable);
   CHECK(readable);
@@ -49,9 +49,9 @@ TEST_CASE("a stale page reads as zero, and the bytes around it as they are") {
 }
 
 TEST_CASE("a blemish with `once` affects only one read") {
-  Blemishes blemishes;
+  SectorFaults blemishes;
   const PageBytes page{std::vector<std::byte>(kPageBytes, std::byte{9})};
-  blemishes.add({.kind = BlemishKind::misdirected_read,
+  blemishes.add({.kind = SectorFaultKind::misdirected_read,
                  .inode = kInode,
                  .page = 2,
                  .once = true,

@@ -1,6 +1,6 @@
 // What faults, scripts and the healing share: the state of links, clients that are cut off, clocks
 // and disks.
-#include "sim/world/hands.hpp"
+#include "sim/world/script_controls.hpp"
 
 namespace snowflk::sim {
 
@@ -28,8 +28,8 @@ LinkState World::link_under_cuts(NodeId from, NodeId to) const {
 
 // Gives each link the state that follows from all cuts.
 void World::set_links(ReleaseOrder order) {
-  for (const Seat& from : seats_) {
-    for (const Seat& to : seats_) {
+  for (const Host& from : hosts_) {
+    for (const Host& to : hosts_) {
       if (from.id == to.id) continue;
       const LinkState before = network_.link(from.id, to.id);
       const LinkState after = link_under_cuts(from.id, to.id);
@@ -45,23 +45,24 @@ void World::set_links(ReleaseOrder order) {
 
 // A node that refuses its disk, or may do so because of what it has read, is restarted. If rot or a
 // wipe is left, it refuses again.
-void World::mend_disk(Seat& at) {
+void World::mend_disk(Host& at) {
   const bool misled = at.disk.has_misled() || at.node.phase() != node::Phase::running;
   if (!at.disk.lift_faults()) return;
   at.given_up = false;
   at.mended = misled || !at.running;
-  if (at.running && misled) Hands{*this}.crash(at.id, CrashKind::process, Unsynced::drawn, true);
+  if (at.running && misled)
+    ScriptControls{*this}.crash(at.id, CrashKind::process, Unsynced::drawn, true);
 }
 
 // At another rate, the deadline comes at another time.
-void World::set_drift(Seat& at, i64 ppm) {
+void World::set_drift(Host& at, i64 ppm) {
   at.clock.set_drift(schedule_.now(), ppm);
   if (!at.running || at.timers_held) return;
   at.wake_at = kEndOfTime;
   set_deadline(at, at.deadline);
 }
 
-void World::cut_clients(Seat& at, bool cut) {
+void World::cut_clients(Host& at, bool cut) {
   at.clients_cut = cut || keeps_clients_off(at);
   if (at.clients_cut) return;
   for (Pending& pending : at.client_backlog) {
@@ -71,7 +72,7 @@ void World::cut_clients(Seat& at, bool cut) {
   at.client_backlog.clear();
 }
 
-void World::resume(Seat& at) {
+void World::resume(Host& at) {
   if (at.lasting == LastingFault::frozen) return;
   at.paused = false;
   at.awake_since = schedule_.now();

@@ -1,5 +1,5 @@
-// Finds the copies that damaged peers ask for (patcher.hpp): in memory, in the log, or in what is
-// left of a log that is damaged itself.
+// Finds the copies that damaged peers ask for (block_repair.hpp): in memory, in the log, or in what
+// is left of a log that is damaged itself.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@
 namespace snowflk::node {
 
 /// A copyable value. The data of a reply are borrowed until the next call.
-class Copies {
+class RepairSource {
  public:
   struct Answer {
     NodeId to;
