@@ -4,19 +4,18 @@
 //     static constexpr std::string_view kName = "vote_granted";
 //     Term term;
 //     NodeId candidate;
-//     static constexpr auto fields() {
-//       return std::tuple{Field{"term", &VoteGranted::term},
-//                         Field{"candidate", &VoteGranted::candidate}};
-//     }
+//     SNOWFLK_FIELDS(VoteGranted, term, candidate);
 //   };
 //
 // A field is a bool, an unsigned or signed integer, an enum (with `name_of`), a scalar type
-// (base/types.hpp), Bytes (borrowed), or a described struct.
+// (base/types.hpp), Bytes (borrowed), or a described struct. A struct whose fields have other names
+// than its members, or a help text, writes fields() by hand.
 #pragma once
 
 #include <array>
 #include <concepts>
 #include <cstddef>
+#include <cstdint>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
@@ -94,3 +93,43 @@ template <class... Fs>
 Overloaded(Fs...) -> Overloaded<Fs...>;
 
 }  // namespace snowflk
+
+// NOLINTBEGIN(bugprone-macro-parentheses): the arguments are names.
+
+/// Makes fields() of `Struct` from the names of its members.
+#define SNOWFLK_FIELDS(Struct, ...)                                      \
+  static constexpr auto fields() {                                       \
+    return std::tuple{SNOWFLK_EACH(SNOWFLK_FIELD, Struct, __VA_ARGS__)}; \
+  }                                                                      \
+  static_assert(true)
+
+/// Makes name_of() of `Enum`. The compiler reports an enumerator that is left out.
+#define SNOWFLK_NAMES(Enum, ...)                                     \
+  constexpr std::string_view name_of(Enum named) {                   \
+    switch (named) { SNOWFLK_EACH(SNOWFLK_CASE, Enum, __VA_ARGS__) } \
+    return "?";                                                      \
+  }                                                                  \
+  static_assert(true)
+
+/// Declares an enum of one byte, with its name_of().
+#define SNOWFLK_ENUM(Enum, ...)                   \
+  enum class Enum : std::uint8_t { __VA_ARGS__ }; \
+  SNOWFLK_NAMES(Enum, __VA_ARGS__)
+
+#define SNOWFLK_FIELD(Struct, member) ::snowflk::Field{#member, &Struct::member},
+#define SNOWFLK_CASE(Enum, name) \
+  case Enum::name: return #name;
+
+// Expands make(Type, name) for each name. Each scan reaches one more, up to about twenty.
+#define SNOWFLK_EACH(make, Type, ...) \
+  __VA_OPT__(SNOWFLK_SCAN_16(SNOWFLK_NEXT(make, Type, __VA_ARGS__)))
+#define SNOWFLK_NEXT(make, Type, name, ...) \
+  make(Type, name) __VA_OPT__(SNOWFLK_AGAIN SNOWFLK_CALL(make, Type, __VA_ARGS__))
+#define SNOWFLK_AGAIN() SNOWFLK_NEXT
+#define SNOWFLK_CALL ()
+#define SNOWFLK_SCAN_16(...) \
+  SNOWFLK_SCAN_4(SNOWFLK_SCAN_4(SNOWFLK_SCAN_4(SNOWFLK_SCAN_4(__VA_ARGS__))))
+#define SNOWFLK_SCAN_4(...) SNOWFLK_SCAN(SNOWFLK_SCAN(SNOWFLK_SCAN(SNOWFLK_SCAN(__VA_ARGS__))))
+#define SNOWFLK_SCAN(...) __VA_ARGS__
+
+// NOLINTEND(bugprone-macro-parentheses)

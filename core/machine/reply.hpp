@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/types.hpp"
 #include "core/wire/resp_reply.hpp"
 
@@ -25,14 +26,7 @@ enum class ErrorKind : u8 {
   refused = 2,  // it was not carried out and never will be: the client may try again
   unknown = 3,  // it may have been carried out, or may be later
 };
-constexpr std::string_view name_of(ErrorKind kind) {
-  switch (kind) {
-    case ErrorKind::command: return "command";
-    case ErrorKind::refused: return "refused";
-    case ErrorKind::unknown: return "unknown";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(ErrorKind, command, refused, unknown);
 
 enum class ReplyKind : u8 {
   nil = 0,
@@ -43,18 +37,7 @@ enum class ReplyKind : u8 {
   error = 5,
   simple = 6,
 };
-constexpr std::string_view name_of(ReplyKind kind) {
-  switch (kind) {
-    case ReplyKind::nil: return "nil";
-    case ReplyKind::ok: return "ok";
-    case ReplyKind::integer: return "integer";
-    case ReplyKind::bulk: return "bulk";
-    case ReplyKind::array: return "array";
-    case ReplyKind::error: return "error";
-    case ReplyKind::simple: return "simple";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(ReplyKind, nil, ok, integer, bulk, array, error, simple);
 
 // What a node answers when it cannot carry out a request. Clients look at the first word, so it
 // must not change. Where RedisRaft has such an error, these are its words.

@@ -28,6 +28,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/bitcask/compaction/hint_copies.hpp"
 #include "core/bitcask/compaction/merges.hpp"
@@ -67,23 +68,14 @@
 
 namespace snowflk::node {
 
-enum class Phase : u8 {
-  booting,  // reads its directory; tells clients that it is loading
-  waiting,  // its directory is new, and its cluster has not begun, or knows another one
-  running,
-  refusing,  // found rot: takes part in nothing until that is repaired, and tells clients so
-  stopped,   // halted: the driver steps it no more
-};
-constexpr std::string_view name_of(Phase phase) {
-  switch (phase) {
-    case Phase::booting: return "booting";
-    case Phase::waiting: return "waiting";
-    case Phase::running: return "running";
-    case Phase::refusing: return "refusing";
-    case Phase::stopped: return "stopped";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(
+    Phase,
+    booting,  // reads its directory; tells clients that it is loading
+    waiting,  // its directory is new, and its cluster has not begun, or knows another one
+    running,
+    refusing,  // found rot: takes part in nothing until that is repaired, and tells clients so
+    stopped    // halted: the driver steps it no more
+);
 
 class Node {
  public:

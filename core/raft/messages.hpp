@@ -50,10 +50,7 @@ struct EntryInfo {
   Term term;
   u32 size = 0;
   EntryKind kind = EntryKind::none;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &EntryInfo::term}, Field{"size", &EntryInfo::size},
-                      Field{"kind", &EntryInfo::kind}};
-  }
+  SNOWFLK_FIELDS(EntryInfo, term, size, kind);
   friend bool operator==(const EntryInfo&, const EntryInfo&) = default;
 };
 
@@ -62,10 +59,7 @@ struct HardState {
   static constexpr std::string_view kName = "hard_state";
   Term current_term;
   NodeId voted_for;  // in current_term; nobody: none
-  static constexpr auto fields() {
-    return std::tuple{Field{"current_term", &HardState::current_term},
-                      Field{"voted_for", &HardState::voted_for}};
-  }
+  SNOWFLK_FIELDS(HardState, current_term, voted_for);
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 
@@ -89,11 +83,7 @@ struct RequestVote {
   Term term;
   LogIndex last_log_index;
   Term last_log_term;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &RequestVote::term},
-                      Field{"last_log_index", &RequestVote::last_log_index},
-                      Field{"last_log_term", &RequestVote::last_log_term}};
-  }
+  SNOWFLK_FIELDS(RequestVote, term, last_log_index, last_log_term);
   /// A candidate's log holds entries of earlier terms only.
   [[nodiscard]] constexpr bool is_possible() const {
     return is_position(last_log_index, last_log_term) && last_log_term < term;
@@ -105,10 +95,7 @@ struct RequestVoteReply {
   static constexpr u8 kFrameKind = 4;
   Term term;
   bool vote_granted = false;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &RequestVoteReply::term},
-                      Field{"vote_granted", &RequestVoteReply::vote_granted}};
-  }
+  SNOWFLK_FIELDS(RequestVoteReply, term, vote_granted);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
@@ -119,11 +106,7 @@ struct PreVote {
   Term term;  // that of the election which the sender wants to start: its own plus one
   LogIndex last_log_index;
   Term last_log_term;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &PreVote::term},
-                      Field{"last_log_index", &PreVote::last_log_index},
-                      Field{"last_log_term", &PreVote::last_log_term}};
-  }
+  SNOWFLK_FIELDS(PreVote, term, last_log_index, last_log_term);
   /// A candidate's log holds entries of earlier terms only.
   [[nodiscard]] constexpr bool is_possible() const {
     return is_position(last_log_index, last_log_term) && last_log_term < term;
@@ -135,10 +118,7 @@ struct PreVoteReply {
   static constexpr u8 kFrameKind = 6;
   Term term;  // granted: that of the question; refused: the sender's current term
   bool vote_granted = false;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &PreVoteReply::term},
-                      Field{"vote_granted", &PreVoteReply::vote_granted}};
-  }
+  SNOWFLK_FIELDS(PreVoteReply, term, vote_granted);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
@@ -151,13 +131,7 @@ struct AppendEntries {
   Term prev_log_term;
   LogIndex leader_commit;
   u32 entry_count = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &AppendEntries::term},
-                      Field{"prev_log_index", &AppendEntries::prev_log_index},
-                      Field{"prev_log_term", &AppendEntries::prev_log_term},
-                      Field{"leader_commit", &AppendEntries::leader_commit},
-                      Field{"entry_count", &AppendEntries::entry_count}};
-  }
+  SNOWFLK_FIELDS(AppendEntries, term, prev_log_index, prev_log_term, leader_commit, entry_count);
   [[nodiscard]] constexpr bool is_possible() const {
     return term.value > 0 && is_position(prev_log_index, prev_log_term) && prev_log_term <= term;
   }
@@ -171,13 +145,7 @@ struct AppendEntriesReply {
   LogIndex match_index;     // success: the log equals the leader's up to here; else prev_log_index
   LogIndex conflict_index;  // refusal: the highest index at which the logs can agree
   Term conflict_term;       // refusal: the term of the entry there
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &AppendEntriesReply::term},
-                      Field{"success", &AppendEntriesReply::success},
-                      Field{"match_index", &AppendEntriesReply::match_index},
-                      Field{"conflict_index", &AppendEntriesReply::conflict_index},
-                      Field{"conflict_term", &AppendEntriesReply::conflict_term}};
-  }
+  SNOWFLK_FIELDS(AppendEntriesReply, term, success, match_index, conflict_index, conflict_term);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
@@ -188,9 +156,7 @@ struct ReadIndex {
   static constexpr u8 kFrameKind = 9;
   Term term;
   ReadId read;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &ReadIndex::term}, Field{"read", &ReadIndex::read}};
-  }
+  SNOWFLK_FIELDS(ReadIndex, term, read);
   [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
 };
 
@@ -200,10 +166,7 @@ struct ReadIndexReply {
   Term term;
   ReadId read;
   LogIndex index;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &ReadIndexReply::term}, Field{"read", &ReadIndexReply::read},
-                      Field{"index", &ReadIndexReply::index}};
-  }
+  SNOWFLK_FIELDS(ReadIndexReply, term, read, index);
   [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
 };
 
@@ -214,9 +177,7 @@ struct ReadRound {
   static constexpr u8 kFrameKind = 11;
   Term term;
   u64 round = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &ReadRound::term}, Field{"round", &ReadRound::round}};
-  }
+  SNOWFLK_FIELDS(ReadRound, term, round);
   [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
 };
 
@@ -226,9 +187,7 @@ struct ReadRoundReply {
   static constexpr u8 kFrameKind = 12;
   Term term;
   u64 round = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &ReadRoundReply::term}, Field{"round", &ReadRoundReply::round}};
-  }
+  SNOWFLK_FIELDS(ReadRoundReply, term, round);
   [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
 };
 

@@ -18,17 +18,10 @@
 
 namespace snowflk::trace {
 
-enum class DecodeFault : u8 {
-  too_short,  // the bytes end before the fields do
-  bad_value,  // a bool that is neither 0 nor 1, or an enum value without a name
-};
-constexpr std::string_view name_of(DecodeFault fault) {
-  switch (fault) {
-    case DecodeFault::too_short: return "too_short";
-    case DecodeFault::bad_value: return "bad_value";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(DecodeFault,
+             too_short,  // the bytes end before the fields do
+             bad_value   // a bool that is neither 0 nor 1, or an enum value without a name
+);
 
 namespace detail {
 

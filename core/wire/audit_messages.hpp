@@ -16,9 +16,7 @@ struct Compare {
   static constexpr u16 kSince = 5;
   LogIndex index{};
   u64 slice = 0;  // of the keys, whose values count (core/node/audit/state_hash.hpp)
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &Compare::index}, Field{"slice", &Compare::slice}};
-  }
+  SNOWFLK_FIELDS(Compare, index, slice);
   [[nodiscard]] constexpr bool is_possible() const { return index.value > 0; }
 };
 
@@ -29,10 +27,7 @@ struct CompareReply {
   LogIndex index{};  // these two: as asked
   u64 slice = 0;
   u64 hash = 0;  // 0: the sender could not compute it
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &CompareReply::index}, Field{"slice", &CompareReply::slice},
-                      Field{"hash", &CompareReply::hash}};
-  }
+  SNOWFLK_FIELDS(CompareReply, index, slice, hash);
   [[nodiscard]] constexpr bool is_possible() const { return index.value > 0; }
 };
 
@@ -44,10 +39,7 @@ struct Compared {
   LogIndex index{};
   u64 slice = 0;
   Bytes hashes{};  // a u64 for each member, ascending; 0: none
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &Compared::index}, Field{"slice", &Compared::slice},
-                      Field{"hashes", &Compared::hashes}};
-  }
+  SNOWFLK_FIELDS(Compared, index, slice, hashes);
   [[nodiscard]] constexpr bool is_possible() const {
     return index.value > 0 && !hashes.empty() && hashes.size() % sizeof(u64) == 0;
   }
@@ -63,10 +55,7 @@ struct Acknowledged {
   Term term{};
   LogIndex index{};
   Term entry_term{};
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &Acknowledged::term}, Field{"index", &Acknowledged::index},
-                      Field{"entry_term", &Acknowledged::entry_term}};
-  }
+  SNOWFLK_FIELDS(Acknowledged, term, index, entry_term);
   [[nodiscard]] constexpr bool is_possible() const {
     return index.value > 0 && entry_term.value > 0 && entry_term <= term;
   }

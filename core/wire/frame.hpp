@@ -71,16 +71,7 @@ struct FrameHeader {
   NodeId from;
   u32 body_length = 0;
   u32 crc = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"magic", &FrameHeader::magic},
-                      Field{"major", &FrameHeader::major},
-                      Field{"minor", &FrameHeader::minor},
-                      Field{"cluster", &FrameHeader::cluster},
-                      Field{"kind", &FrameHeader::kind},
-                      Field{"from", &FrameHeader::from},
-                      Field{"body_length", &FrameHeader::body_length},
-                      Field{"crc", &FrameHeader::crc}};
-  }
+  SNOWFLK_FIELDS(FrameHeader, magic, major, minor, cluster, kind, from, body_length, crc);
 };
 inline constexpr std::size_t kFrameHeaderBytes = 32;
 inline constexpr std::size_t kFrameCrcOffset = 28;
@@ -101,9 +92,7 @@ struct Hello {
   static constexpr u8 kFrameKind = 1;
   NodeId to;
   u64 members = 0;  // members_hash() of the members the sender knows; the receiver's must be equal
-  static constexpr auto fields() {
-    return std::tuple{Field{"to", &Hello::to}, Field{"members", &Hello::members}};
-  }
+  SNOWFLK_FIELDS(Hello, to, members);
   [[nodiscard]] constexpr bool is_possible() const { return !to.nobody(); }
 };
 /// A hash of a cluster's members, which are in ascending order.
@@ -115,9 +104,7 @@ struct Ping {
   static constexpr u8 kFrameKind = 2;
   u64 token = 0;
   bool answer = false;
-  static constexpr auto fields() {
-    return std::tuple{Field{"token", &Ping::token}, Field{"answer", &Ping::answer}};
-  }
+  SNOWFLK_FIELDS(Ping, token, answer);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
@@ -127,9 +114,7 @@ struct Forward {
   static constexpr u8 kFrameKind = 20;
   u64 id = 0;
   Bytes command;  // any bytes; the state machine judges them
-  static constexpr auto fields() {
-    return std::tuple{Field{"id", &Forward::id}, Field{"command", &Forward::command}};
-  }
+  SNOWFLK_FIELDS(Forward, id, command);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 struct ForwardReply {
@@ -137,9 +122,7 @@ struct ForwardReply {
   static constexpr u8 kFrameKind = 21;
   u64 id = 0;
   Bytes reply;
-  static constexpr auto fields() {
-    return std::tuple{Field{"id", &ForwardReply::id}, Field{"reply", &ForwardReply::reply}};
-  }
+  SNOWFLK_FIELDS(ForwardReply, id, reply);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
@@ -153,11 +136,7 @@ struct Introduction {
   bool begun = false;               // its cluster has begun, as far as it knows
   bool early = false;               // its directory was made before there were ids
   Bytes ids;                        // a u64 for each member, ascending; 0: not known
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &Introduction::term}, Field{"as_of", &Introduction::as_of},
-                      Field{"begun", &Introduction::begun}, Field{"early", &Introduction::early},
-                      Field{"ids", &Introduction::ids}};
-  }
+  SNOWFLK_FIELDS(Introduction, term, as_of, begun, early, ids);
   [[nodiscard]] constexpr bool is_possible() const {
     return !ids.empty() && ids.size() % sizeof(u64) == 0;
   }
@@ -170,7 +149,7 @@ struct Replicates {
   static constexpr u8 kFrameKind = 23;
   static constexpr u16 kSince = 4;
   Bytes type;
-  static constexpr auto fields() { return std::tuple{Field{"type", &Replicates::type}}; }
+  SNOWFLK_FIELDS(Replicates, type);
   [[nodiscard]] constexpr bool is_possible() const { return !type.empty(); }
 };
 
@@ -186,14 +165,7 @@ struct InstallSnapshot {
   u64 part = 0;
   bool done = false;
   Bytes data;  // core/node/snapshot/snapshot_parts.hpp
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &InstallSnapshot::term},
-                      Field{"last_included_index", &InstallSnapshot::last_included_index},
-                      Field{"last_included_term", &InstallSnapshot::last_included_term},
-                      Field{"part", &InstallSnapshot::part},
-                      Field{"done", &InstallSnapshot::done},
-                      Field{"data", &InstallSnapshot::data}};
-  }
+  SNOWFLK_FIELDS(InstallSnapshot, term, last_included_index, last_included_term, part, done, data);
   [[nodiscard]] constexpr bool is_possible() const {
     return last_included_index.value > 0 && last_included_term.value > 0 &&
            last_included_term <= term;
@@ -208,10 +180,7 @@ struct InstallState {
   InstallSnapshot part;
   u64 offset = 0;  // of the piece in the state
   u64 hash = 0;    // of the whole state
-  static constexpr auto fields() {
-    return std::tuple{Field{"part", &InstallState::part}, Field{"offset", &InstallState::offset},
-                      Field{"hash", &InstallState::hash}};
-  }
+  SNOWFLK_FIELDS(InstallState, part, offset, hash);
   [[nodiscard]] constexpr bool is_possible() const {
     return part.is_possible() && offset < UINT32_MAX / 2;
   }
@@ -224,12 +193,7 @@ struct InstallSnapshotReply {
   LogIndex last_included_index;
   u64 next_part = 0;       // that the follower waits for
   bool installed = false;  // its log has all entries up to that index
-  static constexpr auto fields() {
-    return std::tuple{Field{"term", &InstallSnapshotReply::term},
-                      Field{"last_included_index", &InstallSnapshotReply::last_included_index},
-                      Field{"next_part", &InstallSnapshotReply::next_part},
-                      Field{"installed", &InstallSnapshotReply::installed}};
-  }
+  SNOWFLK_FIELDS(InstallSnapshotReply, term, last_included_index, next_part, installed);
   [[nodiscard]] constexpr bool is_possible() const {
     return term.value > 0 && last_included_index.value > 0;
   }

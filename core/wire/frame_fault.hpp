@@ -3,37 +3,23 @@
 
 #include <string_view>
 
+#include "core/base/describe.hpp"
 #include "core/base/types.hpp"
 
 namespace snowflk::wire {
 
-enum class FrameFault : u8 {
-  too_short,  // fewer bytes than a header, or than the length in it
-  too_long,   // more bytes than that, or a length above the limit
-  magic,      // not a frame of snowflk
-  version,    // of a version that differs from ours by more than one
-  cluster,    // of another cluster
-  kind,       // of a kind that this version does not know
-  checksum,   // the CRC does not match
-  body,       // fields that say something impossible
-  sender,     // the sender has no id
-  entry,      // an entry that begins a version later than ours
-};
-constexpr std::string_view name_of(FrameFault fault) {
-  switch (fault) {
-    case FrameFault::too_short: return "too_short";
-    case FrameFault::too_long: return "too_long";
-    case FrameFault::magic: return "magic";
-    case FrameFault::version: return "version";
-    case FrameFault::cluster: return "cluster";
-    case FrameFault::kind: return "kind";
-    case FrameFault::checksum: return "checksum";
-    case FrameFault::body: return "body";
-    case FrameFault::sender: return "sender";
-    case FrameFault::entry: return "entry";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(FrameFault,
+             too_short,  // fewer bytes than a header, or than the length in it
+             too_long,   // more bytes than that, or a length above the limit
+             magic,      // not a frame of snowflk
+             version,    // of a version that differs from ours by more than one
+             cluster,    // of another cluster
+             kind,       // of a kind that this version does not know
+             checksum,   // the CRC does not match
+             body,       // fields that say something impossible
+             sender,     // the sender has no id
+             entry       // an entry that begins a version later than ours
+);
 
 /// Whether to close a stream that carried such a frame. A peer that is one version ahead may send
 /// kinds or entries that ours does not know: such a frame is whole, and the stream goes on behind

@@ -17,9 +17,7 @@ struct Repair {
   static constexpr u16 kSince = 4;
   LogIndex index;  // of an entry; 0: the value of `key` is wanted
   Bytes key;
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &Repair::index}, Field{"key", &Repair::key}};
-  }
+  SNOWFLK_FIELDS(Repair, index, key);
   [[nodiscard]] constexpr bool is_possible() const { return index.value == 0 || key.empty(); }
 };
 
@@ -33,12 +31,7 @@ struct RepairReply {
   u64 time_ms = 0;
   u8 entry_kind = 0;
   Bytes data{};  // the entry's payload, or the value
-  static constexpr auto fields() {
-    return std::tuple{
-        Field{"index", &RepairReply::index},           Field{"found", &RepairReply::found},
-        Field{"entry_term", &RepairReply::entry_term}, Field{"time_ms", &RepairReply::time_ms},
-        Field{"entry_kind", &RepairReply::entry_kind}, Field{"data", &RepairReply::data}};
-  }
+  SNOWFLK_FIELDS(RepairReply, index, found, entry_term, time_ms, entry_kind, data);
   [[nodiscard]] constexpr bool is_possible() const { return data.size() <= kEntryBytesMax; }
 };
 
@@ -51,10 +44,7 @@ struct Rebuild {
   u64 token = 0;    // drawn for each repair
   Term last_term;   // in which the sender may have acknowledged entries
   u64 members = 0;  // as in Hello: a damaged manifest cannot confirm them
-  static constexpr auto fields() {
-    return std::tuple{Field{"token", &Rebuild::token}, Field{"last_term", &Rebuild::last_term},
-                      Field{"members", &Rebuild::members}};
-  }
+  SNOWFLK_FIELDS(Rebuild, token, last_term, members);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
@@ -66,11 +56,7 @@ struct RebuildReply {
   u64 token = 0;
   Term last_log_term;
   LogIndex last_log_index;
-  static constexpr auto fields() {
-    return std::tuple{Field{"token", &RebuildReply::token},
-                      Field{"last_log_term", &RebuildReply::last_log_term},
-                      Field{"last_log_index", &RebuildReply::last_log_index}};
-  }
+  SNOWFLK_FIELDS(RebuildReply, token, last_log_term, last_log_index);
   [[nodiscard]] constexpr bool is_possible() const {
     return last_log_term.value > 0 && last_log_index.value > 0;
   }
@@ -82,7 +68,7 @@ struct Room {
   static constexpr u8 kFrameKind = 24;
   static constexpr u16 kSince = 4;
   bool full = false;
-  static constexpr auto fields() { return std::tuple{Field{"full", &Room::full}}; }
+  SNOWFLK_FIELDS(Room, full);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
@@ -96,10 +82,7 @@ struct Behind {
   LogIndex held_index;
   Term held_term;
   u64 bytes = 0;  // of the leader's data
-  static constexpr auto fields() {
-    return std::tuple{Field{"held_index", &Behind::held_index},
-                      Field{"held_term", &Behind::held_term}, Field{"bytes", &Behind::bytes}};
-  }
+  SNOWFLK_FIELDS(Behind, held_index, held_term, bytes);
   [[nodiscard]] constexpr bool is_possible() const {
     return (held_index.value == 0) == (held_term.value == 0) && bytes < 1ULL << 56;
   }
@@ -111,9 +94,7 @@ struct NoRoom {
   static constexpr u8 kFrameKind = 32;
   static constexpr u16 kSince = 5;
   bool for_snapshot = false;  // nor for the snapshot that it was receiving
-  static constexpr auto fields() {
-    return std::tuple{Field{"for_snapshot", &NoRoom::for_snapshot}};
-  }
+  SNOWFLK_FIELDS(NoRoom, for_snapshot);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 

@@ -3,6 +3,7 @@
 
 #include <string_view>
 
+#include "core/base/describe.hpp"
 #include "core/base/types.hpp"
 
 namespace snowflk::sim {
@@ -14,31 +15,15 @@ enum class NetworkShape : u8 {
   one_friend,  // one node, such as the leader, sees a single other; the others see each other
 };
 inline constexpr unsigned kShapeCount = 3;
-constexpr std::string_view name_of(NetworkShape shape) {
-  switch (shape) {
-    case NetworkShape::bridge: return "bridge";
-    case NetworkShape::ring: return "ring";
-    case NetworkShape::one_friend: return "one_friend";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(NetworkShape, bridge, ring, one_friend);
 
 /// How a place of a disk differs from what was written there (sim/disk/sector_faults.hpp).
-enum class SectorFaultKind : u8 {
-  bad_sector,         // a latent sector error: reads fail until it is written again
-  stale_read,         // the place reads as before its last write
-  misdirected_read,   // the place reads as another one
-  misdirected_write,  // what was written there went to another place
-};
-constexpr std::string_view name_of(SectorFaultKind kind) {
-  switch (kind) {
-    case SectorFaultKind::bad_sector: return "bad_sector";
-    case SectorFaultKind::stale_read: return "stale_read";
-    case SectorFaultKind::misdirected_read: return "misdirected_read";
-    case SectorFaultKind::misdirected_write: return "misdirected_write";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(SectorFaultKind,
+             bad_sector,        // a latent sector error: reads fail until it is written again
+             stale_read,        // the place reads as before its last write
+             misdirected_read,  // the place reads as another one
+             misdirected_write  // what was written there went to another place
+);
 
 /// The fault in which a node stays for good when the others are healed.
 enum class LastingFault : u8 {
@@ -52,19 +37,7 @@ enum class LastingFault : u8 {
   disk_stalled,  // its disk completes no operation
 };
 inline constexpr unsigned kLastingFaultCount = 7;  // without `none`
-constexpr std::string_view name_of(LastingFault fault) {
-  switch (fault) {
-    case LastingFault::none: return "none";
-    case LastingFault::down: return "down";
-    case LastingFault::isolated: return "isolated";
-    case LastingFault::deaf: return "deaf";
-    case LastingFault::mute: return "mute";
-    case LastingFault::frozen: return "frozen";
-    case LastingFault::disk_full: return "disk_full";
-    case LastingFault::disk_stalled: return "disk_stalled";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(LastingFault, none, down, isolated, deaf, mute, frozen, disk_full, disk_stalled);
 /// What a sentence says of the node: "n3 is down for good".
 constexpr std::string_view phrase_of(LastingFault fault) {
   switch (fault) {

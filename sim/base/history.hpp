@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/base/assert.hpp"
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 
@@ -20,16 +21,7 @@ namespace snowflk::sim {
 
 /// How an operation ended. `failed`: it certainly did not and will not run. `unknown`: it may take
 /// effect at any time after its invocation, or never.
-enum class Outcome : u8 { pending, ok, failed, unknown };
-constexpr std::string_view name_of(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::pending: return "pending";
-    case Outcome::ok: return "ok";
-    case Outcome::failed: return "failed";
-    case Outcome::unknown: return "unknown";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(Outcome, pending, ok, failed, unknown);
 
 /// Names one operation of a history: its place in the order of invocations, from 0.
 struct OperationId {

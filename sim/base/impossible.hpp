@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/types.hpp"
 #include "core/raft/events.hpp"
 
@@ -27,17 +28,8 @@ enum class Impossible : u8 {
   distant_version,  // two minor versions ahead of the node that gets it
 };
 inline constexpr u64 kImpossibleKinds = 5;  // `none` is no kind
-constexpr std::string_view name_of(Impossible kind) {
-  switch (kind) {
-    case Impossible::none: return "none";
-    case Impossible::second_leader_of_a_term: return "second_leader_of_a_term";
-    case Impossible::lacks_a_committed_entry: return "lacks_a_committed_entry";
-    case Impossible::answers_what_was_not_asked: return "answers_what_was_not_asked";
-    case Impossible::leaps_in_terms: return "leaps_in_terms";
-    case Impossible::distant_version: return "distant_version";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(Impossible, none, second_leader_of_a_term, lacks_a_committed_entry,
+              answers_what_was_not_asked, leaps_in_terms, distant_version);
 /// The names, without `none`.
 inline constexpr auto kImpossibleWords = [] {
   std::array<std::string_view, kImpossibleKinds> words;

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <variant>
 
+#include "core/base/describe.hpp"
 #include "core/bitcask/io/disk.hpp"
 #include "core/node/api/boundary.hpp"
 #include "core/wire/frame.hpp"
@@ -20,42 +21,26 @@ namespace snowflk::sim {
 
 // ---- A node's life --------------------------------------------------------------------------
 
-enum class CrashKind : u8 {
-  process,  // kill -9: the page cache stays
-  machine,  // power failure: each unsynced sector is old or new
-};
-constexpr std::string_view name_of(CrashKind kind) {
-  switch (kind) {
-    case CrashKind::process: return "process";
-    case CrashKind::machine: return "machine";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(CrashKind,
+             process,  // kill -9: the page cache stays
+             machine   // power failure: each unsynced sector is old or new
+);
 
 /// The lanes of a disk as bits, by the number of bitcask::Lane.
 inline constexpr u8 kAllLanes = (1U << bitcask::kLaneCount) - 1;
 
 /// What a power cut leaves of unsynced data. Only scripts ask for others than `drawn`.
-enum class Unsynced : u8 { drawn, lost, kept, chosen };
-constexpr std::string_view name_of(Unsynced unsynced) {
-  switch (unsynced) {
-    case Unsynced::drawn: return "drawn";
-    case Unsynced::lost: return "lost";
-    case Unsynced::kept: return "kept";
-    case Unsynced::chosen: return "chosen";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(Unsynced, drawn, lost, kept, chosen);
 
 struct NodeBooted {
   static constexpr std::string_view kName = "node_booted";
   u32 start = 0;  // how often it was started, this time included
-  static constexpr auto fields() { return std::tuple{Field{"start", &NodeBooted::start}}; }
+  SNOWFLK_FIELDS(NodeBooted, start);
 };
 struct NodeCrashed {
   static constexpr std::string_view kName = "node_crashed";
   CrashKind kind = CrashKind::process;
-  static constexpr auto fields() { return std::tuple{Field{"kind", &NodeCrashed::kind}}; }
+  SNOWFLK_FIELDS(NodeCrashed, kind);
 };
 struct NodePaused {
   static constexpr std::string_view kName = "node_paused";
@@ -82,26 +67,19 @@ struct FrameDelivered {
   bool foreign = false;  // the node must refuse it: too far ahead or behind, or of a kind that it
                          // does not know
   Impossible impossible = Impossible::none;  // came in place of the frame that was sent
-  static constexpr auto fields() {
-    return std::tuple{Field{"from", &FrameDelivered::from}, Field{"size", &FrameDelivered::size},
-                      Field{"damaged", &FrameDelivered::damaged}};
-  }
+  SNOWFLK_FIELDS(FrameDelivered, from, size, damaged);
 };
 struct StreamUp {
   static constexpr std::string_view kName = "stream_up";
   NodeId peer;
   u64 epoch = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"peer", &StreamUp::peer}, Field{"epoch", &StreamUp::epoch}};
-  }
+  SNOWFLK_FIELDS(StreamUp, peer, epoch);
 };
 struct StreamDown {
   static constexpr std::string_view kName = "stream_down";
   NodeId peer;
   u64 epoch = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"peer", &StreamDown::peer}, Field{"epoch", &StreamDown::epoch}};
-  }
+  SNOWFLK_FIELDS(StreamDown, peer, epoch);
 };
 /// The links from `from` to `to` are cut, jammed, or open again.
 struct LinksChanged {
@@ -111,23 +89,19 @@ struct LinksChanged {
   bool open = false;
   bool jammed = false;
   bool both_ways = false;
-  static constexpr auto fields() {
-    return std::tuple{Field{"from", &LinksChanged::from}, Field{"to", &LinksChanged::to},
-                      Field{"open", &LinksChanged::open}, Field{"jammed", &LinksChanged::jammed},
-                      Field{"both_ways", &LinksChanged::both_ways}};
-  }
+  SNOWFLK_FIELDS(LinksChanged, from, to, open, jammed, both_ways);
 };
 /// The nodes whose bits are set reach each other and nobody else.
 struct ClusterSplit {
   static constexpr std::string_view kName = "cluster_split";
   u32 side = 0;  // bit id - 1
-  static constexpr auto fields() { return std::tuple{Field{"side", &ClusterSplit::side}}; }
+  SNOWFLK_FIELDS(ClusterSplit, side);
 };
 /// Messages between a node and its clients wait, or no longer.
 struct ClientsCut {
   static constexpr std::string_view kName = "clients_cut";
   bool over = false;
-  static constexpr auto fields() { return std::tuple{Field{"over", &ClientsCut::over}}; }
+  SNOWFLK_FIELDS(ClientsCut, over);
 };
 /// All machines lose power in this instant.
 struct PowerCut {
@@ -143,26 +117,12 @@ struct StreamReset {
   static constexpr std::string_view kName = "stream_reset";
   NodeId first;
   NodeId second;
-  static constexpr auto fields() {
-    return std::tuple{Field{"first", &StreamReset::first}, Field{"second", &StreamReset::second}};
-  }
+  SNOWFLK_FIELDS(StreamReset, first, second);
 };
 
 // ---- Disks and clocks -----------------------------------------------------------------------
 
-enum class DiskActionKind : u8 { create, write, sync, sync_directory, rename, unlink, read };
-constexpr std::string_view name_of(DiskActionKind kind) {
-  switch (kind) {
-    case DiskActionKind::create: return "create";
-    case DiskActionKind::write: return "write";
-    case DiskActionKind::sync: return "sync";
-    case DiskActionKind::sync_directory: return "sync_directory";
-    case DiskActionKind::rename: return "rename";
-    case DiskActionKind::unlink: return "unlink";
-    case DiskActionKind::read: return "read";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(DiskActionKind, create, write, sync, sync_directory, rename, unlink, read);
 
 struct DiskOpFinished {
   static constexpr std::string_view kName = "disk_op_finished";
@@ -172,12 +132,7 @@ struct DiskOpFinished {
   bitcask::FileId file;
   bool refused = false;
   bitcask::DiskError error = bitcask::DiskError::io;  // when refused
-  static constexpr auto fields() {
-    return std::tuple{
-        Field{"lane", &DiskOpFinished::lane}, Field{"sequence", &DiskOpFinished::sequence},
-        Field{"action", &DiskOpFinished::action}, Field{"file", &DiskOpFinished::file},
-        Field{"refused", &DiskOpFinished::refused}};
-  }
+  SNOWFLK_FIELDS(DiskOpFinished, lane, sequence, action, file, refused);
 };
 struct ReadFinished {
   static constexpr std::string_view kName = "read_finished";
@@ -185,30 +140,24 @@ struct ReadFinished {
   u64 offset = 0;
   u32 length = 0;
   bool failed = false;
-  static constexpr auto fields() {
-    return std::tuple{Field{"file", &ReadFinished::file}, Field{"offset", &ReadFinished::offset},
-                      Field{"length", &ReadFinished::length},
-                      Field{"failed", &ReadFinished::failed}};
-  }
+  SNOWFLK_FIELDS(ReadFinished, file, offset, length, failed);
 };
 struct DiskStalled {
   static constexpr std::string_view kName = "disk_stalled";
   bool over = false;
-  static constexpr auto fields() { return std::tuple{Field{"over", &DiskStalled::over}}; }
+  SNOWFLK_FIELDS(DiskStalled, over);
 };
 struct DiskFilled {
   static constexpr std::string_view kName = "disk_filled";
   bool over = false;
-  static constexpr auto fields() { return std::tuple{Field{"over", &DiskFilled::over}}; }
+  SNOWFLK_FIELDS(DiskFilled, over);
 };
 /// A bit of durable data has flipped.
 struct DiskRotted {
   static constexpr std::string_view kName = "disk_rotted";
   bitcask::FileId file;
   u64 offset = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"file", &DiskRotted::file}, Field{"offset", &DiskRotted::offset}};
-  }
+  SNOWFLK_FIELDS(DiskRotted, file, offset);
 };
 struct ClockJumped {
   static constexpr std::string_view kName = "clock_jumped";
@@ -220,7 +169,7 @@ struct ClockJumped {
 struct DriftChanged {
   static constexpr std::string_view kName = "drift_changed";
   i64 ppm = 0;
-  static constexpr auto fields() { return std::tuple{Field{"ppm", &DriftChanged::ppm}}; }
+  SNOWFLK_FIELDS(DriftChanged, ppm);
 };
 /// A place of a disk does not read as it was written. Holds all that is needed to repeat the
 /// blemish; the digest covers only the fields.
@@ -233,16 +182,13 @@ struct DiskBlemished {
   bool once = false;           // gone after the first read that touches it
   bitcask::FileId other = {};  // the other page of a misdirected read or write
   u64 other_offset = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"kind", &DiskBlemished::kind}, Field{"file", &DiskBlemished::file},
-                      Field{"offset", &DiskBlemished::offset}};
-  }
+  SNOWFLK_FIELDS(DiskBlemished, kind, file, offset);
 };
 /// The machine lost its power, and comes back without a durable file.
 struct FileLost {
   static constexpr std::string_view kName = "file_lost";
   bitcask::FileId file;
-  static constexpr auto fields() { return std::tuple{Field{"file", &FileLost::file}}; }
+  SNOWFLK_FIELDS(FileLost, file);
 };
 /// The process has ended, and all its files are gone.
 struct NodeWiped {
@@ -251,26 +197,18 @@ struct NodeWiped {
 };
 
 /// What is done to a node behind its back (sim/world/tampering.hpp).
-enum class Tampering : u8 { copy, roll_back, diverge };
-constexpr std::string_view name_of(Tampering how) {
-  switch (how) {
-    case Tampering::copy: return "copy";
-    case Tampering::roll_back: return "roll_back";
-    case Tampering::diverge: return "diverge";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(Tampering, copy, roll_back, diverge);
 struct NodeTampered {
   static constexpr std::string_view kName = "node_tampered";
   Tampering how = Tampering::copy;
-  static constexpr auto fields() { return std::tuple{Field{"how", &NodeTampered::how}}; }
+  SNOWFLK_FIELDS(NodeTampered, how);
 };
 
 /// The process has ended, if it ran; the next one has another version.
 struct NodeUpgraded {
   static constexpr std::string_view kName = "node_upgraded";
   i64 version = 0;  // how many minors it is ahead of this build
-  static constexpr auto fields() { return std::tuple{Field{"version", &NodeUpgraded::version}}; }
+  SNOWFLK_FIELDS(NodeUpgraded, version);
 };
 
 // ---- Shapes of the network ------------------------------------------------------------------
@@ -281,10 +219,7 @@ struct ClusterShaped {
   NetworkShape shape = NetworkShape::bridge;
   NodeId node;
   bool over = false;
-  static constexpr auto fields() {
-    return std::tuple{Field{"shape", &ClusterShaped::shape}, Field{"node", &ClusterShaped::node},
-                      Field{"over", &ClusterShaped::over}};
-  }
+  SNOWFLK_FIELDS(ClusterShaped, shape, node, over);
 };
 /// One node of a swizzle is cut off or jammed, or joined again.
 struct Swizzled {
@@ -292,10 +227,7 @@ struct Swizzled {
   NodeId node;
   bool jammed = false;
   bool over = false;
-  static constexpr auto fields() {
-    return std::tuple{Field{"node", &Swizzled::node}, Field{"jammed", &Swizzled::jammed},
-                      Field{"over", &Swizzled::over}};
-  }
+  SNOWFLK_FIELDS(Swizzled, node, jammed, over);
 };
 
 /// The links from `from` to `to` lose all messages of one kind, or no longer.
@@ -305,10 +237,7 @@ struct KindLost {
   NodeId to;    // nobody: all
   wire::FrameKind message = wire::kKindOf<raft::RequestVote>;
   bool over = false;
-  static constexpr auto fields() {
-    return std::tuple{Field{"from", &KindLost::from}, Field{"to", &KindLost::to},
-                      Field{"message", &KindLost::message}, Field{"over", &KindLost::over}};
-  }
+  SNOWFLK_FIELDS(KindLost, from, to, message, over);
 };
 
 // ---- Clients --------------------------------------------------------------------------------
@@ -318,9 +247,7 @@ struct Invoked {
   static constexpr std::string_view kName = "invoked";
   u32 client = 0;
   OperationId operation;
-  static constexpr auto fields() {
-    return std::tuple{Field{"client", &Invoked::client}, Field{"operation", &Invoked::operation}};
-  }
+  SNOWFLK_FIELDS(Invoked, client, operation);
 };
 /// The operation ends: the client has its answer, or gives up.
 struct Returned {
@@ -328,33 +255,27 @@ struct Returned {
   u32 client = 0;
   OperationId operation;
   Outcome outcome = Outcome::unknown;
-  static constexpr auto fields() {
-    return std::tuple{Field{"client", &Returned::client}, Field{"operation", &Returned::operation},
-                      Field{"outcome", &Returned::outcome}};
-  }
+  SNOWFLK_FIELDS(Returned, client, operation, outcome);
 };
 struct RequestArrived {
   static constexpr std::string_view kName = "request_arrived";
   u32 client = 0;
   OperationId operation;
   u64 connection = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"client", &RequestArrived::client},
-                      Field{"operation", &RequestArrived::operation}};
-  }
+  SNOWFLK_FIELDS(RequestArrived, client, operation);
 };
 /// The node hears that a client has left.
 struct ClientLeft {
   static constexpr std::string_view kName = "client_left";
   u32 client = 0;
   u64 connection = 0;  // The client may have asked on a newer one already.
-  static constexpr auto fields() { return std::tuple{Field{"client", &ClientLeft::client}}; }
+  SNOWFLK_FIELDS(ClientLeft, client);
 };
 /// The client notices that its connection is gone.
 struct ConnectionLost {
   static constexpr std::string_view kName = "connection_lost";
   u32 client = 0;
-  static constexpr auto fields() { return std::tuple{Field{"client", &ConnectionLost::client}}; }
+  SNOWFLK_FIELDS(ConnectionLost, client);
 };
 
 // ---- The healing ----------------------------------------------------------------------------
@@ -363,32 +284,23 @@ struct ConnectionLost {
 struct NodeLeftOut {
   static constexpr std::string_view kName = "node_left_out";
   LastingFault fault = LastingFault::down;
-  static constexpr auto fields() { return std::tuple{Field{"fault", &NodeLeftOut::fault}}; }
+  SNOWFLK_FIELDS(NodeLeftOut, fault);
 };
 
 // ---- Scripts --------------------------------------------------------------------------------
 
 /// An input that a script gives to a node.
-enum class ScriptedInput : u8 {
-  deadline,  // its deadline passes
-  stop,      // leave cleanly
-  campaign,  // stand for election at once, without a pre-vote
-  compact,   // take a snapshot, and merge files
-};
-constexpr std::string_view name_of(ScriptedInput input) {
-  switch (input) {
-    case ScriptedInput::deadline: return "deadline";
-    case ScriptedInput::stop: return "stop";
-    case ScriptedInput::campaign: return "campaign";
-    case ScriptedInput::compact: return "compact";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(ScriptedInput,
+             deadline,  // its deadline passes
+             stop,      // leave cleanly
+             campaign,  // stand for election at once, without a pre-vote
+             compact    // take a snapshot, and merge files
+);
 /// The script gave the node an input that comes from nowhere else.
 struct InputGiven {
   static constexpr std::string_view kName = "input_given";
   ScriptedInput input = ScriptedInput::stop;
-  static constexpr auto fields() { return std::tuple{Field{"input", &InputGiven::input}}; }
+  SNOWFLK_FIELDS(InputGiven, input);
 };
 
 /// The index of an alternative is part of digests, so a new one comes last.
@@ -401,23 +313,12 @@ using Happening =
                  NodeLeftOut, NodeUpgraded, KindLost, InputGiven, NodeTampered>;
 
 /// What became of a frame that the step sent.
-enum class Fate : u8 {
-  sent,
-  lost,        // by chance, or because the link loses this kind
-  queue_full,  // a full link dropped it
-  cut,         // the stream was not up
-  held,        // by a script
-};
-constexpr std::string_view name_of(Fate fate) {
-  switch (fate) {
-    case Fate::sent: return "sent";
-    case Fate::lost: return "lost";
-    case Fate::queue_full: return "queue_full";
-    case Fate::cut: return "cut";
-    case Fate::held: return "held";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(Fate, sent,
+             lost,        // by chance, or because the link loses this kind
+             queue_full,  // a full link dropped it
+             cut,         // the stream was not up
+             held         // by a script
+);
 struct SendNote {
   Fate fate = Fate::sent;
   u32 copies = 1;  // of sent: how many are under way

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 
@@ -17,15 +18,7 @@ enum class ViolationKind : u8 {
   liveness = 4,
   linearizability = 5
 };
-constexpr std::string_view name_of(ViolationKind kind) {
-  switch (kind) {
-    case ViolationKind::mistake: return "mistake";
-    case ViolationKind::safety: return "safety";
-    case ViolationKind::liveness: return "liveness";
-    case ViolationKind::linearizability: return "linearizability";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(ViolationKind, mistake, safety, liveness, linearizability);
 
 struct Violation {
   std::string property;  // the property that does not hold: "election_safety"

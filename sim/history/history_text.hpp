@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/base/describe.hpp"
 #include "sim/base/history.hpp"
 
 namespace snowflk::sim {
@@ -17,20 +18,13 @@ struct InputError {
   std::string what;  // "expected ..."
 };
 
-enum class HistoryForm : u8 {
-  ndjson,     // ours: one JSON object per event, one event per line
-  knossos,    // Jepsen's and Knossos' EDN: {:process 0, :type :invoke, :f :write, :value 1}
-  porcupine,  // the key-value logs of Porcupine: {:process 0, :type :invoke, :f :put, :key "x",
-              // ...}
-};
-constexpr std::string_view name_of(HistoryForm form) {
-  switch (form) {
-    case HistoryForm::ndjson: return "ndjson";
-    case HistoryForm::knossos: return "knossos";
-    case HistoryForm::porcupine: return "porcupine";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(
+    HistoryForm,
+    ndjson,    // ours: one JSON object per event, one event per line
+    knossos,   // Jepsen's and Knossos' EDN: {:process 0, :type :invoke, :f :write, :value 1}
+    porcupine  // the key-value logs of Porcupine: {:process 0, :type :invoke, :f :put, :key "x",
+               // ...}
+);
 
 /// The lines that hold no event of a client, such as the other messages of a log. Blank lines and
 /// events of the nemesis do not count.

@@ -21,20 +21,13 @@
 #include <span>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "sim/history/linear_problem.hpp"
 #include "sim/history/register_hints.hpp"
 
 namespace snowflk::sim {
 
-enum class Judgement : u8 { linearizable, not_linearizable, undecided };
-constexpr std::string_view name_of(Judgement judgement) {
-  switch (judgement) {
-    case Judgement::linearizable: return "linearizable";
-    case Judgement::not_linearizable: return "not_linearizable";
-    case Judgement::undecided: return "undecided";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(Judgement, linearizable, not_linearizable, undecided);
 
 struct Found {
   Judgement judgement = Judgement::undecided;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/hash.hpp"
 #include "core/base/state.hpp"
 #include "core/node/api/boundary.hpp"
@@ -19,19 +20,10 @@
 
 namespace snowflk::sim {
 
-enum class LinkState : u8 {
-  open,
-  drop,  // what arrives is gone
-  jam,   // what arrives waits for the link to open
-};
-constexpr std::string_view name_of(LinkState state) {
-  switch (state) {
-    case LinkState::open: return "open";
-    case LinkState::drop: return "drop";
-    case LinkState::jam: return "jam";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(LinkState, open,
+             drop,  // what arrives is gone
+             jam    // what arrives waits for the link to open
+);
 
 /// In which order a jam releases the messages that it held.
 enum class ReleaseOrder : u8 { drawn, kept, reversed };

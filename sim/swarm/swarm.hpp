@@ -7,24 +7,17 @@
 // about a sync. In about half of all worlds, a minority stays faulty when the others are healed.
 #pragma once
 
+#include "core/base/describe.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/random.hpp"
 
 namespace snowflk::sim {
 
-enum class Mode : u8 {
-  lite,    // small worlds, few and mild faults: 100,000 seeds are cheap
-  swarm,   // every fault, within the bounds that a cluster must recover from
-  beyond,  // beyond those bounds: the cluster must stay safe, but need not recover
-};
-constexpr std::string_view name_of(Mode mode) {
-  switch (mode) {
-    case Mode::lite: return "lite";
-    case Mode::swarm: return "swarm";
-    case Mode::beyond: return "beyond";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(Mode,
+             lite,   // small worlds, few and mild faults: 100,000 seeds are cheap
+             swarm,  // every fault, within the bounds that a cluster must recover from
+             beyond  // beyond those bounds: the cluster must stay safe, but need not recover
+);
 
 /// Whether that generator version has the mode: `swarm` exists since version 1, the others since 2.
 bool draws(u32 generator, Mode mode);

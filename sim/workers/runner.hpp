@@ -7,23 +7,16 @@
 #include <functional>
 #include <string>
 
+#include "core/base/describe.hpp"
 #include "core/base/types.hpp"
 
 namespace snowflk::sim {
 
-enum class RunStatus : u8 {
-  finished,   // `text` is what the work returned
-  assertion,  // `text` is the expression, and where it stands
-  crashed,    // `text` is the signal or the exit status that ended the process
-};
-constexpr std::string_view name_of(RunStatus status) {
-  switch (status) {
-    case RunStatus::finished: return "finished";
-    case RunStatus::assertion: return "assertion";
-    case RunStatus::crashed: return "crashed";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(RunStatus,
+             finished,   // `text` is what the work returned
+             assertion,  // `text` is the expression, and where it stands
+             crashed     // `text` is the signal or the exit status that ended the process
+);
 
 struct SeedResult {
   u64 seed = 0;

@@ -13,6 +13,7 @@
 
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/bitcask/compaction/merge_choice.hpp"
 #include "core/bitcask/compaction/snapshots.hpp"
@@ -23,29 +24,15 @@
 
 namespace snowflk::bitcask {
 
-enum class MergeStep : u8 {
-  idle,
-  measuring,  // how much of each file is live
-  marking,    // which records are copied
-  sizing,     // reads them for their sizes instead
-  copying,
-  checking,  // reads the new file back
-  naming,    // looks for the keys of damaged records
-  moving,    // points the keys there
-};
-constexpr std::string_view name_of(MergeStep step) {
-  switch (step) {
-    case MergeStep::idle: return "idle";
-    case MergeStep::measuring: return "measuring";
-    case MergeStep::marking: return "marking";
-    case MergeStep::sizing: return "sizing";
-    case MergeStep::copying: return "copying";
-    case MergeStep::checking: return "checking";
-    case MergeStep::naming: return "naming";
-    case MergeStep::moving: return "moving";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(MergeStep, idle,
+             measuring,  // how much of each file is live
+             marking,    // which records are copied
+             sizing,     // reads them for their sizes instead
+             copying,
+             checking,  // reads the new file back
+             naming,    // looks for the keys of damaged records
+             moving     // points the keys there
+);
 
 /// A copyable value.
 class Merges {

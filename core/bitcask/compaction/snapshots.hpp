@@ -14,6 +14,7 @@
 
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/bitcask/compaction/hint_file.hpp"
 #include "core/bitcask/keys/records.hpp"
@@ -21,23 +22,12 @@
 
 namespace snowflk::bitcask {
 
-enum class SnapshotStep : u8 {
-  idle,
-  writing_all,  // a hint with all keys
-  placing,      // waits until each frozen value has a place on disk
-  writing,      // a hint with the frozen keys and the rest of the state
-  listing,      // waits until the manifest can be changed
-};
-constexpr std::string_view name_of(SnapshotStep step) {
-  switch (step) {
-    case SnapshotStep::idle: return "idle";
-    case SnapshotStep::writing_all: return "writing_all";
-    case SnapshotStep::placing: return "placing";
-    case SnapshotStep::writing: return "writing";
-    case SnapshotStep::listing: return "listing";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(SnapshotStep, idle,
+             writing_all,  // a hint with all keys
+             placing,      // waits until each frozen value has a place on disk
+             writing,      // a hint with the frozen keys and the rest of the state
+             listing       // waits until the manifest can be changed
+);
 
 /// What merges have made of the files so far (merges.hpp).
 struct MergedFiles {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/assert.hpp"
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/io/disk.hpp"
@@ -54,15 +55,7 @@ inline constexpr u32 kPayloadPrefixBytes = 16;
 /// Like mask_records, for the records in a payload at `offset` of the segment's file.
 void mask_payload(MutableBytes payload, u64 segment, u64 offset);
 
-enum class RecordFault : u8 { too_short, flags, checksum };
-constexpr std::string_view name_of(RecordFault fault) {
-  switch (fault) {
-    case RecordFault::too_short: return "too_short";
-    case RecordFault::flags: return "flags";
-    case RecordFault::checksum: return "checksum";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(RecordFault, too_short, flags, checksum);
 
 /// Decodes the record at the start of `bytes`, which may be longer. Any bytes are allowed. `mask`:
 /// the place_mask of where they were read; 0 in memory and on the wire.

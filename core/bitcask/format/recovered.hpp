@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/format/record.hpp"
@@ -42,13 +43,6 @@ struct Recovered {
 };
 
 /// How bytes that were read differ from what was written.
-enum class ReadFault : u8 { too_short, checksum };
-constexpr std::string_view name_of(ReadFault fault) {
-  switch (fault) {
-    case ReadFault::too_short: return "too_short";
-    case ReadFault::checksum: return "checksum";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(ReadFault, too_short, checksum);
 
 }  // namespace snowflk::bitcask

@@ -5,6 +5,7 @@
 
 #include <expected>
 
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/io/layout.hpp"
@@ -30,19 +31,11 @@ struct SegmentHeader {
 };
 
 /// Why the header of a file in the directory cannot be used.
-enum class HeaderFault : u8 {
-  blank,    // all zero
-  damaged,  // the checksum or a field is wrong
-  newer,    // written by a later version of this program
-};
-constexpr std::string_view name_of(HeaderFault fault) {
-  switch (fault) {
-    case HeaderFault::blank: return "blank";
-    case HeaderFault::damaged: return "damaged";
-    case HeaderFault::newer: return "newer";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(HeaderFault,
+             blank,    // all zero
+             damaged,  // the checksum or a field is wrong
+             newer     // written by a later version of this program
+);
 
 /// REQUIRES: out.size() == kSegmentHeaderBytes.
 void encode_segment_header(const SegmentHeader& header, MutableBytes out);

@@ -28,20 +28,8 @@ enum class FileKind : u8 {
   reserve = 7,    // keeps room on the disk
   hint_copy = 8,  // has the number and the bytes of its hint
 };
-constexpr std::string_view name_of(FileKind kind) {
-  switch (kind) {
-    case FileKind::meta: return "meta";
-    case FileKind::manifest: return "manifest";
-    case FileKind::segment: return "segment";
-    case FileKind::manifest_new: return "manifest_new";
-    case FileKind::ids: return "ids";
-    case FileKind::merged: return "merged";
-    case FileKind::hint: return "hint";
-    case FileKind::reserve: return "reserve";
-    case FileKind::hint_copy: return "hint_copy";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(FileKind, meta, manifest, segment, manifest_new, ids, merged, hint, reserve,
+              hint_copy);
 
 /// meta.0 and meta.1; MANIFEST.<generation>; seg-<id:016x>.log; ids.0 and ids.1;
 /// merged-<id:016x>.dat; hint-<id:016x>.idx; keys-<id:016x>.dat; RESERVE.<bytes>.
@@ -49,9 +37,7 @@ struct FileId {
   static constexpr std::string_view kName = "file";
   FileKind kind = FileKind::meta;
   u64 number = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"kind", &FileId::kind}, Field{"number", &FileId::number}};
-  }
+  SNOWFLK_FIELDS(FileId, kind, number);
   friend constexpr auto operator<=>(FileId, FileId) = default;
 };
 
@@ -80,13 +66,7 @@ bool has_file(std::span<const FoundFile> files, FileId file, u64 size);
 /// for that one to complete.
 enum class Lane : u8 { log = 0, background = 1 };
 inline constexpr unsigned kLaneCount = 2;
-constexpr std::string_view name_of(Lane lane) {
-  switch (lane) {
-    case Lane::log: return "log";
-    case Lane::background: return "background";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(Lane, log, background);
 
 /// Creates a file of `size` zero bytes, with its space reserved. It replaces a file of the same
 /// name.
@@ -94,9 +74,7 @@ struct Create {
   static constexpr std::string_view kName = "create";
   FileId file;
   u64 size = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"file", &Create::file}, Field{"size", &Create::size}};
-  }
+  SNOWFLK_FIELDS(Create, file, size);
 };
 /// `bytes` stay valid and in place until the operation is done.
 struct Write {
@@ -104,16 +82,13 @@ struct Write {
   FileId file;
   u64 offset = 0;
   Bytes bytes;
-  static constexpr auto fields() {
-    return std::tuple{Field{"file", &Write::file}, Field{"offset", &Write::offset},
-                      Field{"bytes", &Write::bytes}};
-  }
+  SNOWFLK_FIELDS(Write, file, offset, bytes);
 };
 /// Makes the data of `file` durable (fdatasync). Its name becomes durable with SyncDirectory.
 struct Sync {
   static constexpr std::string_view kName = "sync";
   FileId file;
-  static constexpr auto fields() { return std::tuple{Field{"file", &Sync::file}}; }
+  SNOWFLK_FIELDS(Sync, file);
 };
 /// Makes all earlier creations, renames and removals durable.
 struct SyncDirectory {
@@ -124,14 +99,12 @@ struct Rename {
   static constexpr std::string_view kName = "rename";
   FileId from;
   FileId to;
-  static constexpr auto fields() {
-    return std::tuple{Field{"from", &Rename::from}, Field{"to", &Rename::to}};
-  }
+  SNOWFLK_FIELDS(Rename, from, to);
 };
 struct Unlink {
   static constexpr std::string_view kName = "unlink";
   FileId file;
-  static constexpr auto fields() { return std::tuple{Field{"file", &Unlink::file}}; }
+  SNOWFLK_FIELDS(Unlink, file);
 };
 
 using DiskAction = std::variant<Create, Write, Sync, SyncDirectory, Rename, Unlink>;
@@ -157,20 +130,11 @@ struct DiskRead {
   FileId file;
   u64 offset = 0;
   u32 length = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"id", &DiskRead::id}, Field{"file", &DiskRead::file},
-                      Field{"offset", &DiskRead::offset}, Field{"length", &DiskRead::length}};
-  }
+  SNOWFLK_FIELDS(DiskRead, id, file, offset, length);
 };
 
 enum class DiskError : u8 { no_space = 1, io = 2 };
-constexpr std::string_view name_of(DiskError error) {
-  switch (error) {
-    case DiskError::no_space: return "no_space";
-    case DiskError::io: return "io";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(DiskError, no_space, io);
 
 /// The disk operations and reads of one step. The node clears them, and keeps their memory.
 /// Sequence numbers are assigned here, so that each lane has one counter.

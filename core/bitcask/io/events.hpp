@@ -15,43 +15,32 @@ struct BatchWritten {
   u64 sequence = 0;  // of the batch, within the incarnation
   LogIndex first;
   u32 count = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"sequence", &BatchWritten::sequence},
-                      Field{"first", &BatchWritten::first}, Field{"count", &BatchWritten::count}};
-  }
+  SNOWFLK_FIELDS(BatchWritten, sequence, first, count);
 };
 struct BatchDurable {
   static constexpr std::string_view kName = "batch_durable";
   u64 sequence = 0;
   LogIndex last;  // all entries up to here are durable
-  static constexpr auto fields() {
-    return std::tuple{Field{"sequence", &BatchDurable::sequence},
-                      Field{"last", &BatchDurable::last}};
-  }
+  SNOWFLK_FIELDS(BatchDurable, sequence, last);
 };
 struct SegmentOpened {
   static constexpr std::string_view kName = "segment_opened";
   u64 segment = 0;
-  static constexpr auto fields() { return std::tuple{Field{"segment", &SegmentOpened::segment}}; }
+  SNOWFLK_FIELDS(SegmentOpened, segment);
 };
 /// At recovery: a batch was ignored, because a crash cut it off before it was durable.
 struct TornTailDropped {
   static constexpr std::string_view kName = "torn_tail_dropped";
   u64 segment = 0;
   u64 offset = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"segment", &TornTailDropped::segment},
-                      Field{"offset", &TornTailDropped::offset}};
-  }
+  SNOWFLK_FIELDS(TornTailDropped, segment, offset);
 };
 /// At recovery or at a read: durable bytes are no longer what was written.
 struct RotFound {
   static constexpr std::string_view kName = "rot_found";
   u64 segment = 0;
   u64 offset = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"segment", &RotFound::segment}, Field{"offset", &RotFound::offset}};
-  }
+  SNOWFLK_FIELDS(RotFound, segment, offset);
 };
 struct NoSpace {
   static constexpr std::string_view kName = "no_space";
@@ -62,9 +51,7 @@ struct FileMended {
   static constexpr std::string_view kName = "file_mended";
   FileKind kind = FileKind::meta;
   u64 number = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"kind", &FileMended::kind}, Field{"number", &FileMended::number}};
-  }
+  SNOWFLK_FIELDS(FileMended, kind, number);
 };
 
 using Event = std::variant<BatchWritten, BatchDurable, SegmentOpened, TornTailDropped, RotFound,

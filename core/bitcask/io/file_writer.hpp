@@ -7,29 +7,19 @@
 #include <vector>
 
 #include "core/base/assert.hpp"
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/io/output.hpp"
 
 namespace snowflk::bitcask {
 
-enum class FileStep : u8 {
-  closed,
-  busy,    // an operation is under way
-  open,    // the next portion can be written
-  synced,  // all is durable
-  full,    // the disk had no room for the file
-};
-constexpr std::string_view name_of(FileStep step) {
-  switch (step) {
-    case FileStep::closed: return "closed";
-    case FileStep::busy: return "busy";
-    case FileStep::open: return "open";
-    case FileStep::synced: return "synced";
-    case FileStep::full: return "full";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(FileStep, closed,
+             busy,    // an operation is under way
+             open,    // the next portion can be written
+             synced,  // all is durable
+             full     // the disk had no room for the file
+);
 
 /// A copyable value.
 class FileWriter {

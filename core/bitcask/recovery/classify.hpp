@@ -7,6 +7,7 @@
 #include <span>
 #include <string_view>
 
+#include "core/base/describe.hpp"
 #include "core/base/types.hpp"
 
 namespace snowflk::bitcask {
@@ -38,43 +39,10 @@ enum class Verdict : u8 {
   dead,    // no part of the log, whatever it holds
 };
 
-constexpr std::string_view name_of(Standing standing) {
-  switch (standing) {
-    case Standing::dead: return "dead";
-    case Standing::witnessed: return "witnessed";
-    case Standing::unwitnessed: return "unwitnessed";
-  }
-  return "?";
-}
-constexpr std::string_view name_of(HeadState head) {
-  switch (head) {
-    case HeadState::both: return "both";
-    case HeadState::one: return "one";
-    case HeadState::blank: return "blank";
-    case HeadState::garbage: return "garbage";
-  }
-  return "?";
-}
-constexpr std::string_view name_of(PieceBody body) {
-  switch (body) {
-    case PieceBody::intact: return "intact";
-    case PieceBody::unwritten: return "unwritten";
-    case PieceBody::rotten: return "rotten";
-    case PieceBody::empty: return "empty";
-    case PieceBody::unknown: return "unknown";
-  }
-  return "?";
-}
-constexpr std::string_view name_of(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::ok: return "ok";
-    case Verdict::end: return "end";
-    case Verdict::torn: return "torn";
-    case Verdict::rotten: return "rotten";
-    case Verdict::dead: return "dead";
-  }
-  return "?";
-}
+SNOWFLK_NAMES(Standing, dead, witnessed, unwitnessed);
+SNOWFLK_NAMES(HeadState, both, one, blank, garbage);
+SNOWFLK_NAMES(PieceBody, intact, unwritten, rotten, empty, unknown);
+SNOWFLK_NAMES(Verdict, ok, end, torn, rotten, dead);
 
 struct Classification {
   Verdict verdict = Verdict::rotten;

@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/format/entry_table.hpp"
@@ -37,21 +38,13 @@
 
 namespace snowflk::bitcask {
 
-enum class StoreState : u8 {
-  opening,   // it reads the directory, or begins an incarnation
-  ready,     // the node may take part in the cluster
-  refusing,  // rot was found: it never appends or truncates again; reason() says what
-  failed,    // this incarnation is over: a disk error, or a directory that this node may not use
-};
-constexpr std::string_view name_of(StoreState state) {
-  switch (state) {
-    case StoreState::opening: return "opening";
-    case StoreState::ready: return "ready";
-    case StoreState::refusing: return "refusing";
-    case StoreState::failed: return "failed";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(
+    StoreState,
+    opening,   // it reads the directory, or begins an incarnation
+    ready,     // the node may take part in the cluster
+    refusing,  // rot was found: it never appends or truncates again; reason() says what
+    failed     // this incarnation is over: a disk error, or a directory that this node may not use
+);
 
 /// A snapshot that is ready to count (core/bitcask/compaction/snapshots.hpp).
 struct SnapshotEdit {

@@ -16,6 +16,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/io/disk.hpp"
 #include "core/node/api/events.hpp"
@@ -128,19 +129,11 @@ struct Reply {
   Bytes reply;
 };
 
-enum class HaltKind : u8 {
-  stopped,      // as asked
-  refused,      // the directory or configuration cannot be used; a restart does not help
-  disk_failed,  // an fsync or write failed; a restart recovers
-};
-constexpr std::string_view name_of(HaltKind kind) {
-  switch (kind) {
-    case HaltKind::stopped: return "stopped";
-    case HaltKind::refused: return "refused";
-    case HaltKind::disk_failed: return "disk_failed";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(HaltKind,
+             stopped,     // as asked
+             refused,     // the directory or configuration cannot be used; a restart does not help
+             disk_failed  // an fsync or write failed; a restart recovers
+);
 /// The incarnation is over: the driver must not step this node again.
 struct Halt {
   HaltKind kind = HaltKind::stopped;

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <variant>
 
+#include "core/base/describe.hpp"
 #include "core/bitcask/io/events.hpp"
 #include "core/raft/events.hpp"
 #include "core/wire/frame_fault.hpp"
@@ -17,11 +18,7 @@ struct Started {
   Term term;
   LogIndex last_index;
   LogIndex commit_index;
-  static constexpr auto fields() {
-    return std::tuple{Field{"incarnation", &Started::incarnation}, Field{"term", &Started::term},
-                      Field{"last_index", &Started::last_index},
-                      Field{"commit_index", &Started::commit_index}};
-  }
+  SNOWFLK_FIELDS(Started, incarnation, term, last_index, commit_index);
 };
 /// An entry was applied. `digest` is that of the state after it.
 struct Applied {
@@ -30,20 +27,14 @@ struct Applied {
   Term term;
   u64 payload_hash = 0;  // hash64(payload, 0): equal commands have equal hashes
   u64 digest = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &Applied::index}, Field{"term", &Applied::term},
-                      Field{"payload_hash", &Applied::payload_hash},
-                      Field{"digest", &Applied::digest}};
-  }
+  SNOWFLK_FIELDS(Applied, index, term, payload_hash, digest);
 };
 using wire::FrameFault;
 struct FrameRejected {
   static constexpr std::string_view kName = "frame_rejected";
   NodeId from;
   FrameFault fault = FrameFault::too_short;
-  static constexpr auto fields() {
-    return std::tuple{Field{"from", &FrameRejected::from}, Field{"fault", &FrameRejected::fault}};
-  }
+  SNOWFLK_FIELDS(FrameRejected, from, fault);
 };
 /// The node found rot in its log: until that is repaired, it does not vote, campaign or serve.
 struct Refusing {
@@ -55,7 +46,7 @@ struct Refusing {
 struct MemberRefused {
   static constexpr std::string_view kName = "member_refused";
   NodeId member;
-  static constexpr auto fields() { return std::tuple{Field{"member", &MemberRefused::member}}; }
+  SNOWFLK_FIELDS(MemberRefused, member);
 };
 /// The directory is new. The node waits until the cluster begins, and does not take part before.
 struct Waiting {
@@ -66,20 +57,20 @@ struct Waiting {
 struct NotKnown {
   static constexpr std::string_view kName = "not_known";
   NodeId by;
-  static constexpr auto fields() { return std::tuple{Field{"by", &NotKnown::by}}; }
+  SNOWFLK_FIELDS(NotKnown, by);
 };
 
 /// From now on, the cluster uses what this version has added (versions.hpp).
 struct VersionBegun {
   static constexpr std::string_view kName = "version_begun";
   u16 version = 0;
-  static constexpr auto fields() { return std::tuple{Field{"version", &VersionBegun::version}}; }
+  SNOWFLK_FIELDS(VersionBegun, version);
 };
 /// `member` runs an earlier version than the cluster uses: what it says does not count.
 struct MemberTooOld {
   static constexpr std::string_view kName = "member_too_old";
   NodeId member;
-  static constexpr auto fields() { return std::tuple{Field{"member", &MemberTooOld::member}}; }
+  SNOWFLK_FIELDS(MemberTooOld, member);
 };
 
 /// At a start: the state machine continues from a snapshot, as it was after the entry at `index`.
@@ -87,9 +78,7 @@ struct Restored {
   static constexpr std::string_view kName = "restored";
   LogIndex index;
   u64 digest = 0;  // of the state
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &Restored::index}, Field{"digest", &Restored::digest}};
-  }
+  SNOWFLK_FIELDS(Restored, index, digest);
 };
 /// A snapshot of the state after the entry at `index` counts from now on. The log holds no entries
 /// up to `floor` any more.
@@ -97,9 +86,7 @@ struct SnapshotTaken {
   static constexpr std::string_view kName = "snapshot_taken";
   LogIndex index;
   LogIndex floor;
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &SnapshotTaken::index}, Field{"floor", &SnapshotTaken::floor}};
-  }
+  SNOWFLK_FIELDS(SnapshotTaken, index, floor);
 };
 
 /// All of the leader's snapshot is here. The node starts again from it: its own log is gone.
@@ -107,17 +94,14 @@ struct SnapshotReceived {
   static constexpr std::string_view kName = "snapshot_received";
   LogIndex index;
   NodeId from;
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &SnapshotReceived::index},
-                      Field{"from", &SnapshotReceived::from}};
-  }
+  SNOWFLK_FIELDS(SnapshotReceived, index, from);
 };
 
 /// A merge has emptied so many files. The snapshot that begins removes them.
 struct FilesMerged {
   static constexpr std::string_view kName = "files_merged";
   u64 files = 0;
-  static constexpr auto fields() { return std::tuple{Field{"files", &FilesMerged::files}}; }
+  SNOWFLK_FIELDS(FilesMerged, files);
 };
 
 /// A peer has sent a copy of what is damaged here.
@@ -126,10 +110,7 @@ struct CopyReceived {
   NodeId from;
   LogIndex index;  // of the entry; 0: it is a value
   u64 bytes = 0;
-  static constexpr auto fields() {
-    return std::tuple{Field{"from", &CopyReceived::from}, Field{"index", &CopyReceived::index},
-                      Field{"bytes", &CopyReceived::bytes}};
-  }
+  SNOWFLK_FIELDS(CopyReceived, from, index, bytes);
 };
 
 /// The damage cannot be patched: the node asks for the leader's snapshot.
@@ -154,7 +135,7 @@ struct SnapshotDamaged {
 struct RoomChanged {
   static constexpr std::string_view kName = "room_changed";
   bool full = false;
-  static constexpr auto fields() { return std::tuple{Field{"full", &RoomChanged::full}}; }
+  SNOWFLK_FIELDS(RoomChanged, full);
 };
 
 /// A comparison of the members' states after the entry at `index` has another result than the one
@@ -164,50 +145,35 @@ struct StatesCompared {
   LogIndex index;
   u64 differing = 0;      // how many members; 0: all agree again
   bool disputed = false;  // no majority agrees with the leader
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &StatesCompared::index},
-                      Field{"differing", &StatesCompared::differing},
-                      Field{"disputed", &StatesCompared::disputed}};
-  }
+  SNOWFLK_FIELDS(StatesCompared, index, differing, disputed);
 };
 
 /// The directory is an older copy of the one that `told_by` knows. It gives up its id.
 struct OlderCopy {
   static constexpr std::string_view kName = "older_copy";
   NodeId told_by;
-  static constexpr auto fields() { return std::tuple{Field{"told_by", &OlderCopy::told_by}}; }
+  SNOWFLK_FIELDS(OlderCopy, told_by);
 };
 
 /// Why a leader gives up an install.
-enum class Hindrance : u8 {
-  silent,    // the follower does not answer
-  too_slow,  // the log has outgrown its bound
-  own_room,  // the leader needs the room
-  no_room,   // the follower has none
-};
-constexpr std::string_view name_of(Hindrance hindrance) {
-  switch (hindrance) {
-    case Hindrance::silent: return "silent";
-    case Hindrance::too_slow: return "too_slow";
-    case Hindrance::own_room: return "own_room";
-    case Hindrance::no_room: return "no_room";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(Hindrance,
+             silent,    // the follower does not answer
+             too_slow,  // the log has outgrown its bound
+             own_room,  // the leader needs the room
+             no_room    // the follower has none
+);
 /// The leader stops sending its snapshot to `member`. It tries again later.
 struct InstallGivenUp {
   static constexpr std::string_view kName = "install_given_up";
   NodeId member;
   Hindrance why = Hindrance::silent;
-  static constexpr auto fields() {
-    return std::tuple{Field{"member", &InstallGivenUp::member}, Field{"why", &InstallGivenUp::why}};
-  }
+  SNOWFLK_FIELDS(InstallGivenUp, member, why);
 };
 /// `member` has no room to catch up. While that lasts, the leader keeps nothing for it.
 struct MemberLacksRoom {
   static constexpr std::string_view kName = "member_lacks_room";
   NodeId member;
-  static constexpr auto fields() { return std::tuple{Field{"member", &MemberLacksRoom::member}}; }
+  SNOWFLK_FIELDS(MemberLacksRoom, member);
 };
 /// The node drops its data to make room for a snapshot. It counts nowhere until it has that.
 struct DataDropped {
@@ -219,7 +185,7 @@ struct DataDropped {
 struct ValueLacked {
   static constexpr std::string_view kName = "value_lacked";
   LogIndex index;
-  static constexpr auto fields() { return std::tuple{Field{"index", &ValueLacked::index}}; }
+  SNOWFLK_FIELDS(ValueLacked, index);
 };
 
 using NodeEvent =

@@ -18,6 +18,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/node/api/options.hpp"
 #include "core/node/audit/state_hash.hpp"
@@ -25,21 +26,12 @@
 
 namespace snowflk::node {
 
-enum class Agreement : u8 {
-  all,             // no two answers differ
-  outvoted,        // a majority agrees with the leader, and some members do not
-  leader_differs,  // a majority agrees, but not with the leader
-  no_majority,     // answers differ, and none has a majority
-};
-constexpr std::string_view name_of(Agreement agreement) {
-  switch (agreement) {
-    case Agreement::all: return "all";
-    case Agreement::outvoted: return "outvoted";
-    case Agreement::leader_differs: return "leader_differs";
-    case Agreement::no_majority: return "no_majority";
-  }
-  return "?";
-}
+SNOWFLK_ENUM(Agreement,
+             all,             // no two answers differ
+             outvoted,        // a majority agrees with the leader, and some members do not
+             leader_differs,  // a majority agrees, but not with the leader
+             no_majority      // answers differ, and none has a majority
+);
 
 /// What a table of hashes shows.
 struct ComparisonResult {

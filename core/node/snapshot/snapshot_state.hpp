@@ -25,17 +25,8 @@ struct SnapshotState {
   Bytes directories;  // a u64 for each member (member_directories.hpp)
   Bytes terms;        // of all entries up to `index`: {last u64, term u64} for each term
   Bytes machine;      // what the state machine keeps besides its records
-  static constexpr auto fields() {
-    return std::tuple{Field{"index", &SnapshotState::index},
-                      Field{"digest", &SnapshotState::digest},
-                      Field{"stamp", &SnapshotState::stamp},
-                      Field{"version_since", &SnapshotState::version_since},
-                      Field{"version", &SnapshotState::version},
-                      Field{"as_of", &SnapshotState::as_of},
-                      Field{"directories", &SnapshotState::directories},
-                      Field{"terms", &SnapshotState::terms},
-                      Field{"machine", &SnapshotState::machine}};
-  }
+  SNOWFLK_FIELDS(SnapshotState, index, digest, stamp, version_since, version, as_of, directories,
+                 terms, machine);
 };
 
 /// Gives a new machine the rules that hold before the first entry.
