@@ -9,8 +9,8 @@
 namespace snowflk::real {
 namespace {
 
-constexpr Duration kPatienceMin = milliseconds(20);
-constexpr Duration kPatienceMax = seconds(1);
+constexpr Duration kBackoffMin = milliseconds(20);
+constexpr Duration kBackoffMax = seconds(1);
 constexpr std::size_t kInputMax = 2 * std::size_t{wire::kFrameBytesMax};
 
 std::string fault_text(wire::FrameFault fault) {
@@ -96,8 +96,8 @@ Link* Links::adopt(Fd fd, bool connecting, Instant now) {
 // ---- Dialling and accepting ------------------------------------------------------------------
 
 void Links::dial_later(Peer& peer, Instant now) {
-  peer.timeout = std::clamp(peer.timeout * 2, kPatienceMin, kPatienceMax);
-  peer.dial_at = now + peer.timeout;
+  peer.backoff = std::clamp(peer.backoff * 2, kBackoffMin, kBackoffMax);
+  peer.dial_at = now + peer.backoff;
 }
 
 /// Whether to look up the address of `peer`: to dial it, or to learn whether it is on another
@@ -282,7 +282,7 @@ void Links::come_up(Link& link, Peer& peer) {
   link.peer = peer.id;
   link.epoch = ++peer.epochs;
   peer.link = link.number;
-  peer.timeout = Duration{0};
+  peer.backoff = Duration{0};
   peer.failures = 0;
   log(LogLevel::info, "peer {} is up ({})", peer.id.value, remote_name(link.stream.fd()));
   target_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});

@@ -73,7 +73,7 @@ class Links {
     u64 link = 0;           // the number of its link; 0: it has none
     u64 epochs = 0;         // how many it has had
     Instant dial_at{0};     // only if we dial it
-    Duration timeout{0};    // before the next dial
+    Duration backoff{0};    // before the next dial
     u64 failures = 0;       // since it was last up
   };
 

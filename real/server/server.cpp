@@ -16,7 +16,7 @@ namespace snowflk::real {
 namespace {
 
 constexpr Duration kTurnMax = milliseconds(5);
-constexpr Duration kDirectoryPatience = seconds(3);  // for a server that was just killed
+constexpr Duration kDirectoryTimeout = seconds(3);  // for a server that was just killed
 constexpr Duration kDirectoryLookInterval = milliseconds(500);
 
 /// Turns the signals that a server takes into a descriptor to read. They are blocked before the
@@ -77,7 +77,7 @@ std::expected<void, Failure> Server::open_all() {
   signals_ = std::move(*signals);
   if (auto added = poller_.add(signals_.get(), {.source = Source::signals}); !added) return added;
 
-  auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryPatience,
+  auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryTimeout,
                                    config_.journal);
   if (!directory) return std::unexpected{directory.error()};
   directory_ = std::move(*directory);

@@ -7,8 +7,6 @@ namespace snowflk::sim {
 namespace {
 
 constexpr std::size_t kClusterOffset = 8;
-constexpr std::size_t kKindOffset = 16;
-static_assert(kKindOffset + 4 <= wire::kFrameHeaderBytes);
 
 u32 load_le32(const std::byte* at) {
   u32 word = 0;

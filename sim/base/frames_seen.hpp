@@ -8,6 +8,9 @@
 
 namespace snowflk::sim {
 
+inline constexpr std::size_t kKindOffset = 16;
+static_assert(kKindOffset + 4 <= wire::kFrameHeaderBytes);
+
 /// The kind of the frame in `bytes`; nothing if they are too short. For skipping frames cheaply.
 std::optional<wire::FrameKind> peek_kind(Bytes bytes);
 

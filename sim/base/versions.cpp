@@ -4,11 +4,10 @@
 
 #include "core/base/crc32c.hpp"
 #include "core/trace/codec.hpp"
+#include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
 namespace {
-
-constexpr std::size_t kKindOffset = 16;
 
 // The two kinds of frames that `version` added. Both have the body of a ping. The low byte of the
 // second is that of a ping's kind: a reader that looks at this byte alone takes it for a ping.

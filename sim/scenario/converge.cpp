@@ -29,7 +29,7 @@ namespace {
 /// After the healing each client begins this many operations, to show that the cluster works.
 constexpr u32 kOperationsAfterHealing = 5;
 /// An answer takes a fraction of this: a client that waits this long gets it if there is one.
-constexpr Duration kPatience = seconds(3);
+constexpr Duration kAnswerTimeout = seconds(3);
 
 bool is_in_core(const World& world, NodeId node) {
   return !refuses(world, node) && !world.is_left_out(node);
@@ -248,7 +248,7 @@ Outcome try_to_write(RunState& run, NodeId node) {
   constexpr Duration kPause = milliseconds(20);
   const std::string value = run.bindings.print(node);
   const OperationId asked = run.controls().propose(
-      node, std::array<std::string_view, 3>{"SET", "served", value}, kPatience);
+      node, std::array<std::string_view, 3>{"SET", "served", value}, kAnswerTimeout);
   const auto outcome = [&] { return run.world.history().operation(asked).outcome; };
   while (outcome() == Outcome::pending && run.run_for(kPause)) {
   }
@@ -288,7 +288,7 @@ bool reads_a_lost_value(const World& world, const Clients::FinalRead& read) {
 /// - a read may find rot, and then that node stops answering others too;
 /// - a single node refuses the read of a damaged value.
 std::optional<Clients::FinalRead> unanswered(const World& world) {
-  const bool impatient = world.options().workload.timeout < kPatience;
+  const bool impatient = world.options().workload.timeout < kAnswerTimeout;
   for (const Clients::FinalRead& read : world.clients().final_reads()) {
     const Outcome outcome = world.history().operation(read.operation).outcome;
     if (outcome == Outcome::ok || !is_in_core(world, read.node)) continue;

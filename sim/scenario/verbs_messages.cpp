@@ -16,7 +16,7 @@ namespace {
 
 // ---- Clients ----------------------------------------------------------------------------------
 
-constexpr Duration kPatienceOfScripts = seconds(10);
+constexpr Duration kScriptTimeout = seconds(10);
 
 bool is_proposal(const Names& names, std::string_view name) {
   return std::ranges::find(names.of_replies, name) != names.of_replies.end();
@@ -43,7 +43,7 @@ bool do_propose(RunState& run, const Step& step) {
   const NodeId leader = run.world.leader();
   const NodeId to = !step.nodes.empty() ? node_of(run, step) : leader.nobody() ? NodeId{1} : leader;
   const std::vector<std::string_view> words{step.words.begin(), step.words.end()};
-  const OperationId operation = run.controls().propose(to, words, kPatienceOfScripts);
+  const OperationId operation = run.controls().propose(to, words, kScriptTimeout);
   run.proposals.push_back(operation);
   if (!step.as.empty()) run.bindings.name_reply(step.as, operation);
   const History& history = run.world.history();

@@ -501,11 +501,11 @@ bool FaultInjector::use_older_copy(const Fault& fault, StepRecord& record) {
 }
 
 bool FaultInjector::plant_divergence(const Fault& fault, StepRecord& record) {
-  constexpr Duration kPatience = seconds(3);
+  constexpr Duration kTimeout = seconds(3);
   Host& at = hit(fault, record);
   if (!at.running || kv::served().type() != nullptr) return false;
   if (planted_in(at) == Planted::absent && !any_has_diverged(world_)) {
-    ScriptControls{world_}.propose(at.id, kPlantingCommand, kPatience);
+    ScriptControls{world_}.propose(at.id, kPlantingCommand, kTimeout);
     return false;
   }
   record.what = NodeTampered{.how = Tampering::diverge};

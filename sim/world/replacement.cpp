@@ -14,14 +14,14 @@ bool waits_for_replacement(const World& world, NodeId node) {
 u64 directory_of(const World& world, NodeId node) { return world.node(node).directories().own(); }
 
 bool ask_to_replace(const World& world, ScriptControls controls, NodeId node, u64 directory) {
-  constexpr Duration kPatience = seconds(3);
+  constexpr Duration kTimeout = seconds(3);
   const std::string member = std::to_string(node.value);
   const std::string shown = std::to_string(directory);
   for (const NodeId other : world.nodes()) {
     const bool serves = world.is_up(other) && world.node(other).phase() == node::Phase::running;
     if (other == node || !serves || world.is_paused(other) || world.is_left_out(other)) continue;
     const std::array<std::string_view, 3> words{"RAFT.REPLACE", member, shown};
-    controls.propose(other, words, kPatience);
+    controls.propose(other, words, kTimeout);
     return true;
   }
   return false;

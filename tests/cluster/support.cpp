@@ -14,7 +14,7 @@
 namespace snowflk::real::test {
 namespace {
 
-constexpr Duration kPatience = seconds(6);  // of one request; longer than the server's own
+constexpr Duration kRequestTimeout = seconds(6);  // of one request; longer than the server's own
 
 LocalCluster made(const std::string& directory, std::vector<std::string> extra_lines,
                   const std::string& program_name) {
@@ -45,7 +45,8 @@ class Caller {
   /// Nothing: the outcome is unknown.
   std::optional<wire::RespValue> call(std::initializer_list<std::string_view> words) {
     if (!client_) {
-      auto client = RespClient::connect({"127.0.0.1", ports_[at_ % ports_.size()]}, kPatience);
+      auto client =
+          RespClient::connect({"127.0.0.1", ports_[at_ % ports_.size()]}, kRequestTimeout);
       if (!client) {
         at_ += 1;
         ::usleep(5'000);
@@ -57,7 +58,7 @@ class Caller {
       }
       client_.emplace(std::move(*client));
     }
-    auto answer = client_->call(words, kPatience);
+    auto answer = client_->call(words, kRequestTimeout);
     if (!answer) {
       move_on();
       return std::nullopt;
@@ -88,9 +89,9 @@ std::string get(LocalNode& node, std::string_view key) {
   // A node that has just come back may need a moment.
   std::string last;
   for (int i = 0; i < 20; ++i) {
-    auto client = RespClient::connect({"127.0.0.1", node.port}, kPatience);
+    auto client = RespClient::connect({"127.0.0.1", node.port}, kRequestTimeout);
     if (client) {
-      const auto answer = client->call({"GET", key}, kPatience);
+      const auto answer = client->call({"GET", key}, kRequestTimeout);
       if (answer && !answer->is_error()) return answer->text;
       last = answer ? answer->text : answer.error().text;
     } else {
@@ -235,10 +236,10 @@ std::string judge(const Ledger& ledger, std::vector<LocalNode>& nodes) {
     }
   }
   auto& asked = nodes.front();
-  auto client = RespClient::connect({"127.0.0.1", asked.port}, kPatience);
+  auto client = RespClient::connect({"127.0.0.1", asked.port}, kRequestTimeout);
   if (!client) return client.error().text;
   for (const auto& [key, value] : ledger.written) {
-    const auto answer = client->call({"GET", key}, kPatience);
+    const auto answer = client->call({"GET", key}, kRequestTimeout);
     if (!answer) return answer.error().text;
     if (answer->text != value) return "the acknowledged write of " + key + " is lost";
   }

@@ -36,7 +36,7 @@ constexpr u32 kNoLeaderHeard = kTimeoutMin + 50;
 constexpr u32 kFollowersSilent = kTimeoutMax + 100;
 // A node whose disk has completed nothing for this long does not stand for election, nor does it
 // stay leader.
-constexpr u32 kDiskPatience = kTimeoutMax * 2;
+constexpr u32 kDiskTimeout = kTimeoutMax * 2;
 
 /// Whether the delivered message asks for a vote in a newer term. A node that has heard a leader
 /// lately ignores it.
@@ -173,7 +173,7 @@ void Script::check_disk_patience(const ReplayStep& step) {
   const SmallNode& before = step.before.nodes[node];
   const bool stands = step.action.kind == ActionKind::campaign;
   if (before.down != 0 || before.doomed == 0 || (!stands && !leads(before))) return;
-  if (disk_waits_[node] < kDiskPatience) return;
+  if (disk_waits_[node] < kDiskTimeout) return;
   complaint_ = fmt::format("n{} {} while its disk has completed nothing for two election timeouts",
                            node + 1, stands ? "stands" : "leads");
 }

@@ -7,18 +7,12 @@
 
 #include "core/trace/json.hpp"
 #include "sim/trace_file/trace_file.hpp"
+#include "tools/cli/base/hex.hpp"
 #include "tools/cli/campaign/campaign_json.hpp"
 #include "tools/cli/run/load_scenario.hpp"
 
 namespace snowflk::tools {
 namespace {
-
-std::optional<u64> parse_hex(std::string_view text) {
-  u64 word = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), word, 16);
-  if (error != std::errc{} || end != text.data() + text.size() || text.size() != 16) return {};
-  return word;
-}
 
 /// Format 1 has no excused and undecided seeds, and no ledger.
 bool is_old(u32 format) { return format < 2; }
@@ -132,14 +126,6 @@ std::optional<CampaignFailure> failure_of(const nlohmann::json& object) {
                       .ok();
   if (!ok) return std::nullopt;
   return failure;
-}
-
-std::optional<Digest> parse_digest(std::string_view text) {
-  if (text.size() != 32) return std::nullopt;
-  const auto high = parse_hex(text.substr(0, 16));
-  const auto low = parse_hex(text.substr(16));
-  if (!high || !low) return std::nullopt;
-  return Digest{.high = *high, .low = *low};
 }
 
 u64 size_of(const sim::SeedRange& seeds) { return seeds.last - seeds.first + 1; }

@@ -105,7 +105,5 @@ std::optional<BeginLine> parse_begin(std::string_view line);
 std::optional<std::vector<std::string>> parse_ways(std::string_view line);
 /// The file of the line began with `identity`.
 std::optional<ProgressLine> parse_progress(std::string_view line, const ShardIdentity& identity);
-/// Reads what sim::trace_file::print() writes.
-std::optional<Digest> parse_digest(std::string_view text);
 
 }  // namespace snowflk::tools

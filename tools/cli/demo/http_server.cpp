@@ -20,7 +20,7 @@ namespace {
 constexpr std::size_t kHeadBytesMax = 8192;
 constexpr int kLookForStopMilliseconds = 100;
 /// Only one connection is served at a time, so none may take longer.
-constexpr std::chrono::seconds kPatience{5};
+constexpr std::chrono::seconds kRequestTimeout{5};
 
 std::string new_token() {
   u64 random[2] = {};
@@ -132,7 +132,7 @@ void HttpServer::serve(const std::stop_token& stop) {
 }
 
 void HttpServer::talk(int connection) const {
-  const Clock::time_point end = Clock::now() + kPatience;
+  const Clock::time_point end = Clock::now() + kRequestTimeout;
   std::string head;
   char buffer[2048];
   while (head.find("\r\n\r\n") == head.npos) {

@@ -12,6 +12,7 @@
 
 #include "sim/workers/runner.hpp"
 #include "tools/cli/base/files.hpp"
+#include "tools/cli/base/hex.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/stop_signals.hpp"
 #include "tools/cli/run/run_files.hpp"

@@ -8,7 +8,7 @@
 namespace snowflk::tools {
 
 OrExit<real::RespClient> connect_to(const std::string& at) {
-  constexpr Duration kPatience = seconds(2);
+  constexpr Duration kConnectTimeout = seconds(2);
   const auto fail = [](Exit exit, const std::string& what) {
     complain(what);
     return std::unexpected{exit};
@@ -18,7 +18,7 @@ OrExit<real::RespClient> connect_to(const std::string& at) {
   if (const auto set = real::set(config, *key, at); !set) {
     return fail(Exit::usage, "--at: " + set.error().text);
   }
-  auto client = real::RespClient::connect(config.listen_clients, kPatience);
+  auto client = real::RespClient::connect(config.listen_clients, kConnectTimeout);
   if (!client) return fail(Exit::environment, at + ": " + client.error().text);
   return std::move(*client);
 }

@@ -47,8 +47,8 @@ std::expected<bool, int> has_form_of_journal(int fd) {
 
 /// A server holds the lock of its journal. File systems without locks are not refused.
 std::expected<void, real::Failure> lock_journal(const real::Fd& file, const std::string& path) {
-  constexpr Duration kLockPatience = seconds(1);  // for a server that was just killed
-  if (real::take_lock(file.get(), kLockPatience) || errno != EWOULDBLOCK) return {};
+  constexpr Duration kLockTimeout = seconds(1);  // for a server that was just killed
+  if (real::take_lock(file.get(), kLockTimeout) || errno != EWOULDBLOCK) return {};
   return std::unexpected{real::Failure{"another server writes the journal " + path}};
 }
 

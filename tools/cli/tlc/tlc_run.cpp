@@ -94,8 +94,8 @@ OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files) {
   const std::string log = scratch.file("log");
   auto process = real::Process::start(words, log);
   if (!process) return cannot_check(process.error().text);
-  constexpr int kPatienceMs = 100;
-  while (!process->wait(kPatienceMs)) {
+  constexpr int kPollMs = 100;
+  while (!process->wait(kPollMs)) {
     if (!StopSignals::asked()) continue;
     complain("stopped before TLC had read the whole trace");
     return std::unexpected(Exit::unfinished);
