@@ -1,8 +1,9 @@
-#include "core/kv/key_value.hpp"
-
+// The key-value store as a state machine: the commands of command_table.hpp. All its state is in
+// the node's records. ops.cpp has what each command does.
 #include "core/base/assert.hpp"
 #include "core/kv/command.hpp"
 #include "core/kv/ops.hpp"
+#include "core/kv/service.hpp"
 #include "core/machine/limits.hpp"
 
 namespace snowflk::kv {
@@ -69,20 +70,12 @@ class KeyValueType final : public Service {
   }
 };
 
-const Service*& the_served() {
-  static const Service* service = &key_value_type();
-  return service;
-}
-
 }  // namespace
 
 const Service& key_value_type() {
   static const KeyValueType kType;
   return kType;
 }
-
-const Service& served() { return *the_served(); }
-void serve(const Service& service) { the_served() = &service; }
 
 bool Query::values_exceed_reply() const {
   u64 bytes = machine::ReplyWriter::kArrayHeadBytes;

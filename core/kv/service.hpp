@@ -1,4 +1,4 @@
-// What a program replicates, and the commands that its clients can call.
+// What a node replicates, and the commands that its clients can call.
 #pragma once
 
 #include <expected>
@@ -13,7 +13,10 @@
 
 namespace snowflk {
 class AnyType;
+namespace typed {
+struct Running;
 }
+}  // namespace snowflk
 
 namespace snowflk::kv {
 
@@ -32,11 +35,15 @@ class Service : public machine::Type {
   [[nodiscard]] virtual std::string description() const { return {}; }
   /// A user's type (core/typed); null: this is the key-value store.
   [[nodiscard]] virtual const AnyType* type() const { return nullptr; }
+  /// Where the commands of a user's type are noted while they run; null: nowhere.
+  [[nodiscard]] virtual typed::Running* running() const { return nullptr; }
 };
 
-/// What this program replicates: the key-value store, unless main() has begun with serve().
-const Service& served();
-/// `service` must live for as long as it is served.
-void serve(const Service& service);
+const Service& key_value_type();
+
+/// The service of the type that a node's or a world's options name. Each type is one.
+inline const Service& service_of(const machine::Type* type) {
+  return *static_cast<const Service*>(type);
+}
 
 }  // namespace snowflk::kv

@@ -59,27 +59,20 @@ class ReplyAnswer final : public Answer {
   machine::ReplyWriter reply_;
 };
 
-// The node has one thread. Only the simulator's jobs have several, and they are processes.
-const Call*& the_current() {
-  static const Call* current = nullptr;
-  return current;
-}
-
-u64& the_count() {
-  static u64 count = 0;
-  return count;
-}
-
 /// Notes which command runs.
 class Current {
  public:
-  explicit Current(const Call& call) {
-    the_current() = &call;
-    the_count() += 1;
+  Current(const Call& call, Running* running) : running_(running) {
+    if (running_ != nullptr) *running_ = {.call = &call, .begun = running_->begun + 1};
   }
-  ~Current() { the_current() = nullptr; }
+  ~Current() {
+    if (running_ != nullptr) running_->call = nullptr;
+  }
   Current(const Current&) = delete;
   Current& operator=(const Current&) = delete;
+
+ private:
+  Running* running_;
 };
 
 /// Cluster-wide orders, such as RAFT.REPLACE, have the same form in all programs.
@@ -91,7 +84,8 @@ std::optional<kv::CommandView> order_in(Bytes payload, u16 version) {
 
 class TypedMachine final : public machine::Machine {
  public:
-  explicit TypedMachine(const AnyType& type) : type_(type), state_(type) {}
+  TypedMachine(const AnyType& type, Running* running)
+      : type_(type), running_(running), state_(type) {}
 
   [[nodiscard]] machine::CommandInfo judge(Bytes command, u16 version) const override {
     if (const auto order = order_in(command, version)) {
@@ -115,7 +109,7 @@ class TypedMachine final : public machine::Machine {
     const auto call = read_call(type_, command);
     if (call && is_stored(*call)) return run_stored(*call, change, &change);
     const Context context = Context::at(change.index().value, change.time().value);
-    const bool done = call && typed::apply(state_, *call, context, change.reply.buffer());
+    const bool done = call && typed::apply(state_, *call, context, change.reply.buffer(), running_);
     return done ? machine::ApplyStatus::done : machine::ApplyStatus::malformed;
   }
 
@@ -124,7 +118,7 @@ class TypedMachine final : public machine::Machine {
     const auto call = read_call(type_, command);
     SNOWFLK_ASSERT(call.has_value());
     if (is_stored(*call)) return run_stored(*call, query, nullptr);
-    if (!typed::read(state_.state(), *call, query.reply.buffer())) {
+    if (!typed::read(state_.state(), *call, query.reply.buffer(), running_)) {
       query.reply.error(machine::ErrorKind::command, machine::kMalformedText);
     }
     return machine::ApplyStatus::done;
@@ -192,12 +186,14 @@ class TypedMachine final : public machine::Machine {
   }
 
   const AnyType& type_;
+  Running* running_;
   Bounded state_;
 };
 
 class TypedService final : public kv::Service {
  public:
-  explicit TypedService(const AnyType& type) : type_(type), name_(type.name()) {
+  TypedService(const AnyType& type, Running* running)
+      : type_(type), running_(running), name_(type.name()) {
     for (const kv::CommandSpec& spec : kv::command_table().rows()) {
       if (is_of_server(spec)) rows_.push_back(spec);
     }
@@ -227,9 +223,10 @@ class TypedService final : public kv::Service {
   [[nodiscard]] std::string_view name() const override { return name_; }
   [[nodiscard]] const kv::CommandTable& commands() const override { return table_; }
   [[nodiscard]] const AnyType* type() const override { return &type_; }
+  [[nodiscard]] Running* running() const override { return running_; }
   [[nodiscard]] std::string description() const override { return describe(type_); }
   [[nodiscard]] std::unique_ptr<machine::Machine> make() const override {
-    return std::make_unique<TypedMachine>(type_);
+    return std::make_unique<TypedMachine>(type_, running_);
   }
 
   std::expected<void, kv::CommandError> encode(std::span<const Bytes> args,
@@ -281,6 +278,7 @@ class TypedService final : public kv::Service {
   }
 
   const AnyType& type_;
+  Running* running_;
   std::string name_;
   std::vector<std::string> synopses_;
   std::vector<kv::CommandSpec> rows_;
@@ -318,20 +316,18 @@ std::string phrase(const AnyType& type, const Call& call) {
   return text;
 }
 
-const Call* current_call() { return the_current(); }
-u64 calls_begun() { return the_count(); }
-
 bool apply(Bounded& machine, const Call& call, const Context& context,
-           std::vector<std::byte>& reply) {
-  const Current current{call};
+           std::vector<std::byte>& reply, Running* running) {
+  const Current current{call, running};
   ReplyAnswer answer{reply};
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
   answer.finish();
   return true;
 }
 
-bool read(const AnyMachine& machine, const Call& call, std::vector<std::byte>& reply) {
-  const Current current{call};
+bool read(const AnyMachine& machine, const Call& call, std::vector<std::byte>& reply,
+          Running* running) {
+  const Current current{call, running};
   ReplyAnswer answer{reply};
   if (!machine.read(call.command, call.fields, answer)) return false;
   answer.finish();
@@ -359,9 +355,9 @@ std::optional<std::string> invalid(const AnyType& type) {
   return std::nullopt;
 }
 
-std::unique_ptr<kv::Service> make_service(const AnyType& type) {
+std::unique_ptr<kv::Service> make_service(const AnyType& type, Running* running) {
   SNOWFLK_ASSERT(!invalid(type));
-  return std::make_unique<TypedService>(type);
+  return std::make_unique<TypedService>(type, running);
 }
 
 }  // namespace snowflk::typed

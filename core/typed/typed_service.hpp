@@ -32,21 +32,24 @@ std::optional<Call> read_call(const AnyType& type, Bytes payload);
 /// The words that a client types for it: "add 5". Long ones are cut.
 std::string phrase(const AnyType& type, const Call& call);
 
-/// The command that this thread applies or reads for; null: none. If a user's code ends the
-/// program, this tells at which command.
-const Call* current_call();
-/// How many commands this thread has begun to run.
-u64 calls_begun();
+/// If a user's code ends the program or never returns, this tells at which command.
+struct Running {
+  const Call* call = nullptr;  // null: no command runs
+  u64 begun = 0;               // how many commands have begun
+};
 
 /// Runs a command on `machine` and appends the reply. False if `call` has not the right fields.
+/// `running` may be null.
 bool apply(Bounded& machine, const Call& call, const Context& context,
-           std::vector<std::byte>& reply);
-bool read(const AnyMachine& machine, const Call& call, std::vector<std::byte>& reply);
+           std::vector<std::byte>& reply, Running* running);
+bool read(const AnyMachine& machine, const Call& call, std::vector<std::byte>& reply,
+          Running* running);
 
 /// Why `type` cannot be served, as a sentence: a command has the name of one of the server's, say.
 std::optional<std::string> invalid(const AnyType& type);
 
-/// `type` must outlive it. REQUIRES: !invalid(type).
-std::unique_ptr<kv::Service> make_service(const AnyType& type);
+/// `type` and `running` must outlive it. Nodes that share a `running` must share a thread.
+/// REQUIRES: !invalid(type).
+std::unique_ptr<kv::Service> make_service(const AnyType& type, Running* running = nullptr);
 
 }  // namespace snowflk::typed

@@ -51,7 +51,7 @@ struct Limits {
 /// machine a healthy node may get no processor time for that long.
 inline node::Options server_options() {
   node::Options options;
-  options.type = &kv::served();
+  options.type = &kv::key_value_type();
   options.election_timeout_min = milliseconds(500);
   options.election_timeout_max = seconds(1);
   options.heartbeat_interval = milliseconds(100);
@@ -60,6 +60,9 @@ inline node::Options server_options() {
 }
 
 struct Config {
+  /// What the node replicates.
+  [[nodiscard]] const kv::Service& service() const { return kv::service_of(options.type); }
+
   node::Options options = server_options();
   std::vector<Member> peers;  // all members, this node among them, ascending by id
   Address listen_clients{.host = "127.0.0.1", .port = 6379};

@@ -70,7 +70,7 @@ std::expected<void, Failure> TypeRenewal::follow(const node::Node& node,
   // A damaged node knows no leader, but may get a snapshot from one.
   done_ = node.raft() != nullptr ? !node.raft()->leader().nobody() : node.is_installing();
   if (!done_) return {};
-  const std::string description = kv::served().description();
+  const std::string description = kv::service_of(node.options().type).description();
   if (description.empty() || read_type(directory.path()) == description) return {};
   return write_type(directory, description);
 }

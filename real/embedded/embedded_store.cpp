@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "core/kv/command.hpp"
-#include "core/kv/key_value.hpp"
+#include "core/kv/service.hpp"
 #include "core/trace/text.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/embedded/inline_driver.hpp"

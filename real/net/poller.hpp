@@ -13,10 +13,10 @@ namespace snowflk::real {
 
 /// Names the owner of a descriptor. No number is used twice for the same source, so an event for a
 /// connection that was closed in the same turn finds no owner.
-enum class Source : u8 { signals, disk, peer_listener, client_listener, names, peer, client };
+enum class Source : u8 { control, disk, peer_listener, client_listener, names, peer, client };
 
 struct Token {
-  Source source = Source::signals;
+  Source source = Source::control;
   u64 number = 0;  // below 2^56
 };
 

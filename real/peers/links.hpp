@@ -108,7 +108,7 @@ class Links {
   StepTarget& target_;
   NodeId self_;
   wire::Sender sender_;
-  std::string replicates_ = kv::served().description();
+  std::string replicates_ = config_.service().description();
   ListeningPort port_;
   Resolver resolver_;
   bool open_ = false;

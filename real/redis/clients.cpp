@@ -205,7 +205,7 @@ void Clients::go_on(Client& client, node::Now now) {
       return;
     }
     const auto refused = refuse_transaction(client.session, args);
-    const auto spec = kv::served().commands().check(args);
+    const auto spec = config_.service().commands().check(args);
     client.held = !refused && spec && must_wait(client, **spec);
     if (client.held) return;
     client.moved = now.monotonic;
@@ -286,7 +286,7 @@ void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
 
 void Clients::ask_core(Client& client, RequestKind kind, std::span<const Bytes> args) {
   command_.clear();
-  const auto encoded = kv::served().encode(args, command_);
+  const auto encoded = config_.service().encode(args, command_);
   if (!encoded) return fail(client, encoded.error().text);
   client.waiting += 1;
   client.waiting_kind = kind;

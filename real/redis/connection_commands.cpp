@@ -158,7 +158,8 @@ void role(Call& call) {
 
 void cluster(Call& call) { answer_error(call, "ERR This instance has cluster support disabled"); }
 void command(Call& call) {
-  kv::answer_command(kv::served().commands(), call.args, call.session.protocol, call.out);
+  kv::answer_command(call.server.config.service().commands(), call.args, call.session.protocol,
+                     call.out);
 }
 void echo(Call& call) { wire::append_bulk(call.out, call.args[1]); }
 void quit(Call& call) {

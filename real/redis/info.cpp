@@ -66,7 +66,7 @@ void server_section(const ServerView& server, std::string& text) {
   add(text, "config_file", server.config.file);
   add(text, "error_codes", "reserved");  // No error of a command begins like one of the node.
   // What the program replicates, for its C++ clients: a line each for the type and its commands.
-  const std::string type = kv::served().description();
+  const std::string type = server.config.service().description();
   for (std::size_t at = 0; at < type.size(); at = type.find('\n', at) + 1) {
     add(text, at == 0 ? "type" : "type_command", type.substr(at, type.find('\n', at) - at));
   }

@@ -1,15 +1,11 @@
 #include "real/server/server.hpp"
 
-#include <signal.h>
-#include <sys/signalfd.h>
-
 #include <algorithm>
 
 #include "core/base/assert.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
-#include "real/server/descriptors.hpp"
 #include "real/server/membership_note.hpp"
 
 namespace snowflk::real {
@@ -18,21 +14,6 @@ namespace {
 constexpr Duration kTurnMax = milliseconds(5);
 constexpr Duration kDirectoryTimeout = seconds(3);  // for a server that was just killed
 constexpr Duration kDirectoryLookInterval = milliseconds(500);
-
-/// Turns the signals that a server takes into a descriptor to read. They are blocked before the
-/// first thread starts, because all threads must inherit that.
-Result<Fd> take_signals() {
-  sigset_t set;
-  ::sigemptyset(&set);
-  for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2}) ::sigaddset(&set, signal);
-  if (const int error = ::pthread_sigmask(SIG_BLOCK, &set, nullptr); error != 0) {
-    return std::unexpected{system_failure("block signals", error)};
-  }
-  ::signal(SIGXFSZ, SIG_IGN);  // A file beyond `ulimit -f` is then a failed call like any other.
-  Fd fd{::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)};
-  if (!fd.open()) return std::unexpected{system_failure("make a signalfd")};
-  return fd;
-}
 
 /// Whether the node has removed `file` itself. A read that was under way then fails, and the node
 /// reads elsewhere.
@@ -55,12 +36,14 @@ Server::Server(Config config, Poller poller)
       now_(real::now()),
       node_(config_.options) {}
 
-Result<std::unique_ptr<Server>> Server::start(Config config, std::unique_ptr<StepWatcher> watcher) {
+Result<std::unique_ptr<Server>> Server::start(Config config, Surroundings around) {
   auto poller = Poller::make();
   if (!poller) return std::unexpected{poller.error()};
   std::unique_ptr<Server> server{new Server{std::move(config), std::move(*poller)}};
-  server->watcher_ = std::move(watcher);
-  if (auto opened = server->open_all(); !opened) {
+  server->config_.limits.strangers_max = around.descriptors.strangers;
+  server->watcher_ = std::move(around.watcher);
+  server->on_control_ = std::move(around.on_control);
+  if (auto opened = server->open_all(around.control, around.descriptors.files); !opened) {
     server->undo_start();
     return std::unexpected{opened.error()};
   }
@@ -68,14 +51,8 @@ Result<std::unique_ptr<Server>> Server::start(Config config, std::unique_ptr<Ste
 }
 
 /// The type is claimed last, because undo_start() cannot take that back.
-std::expected<void, Failure> Server::open_all() {
-  const auto descriptors = reserve_descriptors(config_.limits);
-  if (!descriptors) return std::unexpected{descriptors.error()};
-  config_.limits.strangers_max = descriptors->strangers;
-  auto signals = take_signals();
-  if (!signals) return std::unexpected{signals.error()};
-  signals_ = std::move(*signals);
-  if (auto added = poller_.add(signals_.get(), {.source = Source::signals}); !added) return added;
+std::expected<void, Failure> Server::open_all(int control, u64 files) {
+  if (auto added = poller_.add(control, {.source = Source::control}); !added) return added;
 
   auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryTimeout,
                                    config_.journal);
@@ -84,7 +61,7 @@ std::expected<void, Failure> Server::open_all() {
   auto found = directory_->boot_files();
   if (!found) return std::unexpected{found.error()};
   boot_files_ = std::move(*found);
-  auto disk = FileDisk::start(*directory_, descriptors->files);
+  auto disk = FileDisk::start(*directory_, files);
   if (!disk) return std::unexpected{disk.error()};
   disk_ = std::move(*disk);
   if (auto added = poller_.add(disk_->ready_fd(), {.source = Source::disk}); !added) return added;
@@ -94,7 +71,7 @@ std::expected<void, Failure> Server::open_all() {
   if (watcher_) {
     if (auto opened = watcher_->open(); !opened) return opened;
   }
-  const auto claimed = claim_type(*directory_, kv::served().description());
+  const auto claimed = claim_type(*directory_, config_.service().description());
   if (!claimed) return std::unexpected{claimed.error()};
   return {};
 }
@@ -193,7 +170,7 @@ Instant Server::wakes_at() const {
 
 void Server::dispatch(const Ready& ready) {
   switch (ready.token.source) {
-    case Source::signals: return on_signal();
+    case Source::control: return on_control_(*this);
     case Source::disk: return on_disk();
     case Source::peer_listener: return links_->on_listener(now_.monotonic);
     case Source::client_listener: return clients_->on_listener(now_.monotonic);
@@ -240,20 +217,7 @@ void Server::step(const node::Input& input) {
 
 // ---- Inputs ----------------------------------------------------------------------------------
 
-void Server::on_signal() {
-  signalfd_siginfo signal{};
-  if (::read(signals_.get(), &signal, sizeof signal) != static_cast<ssize_t>(sizeof signal)) return;
-  if (signal.ssi_signo == SIGHUP) {
-    return log(LogLevel::info, "SIGHUP is ignored: a node is configured at its start");
-  }
-  if (signal.ssi_signo == SIGUSR1 || signal.ssi_signo == SIGUSR2) {
-    const bool cut = signal.ssi_signo == SIGUSR1;
-    if (!config_.cut_signals) {
-      return log(LogLevel::info, "{} is ignored: cut_signals is off", cut ? "SIGUSR1" : "SIGUSR2");
-    }
-    log(LogLevel::warn, "{}", cut ? "cut off from all peers by SIGUSR1" : "joined by SIGUSR2");
-    return links_->cut_off(cut);
-  }
+void Server::stop() {
   stops_ += 1;
   if (stops_ > 1) {
     driver_->halted = node::Halt{.kind = node::HaltKind::stopped, .reason = "asked to stop twice"};

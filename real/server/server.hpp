@@ -4,6 +4,7 @@
 // Each part has a file of its own.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -12,6 +13,7 @@
 #include "real/config/config.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/net/poller.hpp"
+#include "real/server/descriptors.hpp"
 #include "real/server/effects_driver.hpp"
 #include "real/server/refusals.hpp"
 #include "real/server/step_watcher.hpp"
@@ -24,15 +26,32 @@ struct ServerEnd {
   std::string reason;  // empty if it was asked to stop
 };
 
+class Server;
+
+/// What the process gives to one of its servers. A server changes nothing that is the process's:
+/// no signal, no limit and no logger.
+struct Surroundings {
+  DescriptorShares descriptors;
+  /// Whenever this descriptor can be read, the server's thread calls on_control().
+  int control = -1;
+  std::function<void(Server&)> on_control;
+  std::unique_ptr<StepWatcher> watcher;  // may be null
+};
+
 class Server final : private StepTarget, private StatusSource {
  public:
   /// Opens the directory and both ports, or leaves all as it was. REQUIRES: settle(config) has
-  /// succeeded. From here on SIGTERM and SIGINT are blocked, and make run() return. `watcher` may
-  /// be null.
-  static Result<std::unique_ptr<Server>> start(Config config, std::unique_ptr<StepWatcher> watcher);
+  /// succeeded.
+  static Result<std::unique_ptr<Server>> start(Config config, Surroundings around);
 
   /// Serves until it is asked to stop, or cannot go on.
   ServerEnd run();
+
+  // These two are for Surroundings::on_control.
+  /// The node answers what it has accepted, and run() returns. A second call ends it at once.
+  void stop();
+  /// Cuts the node off from its peers, or joins it again.
+  void cut_off(bool cut) { links_->cut_off(cut); }
 
  private:
   explicit Server(Config config, Poller poller);
@@ -40,7 +59,7 @@ class Server final : private StepTarget, private StatusSource {
   [[nodiscard]] FilesStatus files() const;
   [[nodiscard]] NodeStatus status() const override;
 
-  std::expected<void, Failure> open_all();
+  std::expected<void, Failure> open_all(int control, u64 files);
   std::expected<void, Failure> open_ports();
   void undo_start();
   void boot();
@@ -50,7 +69,6 @@ class Server final : private StepTarget, private StatusSource {
   void log_damage();
   void turn();
   void dispatch(const Ready& ready);
-  void on_signal();
   void on_disk();
   void on_read(const ReadResult& read);
   void step_after_failure(const node::Input& input, const Failure& failure, bool is_usual);
@@ -61,7 +79,7 @@ class Server final : private StepTarget, private StatusSource {
 
   Config config_;
   Poller poller_;
-  Fd signals_;
+  std::function<void(Server&)> on_control_;
   node::Now now_;
   node::Node node_;
   node::Effects effects_;

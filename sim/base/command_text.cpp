@@ -70,9 +70,9 @@ void append_value(std::string& text, std::string_view value) {
   }
 }
 
-std::string phrase_payload(Bytes payload) {
+std::string phrase_payload(const machine::Type* of, Bytes payload) {
   if (const auto command = kv::decode_command(payload)) return phrase_command_of(*command);
-  const AnyType* const type = kv::served().type();
+  const AnyType* const type = kv::service_of(of).type();
   if (type == nullptr) return "command";
   const auto call = typed::read_call(*type, payload);
   return call ? typed::phrase(*type, *call) : "command";

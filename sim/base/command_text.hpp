@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "core/base/types.hpp"
+#include "core/machine/machine.hpp"
 
 namespace snowflk::sim {
 
@@ -14,6 +15,6 @@ inline constexpr std::size_t kWordShown = 24;
 /// Appends a key or a value to a line. It is quoted if it is not plain.
 void append_value(std::string& text, std::string_view value);
 /// The words that a client would type for this command; "command" if it is none.
-std::string phrase_payload(Bytes payload);
+std::string phrase_payload(const machine::Type* of, Bytes payload);
 
 }  // namespace snowflk::sim

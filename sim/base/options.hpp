@@ -259,7 +259,7 @@ struct StartingLog {
 
 struct WorldOptions {
   static constexpr std::string_view kName = "world";
-  const machine::Type* type = &kv::served();  // what the nodes replicate; not a field
+  const machine::Type* type = &kv::key_value_type();  // what the nodes replicate; not a field
   u64 seed = 1;
   u32 nodes = 3;                           // 1 to 9; their ids are 1 to nodes
   Duration chaos = seconds(10);            // how long faults happen

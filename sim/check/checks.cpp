@@ -81,14 +81,15 @@ void Checks::observe_events(const StepView& view) {
 void Checks::look(const World& world) {
   keep(unexcused_refusal(world));
   if (violation_) return;
-  const bool is_typed = kv::served().type() != nullptr;
+  const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
   keep(is_typed ? compare_typed_states(world, committed_log_) : compare_keydirs(world));
 }
 
 void Checks::finish(const World& world) {
   if (violation_) return;
-  if (kv::served().type() != nullptr) {
-    keep(judge_by_type(world.history(), committed_log_));
+  if (const kv::Service& service = kv::service_of(world.options().type);
+      service.type() != nullptr) {
+    keep(judge_by_type(world.history(), committed_log_, service));
     return look(world);
   }
   HistoryVerdict verdict =

@@ -27,11 +27,11 @@ std::string joined(std::span<const std::string_view> words) {
 template <class Replay>
 class LogOrder {
  public:
-  template <class Manner>
-  LogOrder(const History& history, const CommittedLog& log, Manner manner)
+  template <class... Arguments>
+  LogOrder(const History& history, const CommittedLog& log, const Arguments&... arguments)
       : history_(history),
         log_(log),
-        replay_(history, manner),
+        replay_(history, arguments...),
         positions_(history.operations().size(), kNowhere) {}
 
   Finding run() {
@@ -228,11 +228,13 @@ Finding judge_by_log(const History& history, const CommittedLog& log, u64 starti
   return LogOrder<LogReplay>{history, log, starting_entries}.run();
 }
 
-Finding judge_by_type(const History& history, const CommittedLog& log) {
+Finding judge_by_type(const History& history, const CommittedLog& log, const kv::Service& service) {
   using States = TypedReplay::States;
-  if (Finding finding = LogOrder<TypedReplay>{history, log, States::kept}.run()) return finding;
-  TypedReplay kept{history, States::kept};
-  TypedReplay rebuilt{history, States::rebuilt};
+  if (Finding finding = LogOrder<TypedReplay>{history, log, service, States::kept}.run()) {
+    return finding;
+  }
+  TypedReplay kept{history, service, States::kept};
+  TypedReplay rebuilt{history, service, States::rebuilt};
   const u64 size = log.entries().size();
   const bool known = kept.advance_to(log, size) && rebuilt.advance_to(log, size);
   SNOWFLK_ASSERT(known);

@@ -7,6 +7,7 @@
 // than what was applied when it returned.
 #pragma once
 
+#include "core/kv/service.hpp"
 #include "sim/base/history.hpp"
 #include "sim/check/committed_log.hpp"
 #include "sim/check/log_replay.hpp"
@@ -18,6 +19,6 @@ namespace snowflk::sim {
 Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries = 0);
 /// The same for a program that replicates a user's type: the type itself is the model. Also
 /// `rebuilt_state`: a state that was rebuilt from its encoding gives other replies.
-Finding judge_by_type(const History& history, const CommittedLog& log);
+Finding judge_by_type(const History& history, const CommittedLog& log, const kv::Service& service);
 
 }  // namespace snowflk::sim

@@ -11,16 +11,17 @@ namespace {
 constexpr u64 kKeptEvery = 32;
 constexpr u64 kRebuiltEvery = 8;
 
-std::vector<std::byte> payload_of(std::span<const std::string_view> words) {
+std::vector<std::byte> payload_of(const kv::Service& service,
+                                  std::span<const std::string_view> words) {
   std::vector<Bytes> args;
   for (const std::string_view word : words) args.push_back(as_bytes(word));
   std::vector<std::byte> payload;
-  if (!kv::served().encode(args, payload)) payload.clear();
+  if (!service.encode(args, payload)) payload.clear();
   return payload;
 }
 
-bool reads(std::string_view name) {
-  const kv::CommandSpec* const spec = kv::served().commands().find(as_bytes(name));
+bool reads(const kv::Service& service, std::string_view name) {
+  const kv::CommandSpec* const spec = service.commands().find(as_bytes(name));
   return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
 }
 
@@ -33,15 +34,16 @@ std::string as_resp(Bytes reply) {
 
 }  // namespace
 
-TypedReplay::TypedReplay(const History& history, States states)
-    : type_(*kv::served().type()),
+TypedReplay::TypedReplay(const History& history, const kv::Service& service, States states)
+    : service_(service),
+      type_(*service.type()),
       states_(states),
       newest_{.machine = std::make_unique<typed::Bounded>(type_)} {
   std::vector<std::string_view> words;
   for (u32 at = 0; at < history.operations().size(); ++at) {
     history.words(history.operation(OperationId{at}), words);
-    if (reads(words[0])) continue;
-    std::vector<std::byte> payload = payload_of(words);
+    if (reads(service_, words[0])) continue;
+    std::vector<std::byte> payload = payload_of(service_, words);
     if (payload.empty()) continue;
     const u32 next = static_cast<u32>(classes_.size());
     const u32 found = class_by_hash_.find_or_add(hash64(payload, 0), next);
@@ -89,14 +91,15 @@ std::string TypedReplay::carry_out(State& state) const {
   if (!call) return as_resp(std::vector{std::byte{1}});  // an order to the nodes: OK
   const Context context = Context::at(entry + 1, entries_[entry].time.value);
   std::vector<std::byte> reply;
-  const bool done = typed::apply(*state.machine, *call, context, reply);
+  const bool done = typed::apply(*state.machine, *call, context, reply, service_.running());
   SNOWFLK_ASSERT(done);  // Its words were encoded by the type.
   return as_resp(reply);
 }
 
-std::optional<TypedReplay::Read> TypedReplay::as_read(std::span<const std::string_view> words) {
-  if (!reads(words[0])) return std::nullopt;
-  std::vector<std::byte> payload = payload_of(words);
+std::optional<TypedReplay::Read> TypedReplay::as_read(
+    std::span<const std::string_view> words) const {
+  if (!reads(service_, words[0])) return std::nullopt;
+  std::vector<std::byte> payload = payload_of(service_, words);
   if (payload.empty()) return std::nullopt;
   return payload;
 }
@@ -105,7 +108,7 @@ void TypedReplay::answer(const Read& read, u64 entries, std::string& reply) {
   const auto call = typed::read_call(type_, read);
   SNOWFLK_ASSERT(call.has_value());
   std::vector<std::byte> bytes;
-  const bool done = typed::read(state_after(entries), *call, bytes);
+  const bool done = typed::read(state_after(entries), *call, bytes, service_.running());
   SNOWFLK_ASSERT(done);
   reply += as_resp(bytes);
 }

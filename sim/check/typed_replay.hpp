@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "core/kv/service.hpp"
 #include "core/typed/bounded.hpp"
 #include "sim/base/history.hpp"
 #include "sim/check/committed_log.hpp"
@@ -20,7 +21,7 @@
 
 namespace snowflk::sim {
 
-/// REQUIRES: the program serves a user's type (core/kv/service.hpp).
+/// REQUIRES: the service is that of a user's type.
 class TypedReplay {
  public:
   static constexpr u32 kNoClass = UINT32_MAX;
@@ -36,7 +37,7 @@ class TypedReplay {
 
   enum class States : u8 { kept, rebuilt };
   /// `history` must outlive the replay.
-  TypedReplay(const History& history, States states);
+  TypedReplay(const History& history, const kv::Service& service, States states);
   TypedReplay(const TypedReplay&) = delete;  // its classes point into itself
   TypedReplay& operator=(const TypedReplay&) = delete;
   ~TypedReplay() = default;
@@ -50,7 +51,7 @@ class TypedReplay {
   [[nodiscard]] const std::string& reply(u64 entry) const { return replies_[entry]; }
   [[nodiscard]] const std::vector<Class>& classes() const { return classes_; }
 
-  static std::optional<Read> as_read(std::span<const std::string_view> words);
+  [[nodiscard]] std::optional<Read> as_read(std::span<const std::string_view> words) const;
   /// Appends what `read` is answered after `entries` entries. REQUIRES: entries <= size().
   void answer(const Read& read, u64 entries, std::string& reply);
   /// The state after `entries` entries. Borrowed until the next call. REQUIRES: entries <= size().
@@ -66,6 +67,7 @@ class TypedReplay {
   };
   std::string carry_out(State& state) const;
 
+  const kv::Service& service_;
   const AnyType& type_;
   States states_;
   std::vector<Class> classes_;

@@ -28,7 +28,7 @@ std::string difference(const AnyMachine& there, const AnyMachine& here) {
 /// "entry 17, add 5"
 std::string entry_text(const node::Node& node, LogIndex index) {
   std::string text = "entry " + std::to_string(index.value);
-  const AnyType& type = *kv::served().type();
+  const AnyType& type = *kv::service_of(node.options().type).type();
   const auto payload = node.store().payload(index);
   const auto call = payload ? typed::read_call(type, *payload) : std::nullopt;
   if (!call) return text;
@@ -58,7 +58,7 @@ Finding TypedStates::observe(const StepView& view) {
     return std::nullopt;
   }
   if (seen.saved == saved) return std::nullopt;
-  const auto there = kv::served().type()->make();
+  const auto there = kv::service_of(view.state->options().type).type()->make();
   const bool loaded = there->load(seen.saved);
   return violation("replicas " + text_of(seen.node) + " (there) and " + text_of(view.node) +
                    " (here) differ after " + entry_text(*view.state, view.applied) +
@@ -66,7 +66,8 @@ Finding TypedStates::observe(const StepView& view) {
 }
 
 Finding compare_typed_states(const World& world, const CommittedLog& log) {
-  TypedReplay replay{world.history(), TypedReplay::States::kept};
+  TypedReplay replay{world.history(), kv::service_of(world.options().type),
+                     TypedReplay::States::kept};
   for (u32 id = 1; id <= world.size(); ++id) {
     const node::Node& node = world.node(NodeId{id});
     if (!world.is_up(NodeId{id}) || node.raft() == nullptr) continue;

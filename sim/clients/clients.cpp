@@ -21,27 +21,29 @@ Outcome outcome_of(const machine::ReplyView& reply) {
   return Outcome::unknown;
 }
 
-std::expected<void, kv::CommandError> encode(std::span<const std::string_view> words,
+std::expected<void, kv::CommandError> encode(const kv::Service& service,
+                                             std::span<const std::string_view> words,
                                              std::vector<std::byte>& out) {
   std::vector<Bytes> args;
   for (const std::string_view word : words) args.push_back(as_bytes(word));
-  return kv::served().encode(args, out);
+  return service.encode(args, out);
 }
 
-bool is_read(std::string_view name) {
-  return (kv::served().commands().find(as_bytes(name))->flags & kv::kReadOnly) != 0;
+bool is_read(const kv::Service& service, std::string_view name) {
+  return (service.commands().find(as_bytes(name))->flags & kv::kReadOnly) != 0;
 }
 
 }  // namespace
 
-Clients::Clients(u64 seed, u32 nodes, const WorkloadOptions& options, const NetworkOptions& network)
-    : seed_(seed),
-      nodes_(nodes),
-      options_(options),
-      network_(network),
-      workload_(options),
-      left_(options.operations) {
-  for (u32 i = 0; i < options.clients; ++i) add_client(seed, options.timeout, false);
+Clients::Clients(const WorldOptions& world)
+    : service_(&kv::service_of(world.type)),
+      seed_(world.seed),
+      nodes_(world.nodes),
+      options_(world.workload),
+      network_(world.network),
+      workload_(world.workload, service_->type()),
+      left_(world.workload.operations) {
+  for (u32 i = 0; i < options_.clients; ++i) add_client(seed_, options_.timeout, false);
 }
 
 u32 Clients::add_client(u64 seed, Duration timeout, bool scripted) {
@@ -129,7 +131,7 @@ bool Clients::sends_more(Client& client, u32 number) {
   client.more -= 1;
   if (client.connection == 0 || left_ == 0) return false;
   workload_.draw(number, client.commands, client.values, words_);
-  if (is_read(words_[0]) != client.reads) return false;
+  if (is_read(*service_, words_[0]) != client.reads) return false;
   left_ -= 1;
   return true;
 }
@@ -156,7 +158,7 @@ std::optional<Invoked> Clients::think(u64 client_id, Schedule& schedule, EventId
     workload_.draw(number, client.commands, client.values, words_);
     if (options_.pipeline > 1) {
       client.more = static_cast<u32>(client.values.below(options_.pipeline));
-      client.reads = is_read(words_[0]);
+      client.reads = is_read(*service_, words_[0]);
     }
     change_node(client, number, schedule, event);
   } else if (has_final_read()) {
@@ -232,7 +234,7 @@ OperationId Clients::send(u32 client_id, std::span<const std::string_view> words
   const u64 slot = parcels_.take();
   Parcel& parcel = parcels_[slot];
   parcel.bytes.clear();
-  const auto encoded = encode(words, parcel.bytes);
+  const auto encoded = encode(*service_, words, parcel.bytes);
   if (!encoded) {
     release(slot);
     const std::string answer = "-" + encoded.error().text + "\r\n";

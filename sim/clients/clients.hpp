@@ -26,7 +26,7 @@ namespace snowflk::sim {
 class Clients {
  public:
   Clients() = default;
-  Clients(u64 seed, u32 nodes, const WorkloadOptions& options, const NetworkOptions& network);
+  explicit Clients(const WorldOptions& world);
 
   // ---- The workload --------------------------------------------------------------------------
 
@@ -170,6 +170,7 @@ class Clients {
   void tell_broken(u64 connection_id, Schedule& schedule, EventId cause);
   void tell_broken_again(u64 connection_id, Schedule& schedule, EventId cause);
 
+  const kv::Service* service_ = nullptr;
   u64 seed_ = 0;
   u32 nodes_ = 0;
   WorkloadOptions options_;
@@ -189,9 +190,10 @@ class Clients {
   std::vector<std::string> words_;                    // reused
   std::vector<std::string_view> word_views_;          // reused
   std::vector<std::byte> resp_;                       // reused
-  SNOWFLK_STATE(seed_, nodes_, options_, network_, workload_, left_, avoided_, final_reads_,
-                final_read_, final_asked_, answered_, clients_, connections_, parcels_, history_,
-                SNOWFLK_NOT_STATE(noted_), SNOWFLK_NOT_STATE(words_, word_views_, resp_));
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(service_), seed_, nodes_, options_, network_, workload_, left_,
+                avoided_, final_reads_, final_read_, final_asked_, answered_, clients_,
+                connections_, parcels_, history_, SNOWFLK_NOT_STATE(noted_),
+                SNOWFLK_NOT_STATE(words_, word_views_, resp_));
 };
 
 }  // namespace snowflk::sim

@@ -62,8 +62,9 @@ void draw_typed(const AnyType& type, bool only_reads, Prng& prng, std::vector<st
 
 }  // namespace
 
-Workload::Workload(const WorkloadOptions& options)
-    : options_(options),
+Workload::Workload(const WorkloadOptions& options, const AnyType* type)
+    : type_(type),
+      options_(options),
       string_keys_(options.keys - options.keys / 4),
       counter_keys_(options.keys / 4) {
   for (std::size_t i = 0; i < string_keys_; ++i) keys_.push_back("k" + std::to_string(i));
@@ -118,15 +119,14 @@ void Workload::draw_any(u32 client, Prng& prng, std::vector<std::string>& words)
 }
 
 std::size_t Workload::final_reads() const {
-  const AnyType* const type = kv::served().type();
-  return type != nullptr ? reads_of(*type).size() * kTriesOfEachRead : keys_.size();
+  return type_ != nullptr ? reads_of(*type_).size() * kTriesOfEachRead : keys_.size();
 }
 
 std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::string>& words) const {
-  if (const AnyType* const type = kv::served().type()) {
-    const std::vector<std::size_t> reads = reads_of(*type);
+  if (type_ != nullptr) {
+    const std::vector<std::size_t> reads = reads_of(*type_);
     Random random{number};
-    draw_of(*type, reads[number % reads.size()], random, words);
+    draw_of(*type_, reads[number % reads.size()], random, words);
     return number + 1;
   }
   constexpr std::size_t kReadsMax = 100;
@@ -138,8 +138,8 @@ std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::strin
 }
 
 void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words) {
-  if (const AnyType* const type = kv::served().type()) {
-    return draw_typed(*type, client <= options_.readers, prng, words);
+  if (type_ != nullptr) {
+    return draw_typed(*type_, client <= options_.readers, prng, words);
   }
   if (client <= options_.readers) {
     words = {"GET", keys_[any_key(prng)]};

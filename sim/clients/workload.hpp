@@ -15,7 +15,8 @@ namespace snowflk::sim {
 class Workload {
  public:
   Workload() = default;
-  explicit Workload(const WorkloadOptions& options);
+  /// `type`: a user's; null: the key-value store.
+  explicit Workload(const WorkloadOptions& options, const AnyType* type = nullptr);
 
   /// Replaces `words` by the next command of `client`. Three quarters of the keys hold strings
   /// ("k0", "k1" …), the rest counters ("n0" …); few commands use the wrong kind. `values` decides
@@ -35,13 +36,15 @@ class Workload {
   void draw_any(u32 client, Prng& prng, std::vector<std::string>& words);
   std::string any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long);
 
+  const AnyType* type_ = nullptr;
   WorkloadOptions options_;
   std::vector<std::string> keys_;         // for strings, then for counters, then odd ones
   std::size_t string_keys_ = 0;           // how many hold strings
   std::size_t counter_keys_ = 0;          // how many hold counters
   std::vector<std::string> last_values_;  // by key: the last value of any command, for IFEQ
   u64 written_ = 0;
-  SNOWFLK_STATE(options_, keys_, string_keys_, counter_keys_, last_values_, written_);
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_), options_, keys_, string_keys_, counter_keys_,
+                last_values_, written_);
 };
 
 }  // namespace snowflk::sim

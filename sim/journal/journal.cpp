@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "core/kv/service.hpp"
 #include "sim/journal/carry.hpp"
 
 namespace snowflk::sim::journal {
@@ -116,7 +115,8 @@ void append_step(u64 before, const node::Now& now, const node::Input& input,
 
 u32 check_of(Bytes payload) { return static_cast<u32>(hash64(payload, 0x6a6f75726e616cULL)); }
 
-std::expected<std::shared_ptr<const Recording>, std::string> Recording::read(std::string file) {
+std::expected<std::shared_ptr<const Recording>, std::string> Recording::read(
+    std::string file, const machine::Type& type) {
   auto read = std::make_shared<Recording>();
   read->file_ = std::move(file);
   Bytes rest = as_bytes(std::string_view{read->file_});
@@ -139,7 +139,7 @@ std::expected<std::shared_ptr<const Recording>, std::string> Recording::read(std
   const node::Options none;
   Loader head{records.front(), none};
   carry_head(head, read->head_);
-  read->head_.options.type = &kv::served();
+  read->head_.options.type = &type;
   std::size_t first = 1;
   if (!read->head_.begins_anew && records.size() > 1) read->state_ = records[first++];
   if (head.failed() || (!read->head_.begins_anew && read->state_.empty())) {

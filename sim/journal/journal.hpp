@@ -45,8 +45,9 @@ u32 check_of(Bytes payload);
 /// A journal that was read. It never changes, and worlds share it.
 class Recording {
  public:
-  /// The error is a sentence.
-  static std::expected<std::shared_ptr<const Recording>, std::string> read(std::string file);
+  /// `type`: what the node is to replicate. The error is a sentence.
+  static std::expected<std::shared_ptr<const Recording>, std::string> read(
+      std::string file, const machine::Type& type);
 
   [[nodiscard]] const Head& head() const { return head_; }
   /// Empty if the journal begins with the node's start.

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/kv/service.hpp"
 #include "sim/scenario/json.hpp"
 
 namespace snowflk::sim::scenario {
@@ -72,6 +73,7 @@ struct Names {
   u32 nodes = 9;
   std::vector<std::string> of_nodes;
   std::vector<std::string> of_replies;
+  const machine::Type* type = &kv::key_value_type();  // whose commands a script proposes
 };
 
 /// The first error in `value`, which is at `path`; nothing if it fits `shape`.

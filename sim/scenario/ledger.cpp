@@ -186,7 +186,8 @@ void Ledger::note_reads(const World& world, const StepRecord& record) {
   if (const auto* invoked = std::get_if<Invoked>(&record.what)) {
     const History& history = world.history();
     const std::string_view verb = history.word(history.operation(invoked->operation), 0);
-    const kv::CommandSpec* const command = kv::served().commands().find(as_bytes(verb));
+    const kv::CommandSpec* const command =
+        kv::service_of(world.options().type).commands().find(as_bytes(verb));
     mark(invoked->client, command != nullptr && (command->flags & kv::kReadOnly) != 0);
   } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
     mark(returned->client, false);

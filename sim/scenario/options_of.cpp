@@ -138,6 +138,7 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   const Value& file = scenario.file;
   if (!scenario.swarm || file.find("nodes") != nullptr) base.nodes = scenario.nodes;
   if (names_nodes(scenario)) base.nodes = std::max(base.nodes, scenario.nodes);
+  base.type = scenario.type;
   base.start = scenario.start;
   if (!scenario.versions.empty()) base.versions = scenario.versions;
   if (base.versions.size() > base.nodes) base.versions.resize(base.nodes);

@@ -170,11 +170,12 @@ ParseError wrong_together(const Scenario& scenario, const WorldOptions& options,
 
 }  // namespace
 
-std::expected<Scenario, ParseError> parse(std::string_view bytes) {
+std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine::Type& type) {
   auto file = parse_json(bytes);
   if (!file) return std::unexpected(file.error());
   Names names;
   Scenario scenario;
+  scenario.type = names.type = &type;
   if (auto wrong = check_head(*file, names)) return std::unexpected(*wrong);
   add_head(*file, scenario);
   if (auto wrong = wrong_draw(*file, scenario)) return std::unexpected(*wrong);

@@ -171,9 +171,10 @@ bool RunState::mistake(const Step& step, std::string_view why) {
 }
 
 WorldOptions run_options(const Scenario& scenario, u64 seed) {
-  WorldOptions options =
-      options_of(scenario, scenario.swarm ? swarm_options(seed, scenario.generator, scenario.mode)
-                                          : quiet_options(scenario));
+  WorldOptions options = options_of(
+      scenario, scenario.swarm
+                    ? swarm_options(seed, scenario.generator, scenario.mode, *scenario.type)
+                    : quiet_options(scenario));
   options.seed = seed;
   return options;
 }

@@ -215,6 +215,7 @@ struct Step {
 bool is_fault(const Step& step);
 
 struct Scenario {
+  const machine::Type* type = &kv::key_value_type();  // what the nodes replicate
   std::string story;
   u32 nodes = 3;
   u64 seed = 1;
@@ -241,7 +242,8 @@ struct Scenario {
 };
 
 /// Reads a scenario from any bytes, or returns the first error in them.
-std::expected<Scenario, ParseError> parse(std::string_view bytes);
+std::expected<Scenario, ParseError> parse(std::string_view bytes,
+                                          const machine::Type& type = kv::key_value_type());
 
 /// The defaults of a scenario that is no swarm: no faults, and no clients unless the file has a
 /// workload.

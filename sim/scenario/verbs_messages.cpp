@@ -33,7 +33,7 @@ std::optional<ParseError> wrong_proposal(const StepText& text) {
   std::vector<Bytes> words;
   for (const std::string& word : step.words) words.push_back(as_bytes(word));
   std::vector<std::byte> payload;
-  const auto encoded = kv::served().encode(words, payload);
+  const auto encoded = kv::service_of(text.names.type).encode(words, payload);
   if (encoded) return std::nullopt;
   return text.error("propose",
                     fmt::format("the store refuses this command: {}", encoded.error().text));

@@ -75,7 +75,7 @@ std::string phrase_entry(const Actor& actor, LogIndex index) {
   if (const u16 version = raft::version_of(kind); version != 0) {
     return fmt::format("use version {}", version);
   }
-  return phrase_payload(payload_of(actor, index));
+  return phrase_payload(actor.state->options().type, payload_of(actor, index));
 }
 
 std::string phrase_entries(const Actor& actor, LogIndex first, LogIndex last) {

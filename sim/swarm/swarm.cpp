@@ -327,7 +327,7 @@ WorldOptions draw_eighth(u64 seed) {
   return is_calm(seed) ? options : draw_kind(seed, options);
 }
 
-WorldOptions draw_of(u64 seed, u32 generator) {
+WorldOptions draw_of(u64 seed, u32 generator, const machine::Type& type) {
   switch (generator) {
     case 1: return draw_first(seed).options;
     case 2: return draw_second(seed);
@@ -337,12 +337,15 @@ WorldOptions draw_of(u64 seed, u32 generator) {
     case 6: return draw_sixth(seed);
     case 7: return draw_seventh(seed);
     case 8: return draw_eighth(seed);
-    default: return draw_ninth(seed, draw_eighth(seed), is_calm(seed));
+    default: break;
   }
+  WorldOptions options = draw_eighth(seed);
+  options.type = &type;  // Some kinds of worlds need the key-value store.
+  return draw_ninth(seed, options, is_calm(seed));
 }
 
-WorldOptions draw_beyond(u64 seed, u32 generator) {
-  WorldOptions options = draw_of(seed, generator);
+WorldOptions draw_beyond(u64 seed, u32 generator, const machine::Type& type) {
+  WorldOptions options = draw_of(seed, generator, type);
   Prng prng = stream_of(seed, 0, Stream::swarm_beyond);
   options.safety_only = true;
   options.converge_within = seconds(5);  // for violations that show only after the faults
@@ -362,13 +365,14 @@ bool draws(u32 generator, Mode mode) {
   return generator <= kGeneratorVersion && generator >= (mode == Mode::swarm ? 1U : 2U);
 }
 
-WorldOptions swarm_options(u64 seed, u32 generator, Mode mode) {
+WorldOptions swarm_options(u64 seed, u32 generator, Mode mode, const machine::Type& type) {
   SNOWFLK_ASSERT(draws(generator, mode));
-  const auto options = [&] {
+  WorldOptions options = [&] {
     if (mode == Mode::lite) return draw_lite(seed, generator);
-    if (mode == Mode::beyond) return draw_beyond(seed, generator);
-    return draw_of(seed, generator);
+    if (mode == Mode::beyond) return draw_beyond(seed, generator, type);
+    return draw_of(seed, generator, type);
   }();
+  options.type = &type;
   SNOWFLK_ASSERT(!invalid(options));
   return options;
 }

@@ -24,6 +24,7 @@ bool draws(u32 generator, Mode mode);
 
 /// Returns valid options. Equal arguments give equal options, also in every later build. REQUIRES:
 /// draws(generator, mode).
-WorldOptions swarm_options(u64 seed, u32 generator = kGeneratorVersion, Mode mode = Mode::swarm);
+WorldOptions swarm_options(u64 seed, u32 generator = kGeneratorVersion, Mode mode = Mode::swarm,
+                           const machine::Type& type = kv::key_value_type());
 
 }  // namespace snowflk::sim

@@ -8,7 +8,7 @@ namespace snowflk::sim {
 void damage_a_lone_node(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   // The words of a type's read do not tell its key, so no check could excuse its failure.
-  if (kv::served().type() != nullptr) return;
+  if (kv::service_of(options.type).type() != nullptr) return;
   options.nodes = 1;
   options.chaos = seconds(6);
   faults.rot_nodes_max = 1;

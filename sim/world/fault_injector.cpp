@@ -503,7 +503,7 @@ bool FaultInjector::use_older_copy(const Fault& fault, StepRecord& record) {
 bool FaultInjector::plant_divergence(const Fault& fault, StepRecord& record) {
   constexpr Duration kTimeout = seconds(3);
   Host& at = hit(fault, record);
-  if (!at.running || kv::served().type() != nullptr) return false;
+  if (!at.running || kv::service_of(world_.options().type).type() != nullptr) return false;
   if (planted_in(at) == Planted::absent && !any_has_diverged(world_)) {
     ScriptControls{world_}.propose(at.id, kPlantingCommand, kTimeout);
     return false;

@@ -14,7 +14,7 @@ World::World(const WorldOptions& options)
       schedule_(options.seed),
       network_(options.seed, options.nodes, options.network),
       streams_(options.seed, options.nodes, options.network),
-      clients_(options.seed, options.nodes, options.workload, options.network),
+      clients_(options),
       faults_(options.seed, options.nodes, options.faults) {
   SNOWFLK_ASSERT(!invalid(options));
   for (u32 id = 1; id <= options.nodes; ++id) {

@@ -144,8 +144,9 @@ bool World::on_recorded(const Pending& pending, StepRecord& record) {
     if (read->bytes) record.brought = read->bytes->size();
   } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {
     const u64 client = request->client.value;
-    const OperationId operation = clients_.note_request(
-        client, request->request.value, phrase_payload(request->command), schedule_.now());
+    const OperationId operation =
+        clients_.note_request(client, request->request.value,
+                              phrase_payload(options_.type, request->command), schedule_.now());
     record.what = RequestArrived{
         .client = static_cast<u32>(client), .operation = operation, .connection = client};
   }

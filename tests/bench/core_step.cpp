@@ -8,7 +8,7 @@
 #include <string>
 
 #include "core/kv/command.hpp"
-#include "core/kv/key_value.hpp"
+#include "core/kv/service.hpp"
 #include "core/node/node.hpp"
 #include "tests/bench/bench.hpp"
 #include "tests/support/allocations.hpp"

@@ -6,10 +6,12 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <cstdlib>
+#include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
-#include <set>
 #include "real/config/config.hpp"
 #include "real/net/poller.hpp"
 #include "real/net/socket.hpp"
@@ -39,6 +41,19 @@ inline u16 free_port() {
     if (given.insert(port).second) return port;
   }
 }
+
+/// A new directory. The destructor removes it.
+class Scratch {
+ public:
+  Scratch() { REQUIRE(::mkdtemp(path_.data()) != nullptr); }
+  Scratch(const Scratch&) = delete;
+  Scratch& operator=(const Scratch&) = delete;
+  ~Scratch() { std::filesystem::remove_all(path_); }
+  [[nodiscard]] const std::string& path() const { return path_; }
+
+ private:
+  std::string path_ = (std::filesystem::temp_directory_path() / "snowflk-real-XXXXXX").string();
+};
 
 /// A connection without any protocol, for clients and strangers.
 class Plain {

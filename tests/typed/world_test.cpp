@@ -12,12 +12,12 @@
 namespace snowflk::sim {
 namespace {
 
-/// Makes this a program that replicates `State`. Returns a scenario of random worlds.
+/// A scenario of random worlds that replicate `State`.
 template <class State>
 scenario::Scenario worlds_of() {
   static const std::unique_ptr<kv::Service> kService = typed::make_service(type_of<State>());
-  kv::serve(*kService);
   scenario::Scenario random;
+  random.type = kService.get();
   random.swarm = true;
   random.generator = kGeneratorVersion;
   return random;

@@ -136,7 +136,7 @@ Exit report(const CLI::App& root, const CLI::ParseError& error, int argc, char**
 
 Exit run(int argc, char** argv) {
   CLI::App root{fmt::format("A cluster that replicates {}, and the simulator that tests it",
-                            kv::served().name())};
+                            served().name())};
   root.name(std::string{program_name()});
   root.formatter(std::make_shared<HelpFormatter>());
   root.footer(exit_code_table());
@@ -188,13 +188,8 @@ int run_program(const AnyType& type, int argc, char** argv) {
   if (argc > 0) tools::set_program_name(argv[0]);
   if (const auto wrong = typed::invalid(type)) return static_cast<int>(tools::refuse(*wrong));
   // One process may run the programs of several types, one after the other.
-  const std::unique_ptr<kv::Service> service = typed::make_service(type);
-  const kv::Service& before = kv::served();
-  kv::serve(*service);
-  tools::tell_crashes_of_user_code();
-  const int code = tools::run_command(argc, argv);
-  kv::serve(before);
-  return code;
+  const tools::ServedType served{type};
+  return tools::run_command(argc, argv);
 }
 
 }  // namespace snowflk

@@ -6,6 +6,7 @@
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/user_code.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -32,7 +33,7 @@ Exit run(bool verbose) {
 std::string version_line() {
   std::string line = fmt::format("snowflk {}", build_id());
   if (program_name() == "snowflk") return line;
-  return fmt::format("{}: {} in {}", program_name(), kv::served().name(), line);
+  return fmt::format("{}: {} in {}", program_name(), served().name(), line);
 }
 
 void add_version(CLI::App& root, Action& action) {

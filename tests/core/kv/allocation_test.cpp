@@ -3,7 +3,7 @@
 #include <cstdlib>
 
 #include "core/kv/command.hpp"
-#include "core/kv/key_value.hpp"
+#include "core/kv/service.hpp"
 #include "core/machine/replica.hpp"
 #include "core/wire/frame.hpp"
 #include "core/wire/resp.hpp"

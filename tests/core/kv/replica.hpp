@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/kv/command.hpp"
-#include "core/kv/key_value.hpp"
+#include "core/kv/service.hpp"
 #include "core/machine/replica.hpp"
 #include "core/wire/resp_reply.hpp"
 #include "tests/catch.hpp"

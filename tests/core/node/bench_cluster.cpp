@@ -4,7 +4,7 @@
 #include <stdexcept>
 
 #include "core/kv/command.hpp"
-#include "core/kv/key_value.hpp"
+#include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
 
 namespace snowflk::test {

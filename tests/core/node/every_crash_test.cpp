@@ -7,7 +7,7 @@
 
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
-#include "core/kv/key_value.hpp"
+#include "core/kv/service.hpp"
 #include "core/node/node.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/crash_disk.hpp"

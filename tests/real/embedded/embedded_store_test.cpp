@@ -13,22 +13,12 @@
 
 #include "core/base/prng.hpp"
 #include "tests/catch.hpp"
+#include "tests/real/support.hpp"
 
 namespace snowflk::real {
 namespace {
 
-/// A new directory. The destructor removes it.
-class Scratch {
- public:
-  Scratch() { REQUIRE(::mkdtemp(path_.data()) != nullptr); }
-  Scratch(const Scratch&) = delete;
-  Scratch& operator=(const Scratch&) = delete;
-  ~Scratch() { std::filesystem::remove_all(path_); }
-  [[nodiscard]] const std::string& path() const { return path_; }
-
- private:
-  std::string path_ = (std::filesystem::temp_directory_path() / "snowflk-embedded-XXXXXX").string();
-};
+using test::Scratch;
 
 using Content = std::map<std::string, std::string>;
 

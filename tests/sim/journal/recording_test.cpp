@@ -41,7 +41,7 @@ std::string recorded(u64 wrong = UINT64_MAX) {
 }
 
 World repeated(const std::string& file) {
-  const auto recording = Recording::read(file);
+  const auto recording = Recording::read(file, kv::key_value_type());
   REQUIRE(recording);
   auto world = World::repeating(*recording);
   REQUIRE(world);
@@ -67,15 +67,15 @@ TEST_CASE("an effect that differs from the recorded one is a violation") {
 
 TEST_CASE("any bytes are read as a journal or refused") {
   const std::string whole = recorded();
-  CHECK(Recording::read("{}").error() == "it is no journal");
+  CHECK(Recording::read("{}", kv::key_value_type()).error() == "it is no journal");
   for (std::size_t size = 0; size < whole.size(); ++size) {
-    const auto cut = Recording::read(whole.substr(0, size));
+    const auto cut = Recording::read(whole.substr(0, size), kv::key_value_type());
     if (cut) CHECK((*cut)->steps() <= 5);
   }
   for (std::size_t at = kMark.size(); at < whole.size(); ++at) {
     std::string flipped = whole;
     flipped[at] = static_cast<char>(flipped[at] ^ 0x10);
-    const auto damaged = Recording::read(flipped);
+    const auto damaged = Recording::read(flipped, kv::key_value_type());
     if (damaged) CHECK((*damaged)->steps() < 5);
   }
 }

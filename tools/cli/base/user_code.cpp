@@ -7,6 +7,7 @@
 
 #include <csignal>
 #include <string>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -20,8 +21,19 @@ namespace {
 
 constexpr int kSecondsMax = 10;
 
+/// What the signal handlers read.
+struct Served {
+  const kv::Service* service = &kv::key_value_type();
+  typed::Running running;
+};
+
+Served& the_served() {
+  static Served served;
+  return served;
+}
+
 /// "add 5"
-std::string phrase(const typed::Call& call) { return typed::phrase(*kv::served().type(), call); }
+std::string phrase(const typed::Call& call) { return typed::phrase(*served().type(), call); }
 
 void tell_how_to_repeat() {
   const std::string& command = CurrentRun::command();
@@ -30,9 +42,9 @@ void tell_how_to_repeat() {
 
 /// Says at which command the program ends. Then the signal does what it does.
 void on_crash(int signal) {
-  if (const typed::Call* const call = typed::current_call()) {
+  if (const typed::Call* const call = the_served().running.call) {
     complain(
-        fmt::format("{} ended the program at the command: {}", kv::served().name(), phrase(*call)));
+        fmt::format("{} ended the program at the command: {}", served().name(), phrase(*call)));
     tell_how_to_repeat();
   }
   std::signal(signal, SIG_DFL);
@@ -43,13 +55,13 @@ void on_crash(int signal) {
 void on_second(int) {
   static u64 number = 0;
   static int seconds = 0;
-  const typed::Call* const call = typed::current_call();
-  const bool same = call != nullptr && number == typed::calls_begun();
+  const typed::Call* const call = the_served().running.call;
+  const bool same = call != nullptr && number == the_served().running.begun;
   seconds = same ? seconds + 1 : 0;
-  number = typed::calls_begun();
+  number = the_served().running.begun;
   if (seconds != kSecondsMax) return;
   complain(fmt::format("{} has been at the command for {} seconds of processor time: {}",
-                       kv::served().name(), kSecondsMax, phrase(*call)));
+                       served().name(), kSecondsMax, phrase(*call)));
   if (CurrentRun::command().empty()) return;
   tell_how_to_repeat();
   ::_exit(static_cast<int>(Exit::assertion));
@@ -57,12 +69,18 @@ void on_second(int) {
 
 }  // namespace
 
-void tell_crashes_of_user_code() {
+const kv::Service& served() { return *the_served().service; }
+
+ServedType::ServedType(const AnyType& type)
+    : service_(typed::make_service(type, &the_served().running)),
+      before_(std::exchange(the_served().service, service_.get())) {
   for (const int signal : {SIGABRT, SIGFPE, SIGSEGV}) std::signal(signal, on_crash);
 }
 
+ServedType::~ServedType() { the_served().service = before_; }
+
 void time_user_code() {
-  if (kv::served().type() == nullptr) return;
+  if (served().type() == nullptr) return;
   std::signal(SIGVTALRM, on_second);
   constexpr timeval kSecond{.tv_sec = 1, .tv_usec = 0};
   const itimerval every{.it_interval = kSecond, .it_value = kSecond};

@@ -10,6 +10,7 @@
 #include "core/typed/description.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/disk/type_file.hpp"
+#include "tools/cli/base/user_code.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -63,7 +64,7 @@ std::expected<DataDirectory, FileProblem> DataDirectory::open(const std::string&
   }
   if (directory.files_.empty()) return problem(Exit::usage, "it holds no files of a node");
   const auto other =
-      typed::difference(kv::served().description(), real::read_type(path), typed::Growth::allowed);
+      typed::difference(served().description(), real::read_type(path), typed::Growth::allowed);
   if (other) return problem(Exit::usage, *other);
   return directory;
 }

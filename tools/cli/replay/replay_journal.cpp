@@ -10,6 +10,7 @@
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/replay/event_finder.hpp"
 #include "tools/cli/run/run_files.hpp"
 
@@ -24,10 +25,10 @@ struct Opened {
 std::expected<Opened, std::string> open_journal(const std::string& file) {
   auto text = read_file(file);
   if (!text) return std::unexpected{text.error().sentence};
-  const auto recording = sim::journal::Recording::read(std::move(*text));
+  const auto recording = sim::journal::Recording::read(std::move(*text), served());
   if (!recording) return std::unexpected{file + ": " + recording.error()};
   const sim::journal::Head& head = (*recording)->head();
-  if (head.type != kv::served().description()) {
+  if (head.type != served().description()) {
     return std::unexpected{file + ": it is of a node that replicated another type"};
   }
   if (head.build != build_id()) {

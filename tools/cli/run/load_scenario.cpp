@@ -8,6 +8,7 @@
 #include "sim/trace_file/trace_file.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/run/run_report.hpp"
 
 namespace snowflk::tools {
@@ -43,7 +44,7 @@ std::expected<sim::SeedRange, std::string> parse_seeds(std::string_view text) {
 }
 
 OrExit<Loaded> load_text(const std::string& name, std::string text) {
-  auto scenario = sim::scenario::parse(text);
+  auto scenario = sim::scenario::parse(text, served());
   if (!scenario) return std::unexpected(refuse(sim::scenario::describe(name, scenario.error())));
   return Loaded{.name = name, .text = std::move(text), .scenario = *std::move(scenario)};
 }

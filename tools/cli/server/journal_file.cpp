@@ -24,7 +24,7 @@ namespace journal = sim::journal;
 std::vector<std::byte> head_of(const node::Options& options, bool begins_anew) {
   std::vector<std::byte> head;
   journal::append_head({.build = std::string{build_id()},
-                        .type = kv::served().description(),
+                        .type = kv::service_of(options.type).description(),
                         .options = options,
                         .begins_anew = begins_anew},
                        head);

@@ -22,6 +22,7 @@
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/server/journal_file.hpp"
+#include "tools/cli/server/server_signals.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -110,8 +111,25 @@ Exit exit_of(node::HaltKind kind) {
   return Exit::assertion;
 }
 
+real::Result<std::unique_ptr<real::Server>> start_server(real::Config config, int signals) {
+  const auto descriptors = real::reserve_descriptors(config.limits);
+  if (!descriptors) return std::unexpected{descriptors.error()};
+  std::unique_ptr<JournalFile> journal;
+  if (!config.journal.empty()) {
+    journal = std::make_unique<JournalFile>(config.journal, config.journal_bytes, config.options);
+  }
+  const auto on_signal = [signals, may_cut = config.cut_signals](real::Server& server) {
+    on_server_signal(signals, may_cut, server);
+  };
+  return real::Server::start(std::move(config), {.descriptors = *descriptors,
+                                                 .control = signals,
+                                                 .on_control = on_signal,
+                                                 .watcher = std::move(journal)});
+}
+
 Exit serve(const ServeOptions& options) {
   real::Config config;
+  config.options.type = &served();
   if (auto configured = configure(config, options); !configured) {
     return refuse(configured.error().text);
   }
@@ -126,11 +144,9 @@ Exit serve(const ServeOptions& options) {
     return Exit::usage;
   }
   real::start_log(config.log_level, config.options.self);
-  std::unique_ptr<JournalFile> journal;
-  if (!config.journal.empty()) {
-    journal = std::make_unique<JournalFile>(config.journal, config.journal_bytes, config.options);
-  }
-  auto server = real::Server::start(std::move(config), std::move(journal));
+  const auto signals = take_server_signals();
+  const auto server =
+      signals ? start_server(std::move(config), signals->get()) : std::unexpected{signals.error()};
   if (!server) {
     complain(server.error().text);
     return server.error().lasting ? Exit::usage : Exit::environment;
