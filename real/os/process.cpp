@@ -5,12 +5,14 @@
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 namespace snowflk::real {
 namespace {
 
 /// Runs in the child between fork and exec. Makes only calls that are safe there.
-[[noreturn]] void become(char* const* words, int log, pid_t parent) {
+[[noreturn]] void become(char* const* words, char* const* variables, int log, int errors,
+                         pid_t parent) {
   constexpr int kCannotStart = 127;
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(kCannotStart);  // The parent ended before prctl.
@@ -23,8 +25,8 @@ namespace {
   if (nothing < 0) ::_exit(kCannotStart);
   ::dup2(nothing, STDIN_FILENO);
   ::dup2(log, STDOUT_FILENO);
-  ::dup2(log, STDERR_FILENO);
-  ::execv(words[0], words);
+  ::dup2(errors, STDERR_FILENO);
+  ::execve(words[0], words, variables);
   ::_exit(kCannotStart);
 }
 
@@ -35,9 +37,22 @@ std::string text_of(ProcessEnd end) {
   return "with exit code " + std::to_string(end.exit_code);
 }
 
-Result<Process> Process::start(const std::vector<std::string>& words, const std::string& log) {
-  const Fd file{::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600)};
+Result<Process> Process::start(const std::vector<std::string>& words, const std::string& log,
+                               const ProcessSettings& settings) {
+  constexpr int kAppends = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC;
+  const Fd file{::open(log.c_str(), kAppends, 0600)};
   if (!file.open()) return std::unexpected{system_failure("open " + log)};
+  const std::string& errors = settings.errors.empty() ? log : settings.errors;
+  const Fd error_file{::open(errors.c_str(), kAppends, 0600)};
+  if (!error_file.open()) return std::unexpected{system_failure("open " + errors)};
+  std::string variable = settings.variable;
+  const std::string name = variable.substr(0, variable.find('=')) + "=";
+  std::vector<char*> variables;
+  for (char** each = environ; *each != nullptr; ++each) {
+    if (!std::string_view{*each}.starts_with(name)) variables.push_back(*each);
+  }
+  if (!variable.empty()) variables.push_back(variable.data());
+  variables.push_back(nullptr);
   std::vector<std::string> copies = words;
   std::vector<char*> pointers;
   pointers.reserve(copies.size() + 1);
@@ -46,7 +61,7 @@ Result<Process> Process::start(const std::vector<std::string>& words, const std:
   const pid_t parent = ::getpid();
   const pid_t id = ::fork();
   if (id < 0) return std::unexpected{system_failure("start a process")};
-  if (id == 0) become(pointers.data(), file.get(), parent);
+  if (id == 0) become(pointers.data(), variables.data(), file.get(), error_file.get(), parent);
   return Process{id};
 }
 

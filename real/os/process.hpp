@@ -19,11 +19,18 @@ struct ProcessEnd {
 /// "with exit code 2", "by signal 9".
 std::string text_of(ProcessEnd end);
 
+/// What is unusual about a child.
+struct ProcessSettings {
+  std::string errors{};    // a file for its standard error; empty: the log
+  std::string variable{};  // "NAME=value", for its environment
+};
+
 class Process {
  public:
   /// Starts `words`, the program's path first, in a process group of its own. Its standard output
   /// and error are appended to `log`. When the thread that started it ends, the kernel kills it.
-  static Result<Process> start(const std::vector<std::string>& words, const std::string& log);
+  static Result<Process> start(const std::vector<std::string>& words, const std::string& log,
+                               const ProcessSettings& settings = {});
 
   Process(Process&& other) noexcept;
   Process& operator=(Process&& other) noexcept;

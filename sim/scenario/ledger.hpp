@@ -45,6 +45,7 @@ struct LedgerCounts {
   std::array<std::array<u64, kLedgerPhases>, kLedgerClasses> pairs{};
   MarkWays marks = MarkWays(all_marks().size());
   void add(const LedgerCounts& other);
+  SNOWFLK_STATE(pairs, marks);
 };
 
 class Ledger final : public Watcher {

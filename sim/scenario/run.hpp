@@ -58,6 +58,7 @@ struct PickedMessage {
   u64 of = 0;       // how many messages fitted the step
   u64 frame = 0;    // frame_hash() of it
   u64 ordinal = 0;  // its number among those of its kind on its link
+  SNOWFLK_STATE(step, place, of, frame, ordinal);
 };
 
 struct RunResult {
@@ -82,6 +83,8 @@ struct RunResult {
   std::vector<std::size_t> steps_passed_over;  // skipped: they found nothing to act on
   std::vector<VirtualTime> steps_began;        // when each step began, before its wait
   std::vector<PickedMessage> picked;           // by steps that act on one message, in order
+  SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, events, end, digest, state, faults,
+                steps_done, steps_passed_over, steps_began, picked);
 };
 
 /// The options of a run: those of the file, and for the others defaults or the seed's draw.

@@ -1,9 +1,5 @@
 #include "tools/cli/replay/bisect_side.hpp"
 
-#include <fcntl.h>
-#include <poll.h>
-#include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -14,7 +10,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/workers/child_process.hpp"
+#include "real/os/process.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 
@@ -28,70 +24,30 @@ std::unexpected<Exit> broken(const std::string& sentence) {
 
 std::string complaints_beside(const std::string& file) { return file + ".err"; }
 
-/// Replaces this process, a child, by the program `words`. Its standard output goes to `file`, its
-/// standard error to a file beside it. Returns only if that fails.
-void become(const std::vector<std::string>& words, const std::string& file) {
-  std::vector<char*> arguments;
-  arguments.reserve(words.size() + 1);
-  // execv takes them as char*, and changes none.
-  for (const std::string& word : words) arguments.push_back(const_cast<char*>(word.c_str()));
-  arguments.push_back(nullptr);
-  constexpr int kNew = O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC;
-  const int out = ::open(file.c_str(), kNew, 0666);
-  if (out < 0 || ::dup2(out, STDOUT_FILENO) < 0) return;
-  const int err = ::open(complaints_beside(file).c_str(), kNew, 0666);
-  if (err < 0 || ::dup2(err, STDERR_FILENO) < 0) return;
-  ::execv(words.front().c_str(), arguments.data());
-}
-
 /// Makes glibc fill memory with other bytes when it is allocated and when it is freed.
-constexpr const char* kStirred = "glibc.malloc.perturb=165:glibc.malloc.tcache_count=0";
-
-/// Waits until a child ends. The child, and the program that takes its place, has the other end of
-/// the pipe `alive`. Returns false, after killing it, if `goes_on` returned false first.
-bool wait_for_end(pid_t child, int alive, const std::function<bool()>& goes_on) {
-  constexpr int kAskAgainMs = 100;
-  pollfd end{.fd = alive, .events = POLLIN, .revents = 0};
-  while (goes_on()) {
-    if (::poll(&end, 1, kAskAgainMs) > 0) return true;
-  }
-  ::kill(child, SIGKILL);
-  return false;
-}
+constexpr const char* kStirred =
+    "GLIBC_TUNABLES=glibc.malloc.perturb=165:glibc.malloc.tcache_count=0";
 
 /// Runs `words` and returns the exit code. Prints what went wrong if it could not run.
 OrExit<int> run_program(const std::vector<std::string>& words, const std::string& file,
                         bool stirred, const std::function<bool()>& goes_on) {
   constexpr int kCannotRun = 127;
-  int alive[2];
-  if (::pipe(alive) != 0) return broken("no pipe: " + std::generic_category().message(errno));
-  const pid_t parent = ::getpid();
-  const pid_t child = ::fork();
-  if (child != 0) ::close(alive[1]);
-  if (child < 0) {
-    ::close(alive[0]);
-    return broken("cannot start a process: " + std::generic_category().message(errno));
+  constexpr int kAskAgainMs = 100;
+  std::error_code absent;
+  for (const std::string& old : {file, complaints_beside(file)})
+    std::filesystem::remove(old, absent);
+  if (::access(words.front().c_str(), X_OK) != 0) {
+    return broken(fmt::format("{}: {}", words.front(), std::generic_category().message(errno)));
   }
-  if (child == 0) {
-    ::close(alive[0]);
-    sim::end_with_parent(parent);
-    // NOLINTNEXTLINE(concurrency-mt-unsafe): this process has one thread.
-    if (stirred) ::setenv("GLIBC_TUNABLES", kStirred, 1);
-    become(words, file);
-    complain(fmt::format("{}: {}", words.front(), std::generic_category().message(errno)));
-    ::_exit(kCannotRun);
-  }
-  const bool ended = wait_for_end(child, alive[0], goes_on);
-  ::close(alive[0]);
-  int status = 0;
-  while (::waitpid(child, &status, 0) < 0) {
-    if (errno != EINTR) return broken("lost a process");
-  }
-  // A signal may reach the child first.
-  if (!ended || !goes_on()) return std::unexpected(Exit::unfinished);
-  if (WIFSIGNALED(status)) return 128 + WTERMSIG(status);
-  if (WEXITSTATUS(status) == kCannotRun) return std::unexpected(Exit::environment);
-  return WEXITSTATUS(status);
+  auto child = real::Process::start(
+      words, file, {.errors = complaints_beside(file), .variable = stirred ? kStirred : ""});
+  if (!child) return broken(child.error().text);
+  std::optional<real::ProcessEnd> end;
+  while (!end && goes_on()) end = child->wait(kAskAgainMs);
+  if (!end || !goes_on()) return std::unexpected(Exit::unfinished);
+  if (end->signal != 0) return 128 + end->signal;
+  if (end->exit_code == kCannotRun) return broken(words.front() + ": it cannot be started");
+  return end->exit_code;
 }
 
 void add_seed(std::vector<std::string>& words, const std::string& seed) {

@@ -25,6 +25,8 @@ struct Finished {
   std::string failure_file;                           // the trace of a failure, if one was written
   std::string page;                                   // and its page
   std::string repeated_by;  // a command; empty: the run has a scenario and a seed
+  SNOWFLK_STATE(result, wall_ns, twice, other_digest, copies_differ, crash, ledger, failure_file,
+                page, repeated_by);
 };
 
 /// "pass", "mistake", "safety", "liveness", "linearizability", "nondeterminism" or "assertion".
