@@ -18,11 +18,14 @@ function(snowflk_precompile target)
   target_precompile_headers(${target} PRIVATE ${SNOWFLK_STANDARD_HEADERS} ${ARGN})
 endfunction()
 
-# Turns off warnings that g++ 12 gives wrongly for the code of std::string itself (GCC bug 105329),
-# if that is inlined from a precompiled header or compiled at -O1. Clang's warnings stay on.
+# Turns off warnings that g++ gives wrongly for inlined code of the standard library: version 12 for
+# std::string (GCC bug 105329), and later ones for std::sort, std::vector and std::optional. The
+# core keeps them, and so does clang.
 function(snowflk_distrust_string_warnings target)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
     target_compile_options(${target} PRIVATE -Wno-array-bounds -Wno-restrict
       -Wno-stringop-overread -Wno-stringop-overflow)
+  elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    target_compile_options(${target} PRIVATE -Wno-array-bounds -Wno-maybe-uninitialized)
   endif()
 endfunction()
