@@ -1,5 +1,9 @@
 #include "real/server/membership_note.hpp"
 
+#include "core/node/audit/comparison.hpp"
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/versions.hpp"
+
 namespace snowflk::real {
 namespace {
 

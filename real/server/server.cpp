@@ -3,6 +3,10 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
+#include "core/node/audit/comparison.hpp"
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/versions.hpp"
+#include "core/node/snapshot/laggards.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"

@@ -1,5 +1,7 @@
 #include "sim/base/impossible.hpp"
 
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/frames_seen.hpp"
 #include "sim/base/versions.hpp"

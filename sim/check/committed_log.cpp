@@ -1,5 +1,6 @@
 #include "sim/check/committed_log.hpp"
 
+#include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 
 namespace snowflk::sim {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/node/node.hpp"
+#include "core/node/snapshot/snapshot_sender.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "core/bitcask/compaction/merge_choice.hpp"
+#include "core/node/membership/versions.hpp"
 #include "sim/world/script_controls.hpp"
 #include "sim/world/world.hpp"
 

@@ -9,6 +9,8 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "core/node/audit/comparison.hpp"
+#include "core/node/membership/versions.hpp"
 #include "sim/check/little_room.hpp"
 #include "sim/world/metadata.hpp"
 #include "sim/world/script_controls.hpp"

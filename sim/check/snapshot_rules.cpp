@@ -6,6 +6,7 @@
 
 #include <utility>
 #include "core/node/node.hpp"
+#include "core/node/snapshot/snapshot_sender.hpp"
 #include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {

@@ -15,9 +15,10 @@
 #include <variant>
 #include <vector>
 
+#include "core/base/hash.hpp"
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
-#include "core/node/api/raft_options.hpp"
+#include "core/node/api/part_options.hpp"
 #include "sim/state/walk.hpp"
 #include "snowflk/any_machine.hpp"
 
@@ -112,6 +113,12 @@ void carry_kind(Archive& archive, std::string& text) {
   const u64 count = archive.size(text.size());
   if constexpr (Archive::kLoads) text.resize(count);
   archive.raw(text.data(), text.size());
+}
+template <class Archive>
+void carry_kind(Archive& archive, Digest& digest) {
+  auto& [high, low] = digest;
+  carry(archive, high);
+  carry(archive, low);
 }
 template <class Archive, class T>
 void carry_kind(Archive& archive, std::vector<T>& row) {

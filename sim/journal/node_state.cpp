@@ -1,5 +1,6 @@
 #include "sim/journal/node_state.hpp"
 
+#include "core/node/parts.hpp"
 #include "sim/journal/carry.hpp"
 
 namespace snowflk::sim::journal {
@@ -7,13 +8,13 @@ namespace snowflk::sim::journal {
 void save(const node::Node& node, std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(!node.is_recovering());
   Saver saver{out};
-  carry(saver, const_cast<node::Node&>(node));  // a Saver changes nothing
+  carry(saver, const_cast<node::Parts&>(node.parts()));  // a Saver changes nothing
 }
 
 bool load(Bytes saved, node::Node& node) {
   const node::Options options = node.options();
   Loader loader{saved, options};
-  carry(loader, node);
+  carry(loader, const_cast<node::Parts&>(node.parts()));  // `node` is not const.
   return !loader.failed() && loader.ended();
 }
 

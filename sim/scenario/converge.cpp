@@ -15,6 +15,8 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "core/node/audit/comparison.hpp"
+#include "core/node/membership/member_directories.hpp"
 #include "sim/check/certificate.hpp"
 #include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/refusals.hpp"

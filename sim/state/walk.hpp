@@ -18,6 +18,7 @@
 
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
+#include "core/node/node.hpp"
 #include "sim/base/schedule.hpp"
 #include "sim/state/visitor.hpp"
 
@@ -73,6 +74,9 @@ namespace snowflk::sim::state {
 
 template <class T>
 void walk(Visitor& visitor, const T& value);
+
+/// Only its source knows the parts of a node.
+void walk_node(Visitor& visitor, const node::Node& node);
 
 template <bool kIsState, class T>
 void walk_member(Visitor& visitor, std::string_view name, const T& member) {
@@ -166,6 +170,8 @@ void walk(Visitor& visitor, const T& value) {
     std::vector<std::byte> saved;
     value->save(saved);
     if (!saved.empty()) visitor.bytes(saved);
+  } else if constexpr (std::is_same_v<T, node::Node>) {
+    walk_node(visitor, value);
   } else if constexpr (std::is_same_v<T, PageBytes>) {
     visitor.page(value);
   } else if constexpr (std::is_convertible_v<const T&, std::span<const std::byte>>) {

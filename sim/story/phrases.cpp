@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "core/node/membership/member_directories.hpp"
 #include "core/trace/text.hpp"
 #include "sim/base/command_text.hpp"
 #include "sim/story/entries.hpp"

@@ -1,4 +1,5 @@
 #include "sim/world/driver.hpp"
+#include "core/node/membership/member_directories.hpp"
 #include "sim/world/metadata.hpp"
 #include "sim/world/patch_restores.hpp"
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/node/membership/member_directories.hpp"
 #include "sim/world/coup.hpp"
 #include "sim/world/lost_vote.hpp"
 #include "sim/world/replacement.hpp"

@@ -3,6 +3,8 @@
 #include <array>
 #include <vector>
 
+#include "core/node/membership/member_directories.hpp"
+
 namespace snowflk::sim {
 namespace {
 

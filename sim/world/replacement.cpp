@@ -3,6 +3,8 @@
 #include <array>
 #include <string>
 
+#include "core/node/membership/member_directories.hpp"
+
 namespace snowflk::sim {
 
 bool waits_for_replacement(const World& world, NodeId node) {

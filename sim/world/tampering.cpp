@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/node/membership/member_directories.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {

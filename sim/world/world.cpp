@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/node/membership/member_directories.hpp"
 #include "core/trace/digest.hpp"
 #include "sim/world/effects_digest.hpp"
 #include "sim/world/fault_injector.hpp"

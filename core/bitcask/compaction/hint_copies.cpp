@@ -24,8 +24,8 @@ std::optional<ManifestFile> CopyCheck::go_on(const Store& store, Output out) {
   return std::nullopt;
 }
 
-void CopyCheck::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
-  if (!hint_.on_read(id, bytes, out)) copy_.on_read(id, bytes, out);
+bool CopyCheck::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
+  return hint_.on_read(id, bytes, out) || copy_.on_read(id, bytes, out);
 }
 
 void CopyCheck::forget_reads() {
@@ -105,20 +105,22 @@ void HintCopies::end_copy() {
   lacking_.pop_back();
 }
 
-bool HintCopies::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Store& store,
-                         Output out) {
-  check_.on_read(id, bytes, out);
-  if (!reader_.on_read(id, bytes, out) || reader_.busy()) return false;
+ReadStatus HintCopies::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Store& store,
+                               Output out) {
+  if (check_.on_read(id, bytes, out)) return ReadStatus::taken;
+  if (!reader_.on_read(id, bytes, out)) return ReadStatus::not_mine;
+  if (reader_.busy()) return ReadStatus::taken;
   const ManifestFile hint = lacking_.back();
   std::vector<std::byte> portion{reader_.bytes().begin(), reader_.bytes().end()};
   const bool ends = file_.position() + portion.size() == hint.bytes;
   if (decoder_.check(portion, ends)) {
     file_.write(portion, out);
-    return false;
+    return ReadStatus::taken;
   }
   store.discard(file_.file());
   end_copy();
-  return store.manifest().lists(hint);  // Otherwise it was removed meanwhile.
+  // The hint may have been removed meanwhile.
+  return store.manifest().lists(hint) ? ReadStatus::rot : ReadStatus::taken;
 }
 
 }  // namespace snowflk::bitcask

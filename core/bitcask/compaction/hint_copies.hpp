@@ -13,6 +13,7 @@
 #include "core/bitcask/format/hint.hpp"
 #include "core/bitcask/io/file_writer.hpp"
 #include "core/bitcask/io/range_reader.hpp"
+#include "core/bitcask/store/read_retries.hpp"
 #include "core/bitcask/store/store.hpp"
 
 namespace snowflk::bitcask {
@@ -23,7 +24,8 @@ class CopyCheck {
   void add(const ManifestFile& hint) { hints_.push_back(hint); }
   /// Reads on. Returns a hint that counts and differs from its copy.
   std::optional<ManifestFile> go_on(const Store& store, Output out);
-  void on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out);
+  /// False: the read belongs to another part.
+  bool on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out);
   /// The reads that are under way will not be reported.
   void forget_reads();
 
@@ -47,8 +49,9 @@ class HintCopies {
   /// Removes the copies of former hints, and goes on with the next one that is missing. `files`:
   /// those of the directory. If the disk refuses a copy, it is tried again after the next snapshot.
   void go_on(std::span<const FoundFile> files, bool may_begin, Store& store, Output out);
-  /// Returns whether the read has shown that a hint is damaged.
-  bool on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Store& store, Output out);
+  /// Returns rot if the read has shown that a hint is damaged.
+  ReadStatus on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Store& store,
+                     Output out);
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
   bool on_refused(u64 sequence, DiskError error) { return file_.on_refused(sequence, error); }
   /// The store is opened again. REQUIRES: the disk has ended all operations.

@@ -45,7 +45,8 @@ void Scrub::go_on(Instant now, Duration interval, const Keydir& keys, const Stor
 
 Scrub::Finding Scrub::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes,
                               const Keydir& keys, const Store& store, Output out) {
-  if (!reader_.on_read(id, bytes, out) || reader_.busy()) return Finding::none;
+  if (!reader_.on_read(id, bytes, out)) return Finding::not_mine;
+  if (reader_.busy()) return Finding::none;
   if (hints_.empty()) return check_record(keys, store);
   const bool counts = store.manifest().lists(hints_.back());
   const Finding finding = check_hint();

@@ -15,14 +15,13 @@ namespace snowflk::bitcask {
 /// A copyable value.
 class Scrub {
  public:
-  enum class Finding : u8 { none, hint, record };
+  enum class Finding : u8 { not_mine, none, hint, record };
 
   /// Nothing is read before `until`.
   void pause(Instant until) { next_at_ = until; }
   [[nodiscard]] Instant deadline() const { return reader_.busy() ? kNever : next_at_; }
   /// Begins the next read. `interval`: the pause after a pass. REQUIRES: now >= deadline().
   void go_on(Instant now, Duration interval, const Keydir& keys, const Store& store, Output out);
-  /// Ignores a read that belongs to another part.
   Finding on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, const Keydir& keys,
                   const Store& store, Output out);
 

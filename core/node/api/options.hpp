@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/types.hpp"
+#include "core/bitcask/format/meta.hpp"
 #include "core/machine/machine.hpp"
 #include "core/node/api/limits.hpp"
 #include "core/wire/frame.hpp"
@@ -75,6 +76,23 @@ constexpr bool knows_ids(const Options& options) {
 
 /// Whether the node's version compares states and notices older copies of directories.
 constexpr bool audits(const Options& options) { return options.version >= wire::Compare::kSince; }
+
+/// The format of the metadata from which a directory needs a program of `version`. The first
+/// versions shared one.
+constexpr u16 meta_format_of(u16 version) {
+  return version > wire::kFirstMinor ? static_cast<u16>(version - wire::kFirstMinor) : u16{0};
+}
+static_assert(meta_format_of(wire::kFrameMinor) == bitcask::kMetaFormat,
+              "a new minor comes with a new format of the metadata");
+
+/// Whether a damaged value fails only the commands that need it. That is so where no peer can
+/// restore it. When a merge leaves such a value behind, its key gets bitcask::kDamageMark. A
+/// cluster has marks only from a backup, the same at all members.
+inline bool serves_with_damage(const Options& options) {
+  constexpr u16 kSinceDamageMarks = 5;
+  static_assert(meta_format_of(kSinceDamageMarks) == bitcask::kSizedFormat);
+  return options.voters.size() == 1 && options.version >= kSinceDamageMarks;
+}
 
 /// Says in a sentence why `options` cannot start a node; nothing if they can.
 std::optional<std::string> invalid(const Options& options);

@@ -19,7 +19,6 @@
 
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
-#include "core/bitcask/format/meta.hpp"
 #include "core/raft/messages.hpp"
 #include "core/wire/frame.hpp"
 
@@ -27,14 +26,6 @@ namespace snowflk::node {
 
 /// "member 2", "members 2, 3"
 std::string text_of(const std::vector<NodeId>& members);
-
-/// The format of the metadata from which a directory needs a program of `version`. The first
-/// versions shared one.
-constexpr u16 meta_format_of(u16 version) {
-  return version > wire::kFirstMinor ? static_cast<u16>(version - wire::kFirstMinor) : u16{0};
-}
-static_assert(meta_format_of(wire::kFrameMinor) == bitcask::kMetaFormat,
-              "a new minor comes with a new format of the metadata");
 
 /// A copyable value.
 class Versions {

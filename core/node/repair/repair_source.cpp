@@ -87,17 +87,18 @@ std::optional<bitcask::EntryRow> RepairSource::take_data(const Wanted& wanted) {
   return crc32c(data_) == wanted.row.crc ? std::optional{wanted.row} : std::nullopt;
 }
 
-std::optional<RepairSource::Answer> RepairSource::on_read(
-    bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes, bitcask::Output out) {
+bool RepairSource::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+                           bitcask::Output out, std::optional<Answer>& answer) {
   for (auto wanted = wanted_.begin(); wanted != wanted_.end(); ++wanted) {
-    if (!wanted->reader.on_read(id, bytes, out) || wanted->reader.busy()) continue;
+    if (!wanted->reader.on_read(id, bytes, out)) continue;
+    if (wanted->reader.busy()) return true;
     const auto row = take_data(*wanted);
-    const Answer answer = row ? with_copy(wanted->peer, wanted->index, *row, data_)
-                              : no_copy(wanted->peer, wanted->index);
+    answer = row ? with_copy(wanted->peer, wanted->index, *row, data_)
+                 : no_copy(wanted->peer, wanted->index);
     wanted_.erase(wanted);
-    return answer;
+    return true;
   }
-  return std::nullopt;
+  return false;
 }
 
 }  // namespace snowflk::node

@@ -26,10 +26,9 @@ class RepairSource {
   std::optional<Answer> of_entry(NodeId peer, LogIndex index, const raft::Log* log,
                                  const bitcask::Store& store, bitcask::Output out);
   std::optional<Answer> of_value(NodeId peer, const bitcask::Found& found, bitcask::Output out);
-  /// The answer that this read completes, if any.
-  std::optional<Answer> on_read(bitcask::DiskReadId id,
-                                std::expected<Bytes, bitcask::DiskError> bytes,
-                                bitcask::Output out);
+  /// Sets `answer` if this read completes one. False: the read belongs to another part.
+  bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+               bitcask::Output out, std::optional<Answer>& answer);
 
  private:
   struct Wanted {

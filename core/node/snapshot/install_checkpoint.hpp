@@ -39,9 +39,10 @@ class CheckpointSearch {
   [[nodiscard]] bool active() const { return !unlisted_.empty(); }
   /// Returns the checkpoint once it is found.
   std::optional<InstallCheckpoint> go_on(bitcask::Store& store, bitcask::Output out);
-  void on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
+  /// False: the read belongs to another part.
+  bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                bitcask::Output out) {
-    reader_.on_read(id, bytes, out);
+    return reader_.on_read(id, bytes, out);
   }
 
  private:

@@ -11,15 +11,10 @@ namespace snowflk::node {
 
 /// A copyable value.
 struct RefusedInstall {
-  NodeId from{};         // the sender, which may be this node; nobody: no install is refused
-  NodeId to{};           // the receiver
+  NodeId peer{};         // nobody: no install is refused
   LogIndex index{};      // of the snapshot
   std::string reason{};  // a sentence
-  SNOWFLK_STATE(from, to, index, reason);
-
-  [[nodiscard]] bool is_of(NodeId sender, LogIndex snapshot) const {
-    return from == sender && index == snapshot;
-  }
+  SNOWFLK_STATE(peer, index, reason);
 };
 
 }  // namespace snowflk::node

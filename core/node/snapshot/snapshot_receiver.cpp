@@ -35,7 +35,7 @@ bool SnapshotReceiver::continues_with(NodeId from, LogIndex index, u64 part) con
 std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, Term term,
                                                   const SnapshotPart& part, const Options& options,
                                                   bitcask::Store& store) {
-  if (complete_ || busy()) return {};
+  if (step_ >= Step::finishing || !part_.empty()) return {};
   if (!continues_with(from, index, part.number)) {
     if (!can_drop()) return {};  // The leader sends it again.
     drop(store);
@@ -44,7 +44,7 @@ std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, T
   }
   received_.index = index;
   received_.term = term;
-  owes_answer_ = true;
+  step_ = Step::answering;
   if (!pieces_.includes(part)) next_part_ -= pieces_.forget();
   if (part.number != next_part_) return {};
   if (part.done || part.piece) return take_state(part, options, store);
@@ -64,9 +64,9 @@ std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part
     next_part_ += 1;
     if (!part.done) return {};
     refusal = why_refused(pieces_.bytes(), received_.index, options);
-    done_ = !refusal;
+    if (!refusal) step_ = Step::finishing;
   }
-  if (done_) {
+  if (step_ == Step::finishing) {
     state_.assign(pieces_.bytes().begin(), pieces_.bytes().end());
     pieces_.forget();
     return {};
@@ -141,9 +141,10 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
   add_rows(store);
   if (!active()) return false;
   const bool is_full = !part_.empty() && portion_.size() < store.portion_bytes();
-  if (portion_.size() >= store.portion_bytes() || ((is_full || done_) && !portion_.empty())) {
+  const bool ends = is_full || step_ == Step::finishing;
+  if (portion_.size() >= store.portion_bytes() || (ends && !portion_.empty())) {
     file_.write(portion_, out);
-  } else if (is_full || done_) {
+  } else if (ends) {
     file_.sync(out);
   }
   return false;
@@ -163,8 +164,10 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
     return true;
   }
   received_.hints.push_back(written);
-  complete_ = done_;
-  if (complete_) return false;
+  if (step_ == Step::finishing) {
+    step_ = Step::complete;
+    return false;
+  }
   // The file has ended within a part. Rows that come twice, in their order, do no harm.
   received_.next_part = next_part_ - 1;
   state_ = encode_checkpoint(received_);
@@ -173,13 +176,27 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
 }
 
 bool SnapshotReceiver::go_on(Instant now, bitcask::Store& store, bitcask::Output out) {
-  if (!active() || complete_) return false;
-  if (done_ && file_.step() == bitcask::FileStep::closed) writing_ = Writing::hint;
+  if (!active() || step_ >= Step::complete) return false;
+  if (step_ == Step::finishing && file_.step() == bitcask::FileStep::closed) {
+    writing_ = Writing::hint;
+  }
   if (writing_ == Writing::records) return write_records(now, store, out);
   return write_hint(now, store, out);
 }
 
+bool SnapshotReceiver::take_answer() {
+  if (step_ != Step::answering || !part_.empty()) return false;
+  step_ = Step::listening;
+  return true;
+}
+
+void SnapshotReceiver::begin_install() {
+  SNOWFLK_ASSERT(step_ == Step::complete);
+  step_ = Step::installing;
+}
+
 bitcask::SnapshotEdit SnapshotReceiver::edit() const {
+  SNOWFLK_ASSERT(step_ == Step::installing);
   return {.index = received_.index,
           .hints = received_.hints,
           .replaces_hints = true,

@@ -19,6 +19,15 @@ namespace snowflk::node {
 /// A copyable value.
 class SnapshotReceiver {
  public:
+  /// How far the install has come.
+  enum class Step : u8 {
+    listening,  // It waits for a part.
+    answering,  // It has taken a part, and asks for the next one once that is written.
+    finishing,  // The last part has come, and the last files are written.
+    complete,   // All is durable.
+    installing  // The node starts again from it.
+  };
+
   /// `file_bytes`: the size of the files with records; a larger record gets a larger one.
   explicit SnapshotReceiver(u64 file_bytes = 0) : file_bytes_(file_bytes) {}
 
@@ -35,8 +44,7 @@ class SnapshotReceiver {
     for (const bitcask::FoundFile& made : received_.files()) sum += made.size;
     return sum;
   }
-  /// Whether it is still busy with the part before.
-  [[nodiscard]] bool busy() const { return !part_.empty() || done_; }
+  [[nodiscard]] Step step() const { return step_; }
 
   /// Goes on where an earlier incarnation has stopped. REQUIRES: !active().
   void resume(const InstallCheckpoint& checkpoint);
@@ -46,11 +54,10 @@ class SnapshotReceiver {
                                   const Options& options, bitcask::Store& store);
   /// Does a bounded piece of the work. Returns whether there is more to do at once.
   bool go_on(Instant now, bitcask::Store& store, bitcask::Output out);
-  /// Whether part `next_part() - 1` is taken and was not answered yet.
-  [[nodiscard]] bool owes_answer() const { return owes_answer_ && !busy(); }
-  void answered() { owes_answer_ = false; }
-  /// All is durable, and can be installed.
-  [[nodiscard]] bool complete() const { return complete_; }
+  /// Whether the sender is to be asked for next_part() now. It is true once for each part.
+  bool take_answer();
+  /// REQUIRES: step() is complete.
+  void begin_install();
   [[nodiscard]] bitcask::SnapshotEdit edit() const;
   /// Forgets what came so far. REQUIRES: can_drop().
   void drop(bitcask::Store& store);
@@ -82,13 +89,11 @@ class SnapshotReceiver {
 
   u64 file_bytes_;
   InstallCheckpoint received_;
+  Step step_ = Step::listening;
   Writing writing_ = Writing::records;
   u64 next_part_ = 0;
   std::vector<std::byte> part_;  // what is left of it
   std::size_t taken_ = 0;        // of part_
-  bool done_ = false;            // the last part came: its rest is state_
-  bool owes_answer_ = false;
-  bool complete_ = false;
   IncomingState pieces_;
   std::vector<std::byte> state_;
   bitcask::Keydir keys_;  // that came since the last hint
@@ -96,8 +101,8 @@ class SnapshotReceiver {
   std::vector<std::byte> portion_;
   bitcask::HintFile hint_;
   Instant retry_at_ = kNever;  // on a full disk
-  SNOWFLK_STATE(file_bytes_, received_, writing_, next_part_, part_, taken_, done_, owes_answer_,
-                complete_, pieces_, state_, keys_, file_, portion_, hint_, retry_at_);
+  SNOWFLK_STATE(file_bytes_, received_, step_, writing_, next_part_, part_, taken_, pieces_, state_,
+                keys_, file_, portion_, hint_, retry_at_);
 };
 
 }  // namespace snowflk::node

@@ -55,18 +55,21 @@ void SnapshotSender::go_to(u64 part) {
   cutting_ = first_of_series(part);
   cut_bytes_ = 0;
   number_ = part;
-  ready_ = done_ = sent_ = false;
+  step_ = Step::gathering;
+  is_last_ = false;
   again_at_ = kNever;
 }
 
 void SnapshotSender::wants(u64 part, Instant now) {
   heard_at_ = now;
-  if (part == number_ || !ready_) return;  // It was lost, or this is an old answer.
+  if (part == number_ || step_ == Step::gathering)
+    return;  // It was lost, or this is an old answer.
   if (part != 0 && first_of_series(part) != first_of_series(number_)) return;
   if (part != number_ + 1) return go_to(part);
   number_ = part;
   tries_ = {};
-  ready_ = done_ = sent_ = false;
+  step_ = Step::gathering;
+  is_last_ = false;
   again_at_ = kNever;
   part_.clear();
 }
@@ -74,14 +77,14 @@ void SnapshotSender::wants(u64 part, Instant now) {
 std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration timeout, u64 piece_bytes,
                                                   const bitcask::Store& store,
                                                   bitcask::Output out) {
-  if (!ready_) piece_.reset();
+  if (step_ == Step::gathering) piece_.reset();
   // Until it waits for a read: nothing else would bring the next step soon.
-  for (std::size_t before = SIZE_MAX; !ready_ && before != added_;) {
+  for (std::size_t before = SIZE_MAX; step_ == Step::gathering && before != added_;) {
     before = added_;
     ask_for_values(store, out);
     add_values();
   }
-  if (!ready_ && added_ == rows_.size() && !reading_) {
+  if (step_ == Step::gathering && added_ == rows_.size() && !reading_) {
     const bool is_beyond = cutting_ + state_.parts(piece_bytes) <= number_;
     if (hint_ == hints_.size() && is_beyond) go_to(0);  // There is no such part.
     if (hint_ < hints_.size()) {
@@ -91,14 +94,14 @@ std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration timeout,
       const SnapshotPart part = state_.part(number_, cutting_, piece_bytes);
       part_.assign(part.data.begin(), part.data.end());
       piece_ = part.piece;
-      done_ = part.done;
-      ready_ = true;
+      is_last_ = part.done;
+      step_ = Step::ready;
     }
   }
-  if (!ready_ || (sent_ && now < again_at_)) return std::nullopt;
-  sent_ = true;
+  if (step_ == Step::gathering || (step_ == Step::sent && now < again_at_)) return std::nullopt;
+  step_ = Step::sent;
   again_at_ = now + timeout;
-  return SnapshotPart{.number = number_, .done = done_, .data = part_, .piece = piece_};
+  return SnapshotPart{.number = number_, .done = is_last_, .data = part_, .piece = piece_};
 }
 
 void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out) {
@@ -184,7 +187,7 @@ void SnapshotSender::add_values() {
            part_);
     row.value = std::vector<std::byte>{};
   }
-  ready_ = (added_ < rows_.size() ? rows_[added_].part : cutting_) > number_;
+  if ((added_ < rows_.size() ? rows_[added_].part : cutting_) > number_) step_ = Step::ready;
 }
 
 bitcask::ReadStatus SnapshotSender::on_read(bitcask::DiskReadId id,

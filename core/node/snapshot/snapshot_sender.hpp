@@ -3,7 +3,7 @@
 //
 // Reads the hints of the snapshot in their order, and for each key the record that they name. Parts
 // go one at a time: the follower says which one it wants next. While this lasts, the store removes
-// no file of that snapshot, and the log keeps all entries after it (catching_up.cpp has the bound).
+// no file of that snapshot, and the log keeps all entries after it (kept_log.cpp has the bound).
 //
 // The hints alone decide where a part ends. So the sender can go to any part without reading the
 // values before it, also after its own restart.
@@ -43,7 +43,7 @@ class SnapshotSender {
   /// Whether the follower has not answered for `timeout`. After the last part it starts again, and
   /// may also take as long as the transfer did.
   [[nodiscard]] bool is_ignored(Instant now, Duration timeout) const {
-    return now - heard_at_ > (done_ ? timeout + (heard_at_ - begun_at_) : timeout);
+    return now - heard_at_ > (is_last_ ? timeout + (heard_at_ - begun_at_) : timeout);
   }
   [[nodiscard]] Instant deadline() const { return again_at_; }
 
@@ -57,6 +57,9 @@ class SnapshotSender {
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
 
  private:
+  /// How far the present part has come.
+  enum class Step : u8 { gathering, ready, sent };
+
   /// A row of a hint whose value is read.
   struct Row {
     std::size_t key_at = 0;  // in keys_
@@ -98,15 +101,14 @@ class SnapshotSender {
   u64 cutting_ = 0;                  // the part that the next row of a hint belongs to
   u64 cut_bytes_ = 0;                // of its rows so far
   u64 number_ = 0;                   // of the part
-  bool ready_ = false;               // the part is complete
-  bool done_ = false;                // it is the last one
-  bool sent_ = false;
+  Step step_ = Step::gathering;
+  bool is_last_ = false;  // of the parts
   Instant again_at_ = kNever;
   Instant heard_at_;
   bitcask::RecordLocation rotten_;
   SNOWFLK_STATE(to_, index_, bytes_, begun_at_, hints_, numbers_, hint_, read_, reading_, tries_,
                 decoder_, rows_, asked_, added_, keys_, state_, part_, piece_, cutting_, cut_bytes_,
-                number_, ready_, done_, sent_, again_at_, heard_at_, rotten_);
+                number_, step_, is_last_, again_at_, heard_at_, rotten_);
 };
 
 }  // namespace snowflk::node

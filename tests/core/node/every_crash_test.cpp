@@ -8,6 +8,7 @@
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
 #include "core/kv/service.hpp"
+#include "core/node/membership/member_directories.hpp"
 #include "core/node/node.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/crash_disk.hpp"

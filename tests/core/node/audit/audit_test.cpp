@@ -1,6 +1,8 @@
 // Members whose data are wrong although every checksum is right: other states, and older copies.
 #include <string>
 
+#include "core/node/audit/comparison.hpp"
+#include "core/node/membership/member_directories.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "core/base/prng.hpp"
+#include "core/node/snapshot/laggards.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
 

@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "core/node/audit/comparison.hpp"
 #include "core/typed/typed_service.hpp"
 #include "snowflk/replicated.hpp"
 #include "tests/catch.hpp"

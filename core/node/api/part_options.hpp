@@ -1,0 +1,43 @@
+// What a node tells its Raft and its store of its own options.
+#pragma once
+
+#include "core/bitcask/format/store_options.hpp"
+#include "core/bitcask/keys/records.hpp"
+#include "core/node/api/options.hpp"
+#include "core/raft/raft.hpp"
+
+namespace snowflk::node {
+
+inline raft::Options raft_options(const Options& options) {
+  raft::Options raft;
+  raft.self = options.self;
+  raft.voters = options.voters;
+  raft.election_timeout_min = options.election_timeout_min;
+  raft.election_timeout_max = options.election_timeout_max;
+  raft.heartbeat_interval = options.heartbeat_interval;
+  raft.entries_per_message_max = options.entries_per_message_max;
+  raft.bytes_per_message_max = options.batch_bytes_max;
+  raft.check_quorum = options.check_quorum;
+  raft.leader_stickiness = options.leader_stickiness;
+  raft.check_expensive_invariants = options.check_expensive_invariants;
+  return raft;
+}
+
+inline bitcask::StoreOptions store_options(const Options& options, u64 entropy) {
+  return bitcask::StoreOptions{.cluster = options.cluster,
+                               .node = options.self,
+                               .members = options.voters,
+                               .segment_bytes = options.segment_bytes,
+                               .batch_bytes_max = options.batch_bytes_max,
+                               .cache_bytes = options.value_cache_bytes / 2,
+                               .entropy = entropy,
+                               .bootstrap = options.bootstrap,
+                               .has_ids = knows_ids(options),
+                               .meta_format = meta_format_of(options.version)};
+}
+
+inline bitcask::Records::Options records_options(const Options& options) {
+  return {.cache_bytes = options.value_cache_bytes / 2, .salt = options.cluster.value};
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,58 @@
+#include "core/node/audit/auditor.hpp"
+
+namespace snowflk::node {
+
+void Auditor::go_on(const Context& context, Membership& membership) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
+  if (!audits(context.options) || context.members.is_single()) return;
+  const NodeId self = context.options.self;
+  const bool leads = context.leads() && membership.uses(*context.raft, wire::Compare::kSince);
+  const auto takes_part = [&](NodeId peer) {
+    return context.peers().epoch(peer) != 0 && !membership.directories().refuses(peer) &&
+           !membership.versions().refuses(peer);
+  };
+  const LogIndex last = context.raft->log().last_index();
+  if (const auto question = comparison_.lead(context.now, leads ? context.term() : Term{}, last,
+                                             context.records().size())) {
+    for (const NodeId peer : context.members.voters()) {
+      if (!takes_part(peer)) continue;
+      comparison_.asks(peer);
+      context.send(peer, *question);
+    }
+    comparison_.asks(self);
+    on_question(context, self, *question);
+  }
+  if (const auto answer = comparison_.take_answer()) {
+    context.send(comparison_.asker(), *answer);
+    comparison_.on_reply(context.now, self, *answer);
+  }
+  if (const auto table = comparison_.conclude(context.now)) {
+    for (const NodeId peer : context.members.voters()) {
+      if (takes_part(peer)) context.send(peer, *table);
+    }
+    on_table(context, membership, self, *table);
+    SNOWFLK_ASSERT(!comparison_.is_outvoted());  // Only a majority with the leader outvotes.
+  }
+}
+
+void Auditor::on_question(const Context& context, NodeId from, const wire::Compare& question) {
+  if (from != context.raft->leader()) return;
+  comparison_.on_question(from, question);
+  on_applied(context);
+}
+
+void Auditor::on_table(const Context& context, Membership& membership, NodeId from,
+                       const wire::Compared& table) {
+  if (from != context.raft->leader()) return;
+  if (comparison_.on_table(from, table)) {
+    context.emit(StatesCompared{.index = table.index,
+                                .differing = comparison_.result().differing.size(),
+                                .disputed = comparison_.is_disputed()});
+  }
+  membership.directories().set_doubt(comparison_.doubt());
+  if (comparison_.is_disputed()) comparison_.hurry(context.now);
+  if (!comparison_.is_outvoted()) return;
+  membership.directories().set_differs(true);
+}
+
+}  // namespace snowflk::node

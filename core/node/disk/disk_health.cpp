@@ -1,0 +1,166 @@
+#include "core/node/disk/disk_health.hpp"
+
+#include <algorithm>
+
+#include "core/base/maybe.hpp"
+
+namespace snowflk::node {
+namespace {
+
+/// A log with room for fewer bytes of payload counts as full.
+constexpr u64 kLeastRoom = 4096;
+
+}  // namespace
+
+void DiskHealth::open(const Context& context, std::span<const bitcask::FoundFile> files) {
+  if (context.options.reserves) reserve_.open(files, context.options.segment_bytes);
+  size_segments(context);
+}
+
+/// A merge must fit into the reserve. So no segment is larger, and those that use it are small.
+void DiskHealth::size_segments(const Context& context) const {
+  if (!context.options.reserves) return;
+  const u64 reserved = reserve_.bytes();
+  if (reserved == 0) {
+    return context.store.set_sizes(
+        {.most = 4 * bitcask::kSegmentBytesMin, .least = bitcask::kSegmentBytesMin});
+  }
+  const u64 small =
+      std::max(bitcask::align_up(reserved / 16, bitcask::kBlockBytes), bitcask::kSegmentBytesMin);
+  context.store.set_sizes({.most = is_full() ? small : reserved,
+                           .least = small,
+                           .gathered = reserved / 4,
+                           .headroom = is_full() ? reserved / 8 : 0});
+}
+
+void DiskHealth::on_done(const Context& context, u64 up_to) {
+  reserve_.on_done(up_to, context.out());
+  size_segments(context);
+}
+
+void DiskHealth::on_no_space(const Context& context) {
+  if (!reserve_.release(context.out())) return;
+  SNOWFLK_ASSERT(is_full());
+  size_segments(context);
+  context.store.retry();
+}
+
+// ---- In each step ------------------------------------------------------------------------------
+
+bool DiskHealth::watch_room(const Context& context, bool in_use) {
+  SNOWFLK_ASSERT(!in_use || is_full());
+  if (!context.options.reserves) return false;
+  const bool still_full = !in_use && reserve_.go_on(context.now, context.out());
+  if (is_full() != full_.has_value()) {
+    context.emit(RoomChanged{.full = is_full()});
+    full_.reset();
+    if (is_full()) full_ = Full{.since = context.now};
+    announce_room(context);
+  }
+  if (!full_) return false;
+  if (context.now >= full_->tell_at) announce_room(context);
+  if (!still_full || full_->merged_at >= context.replica.applied()) return false;
+  full_->merged_at = context.replica.applied();
+  return true;
+}
+
+void DiskHealth::announce_room(const Context& context) {
+  if (full_) full_->tell_at = context.now + context.options.heartbeat_interval;
+  for (const NodeId peer : context.members.voters()) context.send(peer, wire::Room{is_full()});
+}
+
+/// A node whose disk is full or stalled does not lead, and starts no election: another node can
+/// serve. As leader it could neither apply entries and answer its clients, nor read the entries
+/// that a follower lacks. And its heartbeats would keep the others from electing a new leader.
+std::optional<raft::StepDownReason> DiskHealth::watch_progress(const Context& context) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
+  const u64 durable = context.store.durable_ticket();
+  // A request that waits for room waits for the disk too, even if the log is durable.
+  const bool owes = durable < context.store.ticket() || refused_room_ > 0;
+  write_watch_.look(context.now, owes, durable);
+  read_watch_.look(context.now, reads_ended_ < reads_begun_, reads_ended_);
+  const bool full = out_of_space(context);
+  if (!full) refused_room_ = 0;
+  if (!context.leads() || context.members.is_single() || !is_unfit(context)) return std::nullopt;
+  return full ? raft::StepDownReason::disk_full : raft::StepDownReason::disk_stalled;
+}
+
+// ---- Elections ---------------------------------------------------------------------------------
+
+/// Followers replace a leader that is silent for one election timeout (section 5.2). A disk may be
+/// silent for two, because disks are slower than networks.
+bool DiskHealth::is_unfit(const Context& context) const {
+  const Duration timeout = context.options.election_timeout_max * 2;
+  const bool writes_stall = write_watch_.has_waited(context.now, timeout);
+  const bool reads_stall = read_watch_.has_waited(context.now, timeout);
+  return out_of_space(context) || writes_stall || reads_stall;
+}
+
+/// A full node lets the others stand first. It does not wait for ever: they may be unable to win.
+bool DiskHealth::yields_election(const Context& context) {
+  constexpr u32 kTurn = 3;
+  return full_ && majority_has_room(context) && ++full_->timeouts % kTurn != 0;
+}
+
+/// Equal disks get full at almost the same time. So a leader first waits for what the others say.
+bool DiskHealth::is_newly_full(const Context& context) const {
+  return is_full() &&
+         (!full_ || context.now < full_->since + context.options.heartbeat_interval * 2);
+}
+
+bool DiskHealth::can_give_way(const Context& context) const {
+  if (!context.leads() || is_newly_full(context)) return false;
+  return context.members.holds_for_majority([&](NodeId voter) {
+    const raft::Progress& progress = context.raft->progress(voter);
+    const bool follows = progress.match_index != LogIndex{} &&
+                         context.now - progress.last_contact < context.options.election_timeout_min;
+    return context.peers().epoch(voter) != 0 && follows &&
+           !context.peers().is_full(voter, context.now);
+  });
+}
+
+// ---- Writes ------------------------------------------------------------------------------------
+
+bool DiskHealth::out_of_space(const Context& context) const {
+  return context.phase == Phase::running &&
+         context.store.out_of_space(std::max(refused_room_, kLeastRoom));
+}
+
+bool DiskHealth::majority_has_room(const Context& context) const {
+  if (!is_full() && !context.peers().any_is_full(context.now)) return true;
+  return context.members.is_majority(context.peers().with_room(context.now) + (is_full() ? 0 : 1));
+}
+
+/// The next leader commits nothing before a majority has its whole log, even on full disks. So the
+/// uncommitted entries must fit into a reserve. At worst, each of them takes a block more.
+bool DiskHealth::strains_reserve(const Context& context) const {
+  if (reserve_.bytes() == 0 || context.members.is_single()) return false;
+  const u64 entries = context.raft->log().last_index() - context.raft->commit_index();
+  const bool pads = is_full() || context.peers().any_is_full(context.now);
+  const u64 padding = pads ? entries * bitcask::kBlockBytes : 0;
+  return context.raft->uncommitted_bytes() + padding > reserve_.bytes() / 4;
+}
+
+bool DiskHealth::has_room(const Context& context, u64 bytes) {
+  const bool fits = context.store.can_append(bytes);
+  SNOWFLK_MAYBE(fits);
+  const bool has = fits && context.records().pending().bytes() <= limits::kPendingDerivedBytesMax;
+  if (!has) refused_room_ = std::max(refused_room_, bytes);
+  return has;
+}
+
+bool DiskHealth::takes_entries(const Context& context, u32 count, u64 bytes) {
+  const bool fits = count == 0 || context.store.can_append(bytes);
+  if (!fits) refused_room_ = std::max(refused_room_, bytes);
+  if (!fits || has_spent_its_share(context)) return false;
+  if (full_ && majority_has_room(context)) full_->spent += bytes;
+  return true;
+}
+
+/// While the others go on with all writes, a full follower spends a quarter of its reserve to keep
+/// up. The rest is for its merges.
+bool DiskHealth::has_spent_its_share(const Context& context) const {
+  return full_ && majority_has_room(context) && full_->spent >= reserve_.bytes() / 4;
+}
+
+}  // namespace snowflk::node

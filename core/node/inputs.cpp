@@ -1,0 +1,186 @@
+// Gives each input to the owners that it concerns.
+#include "core/node/api/part_options.hpp"
+#include "core/node/parts.hpp"
+
+namespace snowflk::node {
+
+void Parts::step(const Now& now, const Input& input, Effects& effects) {
+  SNOWFLK_ASSERT(phase_ != Phase::stopped);
+  outbox_.begin_step(options_, effects);
+  const Context context{.now = now.monotonic,
+                        .wall = now.wall,
+                        .options = options_,
+                        .members = membership_.members(),
+                        .phase = phase_,
+                        .store = store_,
+                        .raft = raft_,
+                        .replica = applier_.replica(),
+                        .outbox = outbox_,
+                        .effects = effects};
+  const bool ran = phase_ == Phase::running;
+  std::visit([&](const auto& happened) { on(context, happened); }, input);
+  settle(context, ran);
+  finish(context);
+}
+
+void Parts::on(const Context& context, const Booted& input) {
+  SNOWFLK_ASSERT(phase_ == Phase::booting);
+  random_ = Prng(input.entropy, options_.self.value, 1);
+  store_ = bitcask::Store(store_options(options_, input.entropy));
+  membership_.open(options_, input);
+  listing_.open(input.files);
+  disk_.open(context, input.files);
+  store_.open(input.files, context.out());
+  update_phase(context);
+}
+
+void Parts::on(const Context& context, const DeadlinePassed&) {
+  requests_.expire(lend(context), context.now);
+  if (phase_ == Phase::waiting && context.now >= membership_.deadline()) {
+    membership_.wait_for_cluster(context);
+  }
+  if (phase_ != Phase::running || context.now < raft_->deadline()) return;
+  const bool unfit = stopping_ || disk_.is_unfit(context);
+  if (!context.leads() && (unfit || disk_.yields_election(context))) {
+    return raft_->postpone_election(context.now);
+  }
+  raft_->on_deadline(context.now, replicator_.raft_output());
+  handle_raft_output(context);
+}
+
+void Parts::on(const Context& context, const PeerUp& input) {
+  outbox_.peers().up(input.peer, input.epoch);
+  if (outbox_.peers().epoch(input.peer) != input.epoch) return;
+  auditor_.hurry(context.now);
+  membership_.on_peer_up(context, input.peer);
+}
+
+void Parts::on(const Context& context, const PeerDown& input) {
+  outbox_.peers().down(input.peer, input.epoch);
+  requests_.on_peer_down(context, input);
+}
+
+void Parts::on(const Context& context, const ClientRequest& input) {
+  requests_.on_request(lend(context), input);
+}
+
+void Parts::on(const Context&, const ClientGone& input) { requests_.on_client_gone(input.client); }
+
+void Parts::on(const Context& context, const Stop&) {
+  stopping_ = true;
+  stop_deadline_ = context.now + options_.election_timeout_max * 4;
+  // A node that starts again from a snapshot still has requests to answer.
+  if (phase_ == Phase::booting && requests_.under_way() + requests_.parked() > 0) return;
+  if (phase_ != Phase::running) halt(context, HaltKind::stopped, "stopped as asked");
+}
+
+void Parts::on(const Context& context, const Campaign&) {
+  if (phase_ != Phase::running || stopping_ || disk_.is_unfit(context)) return;
+  raft_->campaign(context.now, replicator_.raft_output());
+  handle_raft_output(context);
+}
+
+void Parts::on(const Context& context, const Compact&) {
+  compactor_.compact_all(context, membership_);
+}
+
+// ---- The disk ----------------------------------------------------------------------------------
+
+void Parts::on(const Context& context, const DiskDone& input) {
+  listing_.on_done(input.lane, input.up_to);
+  if (input.lane == bitcask::Lane::background) {
+    if (membership_.on_done(context, input.up_to)) {
+      const bool waited = phase_ == Phase::waiting;
+      update_phase(context);
+      // A node that has just started has introduced itself.
+      if (!waited || phase_ != Phase::running) membership_.introduce_to_all(context);
+    }
+    compactor_.on_done(context, input.up_to);
+    installer_.on_done(context, input.up_to);
+    disk_.on_done(context, input.up_to);
+  } else {
+    repairer_.on_done(context, input.up_to);
+  }
+  store_.on_done(input.lane, input.up_to, context.out());
+  update_phase(context);
+  applier_.derived_durable(store_.derived_durable());
+}
+
+void Parts::on(const Context& context, const DiskRefused& input) {
+  const auto fail = [&](std::string_view reason) { halt(context, HaltKind::disk_failed, reason); };
+  listing_.on_refused(input.lane, input.sequence);
+  if (repairer_.data_drop().owns_disk()) {
+    return fail("the disk failed while the node dropped its data");
+  }
+  const bool in_background = input.lane == bitcask::Lane::background;
+  if (in_background && disk_.on_refused(input.sequence)) return;
+  const bool no_room = in_background && input.error == bitcask::DiskError::no_space;
+  if (is_repairing() && store_.survey() == nullptr && !no_room) {  // The store no longer looks.
+    return fail("the disk failed before a repair could begin");
+  }
+  if (in_background && membership_.owns(input.sequence)) {
+    return fail("the ids of the members' directories could not be stored");
+  }
+  if (no_room && compactor_.on_copy_refused(input)) return;
+  if (in_background && (compactor_.on_refused(input) || installer_.on_refused(input))) {
+    return disk_.on_no_space(context);
+  }
+  store_.on_refused(input.lane, input.sequence, input.error, context.out());
+  if (store_.lacks_space()) disk_.on_no_space(context);
+  update_phase(context);
+}
+
+void Parts::on(const Context& context, const ReadDone& input) {
+  disk_.read_ended();
+  if (!store_.on_read(input.id, input.bytes, context.out())) {
+    if (phase_ == Phase::running) {
+      on_read_while_running(context, input);
+    } else {
+      on_read_while_not_running(context, input);
+    }
+  }
+  update_phase(context);
+}
+
+void Parts::on_read_while_running(const Context& context, const ReadDone& input) {
+  ReadResult read =
+      ReadResult::of(applier_.on_read(input.id, input.bytes, store_, context.out()), applier_);
+  if (read.status == bitcask::ReadStatus::failed) {
+    return halt(context, HaltKind::disk_failed, "the disk could not read an entry of the log");
+  }
+  if (read.place && !applier_.rot_is_in_value())
+    return store_.refuse_rotten(*read.place, context.out());
+  // The other owners deal with a read that has failed themselves.
+  if (!read.is_mine()) read = requests_.on_read(context, input);
+  if (!read.is_mine()) read = replicator_.on_read(context, input);
+  if (!read.is_mine()) read = compactor_.on_read(context, input);
+  if (!read.is_mine()) read = catch_up_.on_read(context, input);
+  if (!read.is_mine()) read = auditor_.on_read(context, input);
+  if (!read.is_mine()) read = installer_.on_read(context, input);
+  if (!read.is_mine()) read = repairer_.on_read(context, input);
+  if (read.status != bitcask::ReadStatus::rot) return;
+  if (read.place) return on_rotten_value(context, *read.place);
+  compactor_.renew_snapshot(context);
+}
+
+void Parts::on_read_while_not_running(const Context& context, const ReadDone& input) {
+  if (repairer_.on_read(context, input).is_mine() || installer_.on_read(context, input).is_mine())
+    return;
+  const bitcask::ReadStatus status =
+      restore_.on_read(input.id, input.bytes, applier_.replica(), context.out());
+  if (status == bitcask::ReadStatus::rot) store_.refuse_rotten(restore_.rotten(), 0, context.out());
+  if (status != bitcask::ReadStatus::failed) return;
+  if (restore_.refusal().empty()) {
+    return halt(context, HaltKind::disk_failed, "the disk could not read the snapshot");
+  }
+  halt(context, HaltKind::refused, "the snapshot is refused: " + restore_.refusal());
+}
+
+void Parts::on_rotten_value(const Context& context, const bitcask::RecordLocation& location) {
+  if (!serves_with_damage(options_)) return store_.refuse_rotten(location, context.out());
+  store_.report_rotten(location, context.out());
+  // A start would refuse the log. A full disk may have no room for another segment.
+  if (!disk_.is_full()) store_.retire(location.segment);
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,111 @@
+// The members tell each other which directories they know.
+#include "core/node/membership/membership.hpp"
+
+namespace snowflk::node {
+
+Membership::Membership(const Options& options)
+    : members_(options.voters),
+      directories_({.cluster = options.cluster, .node = options.self}, options.voters),
+      versions_(options.voters, options.self, options.version, options.first_version) {}
+
+void Membership::open(const Options& options, const Booted& input) {
+  if (!knows_ids(options)) return directories_.know_none();
+  ids_writer_.open(input.files, input.ids);
+  directories_.open(bitcask::decode_ids(input.ids), input.entropy);
+  if (options.trusts_state) directories_.set_doubt(0);
+}
+
+/// Once is not enough: the others may have heard it before they knew of the present connection.
+void Membership::wait_for_cluster(const Context& context) {
+  SNOWFLK_ASSERT(context.phase == Phase::waiting);
+  introduce_at_ = context.now + context.options.election_timeout_max;
+  introduce_to_all(context);
+}
+
+/// Tells `to` which directories this node knows. If there is no stream, it is told when there is.
+void Membership::introduce(const Context& context, NodeId to) {
+  if (context.phase != Phase::running && context.phase != Phase::waiting) return;
+  if (!knows_ids(context.options) || !directories_.has_stored_id()) return;
+  if (context.phase == Phase::waiting && directories_.begun())
+    return;  // It has no term to tell yet.
+  if (to == context.options.self) return;
+  context.send(to,
+               directories_.introduction(context.raft ? context.term() : Term{}, introduction_));
+}
+
+void Membership::introduce_to_all(const Context& context) {
+  const bool all = context.phase == Phase::waiting || context.options.introduces;
+  for (const NodeId member : members_.voters()) {
+    if (all || directories_.waits(member)) introduce(context, member);
+  }
+}
+
+void Membership::on_peer_up(const Context& context, NodeId peer) {
+  directories_.forget(peer);
+  if (context.phase == Phase::waiting || context.options.introduces) introduce(context, peer);
+}
+
+bool Membership::on_introduction(const Context& context, NodeId from,
+                                 const wire::Introduction& said) {
+  if (context.phase == Phase::running && audits(context.options) &&
+      directories_.is_replaced(said)) {
+    return false;
+  }
+  const bool refused = directories_.begun() && directories_.refuses(from);
+  const NodeId refused_by = directories_.refused_by();
+  const bool answers = directories_.hear(from, said);
+  const bool newly_refused = directories_.begun() && directories_.refuses(from) && !refused;
+  if (newly_refused) context.emit(MemberRefused{.member = from});
+  if (!directories_.refused_by().nobody() && refused_by.nobody()) {
+    context.emit(NotKnown{.by = directories_.refused_by()});
+  }
+  // A replaced directory may still have been starting when this node introduced itself.
+  if (answers || (newly_refused && audits(context.options))) introduce(context, from);
+  return true;
+}
+
+/// A refusal may also just be late. Only the follower can tell.
+void Membership::doubt_refusal(const Context& context, NodeId from,
+                               const raft::AppendEntriesReply& reply) const {
+  const Term term = context.term();
+  if (reply.success || reply.term != term || !context.leads()) return;
+  if (!audits(context.options) || versions_.of(from) < wire::Acknowledged::kSince) return;
+  const LogIndex match = context.raft->progress(from).match_index;
+  if (match == LogIndex{} || (reply.conflict_index >= match && reply.match_index > match)) return;
+  context.send(from,
+               wire::Acknowledged{
+                   .term = term, .index = match, .entry_term = context.raft->log().term_at(match)});
+}
+
+/// Only the leader of a later term can have removed the entry. So the message may be of any age.
+bool Membership::is_older_copy(const Context& context, const wire::Acknowledged& said) {
+  if (said.term < context.term()) return false;
+  return !context.has_entry(said.index, said.entry_term);
+}
+
+bool Membership::can_replace(const machine::AdminCommand& command) const {
+  const i64 number = command.operands[0];
+  const i64 directory = command.operands[1];
+  if (number < 1 || number > UINT32_MAX || directory <= 0) return false;
+  const NodeId member{static_cast<u32>(number)};
+  return directories_.refuses(member) &&
+         directories_.shown_by(member) == static_cast<u64>(directory);
+}
+
+void Membership::store_ids(const Context& context) {
+  const Phase phase = context.phase;
+  const bool owes_ids = phase != Phase::stopped && directories_.owes_reason();
+  if (phase != Phase::running && phase != Phase::waiting && !owes_ids) return;
+  if (!knows_ids(context.options) || ids_writer_.busy()) return;
+  const bitcask::DirectoryIds* ids = directories_.unwritten();
+  if (ids != nullptr) ids_writer_.write(*ids, context.out());
+}
+
+bool Membership::on_done(const Context& context, u64 up_to) {
+  if (!ids_writer_.on_done(up_to, context.out())) return false;
+  directories_.written();
+  if (directories_.has_stored_id()) context.store.set_has_ids();
+  return true;
+}
+
+}  // namespace snowflk::node

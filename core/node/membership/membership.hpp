@@ -1,0 +1,100 @@
+// Who takes part in the cluster: with which directory (member_directories.hpp), and in which
+// version (versions.hpp).
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/versions.hpp"
+#include "core/node/outbox/context.hpp"
+
+namespace snowflk::node {
+
+/// A copyable value.
+class Membership {
+ public:
+  explicit Membership(const Options& options);
+
+  [[nodiscard]] const raft::Configuration& members() const { return members_; }
+  [[nodiscard]] const MemberDirectories& directories() const { return directories_; }
+  [[nodiscard]] MemberDirectories& directories() { return directories_; }
+  [[nodiscard]] const Versions& versions() const { return versions_; }
+  [[nodiscard]] Versions& versions() { return versions_; }
+
+  // ---- Directories (introductions.cpp) -------------------------------------------------------
+
+  void open(const Options& options, const Booted& input);
+  /// Whether the ids that open() has found are durable.
+  bool confirm_ids(const Context& context) { return ids_writer_.confirm(context.out()); }
+  /// Introduces the node to all, and again at each deadline().
+  void wait_for_cluster(const Context& context);
+  /// REQUIRES: the node waits.
+  [[nodiscard]] Instant deadline() const { return introduce_at_; }
+  void introduce_to_all(const Context& context);
+  void on_peer_up(const Context& context, NodeId peer);
+  /// False: another directory has replaced this node's, and the caller must give it up.
+  [[nodiscard]] bool on_introduction(const Context& context, NodeId from,
+                                     const wire::Introduction& said);
+  /// Reminds a follower of what it has acknowledged, if `reply` suggests that it lacks that.
+  void doubt_refusal(const Context& context, NodeId from,
+                     const raft::AppendEntriesReply& reply) const;
+  /// Whether `said` proves that this node's directory is an older copy.
+  [[nodiscard]] static bool is_older_copy(const Context& context, const wire::Acknowledged& said);
+  /// Whether `command` names the directory that a refused member shows. So no operator can shut out
+  /// a member that counts.
+  [[nodiscard]] bool can_replace(const machine::AdminCommand& command) const;
+  /// Begins to write what has changed.
+  void store_ids(const Context& context);
+  /// The background lane is done up to `up_to`. Returns whether that has made the ids durable.
+  bool on_done(const Context& context, u64 up_to);
+  /// Whether this operation of the background lane writes the ids.
+  [[nodiscard]] bool owns(u64 sequence) const { return ids_writer_.owns(sequence); }
+
+  // ---- Versions (upgrades.cpp) ---------------------------------------------------------------
+
+  /// Whether the committed log has begun `version`.
+  [[nodiscard]] bool uses(const raft::Raft& raft, u16 version) const {
+    return versions_.in_use(raft.commit_index()) >= version;
+  }
+  /// Whether the node takes snapshots, and all members can open a directory with one.
+  [[nodiscard]] bool can_compact(const Options& options, const raft::Raft& raft) const {
+    return options.compacts && uses(raft, wire::kSinceOf<wire::InstallSnapshot>);
+  }
+  /// To be called for each entry that the node stores.
+  void note_entry(bitcask::Store& store, LogIndex index, raft::EntryKind kind);
+  /// To be called for each frame.
+  void note_version(const Context& context, NodeId member, u16 version);
+  /// The newer version in which this leader has heard all members; 0: there is none.
+  [[nodiscard]] u16 version_to_begin(const Context& context) const;
+  /// Whether the node acts on a frame of `from`. It refuses the write of a member that is too old.
+  [[nodiscard]] bool takes_from(const Context& context, NodeId from, const wire::Body& body) const;
+  /// An operator wants the cluster to use version `own` without some members. Returns why that is
+  /// refused; nothing if it is not.
+  [[nodiscard]] std::optional<std::string> why_not_given_up(
+      u16 own, const machine::AdminCommand& order) const;
+  /// Why a command of a newer version cannot be written yet.
+  [[nodiscard]] std::string why_too_new(NodeId leader, const machine::CommandInfo& judged) const;
+
+  /// REQUIRES of the invariants of each owner: the node is running.
+  void check_invariants(const Context& context) const {
+    SNOWFLK_ASSERT(directories_.begun());
+    SNOWFLK_ASSERT(!directories_.differs());
+    SNOWFLK_ASSERT(versions_.needed() <= context.options.version);
+  }
+
+ private:
+  void introduce(const Context& context, NodeId to);
+
+  raft::Configuration members_;
+  MemberDirectories directories_;
+  Versions versions_;
+  bitcask::IdsWriter ids_writer_;
+  Instant introduce_at_ = kNever;
+  std::vector<std::byte> introduction_;  // reused
+  SNOWFLK_STATE(members_, directories_, versions_, ids_writer_, introduce_at_,
+                SNOWFLK_NOT_STATE(introduction_));
+};
+
+}  // namespace snowflk::node

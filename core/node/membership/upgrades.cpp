@@ -1,0 +1,71 @@
+// Which version the members use, and which member is too old for it.
+#include <algorithm>
+
+#include "core/node/membership/membership.hpp"
+
+namespace snowflk::node {
+
+/// The entry is acknowledged only when the directory is marked as one that earlier versions refuse.
+void Membership::note_entry(bitcask::Store& store, LogIndex index, raft::EntryKind kind) {
+  SNOWFLK_ASSERT(index == store.last_index());
+  versions_.appended(index, kind);
+  if (const u16 version = raft::version_of(kind); version != 0) {
+    store.need_format(meta_format_of(version));
+  }
+}
+
+void Membership::note_version(const Context& context, NodeId member, u16 version) {
+  if (version == versions_.of(member)) return;
+  versions_.heard(member, version);
+  if (versions_.refuses(member)) context.emit(MemberTooOld{.member = member});
+}
+
+u16 Membership::version_to_begin(const Context& context) const {
+  if (versions_.needed() >= context.options.version || !context.leads()) return 0;
+  const u16 common = versions_.common();
+  return common > versions_.needed() ? common : u16{0};
+}
+
+/// The node follows a leader of an earlier version: the entry that begins the newer one may not be
+/// committed.
+bool Membership::takes_from(const Context& context, NodeId from, const wire::Body& body) const {
+  if (directories_.refuses(from)) return false;
+  if (!versions_.refuses(from) || std::holds_alternative<wire::AppendEntriesView>(body))
+    return true;
+  if (const auto* forward = std::get_if<wire::Forward>(&body)) {
+    context.refuse(Origin::of_peer(from, context.peers().epoch(from), ForwardId{forward->id}),
+                   "CLUSTERDOWN this node is too old for its cluster: upgrade it");
+  }
+  return false;
+}
+
+std::optional<std::string> Membership::why_not_given_up(u16 own,
+                                                        const machine::AdminCommand& order) const {
+  SNOWFLK_ASSERT(order.kind == machine::AdminCommand::Kind::give_up);
+  if (versions_.needed() >= own) return "ERR the cluster uses its newest version";
+  std::vector<NodeId> behind = versions_.behind(own);
+  std::size_t given_up = 0;
+  for (const i64 number : order.operands) {
+    if (number == 0) continue;
+    const auto found = std::ranges::find(behind, number, [](NodeId id) { return i64{id.value}; });
+    if (found == behind.end()) {
+      return "ERR " + std::to_string(number) + " is no member of an earlier version";
+    }
+    behind.erase(found);
+    given_up += 1;
+  }
+  if (!behind.empty()) return "ERR upgrade or give up " + text_of(behind) + " as well";
+  if (!members_.can_spare(given_up)) return "ERR a majority of the members must be left";
+  return std::nullopt;
+}
+
+std::string Membership::why_too_new(NodeId leader, const machine::CommandInfo& judged) const {
+  if (judged.order && judged.order->kind == machine::AdminCommand::Kind::give_up) {
+    return "ERR stop member " + std::to_string(leader.value) +
+           " first: it leads, in an earlier version";
+  }
+  return "ERR not all members know this command: upgrade " +
+         text_of(versions_.behind(judged.since)) + " first";
+}
+
+}  // namespace snowflk::node

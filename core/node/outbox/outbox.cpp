@@ -1,0 +1,68 @@
+#include "core/node/outbox/outbox.hpp"
+
+namespace snowflk::node {
+
+Outbox::Outbox(const Options& options)
+    : peers_(options.voters),
+      sender_{.cluster = options.cluster, .self = options.self, .minor = options.version},
+      budget_(options.applies_per_step_max, options.reply_bytes_per_step_max) {}
+
+void Outbox::begin_step(const Options& options, Effects& effects) {
+  SNOWFLK_ASSERT(store_events_.empty());
+  effects.sends.clear();
+  effects.replies.clear();
+  effects.disk.clear();
+  effects.reads.clear();
+  effects.halt.clear();
+  effects.arena.clear();
+  effects.events.clear();
+  effects.deadline = kNever;
+  disk_.clear();
+  budget_ = StepBudget{options.applies_per_step_max, options.reply_bytes_per_step_max};
+}
+
+void Outbox::end_step(Effects& effects) {
+  SNOWFLK_ASSERT(effects.halt.size() <= 1);
+  effects.disk.assign(disk_.operations().begin(), disk_.operations().end());
+  effects.reads.assign(disk_.reads().begin(), disk_.reads().end());
+  for (const bitcask::Event& event : store_events_) effects.events.emplace_back(event);
+  store_events_.clear();
+  writer_.finish(effects);
+}
+
+void Outbox::send_on_stream(Effects& effects, NodeId to, const wire::Message& message) {
+  const u64 epoch = peers_.epoch(to);
+  if (epoch != 0) send_in_epoch(effects, to, epoch, message);
+}
+
+void Outbox::send_in_epoch(Effects& effects, NodeId to, u64 epoch, const wire::Message& message) {
+  writer_.send(effects, to, Channel::stream, epoch,
+               [&](std::vector<std::byte>& arena) { wire::encode(sender_, message, arena); });
+}
+
+void Outbox::answer(Effects& effects, const Origin& origin, Bytes reply) {
+  SNOWFLK_ASSERT(!reply.empty());
+  budget_.spend_reply(reply.size());
+  switch (origin.kind) {
+    case Origin::Kind::nobody: return;
+    case Origin::Kind::client:
+      writer_.reply(effects, origin.client, origin.request, [&](std::vector<std::byte>& arena) {
+        arena.insert(arena.end(), reply.begin(), reply.end());
+      });
+      return;
+    case Origin::Kind::peer:
+      // The answer takes the stream that brought the request. If that stream is gone, the peer has
+      // already told its client that the outcome is unknown.
+      return send_in_epoch(effects, origin.peer, origin.epoch,
+                           wire::ForwardReply{.id = origin.forward.value, .reply = reply});
+  }
+}
+
+void Outbox::answer_error(Effects& effects, const Origin& origin, machine::ErrorKind kind,
+                          std::string_view text) {
+  error_.clear();
+  machine::ReplyWriter{error_}.error(kind, text);
+  answer(effects, origin, error_);
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,135 @@
+// The state of a node, and the routes between its owners.
+//
+// Each owner has its own state, deadline and invariants. Calls go down to them with a Context. What
+// an owner cannot do itself, it returns, and this class acts on it at once. Only this class changes
+// the phase. docs/ARCHITECTURE.md has a picture.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/bitcask/io/listing.hpp"
+#include "core/node/apply/applier.hpp"
+#include "core/node/audit/auditor.hpp"
+#include "core/node/repair/repairer.hpp"
+#include "core/node/requests/requests.hpp"
+#include "core/node/snapshot/catch_up.hpp"
+#include "core/node/snapshot/compactor.hpp"
+#include "core/node/snapshot/installer.hpp"
+#include "core/node/snapshot/restore.hpp"
+
+namespace snowflk::node {
+
+/// A copyable value.
+class Parts {
+ public:
+  explicit Parts(const Options& options);
+  void step(const Now& now, const Input& input, Effects& effects);
+
+ private:
+  friend class Node;
+
+  // inputs.cpp: which owner each input goes to. It calls the others.
+  void on(const Context& context, const Booted& input);
+  void on(const Context& context, const DeadlinePassed& input);
+  void on(const Context& context, const PeerUp& input);
+  void on(const Context& context, const PeerDown& input);
+  void on(const Context& context, const ClientRequest& input);
+  void on(const Context& context, const ClientGone& input);
+  void on(const Context& context, const DiskDone& input);
+  void on(const Context& context, const DiskRefused& input);
+  void on(const Context& context, const ReadDone& input);
+  void on(const Context& context, const Stop& input);
+  void on(const Context& context, const Campaign& input);
+  void on(const Context& context, const Compact& input);
+  void on_read_while_running(const Context& context, const ReadDone& input);
+  void on_read_while_not_running(const Context& context, const ReadDone& input);
+  void on_rotten_value(const Context& context, const bitcask::RecordLocation& location);
+
+  // frames.cpp: the same for each frame of a peer.
+  void on(const Context& context, const FrameReceived& input);
+  void on_message(const Context& context, NodeId from, const wire::Body& body);
+  void on_message_while_damaged(const Context& context, NodeId from, const wire::Body& body);
+  void on_repair(const Context& context, NodeId from, const wire::Repair& request);
+  void on_behind(const Context& context, NodeId from, const wire::Behind& told);
+
+  // settle.cpp: what follows each input.
+  void settle(const Context& context, bool ran);
+  void apply_committed(const Context& context);
+  void compact(const Context& context);
+  void receive_snapshot(const Context& context);
+  void install(const Context& context);
+  void repair(const Context& context);
+  void finish(const Context& context);
+  [[nodiscard]] Instant deadline(const Context& context) const;
+  void check_invariants(const Context& context);
+
+  // phases.cpp: the node's life. It calls none of the others.
+  void reopen(const Context& context);
+  void cancel_background_work();
+  void update_phase(const Context& context);
+  void start(const Context& context);
+  void refuse(const Context& context);
+  void give_up_directory(const Context& context, NodeId told_by);
+  void leave_raft(const Context& context);
+  void leave_if_stopping(const Context& context);
+  void leave(const Context& context);
+  void halt(const Context& context, HaltKind kind, std::string_view reason);
+
+  /// To be called after each call of Raft.
+  void handle_raft_output(const Context& context, const wire::AppendEntriesView* view = nullptr) {
+    requests_.on_raft_output(context, replicator_.carry_out(context, membership_, view));
+  }
+  void step_down(const Context& context, raft::StepDownReason why) {
+    raft_->step_down(context.now, why, replicator_.raft_output());
+    handle_raft_output(context);
+  }
+  Requests::Lent lend(const Context& context) {
+    return {context, raft_,        replicator_, membership_,
+            disk_,   incarnation_, stopping_,   refusing_reason_};
+  }
+  [[nodiscard]] bool is_repairing() const {
+    return phase_ == Phase::refusing &&
+           repairer_.can_repair(options_, membership_.members(), store_);
+  }
+  [[nodiscard]] bool disk_is_settled() const { return listing_.is_settled(outbox_.disk()); }
+  /// The reserve is taken back only when nothing needs it.
+  [[nodiscard]] bool needs_reserve() const {
+    return disk_.is_full() && (compactor_.is_active() || installer_.lacks_space());
+  }
+
+  Options options_;
+  Phase phase_ = Phase::booting;
+  bool reopens_ = false;  // It has given up its id, and starts again soon.
+  bool stopping_ = false;
+  bool more_work_ = false;  // Background work can go on at once.
+  std::string refusing_reason_;
+  Instant stop_deadline_ = kNever;
+  Instant hand_over_deadline_ = kNever;
+  Prng random_;
+  Incarnation incarnation_;
+
+  bitcask::Listing listing_;
+  bitcask::Store store_;
+  Restore restore_;
+  std::optional<raft::Raft> raft_;
+  Applier applier_;
+
+  Outbox outbox_;
+  Membership membership_;
+  DiskHealth disk_;
+  Replicator replicator_;
+  Auditor auditor_;
+  Compactor compactor_;
+  CatchUp catch_up_;
+  Installer installer_;
+  Requests requests_;
+  Repairer repairer_;
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, reopens_, stopping_, more_work_,
+                refusing_reason_, stop_deadline_, hand_over_deadline_, random_, incarnation_,
+                listing_, store_, restore_, raft_, applier_, outbox_, membership_, disk_,
+                replicator_, auditor_, compactor_, catch_up_, installer_, requests_, repairer_);
+};
+
+}  // namespace snowflk::node

@@ -1,0 +1,215 @@
+// Starts a node from its directory, changes its phase, and ends its incarnation.
+#include <algorithm>
+
+#include "core/node/api/part_options.hpp"
+#include "core/node/parts.hpp"
+
+namespace snowflk::node {
+namespace {
+
+constexpr std::string_view kStateDiffersText =
+    "the state of this node differs from that of the majority: it waits for the leader's snapshot";
+
+/// `terms`: of the entries up to the snapshot.
+raft::Log log_of(const bitcask::Recovered& recovered, const std::vector<raft::TermRun>& terms) {
+  std::vector<raft::EntryInfo> entries;
+  entries.reserve(recovered.entries.size());
+  for (const bitcask::RecoveredEntry& entry : recovered.entries) {
+    entries.push_back(raft::EntryInfo{
+        .term = entry.term, .size = entry.size, .kind = static_cast<raft::EntryKind>(entry.kind)});
+  }
+  return raft::Log(std::move(entries), terms_until(terms, recovered.floor));
+}
+
+}  // namespace
+
+Parts::Parts(const Options& options)
+    : options_(options),
+      store_(store_options(options, 0)),
+      applier_(*options.type, records_options(options), options.version),
+      outbox_(options),
+      membership_(options),
+      auditor_(options),
+      catch_up_(membership_.members()),
+      installer_(options) {
+  SNOWFLK_ASSERT(!invalid(options));
+}
+
+/// Starts again, as after a restart: the directory is repaired, or holds the snapshot of another
+/// node.
+void Parts::reopen(const Context& context) {
+  SNOWFLK_ASSERT(!raft_);
+  if (phase_ == Phase::refusing) context.emit(Repaired{});
+  phase_ = Phase::booting;
+  refusing_reason_.clear();
+  reopens_ = false;
+  auditor_ = Auditor{options_};
+  bitcask::StoreOptions anew = store_options(options_, random_.next());
+  anew.first_number = store_.next_number();
+  store_ = bitcask::Store(anew);
+  applier_ = Applier(*options_.type, records_options(options_), options_.version);
+  cancel_background_work();
+  membership_.versions().truncated(LogIndex{1});
+  disk_.size_segments(context);
+  store_.open(listing_.files(), context.out());
+  update_phase(context);
+}
+
+/// REQUIRES: the disk has ended all operations.
+void Parts::cancel_background_work() {
+  restore_ = {};
+  more_work_ = false;
+  compactor_.cancel();
+  catch_up_.cancel();
+  installer_.cancel(options_);
+  repairer_.cancel();
+}
+
+/// To be called whenever the state of the store, or what is known of the directories, may have
+/// changed.
+void Parts::update_phase(const Context& context) {
+  if (phase_ == Phase::stopped) return;
+  switch (store_.state()) {
+    case bitcask::StoreState::opening: return;
+    case bitcask::StoreState::refusing:
+      if (phase_ != Phase::refusing) refuse(context);
+      return;
+    case bitcask::StoreState::failed:
+      return halt(context, store_.disk_failed() ? HaltKind::disk_failed : HaltKind::refused,
+                  store_.reason());
+    case bitcask::StoreState::ready: break;
+  }
+  if (installer_.is_installing() || reopens_ || !membership_.confirm_ids(context)) return;
+  MemberDirectories& directories = membership_.directories();
+  if (directories.differs()) {
+    store_.refuse_all(bitcask::rules::kStateDiffers, std::string{kStateDiffersText});
+    return refuse(context);
+  }
+  if (phase_ == Phase::booting && knows_ids(options_) && !store_.recovered().has_ids) {
+    directories.is_early();
+  }
+  if (phase_ == Phase::booting && !directories.begun()) {
+    const bool has_term = store_.recovered().term != Term{};
+    if (audits(options_) && has_term) directories.has_lost_ids();
+    phase_ = Phase::waiting;
+    context.emit(Waiting{});
+    membership_.wait_for_cluster(context);
+  }
+  if ((phase_ != Phase::booting && phase_ != Phase::waiting) || !directories.begun()) return;
+  if (!restore_.begun()) {
+    if (options_.compacts) context.records().track();
+    restore_.begin(store_, listing_.files(), options_, context.replica, context.out());
+  }
+  if (restore_.done()) start(context);
+}
+
+void Parts::start(const Context& context) {
+  SNOWFLK_ASSERT(!raft_);
+  const bitcask::Recovered& recovered = store_.recovered();
+  MemberDirectories& directories = membership_.directories();
+  Versions& versions = membership_.versions();
+  incarnation_ = recovered.incarnation;
+  raft::HardState hard_state{.current_term = recovered.term, .voted_for = recovered.vote};
+  const bool may_have_forgotten = hard_state.current_term.value == 0 || directories.is_reused();
+  if (may_have_forgotten && hard_state.current_term < directories.lost_votes()) {
+    // The directory that this one replaces may have voted. Such a vote counts as one for the node
+    // itself, so it stands only in later terms. Once that is stored, the node knows all its votes.
+    hard_state = {.current_term = directories.lost_votes(), .voted_for = options_.self};
+  }
+  raft_.emplace(raft_options(options_), hard_state, log_of(recovered, restore_.terms()),
+                recovered.commit, random_, context.now);
+  context.emit(Started{.incarnation = incarnation_,
+                       .term = hard_state.current_term,
+                       .last_index = raft_->log().last_index(),
+                       .commit_index = recovered.commit});
+  replicator_.start(context, restore_.stamp());
+  if (restore_.index() != LogIndex{}) {
+    context.emit(Restored{.index = restore_.index(), .digest = context.replica.digest()});
+  }
+  applier_.start(std::vector(recovered.derived), !context.members.is_single());
+  versions.restore(restore_.version_since(), restore_.version());
+  directories.restore(restore_.as_of(), restore_.directories());
+  for (LogIndex index = store_.floor().next(); index <= store_.last_index(); index = index.next()) {
+    versions.appended(index, raft_->log().entry(index).kind);
+  }
+  // The version may have come with a snapshot, or a crash came before the metadata said so.
+  store_.need_format(meta_format_of(versions.begun_by(store_.last_index()).second));
+  auditor_.start(membership_);
+  installer_.start(context);
+  store_.forget_recovered();
+  if (restore_.used_copy()) compactor_.renew_snapshot(context);
+  compactor_.start(context);
+  compactor_.expect_repairs(context);
+  repairer_.pause_scrub(context);
+  phase_ = Phase::running;
+  membership_.introduce_to_all(context);
+}
+
+/// The store has found rot. No one can tell what the log held there, so the node must not vote,
+/// lead or answer by it. It tells its clients why, until the damage is repaired.
+void Parts::refuse(const Context& context) {
+  SNOWFLK_ASSERT(store_.state() == bitcask::StoreState::refusing);
+  refusing_reason_ = store_.reason();
+  phase_ = Phase::refusing;
+  leave_raft(context);
+  context.emit(Refusing{});
+}
+
+/// The node takes part in nothing more. It starts again once its new id is durable.
+void Parts::give_up_directory(const Context& context, NodeId told_by) {
+  SNOWFLK_ASSERT(phase_ == Phase::running);
+  context.emit(OlderCopy{.told_by = told_by});
+  membership_.directories().give_up(random_.next());
+  phase_ = Phase::booting;
+  reopens_ = true;
+  leave_raft(context);
+}
+
+void Parts::leave_raft(const Context& context) {
+  raft_.reset();
+  replicator_.cancel();
+  requests_.expire(lend(context), kNever);  // Nothing else would answer them.
+}
+
+/// A node that was asked to stop halts once all requests that it has accepted are answered and all
+/// its changes are durable. If that takes too long, as without a new leader, it halts at
+/// stop_deadline_.
+///
+/// A former leader also waits for the next one, until hand_over_deadline_ or until no other node is
+/// connected. Meanwhile the others may still forward writes to it. It refuses them: without an
+/// answer, their outcome would be unknown. The others may hear of the next leader a little later
+/// than this node, so it stays for the time of a heartbeat after that.
+void Parts::leave_if_stopping(const Context& context) {
+  SNOWFLK_ASSERT(stopping_ && phase_ == Phase::running);
+  const Instant now = context.now;
+  const auto reaches = [&](NodeId peer) { return context.peers().epoch(peer) != 0; };
+  if (hand_over_deadline_ != kNever && !raft_->leader().nobody()) {
+    hand_over_deadline_ = std::min(hand_over_deadline_, now + options_.heartbeat_interval);
+  }
+  const bool handed_over = now >= hand_over_deadline_;
+  if (handed_over || std::ranges::none_of(context.members.voters(), reaches)) {
+    hand_over_deadline_ = kNever;
+  }
+  if (hand_over_deadline_ != kNever) return;
+  const bool owes = requests_.under_way() > 0 || store_.durable_ticket() < store_.ticket();
+  if (owes && now < stop_deadline_) return;
+  leave(context);
+}
+
+/// Tells all clients who still wait that they get no answer.
+void Parts::leave(const Context& context) {
+  const u64 given_up = requests_.under_way();
+  requests_.expire(lend(context), kNever);
+  halt(context, HaltKind::stopped, "stopped as asked");
+  context.effects.halt.back().given_up = given_up;
+}
+
+void Parts::halt(const Context& context, HaltKind kind, std::string_view reason) {
+  SNOWFLK_ASSERT(phase_ != Phase::stopped);
+  phase_ = Phase::stopped;
+  raft_.reset();
+  replicator_.cancel();
+  context.effects.halt.push_back(Halt{.kind = kind, .reason = std::string{reason}});
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,140 @@
+#include "core/node/repair/repairer.hpp"
+
+#include <algorithm>
+
+namespace snowflk::node {
+
+void Repairer::cancel() {
+  block_repair_ = BlockRepair{};
+  scrub_ = bitcask::Scrub{};
+}
+
+// ---- The damaged node --------------------------------------------------------------------------
+
+bool Repairer::can_repair(const Options& options, const raft::Configuration& members,
+                          const bitcask::Store& store) const {
+  if (!options.repairs) return false;
+  // No peer can tell the node how it has voted.
+  const bitcask::Rot* rot = store.rot();
+  if (rot == nullptr || rot->rule == bitcask::rules::kTwoVotes) return false;
+  return !members.is_single() || !block_repair_.is_stuck();
+}
+
+bool Repairer::go_on(const Context& context, const Membership& membership, Prng& random) {
+  SNOWFLK_ASSERT(context.phase == Phase::refusing && !context.raft);
+  if (!has_begun()) begin(context, random);
+  if (const auto question = block_repair_.go_on(context.now, context.options, context.peers(),
+                                                context.records().keydir(), context.out())) {
+    context.send(question->to, question->message);
+  }
+  if (block_repair_.done()) return true;
+  ask_for_rebuild(context, membership.directories());
+  return false;
+}
+
+void Repairer::begin(const Context& context, Prng& random) {
+  const Instant now = context.now;
+  const bitcask::Rot* rot = context.store.rot();
+  SNOWFLK_ASSERT(rot != nullptr);
+  // If the last repair of this place has not lasted, new files are the better cure.
+  const bool again = last_rot_ && last_rot_->file == rot->file && last_rot_->offset == rot->offset;
+  last_rot_ = *rot;
+  rebuild_ = {.token = random.next(), .ask_at = again ? now : kNever};
+  block_repair_.begin(context.store, again ? now + context.options.election_timeout_max * 4 : now);
+}
+
+void Repairer::ask_for_rebuild(const Context& context, const MemberDirectories& directories) {
+  if (context.members.is_single()) {
+    rebuild_.ask_at = kNever;
+  } else if (rebuild_.ask_at == kNever && block_repair_.is_stuck()) {
+    context.emit(SnapshotWanted{});
+    rebuild_.ask_at = context.now;
+  }
+  if (context.now < rebuild_.ask_at) return;
+  rebuild_.ask_at = context.now + context.options.election_timeout_min;
+  const bitcask::Survey* survey = context.store.survey();
+  SNOWFLK_ASSERT(survey != nullptr);
+  // A new directory may not have stored yet that it must not vote up to lost_votes().
+  const bool unstored = survey->meta.term == Term{} ||
+                        (directories.is_reused() && survey->meta.term < directories.lost_votes());
+  const Term term = unstored ? directories.lost_votes().next() : survey->meta.term;
+  const wire::Rebuild request{.token = rebuild_.token,
+                              .last_term = term,
+                              .members = wire::members_hash(context.members.voters())};
+  for (const NodeId peer : context.members.voters()) context.send(peer, request);
+}
+
+void Repairer::on_reply(const Context& context, NodeId from, const wire::RepairReply& reply) {
+  if (!block_repair_.on_reply(from, reply, context.out())) return;
+  context.emit(CopyReceived{.from = from, .index = reply.index, .bytes = reply.data.size()});
+}
+
+bool Repairer::accepts_part(const wire::InstallSnapshot& part) {
+  const LogEnd end{part.last_included_term, part.last_included_index};
+  if (!rebuild_.accepts(end)) return false;
+  rebuild_.sender_term = part.term;
+  return true;
+}
+
+void Repairer::begin_drop(const Context& context) {
+  SNOWFLK_ASSERT(!is_dropping() && !context.members.is_single());
+  context.emit(DataDropped{});
+  data_drop_.begin();
+  context.store.refuse_dropped();
+}
+
+// ---- Any node ----------------------------------------------------------------------------------
+
+void Repairer::on_request(const Context& context, NodeId from, const wire::Repair& request) {
+  pause_scrub(context);
+  const raft::Log* log = context.raft ? &context.raft->log() : nullptr;
+  const auto copy = request.index == LogIndex{}
+                        ? source_.of_value(from, context.records().find(request.key), context.out())
+                        : source_.of_entry(from, request.index, log, context.store, context.out());
+  if (copy) context.send(copy->to, copy->reply);
+}
+
+/// A node that finds damage is out until it is repaired. So it looks only while the cluster can do
+/// without it: the others are a majority, all are there, and none is damaged.
+void Repairer::pause_scrub(const Context& context) {
+  const Options& options = context.options;
+  if (!options.repairs || options.scrub_interval == Duration{0}) return;
+  if (!context.members.can_spare(1)) return;
+  scrub_.pause(context.now + std::max(options.scrub_interval, options.election_timeout_max * 2));
+}
+
+void Repairer::scrub(const Context& context, const Membership& membership) {
+  if (context.now < scrub_.deadline()) return;
+  SNOWFLK_ASSERT(context.members.can_spare(1));
+  const bool all_are_there = std::ranges::all_of(context.members.voters(), [&](NodeId voter) {
+    return voter == context.options.self ||
+           (context.peers().epoch(voter) != 0 && !membership.directories().refuses(voter));
+  });
+  if (!all_are_there || context.raft->leader().nobody()) {
+    return scrub_.pause(context.now + context.options.election_timeout_max);
+  }
+  scrub_.go_on(context.now, context.options.scrub_interval, context.records().keydir(),
+               context.store, context.out());
+}
+
+ReadResult Repairer::on_read(const Context& context, const ReadDone& input) {
+  std::optional<RepairSource::Answer> copy;
+  if (source_.on_read(input.id, input.bytes, context.out(), copy)) {
+    if (copy) context.send(copy->to, copy->reply);
+    return {bitcask::ReadStatus::taken};
+  }
+  if (context.phase != Phase::running) {
+    return ReadResult::taken_if(block_repair_.on_read(input.id, input.bytes, context.out()));
+  }
+  using Finding = bitcask::Scrub::Finding;
+  switch (scrub_.on_read(input.id, input.bytes, context.records().keydir(), context.store,
+                         context.out())) {
+    case Finding::not_mine: return {};
+    case Finding::none: return {bitcask::ReadStatus::taken};
+    case Finding::hint: return {bitcask::ReadStatus::rot};
+    case Finding::record: break;
+  }
+  return ReadResult::of(bitcask::ReadStatus::rot, scrub_);
+}
+
+}  // namespace snowflk::node

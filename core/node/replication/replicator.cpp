@@ -1,0 +1,159 @@
+#include "core/node/replication/replicator.hpp"
+
+#include <algorithm>
+
+namespace snowflk::node {
+
+void Replicator::start(const Context& context, WallTime stamp) {
+  SNOWFLK_ASSERT(gate_.empty());
+  const bitcask::Store& store = context.store;
+  stored_hard_state_ = {.current_term = store.recovered().term,
+                        .voted_for = store.recovered().vote};
+  store_hard_state(context);
+  last_stamp_ = stamp;
+  for (LogIndex index = store.floor().next(); index <= store.last_index(); index = index.next()) {
+    last_stamp_ = std::max(last_stamp_, store.time_at(index));
+  }
+}
+
+void Replicator::cancel() {
+  gate_.clear();
+  pending_sends_.clear();
+}
+
+std::span<const raft::ReadOutcome> Replicator::carry_out(const Context& context,
+                                                         Membership& membership,
+                                                         const wire::AppendEntriesView* view) {
+  bitcask::Store& store = context.store;
+  // Changes come first, in this order. Messages that depend on them wait until all are durable.
+  store_hard_state(context);
+  if (raft_output_.truncated_from != LogIndex{}) {
+    store.truncate(raft_output_.truncated_from);
+    membership.versions().truncated(raft_output_.truncated_from);
+    pending_sends_.clear();  // They may carry entries that are gone.
+  }
+  if (raft_output_.stored.count > 0) {
+    SNOWFLK_ASSERT(view != nullptr);
+    store_entries(store, membership, *view);
+  }
+  if (raft_output_.no_op != LogIndex{}) {
+    store.append(raft_output_.no_op, context.term(), static_cast<u8>(raft::EntryKind::no_op),
+                 stamp(context.wall), Bytes{});
+  }
+
+  for (const raft::Event& event : raft_output_.events) context.effects.events.emplace_back(event);
+  for (const raft::Outgoing& message : raft_output_.messages) {
+    if (message.gate == raft::Gate::durable) {
+      gate_.hold(store.ticket(), message);
+    } else {
+      transmit(context, membership, message);
+    }
+  }
+  reads_.assign(raft_output_.reads.begin(), raft_output_.reads.end());
+  raft_output_.clear();
+  return reads_;
+}
+
+void Replicator::on_append_entries(Instant now, raft::Raft& raft, NodeId from,
+                                   const wire::AppendEntriesView& view, bool takes_entries) {
+  raft::AppendEntries message = view.message;
+  view.copy_infos(entry_infos_);
+  if (!takes_entries) {
+    message.entry_count = 0;
+    entry_infos_.clear();
+  }
+  raft.on(now, from, raft::Message{message}, entry_infos_, raft_output_);
+}
+
+LogIndex Replicator::propose(const Context& context, raft::Raft& raft, Membership& membership,
+                             raft::EntryKind kind, Bytes payload) {
+  const auto index =
+      raft.propose(context.now, kind, static_cast<u32>(payload.size()), raft_output_);
+  SNOWFLK_ASSERT(index.has_value());
+  context.store.append(*index, context.term(), static_cast<u8>(kind), stamp(context.wall), payload);
+  membership.note_entry(context.store, *index, kind);
+  return *index;
+}
+
+bool Replicator::release_message(const Context& context, raft::Raft& raft,
+                                 const Membership& membership) {
+  SNOWFLK_ASSERT(has_durable_message(context.store));
+  const raft::Outgoing message = gate_.release();
+  if (message.to != context.options.self) {
+    transmit(context, membership, message);
+    return false;
+  }
+  raft.on(context.now, message.to, message.message, {}, raft_output_);
+  return true;
+}
+
+ReadResult Replicator::on_read(const Context& context, const ReadDone& input) {
+  const auto send = [&](NodeId to, const raft::AppendEntries& message,
+                        std::span<const wire::Entry> entries) {
+    context.outbox.send_datagram(context.effects, to, message, entries);
+  };
+  return ReadResult::of(
+      pending_sends_.on_read(input.id, input.bytes, context.store, context.out(), send),
+      pending_sends_);
+}
+
+void Replicator::store_hard_state(const Context& context) {
+  const raft::HardState& hard_state = context.raft->hard_state();
+  if (hard_state == stored_hard_state_) return;
+  SNOWFLK_ASSERT(hard_state.current_term >= stored_hard_state_.current_term);
+  context.store.set_hard_state(hard_state.current_term, hard_state.voted_for);
+  stored_hard_state_ = hard_state;
+}
+
+void Replicator::store_entries(bitcask::Store& store, Membership& membership,
+                               const wire::AppendEntriesView& view) {
+  const raft::Stored& stored = raft_output_.stored;
+  u32 position = 0;
+  LogIndex index = stored.first;
+  view.for_each([&](const wire::Entry& entry) {
+    position += 1;
+    if (position <= stored.skipped) return;
+    const WallTime time{static_cast<i64>(entry.time_ms)};
+    last_stamp_ = std::max(last_stamp_, time);
+    store.append(index, entry.info.term, static_cast<u8>(entry.info.kind), time, entry.payload);
+    membership.note_entry(store, index, entry.info.kind);
+    index = index.next();
+  });
+  SNOWFLK_ASSERT(index == stored.first + stored.count);
+}
+
+/// The leader's time stamp for an entry: its wall clock, but never less than the stamp before.
+WallTime Replicator::stamp(WallTime wall) {
+  if (wall > last_stamp_) last_stamp_ = wall;
+  return last_stamp_;
+}
+
+void Replicator::transmit(const Context& context, const Membership& membership,
+                          const raft::Outgoing& message) {
+  const auto* append = std::get_if<raft::AppendEntries>(&message.message);
+  if (append == nullptr || append->entry_count == 0) {
+    return context.outbox.send_datagram(context.effects, message.to, message.message);
+  }
+  if (!membership.versions().refuses(message.to)) transmit_entries(context, message.to, *append);
+}
+
+/// Joins the rows of Raft's log with their payloads. If some are no longer in memory, the message
+/// waits until the disk has delivered them.
+void Replicator::transmit_entries(const Context& context, NodeId to,
+                                  const raft::AppendEntries& message) {
+  const bitcask::Store& store = context.store;
+  entries_.clear();
+  bool all_in_memory = true;
+  for (u32 i = 1; i <= message.entry_count; ++i) {
+    const LogIndex index = message.prev_log_index + i;
+    const auto payload = store.payload(index);
+    if (!payload) all_in_memory = false;
+    entries_.push_back(wire::Entry{.info = context.raft->log().entry(index),
+                                   .time_ms = static_cast<u64>(store.time_at(index).value),
+                                   .payload = payload.value_or(Bytes{})});
+  }
+  if (!all_in_memory) return pending_sends_.add(to, message, entries_, store, context.out());
+  context.outbox.send_datagram(context.effects, to, message, entries_);
+}
+
+}  // namespace snowflk::node

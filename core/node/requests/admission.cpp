@@ -1,0 +1,139 @@
+// Validates a request, and decides what becomes of it.
+#include "core/node/requests/requests.hpp"
+
+namespace snowflk::node {
+
+using machine::NodeError;
+
+Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes command) {
+  const Context& context = lent.context;
+  const auto fail = [&](NodeError error) {
+    context.answer(origin, error);
+    return Admitted::done;
+  };
+  const auto refuse = [&](std::string_view text) {
+    context.refuse(origin, text);
+    return Admitted::done;
+  };
+  if (context.phase == Phase::booting) return fail(NodeError::loading);
+  if (context.phase == Phase::waiting) return Admitted::wait;
+  // The error names the reason, because an operator sees the clients' errors first.
+  if (context.phase == Phase::refusing)
+    return refuse("MISCONF " + std::string{lent.refusing_reason});
+  if (lent.stopping) return fail(NodeError::no_leader);
+  if (lent.membership.directories().is_refused()) {
+    return refuse("CLUSTERDOWN this node does not count: see INFO raft");
+  }
+  SNOWFLK_ASSERT(context.phase == Phase::running);
+
+  const machine::Machine& machine = context.replica.machine();
+  const machine::CommandInfo judged = machine.judge(command, context.options.version);
+  if (judged.access == machine::Access::malformed) {
+    const bool is_new = machine.judge(command, UINT16_MAX).access != machine::Access::malformed;
+    return is_new ? refuse("ERR unknown command") : fail(NodeError::malformed);
+  }
+  if (judged.access == machine::Access::read) return admit_read(context, origin, command);
+  if (!context.leads()) return forward(lent, origin, command, judged);
+  return admit_as_leader(lent, origin, command, judged);
+}
+
+Requests::Admitted Requests::admit_read(const Context& context, const Origin& origin,
+                                        Bytes command) {
+  if (context.raft->leader().nobody()) return Admitted::wait;
+  if (reads_.size() >= limits::kPendingReadsMax) {
+    context.answer(origin, NodeError::busy);
+    return Admitted::done;
+  }
+  reads_.add(origin, command, context.now + context.options.request_timeout);
+  return Admitted::done;
+}
+
+Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& origin, Bytes command,
+                                             const machine::CommandInfo& judged) {
+  const Context& context = lent.context;
+  const Membership& membership = lent.membership;
+  SNOWFLK_ASSERT(context.leads());
+  const auto refuse = [&](std::string_view text) {
+    context.refuse(origin, text);
+    return Admitted::done;
+  };
+  if (!judged.frees && !judged.order) {
+    if (!lent.disk.majority_has_room(context)) return refuse(machine::kDiskFullText);
+    if (lent.disk.is_full() && lent.disk.expects_other_leader(context)) return Admitted::wait;
+    if (lent.disk.is_full()) return refuse(machine::kDiskFullText);
+  }
+  using Kind = machine::AdminCommand::Kind;
+  if (judged.order && judged.order->kind == Kind::give_up) {
+    const auto why = membership.why_not_given_up(context.options.version, *judged.order);
+    if (why) return refuse(*why);
+    if (!lent.disk.has_room(context, command.size())) return Admitted::wait;
+    propose_version(lent, context.options.version);
+    return admit_write(lent, origin, command);
+  }
+  if (!membership.uses(*context.raft, judged.since)) {
+    // If no member is too old, the entry that begins the version is on its way.
+    if (membership.versions().common() >= judged.since) return Admitted::wait;
+    return refuse(membership.why_too_new(context.options.self, judged));
+  }
+  const bool replaces = judged.order && judged.order->kind == Kind::replace_member;
+  if (replaces && !membership.can_replace(*judged.order)) {
+    return refuse("ERR no refused member shows this directory");
+  }
+  if (judged.needs) {
+    if (const auto held = check_value(context, origin, *judged.needs)) return *held;
+  }
+  return admit_write(lent, origin, command);
+}
+
+/// Nothing: the write may be logged, as far as the value of `key` is concerned.
+std::optional<Requests::Admitted> Requests::check_value(const Context& context,
+                                                        const Origin& origin, Bytes key) {
+  const bitcask::Found found = context.records().find(key);
+  if (found.where != bitcask::Found::Where::file) return std::nullopt;
+  if (found.location != bitcask::kDamageMark && !serves_with_damage(context.options)) {
+    return std::nullopt;
+  }
+  const WriteCheck::Verdict verdict = write_check_.of(found.location, context.store, context.out());
+  if (verdict == WriteCheck::Verdict::intact) return std::nullopt;
+  if (verdict == WriteCheck::Verdict::reading) return Admitted::wait;
+  // An entry that is not applied yet may overwrite or delete the key.
+  if (context.replica.applied() < context.raft->log().last_index()) return Admitted::wait;
+  const bool damaged = verdict == WriteCheck::Verdict::damaged;
+  context.refuse(origin,
+                 damaged ? damage_text(found.location) : std::string{machine::kDiskErrorText});
+  return Admitted::done;
+}
+
+Requests::Admitted Requests::admit_write(const Lent& lent, const Origin& origin, Bytes command) {
+  const Context& context = lent.context;
+  if (context.raft->uncommitted_bytes() + command.size() > limits::kUncommittedBytesMax) {
+    context.answer(origin, NodeError::busy);
+    return Admitted::done;
+  }
+  if (lent.disk.strains_reserve(context)) return Admitted::wait;
+  if (!lent.disk.has_room(context, command.size())) return Admitted::wait;
+  if (forwards_.has_others(origin, context.options.self, 0)) return Admitted::wait;
+  propose(lent, origin, raft::EntryKind::command, command);
+  return Admitted::done;
+}
+
+void Requests::propose_version(const Lent& lent, u16 version) {
+  SNOWFLK_ASSERT(version > lent.membership.versions().needed());
+  propose(lent, Origin{}, raft::entry_kind_of(version), Bytes{});
+}
+
+void Requests::propose(const Lent& lent, const Origin& origin, raft::EntryKind kind,
+                       Bytes payload) {
+  const Context& context = lent.context;
+  const LogIndex index =
+      lent.replicator.propose(context, *lent.raft, lent.membership, kind, payload);
+  if (origin.kind != Origin::Kind::nobody) {
+    proposals_.add(Proposal{.index = index,
+                            .term = context.term(),
+                            .origin = origin,
+                            .deadline = context.now + context.options.request_timeout});
+  }
+  on_raft_output(context, lent.replicator.carry_out(context, lent.membership));
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,93 @@
+// A follower forwards the writes of its clients to the leader.
+#include <algorithm>
+
+#include "core/base/maybe.hpp"
+#include "core/node/requests/requests.hpp"
+
+namespace snowflk::node {
+
+/// The command then waits in forwards_ for the leader's answer, or until its outcome counts as
+/// unknown. It is sent again only if the other node has refused it.
+Requests::Admitted Requests::forward(const Lent& lent, const Origin& origin, Bytes command,
+                                     const machine::CommandInfo& judged) {
+  const Context& context = lent.context;
+  const NodeId leader = context.raft->leader();
+  SNOWFLK_ASSERT(leader != context.options.self);
+  if (origin.kind == Origin::Kind::peer) {
+    context.answer(origin, machine::NodeError::no_leader);
+    return Admitted::done;
+  }
+  if (leader.nobody()) return Admitted::wait;
+  if (awaits_leader_) return Admitted::wait;
+  const u64 epoch = context.peers().epoch(leader);
+  SNOWFLK_MAYBE(epoch == 0);  // There may be no stream to the leader, or none yet.
+  if (epoch == 0 || forwards_.has_others(origin, leader, epoch)) return Admitted::wait;
+  if (const u16 version = lent.membership.versions().of(leader);
+      version != 0 && version < judged.since) {
+    context.refuse(origin, lent.membership.why_too_new(leader, judged));
+    return Admitted::done;
+  }
+  const ForwardId id =
+      forwards_.add(leader, epoch, origin, command, context.now + context.options.request_timeout);
+  context.send(leader, wire::Forward{.id = id.value, .command = command});
+  return Admitted::done;
+}
+
+/// The write is never forwarded a second time. A leader without room lets it wait. A node that does
+/// not lead refuses it, so the peer knows that nothing has happened.
+void Requests::on_forward(const Lent& lent, NodeId from, const wire::Forward& forward) {
+  const Context& context = lent.context;
+  SNOWFLK_ASSERT(context.phase == Phase::running);
+  const u64 epoch = context.peers().epoch(from);
+  if (epoch == 0) return;  // The stream is gone, so the answer could not reach the peer.
+  const Origin origin = Origin::of_peer(from, epoch, ForwardId{forward.id});
+  const bool others_wait = context.leads() && !parking_.empty();
+  if (others_wait || admit(lent, origin, forward.command) == Admitted::wait) {
+    park(context, origin, forward.command);
+  }
+}
+
+void Requests::on_forward_reply(const Context& context, NodeId from,
+                                const wire::ForwardReply& reply) {
+  SNOWFLK_MAYBE(context.raft && context.now >= context.raft->deadline());
+  // It may be that no client waits for it: it was answered already, or asked an earlier
+  // incarnation.
+  const Forwarded* forwarded = forwards_.find(from, ForwardId{reply.id});
+  if (forwarded == nullptr) return;
+  const auto read = machine::decode_reply(reply.reply);
+  std::optional<machine::NodeError> error;
+  if (read) error = machine::node_error_of(read->head());
+  const bool is_malformed = error && *error == machine::NodeError::malformed;
+  if (error && needs_other_leader(*error) && !forwarded->overtaken) {
+    awaits_leader_ = true;
+    return forwards_.refused(forwarded->id, [&](const Forwarded& again) {
+      parking_.add_again(again.origin, again.command,
+                         std::min(context.now + context.options.park_timeout, again.deadline),
+                         Forwards::rank_of(again));
+    });
+  }
+  const Origin origin = forwarded->origin;
+  forwards_.answered(forwarded->id,
+                     [&](const Forwarded& before) { give_up_forward(context, before); });
+  if (!read) {
+    context.answer(origin, machine::NodeError::outcome_unknown);
+  } else if (is_malformed) {
+    // This node has checked the command, so the other one is too old for it.
+    context.refuse(origin, "ERR the leader is too old for this command: upgrade it");
+  } else {
+    context.answer(origin, reply.reply);
+  }
+}
+
+void Requests::on_peer_down(const Context& context, const PeerDown& input) {
+  forwards_.broken(input.peer, input.epoch,
+                   [&](const Forwarded& forwarded) { give_up_forward(context, forwarded); });
+}
+
+/// The command gets no answer from a leader.
+void Requests::give_up_forward(const Context& context, const Forwarded& forwarded) {
+  context.answer(forwarded.origin, forwarded.refused ? machine::NodeError::no_leader
+                                                     : machine::NodeError::outcome_unknown);
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,113 @@
+#include "core/node/requests/requests.hpp"
+
+namespace snowflk::node {
+
+void Requests::on_request(const Lent& lent, const ClientRequest& input) {
+  const Origin origin = Origin::of_client(input.client, input.request);
+  // Parked requests go first, so that the requests of a client are admitted in their order.
+  const bool others_wait = lent.context.phase == Phase::running && !parking_.empty();
+  if (others_wait || admit(lent, origin, input.command) == Admitted::wait) {
+    park(lent.context, origin, input.command);
+  }
+}
+
+void Requests::park(const Context& context, const Origin& origin, Bytes command) {
+  if (parking_.full()) return context.answer(origin, machine::NodeError::busy);
+  // Behind a write whose value is checked, the request waits for the disk and not for a leader.
+  const Duration timeout =
+      write_check_.active() ? context.options.request_timeout : context.options.park_timeout;
+  parking_.add(origin, command, context.now + timeout, forwards_.next_rank());
+}
+
+void Requests::on_client_gone(ClientId client) {
+  parking_.forget(client);
+  proposals_.forget(client);
+  forwards_.forget(client);
+  reads_.forget(client);
+}
+
+void Requests::on_raft_output(const Context& context, std::span<const raft::ReadOutcome> reads) {
+  const NodeId leader = context.raft->leader();
+  if (!leader.nobody())
+    forwards_.followed(leader, context.now + context.options.election_timeout_max);
+  for (const raft::ReadOutcome& outcome : reads) reads_.round_answered(outcome);
+}
+
+void Requests::on_applied(const Context& context, const AppliedEntry& entry) {
+  SNOWFLK_ASSERT(entry.index == context.replica.applied());
+  proposals_.applied(entry.index, entry.term, [&](const Proposal& proposal, bool executed) {
+    if (executed) return context.answer(proposal.origin, entry.reply);
+    // Another entry was committed at its index, so this one can never be executed.
+    context.answer(proposal.origin, machine::NodeError::overridden);
+  });
+}
+
+ReadResult Requests::on_read(const Context& context, const ReadDone& input) {
+  const ReadResult checked = ReadResult::of(
+      write_check_.on_read(input.id, input.bytes, context.store, context.records(), context.out()),
+      write_check_);
+  if (checked.is_mine()) return checked;
+  return ReadResult::of(
+      reads_.on_read(input.id, input.bytes, context.store, context.records(), context.out()),
+      reads_);
+}
+
+void Requests::go_on(const Lent& lent) {
+  const Context& context = lent.context;
+  SNOWFLK_ASSERT(context.phase == Phase::running);
+  if (reads_.round_due() || reads_.round_overdue(context.now)) ask_for_round(lent);
+  while (!context.outbox.budget().spent()) {
+    const auto answered = reads_.next_answer(context.replica, context.store, context.out());
+    if (!answered) break;
+    context.answer(answered->origin, answered->reply);
+  }
+  parking_.retry([&](const Parked& waiting) {
+    return admit(lent, waiting.origin, waiting.command) == Admitted::done;
+  });
+  if (parking_.empty()) write_check_.end();
+}
+
+void Requests::ask_for_round(const Lent& lent) {
+  const Context& context = lent.context;
+  // The id is made of the node's id, its incarnation and a count, so no two rounds ever share one.
+  last_read_ += 1;
+  const raft::ReadId id{(u64{context.options.self.value} << 56) | (lent.incarnation.value << 32) |
+                        last_read_};
+  if (!lent.raft->read_index(context.now, id, lent.replicator.raft_output())) {
+    reads_.round_given_up();  // There is no leader to ask. Each later step tries again.
+    return;
+  }
+  // The network may lose a question to the leader, or its answer. If this node leads, nothing can
+  // be lost.
+  const Instant again =
+      context.leads() ? kNever : context.now + context.options.heartbeat_interval * 2;
+  reads_.round_asked(id, again);
+  on_raft_output(context, lent.replicator.carry_out(context, lent.membership));
+}
+
+void Requests::expire(const Lent& lent, Instant time) {
+  using machine::NodeError;
+  const Context& context = lent.context;
+  // A full disk is the better reason: there may well be a leader and a quorum.
+  const bool full = lent.disk.out_of_space(context);
+  parking_.expire(time, [&](const Parked& waiting) {
+    context.answer(waiting.origin, full ? NodeError::disk_error : NodeError::no_leader);
+  });
+  forwards_.expire(time, [&](const Forwarded& waiting) { give_up_forward(context, waiting); });
+  give_up_proposals(context, time);
+  reads_.expire(time, [&](const Origin& origin) {
+    if (context.phase == Phase::refusing) {
+      return context.refuse(origin, "MISCONF " + std::string{lent.refusing_reason});
+    }
+    context.answer(origin, full ? NodeError::disk_error : NodeError::no_quorum_for_read);
+  });
+  SNOWFLK_ASSERT(time != kNever || under_way() + parked() == 0);
+}
+
+void Requests::give_up_proposals(const Context& context, Instant time) {
+  proposals_.expire(time, [&](const Proposal& proposal) {
+    context.answer(proposal.origin, machine::NodeError::outcome_unknown);
+  });
+}
+
+}  // namespace snowflk::node

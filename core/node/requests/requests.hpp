@@ -1,0 +1,105 @@
+// What clients ask: a request is read, proposed, forwarded, parked or refused.
+//
+// The kind of an error tells the client whether its request may have happened. A request that was
+// proposed or forwarded may have, so it is never refused later: the log tells its outcome, or the
+// outcome is unknown.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "core/node/apply/applier.hpp"
+#include "core/node/disk/disk_health.hpp"
+#include "core/node/replication/replicator.hpp"
+#include "core/node/requests/forwards.hpp"
+#include "core/node/requests/parking.hpp"
+#include "core/node/requests/proposals.hpp"
+#include "core/node/requests/reads.hpp"
+#include "core/node/requests/write_check.hpp"
+
+namespace snowflk::node {
+
+/// A copyable value.
+class Requests {
+ public:
+  /// What a request needs besides the context. It is borrowed for one call too.
+  struct Lent {
+    const Context& context;
+    std::optional<raft::Raft>& raft;
+    Replicator& replicator;
+    Membership& membership;
+    DiskHealth& disk;
+    Incarnation incarnation;
+    bool stopping = false;
+    std::string_view refusing_reason;
+  };
+
+  void on_request(const Lent& lent, const ClientRequest& input);
+  void on_client_gone(ClientId client);
+  /// A peer forwards a write of its client.
+  void on_forward(const Lent& lent, NodeId from, const wire::Forward& forward);
+  void on_forward_reply(const Context& context, NodeId from, const wire::ForwardReply& reply);
+  void on_peer_down(const Context& context, const PeerDown& input);
+  /// An AppendEntries has come, so commands that a node has refused may be forwarded again.
+  void on_leader_heard() { awaits_leader_ = false; }
+  /// To be called with the result of each Replicator::carry_out().
+  void on_raft_output(const Context& context, std::span<const raft::ReadOutcome> reads);
+  void on_applied(const Context& context, const AppliedEntry& entry);
+  ReadResult on_read(const Context& context, const ReadDone& input);
+
+  /// Appends the entry that begins `version`. REQUIRES: the node leads.
+  void propose_version(const Lent& lent, u16 version);
+  /// Asks Raft for the index of reads, answers the reads that are due, and admits parked requests.
+  void go_on(const Lent& lent);
+  /// Answers the requests whose deadline is not after `time`; kNever: all.
+  void expire(const Lent& lent, Instant time);
+  /// Answers the proposals, whose outcome the node will never learn.
+  void give_up_proposals(const Context& context, Instant time = kNever);
+  [[nodiscard]] Instant parking_deadline() const { return parking_.deadline(); }
+  [[nodiscard]] Instant deadline() const {
+    return std::min(
+        {parking_.deadline(), forwards_.deadline(), proposals_.deadline(), reads_.deadline()});
+  }
+
+  [[nodiscard]] std::size_t parked() const { return parking_.size(); }
+  [[nodiscard]] std::size_t proposed() const { return proposals_.size(); }
+  [[nodiscard]] std::size_t forwarded() const { return forwards_.size(); }
+  [[nodiscard]] std::size_t reading() const { return reads_.size(); }
+  /// How many requests wait for something else than a leader or room.
+  [[nodiscard]] std::size_t under_way() const { return proposed() + forwarded() + reading(); }
+
+  void check_invariants(const Context& context) const {
+    SNOWFLK_ASSERT(reads_.size() <= limits::kPendingReadsMax);
+    SNOWFLK_ASSERT(forwards_.empty() || !context.members.is_single());
+  }
+
+ private:
+  enum class Admitted : u8 { done, wait };
+
+  // admission.cpp
+  Admitted admit(const Lent& lent, const Origin& origin, Bytes command);
+  Admitted admit_read(const Context& context, const Origin& origin, Bytes command);
+  Admitted admit_as_leader(const Lent& lent, const Origin& origin, Bytes command,
+                           const machine::CommandInfo& judged);
+  std::optional<Admitted> check_value(const Context& context, const Origin& origin, Bytes key);
+  Admitted admit_write(const Lent& lent, const Origin& origin, Bytes command);
+  void propose(const Lent& lent, const Origin& origin, raft::EntryKind kind, Bytes payload);
+  // forwarding.cpp
+  Admitted forward(const Lent& lent, const Origin& origin, Bytes command,
+                   const machine::CommandInfo& judged);
+  static void give_up_forward(const Context& context, const Forwarded& forwarded);
+  // requests.cpp
+  void park(const Context& context, const Origin& origin, Bytes command);
+  void ask_for_round(const Lent& lent);
+
+  Proposals proposals_;
+  Forwards forwards_;
+  Parking parking_;
+  Reads reads_;
+  WriteCheck write_check_;
+  bool awaits_leader_ = false;  // A node has refused a command, and no leader was heard since.
+  u64 last_read_ = 0;
+  SNOWFLK_STATE(proposals_, forwards_, parking_, reads_, write_check_, awaits_leader_, last_read_);
+};
+
+}  // namespace snowflk::node

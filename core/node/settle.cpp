@@ -1,0 +1,210 @@
+// After each input, the owners do all that it has made possible, as far as the step's budget
+// allows.
+#include <algorithm>
+
+#include "core/node/parts.hpp"
+
+namespace snowflk::node {
+
+/// `ran`: the node was running before the input. If it was not, it does not end in this step:
+/// others shall see how it has started.
+void Parts::settle(const Context& context, bool ran) {
+  if (phase_ == Phase::booting && context.now >= stop_deadline_) return leave(context);
+  if (reopens_ && phase_ == Phase::booting && !membership_.directories().owes_reason() &&
+      disk_is_settled()) {
+    reopen(context);
+  }
+  if (is_repairing()) repair(context);
+  if (installer_.is_installing() && phase_ != Phase::stopped) install(context);
+  if (phase_ != Phase::running) return;
+  const Requests::Lent lent = lend(context);
+  do {
+    while (replicator_.has_durable_message(store_)) {
+      if (replicator_.release_message(context, *raft_, membership_)) handle_raft_output(context);
+    }
+    if (const u16 version = membership_.version_to_begin(context); version != 0) {
+      requests_.propose_version(lent, version);
+    }
+    apply_committed(context);
+    requests_.go_on(lent);
+  } while (replicator_.has_durable_message(store_));
+  if (disk_.watch_room(context, needs_reserve())) compactor_.compact_all(context, membership_);
+  if (disk_.gives_way(context)) step_down(context, raft::StepDownReason::disk_full);
+  if (options_.compacts) compact(context);
+  repairer_.scrub(context, membership_);
+  catch_up_.go_on(context, membership_,
+                  {.is_full = disk_.is_full(),
+                   .is_in_doubt = auditor_.comparison().is_in_doubt(),
+                   .has_snapshot = compactor_.has_intact_snapshot(store_)});
+  receive_snapshot(context);
+  if (phase_ != Phase::running) return;
+  if (const auto why = disk_.watch_progress(context)) step_down(context, *why);
+  // A node that stops lets another lead. It may also have won an election that was under way. But
+  // the next leader could override what is not committed yet, and a single voter has no successor.
+  if (stopping_ && context.leads() && !context.members.is_single() &&
+      requests_.proposed() + requests_.reading() == 0) {
+    hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
+    step_down(context, raft::StepDownReason::stopping);
+  }
+  auditor_.go_on(context, membership_);
+  if (stopping_ && ran) leave_if_stopping(context);
+}
+
+void Parts::apply_committed(const Context& context) {
+  // A majority without this node may commit an entry that is not durable here yet. It is applied
+  // only when it is durable, because the state machine keeps the places of values in the log.
+  const LogIndex last = std::min(raft_->commit_index(), store_.durable_index());
+  while (!outbox_.budget().spent()) {
+    const auto entry = applier_.next(last, raft_->log(), store_, context.out());
+    if (!entry) return;
+    outbox_.budget().spend_entry();
+    // Replies can differ although states do not: under an earlier minor, or while a user's program
+    // is replaced. That must not keep members apart for good. So the digest begins anew with the
+    // comparisons, and with each leader.
+    const raft::EntryKind kind = raft_->log().entry(entry->index).kind;
+    if (kind != raft::EntryKind::command &&
+        membership_.versions().in_use(entry->index) >= wire::Compare::kSince) {
+      context.replica.restart_digest();
+    }
+    if (entry->lacked_value) context.emit(ValueLacked{.index = entry->index});
+    context.emit(Applied{.index = entry->index,
+                         .term = entry->term,
+                         .payload_hash = entry->payload_hash,
+                         .digest = context.replica.digest()});
+    if (const u16 version = raft::version_of(kind); version != 0) {
+      context.emit(VersionBegun{.version = version});
+    }
+    if (const auto& replaced = entry->replacement) {
+      membership_.directories().replace(replaced->member, replaced->directory, entry->index);
+    }
+    requests_.on_applied(context, *entry);
+    auditor_.on_applied(context);
+  }
+}
+
+void Parts::compact(const Context& context) {
+  disk_.look_ahead(context, catch_up_.keeps_files(context, disk_.room()), listing_.bytes());
+  const DiskRoom room = disk_.room();
+  catch_up_.bound_what_is_kept(context, room);
+  const Compactor::Outcome outcome =
+      compactor_.go_on(context, membership_,
+                       {.room = room,
+                        .kept_after = catch_up_.kept_after(context, room),
+                        .rebuild_waits = catch_up_.rebuild_waits(context),
+                        .last_stamp = replicator_.last_stamp(),
+                        .files = listing_.files()});
+  more_work_ = outcome.has_more_work;
+  if (outcome.is_at_rest) catch_up_.on_merged();
+  if (!outcome.took_snapshot) return;
+  raft_->compact(store_.floor());
+  replicator_.forget_pending_sends();
+}
+
+void Parts::receive_snapshot(const Context& context) {
+  installer_.resume(context);
+  if (!installer_.is_active()) return;
+  // A node that has dropped its data has room for its reserve again, and so for large files.
+  if (!raft_ && disk_.is_full() && !needs_reserve()) disk_.take_reserve_back(context);
+  if (installer_.go_on(context, raft_ ? context.term() : repairer_.sender_term()))
+    more_work_ = true;
+  if (!installer_.is_installing()) return;
+  if (phase_ == Phase::running) phase_ = Phase::booting;
+  raft_.reset();
+  replicator_.cancel();
+  requests_.give_up_proposals(context);  // The snapshot holds no entries that could tell.
+  catch_up_.end_install(store_);
+}
+
+void Parts::install(const Context& context) {
+  if (store_.installed()) {
+    if (!disk_is_settled()) return;
+    membership_.directories().set_differs(false);
+    membership_.directories().set_doubt(0);
+    return reopen(context);
+  }
+  if (compactor_.busy() || !store_.at_rest()) return;
+  if (phase_ == Phase::refusing) {
+    if (!disk_is_settled()) return;
+    repairer_.give_up_files();
+  }
+  installer_.install(context);
+}
+
+void Parts::repair(const Context& context) {
+  if (stopping_) return leave(context);
+  if (installer_.is_installing()) return;
+  if (repairer_.is_dropping()) {
+    // This ends with a start that finds the data gone, and so asks for a snapshot.
+    if (!disk_is_settled()) return;
+    cancel_background_work();
+    if (!repairer_.data_drop().go_on(listing_.files(), context.out().disk)) return;
+    phase_ = Phase::booting;  // Nothing is repaired yet.
+    return reopen(context);
+  }
+  const bool settled = disk_is_settled() && !membership_.directories().owes_reason();
+  if (store_.survey() == nullptr) {
+    if (store_.is_surveying() || !settled) return;
+    cancel_background_work();
+    return store_.begin_survey(listing_.files(), context.out());
+  }
+  if (repairer_.go_on(context, membership_, random_)) {
+    if (settled) reopen(context);
+    return;
+  }
+  more_work_ = false;
+  receive_snapshot(context);
+}
+
+void Parts::finish(const Context& context) {
+  const bool waits = phase_ == Phase::booting || phase_ == Phase::waiting;
+  if (phase_ == Phase::running || waits || is_repairing()) {
+    const LogIndex commit = raft_ ? raft_->commit_index() : LogIndex{};
+    store_.flush(context.now, commit, context.out());
+    update_phase(context);
+  }
+  membership_.store_ids(context);
+  for (const bitcask::DiskOp& op : outbox_.disk().operations()) listing_.issued(op);
+  disk_.reads_begun(outbox_.disk().reads().size());
+  outbox_.end_step(context.effects);
+  context.effects.deadline = deadline(context);
+  if (phase_ == Phase::running) check_invariants(context);
+}
+
+Instant Parts::deadline(const Context& context) const {
+  switch (phase_) {
+    case Phase::stopped: return kNever;
+    case Phase::waiting:
+      return std::min({store_.deadline(), requests_.parking_deadline(), membership_.deadline()});
+    case Phase::booting:
+      return std::min({store_.deadline(), requests_.parking_deadline(), stop_deadline_});
+    case Phase::refusing:
+      if (installer_.is_installing()) return store_.deadline();
+      if (repairer_.is_dropping() || !is_repairing() || !repairer_.is_under_way()) return kNever;
+      return more_work_ ? Instant{0} : std::min(repairer_.deadline(), installer_.deadline());
+    case Phase::running: break;
+  }
+  if (context.outbox.budget().spent() || more_work_) return Instant{0};  // There may be more.
+  return std::min({stop_deadline_, hand_over_deadline_, raft_->deadline(), store_.deadline(),
+                   requests_.deadline(), compactor_.deadline(), catch_up_.deadline(),
+                   installer_.deadline(), repairer_.scrub_deadline(), auditor_.deadline(),
+                   disk_.deadline(needs_reserve())});
+}
+
+void Parts::check_invariants(const Context& context) {
+  raft_->check_invariants();
+  if (options_.check_expensive_invariants) store_.check_invariants();
+  // An applied entry is committed, and durable here (docs/adr/0002).
+  SNOWFLK_ASSERT(applier_.applied() <= raft_->commit_index());
+  SNOWFLK_ASSERT(applier_.applied() <= store_.durable_index());
+  membership_.check_invariants(context);
+  disk_.check_invariants(context);
+  replicator_.check_invariants(context);
+  auditor_.check_invariants(context);
+  compactor_.check_invariants(context);
+  catch_up_.check_invariants(context);
+  installer_.check_invariants();
+  requests_.check_invariants(context);
+  repairer_.check_invariants();
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,212 @@
+#include "core/node/snapshot/catch_up.hpp"
+
+#include <algorithm>
+
+namespace snowflk::node {
+namespace {
+
+/// A type's state at its bound takes so many parts.
+constexpr u64 kPiecesAtBound = 64;
+constexpr u64 kPieceBytesMin = 48;
+
+}  // namespace
+
+/// Whether this node leads, and `voter` waits for a snapshot such as that up to `snapshot`.
+bool CatchUp::is_served_by(const Context& context, const Facts& facts, NodeId voter,
+                           LogIndex snapshot) const {
+  if (!context.leads() || facts.is_in_doubt) return false;
+  const LogIndex needed = rebuilds_.needed_by(voter);
+  if (needed != LogIndex{}) return snapshot >= needed;
+  return context.raft->progress(voter).state == raft::ProgressState::snapshot;
+}
+
+void CatchUp::go_on(const Context& context, const Membership& membership, const Facts& facts) {
+  const LogIndex snapshot = context.store.snapshot();
+  const auto in_pieces = [&] {
+    return membership.uses(*context.raft, wire::kSinceOf<wire::InstallState>);
+  };
+  rebuilds_.expire(context.now, context.term());
+  if (context.leads()) watch_followers(context, membership, facts);
+  if (sender_.active() && !is_served_by(context, facts, sender_.to(), sender_.index())) {
+    sender_.end(context.store);
+  }
+  if (sender_.active() &&
+      sender_.is_ignored(context.now, context.options.election_timeout_max * 8)) {
+    give_up_install(context, Hindrance::silent);
+  }
+  if (!refused_.peer.nobody() &&
+      (in_pieces() || !is_served_by(context, facts, refused_.peer, snapshot))) {
+    refused_ = {};  // The install is possible now, or is not needed any more.
+  }
+  if (context.leads() && !sender_.active() && facts.has_snapshot && refused_.index != snapshot) {
+    begin_install(context, membership, facts);
+  }
+  if (sender_.active()) send_part(context, in_pieces());
+}
+
+/// Followers take turns: one that never answers must not keep the others waiting.
+void CatchUp::begin_install(const Context& context, const Membership& membership,
+                            const Facts& facts) {
+  const auto waits = [&](NodeId voter) {
+    if (context.peers().epoch(voter) == 0) return false;
+    if (!is_served_by(context, facts, voter, context.store.snapshot())) return false;
+    const Duration silence = context.now - context.raft->progress(voter).last_contact;
+    const bool answers = rebuilds_.needed_by(voter) != LogIndex{} ||
+                         silence < context.options.election_timeout_max * 2;
+    return answers && laggards_.may_begin(voter, context.now, context.store.is_quiet());
+  };
+  const auto& voters = context.members.voters();
+  const auto after = std::ranges::upper_bound(voters, last_helped_);
+  auto next = std::find_if(after, voters.end(), waits);
+  if (next == voters.end()) next = std::find_if(voters.begin(), after, waits);
+  if (next == voters.end() || !waits(*next)) return;
+  last_helped_ = *next;
+  sender_.begin(*next, membership.directories().own(), context.now, context.store);
+}
+
+/// `in_pieces`: all members can take a large state in several parts.
+void CatchUp::send_part(const Context& context, bool in_pieces) {
+  const u64 piece_bytes =
+      in_pieces ? std::max(kPieceBytesMin, context.options.state_bytes_max / kPiecesAtBound)
+                : UINT64_MAX;
+  const auto part = sender_.go_on(context.now, context.options.heartbeat_interval * 4, piece_bytes,
+                                  context.store, context.out());
+  if (!part) return;
+  const NodeId to = sender_.to();
+  const LogIndex index = sender_.index();
+  const wire::InstallSnapshot message{.term = context.term(),
+                                      .last_included_index = index,
+                                      .last_included_term = context.raft->log().term_at(index),
+                                      .part = part->number,
+                                      .done = part->done,
+                                      .data = part->data};
+  if (part->piece) {
+    SNOWFLK_ASSERT(in_pieces);
+    return context.send(
+        to, wire::InstallState{
+                .part = message, .offset = part->piece->offset, .hash = part->piece->hash});
+  }
+  if (wire::kFrameHeaderBytes + trace::encoded_size(message) <= wire::kFrameBytesMax) {
+    return context.send(to, message);
+  }
+  refused_ = {.peer = to,
+              .index = index,
+              .reason = text_of(std::vector{to}) +
+                        " needs a snapshot, and gets none: a state of more " +
+                        "than 8 MiB can be sent only when all members run minor 5. Upgrade them"};
+  sender_.end(context.store);
+}
+
+/// The follower keeps what it has received, so the next try may go on there.
+void CatchUp::give_up_install(const Context& context, Hindrance why) {
+  SNOWFLK_ASSERT(sender_.active());
+  const Instant now = context.now;
+  const NodeId follower = sender_.to();
+  context.emit(InstallGivenUp{.member = follower, .why = why});
+  laggards_.give_up(
+      follower, why == Hindrance::no_room ? now : now + context.options.election_timeout_max * 8);
+  // Not even a quiet leader begins again in its next step.
+  Instant& until = laggards_.of(follower).no_snapshot_until;
+  until = std::max(until, now + context.options.heartbeat_interval);
+  sender_.end(context.store);
+}
+
+/// Notes since when each follower is behind, and tells those that may lack room.
+void CatchUp::watch_followers(const Context& context, const Membership& membership,
+                              const Facts& facts) {
+  if (!laggards_.is_due(context.now, context.options.heartbeat_interval, context.term())) return;
+  const bitcask::Store& store = context.store;
+  const raft::Raft& raft = *context.raft;
+  const LogIndex commit = raft.commit_index();
+  const bool can_rebuild =
+      membership.can_compact(context.options, raft) && !facts.is_full && !facts.is_in_doubt;
+  for (const NodeId voter : context.members.voters()) {
+    if (voter == context.options.self) continue;
+    const raft::Progress& progress = raft.progress(voter);
+    std::optional<WallTime>& since = laggards_.of(voter).lacks_since;
+    const LogIndex lacked = std::max(progress.match_index, store.floor()).next();
+    const bool is_unknown =
+        progress.match_index == LogIndex{} && progress.state == raft::ProgressState::probe;
+    if (progress.match_index >= commit || is_unknown) {
+      since.reset();
+    } else if (!since || progress.match_index >= store.floor()) {
+      since = lacked <= commit ? store.time_at(lacked) : context.wall;
+    }
+    // A follower that cannot write what it has taken answers nothing, so its position is unknown.
+    const bool is_stuck =
+        progress.match_index < commit && context.peers().is_full(voter, context.now);
+    const bool may_lack_room = is_served_by(context, facts, voter, commit) || is_stuck;
+    if (!may_lack_room || !membership.uses(raft, wire::kSinceOf<wire::Behind>)) continue;
+    const LogIndex held = can_rebuild ? held_without(context, voter) : LogIndex{};
+    context.send(voter, wire::Behind{.held_index = held,
+                                     .held_term = raft.log().term_at(held),
+                                     .bytes = store.stored_bytes()});
+  }
+}
+
+/// The last committed entry that a majority has which could rebuild `follower`; 0: there is none.
+LogIndex CatchUp::held_without(const Context& context, NodeId follower) const {
+  const LogIndex held = context.members.majority_index([&](NodeId voter) {
+    const raft::Progress& progress = context.raft->progress(voter);
+    const bool is_fit =
+        context.now - progress.last_contact < context.options.election_timeout_min &&
+        progress.state != raft::ProgressState::snapshot &&
+        rebuilds_.needed_by(voter) == LogIndex{} && !context.peers().is_full(voter, context.now);
+    const bool counts = voter != follower && (is_fit || voter == context.options.self);
+    return counts ? progress.match_index : LogIndex{};
+  });
+  return std::min(held, context.raft->commit_index());
+}
+
+bool CatchUp::on_reply(const Context& context, NodeId from,
+                       const wire::InstallSnapshotReply& reply) {
+  if (!context.leads() || reply.term != context.term()) return false;
+  if (reply.installed) {
+    if (reply.last_included_index >= rebuilds_.needed_by(from)) rebuilds_.forget(from);
+    return true;
+  }
+  if (sender_.to() == from && sender_.index() == reply.last_included_index) {
+    sender_.wants(reply.next_part, context.now);
+  }
+  return false;
+}
+
+void CatchUp::on_no_room(const Context& context, NodeId from, const wire::NoRoom& said) {
+  if (!context.leads() || !context.members.has(from)) return;
+  Laggards::Follower& follower = laggards_.of(from);
+  if (context.now >= follower.no_log_until) context.emit(MemberLacksRoom{.member = from});
+  follower.no_log_until = context.now + context.options.election_timeout_max;
+  if (!said.for_snapshot) return;
+  follower.no_snapshot_until = follower.no_log_until;
+  if (sender_.to() == from) give_up_install(context, Hindrance::no_room);
+}
+
+bool CatchUp::on_rebuild(const Context& context, const Membership& membership, NodeId from,
+                         const wire::Rebuild& request) {
+  context.peers().set_out_until(from, context.now + context.options.election_timeout_max);
+  if (!context.leads() || !membership.can_compact(context.options, *context.raft)) return false;
+  if (request.members != wire::members_hash(context.members.voters())) return false;
+  const LogEnd end{context.raft->log().last_term(), context.raft->log().last_index()};
+  // The node may have acknowledged entries of a later leader. If not, the next election helps.
+  if (request.last_term > end.term) return true;
+  const Instant until = context.now + context.options.election_timeout_max * 8;
+  const LogEnd needed = rebuilds_.ask(from, request.token, end, until);
+  context.send(from, wire::RebuildReply{.token = request.token,
+                                        .last_log_term = needed.term,
+                                        .last_log_index = needed.index});
+  return false;
+}
+
+ReadResult CatchUp::on_read(const Context& context, const ReadDone& input) {
+  const bitcask::ReadStatus status =
+      sender_.on_read(input.id, input.bytes, context.store, context.out());
+  if (status == bitcask::ReadStatus::not_mine || status == bitcask::ReadStatus::taken)
+    return {status};
+  if (status == bitcask::ReadStatus::rot && sender_.rotten_is_in(context.records().keydir())) {
+    return ReadResult::of(status, sender_);
+  }
+  sender_.end(context.store);  // The install begins again.
+  return {status};
+}
+
+}  // namespace snowflk::node

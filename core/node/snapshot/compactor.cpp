@@ -1,0 +1,186 @@
+#include "core/node/snapshot/compactor.hpp"
+
+#include <algorithm>
+
+#include "core/node/snapshot/snapshot_state.hpp"
+#include "core/trace/codec.hpp"
+
+namespace snowflk::node {
+namespace {
+
+/// A snapshot is worth it when so many segments can leave the log. At rest, one is enough.
+constexpr std::size_t kSegmentsMin = 2;
+/// A start applies at most so many entries again, which takes a second.
+constexpr u64 kEntriesMax = 1ULL << 18;
+/// So many sealed segments stay in the log for followers that are a little behind.
+constexpr std::size_t kSegmentsForFollowers = 1;
+/// So many stay while peers may ask for repairs. Each start seals a segment.
+constexpr std::size_t kSegmentsForRepairs = 3;
+/// Each key that has changed since the last snapshot takes memory. At so many, the next one is due.
+constexpr u64 kChangesMax = 1ULL << 20;
+
+/// What the node knows besides the keys, after the last entry that was applied.
+std::vector<std::byte> snapshot_state(const Context& context, const Membership& membership,
+                                      WallTime last_stamp) {
+  const LogIndex applied = context.replica.applied();
+  std::vector<std::byte> terms;
+  std::vector<std::byte> machine;
+  std::vector<std::byte> directories;
+  encode_directories(membership.directories().ids(), directories);
+  encode_terms(terms_until(context.raft->log(), applied), terms);
+  save_machine(context.replica.machine(), membership.versions().in_use(applied), machine);
+  const auto [since, version] = membership.versions().begun_by(applied);
+  std::vector<std::byte> encoded;
+  trace::encode(SnapshotState{.index = applied,
+                              .digest = context.replica.digest(),
+                              .stamp = last_stamp,
+                              .version_since = since,
+                              .version = version,
+                              .as_of = membership.directories().as_of(),
+                              .directories = directories,
+                              .terms = terms,
+                              .machine = machine},
+                encoded);
+  return encoded;
+}
+
+/// A type's snapshot from before kWholeStateSince is read by position. Once it is replaced, fields
+/// may change places.
+bool snapshot_lacks_shape(const Context& context, const Versions& versions) {
+  const LogIndex snapshot = context.store.snapshot();
+  if (context.replica.machine().typed() == nullptr || snapshot == LogIndex{}) return false;
+  const auto [since, version] = versions.begun_by(context.replica.applied());
+  return version == machine::kWholeStateSince && snapshot < since;
+}
+
+}  // namespace
+
+void Compactor::cancel() {
+  snapshots_ = {};
+  merges_ = {};
+  merged_after_ = 0;
+  manual_ = ManualCompaction::none;
+  hint_copies_.forget_work();
+}
+
+Compactor::Outcome Compactor::go_on(const Context& context, const Membership& membership,
+                                    const Facts& facts) {
+  SNOWFLK_ASSERT(context.options.compacts);
+  bitcask::Store& store = context.store;
+  bitcask::Records& records = context.records();
+  const bitcask::Output out = context.out();
+  Outcome outcome;
+  if (expects_repairs_until_ == kNever && !context.raft->leader().nobody()) expect_repairs(context);
+  const bitcask::Snapshots::Kept kept = kept_of_log(context, facts);
+  const u64 room = facts.room.is_full ? facts.room.reserve_bytes : UINT64_MAX;
+  if (snapshot_is_due(context, membership, facts, kept) && store.can_edit()) {
+    snapshots_.begin(records, store, room / 16);
+  }
+  outcome.has_more_work = snapshots_.go_on(context.now, kept, records, store, out);
+  if (snapshots_.wants_state()) {
+    const u64 emptied = merges_.ready().useless.size();
+    if (emptied != 0) context.emit(FilesMerged{.files = emptied});
+    snapshots_.freeze(context.replica.applied(),
+                      snapshot_state(context, membership, facts.last_stamp), merges_.take_ready(),
+                      records);
+  }
+  // Each snapshot lets segments leave the log, and only these can be merged.
+  const bool idle =
+      !is_merging() && snapshots_.step() == bitcask::SnapshotStep::idle && store.can_edit();
+  if (idle) begin_merge_if_due(context, facts.room.is_full, room);
+  if (merges_.go_on(context.now, records, store, out)) outcome.has_more_work = true;
+  if (context.options.copies_hints) {
+    hint_copies_.go_on(facts.files, !facts.room.is_full && !snapshots_.is_distrusted(), store, out);
+  }
+  outcome.is_at_rest = idle && !is_merging() && merges_.ready().empty();
+  if (store.snapshots() == seen_snapshots_) return outcome;
+  seen_snapshots_ = store.snapshots();
+  context.emit(SnapshotTaken{.index = store.snapshot(), .floor = store.floor()});
+  outcome.took_snapshot = true;
+  return outcome;
+}
+
+/// What stays of the log, so that followers need no snapshot.
+bitcask::Snapshots::Kept Compactor::kept_of_log(const Context& context, const Facts& facts) const {
+  SNOWFLK_ASSERT(facts.kept_after <= context.replica.applied());
+  if (context.members.is_single()) return {.after = context.replica.applied()};
+  if (facts.room.is_full) return {.after = facts.kept_after};
+  const bool for_repairs = context.now < expects_repairs_until_ && !compacts_all();
+  return {.after = facts.kept_after,
+          .segments = for_repairs ? kSegmentsForRepairs : kSegmentsForFollowers};
+}
+
+bool Compactor::snapshot_is_due(const Context& context, const Membership& membership,
+                                const Facts& facts, const bitcask::Snapshots::Kept& kept) const {
+  const bitcask::Store& store = context.store;
+  const LogIndex applied = context.replica.applied();
+  if (applied == LogIndex{} || snapshots_.step() != bitcask::SnapshotStep::idle) return false;
+  if (!membership.can_compact(context.options, *context.raft)) return false;
+  if (snapshots_.is_distrusted() || snapshot_lacks_shape(context, membership.versions()))
+    return true;
+  if (facts.rebuild_waits) return true;
+  if (manual_ == ManualCompaction::snapshot && store.snapshot() < manual_at_) return true;
+  if (!facts.room.is_full && snapshots_.wastes_space(context.records(), store)) return true;
+  const bool hurries = store.is_quiet() || facts.room.is_full || store.is_retiring();
+  const std::size_t worth_it = hurries ? 1 : kSegmentsMin;
+  return store.leaving_segments(kept.after, kept.segments) >= worth_it ||
+         !merges_.ready().empty() || context.records().changes() >= kChangesMax ||
+         applied - store.snapshot() >= kEntriesMax;
+}
+
+void Compactor::begin_merge_if_due(const Context& context, bool is_full, u64 room) {
+  SNOWFLK_ASSERT(!is_merging());
+  const bitcask::Store& store = context.store;
+  if (manual_ == ManualCompaction::snapshot && store.snapshot() >= manual_at_) {
+    manual_ = ManualCompaction::merge;
+    merged_after_ = UINT64_MAX;
+  } else if (manual_ == ManualCompaction::merge && merged_after_ == store.snapshots() &&
+             merges_.ready().empty()) {
+    manual_ = ManualCompaction::none;  // The last merge has found nothing to do.
+  }
+  // Deletions take too little of the log to cause a snapshot.
+  const bool has_garbage = store.is_quiet() && merges_.is_outdated(context.records());
+  if (merged_after_ == store.snapshots() && !has_garbage) return;
+  merged_after_ = store.snapshots();
+  merges_.begin(context.records(), store, manual_ == ManualCompaction::merge || is_full,
+                room / 4 * 3);
+}
+
+void Compactor::compact_all(const Context& context, const Membership& membership) {
+  if (!context.raft || !membership.can_compact(context.options, *context.raft)) return;
+  manual_ = ManualCompaction::snapshot;
+  manual_at_ = context.replica.applied();
+}
+
+void Compactor::renew_snapshot(const Context& context) {
+  if (!snapshots_.is_distrusted()) context.emit(SnapshotDamaged{});
+  snapshots_.distrust();
+}
+
+/// Nodes find damage in their logs when they start, and often start together. So a node keeps more
+/// of its log after a start or a peer's question, until it has known a leader for a while.
+void Compactor::expect_repairs(const Context& context) {
+  if (!context.options.repairs) return;
+  const Duration wait = context.options.election_timeout_max * limits::kRepairWaitTimeouts;
+  expects_repairs_until_ =
+      context.raft && !context.raft->leader().nobody() ? context.now + wait : kNever;
+}
+
+void Compactor::on_done(const Context& context, u64 up_to) {
+  snapshots_.on_done(up_to, context.out());
+  merges_.on_done(up_to, context.out());
+  hint_copies_.on_done(up_to, context.out());
+}
+
+ReadResult Compactor::on_read(const Context& context, const ReadDone& input) {
+  const bitcask::ReadStatus copied =
+      hint_copies_.on_read(input.id, input.bytes, context.store, context.out());
+  if (copied != bitcask::ReadStatus::not_mine) return {copied};
+  const ReadResult merged = ReadResult::of(
+      merges_.on_read(input.id, input.bytes, context.records(), context.store, context.out()),
+      merges_);
+  if (merged.place && serves_with_damage(context.options)) merges_.skip_rotten();
+  return merged;
+}
+
+}  // namespace snowflk::node

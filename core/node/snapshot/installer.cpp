@@ -1,0 +1,125 @@
+#include "core/node/snapshot/installer.hpp"
+
+#include "core/node/membership/versions.hpp"
+
+namespace snowflk::node {
+namespace {
+
+/// A follower waits for room as long as a snapshot would take at 125 MB a second.
+constexpr Duration kWaitPerByte{8};
+
+/// Whether the others hold all that this node may have acknowledged, and can rebuild it.
+bool can_do_without_data(const Context& context, const wire::Behind& told,
+                         const Installer::Facts& facts) {
+  if (!facts.may_drop_data || told.held_index == LogIndex{}) return false;
+  if (context.raft) return !context.has_entry(told.held_index, told.held_term);
+  return facts.can_be_rebuilt;
+}
+
+}  // namespace
+
+void Installer::cancel(const Options& options) {
+  receiver_ = SnapshotReceiver{options.segment_bytes};
+  search_ = {};
+  shortage_ = {};
+}
+
+void Installer::on_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
+                        const std::optional<StatePiece>& piece) {
+  // Only the leader of this term counts. Its heartbeats say who that is.
+  if (message.term != context.term() || context.raft->leader() != from) return;
+  const LogIndex index = message.last_included_index;
+  if (context.has_entry(index, message.last_included_term)) {
+    return context.send(
+        from,
+        wire::InstallSnapshotReply{
+            .term = message.term, .last_included_index = index, .next_part = 0, .installed = true});
+  }
+  take_part(context, from, message, piece);
+}
+
+void Installer::take_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
+                          const std::optional<StatePiece>& piece) {
+  SNOWFLK_ASSERT(!is_installing());
+  if (search_.active()) return;  // The leader sends it again.
+  const LogIndex index = message.last_included_index;
+  if (refused_.peer == from && refused_.index == index) return;
+  const SnapshotPart part{
+      .number = message.part, .done = message.done, .data = message.data, .piece = piece};
+  const auto why =
+      receiver_.take(from, index, message.last_included_term, part, context.options, context.store);
+  if (!why) return;
+  refused_ = {.peer = from,
+              .index = index,
+              .reason = "this node stays behind, because the snapshot of " +
+                        text_of(std::vector{from}) + " is refused: " + *why};
+}
+
+bool Installer::on_behind(const Context& context, NodeId from, const wire::Behind& told,
+                          const Facts& facts) {
+  if (context.raft && context.raft->leader() != from) return false;
+  if (context.raft && facts.is_merging) {
+    shortage_.end();
+    return false;
+  }
+  const bool for_snapshot = receiver_.lacks_space();
+  if (!for_snapshot && !(context.raft && facts.refuses_entries)) return false;
+  const Duration timeout = context.options.election_timeout_max;
+  const Duration lasted = shortage_.lasts(
+      context.now, {.last = context.store.last_index(), .part = receiver_.next_part()}, timeout);
+  if (lasted < timeout) return false;
+  // The snapshot may have shrunk, so that it would fit in the place of what came of it.
+  const u64 received = receiver_.bytes();
+  if (for_snapshot && told.bytes <= received && receiver_.can_drop() &&
+      shortage_.tries(told.bytes)) {
+    shortage_.end();
+    receiver_.drop(context.store);
+    return false;
+  }
+  const bool has_waited = lasted >= timeout + kWaitPerByte * static_cast<i64>(told.bytes);
+  const u64 own = context.store.stored_bytes();
+  const bool would_fit = own != 0 && told.bytes + facts.reserve_bytes <= own + received;
+  if (has_waited && would_fit && can_do_without_data(context, told, facts)) return true;
+  if (for_snapshot || has_waited) context.send(from, wire::NoRoom{for_snapshot});
+  return false;
+}
+
+void Installer::resume(const Context& context) {
+  if (!refused_.peer.nobody() && context.raft && context.replica.applied() >= refused_.index) {
+    refused_ = {};  // The node has caught up in another way.
+  }
+  if (!search_.active()) return;
+  const auto found = search_.go_on(context.store, context.out());
+  if (found) receiver_.resume(*found);
+}
+
+bool Installer::go_on(const Context& context, Term term) {
+  SNOWFLK_ASSERT(is_active() && !is_installing());
+  const bool useless = context.raft && context.has_entry(receiver_.index(), receiver_.term());
+  if (useless && receiver_.can_drop()) {
+    receiver_.drop(context.store);
+    return false;
+  }
+  const bool has_more_work = receiver_.go_on(context.now, context.store, context.out());
+  if (receiver_.step() == SnapshotReceiver::Step::complete && !useless) {
+    context.emit(SnapshotReceived{.index = receiver_.index(), .from = receiver_.from()});
+    receiver_.begin_install();
+  } else if (receiver_.take_answer()) {
+    context.send(receiver_.from(),
+                 wire::InstallSnapshotReply{.term = term,
+                                            .last_included_index = receiver_.index(),
+                                            .next_part = receiver_.next_part(),
+                                            .installed = false});
+  }
+  return has_more_work;
+}
+
+void Installer::install(const Context& context) const {
+  SNOWFLK_ASSERT(is_installing() && !context.raft);
+  if (context.phase == Phase::refusing) {
+    return context.store.replace(receiver_.edit(), receiver_.term(), context.out());
+  }
+  context.store.install(receiver_.edit(), context.out());
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,69 @@
+// The bound on what a leader keeps for its followers.
+#include <algorithm>
+
+#include "core/node/snapshot/catch_up.hpp"
+
+namespace snowflk::node {
+namespace {
+
+/// A follower that lacks more than so many sealed segments gets a snapshot.
+constexpr std::size_t kSegmentsForOne = 8;
+/// A leader that is short of room keeps no more log for followers than so many times its reserve.
+constexpr u64 kReservesWhenShort = 2;
+
+/// How many sealed segments have entries after `index`.
+std::size_t sealed_after(const bitcask::Store& store, LogIndex index) {
+  return store.sealed_segments() - store.leaving_segments(index, 0);
+}
+
+}  // namespace
+
+/// Entries that are not applied stay in any case, so they do not count. They may wait for just this
+/// follower.
+bool CatchUp::may_keep_log_after(const Context& context, const DiskRoom& room,
+                                 LogIndex index) const {
+  const bitcask::Store& store = context.store;
+  const std::size_t sealed = sealed_after(store, index);
+  const std::size_t unapplied = std::min(sealed, sealed_after(store, context.replica.applied()));
+  if (!room.is_short) return sealed - unapplied <= kSegmentsForOne + helped_segments_;
+  const u64 bytes = store.bytes_of_sealed(sealed) - store.bytes_of_sealed(unapplied);
+  return sealed - unapplied <= kSegmentsForOne && bytes <= kReservesWhenShort * room.reserve_bytes;
+}
+
+LogIndex CatchUp::kept_after(const Context& context, const DiskRoom& room) const {
+  LogIndex after = context.replica.applied();
+  if (sender_.active()) after = std::min(after, sender_.index());
+  if (!context.leads()) return after;
+  for (const NodeId voter : context.members.voters()) {
+    const raft::Progress& progress = context.raft->progress(voter);
+    if (progress.match_index >= after || progress.state == raft::ProgressState::snapshot) continue;
+    const bool answers =
+        context.now - progress.last_contact < context.options.election_timeout_max * 2;
+    const bool has_room = context.now >= laggards_.of(voter).no_log_until;
+    if (answers && has_room && may_keep_log_after(context, room, progress.match_index)) {
+      after = progress.match_index;
+    }
+  }
+  return after;
+}
+
+bool CatchUp::keeps_files(const Context& context, const DiskRoom& room) {
+  const bitcask::Store& store = context.store;
+  if (sender_.active()) helped_segments_ = sender_.bytes() / store.segment_bytes();
+  helped_segments_ = std::min(helped_segments_, store.sealed_segments());
+  if (sender_.active()) return true;
+  return store.sealed_segments() > 2 && sealed_after(store, kept_after(context, room)) >=
+                                            sealed_after(store, context.replica.applied()) + 2;
+}
+
+/// The log grows during an install. Without it, the follower would need one snapshot after another.
+/// But if it grows by more than the snapshot, the follower is slower than the clients.
+void CatchUp::bound_what_is_kept(const Context& context, const DiskRoom& room) {
+  if (!sender_.active()) return;
+  if (!may_keep_log_after(context, room, sender_.index()) ||
+      (room.is_short && context.store.withholds_files())) {
+    give_up_install(context, room.is_short ? Hindrance::own_room : Hindrance::too_slow);
+  }
+}
+
+}  // namespace snowflk::node
