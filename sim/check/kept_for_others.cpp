@@ -40,12 +40,14 @@ Finding KeptForOthers::observe(const StepView& view) {
   members_.resize(std::max<std::size_t>(members_.size(), view.node.value));
   Member& member = members_[view.node.value - 1];
   bool drops = false;
-  for_each_event(view,
-                 Overloaded{[&](const node::Started&) {
-                              member.sent = {};
-                              member.has_dropped = false;
-                            },
-                            [&](const node::DataDropped&) { drops = true; }, [](const auto&) {}});
+  bool writes = false;
+  for_each_event(
+      view, Overloaded{[&](const node::Started&) {
+                         member.sent = {};
+                         member.has_dropped = false;
+                       },
+                       [&](const node::DataDropped&) { drops = true; },
+                       [&](const bitcask::BatchWritten&) { writes = true; }, [](const auto&) {}});
   if (drops) {
     member.has_dropped = true;
     return judge_drop(view);
@@ -70,7 +72,9 @@ Finding KeptForOthers::observe(const StepView& view) {
   member.sends = sends;
   // While a snapshot or a merge is under way, the node is about to give back what it can.
   if (!node.can_compact() || node.is_compacting() || !store.can_edit()) return std::nullopt;
-  if (Finding finding = judge_log(view, member)) return finding;
+  // A batch is written at the end of a step, and may begin a segment at which the log can be cut.
+  // The node sees that in its next step, at the latest when the batch is durable.
+  if (Finding finding = writes ? std::nullopt : judge_log(view, member)) return finding;
   return judge_files(view, member);
 }
 

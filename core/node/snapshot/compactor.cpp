@@ -16,6 +16,8 @@ constexpr u64 kEntriesMax = 1ULL << 18;
 constexpr std::size_t kSegmentsForFollowers = 1;
 /// So many stay while peers may ask for repairs. Each start seals a segment.
 constexpr std::size_t kSegmentsForRepairs = 3;
+/// If more than so many would stay in their place, none stays.
+constexpr std::size_t kSegmentsInstead = 8;
 /// Each key that has changed since the last snapshot takes memory. At so many, the next one is due.
 constexpr u64 kChangesMax = 1ULL << 20;
 
@@ -106,8 +108,16 @@ bitcask::Snapshots::Kept Compactor::kept_of_log(const Context& context, const Fa
   if (context.members.is_single()) return {.after = context.replica.applied()};
   if (facts.room.is_full) return {.after = facts.kept_after};
   const bool for_repairs = context.now < expects_repairs_until_ && !compacts_all();
-  return {.after = facts.kept_after,
-          .segments = for_repairs ? kSegmentsForRepairs : kSegmentsForFollowers};
+  const bitcask::Snapshots::Kept kept{
+      .after = facts.kept_after,
+      .segments = for_repairs ? kSegmentsForRepairs : kSegmentsForFollowers};
+  // The log can be cut only where no later entry comes before. After a truncation, the last such
+  // place before the kept segments may lie far back.
+  const bitcask::Store& store = context.store;
+  if (store.sealed_segments() <= kSegmentsInstead) return kept;
+  const std::size_t staying =
+      store.leaving_segments(kept.after, 0) - store.leaving_segments(kept.after, kept.segments);
+  return staying > kSegmentsInstead ? bitcask::Snapshots::Kept{.after = kept.after} : kept;
 }
 
 bool Compactor::snapshot_is_due(const Context& context, const Membership& membership,
