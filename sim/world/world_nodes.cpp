@@ -1,6 +1,7 @@
 // A node's life in the world: boot, steps, halt, crash and return.
 #include <algorithm>
 
+#include "core/bitcask/format/directory_ids.hpp"
 #include "sim/disk/starting_log.hpp"
 #include "sim/world/driver.hpp"
 #include "sim/world/world.hpp"

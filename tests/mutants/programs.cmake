@@ -15,6 +15,7 @@ function(snowflk_planted name)
     DEPENDS snowflk_plant ${mutant} ${candidates} VERBATIM)
   add_executable(snowflk_planted_${name} ${planted} $<TARGET_OBJECTS:snowflk>)
   target_link_libraries(snowflk_planted_${name} PRIVATE snowflk_program snowflk_core_options)
+  target_compile_options(snowflk_planted_${name} PRIVATE "SHELL:-include memory")  # for the faults
   add_dependencies(test_tools snowflk_planted_${name})
 endfunction()
 

@@ -3,6 +3,7 @@
 
 #include <stdexcept>
 
+#include "core/bitcask/format/directory_ids.hpp"
 #include "core/kv/command.hpp"
 #include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"

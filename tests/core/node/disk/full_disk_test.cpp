@@ -1,6 +1,7 @@
 // Full disks: writes are refused at once, reads and deletions go on, and room comes back.
 #include <string>
 
+#include "core/bitcask/io/data_drop.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
 

@@ -27,7 +27,7 @@ struct Waits {
   }
 
   /// Answers the one pending read. `turned`: with one bit flipped.
-  ReadStatus answer(bool turned) {
+  bitcask::ReadStatus answer(bool turned) {
     REQUIRE(rig.requests.reads().size() == 1);
     const bitcask::DiskRead read = rig.requests.reads().front();
     rig.requests.clear();
@@ -36,7 +36,7 @@ struct Waits {
     if (turned) bytes[bytes.size() / 2] ^= std::byte{1};
     return offer(read.id, Bytes{bytes});
   }
-  ReadStatus refuse() {
+  bitcask::ReadStatus refuse() {
     REQUIRE(rig.requests.reads().size() == 1);
     const bitcask::DiskReadId id = rig.requests.reads().front().id;
     rig.requests.clear();
@@ -48,7 +48,8 @@ struct Waits {
   std::vector<std::string> sent;
 
  private:
-  ReadStatus offer(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes) {
+  bitcask::ReadStatus offer(bitcask::DiskReadId id,
+                            std::expected<Bytes, bitcask::DiskError> bytes) {
     return sends.on_read(
         id, bytes, rig.store, rig.output(),
         [&](NodeId, const raft::AppendEntries&, std::span<const wire::Entry> entries) {
@@ -61,7 +62,7 @@ struct Waits {
 
 TEST_CASE("an append is sent once, when its entry has been read") {
   Waits waits;
-  CHECK(waits.answer(false) == ReadStatus::taken);
+  CHECK(waits.answer(false) == bitcask::ReadStatus::taken);
   CHECK(waits.sent == std::vector{std::string(2000, 'x')});
   CHECK(waits.rig.requests.reads().empty());
 }
@@ -69,20 +70,20 @@ TEST_CASE("an append is sent once, when its entry has been read") {
 TEST_CASE("an entry that reads wrong is read again, and counts as rot only if it stays wrong") {
   Waits waits;
   for (u32 attempt = 1; attempt < bitcask::kReadAttemptsMax; ++attempt) {
-    CHECK(waits.answer(true) == ReadStatus::taken);
+    CHECK(waits.answer(true) == bitcask::ReadStatus::taken);
     CHECK(waits.sent.empty());
   }
   SECTION("the last read is right: the append is sent") {
-    CHECK(waits.answer(false) == ReadStatus::taken);
+    CHECK(waits.answer(false) == bitcask::ReadStatus::taken);
     CHECK(waits.sent == std::vector{std::string(2000, 'x')});
   }
   SECTION("every read is wrong: it is rot, and its place is known") {
-    CHECK(waits.answer(true) == ReadStatus::rot);
+    CHECK(waits.answer(true) == bitcask::ReadStatus::rot);
     CHECK(waits.sent.empty());
     CHECK(waits.sends.rotten() == waits.rig.store.payload_location(LogIndex{1}));
   }
   SECTION("the last read fails: it is an error, not rot") {
-    CHECK(waits.refuse() == ReadStatus::failed);
+    CHECK(waits.refuse() == bitcask::ReadStatus::failed);
     CHECK(waits.sent.empty());
   }
 }
@@ -90,9 +91,9 @@ TEST_CASE("an entry that reads wrong is read again, and counts as rot only if it
 TEST_CASE("one wrong read after failed ones does not prove rot") {
   Waits waits;
   for (u32 attempt = 1; attempt < bitcask::kReadAttemptsMax; ++attempt) {
-    CHECK(waits.refuse() == ReadStatus::taken);
+    CHECK(waits.refuse() == bitcask::ReadStatus::taken);
   }
-  CHECK(waits.answer(true) == ReadStatus::failed);
+  CHECK(waits.answer(true) == bitcask::ReadStatus::failed);
   CHECK(waits.sent.empty());
 }
 

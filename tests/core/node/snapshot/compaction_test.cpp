@@ -4,6 +4,8 @@
 #include <string>
 
 #include "core/base/prng.hpp"
+#include "core/bitcask/format/hint.hpp"
+#include "core/node/snapshot/install_checkpoint.hpp"
 #include "core/node/snapshot/laggards.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"

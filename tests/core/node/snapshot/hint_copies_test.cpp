@@ -1,6 +1,7 @@
 // A node rebuilds its hints from its own files.
 #include <string>
 
+#include "core/bitcask/compaction/hint_copies.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
 

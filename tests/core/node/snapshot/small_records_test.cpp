@@ -2,6 +2,7 @@
 #include <string>
 
 #include "core/base/prng.hpp"
+#include "core/bitcask/format/hint.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
 
