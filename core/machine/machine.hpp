@@ -66,8 +66,9 @@ class Query {
   /// the command again: it must change nothing before it has all values.
   [[nodiscard]] bool at_hand(Bytes key) const {
     const bitcask::Found found = records_.find(key);
-    if (found.where != bitcask::Found::Where::file || given_.operands.find(found.location))
+    if (found.where != bitcask::Found::Where::file || given_.operands.find(found.location)) {
       return true;
+    }
     given_.wanted.push_back(found.location);
     return false;
   }

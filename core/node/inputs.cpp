@@ -148,8 +148,9 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   if (read.status == bitcask::ReadStatus::failed) {
     return halt(context, HaltKind::disk_failed, "the disk could not read an entry of the log");
   }
-  if (read.place && !applier_.rot_is_in_value())
+  if (read.place && !applier_.rot_is_in_value()) {
     return store_.refuse_rotten(*read.place, context.out());
+  }
   // The other owners deal with a read that has failed themselves.
   if (!read.is_mine()) read = requests_.on_read(context, input);
   if (!read.is_mine()) read = replicator_.on_read(context, input);
@@ -164,8 +165,9 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
 }
 
 void Parts::on_read_while_not_running(const Context& context, const ReadDone& input) {
-  if (repairer_.on_read(context, input).is_mine() || installer_.on_read(context, input).is_mine())
+  if (repairer_.on_read(context, input).is_mine() || installer_.on_read(context, input).is_mine()) {
     return;
+  }
   const bitcask::ReadStatus status =
       restore_.on_read(input.id, input.bytes, applier_.replica(), context.out());
   if (status == bitcask::ReadStatus::rot) store_.refuse_rotten(restore_.rotten(), 0, context.out());

@@ -105,8 +105,9 @@ void Parts::receive_snapshot(const Context& context) {
   if (!installer_.is_active()) return;
   // A node that has dropped its data has room for its reserve again, and so for large files.
   if (!raft_ && disk_.is_full() && !needs_reserve()) disk_.take_reserve_back(context);
-  if (installer_.go_on(context, raft_ ? context.term() : repairer_.sender_term()))
+  if (installer_.go_on(context, raft_ ? context.term() : repairer_.sender_term())) {
     more_work_ = true;
+  }
   if (!installer_.is_installing()) return;
   if (phase_ == Phase::running) phase_ = Phase::booting;
   raft_.reset();

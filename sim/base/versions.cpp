@@ -28,8 +28,10 @@ i64 version_of_kind(u32 base, Bytes frame) {
   if (frame.size() < wire::kFrameHeaderBytes) return -kVersionsAway;
   const u32 kind = trace::loaded<u32>(frame.data() + kKindOffset);
   for (i64 version = 1; version <= kVersionsAway; ++version) {
-    if (kind == kind_of_future_frame(version, true) || kind == kind_of_future_frame(version, false))
+    if (kind == kind_of_future_frame(version, true) ||
+        kind == kind_of_future_frame(version, false)) {
       return version;
+    }
   }
   i64 since = 0;
   const bool known =

@@ -80,6 +80,9 @@ Finding KeptForOthers::observe(const StepView& view) {
 
 Finding KeptForOthers::judge_log(const StepView& view, const Member& member) {
   const node::Node& node = *view.state;
+  // Until the node knows a leader, log_kept_for_repairs forbids some cuts, and there may be no
+  // other.
+  if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;
   const std::size_t applied = node.store().leaving_segments(view.applied, 0);
   const u64 for_install = node.is_short_of_room() ? 0 : member.sent.segments;
   const u64 bound = kSealedForOthers + for_install + kSealedBeforeSnapshot;

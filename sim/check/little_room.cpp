@@ -34,8 +34,9 @@ class RoomTrial {
     for (const NodeId id : world_.nodes()) {
       reserve_ = std::min(reserve_, reserve_of(world_.node(id)));
     }
-    for (const NodeId id : world_.nodes())
+    for (const NodeId id : world_.nodes()) {
       ScriptControls{world_}.leave_room(id, reserve_ * halves / 2);
+    }
   }
 
   /// One follower's disk gets full first, so it falls behind. Then most of what filled it is
@@ -63,8 +64,9 @@ class RoomTrial {
     const LogIndex deleted = world_.node(world_.leader()).applied_index();
     for (int waited = 0; waited < 30; ++waited) {
       if (world_.node(behind).applied_index() >= deleted) return std::nullopt;
-      for (const NodeId id : world_.nodes())
+      for (const NodeId id : world_.nodes()) {
         ScriptControls{world_}.give(id, ScriptedInput::compact);
+      }
       run_for(world_.options().node.election_timeout_max * 3);
     }
     return broken(fmt::format("n{} stays behind, though its keys were deleted", behind.value));

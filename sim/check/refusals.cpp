@@ -63,8 +63,9 @@ std::string phrase(const DiskDamage& damage) {
                       damage.kind == DamageKind::dropped;
   if (of_all) return std::string{phrase_of(damage.kind)};
   const std::string file = bitcask::file_name(damage.file);
-  if (damage.kind == DamageKind::lost_file)
+  if (damage.kind == DamageKind::lost_file) {
     return fmt::format("{}: {}", file, phrase_of(damage.kind));
+  }
   return fmt::format("{} at byte {}: {}", file, damage.offset, phrase_of(damage.kind));
 }
 

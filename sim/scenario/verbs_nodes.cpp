@@ -156,8 +156,9 @@ bool do_process(RunState& run, const Step& step) {
     }
     if (!why.empty()) continue;
     if (step.verb == Verb::stop) run.controls().give(node, ScriptedInput::stop);
-    if (step.verb == Verb::restart)
+    if (step.verb == Verb::restart) {
       run.controls().restart(node, step.bootstrap, step.wrong_members);
+    }
     if (step.verb == Verb::pause) run.controls().pause(node);
     if (step.verb == Verb::resume) run.controls().resume(node);
   }

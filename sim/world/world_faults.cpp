@@ -50,8 +50,9 @@ void World::mend_disk(Host& at) {
   if (!at.disk.lift_faults()) return;
   at.given_up = false;
   at.mended = misled || !at.running;
-  if (at.running && misled)
+  if (at.running && misled) {
     ScriptControls{*this}.crash(at.id, CrashKind::process, Unsynced::drawn, true);
+  }
 }
 
 // At another rate, the deadline comes at another time.

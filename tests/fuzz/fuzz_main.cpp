@@ -28,8 +28,9 @@ void choose(int& count, char**& arguments) {
   const auto found = std::ranges::find(targets(), name, &Target::name);
   if (found == targets().end()) {
     std::fprintf(stderr, "usage: snowflk_fuzz TARGET [libFuzzer's options] [DIR...]; targets:");
-    for (const Target& each : targets())
+    for (const Target& each : targets()) {
       std::fprintf(stderr, " %s", std::string{each.name}.c_str());
+    }
     std::fprintf(stderr, "\n");
     std::exit(1);
   }

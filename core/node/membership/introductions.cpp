@@ -26,8 +26,9 @@ void Membership::wait_for_cluster(const Context& context) {
 void Membership::introduce(const Context& context, NodeId to) {
   if (context.phase != Phase::running && context.phase != Phase::waiting) return;
   if (!knows_ids(context.options) || !directories_.has_stored_id()) return;
-  if (context.phase == Phase::waiting && directories_.begun())
+  if (context.phase == Phase::waiting && directories_.begun()) {
     return;  // It has no term to tell yet.
+  }
   if (to == context.options.self) return;
   context.send(to,
                directories_.introduction(context.raft ? context.term() : Term{}, introduction_));

@@ -81,7 +81,7 @@ class Membership {
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(directories_.begun());
     SNOWFLK_ASSERT(!directories_.differs());
-    SNOWFLK_ASSERT(versions_.needed() <= context.options.version);
+    SNOWFLK_ASSERT(members_.has(context.options.self));
   }
 
  private:

@@ -30,8 +30,9 @@ u16 Membership::version_to_begin(const Context& context) const {
 /// committed.
 bool Membership::takes_from(const Context& context, NodeId from, const wire::Body& body) const {
   if (directories_.refuses(from)) return false;
-  if (!versions_.refuses(from) || std::holds_alternative<wire::AppendEntriesView>(body))
+  if (!versions_.refuses(from) || std::holds_alternative<wire::AppendEntriesView>(body)) {
     return true;
+  }
   if (const auto* forward = std::get_if<wire::Forward>(&body)) {
     context.refuse(Origin::of_peer(from, context.peers().epoch(from), ForwardId{forward->id}),
                    "CLUSTERDOWN this node is too old for its cluster: upgrade it");

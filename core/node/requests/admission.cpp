@@ -18,8 +18,9 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
   if (context.phase == Phase::booting) return fail(NodeError::loading);
   if (context.phase == Phase::waiting) return Admitted::wait;
   // The error names the reason, because an operator sees the clients' errors first.
-  if (context.phase == Phase::refusing)
+  if (context.phase == Phase::refusing) {
     return refuse("MISCONF " + std::string{lent.refusing_reason});
+  }
   if (lent.stopping) return fail(NodeError::no_leader);
   if (lent.membership.directories().is_refused()) {
     return refuse("CLUSTERDOWN this node does not count: see INFO raft");

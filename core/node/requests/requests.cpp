@@ -28,8 +28,9 @@ void Requests::on_client_gone(ClientId client) {
 
 void Requests::on_raft_output(const Context& context, std::span<const raft::ReadOutcome> reads) {
   const NodeId leader = context.raft->leader();
-  if (!leader.nobody())
+  if (!leader.nobody()) {
     forwards_.followed(leader, context.now + context.options.election_timeout_max);
+  }
   for (const raft::ReadOutcome& outcome : reads) reads_.round_answered(outcome);
 }
 

@@ -200,8 +200,9 @@ bool CatchUp::on_rebuild(const Context& context, const Membership& membership, N
 ReadResult CatchUp::on_read(const Context& context, const ReadDone& input) {
   const bitcask::ReadStatus status =
       sender_.on_read(input.id, input.bytes, context.store, context.out());
-  if (status == bitcask::ReadStatus::not_mine || status == bitcask::ReadStatus::taken)
+  if (status == bitcask::ReadStatus::not_mine || status == bitcask::ReadStatus::taken) {
     return {status};
+  }
   if (status == bitcask::ReadStatus::rot && sender_.rotten_is_in(context.records().keydir())) {
     return ReadResult::of(status, sender_);
   }

@@ -114,6 +114,7 @@ bitcask::Snapshots::Kept Compactor::kept_of_log(const Context& context, const Fa
   // The log can be cut only where no later entry comes before. After a truncation, the last such
   // place before the kept segments may lie far back.
   const bitcask::Store& store = context.store;
+  if (expects_repairs_until_ == kNever) return kept;  // Without a leader, repairs come first.
   if (store.sealed_segments() <= kSegmentsInstead) return kept;
   const std::size_t staying =
       store.leaving_segments(kept.after, 0) - store.leaving_segments(kept.after, kept.segments);
@@ -126,8 +127,9 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   const LogIndex applied = context.replica.applied();
   if (applied == LogIndex{} || snapshots_.step() != bitcask::SnapshotStep::idle) return false;
   if (!membership.can_compact(context.options, *context.raft)) return false;
-  if (snapshots_.is_distrusted() || snapshot_lacks_shape(context, membership.versions()))
+  if (snapshots_.is_distrusted() || snapshot_lacks_shape(context, membership.versions())) {
     return true;
+  }
   if (facts.rebuild_waits) return true;
   if (manual_ == ManualCompaction::snapshot && store.snapshot() < manual_at_) return true;
   if (!facts.room.is_full && snapshots_.wastes_space(context.records(), store)) return true;

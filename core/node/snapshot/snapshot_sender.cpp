@@ -62,8 +62,9 @@ void SnapshotSender::go_to(u64 part) {
 
 void SnapshotSender::wants(u64 part, Instant now) {
   heard_at_ = now;
-  if (part == number_ || step_ == Step::gathering)
+  if (part == number_ || step_ == Step::gathering) {
     return;  // It was lost, or this is an old answer.
+  }
   if (part != 0 && first_of_series(part) != first_of_series(number_)) return;
   if (part != number_ + 1) return go_to(part);
   number_ = part;

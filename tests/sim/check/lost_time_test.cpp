@@ -7,7 +7,7 @@
 namespace snowflk::sim {
 namespace {
 
-WorldOptions quiet() {
+WorldOptions lossless_world() {
   WorldOptions options;
   options.nodes = 3;
   options.workload.clients = 1;
@@ -17,7 +17,7 @@ WorldOptions quiet() {
 
 /// A world of three nodes whose leader has served for a while.
 World with_leader() {
-  World world{quiet()};
+  World world{lossless_world()};
   while (world.step(VirtualTime{} + seconds(2))) {
   }
   REQUIRE(!world.leader().nobody());
@@ -98,7 +98,7 @@ TEST_CASE("a granted pre-vote that delays the node's own election is found") {
 }
 
 TEST_CASE("a leader that forgets which entries a follower has is found") {
-  World early{quiet()};
+  World early{lossless_world()};
   while (early.step(VirtualTime{} + seconds(2)) && early.leader().nobody()) {
   }
   const NodeId leader = early.leader();

@@ -31,7 +31,7 @@ void run(World& world, u64 events) {
 }
 
 TEST_CASE("a fork of a world at any event equals it, and stays equal at every step of both") {
-  testing::check_property("a fork continues like its original", [] {
+  snowflk::testing::check_property("a fork continues like its original", [] {
     const u64 seed = *rc::gen::inRange<u64>(1, 100'000);
     const u64 forked_at = *rc::gen::inRange<u64>(0, 4'000);
     World world{options_of(seed)};

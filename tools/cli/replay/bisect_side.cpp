@@ -34,8 +34,9 @@ OrExit<int> run_program(const std::vector<std::string>& words, const std::string
   constexpr int kCannotRun = 127;
   constexpr int kAskAgainMs = 100;
   std::error_code absent;
-  for (const std::string& old : {file, complaints_beside(file)})
+  for (const std::string& old : {file, complaints_beside(file)}) {
     std::filesystem::remove(old, absent);
+  }
   if (::access(words.front().c_str(), X_OK) != 0) {
     return broken(fmt::format("{}: {}", words.front(), std::generic_category().message(errno)));
   }
