@@ -14,10 +14,10 @@ namespace {
 
 constexpr int kDiedOfIt = 42;
 constexpr int kDiedOfAnother = 43;
-const char* expected = nullptr;
+const char* expected_assertion = nullptr;
 
 void leave(const AssertInfo& info) {
-  const bool it = std::strstr(info.expression, expected) != nullptr;
+  const bool it = std::strstr(info.expression, expected_assertion) != nullptr;
   ::_exit(it ? kDiedOfIt : kDiedOfAnother);
 }
 
@@ -26,7 +26,7 @@ bool dies_of(const char* expression, const std::function<void()>& body) {
   const pid_t child = ::fork();
   REQUIRE(child >= 0);
   if (child == 0) {
-    expected = expression;
+    expected_assertion = expression;
     set_assert_handler(leave);
     body();
     ::_exit(0);
