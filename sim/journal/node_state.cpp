@@ -12,8 +12,7 @@ void save(const node::Node& node, std::vector<std::byte>& out) {
 }
 
 bool load(Bytes saved, node::Node& node) {
-  const node::Options options = node.options();
-  Loader loader{saved, options};
+  Loader loader{saved, node.options()};
   carry(loader, const_cast<node::Parts&>(node.parts()));  // `node` is not const.
   return !loader.failed() && loader.ended();
 }

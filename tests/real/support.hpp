@@ -63,7 +63,10 @@ class Plain {
     address.sin_family = AF_INET;
     address.sin_port = htons(port);
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    REQUIRE(::connect(fd_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0);
+    const int fd = fd_.get();
+    const bool connected =
+        fd >= 0 && ::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
+    REQUIRE(connected);
   }
   void send(std::string_view text) {
     REQUIRE(::send(fd_.get(), text.data(), text.size(), MSG_NOSIGNAL) ==

@@ -9,7 +9,7 @@
 namespace snowflk::bitcask {
 namespace {
 
-constexpr u64 kRowsMin = 64;
+constexpr u64 kCachedRowsMin = 64;
 constexpr u64 kBytesMin = 4096;
 
 }  // namespace
@@ -91,7 +91,7 @@ void EntryCache::grow_bytes(u64 size) {
 }
 
 void EntryCache::grow_rows() {
-  std::vector<Row> larger(std::max<u64>(kRowsMin, 2 * rows_.size()));
+  std::vector<Row> larger(std::max<u64>(kCachedRowsMin, 2 * rows_.size()));
   for (u64 nth = 0; nth < count_; ++nth) larger[nth] = row(nth);
   rows_.swap(larger);
   first_row_ = 0;

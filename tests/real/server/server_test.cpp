@@ -47,7 +47,7 @@ class ServerThread {
                                          .watcher = nullptr});
     REQUIRE(server);
     server_ = std::move(*server);
-    thread_ = std::thread{[this] { end_ = server_->run(); }};
+    thread_ = std::thread{[server = server_.get(), end = end_.get()] { *end = server->run(); }};
   }
   ServerThread(const ServerThread&) = delete;
   ServerThread& operator=(const ServerThread&) = delete;
@@ -56,7 +56,7 @@ class ServerThread {
   node::HaltKind stop() {
     ::eventfd_write(stop_.get(), 1);
     if (thread_.joinable()) thread_.join();
-    return end_.kind;
+    return end_->kind;
   }
   /// The reply to `command`, once the node has started.
   [[nodiscard]] std::string ask(const std::string& command) const {
@@ -77,14 +77,14 @@ class ServerThread {
   u16 port_ = free_port();
   Fd stop_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   std::unique_ptr<Server> server_;
-  ServerEnd end_;
+  std::unique_ptr<ServerEnd> end_ = std::make_unique<ServerEnd>();
   std::thread thread_;
 };
 
 TEST_CASE("one process holds servers of different types, and each stops alone") {
   const auto tally = typed::make_service(type_of<Tally>());
   ServerThread store{kv::key_value_type()};
-  ServerThread typed{*tally};
+  const ServerThread typed{*tally};
   CHECK(store.ask("SET k v") == "+OK\r\n");
   CHECK(typed.ask("RAISE 2") == ":2\r\n");
   CHECK(store.ask("RAISE 2").starts_with("-ERR unknown command"));

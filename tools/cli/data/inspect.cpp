@@ -26,7 +26,7 @@ struct InspectArguments {
   bool records = false;
 };
 
-Exit exit_of(const Recovery& recovery) {
+Exit exit_of_recovery(const Recovery& recovery) {
   switch (recovery.step()) {
     case RecoveryStep::done: return Exit::pass;
     case RecoveryStep::refused: return Exit::safety;
@@ -72,7 +72,7 @@ Exit run(const InspectArguments& arguments) {
   out.line(arguments.json ? inspect_as_json(recovery, judgement, snapshot)
                           : inspect_as_text(recovery, judgement, snapshot));
   const bool intact = snapshot.damaged_hint.empty() && snapshot.values_are_intact();
-  return out.finish(intact ? exit_of(recovery) : Exit::safety);
+  return out.finish(intact ? exit_of_recovery(recovery) : Exit::safety);
 }
 
 }  // namespace
