@@ -217,10 +217,10 @@ struct AnyClient::State {
 };
 
 AnyClient::AnyClient(const AnyType& type, const std::vector<std::string>& addresses,
-                     std::chrono::milliseconds timeout)
+                     std::chrono::milliseconds patience)
     : state_(new State{.type = type,
                        .nodes = NodeRound{addresses},
-                       .timeout = milliseconds(timeout.count()),
+                       .timeout = milliseconds(patience.count()),
                        .connection = {}}) {}
 AnyClient::~AnyClient() = default;
 AnyClient::AnyClient(AnyClient&&) noexcept = default;
