@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/describe.hpp"
+#include "core/node/node.hpp"
 
 namespace snowflk::sim {
 namespace {
