@@ -189,7 +189,7 @@ if(NOT SNOWFLK_SANITIZE)
   target_link_libraries(two_types PRIVATE snowflk::snowflk snowflk_warnings)
   add_test(NAME examples/two_types COMMAND two_types sim swarm --seeds 1..2 --failures none)
 endif()
-# What docs/YOUR_TYPE.md tells to type, in a folder outside the tree.
+# What docs/build-on/YOUR_TYPE.md tells to type, in a folder outside the tree.
 if(NOT SNOWFLK_SANITIZE)
   add_test(NAME examples/your_type
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_type.sh ${PROJECT_BINARY_DIR})
@@ -246,7 +246,7 @@ if(scenarios)
   set_tests_properties(swarm/ledger/long PROPERTIES FAIL_REGULAR_EXPRESSION "never hit: ")
   set_tests_properties(swarm swarm/lite swarm/beyond PROPERTIES PROCESSORS 2)
 endif()
-# With the bounds of docs/EXPLORE.md.
+# With the bounds of docs/test/EXPLORE.md.
 add_test(NAME explore/exhaustive/long CONFIGURATIONS long
   COMMAND snowflk sim explore --exhaustive --nodes 3 --terms 2 --entries 2 --crashes 1 --drops 2
     --jobs 2 --save none)

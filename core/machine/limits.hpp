@@ -1,4 +1,4 @@
-// The largest keys, values, commands and replies. See docs/FORMAT.md, "Commands".
+// The largest keys, values, commands and replies. See docs/build-on/FORMAT.md, "Commands".
 #pragma once
 
 #include "core/base/types.hpp"

@@ -2,7 +2,7 @@
 //
 // Each owner has its own state, deadline and invariants. Calls go down to them with a Context. What
 // an owner cannot do itself, it returns, and this class acts on it at once. Only this class changes
-// the phase. docs/ARCHITECTURE.md has a picture.
+// the phase. docs/change/ARCHITECTURE.md has a picture.
 #pragma once
 
 #include <optional>

@@ -15,7 +15,7 @@
 // A body is a described struct that also has a number, kFrameKind, and checks its fields in
 // is_possible(). Codec, names and the words of scenarios follow from that. To add a kind, write its
 // struct and append it to raft::Message or wire::Message. A kind that a new minor adds says so in
-// kSince. docs/FORMAT.md lists all kinds for other programs.
+// kSince. docs/build-on/FORMAT.md lists all kinds for other programs.
 //
 // decode() is the only way in. What it returns is well-formed: terms and indexes are at most
 // kCountMax, and every entry lies within the frame. Raft decides whether to believe a message

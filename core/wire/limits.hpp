@@ -1,4 +1,4 @@
-// The largest frames between peers and requests of clients. See docs/FORMAT.md, "Wire".
+// The largest frames between peers and requests of clients. See docs/build-on/FORMAT.md, "Wire".
 #pragma once
 
 #include "core/base/types.hpp"

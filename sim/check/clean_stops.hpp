@@ -1,5 +1,5 @@
 // What a client may expect of a node that an operator stops: it answers first, and lets another
-// lead (docs/SERVER.md, SIGTERM).
+// lead (docs/run/SERVER.md, SIGTERM).
 #pragma once
 
 #include <optional>

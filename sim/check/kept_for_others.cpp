@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// As docs/STORAGE.md promises.
+/// As docs/run/STORAGE.md promises.
 constexpr std::size_t kSealedForOthers = 8;
 /// One segment alone causes no snapshot, and the step itself may have sealed another.
 constexpr std::size_t kSealedBeforeSnapshot = 2;

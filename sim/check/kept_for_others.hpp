@@ -1,5 +1,5 @@
 // The bound on what a leader keeps for its followers, and when a follower may drop its data
-// (docs/STORAGE.md).
+// (docs/run/STORAGE.md).
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// Whether a healthy cluster gets by on disks that stay nearly full (docs/STORAGE.md).
+// Whether a healthy cluster gets by on disks that stay nearly full (docs/run/STORAGE.md).
 #pragma once
 
 #include "sim/base/step_view.hpp"

@@ -19,7 +19,7 @@
 namespace snowflk::sim {
 namespace {
 
-// The bounds; docs/CHECKS.md explains them.
+// The bounds; docs/test/CHECKS.md explains them.
 constexpr Duration kAnswerMax = milliseconds(10);  // where nothing takes longer than it must
 constexpr u64 kOperationsPerWriteMax = 6;  // writes, and as many syncs: its batch and a witness,
                                            // or these and a new segment

@@ -1,7 +1,7 @@
 // What a healthy cluster uses when nobody asks it for anything, and what one request costs it.
 //
-// docs/CHECKS.md lists the bounds. They are far above what a run needs, but far below what a leak,
-// a lost wake-up or an endless repetition uses.
+// docs/test/CHECKS.md lists the bounds. They are far above what a run needs, but far below what a
+// leak, a lost wake-up or an endless repetition uses.
 #pragma once
 
 #include "sim/base/step_view.hpp"

@@ -12,7 +12,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// As docs/STORAGE.md promises.
+/// As docs/run/STORAGE.md promises.
 constexpr std::size_t kSealedForRepairs = 3;
 constexpr std::size_t kSealedForFollower = 8;
 

@@ -1,9 +1,10 @@
 // What a disk does to bytes that were durable: rot, blemishes, files that are lost.
 //
 // Blemishes that bring wrong bytes hit only settled pages of segments: a later, untouched batch
-// proves that those were durable, so a log can tell the damage from a torn write (docs/FORMAT.md).
-// The last page may be hit too, but only after the log had the time to write a witness. If a batch
-// without a witness reads as zero, it looks as if it had never been written.
+// proves that those were durable, so a log can tell the damage from a torn write
+// (docs/build-on/FORMAT.md). The last page may be hit too, but only after the log had the time to
+// write a witness. If a batch without a witness reads as zero, it looks as if it had never been
+// written.
 #include <algorithm>
 
 #include "core/bitcask/format/directory_ids.hpp"

@@ -100,8 +100,8 @@ void put_single(std::string_view& resp, std::string& out) {
   }
 }
 
-/// Writes one RESP2 reply as docs/HISTORIES.md describes it. REQUIRES: it is well-formed and holds
-/// no nested arrays; no command of a history has such a reply.
+/// Writes one RESP2 reply as docs/test/HISTORIES.md describes it. REQUIRES: it is well-formed and
+/// holds no nested arrays; no command of a history has such a reply.
 void put_reply(std::string_view resp, std::string& out) {
   if (!resp.starts_with('*') || resp.starts_with("*-")) return put_single(resp, out);
   const std::optional<i64> count = parse_integer(take_line(resp).substr(1));

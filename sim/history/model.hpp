@@ -97,7 +97,7 @@ concept CommandState = requires(S state, std::size_t at, std::string_view value)
   { state.size() } -> std::convertible_to<std::size_t>;
 };
 
-/// The longest value of a key, as docs/SERVER.md has it.
+/// The longest value of a key, as docs/run/SERVER.md has it.
 inline constexpr std::size_t kValueBytesMax = 1U << 20;
 
 namespace semantics {

@@ -118,8 +118,8 @@ std::string unrest(const RunState& run) {
   return {};
 }
 
-/// As docs/SERVER.md tells an operator: if the leader reports that no majority confirms its state,
-/// the members with a rare state are stopped until the others have caught up.
+/// As docs/run/SERVER.md tells an operator: if the leader reports that no majority confirms its
+/// state, the members with a rare state are stopped until the others have caught up.
 bool end_dispute(RunState& run) {
   const World& world = run.world;
   const NodeId leader = world.leader();

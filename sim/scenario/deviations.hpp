@@ -1,5 +1,5 @@
 // Where a run deviates from what its seed draws: a crash point, forks, priorities. `sim explore`
-// tries these and writes down what it finds as a scenario like any other (docs/EXPLORE.md).
+// tries these and writes down what it finds as a scenario like any other (docs/test/EXPLORE.md).
 #pragma once
 
 #include <expected>

@@ -1,5 +1,5 @@
 // A run as actions of Raft's specification, one JSON object a line, to be checked with TLC.
-// docs/TRACES.md describes the lines.
+// docs/test/TRACES.md describes the lines.
 //
 // Owns the form of the lines. sim/check/refinement.hpp decides which actions a step was.
 #pragma once

@@ -470,8 +470,8 @@ void FaultInjector::order_by_mistake(const Fault& fault) {
 
 // ---- Faults that no checksum shows ----------------------------------------------------------
 
-/// An older copy that nobody notices can break any promise (docs/SERVER.md). So can one that gets a
-/// request for a vote of a term that it has forgotten.
+/// An older copy that nobody notices can break any promise (docs/run/SERVER.md). So can one that
+/// gets a request for a vote of a term that it has forgotten.
 bool FaultInjector::would_notice_copy(const Host& at) const {
   if (!at.copy) return false;
   const raft::Raft& leader = *world_.node(world_.leader()).raft();

@@ -1,4 +1,5 @@
-// What the two files of a node's metadata must hold (docs/FORMAT.md). These checks read the disk.
+// What the two files of a node's metadata must hold (docs/build-on/FORMAT.md). These checks read
+// the disk.
 #pragma once
 
 #include "sim/base/step_view.hpp"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Types what docs/YOUR_TYPE.md tells to type: installs snowflk, builds the page's program in a new
-# folder, and tests it in simulated clusters. Then builds it once more with pkg-config.
+# Types what docs/build-on/YOUR_TYPE.md tells to type: installs snowflk, builds the page's program
+# in a new folder, and tests it in simulated clusters. Then builds it once more with pkg-config.
 #
 # usage: your_type.sh BUILD
 #   BUILD   where snowflk was built
@@ -9,7 +9,7 @@
 set -eu
 build=$(readlink -f "${1:?usage: your_type.sh BUILD}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
-page=$top/docs/YOUR_TYPE.md
+page=$top/docs/build-on/YOUR_TYPE.md
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 

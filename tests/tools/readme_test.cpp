@@ -30,9 +30,9 @@ TEST_CASE("every line that the README quotes is printed by its first command") {
   }
 }
 
-/// The complete scenarios that docs/SCENARIOS.md begins with: each is a block of JSON.
+/// The complete scenarios that docs/test/SCENARIOS.md begins with: each is a block of JSON.
 std::vector<std::string> example_scenarios() {
-  const std::string page = read_whole(std::string{SNOWFLK_SOURCE_DIR} + "/docs/SCENARIOS.md");
+  const std::string page = read_whole(std::string{SNOWFLK_SOURCE_DIR} + "/docs/test/SCENARIOS.md");
   constexpr std::string_view kBegin = "```json\n";
   std::vector<std::string> examples;
   for (auto at = page.find(kBegin); at != std::string::npos; at = page.find(kBegin, at)) {
@@ -42,7 +42,7 @@ std::vector<std::string> example_scenarios() {
   return examples;
 }
 
-TEST_CASE("each example of docs/SCENARIOS.md passes") {
+TEST_CASE("each example of docs/test/SCENARIOS.md passes") {
   const Scratch scratch;
   const std::vector<std::string> examples = example_scenarios();
   CHECK(examples.size() == 4);

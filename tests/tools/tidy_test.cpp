@@ -21,7 +21,7 @@ TEST_CASE("an include that the order of folders forbids is found, with its line"
   REQUIRE(findings.size() == 1);
   CHECK(to_text(findings[0]) ==
         "core/raft/log.cpp:2: core/raft must not include \"core/bitcask/io/disk.hpp\": "
-        "docs/ARCHITECTURE.md shows which folder may");
+        "docs/change/ARCHITECTURE.md shows which folder may");
 }
 
 TEST_CASE("siblings never include each other, and sim and real never do") {

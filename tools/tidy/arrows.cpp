@@ -80,7 +80,7 @@ std::string_view included(std::string_view line, char open, char close) {
 
 std::string must_not(std::string_view folder, std::string_view header) {
   return std::string{folder} + " must not include \"" + std::string{header} +
-         "\": docs/ARCHITECTURE.md shows which folder may";
+         "\": docs/change/ARCHITECTURE.md shows which folder may";
 }
 
 std::string wrong_topic(std::string_view path, std::string_view header) {

@@ -2,8 +2,8 @@
 \* Checks a trace of `snowflk sim run --tla` against raft.tla, one line after the other.
 \*
 \* Each line names an action of one server. This module takes that action of raft.tla, and compares
-\* the server's variables with those of the line. Where docs/TRACES.md lists a difference between
-\* the two, the module takes a few actions for one line, or adds what raft.tla does not have:
+\* the server's variables with those of the line. Where docs/test/TRACES.md lists a difference
+\* of the two, the module takes a few actions for one line, or adds what raft.tla does not have:
 \* servers that forget what was not yet on disk, leaders that step down, and messages that leave
 \* late.
 \*

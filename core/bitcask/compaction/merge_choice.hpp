@@ -38,7 +38,7 @@ u64 merged_bytes(u64 records);
 /// Whether the files and their hints take more than twice the live data.
 bool is_crowded(std::span<const FileUse> files);
 
-/// Sets `chosen` for as many files as one merge can empty (docs/STORAGE.md has the rules). Each
+/// Sets `chosen` for as many files as one merge can empty (docs/run/STORAGE.md has the rules). Each
 /// merge leaves fewer bytes or fewer files, so merges come to an end. Returns the number of records
 /// to copy.
 u64 choose_files(std::span<FileUse> files, const MergeRules& rules);

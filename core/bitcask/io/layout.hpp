@@ -1,4 +1,4 @@
-// Sizes on disk, and little-endian numbers. docs/FORMAT.md describes the format.
+// Sizes on disk, and little-endian numbers. docs/build-on/FORMAT.md describes the format.
 #pragma once
 
 #include <algorithm>

@@ -18,7 +18,7 @@ class MetaWriter {
   /// Starts from the metadata that was found, and first writes it again: perhaps only one file
   /// holds it, or only a cache. The next generation, found.generation + 1, waits until that is
   /// durable. Otherwise a later start could not prove which generation is the newest
-  /// (docs/FORMAT.md). `missing`: the files that do not exist yet, as bits.
+  /// (docs/build-on/FORMAT.md). `missing`: the files that do not exist yet, as bits.
   void start(const Meta& found, unsigned missing, Output out);
 
   /// The content of the next generation. The setters below change it, and flush() writes it.

@@ -1,4 +1,4 @@
-// The phases of a node's life. docs/ARCHITECTURE.md has a picture of them.
+// The phases of a node's life. docs/change/ARCHITECTURE.md has a picture of them.
 #pragma once
 
 #include "core/base/describe.hpp"

@@ -10,7 +10,7 @@
 //   };
 //   int main(int argc, char** argv) { return snowflk::main<Counter>(argc, argv); }
 //
-// The program is a whole `snowflk` for the type. docs/YOUR_TYPE.md shows what it can do.
+// The program is a whole `snowflk` for the type. docs/build-on/YOUR_TYPE.md shows what it can do.
 //
 // All replicas apply the same commands in the same order and must end in the same state. So apply()
 // decides by the command, the state and the Context (any_machine.hpp) alone: not by clocks, random

@@ -1,5 +1,5 @@
-// Writes the path to a violation as a scenario: an exact script (docs/SCENARIOS.md) for real nodes
-// with disks and a network, which `sim run` can run.
+// Writes the path to a violation as a scenario: an exact script (docs/test/SCENARIOS.md) for real
+// nodes with disks and a network, which `sim run` can run.
 #pragma once
 
 #include <expected>

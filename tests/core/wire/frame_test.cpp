@@ -115,7 +115,7 @@ std::string kind_and_body(Bytes frame) {
 }
 std::string sent(const raft::Message& message) { return kind_and_body(frame_of(message)); }
 
-// A change here is a new version of the protocol: see "Versions" in docs/FORMAT.md.
+// A change here is a new version of the protocol: see "Versions" in docs/build-on/FORMAT.md.
 TEST_CASE("each kind of frame has the number and the encoding that other versions know") {
   std::set<std::string> kinds;
   const auto check = [&](const std::string& was, const std::string& expected) {

@@ -220,7 +220,7 @@ TEST_CASE("the example file is good, and the documentation names every key and i
   INFO((read ? "" : read.error().text));
   REQUIRE(read);
   REQUIRE(settle(config));
-  const auto manual = read_config_file(SNOWFLK_SOURCE_DIR "/docs/SERVER.md");
+  const auto manual = read_config_file(SNOWFLK_SOURCE_DIR "/docs/run/SERVER.md");
   REQUIRE(manual);
   for (const auto& each : keys()) {
     const std::string shown = show(Config{}, each);

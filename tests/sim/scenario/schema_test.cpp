@@ -15,7 +15,7 @@ namespace snowflk::sim::scenario {
 namespace {
 
 const std::string kSchemaFile = SNOWFLK_SOURCE_DIR "/docs/scenario.schema.json";
-const std::string kDocument = SNOWFLK_SOURCE_DIR "/docs/SCENARIOS.md";
+const std::string kDocument = SNOWFLK_SOURCE_DIR "/docs/test/SCENARIOS.md";
 constexpr std::string_view kTablesMark =
     "<!-- From here on: made from sim/scenario/forms.cpp. -->\n\n";
 
@@ -37,7 +37,7 @@ TEST_CASE("docs/scenario.schema.json is made from the parser's own tables") {
   CHECK(read(kSchemaFile) == schema());
 }
 
-TEST_CASE("the tables of docs/SCENARIOS.md are made from the parser's own tables") {
+TEST_CASE("the tables of docs/test/SCENARIOS.md are made from the parser's own tables") {
   std::string text = read(kDocument);
   const auto mark = text.find(kTablesMark);
   REQUIRE(mark != std::string::npos);

@@ -1,4 +1,4 @@
-// How a mutant is applied, and that docs/BUGS.md and tests/mutants/ agree.
+// How a mutant is applied, and that docs/change/BUGS.md and tests/mutants/ agree.
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -43,10 +43,10 @@ bool add_mutants_of(const std::string& cell, std::set<std::string>& names) {
   return true;
 }
 
-/// The mutants that docs/BUGS.md names, row by row. A row without a mutant says why.
+/// The mutants that docs/change/BUGS.md names, row by row. A row without a mutant says why.
 std::set<std::string> named_mutants() {
   std::set<std::string> names;
-  std::istringstream lines{text_of(kTop / "docs" / "BUGS.md")};
+  std::istringstream lines{text_of(kTop / "docs/change/BUGS.md")};
   for (std::string line; std::getline(lines, line);) {
     if (!line.starts_with("| ") || line.starts_with("| ---") || line.starts_with("| id ")) continue;
     std::istringstream cells{line.substr(2)};
@@ -71,7 +71,8 @@ std::string head_of(const std::string& mutant, const std::string& key) {
   return {};
 }
 
-TEST_CASE("each mutant has a row in docs/BUGS.md, and each mutant that a row names has a file") {
+TEST_CASE(
+    "each mutant has a row in docs/change/BUGS.md, and each mutant that a row names has a file") {
   const std::set<std::string> there = mutant_files();
   REQUIRE(there.size() >= 40);
   CHECK(named_mutants() == there);

@@ -1,5 +1,5 @@
 // The lines of a campaign's files: which shard it is, how far it has come, what failed. Each line
-// is a JSON object; docs/CAMPAIGNS.md describes them.
+// is a JSON object; docs/test/CAMPAIGNS.md describes them.
 #pragma once
 
 #include <optional>
@@ -74,7 +74,7 @@ struct CampaignFailure {
   friend bool operator==(const CampaignFailure&, const CampaignFailure&) = default;
 };
 
-/// The seeds whose pass proves less than others, in ascending order (docs/CAMPAIGNS.md).
+/// The seeds whose pass proves less than others, in ascending order (docs/test/CAMPAIGNS.md).
 struct WeakPasses {
   std::vector<u64> excused = {};
   std::vector<u64> undecided = {};

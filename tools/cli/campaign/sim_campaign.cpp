@@ -1,4 +1,4 @@
-// `snowflk sim campaign`: many seeds over many machines; see docs/CAMPAIGNS.md.
+// `snowflk sim campaign`: many seeds over many machines; see docs/test/CAMPAIGNS.md.
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>

@@ -43,7 +43,7 @@ std::string text_of(const wire::RespValue& value) {
   return std::string{as_text(bytes)};
 }
 
-/// All errors but one mean that the command had no effect and will have none (docs/SERVER.md).
+/// All errors but one mean that the command had no effect and will have none (docs/run/SERVER.md).
 sim::Outcome outcome_of(const real::Result<wire::RespValue>& said) {
   if (!said) return sim::Outcome::unknown;
   if (!said->is_error()) return sim::Outcome::ok;

@@ -42,7 +42,8 @@ Exit run(ExploreOptions options) {
 }  // namespace
 
 void add_sim_explore(CLI::App& sim, Action& action) {
-  auto* command = sim.add_subcommand("explore", "Search for rare failures; see docs/EXPLORE.md");
+  auto* command =
+      sim.add_subcommand("explore", "Search for rare failures; see docs/test/EXPLORE.md");
   const auto options = std::make_shared<ExploreOptions>();
   add_explore_options(*command, *options);
   command->callback([options, &action] { action = [options] { return run(*options); }; });

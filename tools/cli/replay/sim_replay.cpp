@@ -305,14 +305,15 @@ void add_sim_replay(CLI::App& sim, Action& action) {
   auto* state = command->add_flag("--state", arguments->at.state,
                                   "With --at or --walk: show every part of the state by name");
   command->add_option("--seed", arguments->seed, "The seed, if FILE is a scenario");
-  auto* chain = command->add_option("--chain", arguments->written.chain,
-                                    "Write digests of the run to this file; see docs/BISECT.md");
+  auto* chain =
+      command->add_option("--chain", arguments->written.chain,
+                          "Write digests of the run to this file; see docs/test/BISECT.md");
   command
       ->add_option("--window", arguments->written.window,
                    "With --chain: write each of these events in full: 4097..6144")
       ->needs(chain);
   command->add_option("--page", arguments->written.page,
-                      "Write a page that shows the run to this file; see docs/PAGE.md");
+                      "Write a page that shows the run to this file; see docs/try/PAGE.md");
   command->add_option("--find", arguments->find,
                       "Print the events whose line has all these words: \"n2 request_vote\"");
   command->add_flag("--json", arguments->at.json, "Print one JSON object instead of text")

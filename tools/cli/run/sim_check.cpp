@@ -1,5 +1,5 @@
 // `snowflk sim check HISTORY`: checks whether a recorded history is linearizable. The history may
-// come from any system; docs/HISTORIES.md describes the forms that can be read and written.
+// come from any system; docs/test/HISTORIES.md describes the forms that can be read and written.
 #include <chrono>
 #include <cstdio>
 #include <fstream>
@@ -184,7 +184,7 @@ void add_sim_check(CLI::App& sim, Action& action) {
   check
       .add_option("HISTORY", arguments->file,
                   "A file of events: NDJSON, EDN or a Jepsen log; - is standard input. See "
-                  "docs/HISTORIES.md")
+                  "docs/test/HISTORIES.md")
       ->required();
   check.add_flag("--json", arguments->json, "Print one JSON object instead of text");
   auto* form = check
@@ -194,7 +194,7 @@ void add_sim_check(CLI::App& sim, Action& action) {
   check.add_option("--to", arguments->export_file, "The file for --export [- for standard output]")
       ->needs(form);
   check.add_option("--page", arguments->page,
-                   "Write a page that draws the history to this file; see docs/PAGE.md");
+                   "Write a page that draws the history to this file; see docs/try/PAGE.md");
   check.add_option("--initial", arguments->initial, "The value that every key has at first [none]");
   check.add_option("--steps", arguments->steps_max,
                    "Give up after this many steps of the search, with exit code 8");

@@ -48,13 +48,13 @@ constexpr RunFileOption kRunFileOptions[] = {
     {"--trace", &SimRunArguments::trace, [](const std::string& path) { return trace_file(path); },
      "Write every event with its cause to this file"},
     {"--chain", &SimRunArguments::chain, [](const std::string& path) { return chain_file(path); },
-     "Write digests of the events and of the whole state to this file; see docs/BISECT.md"},
+     "Write digests of the events and of the whole state to this file; see docs/test/BISECT.md"},
     {"--tla", &SimRunArguments::tla, tla_file,
-     "Write the actions of Raft's specification to this file; see docs/TRACES.md"},
+     "Write the actions of Raft's specification to this file; see docs/test/TRACES.md"},
     {"--history", &SimRunArguments::history, history_file,
-     "Write what clients asked and were answered to this file; see docs/HISTORIES.md"},
+     "Write what clients asked and were answered to this file; see docs/test/HISTORIES.md"},
     {"--page", &SimRunArguments::page, [](const std::string& path) { return page_file(path); },
-     "Write a page that shows the run to this file; see docs/PAGE.md"},
+     "Write a page that shows the run to this file; see docs/try/PAGE.md"},
     {"--chrome", &SimRunArguments::chrome, chrome_file,
      "Write the run for Perfetto and Chrome's tracing to this file"},
     {"--shiviz", &SimRunArguments::shiviz, shiviz_file, "Write the run for ShiViz to this file"},
@@ -206,7 +206,8 @@ Exit run(const SimRunArguments& arguments) {
 void add_sim_run(CLI::App& sim, Action& action) {
   auto* command = sim.add_subcommand("run", "Run a scenario and judge it");
   const auto arguments = std::make_shared<SimRunArguments>();
-  command->add_option("SCENARIO", arguments->scenario, "The scenario file; see docs/SCENARIOS.md")
+  command
+      ->add_option("SCENARIO", arguments->scenario, "The scenario file; see docs/test/SCENARIOS.md")
       ->required();
   auto* seed = command->add_option(
       "--seed", arguments->seed, "Run one seed, and tell it as a story [the seed of the scenario]");

@@ -64,7 +64,7 @@ void add_sim_tlc(CLI::App& sim, Action& action) {
   const auto arguments = std::make_shared<TlcArguments>();
   auto& tlc = *sim.add_subcommand("tlc", "Check a run against Raft's TLA+ specification with TLC");
   tlc.add_option("TRACE", arguments->trace,
-                 "A file that `sim run --tla` has written; see docs/TRACES.md")
+                 "A file that `sim run --tla` has written; see docs/test/TRACES.md")
       ->required();
   tlc.add_option("--raft", arguments->raft, "The specification: Diego Ongaro's raft.tla")
       ->required();

@@ -51,7 +51,7 @@ class SmallRecords {
   }
   [[nodiscard]] u64 keys() { return cluster.node(1).replica().records().size(); }
   [[nodiscard]] u64 live() { return keys() * bitcask::record_bytes(key_bytes_, value_.size()); }
-  /// That of docs/STORAGE.md.
+  /// That of docs/run/STORAGE.md.
   [[nodiscard]] u64 bound() { return 3 * (live() + keys() * key_bytes_) + 4 * kTinySegment; }
   [[nodiscard]] u64 used() { return cluster.host(1).disk.used(); }
 
