@@ -285,6 +285,10 @@ if(TARGET test_tools AND NOT SNOWFLK_SANITIZE)
   foreach(name uninitialised_read uninitialised_timeout pointer_order extra_draw B27 B29 B43 B50 S01)
     snowflk_planted(${name})
   endforeach()
+  # What docs/try/TUTORIAL.md tells to do, in a copy of the tree.
+  add_test(NAME examples/tutorial COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/tutorial.sh
+    $<TARGET_FILE:snowflk> $<TARGET_FILE:snowflk_planted_B27> $<TARGET_FILE:snowflk_plant>)
+  set_tests_properties(examples/tutorial PROPERTIES TIMEOUT 300)
   add_test(NAME digests/extra_draw CONFIGURATIONS long
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk_planted_extra_draw>)
 endif()
