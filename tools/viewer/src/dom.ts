@@ -24,6 +24,12 @@ export function byId<T extends HTMLElement = HTMLElement>(id: string): T {
   return found as T;
 }
 
+export function contextOf(canvas: HTMLCanvasElement, settings?: CanvasRenderingContext2DSettings) {
+  const context = canvas.getContext('2d', settings);
+  if (context === null) throw new Error('the browser cannot draw on a canvas');
+  return context;
+}
+
 /** "1.203456 s" */
 export function secondsOf(microseconds: number): string {
   return `${(microseconds / 1e6).toFixed(6)} s`;

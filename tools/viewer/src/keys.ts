@@ -1,5 +1,5 @@
 // The keys, and what the help says of them. A new key is a row here.
-import { type Viewer } from './viewer.ts';
+import type { Viewer } from './viewer.ts';
 
 export interface Key {
   press: string; // as KeyboardEvent has it, after "Shift+" and "Alt+"
@@ -115,4 +115,10 @@ export function keyOf(event: KeyboardEvent): Key | undefined {
   const shift = arrow && event.shiftKey ? 'Shift+' : '';
   const press = `${shift}${event.altKey ? 'Alt+' : ''}${event.key}`;
   return KEYS.find((key) => key.press === press);
+}
+
+export function keyNamed(press: string): Key {
+  const key = KEYS.find((each) => each.press === press);
+  if (key === undefined) throw new Error(`no key ${press}`);
+  return key;
 }

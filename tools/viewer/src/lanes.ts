@@ -2,8 +2,9 @@
 //
 // A frame must take a few milliseconds however long the run is. So of many events in the window
 // only a sample is drawn; faults, elections and the selected event always are.
-import { type Axis } from './axis.ts';
+import type { Axis } from './axis.ts';
 import { colourOfTerm, type Palette } from './colours.ts';
+import { contextOf } from './dom.ts';
 import { after, FAULT, type Run } from './run.ts';
 
 export interface Range {
@@ -33,7 +34,7 @@ export class Lanes {
     private colours: Palette,
     public axis: Axis,
   ) {
-    this.context = canvas.getContext('2d', { alpha: false })!;
+    this.context = contextOf(canvas, { alpha: false });
   }
 
   fit(colours: Palette): void {
@@ -328,7 +329,7 @@ export class Lanes {
     const ten = 10 ** Math.floor(Math.log10(rough));
     const step = Math.max(
       1,
-      [1, 2, 5, 10].map((n) => n * ten).find((size) => size >= rough)!,
+      [1, 2, 5].map((n) => n * ten).find((size) => size >= rough) ?? 10 * ten,
     );
     context.fillStyle = colours.soft;
     context.strokeStyle = colours.line;

@@ -1,6 +1,6 @@
 // Reads the run that is in this file, and shows it. Without one, a file can be opened.
 import { byId, element } from './dom.ts';
-import { KEYS } from './keys.ts';
+import { keyNamed } from './keys.ts';
 import { Controls, fetchRun, follow } from './live.ts';
 import { Unreadable, unpack, type Run } from './run.ts';
 import { frame, Viewer } from './viewer.ts';
@@ -40,17 +40,17 @@ async function take(file: File | undefined): Promise<void> {
 
 /** `second`: another run in this page, to which the reader can change, and back. */
 function show(run: Run, second?: Run): void {
-  const press = (name: string) => KEYS.find((key) => key.press === name)!.act(viewer!);
+  const press = (name: string) => viewer && keyNamed(name).act(viewer);
   byId('page').replaceChildren(...frame(run, press, second));
   document.title = run.head.live ? 'snowflk demo' : run.title;
   const other = byId<HTMLInputElement>('other');
   other.addEventListener('change', () => take(other.files?.[0]));
-  const change = () => {
+  const changeTo = (next: Run) => {
     viewer?.end();
     history.replaceState(null, '', '#'); // It leads to an event of the other run.
-    show(second!, run);
+    show(next, run);
   };
-  setViewer(new Viewer(run, undefined, second && change));
+  setViewer(new Viewer(run, undefined, second && (() => changeTo(second))));
 }
 
 function setViewer(next: Viewer): void {

@@ -1,8 +1,9 @@
 // The whole run in one strip: who leads, how much happens, faults, and the window of the lanes.
-import { type Axis } from './axis.ts';
+import type { Axis } from './axis.ts';
 import { colourOfTerm, type Palette } from './colours.ts';
-import { type Range } from './lanes.ts';
-import { type Run } from './run.ts';
+import { contextOf } from './dom.ts';
+import type { Range } from './lanes.ts';
+import type { Run } from './run.ts';
 
 export class Overview {
   private readonly context: CanvasRenderingContext2D;
@@ -13,17 +14,20 @@ export class Overview {
     readonly canvas: HTMLCanvasElement,
     public axis: Axis,
   ) {
-    this.context = canvas.getContext('2d', { alpha: false })!;
+    this.context = contextOf(canvas, { alpha: false });
   }
 
   fit(colours: Palette): void {
     const { canvas, run } = this;
-    const width = (canvas.width = canvas.clientWidth);
-    const height = (canvas.height = canvas.clientHeight);
-    const picture = (this.picture = document.createElement('canvas'));
+    const width = canvas.clientWidth;
+    canvas.width = width;
+    const height = canvas.clientHeight;
+    canvas.height = height;
+    const picture = document.createElement('canvas');
+    this.picture = picture;
     picture.width = width;
     picture.height = height;
-    const context = picture.getContext('2d')!;
+    const context = contextOf(picture);
     context.fillStyle = colours.back;
     context.fillRect(0, 0, width, height);
     const xOf = (place: number) => (place / this.axis.end) * width;

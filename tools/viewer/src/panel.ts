@@ -2,7 +2,7 @@
 import { colourOfTerm } from './colours.ts';
 import { button, element, secondsOf } from './dom.ts';
 import { causesOf, effectsOf, nodesAt, termsAt, type NodeState } from './moment.ts';
-import { type Run } from './run.ts';
+import type { Run } from './run.ts';
 
 const CELLS = 16; // of each log
 

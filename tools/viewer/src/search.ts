@@ -1,6 +1,6 @@
 // Which events have all words of a query in their line: "n2 append_entries from n1: term 3, ...".
 // `sim replay FILE --find WORDS` finds the same events.
-import { type Run } from './run.ts';
+import type { Run } from './run.ts';
 
 export function wordsOf(query: string): string[] {
   return query.toLowerCase().split(/\s+/).filter(Boolean);
@@ -25,10 +25,11 @@ export function search(run: Run, query: string): Uint32Array {
     let ofTitle = inTitle.get(title);
     if (ofTitle === undefined) {
       const node = run.node[event] === 0 ? '' : `n${run.node[event]} `;
-      inTitle.set(title, (ofTitle = found(`${node}${run.titleOf(event)}`.toLowerCase())));
+      ofTitle = found(`${node}${run.titleOf(event)}`.toLowerCase());
+      inTitle.set(title, ofTitle);
     }
-    const ofText = (inText[id] ??= found(run.textOfId(id).toLowerCase()));
-    if ((ofTitle | ofText) === all) hits.push(event);
+    inText[id] ??= found(run.textOfId(id).toLowerCase());
+    if ((ofTitle | inText[id]) === all) hits.push(event);
   }
   return Uint32Array.from(hits);
 }

@@ -2,7 +2,7 @@
 import { byOrder, byTime, type Axis } from './axis.ts';
 import { isDark, palette, type Palette } from './colours.ts';
 import { button, byId, element, secondsOf } from './dom.ts';
-import { KEYS, keyOf } from './keys.ts';
+import { KEYS, keyNamed, keyOf } from './keys.ts';
 import { Lanes, type Range } from './lanes.ts';
 import { List } from './list.ts';
 import { causesOf, effectsOf } from './moment.ts';
@@ -167,7 +167,9 @@ export class Viewer {
   toNode(node: number, by = 1): void {
     if (node > this.run.nodes) return;
     for (let event = this.selected + by; event >= 1 && event <= this.run.events; event += by) {
-      if (this.run.node[event] === node) return this.select(event);
+      if (this.run.node[event] !== node) continue;
+      this.select(event);
+      return;
     }
   }
   toCause(): void {
@@ -267,11 +269,13 @@ export class Viewer {
     else this.say('This page has one run.');
   }
   toDifference(): void {
-    if (!this.other) return this.say('No other run is open: press o.');
+    if (!this.other) {
+      this.say('No other run is open: press o.');
+      return;
+    }
     const event = firstDifference(this.run, this.other);
-    if (event === 0) return this.say('Both runs are equal.');
-    this.say(`The runs differ from event ${event} on.`);
-    this.select(event);
+    this.say(event === 0 ? 'Both runs are equal.' : `The runs differ from event ${event} on.`);
+    if (event !== 0) this.select(event);
   }
 
   // ---- The rest --------------------------------------------------------------------------------
@@ -419,7 +423,7 @@ export function frame(run: Run, press: (key: string) => void, second?: Run): HTM
   const verdict = passed ? 'Passed' : `Failed: ${outcome.property || outcome.verdict}`;
   const keys = (...names: string[]) =>
     names.map((name) => {
-      const key = KEYS.find(({ press: pressed }) => pressed === name)!;
+      const key = keyNamed(name);
       return button(key.button ?? key.means, () => press(name), {
         title: `${key.means} (key: ${key.shown ?? name})`,
       });

@@ -198,7 +198,7 @@ test('files that are cut off or foreign get a sentence', { skip }, async () => {
   const cases = {
     'has no run': whole.slice(0, begin) + whole.slice(end),
     'is cut off or damaged': whole.slice(0, begin + 5000) + whole.slice(end),
-    damaged: whole.slice(0, begin) + 'AAAA' + whole.slice(begin + 4),
+    damaged: `${whole.slice(0, begin)}AAAA${whole.slice(begin + 4)}`,
   };
   for (const [sentence, text] of Object.entries(cases)) {
     writeFileSync(join(folder, 'broken.html'), text);
@@ -311,7 +311,7 @@ test('the live page kills a leader and shows the election', { skip }, async () =
     assert.equal(await status(address), 200);
     assert.equal(await status(address.split('?')[0]), 403);
     assert.equal(await status(address, { headers: { Origin: 'http://example.com' } }), 403);
-    const act = address.replace('/?', '/do?') + '&action=kill&node=1';
+    const act = `${address.replace('/?', '/do?')}&action=kill&node=1`;
     assert.equal(await status(act), 400, 'a command needs POST');
     assert.equal(await status(act.replace('node=1', 'node=4'), { method: 'POST' }), 400);
 
