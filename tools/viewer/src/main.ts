@@ -1,9 +1,10 @@
 // Reads the run that is in this file, and shows it. Without one, a file can be opened.
 import { byId, element } from './dom.ts';
+import { frame } from './frame.ts';
 import { keyNamed } from './keys.ts';
 import { Controls, fetchRun, follow } from './live.ts';
 import { Unreadable, unpack, type Run } from './run.ts';
-import { frame, Viewer } from './viewer.ts';
+import { Viewer } from './viewer.ts';
 
 /** The run in another page of this kind. */
 async function readPage(file: File): Promise<Run> {
