@@ -308,6 +308,10 @@ add_test(NAME tools/tlc
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/tlc/tlc.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(tools/tlc PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 
+# The tables of the manual name what the code has, and its links lead somewhere.
+add_test(NAME tools/manual
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/manual.sh $<TARGET_FILE:snowflk>)
+
 # The tree keeps its own rules.
 add_test(NAME tidy/tree COMMAND snowflk_tidy tree ${PROJECT_SOURCE_DIR})
 if(NOT SNOWFLK_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")

@@ -1,0 +1,116 @@
+#!/usr/bin/env bash
+# The tables of the manual name what the code has, no more and no less, and its links resolve.
+# The verbs of scenarios need no check here: their tables are made from the parser's own.
+#
+# usage: manual.sh SNOWFLK
+#
+# Exit: 0 all holds, 1 something does not.
+# shellcheck disable=SC2016  # The backticks in patterns are those of Markdown.
+set -u
+export LC_ALL=C
+snowflk=$(readlink -f "${1:?usage: manual.sh SNOWFLK}")
+cd "$(dirname "$(readlink -f "$0")")/../.." || exit 1
+
+compare() {  # compare PAGE WHAT DOCUMENTED REAL: the last two have a name on each line
+  [ -n "$4" ] || echo "$1: this test finds no $2 in the code"
+  comm -13 <(sort -u <<<"$3") <(sort -u <<<"$4") | sed "s|^|$1 lacks the $2 |"
+  comm -23 <(sort -u <<<"$3") <(sort -u <<<"$4") | sed "s|^|$1: the code has no $2 |"
+}
+
+column() {  # column PAGE HEAD N: column N of each table whose first line begins with HEAD
+  awk -F '|' -v head="$2" -v n="$3" '
+    !/^\|/ { inside = 0 }
+    inside { print $(n + 1) }
+    index($0, head) == 1 { inside = 1 }' "$1"
+}
+
+quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
+
+# The code has no list of properties, so these are the ways in which it names one. A check that
+# finds another way needs a pattern here.
+reported_properties() {
+  local before='property =|ViolationKind::\w+,|costs_time\(view,'
+  {
+    grep -rhzoP "($before)\s*\K\"\w+\"|\"\w+\"(?=,\s*ViolationKind::)" sim tools/cli
+    grep -rhzoP '(?s)\n\S+ property_of\([^;{]*\{.*?\n\}' sim tools/cli
+  } | grep -aoP '"\K\w+(?=")'
+}
+
+properties() {
+  local page=docs/test/CHECKS.md
+  compare $page property "$(column $page '| property |' 1 | quoted)" "$(reported_properties)"
+}
+
+commands_below() {  # commands_below WORD...: those that have no subcommands themselves
+  local name names
+  names=$("$snowflk" "$@" --help | sed -n '/^Subcommands:/,/^$/p' | grep -oP '^  \K\S+')
+  [ -n "$names" ] || echo "$*"
+  for name in $names; do commands_below "$@" "$name"; done
+}
+
+# In a cell such as "`sim campaign run`, `merge`", each further name stands for the last word.
+subcommands() {
+  local page=docs/try/COMMANDS.md documented
+  documented=$(column $page '| command | what it does |' 1 | awk -F '`' '{
+    sub(/ [A-Z-].*/, "", $2)
+    if (NF > 1) print $2
+    sub(/[^ ]+$/, "", $2)
+    for (i = 4; i < NF; i += 2) print $2 $i
+  }')
+  compare $page subcommand "$documented" "$(commands_below)"
+}
+
+redis_commands() {
+  local page=docs/run/SERVER.md
+  compare $page command "$(column $page '| group | commands |' 2 | quoted | grep -oP '^[A-Z.]+')" \
+    "$(sed -n '/ kCommands = /,/^}/p' core/kv/command_table.cpp | grep -oP '^ +\{"\K[^"]+' |
+      tr '[:lower:]' '[:upper:]')"
+}
+
+# tests/real/config/config_test.cpp compares the defaults and the meanings.
+settings() {
+  local page=docs/run/SERVER.md
+  compare $page setting "$(column $page '| key | default |' 1 | quoted)" \
+    "$("$snowflk" serve --help | grep -oP '\[SNOWFLK_\K\w+' | tr '[:upper:]' '[:lower:]')"
+}
+
+prose() { awk '/^ *```/ { code = !code; next } !code' "$1"; }  # prose PAGE
+
+anchors() {  # anchors PAGE: as GitHub makes them from the headings
+  prose "$1" | sed -nE 's/^#+ +//; T; s/\]\([^)]*\)//g; s/[^[:alnum:] _-]//g; s/ /-/g; s/.*/\L&/p' |
+    awk '{ print $0 (seen[$0] ? "-" seen[$0] : ""); seen[$0]++ }'
+}
+
+resolves() {  # resolves FILE[#ANCHOR]
+  local file=${1%%#*}
+  [ -e "$file" ] || return 1
+  [[ $1 != *.md#* ]] || anchors "$file" | grep -qxF -- "${1#*#}"
+}
+
+links() {
+  local page link target
+  find README.md docs tests/mutants -name '*.md' | while read -r page; do
+    prose "$page" | sed 's/`[^`]*`//g' | grep -oP '\]\(\K[^) ]+|\b(src|srcset|href)="\K[^"]+' |
+      grep -vE '^[a-z]+:' | sort -u | while read -r link; do
+      target=$(dirname "$page")/$link
+      [[ $link != '#'* ]] || target=$page$link
+      resolves "$target" || echo "$page: the link $link leads nowhere"
+    done
+  done
+}
+
+# A decision may be named by its number alone. The paths in the two excluded places are test data.
+named_paths() {
+  local file path
+  grep -roIP '(?<![\w/-])(\.\./)*\Kdocs/[\w./#-]*\w' --exclude-dir=node_modules \
+    --exclude-dir=corpus --exclude=tidy_test.cpp \
+    .ci cmake core docs examples real scenarios sim tests tools CMakeLists.txt README.md |
+    sort -u | while IFS=: read -r file path; do
+    resolves "$path" || compgen -G "$path-*.md" >/dev/null ||
+      echo "$file names $path, which does not exist"
+  done
+}
+
+findings=$({ properties; subcommands; redis_commands; settings; links; named_paths; } 2>&1)
+[ -z "$findings" ] || { echo "$findings"; exit 1; }
+echo "the manual agrees with the code"
