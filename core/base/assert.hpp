@@ -1,8 +1,8 @@
 // Assertions: conditions that only a bug can make false. They are always on, in release builds too.
 //
 // A failed assertion ends the process. The core has no I/O, so a driver installs a handler that
-// reports the failure first. Input from outside is never asserted: it is checked once, at a gate,
-// which returns std::expected.
+// reports the failure first. Input from outside is never asserted: it is validated once, by a
+// parser that returns std::expected.
 #pragma once
 
 namespace snowflk {

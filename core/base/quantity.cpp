@@ -79,7 +79,7 @@ std::string print(Duration duration) {
   const u64 value =
       negative ? 0 - static_cast<u64>(duration.value) : static_cast<u64>(duration.value);
   if (value == 0) return "0s";
-  // Up to three decimals, as in 1.5s; m and h only when whole. Nanoseconds always suit.
+  // Up to three decimals, as in 1.5s; m and h only when whole. Nanoseconds fit any duration.
   const auto unit = std::ranges::find_if(kUnits, [&](const Unit& u) {
     const u64 share = u.nanoseconds <= 1'000'000'000 ? std::min<u64>(u.nanoseconds, 1000) : 1;
     return value >= u.nanoseconds && value % (u.nanoseconds / share) == 0;

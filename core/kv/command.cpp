@@ -1,4 +1,4 @@
-// The gate for commands as bytes, of a log entry or of a peer.
+// Parses and validates encoded commands, which come from a log entry or from a peer.
 #include "core/kv/command.hpp"
 
 #include <optional>

@@ -187,7 +187,7 @@ void run_op<Op::replace_member>(Change& change) {
   change.reply.ok();
 }
 
-/// Changes no data: the leader has carried it out (core/node/upgrades.cpp).
+/// Changes no data: the leader has carried it out (core/node/membership/upgrades.cpp).
 template <>
 void run_op<Op::give_up>(Change& change) {
   change.reply.ok();

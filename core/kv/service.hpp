@@ -30,8 +30,8 @@ class Service : public machine::Type {
   /// is a multiple of 8.
   virtual std::expected<void, CommandError> encode(std::span<const Bytes> args,
                                                    std::vector<std::byte>& out) const = 0;
-  /// The type with its commands and their fields, a line each. Directories and peers name it; empty
-  /// for the key-value store, which has never done so.
+  /// The type with its commands and their fields, a line each. Directories store it and peers
+  /// exchange it. Empty for the key-value store.
   [[nodiscard]] virtual std::string description() const { return {}; }
   /// A user's type (core/typed); null: this is the key-value store.
   [[nodiscard]] virtual const AnyType* type() const { return nullptr; }
@@ -41,7 +41,8 @@ class Service : public machine::Type {
 
 const Service& key_value_type();
 
-/// The service of the type that a node's or a world's options name. Each type is one.
+/// The service of the type that a node's or a world's options name. Every machine::Type is a
+/// Service.
 inline const Service& service_of(const machine::Type* type) {
   return *static_cast<const Service*>(type);
 }

@@ -8,9 +8,9 @@ namespace snowflk::machine {
 
 inline constexpr u32 kKeyBytesMax = 64U << 10;
 inline constexpr u32 kValueBytesMax = 1U << 20;
-/// Of an encoded command. It is one log entry, and must fit into one batch and one frame.
+/// The largest encoded command. It is one log entry, and must fit into one batch and one frame.
 inline constexpr u32 kCommandBytesMax = 4U << 20;
-/// Of an encoded reply. An MGET whose reply would be larger is an error.
+/// The largest encoded reply. An MGET whose reply would be larger is an error.
 inline constexpr u32 kReplyBytesMax = 7U << 20;
 
 static_assert(kCommandBytesMax + 4096 <= wire::kFrameBytesMax);

@@ -1,4 +1,4 @@
-// What a node knows of a state machine: how it judges, applies and answers commands.
+// What a node knows of a state machine: how it validates, applies and answers commands.
 //
 // A command is the payload of a log entry: 16 bytes of the machine's own, then records as
 // bitcask/format/record.hpp lays them out. A machine keeps its state in two places: values by key
@@ -183,8 +183,8 @@ class Machine {
   virtual ~Machine() = default;
   Machine& operator=(const Machine&) = delete;
 
-  /// Judges any bytes of a client or a peer. `version`: a reader of this version lacks what came
-  /// later.
+  /// Validates and classifies any bytes from a client or a peer. Commands that are newer than
+  /// `version` count as malformed.
   [[nodiscard]] virtual CommandInfo judge(Bytes command, u16 version) const = 0;
   /// Carries out a command from the log. Any bytes are allowed.
   virtual ApplyStatus apply(Bytes command, u16 version, Change& change) = 0;

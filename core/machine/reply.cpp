@@ -49,7 +49,7 @@ void ReplyWriter::error(ErrorKind kind, std::string_view text) {
   sized(as_bytes(text));
 }
 
-// ---- The gate ------------------------------------------------------------------------------
+// ---- Validation ----------------------------------------------------------------------------
 
 namespace {
 

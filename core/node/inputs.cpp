@@ -151,7 +151,7 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   if (read.place && !applier_.rot_is_in_value()) {
     return store_.refuse_rotten(*read.place, context.out());
   }
-  // The other owners deal with a read that has failed themselves.
+  // The other owners handle their failed reads themselves.
   if (!read.is_mine()) read = requests_.on_read(context, input);
   if (!read.is_mine()) read = replicator_.on_read(context, input);
   if (!read.is_mine()) read = compactor_.on_read(context, input);
@@ -181,7 +181,8 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
 void Parts::on_rotten_value(const Context& context, const bitcask::RecordLocation& location) {
   if (!serves_with_damage(options_)) return store_.refuse_rotten(location, context.out());
   store_.report_rotten(location, context.out());
-  // A start would refuse the log. A full disk may have no room for another segment.
+  // Retire the damaged segment, or the next start would refuse the log. Not on a full disk, which
+  // may have no room for another segment.
   if (!disk_.is_full()) store_.retire(location.segment);
 }
 

@@ -112,8 +112,9 @@ void Parts::start(const Context& context) {
   raft::HardState hard_state{.current_term = recovered.term, .voted_for = recovered.vote};
   const bool may_have_forgotten = hard_state.current_term.value == 0 || directories.is_reused();
   if (may_have_forgotten && hard_state.current_term < directories.lost_votes()) {
-    // The directory that this one replaces may have voted. Such a vote counts as one for the node
-    // itself, so it stands only in later terms. Once that is stored, the node knows all its votes.
+    // The directory that this one replaces may have voted. So the node records a vote for itself in
+    // the last such term, and votes only in later ones. Once that is stored, it knows all its
+    // votes.
     hard_state = {.current_term = directories.lost_votes(), .voted_for = options_.self};
   }
   raft_.emplace(raft_options(options_), hard_state, log_of(recovered, restore_.terms()),

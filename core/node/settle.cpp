@@ -6,8 +6,8 @@
 
 namespace snowflk::node {
 
-/// `ran`: the node was running before the input. If it was not, it does not end in this step:
-/// others shall see how it has started.
+/// `ran`: the node was running before the input. If it was not, it does not halt in this step, so
+/// that observers see the state in which it started.
 void Parts::settle(const Context& context, bool ran) {
   if (phase_ == Phase::booting && context.now >= stop_deadline_) return leave(context);
   if (reopens_ && phase_ == Phase::booting && !membership_.directories().owes_reason() &&
@@ -39,8 +39,9 @@ void Parts::settle(const Context& context, bool ran) {
   receive_snapshot(context);
   if (phase_ != Phase::running) return;
   if (const auto why = disk_.watch_progress(context)) step_down(context, *why);
-  // A node that stops lets another lead. It may also have won an election that was under way. But
-  // the next leader could override what is not committed yet, and a single voter has no successor.
+  // A leader that is stopping steps down, also if it has only just won an election. It first
+  // finishes its requests, because the next leader could overwrite uncommitted entries. A single
+  // voter has no successor, so it keeps leading.
   if (stopping_ && context.leads() && !context.members.is_single() &&
       requests_.proposed() + requests_.reading() == 0) {
     hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
@@ -112,7 +113,7 @@ void Parts::receive_snapshot(const Context& context) {
   if (phase_ == Phase::running) phase_ = Phase::booting;
   raft_.reset();
   replicator_.cancel();
-  requests_.give_up_proposals(context);  // The snapshot holds no entries that could tell.
+  requests_.give_up_proposals(context);  // A snapshot does not tell their outcomes.
   catch_up_.end_install(store_);
 }
 

@@ -79,7 +79,7 @@ void Raft::start_pre_vote(Instant now, Output& out) {
   if (votes_.count() >= majority(options_.voters.size())) return start_election(now, out);
   for (const NodeId voter : options_.voters) {
     if (voter == options_.self) continue;
-    // Open gate: the request does not depend on anything that must be stored first.
+    // Sent at once: the request does not depend on anything that must be stored first.
     send(voter, Gate::open,
          PreVote{
              .term = term, .last_log_index = log_.last_index(), .last_log_term = log_.last_term()},

@@ -19,7 +19,7 @@ namespace snowflk::raft {
 
 /// `none` stands for a missing entry. No log holds it. The kinds above `version` are entries by
 /// which a cluster begins to use a version (core/node/membership/versions.hpp). Each version has a
-/// kind of its own, so that a server of an earlier version refuses the entry at its gate.
+/// kind of its own, so that a server of an earlier version refuses the entry as invalid.
 enum class EntryKind : u8 { none = 0, no_op = 1, command = 2, version = 128 };
 
 /// The kind of the entry for `version`. REQUIRES: 0 < version < 128.

@@ -38,7 +38,7 @@ struct Options {
   u32 inflight_messages_max = 4;  // at most Inflight::kMessagesMax
   u64 inflight_bytes_max = 4ULL << 20;
   bool check_quorum = true;       // a leader that no majority answers steps down (thesis §6.2)
-  bool leader_stickiness = true;  // who hears a leader promises and grants no vote (thesis §4.2.3)
+  bool leader_stickiness = true;  // no vote or pre-vote while a leader is heard (thesis §4.2.3)
   bool check_expensive_invariants = false;
 };
 

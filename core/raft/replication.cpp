@@ -63,7 +63,7 @@ void Raft::send_entries(NodeId to, Progress& progress, Output& out) {
     bytes += size;
     count += 1;
   }
-  // Open gate: "the leader can write to its disk in parallel with replicating to the followers"
+  // Sent at once: "the leader can write to its disk in parallel with replicating to the followers"
   // (thesis §10.2.1).
   send(to, Gate::open,
        AppendEntries{.term = hard_state_.current_term,

@@ -9,7 +9,7 @@
 namespace snowflk::typed {
 namespace {
 
-/// A small state is measured after this part of the bound in commands.
+/// A small state is measured again after bound / kMeasuringsMax bytes of commands.
 constexpr u64 kMeasuringsMax = 256;
 constexpr u64 kLeastCommandBytes = 64;  // at least what a command adds to the log
 constexpr i64 kRefusalStandsMs = 1000;

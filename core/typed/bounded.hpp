@@ -4,8 +4,8 @@
 // with an error that begins with "OOM". A trial on a copy shows which they are. Types that keep
 // records in the log have no bound.
 //
-// Below the bound, the size is measured after every quarter of it in commands, so that this costs
-// little. By then the state may be larger than the bound.
+// Below the bound, the state is measured only after commands of a quarter of its size, so that
+// measuring costs little. By then the state may be larger than the bound.
 //
 // From machine::kWholeStateSince on, all that it decides by is saved, so all replicas measure at
 // the same entries. And a refusal stands for a second of the log's time: commands of the same kind

@@ -1,4 +1,4 @@
-// The gate for frames: checks header, checksum, kind and body, and whether a message is possible.
+// Validates frames: header, checksum, kind and body, and whether the message is possible.
 #include "core/wire/frame.hpp"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Frames between peers: what they look like, how they are made, and the gate that judges them.
+// Frames between peers: their layout, their encoding and their validation.
 //
 // A frame is a header of 32 bytes and a body. All numbers are little-endian.
 //
@@ -67,7 +67,7 @@ struct FrameHeader {
   u16 major = kFrameMajor;
   u16 minor = kFrameMinor;
   ClusterId cluster;
-  u32 kind = 0;  // a FrameKind once it is judged
+  u32 kind = 0;  // a FrameKind once it is validated
   NodeId from;
   u32 body_length = 0;
   u32 crc = 0;
@@ -113,7 +113,7 @@ struct Forward {
   static constexpr std::string_view kName = "forward";
   static constexpr u8 kFrameKind = 20;
   u64 id = 0;
-  Bytes command;  // any bytes; the state machine judges them
+  Bytes command;  // any bytes; the state machine validates them
   SNOWFLK_FIELDS(Forward, id, command);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
@@ -216,7 +216,7 @@ struct Entry {
 
 /// AppendEntries with its entries, read from the frame where they lie. Body: the message's fields;
 /// entry_count rows of {term u64, size u32, kind u8, time_ms u64}; the payloads, one after another.
-/// Borrows the frame. All bounds were judged when it was decoded.
+/// Borrows the frame. All bounds were checked when it was decoded.
 class AppendEntriesView {
  public:
   static constexpr std::string_view kName = raft::AppendEntries::kName;

@@ -1,4 +1,4 @@
-// Why a frame of a peer was refused at the gate.
+// Why a frame of a peer failed validation.
 #pragma once
 
 #include <string_view>

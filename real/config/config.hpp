@@ -34,14 +34,14 @@ struct Member {
   friend bool operator==(const Member&, const Member&) = default;
 };
 
-/// The bounds of one connection, or of all.
+/// Limits on connections: some for each one, some for all together.
 struct Limits {
   u64 connections_max = 4096;
   u64 query_bytes_max = 64ULL << 20;    // of one connection: received, not yet parsed
   u64 backlog_bytes_max = 64ULL << 20;  // of one connection: replies not yet read by the client
   u64 client_bytes_max = 256ULL << 20;  // of all connections: requests and replies that wait
   u64 peer_backlog_bytes_max = 32ULL << 20;    // of one peer: frames that it has not read
-  Duration slow_client_timeout = seconds(10);  // in which it reads none of its replies
+  Duration slow_client_timeout = seconds(10);  // for a client that reads none of its replies
   Duration client_idle_timeout = Duration{0};  // zero: no limit
   Duration peer_timeout = seconds(3);          // of silence; also the time for the first hello
   u64 strangers_max = 64;  // connections to the peer port that have sent no hello so far
@@ -112,7 +112,7 @@ std::string show(const Config& config, const Key& key);
 std::string flag_of(const Key& key);
 std::string variable_of(const Key& key);
 
-/// Reads YAML over `config`. The failure says "NAME:LINE:COLUMN: what is wrong".
+/// Sets the keys that the YAML `text` gives. The failure says "NAME:LINE:COLUMN: what is wrong".
 std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
                                        std::string_view name);
 /// The file at `path`, whole, for read_yaml.

@@ -139,8 +139,8 @@ std::expected<void, Failure> Directory::lock(Duration timeout) {
   }
   if (errno != ENOENT) return std::unexpected{system_failure("look into the directory " + path_)};
   const Failure in_use{"another server uses the directory " + path_};
-  // The file LOCK may have been removed, but there is one directory. Some network file systems
-  // cannot lock it.
+  // Lock the directory itself too, because the file LOCK may have been removed. Some network file
+  // systems cannot lock a directory, so other errors are ignored.
   if (!take_lock(fd(), timeout) && errno == EWOULDBLOCK) return std::unexpected{in_use};
   const std::string lock = path_ + "/LOCK";
   if (::faccessat(fd(), "LOCK", F_OK, 0) != 0) made_.push_back(lock);

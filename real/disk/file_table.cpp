@@ -54,7 +54,8 @@ bool reserve(int fd, u64 size) {
   return errno == EOPNOTSUPP && write_zeros(fd, size);
 }
 
-/// Asks for no times: that would make the kernel keep finer ones, at a cost for each write.
+/// Whether the file was unlinked. Asks for no timestamps: that would make the kernel keep finer
+/// ones, at a cost for each write.
 bool has_no_name(int fd) {
   struct statx status{};
   return ::statx(fd, "", AT_EMPTY_PATH, STATX_NLINK, &status) == 0 &&

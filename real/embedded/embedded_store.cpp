@@ -22,7 +22,7 @@ constexpr node::ClientId kCaller{1};
 /// The keys and values of one command.
 constexpr std::size_t kGatheredBytesMax = 1U << 20;
 constexpr std::size_t kGatheredMax = 16384;
-/// After so many commands or bytes, the caller waits for those before the last one.
+/// With this many commands or bytes in flight, the caller waits for all but the last command.
 constexpr u64 kUnderWayMax = 256;
 constexpr u64 kBytesUnderWayMax = kGatheredBytesMax / 2;
 
@@ -190,7 +190,7 @@ Bitcask::~Bitcask() {
     while ((node.is_snapshotting() || !node.store().can_edit()) && state_->driver.advance()) {
     }
   } catch (const std::exception&) {
-    state_.reset();  // sync() would have told.
+    state_.reset();  // A caller who wants errors calls sync() first.
   }
 }
 
@@ -247,7 +247,7 @@ void Bitcask::merge() {
   real::InlineDriver& driver = state_->driver;
   driver.step(node::Compact{});
   driver.wait_until([&] { return !driver.node().is_compacting(); });
-  // The node tries soon whether that has made enough room.
+  // Wait until the node has probed whether the merge made enough room.
   const u64 before = driver.refusals();
   driver.wait_until([&] { return !driver.node().is_full() || driver.refusals() != before; });
 }

@@ -27,7 +27,7 @@ class InlineDriver {
   void wait_until(const std::function<bool()>& done);
   /// Writes the batch that waits, but does not sync it. The device works while the caller goes on.
   void begin_write();
-  /// Goes on with merges and snapshots for as long as the log has taken since `begun`. With less
+  /// Runs merges and snapshots for as long as the log's work has taken since `begun`. With less
   /// time they would fall ever further behind.
   void tend(Instant begun);
 

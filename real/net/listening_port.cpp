@@ -10,7 +10,7 @@ Result<ListeningPort> ListeningPort::start(const Address& address, Source source
   ListeningPort port{address, source, poller};
   const auto endpoints = Endpoint::find(address);
   if (!endpoints) {
-    // The name may be known later, to this machine or to others, and must then lead here.
+    // The name may resolve later, on this machine or on others, so listen at all addresses.
     log(LogLevel::warn, "{}; listens at all addresses of this machine", endpoints.error().text);
     if (auto listens = port.listen({Endpoint::everywhere(address.port)}); !listens) {
       return std::unexpected{listens.error()};

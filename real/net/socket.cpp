@@ -151,9 +151,9 @@ void keep_alive(int fd) {
     ::setsockopt(fd, level, option, &value, sizeof value);
   };
   set(SOL_SOCKET, SO_KEEPALIVE, 1);
-  set(IPPROTO_TCP, TCP_KEEPIDLE, 60);   // seconds of silence before the first question
-  set(IPPROTO_TCP, TCP_KEEPINTVL, 20);  // seconds between two questions
-  set(IPPROTO_TCP, TCP_KEEPCNT, 3);     // questions without an answer
+  set(IPPROTO_TCP, TCP_KEEPIDLE, 60);   // seconds of silence before the first probe
+  set(IPPROTO_TCP, TCP_KEEPINTVL, 20);  // seconds between two probes
+  set(IPPROTO_TCP, TCP_KEEPCNT, 3);     // probes without an answer
 }
 
 std::string remote_name(int fd) {

@@ -57,13 +57,13 @@ void Client::answer_in_turn(Bytes resp, bool muted) {
   bytes_in_line_ += resp.size();
 }
 
-/// Sends the replies at the front of the line, up to the first request that has none yet.
+/// Sends the replies at the front of the queue, up to the first request that has none yet.
 void Client::move_on() {
   while (front_ < line_.size() && line_[front_].answered) {
     Place& place = line_[front_];
     if (!place.muted) stream.output.append(place.resp);
     bytes_in_line_ -= place.resp.size();
-    if (!place.resp.empty()) place.resp = {};  // Frees its memory now; the line is cut below.
+    if (!place.resp.empty()) place.resp = {};  // Frees its memory now; the queue is cut below.
     front_ += 1;
     first_request_ += 1;
   }

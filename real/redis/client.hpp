@@ -1,6 +1,6 @@
 // One client. Its replies leave in the order of its requests.
 //
-// Keeps the line of requests that have no reply yet; clients.hpp decides when each goes to the
+// Keeps the queue of requests that have no reply yet; clients.hpp decides when each goes to the
 // core.
 #pragma once
 
@@ -34,14 +34,14 @@ class Client {
   Client(Session& of_whom, Stream through, Instant now)
       : session(of_whom), stream(std::move(through)), moved(now) {}
 
-  /// Adds a request to the end of the line and returns the id that the core will use for it.
+  /// Adds a request to the end of the queue and returns the id that the core will use for it.
   /// `muted`: its reply is dropped.
   node::RequestId enter_line(bool muted, Weight weight);
-  /// Takes the reply to `request`, as RESP. Sends it at once if it is at the front of the line.
+  /// Takes the reply to `request`, as RESP. Sends it at once if it is at the front of the queue.
   void answer(node::RequestId request, Bytes resp);
-  /// Takes a reply that did not need the core. It leaves after those of all requests in the line.
+  /// Takes a reply that did not need the core. It leaves after those of all requests in the queue.
   void answer_in_turn(Bytes resp, bool muted);
-  /// The number of requests in the line.
+  /// The number of requests in the queue.
   [[nodiscard]] std::size_t unanswered() const { return line_.size() - front_; }
   /// Whether `request` still waits.
   [[nodiscard]] bool awaits(node::RequestId request) const;
@@ -69,7 +69,7 @@ class Client {
   RequestKind waiting_kind = RequestKind::read;  // of the requests that wait for the core
   u32 waiting = 0;                               // how many they are
   bool held = false;                             // a parsed request waits (Clients::must_wait)
-  bool starved = false;      // it may have sent more requests, but had no room for them
+  bool starved = false;      // more requests may wait in its input, but it is at a limit
   bool leaving = false;      // read no more; close when all replies are sent
   bool input_ended = false;  // the client sends no more
   bool broken = false;       // the connection is dead in both directions

@@ -323,7 +323,7 @@ void Clients::reply(const node::Reply& reply) {
   Client& client = found->second;
   resp_.clear();
   const bool written = machine::write_resp(reply.reply, client.session.protocol, resp_);
-  SNOWFLK_ASSERT(written);  // The core has judged each reply, also those from peers.
+  SNOWFLK_ASSERT(written);  // The core has validated each reply, also those from peers.
   const char first = resp_.empty() ? '-' : static_cast<char>(resp_[0]);
   if (first == '-') counters_.errors += 1;
   if (client.waiting_kind == RequestKind::read && (first == '$' || first == '_')) {

@@ -8,7 +8,7 @@ namespace {
 constexpr Duration kWaitMin = seconds(1);
 constexpr Duration kWaitMax = seconds(60);
 constexpr Duration kForgottenAfter =
-    seconds(10);  // without a refusal: the next one is a new matter
+    seconds(10);  // after this long without a refusal, the backoff starts again
 
 }  // namespace
 

@@ -268,7 +268,8 @@ void Server::step_after_failure(const node::Input& input, const Failure& failure
   }
 }
 
-/// Open files outlive their names, so a node that only reads would not notice.
+/// Checks that the directory still exists. Open files outlive their names, so a node that only
+/// reads would not notice its removal.
 void Server::look_at_directory() {
   look_at_ = now_.monotonic + kDirectoryLookInterval;
   if (!directory_->lacks_metadata()) return;

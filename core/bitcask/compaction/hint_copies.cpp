@@ -44,7 +44,8 @@ void HintCopies::go_on(std::span<const FoundFile> files, bool may_begin, Store& 
   }
   if (!may_begin || lacking_.empty()) return;
   decoder_ = HintDecoder{lacking_.back().number};
-  // No hint has this number. So a part of a copy is never read, and is removed after a crash.
+  // The copy is written under a number that no hint has. So a partial copy is never read, and is
+  // removed after a crash.
   file_.create({FileKind::hint_copy, store.take_number()}, lacking_.back().bytes, out);
 }
 

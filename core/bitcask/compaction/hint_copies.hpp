@@ -43,11 +43,11 @@ class HintCopies {
  public:
   /// Whether a copy is being made.
   [[nodiscard]] bool active() const { return file_.step() != FileStep::closed; }
-  /// The disk may still read what it writes.
+  /// Whether the disk may still read from this object's write buffer.
   [[nodiscard]] bool busy() const { return file_.busy(); }
 
   /// Removes the copies of former hints, and goes on with the next one that is missing. `files`:
-  /// those of the directory. If the disk refuses a copy, it is tried again after the next snapshot.
+  /// the directory's files. If the disk refuses a copy, it is tried again after the next snapshot.
   void go_on(std::span<const FoundFile> files, bool may_begin, Store& store, Output out);
   /// Returns rot if the read has shown that a hint is damaged.
   ReadStatus on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Store& store,
@@ -63,14 +63,14 @@ class HintCopies {
   void copy(const Store& store, Output out);
   void end_copy();
 
-  u64 planned_after_ = UINT64_MAX;     // so many snapshots
+  u64 planned_after_ = UINT64_MAX;     // store.snapshots() at the last plan()
   std::vector<ManifestFile> lacking_;  // hints without a copy; the last one is copied
   RangeReader reader_;
   HintDecoder decoder_;
   FileWriter file_;
   bool surveyed_ = false;
   CopyCheck check_;
-  std::vector<ManifestFile> faulty_;  // whose copies the start found missing or damaged
+  std::vector<ManifestFile> faulty_;  // hints whose copies the start found missing or damaged
   SNOWFLK_STATE(planned_after_, lacking_, reader_, decoder_, file_, surveyed_, check_, faulty_);
 };
 

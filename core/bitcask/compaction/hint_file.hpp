@@ -23,14 +23,14 @@ class HintFile {
     bool changes = false;
   };
 
-  /// Enough for all rows and the state.
+  /// A file size that is enough for all rows and the state.
   static u64 bytes_for(const Content& content);
 
   [[nodiscard]] bool busy() const { return file_.busy(); }
   [[nodiscard]] bool lacks_space() const { return file_.step() == FileStep::full; }
   /// Gives the file up. REQUIRES: !busy().
   void drop(Store& store);
-  /// A new hint is wanted.
+  /// Begins a new hint.
   void begin();
   /// Does a bounded piece of the work. Returns whether there is more to do at once.
   bool go_on(Instant now, const Content& content, Store& store, Output out);

@@ -12,13 +12,14 @@ namespace {
 
 constexpr u64 kLiveBytesMax = 64ULL << 20;
 constexpr u64 kPostponedBytesMin = 32ULL << 10;
-/// So many small files are joined, however much of them is live.
+/// Once there are this many small files, they are joined, however much of them is live.
 constexpr i64 kSmallFilesMax = 16;
-/// A file is old when the node has made so many times as many files as it has. Its records seem to
-/// stay.
+/// A file is old once its age exceeds this many times the number of files. Its live records are
+/// then unlikely to die soon.
 constexpr u64 kOldTurnovers = 16;
 
-/// A file that waits gets emptier, and then costs less. So most wait until the space is needed.
+/// A file gets emptier over time, and so cheaper to merge. So most files are left alone until the
+/// space is needed.
 std::vector<FileUse*> worth_merging(std::span<FileUse> files, const MergeRules& rules, bool joins) {
   std::vector<FileUse*> emptiest;
   u64 bytes = 0;

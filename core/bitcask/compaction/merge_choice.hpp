@@ -8,27 +8,27 @@
 
 namespace snowflk::bitcask {
 
-/// Of one merge: what it keeps in memory is bounded.
+/// The most records that one merge copies. This bounds its memory.
 inline constexpr u64 kMergedRecordsMax = 1U << 19;
 
 /// A file with records.
 struct FileUse {
   u64 number = 0;  // as in a RecordLocation
   u64 bytes = 0;
-  u64 live = 0;  // bytes of the records that count; of those that are not sized, the least
+  u64 live = 0;  // bytes of live records; an unsized record counts with its smallest size
   u64 records = 0;
-  u64 hinted = 0;        // bytes that they take in a hint and its copy
-  bool unsized = false;  // some of them are not sized (bitcask::RecordLocation)
+  u64 hinted = 0;        // bytes that the live records take in a hint and its copy
+  bool unsized = false;  // the exact size of some records is unknown (RecordLocation)
   bool chosen = false;
   SNOWFLK_STATE(number, bytes, live, records, hinted, unsized, chosen);
 };
 
 struct MergeRules {
-  bool thorough = false;  // every file is worth it of which an eighth is dead
+  bool thorough = false;  // merge every file that is at least one eighth dead
   u64 room = UINT64_MAX;  // the most bytes to copy
   u64 small_bytes = 0;    // a file below this size is small
-  u64 next_number = 0;    // of files. The age of one is how many were made after it
-  u64 slack = 0;          // bytes that a busy node may keep beyond twice the live data; 0: it rests
+  u64 next_number = 0;    // of the next new file; a file's age is the distance to it
+  u64 slack = 0;          // bytes that a busy node may keep beyond twice the live data; 0 when idle
   SNOWFLK_STATE(thorough, room, small_bytes, next_number, slack);
 };
 
@@ -43,8 +43,8 @@ bool is_crowded(std::span<const FileUse> files);
 /// to copy.
 u64 choose_files(std::span<FileUse> files, const MergeRules& rules);
 
-/// Takes back the choice of files with live records, if they are much to copy and the slack allows.
-/// While clients write, many of them die by themselves. Returns whether it did.
+/// Deselects the files with live records if there is much to copy and the slack allows it: while
+/// clients write, many of those records die anyway. Returns whether it did.
 bool postpone_copies(std::span<FileUse> files, const MergeRules& rules);
 
 }  // namespace snowflk::bitcask

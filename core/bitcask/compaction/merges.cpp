@@ -42,8 +42,8 @@ void Merges::begin(const Records& records, const Store& store, bool thorough, u6
     if (!is_merged(number)) uses_.push_back({.number = number, .bytes = file.bytes});
   }
   std::ranges::sort(uses_, {}, &FileUse::number);
-  // Files of twice the live data stay below three times, until a sixth of their bytes has died.
-  // An eighth leaves a margin.
+  // Files that take twice their live data reach three times when a sixth of their bytes has died.
+  // Looking again after an eighth leaves a margin.
   outdated_at_ = records.dead_bytes();
   for (const FileUse& use : uses_) outdated_at_ += use.bytes / 8;
   table_ = 0;
@@ -146,7 +146,7 @@ bool Merges::size(Instant now, const Store& store, Output out) {
   return false;
 }
 
-/// Whether the rate limit holds back so many bytes. If not, they count.
+/// Whether the rate limit delays `bytes`. If not, they are charged to it.
 bool Merges::pauses(Instant now, u64 bytes) {
   pauses_ = now < next_copy_;
   if (pauses_) return true;
@@ -318,7 +318,7 @@ void Merges::start_moving() {
   next_ = 0;
 }
 
-/// The key in a damaged record may be damaged too, so the keydir tells it.
+/// The key in a damaged record may be damaged too, so it is looked up in the keydir.
 void Merges::name(const Keydir& keys) {
   keys.for_each_in(table_, [&](Bytes key, u64 slot) {
     const auto move = std::ranges::lower_bound(moves_, slot, {}, &Move::from);

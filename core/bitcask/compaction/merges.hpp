@@ -1,12 +1,12 @@
-// Merges: copies the records that still count out of files that mostly hold others.
+// Merges: copies the records that still count out of files that are mostly dead.
 //
 // merge_choice.hpp says which files are worth it. Their live records are those that the keydir
 // names, so a merge knows records, never commands. They are copied into a new file, which is synced
 // and read back before a key is pointed there. The old file is removed by the next snapshot; until
 // then, a start uses it.
 //
-// Hints of earlier formats lack the sizes of small records. A file that may be worth it is read for
-// them first, and then all files are measured again.
+// Hints of earlier formats lack the sizes of small records. A file that may be worth merging is
+// first read to learn those sizes, and then all files are measured again.
 //
 // All work goes in small pieces, and readers never wait: a record is the same in both places.
 #pragma once
@@ -38,7 +38,7 @@ SNOWFLK_ENUM(MergeStep, idle,
 class Merges {
  public:
   [[nodiscard]] MergeStep step() const { return step_; }
-  /// The disk may still read what it writes.
+  /// Whether the disk may still read from this object's write buffer.
   [[nodiscard]] bool busy() const { return file_.busy(); }
   /// Looks for files that are worth merging; see MergeRules. REQUIRES: step() is idle.
   void begin(const Records& records, const Store& store, bool thorough, u64 room);
@@ -55,7 +55,8 @@ class Merges {
                      Store& store, Output out);
   /// The place of the rot. REQUIRES: on_read returned rot.
   [[nodiscard]] const RecordLocation& rotten() const { return rotten_; }
-  /// Goes on without that record. Its key gets bitcask::kDamageMark. REQUIRES: the same.
+  /// Goes on without that record. Its key gets bitcask::kDamageMark. REQUIRES: on_read returned
+  /// rot.
   void skip_rotten();
 
   /// What the next snapshot is to list and to remove.
@@ -98,9 +99,9 @@ class Merges {
 
   MergeStep step_ = MergeStep::idle;
   MergeRules rules_;
-  u64 outdated_at_ = UINT64_MAX;  // of Records::dead_bytes()
+  u64 outdated_at_ = UINT64_MAX;  // the Records::dead_bytes() at which to look again
   Instant next_copy_{INT64_MIN};  // by the rate limit
-  bool pauses_ = false;           // until then
+  bool pauses_ = false;           // it waits for next_copy_
   bool postponed_ = false;
   bool sizes_ = false;         // The records stay where they are, and get their sizes.
   std::vector<FileUse> uses_;  // ascending by number

@@ -39,7 +39,7 @@ class Scrub {
   RangeReader reader_;
   std::size_t table_ = 0;            // the next one of the keydir
   std::vector<u64> places_;          // of the table before it; the last one is next
-  u32 wrong_ = 0;                    // readings of that place
+  u32 wrong_ = 0;                    // how often that place was read with wrong bytes
   std::vector<ManifestFile> hints_;  // the last one is next
   u64 hint_at_ = 0;
   HintDecoder decoder_;

@@ -7,7 +7,7 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// With fewer rows and files, all hints together are read in no time.
+/// Below these numbers of rows and files, reading all hints is fast enough.
 constexpr u64 kRowsMin = 1024;
 constexpr std::size_t kHintsMax = 16;
 /// Hints may always waste so much.

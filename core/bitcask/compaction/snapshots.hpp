@@ -4,9 +4,9 @@
 // No value is copied. A snapshot is the keydir as it was after one entry: where the record of each
 // key lies. It is written as hints (bitcask/format/hint.hpp), each with the keys that have changed
 // since the one before. When the hints have many more rows than there are keys, a snapshot writes
-// all keys: first those of the moment, table by table, while commands go on; then those that have
-// changed since the snapshot before, as of its own entry. What is read later counts, so all are as
-// of that entry.
+// all keys: first each key with its current place, table by table, while commands go on; then the
+// keys that have changed since the previous snapshot, as they were at the new snapshot's entry.
+// Later rows override earlier ones, so the result is the state at that entry.
 //
 // A snapshot counts once the manifest lists it. That also proves that the batches which it names
 // were durable.
@@ -41,13 +41,13 @@ struct MergedFiles {
 class Snapshots {
  public:
   [[nodiscard]] SnapshotStep step() const { return step_; }
-  /// The disk may still read what it writes.
+  /// Whether the disk may still read from this object's write buffer.
   [[nodiscard]] bool busy() const { return file_.busy(); }
   /// The hints are damaged: the next snapshot replaces them all.
   void distrust() { distrusted_ = true; }
   [[nodiscard]] bool is_distrusted() const { return distrusted_; }
-  /// Whether the node is at rest, and its hints with `more` bytes take a quarter more than one hint
-  /// with all keys. The next snapshot writes that one.
+  /// Whether the node is idle, and its hints plus `more` bytes are a quarter larger than a single
+  /// hint with all keys. The next snapshot then writes such a hint.
   [[nodiscard]] bool wastes_space(const Records& records, const Store& store, u64 more = 0) const;
   /// Begins a snapshot. `room`: it writes all keys only if they take fewer bytes, or if it must.
   /// REQUIRES: step() is idle.
@@ -82,7 +82,7 @@ class Snapshots {
   std::vector<ManifestFile> hints_;  // that are written
   bool writes_all_ = false;
   bool distrusted_ = false;
-  bool lacked_room_ = false;  // The last snapshot had none for all keys.
+  bool lacked_room_ = false;  // The last snapshot had no room to write all keys.
   u64 rows_ = 0;              // of the hints that count and were written since the start
   SNOWFLK_STATE(step_, wants_state_, index_, key_count_, state_, merged_, file_, hints_,
                 writes_all_, distrusted_, lacked_room_, rows_);

@@ -132,7 +132,7 @@ void encode_batch(BatchHeader& header, const BatchBody& body, const BatchPlace& 
 void store_entry_row(std::byte* at, const EntryRow& row);
 [[nodiscard]] EntryRow load_entry_row(const std::byte* at);
 
-/// Makes all that follows from a batch's header and body anew: padding, checksums and trailer.
+/// Recomputes all that follows from a batch's header and body: padding, checksums and trailer.
 void seal_again(u64 body_bytes, u32 seed, MutableBytes batch);
 
 /// Masks, or unmasks, the checksums of all records of a batch with their places (record.hpp).

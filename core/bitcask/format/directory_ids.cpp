@@ -87,7 +87,7 @@ std::optional<DirectoryIds> decode_ids(Bytes files) {
 
 u64 directory_id(u64 entropy) { return (mix64(entropy) >> 1) | 1; }
 
-// The lowest bit is 0, unlike that of all other ids. The high half is of the backup.
+// The lowest bit is 0; in all other ids it is 1. The high half identifies the backup.
 u64 restored_id(u64 entropy, u64 backup) {
   return (mix64(backup) >> 33 << 32) | (mix64(entropy) >> 34 << 2) | 2;
 }

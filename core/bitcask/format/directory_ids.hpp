@@ -52,7 +52,7 @@ std::optional<DirectoryIds> decode_ids(Bytes files);
 
 /// The id of a new directory. It is not 0, and an i64 holds it.
 u64 directory_id(u64 entropy);
-/// The same for a directory that is restored. The id shows a part of `backup`, a hash of the log.
+/// The same for a restored directory. The id contains bits of `backup`, a hash of the log.
 u64 restored_id(u64 entropy, u64 backup);
 /// Whether both are ids of restored directories, and show different hashes.
 bool are_of_different_backups(u64 one, u64 other);

@@ -56,7 +56,7 @@ void store_files(std::span<const ManifestFile> files, std::byte*& at) {
   }
 }
 
-/// False: one of them cannot be.
+/// Returns false if one of the files is invalid.
 bool load_files(const std::byte*& at, u64 count, std::vector<ManifestFile>& files) {
   for (u64 i = 0; i < count; ++i, at += kFileBytes) {
     files.push_back({.number = load_le<u64>(at), .bytes = load_le<u64>(at + 8)});

@@ -1,4 +1,4 @@
-// The manifest: which files count, and how far the snapshot reaches that they hold. Each change
+// The manifest: which files count, and the last entry of the snapshot in them. Each change
 // writes a whole new one, under a new number. It takes effect once the metadata names it.
 #pragma once
 

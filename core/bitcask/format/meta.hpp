@@ -73,8 +73,8 @@ struct MetaChoice {
 };
 MetaChoice choose_meta(const MetaSlots& slots);
 
-/// Whether `file` would do if the other one were lost. A crash may have left it one generation
-/// behind `newest`.
+/// Whether `file` would be enough if the other one were lost. A crash may have left it one
+/// generation behind `newest`.
 bool is_sound(const MetaSlots& slots, u64 file, u64 newest);
 
 }  // namespace snowflk::bitcask

@@ -76,10 +76,10 @@ struct RecordLocation {
   static constexpr u32 kLengthMax = (31U << 15) * kRecordAlign;  // 7.75 MiB
   static RecordLocation of(u64 segment, u64 offset, u32 bytes);
 
-  /// Hints before format 2 give this length to all records that are not longer. of() never does.
+  /// Hints before format 2 give this length to every record of up to 128 bytes. of() never does.
   static constexpr u32 kUnsizedLength = 128;
   [[nodiscard]] constexpr bool is_sized() const { return length != kUnsizedLength; }
-  /// Whether both name one record. Only one of them may be sized.
+  /// Whether both name the same record, even if only one of them is sized.
   [[nodiscard]] constexpr bool begins_with(const RecordLocation& other) const {
     return segment == other.segment && offset == other.offset;
   }

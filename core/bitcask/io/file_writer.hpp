@@ -46,8 +46,8 @@ class FileWriter {
 
   /// The background lane is done up to `up_to`.
   void on_done(u64 up_to, Output out);
-  /// True if the disk was full. False: the operation is another's, or its failure ends the
-  /// incarnation.
+  /// Returns true if the disk had no room for the file. False: the operation belongs to another
+  /// part, or its failure ends the incarnation.
   bool on_refused(u64 sequence, DiskError error);
 
  private:

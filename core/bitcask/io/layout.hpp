@@ -10,7 +10,7 @@
 
 namespace snowflk::bitcask {
 
-/// Of files whose kind names no version of its own. Files of a newer version are refused.
+/// The version of each kind of file that has none of its own. Files of a newer version are refused.
 inline constexpr u16 kFormatVersion = 0;
 
 /// The unit that a device writes as a whole: after a crash, each unit of an unsynced write is old

@@ -27,7 +27,7 @@ class Listing {
     return ended_[0] == disk.issued(Lane::log) && ended_[1] == disk.issued(Lane::background);
   }
   [[nodiscard]] std::span<const FoundFile> files() const { return files_; }
-  /// Of all files but the probe of the reserve, which is there only for a moment.
+  /// The size of all files except the reserve's probe, which exists only for a moment.
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
  private:

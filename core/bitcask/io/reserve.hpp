@@ -1,7 +1,7 @@
 // Keeps room on the disk for the time when it is full: for deletions, snapshots and merges.
 //
 // The room is an unused file, RESERVE.<its size>. When the disk refuses another file, this one is
-// emptied, and the disk counts as full. It does so until the file fits again, with a quarter more.
+// emptied, and the disk counts as full. It stays full until the file and a quarter more fit again.
 // The empty file keeps its name, so a node that restarts knows all that.
 //
 // The core cannot ask how much room there is. It creates RESERVE.0 to find out, and removes it.
@@ -23,23 +23,25 @@ class Reserve {
   /// quarter of the free space. Without this call there is no reserve, and the disk is never full.
   void open(std::span<const FoundFile> files, u64 segment_bytes);
 
-  /// 0: there is none yet.
+  /// The size of the reserve; 0: there is none yet.
   [[nodiscard]] u64 bytes() const { return bytes_; }
   [[nodiscard]] bool is_released() const { return released_; }
-  /// Gives the room to the operations that follow. False: there is none to give.
+  /// Empties the reserve, so that later operations can use its room. False: there is none to empty.
   bool release(Output out);
-  /// Tries to take room, if that is due. Returns whether a released reserve has just failed to fit.
+  /// Creates or grows the reserve, if a try is due. Returns whether a released reserve has just
+  /// failed to fit.
   bool go_on(Instant now, Output out);
   [[nodiscard]] Instant deadline() const { return step_ == Step::waiting ? retry_at_ : kNever; }
 
-  /// Finds out early that the disk gets full. `wanted`: somebody needs to know. `used`: the bytes
-  /// of the directory. It looks again when they have changed by a reserve.
+  /// Probes the free space, to notice early that the disk is filling up. It does so only if
+  /// `wanted`, and again whenever `used`, the directory's bytes, has changed by the size of the
+  /// reserve.
   void look_ahead(Instant now, bool wanted, u64 used, Output out);
-  /// Whether such a look has found less room than four reserves, within the last second.
+  /// Whether such a probe has found less room than four reserves, within the last second.
   [[nodiscard]] bool is_tight() const { return look_.tight; }
 
   void on_done(u64 up_to, Output out);
-  /// Whether that operation of the background lane was issued here. No such failure matters.
+  /// Whether that operation of the background lane was issued here. If so, its failure is harmless.
   bool on_refused(u64 sequence);
 
  private:

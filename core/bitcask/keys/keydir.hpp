@@ -35,7 +35,7 @@ class Keydir {
   /// For many keys at once. Directories with the same salt have the same hashes.
   [[nodiscard]] u64 hash_of(Bytes key) const { return hash64(key, salt_); }
   std::optional<u64> put(u64 hash, Bytes key, u64 value);
-  /// The keys with these hashes are used next. Their waits for memory overlap then.
+  /// Prefetches the keys with these hashes, so that their cache misses overlap.
   void prefetch(std::span<const u64> hashes) const;
 
   /// The keys lie in so many tables, which can be visited one at a time. A key may meanwhile move
@@ -58,7 +58,7 @@ class Keydir {
       });
     }
   }
-  /// At least the bytes of all keys.
+  /// An upper bound on the bytes of all keys.
   [[nodiscard]] u64 key_bytes_bound() const { return key_bytes_; }
 
   [[nodiscard]] u64 size() const { return size_; }

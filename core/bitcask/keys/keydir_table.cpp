@@ -18,7 +18,7 @@ constexpr u64 kEntryHeadBytesMax = sizeof(u64) + 4;
 
 constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash) & ~kPlaceMask; }
 constexpr u64 place_in(u32 slot) { return slot & kPlaceMask; }
-/// Little, because unused bytes count as the memory of the keys.
+/// Grows in small steps, because unused capacity adds to the memory per key.
 constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
 /// The hash does not give each table the same number of keys.
 constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }

@@ -1,6 +1,6 @@
 // One small hash table of the keydir, with the bytes of its keys.
 //
-// The entries lie in an arena, in the order of their coming:
+// The entries lie in an arena, in insertion order:
 //
 //   entry = value u64 | varint (2 x the key's length, + 1 once it is erased) | key
 //

@@ -42,7 +42,7 @@ class Rotation {
   /// Begins to make a segment. `missing_meta`: metadata files to make first, as bits.
   /// REQUIRES: can_make().
   void make(const SegmentHeader& header, u64 base_index, unsigned missing_meta, Output out);
-  /// If the disk has no room for the segment that make() has begun, `bytes` will do.
+  /// Falls back to a segment of `bytes` if the disk has no room for the one that make() has begun.
   void settle_for(u64 bytes) { least_bytes_ = bytes; }
   /// Metadata files to make before the next edit, as bits.
   void set_missing_meta(unsigned missing) { missing_meta_ = missing; }

@@ -36,7 +36,7 @@ class DamagedBatch {
   std::optional<LogIndex> wanted();
   /// Takes a copy of that entry. False: it is another entry.
   bool take(const EntryRow& row, Bytes payload);
-  /// Nobody has a copy of that entry. False: what is left of it will not do.
+  /// Keeps the entry as it is, because no peer has a copy. False: its payload is damaged.
   bool keep();
   /// Whether bytes() are those that were written. REQUIRES: no entry is wanted.
   bool seal();

@@ -31,7 +31,7 @@ struct Rot {
   u32 bytes = 0;     // of a record that was read back; else 0
   SNOWFLK_STATE(file, offset, rule, what, bytes);
 };
-/// What stands for the damage of a directory whose data were dropped (data_drop.hpp).
+/// The Rot that is reported for a directory whose data were dropped (data_drop.hpp).
 Rot dropped_data();
 /// Describes `rot` in one sentence.
 std::string sentence(const Rot& rot);
@@ -92,7 +92,7 @@ struct BuiltLog {
   std::vector<SegmentStart> starts;  // of each segment with batches that count
 
   [[nodiscard]] LogIndex last_index() const { return floor + entries.size(); }
-  /// Of the entries that are not written again.
+  /// The index of the last entry that is not written again.
   [[nodiscard]] LogIndex last_placed() const { return floor + places.size(); }
 };
 /// Builds the log from the batches that count. Returns the damage if there is a gap, or if a

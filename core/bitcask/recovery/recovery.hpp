@@ -73,7 +73,7 @@ class Recovery {
   [[nodiscard]] BuiltLog& log() { return log_; }
   [[nodiscard]] Bytes tail_payload(const TailEntry& entry) const;
   [[nodiscard]] u64 next_segment() const { return next_segment_; }
-  /// Segments that hold nothing that counts, whatever a power cut takes.
+  /// Segments that hold nothing that counts, even if a power cut loses unsynced writes.
   [[nodiscard]] const std::vector<u64>& useless() const { return useless_; }
   /// Segments that are useless only once the next rehome is durable.
   [[nodiscard]] const std::vector<u64>& replaced() const { return replaced_; }

@@ -108,8 +108,8 @@ void Recovery::after_segments(Output out) {
 void Recovery::note_stale() {
   std::vector<bool> used(scans_.size());
   for (const std::size_t kept : judgement_.kept) used[judgement_.pieces[kept].segment] = true;
-  // A rehome that is not witnessed may be in the cache alone. If a power cut takes it, the batches
-  // that it has replaced count again.
+  // A rehome that is not witnessed may be only in the page cache. If a power cut loses it, the
+  // batches that it has replaced count again.
   std::vector<bool> may_count(scans_.size());
   for (const JudgedPiece& judged : judgement_.pieces) {
     const BatchId batch{scans_[judged.segment].header.incarnation, judged.sequence};

@@ -107,8 +107,8 @@ void Store::after_batch(u64 up_to, Output out) {
   if (state_ == StoreState::opening) after_rehome(out);
 }
 
-// The start waits for this manifest. Otherwise a node that always ends right after its start would
-// fill its disk.
+// The start waits for the manifest that drops the replaced segments. Otherwise a node that always
+// crashes right after its start would fill its disk.
 void Store::after_rehome(Output out) {
   if (recovery_.replaced().empty()) return become_ready(out);
   rotation_.edit(
@@ -263,7 +263,7 @@ void Store::flush(Instant now, LogIndex commit, Output out) {
   rotation_.flush(now, out);
   if (state_ != StoreState::ready) return;
   meta_.flush(out);
-  if (installing_) return;  // Its segments are no more.
+  if (installing_) return;  // The install discards all segments.
   cut(commit, out);
   witness(now, commit, out);
 }

@@ -153,7 +153,7 @@ class Store {
   }
   /// The snapshot that counts; 0: there is none.
   [[nodiscard]] LogIndex snapshot() const { return counted_.snapshot; }
-  /// How many snapshots have begun to count, with that of the directory.
+  /// How many snapshots have taken effect, including the one found at the start.
   [[nodiscard]] u64 snapshots() const { return snapshots_; }
   /// The files that count, and the snapshot that they hold.
   [[nodiscard]] const Manifest& counted() const { return counted_; }
@@ -176,7 +176,7 @@ class Store {
   /// Until release_files(), no file of the snapshot is removed, even if it counts no more.
   void hold_files();
   void release_files() { rotation_.hold({}); }
-  /// Whether one of them counts no more.
+  /// Whether a held file is obsolete, and would otherwise have been removed.
   [[nodiscard]] bool withholds_files() const { return rotation_.withholds(); }
   /// The bytes of the last `count` sealed segments. REQUIRES: count <= sealed_segments().
   [[nodiscard]] u64 bytes_of_sealed(std::size_t count) const;
@@ -196,7 +196,7 @@ class Store {
   [[nodiscard]] bool at_rest() const;
   /// Whether install() has taken effect.
   [[nodiscard]] bool installed() const { return installing_ && edited_ == 0; }
-  /// Computed values are written soon, even if nothing else is.
+  /// Makes the store write computed values soon, even if there is nothing else to write.
   void hurry() { hurries_ = writer_.gather().has_derived(); }
   /// Whether a merge has removed the record there, so that its key is elsewhere or gone.
   [[nodiscard]] bool was_merged(const RecordLocation& location) const;
@@ -210,7 +210,7 @@ class Store {
   [[nodiscard]] const SegmentSizes& sizes() const { return sizes_; }
   /// Whether the disk has refused a file of the log, even a small one.
   [[nodiscard]] bool lacks_space() const { return rotation_.lacks_space(); }
-  /// There may be room for it.
+  /// Tries again to create the refused file: there may be room now.
   void retry() { rotation_.retry(); }
 
   // ---- A damaged directory; REQUIRES of all: refusing ---------------------------------------

@@ -14,8 +14,8 @@ void add_files(std::vector<ManifestFile>& to, const std::vector<ManifestFile>& f
   to.insert(to.end(), files.begin(), files.end());
 }
 
-/// The last segment before which no entry is after `index`, without the last `kept` sealed ones.
-/// Null: there is none.
+/// The last segment that is preceded only by entries up to `index`, and leaves at least `kept`
+/// sealed segments in the log. Null: there is none.
 const SegmentStart* last_start(const std::vector<SegmentStart>& starts, LogIndex index,
                                std::size_t kept) {
   for (std::size_t left = starts.size() - std::min(starts.size(), kept); left > 0; --left) {

@@ -7,8 +7,8 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// Whether the batch follows the one before it, or is followed by the next. If not, the disk may
-/// show a batch of another place here, and a patch would overwrite the right one.
+/// Whether the batch follows the one before it, or is followed by the next. If not, the read may
+/// have been misdirected, and a patch would overwrite the right one.
 bool is_in_place(const SegmentScan& scan, std::size_t at) {
   const auto follows = [&](std::size_t later) {
     const Piece& first = scan.pieces[later - 1];

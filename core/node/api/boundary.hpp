@@ -55,7 +55,7 @@ struct Booted {
 };
 /// Effects::deadline has passed. Harmless if it comes early or without need.
 struct DeadlinePassed {};
-/// One whole frame of a peer, as wire/frame.hpp cuts it. The core judges it.
+/// One whole frame of a peer, as wire/frame.hpp cuts it. The core validates it.
 struct FrameReceived {
   NodeId from;
   Bytes frame;
@@ -70,7 +70,7 @@ struct PeerDown {
   NodeId peer;
   u64 epoch = 0;
 };
-/// `command` is one of the node's state machine. The core judges it.
+/// `command` is a command for the node's state machine. The core validates it.
 struct ClientRequest {
   ClientId client;
   RequestId request;

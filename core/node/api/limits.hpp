@@ -10,7 +10,7 @@ namespace snowflk::limits {
 
 /// Requests that wait for a leader, for a stream to it, or for room in the log.
 inline constexpr std::size_t kParkedRequestsMax = 4096;
-/// The memory of a command that is not larger is kept for the next one that is forwarded or parked.
+/// A command buffer up to this size is reused for the next command that is forwarded or parked.
 inline constexpr std::size_t kKeptCommandBytesMax = 16U << 10;
 /// Requests that wait for an index, for apply or for a value from disk.
 inline constexpr std::size_t kPendingReadsMax = 16384;
@@ -23,10 +23,10 @@ inline constexpr u32 kAppliesPerStepMax = 1024;
 inline constexpr u64 kReplyBytesPerStepMax = 1ULL << 20;
 /// Entries whose payloads are read from the disk before it is their turn.
 inline constexpr u32 kApplyReadAheadMax = 64;
-/// If so many wait, as many are read, and those that lie side by side at once.
+/// If this many entries wait to be applied, this many are read ahead, adjacent ones in one read.
 inline constexpr u32 kManyEntries = 1024;
 inline constexpr u32 kReadAtOnceMax = 256U << 10;
-/// No further entry is read ahead once so many bytes are.
+/// Reading ahead stops at this many bytes.
 inline constexpr u64 kApplyReadAheadBytesMax = 8ULL << 20;
 /// Appends to one peer that wait for payloads from the disk. More are dropped; Raft sends them
 /// again.
@@ -36,7 +36,7 @@ inline constexpr std::size_t kPendingSendsMax = 2;
 static_assert(machine::kCommandBytesMax <= wire::kEntryBytesMax);
 static_assert(wire::kEntryBytesMax <= bitcask::kBatchBytesMax);
 
-/// For so many of the longest election timeouts a node expects that a peer asks for a repair.
+/// For this many maximum election timeouts, a node expects that a peer may ask for a repair.
 inline constexpr i64 kRepairWaitTimeouts = 4;
 
 }  // namespace snowflk::limits

@@ -1,4 +1,4 @@
-// The gate of Options: says why given options cannot start a node.
+// Validates Options: says why they cannot start a node.
 #include "core/node/api/options.hpp"
 
 #include <algorithm>

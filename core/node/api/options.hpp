@@ -1,7 +1,7 @@
 // The options of one incarnation of a node: its id, its peers, its timeouts and sizes.
 //
-// Safety depends on none that a server sets: each may have any value in its range, and invalid()
-// checks the ranges. Bounds that are the same for every node are in limits.hpp.
+// Safety depends on no option that a server sets: each may have any value in its range, and
+// invalid() checks the ranges. Bounds that are the same for every node are in limits.hpp.
 #pragma once
 
 #include <optional>
@@ -59,10 +59,12 @@ struct Options {
   /// Whether the node takes snapshots, and merges files that mostly hold dead records. Off in some
   /// simulated worlds.
   bool compacts = true;
-  /// Whether it repairs damage from its peers, and whether it keeps room for a full disk. Likewise.
+  /// Whether it repairs damage from its peers, and whether it keeps room for a full disk. Off in
+  /// some simulated worlds.
   bool repairs = true;
   bool reserves = true;
-  /// Whether it keeps a copy of each hint (core/bitcask/compaction/hint_copies.hpp). Likewise.
+  /// Whether it keeps a copy of each hint (core/bitcask/compaction/hint_copies.hpp). Off in some
+  /// simulated worlds.
   bool copies_hints = true;
 
   bool check_expensive_invariants = false;  // the O(n) parts, on in the simulator
@@ -77,8 +79,8 @@ constexpr bool knows_ids(const Options& options) {
 /// Whether the node's version compares states and notices older copies of directories.
 constexpr bool audits(const Options& options) { return options.version >= wire::Compare::kSince; }
 
-/// The format of the metadata from which a directory needs a program of `version`. The first
-/// versions shared one.
+/// The metadata format that makes programs older than `version` refuse a directory. The first
+/// versions shared one format.
 constexpr u16 meta_format_of(u16 version) {
   return version > wire::kFirstMinor ? static_cast<u16>(version - wire::kFirstMinor) : u16{0};
 }

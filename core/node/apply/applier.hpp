@@ -31,7 +31,7 @@ struct AppliedEntry {
   u64 payload_hash = 0;  // hash64(payload, 0)
   Bytes reply;           // only of a command. Borrowed until the next call that is not const.
   std::optional<Replacement> replacement = std::nullopt;
-  bool lacked_value = false;  // Its command needed a damaged one.
+  bool lacked_value = false;  // Its command needed a damaged value.
 };
 
 /// A copyable value.

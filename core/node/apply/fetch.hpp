@@ -12,13 +12,13 @@
 
 namespace snowflk::node {
 
-/// What a client is told whose command needs the damaged value at `location`.
+/// The error for a client whose command needs the damaged value at `location`.
 std::string damage_text(const bitcask::RecordLocation& location);
 
 /// A copyable value. Reused: cleared, never freed.
 class Fetch {
  public:
-  /// For an attempt to run the command.
+  /// The values loaded so far, for an attempt to run the command.
   machine::LoadedValues given() {
     wanted_.clear();
     return {operands_, wanted_};

@@ -17,7 +17,8 @@ void DiskHealth::open(const Context& context, std::span<const bitcask::FoundFile
   size_segments(context);
 }
 
-/// A merge must fit into the reserve. So no segment is larger, and those that use it are small.
+/// A merge must fit into the reserve, so no segment is larger than the reserve. On a full disk, new
+/// segments are much smaller.
 void DiskHealth::size_segments(const Context& context) const {
   if (!context.options.reserves) return;
   const u64 reserved = reserve_.bytes();
@@ -96,7 +97,7 @@ bool DiskHealth::is_unfit(const Context& context) const {
   return out_of_space(context) || writes_stall || reads_stall;
 }
 
-/// A full node lets the others stand first. It does not wait for ever: they may be unable to win.
+/// A full node lets the others campaign first, but not for ever: they may be unable to win.
 bool DiskHealth::yields_election(const Context& context) {
   constexpr u32 kTurn = 3;
   return full_ && majority_has_room(context) && ++full_->timeouts % kTurn != 0;

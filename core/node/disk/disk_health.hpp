@@ -49,7 +49,7 @@ class DiskHealth {
   /// Takes the reserve back, unless it is `in_use`, and tells the peers of the room. Returns
   /// whether a merge may make room now.
   [[nodiscard]] bool watch_room(const Context& context, bool in_use);
-  /// Only takes the reserve back. It is for a node that does not run.
+  /// Only takes the reserve back. For a node that is not in the running phase.
   void take_reserve_back(const Context& context) { reserve_.go_on(context.now, context.out()); }
   /// While the node `keeps_files` for followers, it probes how much room is left.
   void look_ahead(const Context& context, bool keeps_files, u64 file_bytes) {
@@ -65,7 +65,7 @@ class DiskHealth {
 
   /// Whether the disk is out of space or stalled.
   [[nodiscard]] bool is_unfit(const Context& context) const;
-  /// Whether the node lets this election timeout pass.
+  /// Whether the node skips this election timeout, so that a node with room can win.
   bool yields_election(const Context& context);
   /// Whether this node leads, is full, and a majority with room could do without it.
   [[nodiscard]] bool gives_way(const Context& context) const {

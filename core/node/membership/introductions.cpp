@@ -15,7 +15,7 @@ void Membership::open(const Options& options, const Booted& input) {
   if (options.trusts_state) directories_.set_doubt(0);
 }
 
-/// Once is not enough: the others may have heard it before they knew of the present connection.
+/// The introduction is repeated: a peer may have received it before it knew of this connection.
 void Membership::wait_for_cluster(const Context& context) {
   SNOWFLK_ASSERT(context.phase == Phase::waiting);
   introduce_at_ = context.now + context.options.election_timeout_max;
@@ -65,7 +65,7 @@ bool Membership::on_introduction(const Context& context, NodeId from,
   return true;
 }
 
-/// A refusal may also just be late. Only the follower can tell.
+/// A refusal that suggests lost entries may just be a delayed one. Only the follower can tell.
 void Membership::doubt_refusal(const Context& context, NodeId from,
                                const raft::AppendEntriesReply& reply) const {
   const Term term = context.term();

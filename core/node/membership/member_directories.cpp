@@ -30,7 +30,7 @@ void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 ent
     return;
   }
   wanted_.ids[self_] = bitcask::directory_id(entropy);
-  wanted_.begun = members_.size() == 1;  // A single member needs nobody's word.
+  wanted_.begun = members_.size() == 1;  // A single member needs no confirmation.
 }
 
 void MemberDirectories::is_early() {
@@ -61,7 +61,8 @@ bool MemberDirectories::is_replaced(const wire::Introduction& said) const {
 bool MemberDirectories::refuses(NodeId member) const {
   if (!begun()) return true;
   const auto at = place_of(member);
-  // A member of an earlier version introduces itself never, any other soon.
+  // A member that has not introduced itself is accepted: earlier versions never do, and later ones
+  // will do so soon.
   if (!at || heard_[*at].ids.empty()) return false;
   return heard_[*at].ids[*at] != wanted_.ids[*at];
 }
@@ -161,8 +162,8 @@ bool MemberDirectories::hear(NodeId from, const wire::Introduction& said) {
     wanted_.as_of = said.as_of;
     wanted_.begun = true;
     // The lost directory may have voted up to the term in which it was replaced. In later terms no
-    // candidate can win with its vote: a majority of the others has the entry that replaced it. One
-    // term more makes a leader step down that still counts on the lost log.
+    // candidate can win with its vote: a majority of the others has the entry that replaced it.
+    // Adding one term deposes a leader that still relies on the lost log.
     if (said.as_of.value != 0) wanted_.lost_votes = said.term.next();
   }
   return false;

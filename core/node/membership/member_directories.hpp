@@ -51,7 +51,7 @@ class MemberDirectories {
   /// What Comparison::doubt() last returned. It outlasts a restart too.
   [[nodiscard]] u32 doubt() const { return wanted_.doubt; }
   void set_doubt(u32 doubt) { wanted_.doubt = doubt; }
-  /// Whether a reason not to take part is still to be written, in whatever phase the node is.
+  /// Whether a reason to stay out of the cluster is not durable yet. It is written in any phase.
   [[nodiscard]] bool owes_reason() const {
     return (durable_.begun && !wanted_.begun) || (wanted_.differs && !durable_.differs);
   }
@@ -64,7 +64,7 @@ class MemberDirectories {
   [[nodiscard]] bool begun() const { return durable_.begun && wanted_.begun; }
   /// Whether what `member` says does not count.
   [[nodiscard]] bool refuses(NodeId member) const;
-  /// A member that has begun knows another directory for this node; nobody: none does.
+  /// A member that has begun and knows another directory for this node; nobody if there is none.
   [[nodiscard]] NodeId refused_by() const;
   /// A majority of the members knows another directory for this node.
   [[nodiscard]] bool is_refused() const;
@@ -86,7 +86,7 @@ class MemberDirectories {
   /// The entry that has replaced a member last, and the directories of all since then.
   [[nodiscard]] LogIndex as_of() const { return wanted_.as_of; }
   [[nodiscard]] const std::vector<u64>& ids() const { return wanted_.ids; }
-  /// What a snapshot says of both. No effect if this node knows of a later entry.
+  /// Takes as_of() and the directories from a snapshot. No effect if this node knows a later entry.
   void restore(LogIndex as_of, const std::vector<u64>& directories);
 
   /// What this node says to the others: only what is durable. `term`: its current one.

@@ -5,7 +5,7 @@
 // version only when all members have been heard in it, or when an operator has given up the others.
 // The leader appends an entry that says so (raft::entry_kind_of):
 //
-// - Earlier versions refuse this entry at their gate, and with it all that follows it in the log.
+// - Earlier versions refuse this entry as invalid, and with it all that follows it in the log.
 //   They also refuse to start from a directory that has it.
 // - A member that has the entry in its log refuses members of earlier versions: their votes and
 //   acknowledgements count nowhere. Only their AppendEntries are still taken: while the entry is

@@ -103,8 +103,8 @@ bool BlockRepair::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::
   return true;
 }
 
-/// The first attempt believes the entry table. Each further one believes another peer instead:
-/// peers may have different entries at one index.
+/// The first attempt trusts the local entry table. Each further one takes the damaged rows from
+/// another peer: peers may have different entries at one index.
 void BlockRepair::try_batch(bitcask::Output out) {
   for (; attempt_ <= poll_.size(); ++attempt_) {
     if (!batch_.open(batches_.back(), reader_.bytes(), attempt_ > 0)) break;

@@ -26,7 +26,7 @@ class PeerPoll {
   void prefer(std::size_t nth) { at_ = nth; }
   /// The peer that was asked cannot help.
   void pass() { turn_to((at_ + 1) % size(), passed_ + 1); }
-  /// To whom the question is to be sent now; nobody: it waits, or is_over().
+  /// The peer to ask now. Nobody if the poll waits for a peer, or is_over().
   NodeId due(Instant now, const Peers& streams) {
     if (now >= until_) silent_ |= 1U << at_;
     while (!is_over() && (silent_ >> at_ & 1U) != 0) pass();

@@ -36,7 +36,7 @@ void Repairer::begin(const Context& context, Prng& random) {
   const Instant now = context.now;
   const bitcask::Rot* rot = context.store.rot();
   SNOWFLK_ASSERT(rot != nullptr);
-  // If the last repair of this place has not lasted, new files are the better cure.
+  // If the same place is damaged again after a repair, a rebuild into new files is tried first.
   const bool again = last_rot_ && last_rot_->file == rot->file && last_rot_->offset == rot->offset;
   last_rot_ = *rot;
   rebuild_ = {.token = random.next(), .ask_at = again ? now : kNever};
@@ -94,7 +94,7 @@ void Repairer::on_request(const Context& context, NodeId from, const wire::Repai
   if (copy) context.send(copy->to, copy->reply);
 }
 
-/// A node that finds damage is out until it is repaired. So it looks only while the cluster can do
+/// A node that finds damage is out until it is repaired. So it scrubs only while the cluster can do
 /// without it: the others are a majority, all are there, and none is damaged.
 void Repairer::pause_scrub(const Context& context) {
   const Options& options = context.options;

@@ -29,8 +29,8 @@ class Replicator {
       const Context& context, Membership& membership,
       const wire::AppendEntriesView* view = nullptr);
 
-  /// Gives the message to Raft. Without its entries it still counts as a heartbeat with a
-  /// consistency check, and the leader sends them again.
+  /// Gives the message to Raft. If not `takes_entries`, it still counts as a heartbeat with a
+  /// consistency check, and the leader sends the entries again.
   void on_append_entries(Instant now, raft::Raft& raft, NodeId from,
                          const wire::AppendEntriesView& view, bool takes_entries);
   /// Appends an entry, and returns its index. REQUIRES: the node leads.

@@ -11,7 +11,7 @@
 
 namespace snowflk::node {
 
-/// A queue keeps the memory of its commands for later ones. This frees it if it is much.
+/// A queue reuses the buffers of its commands. This frees a buffer that is too large to keep.
 inline void release_if_large(std::vector<std::byte>& command) {
   if (command.capacity() > limits::kKeptCommandBytesMax) command = std::vector<std::byte>{};
 }
@@ -49,7 +49,7 @@ class Parking {
     for (std::size_t at = 0; at < parked_.size() && parked_[at].rank <= rank; ++at) {
       const Origin& other = parked_[at].origin;
       if (!other.is_client(origin.client) || other.request <= origin.request) continue;
-      // Its own place is behind this one. It takes this place, and this rank.
+      // The new command is queued behind a later one of its client: move it here, with this rank.
       std::size_t own = at;
       while (!parked_[own].origin.is_client(origin.client) ||
              parked_[own].origin.request != origin.request) {

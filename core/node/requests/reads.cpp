@@ -36,7 +36,7 @@ void Reads::round_asked(raft::ReadId id, Instant ask_again_at) {
 void Reads::round_answered(const raft::ReadOutcome& outcome) {
   if (!asked_ || outcome.read < first_asked_ || outcome.read > last_asked_) return;
   asked_ = false;
-  if (!outcome.confirmed) return;  // Its reads are in the next round.
+  if (!outcome.confirmed) return;  // The round's reads join the next round.
   for (std::size_t at = 0; at < waiting_.size(); ++at) {
     WaitingRead& read = waiting_[at];
     if (read.confirmed || read.round > asked_round_) continue;
@@ -89,12 +89,12 @@ std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
   return std::nullopt;
 }
 
-/// False: it needs values that are not in memory.
+/// Runs the read and writes its reply. Returns false if it needs values that are not in memory.
 bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch) {
   reply_.clear();
   machine::ReplyWriter reply{reply_};
   const machine::ApplyStatus ran = replica.read(command, fetch.given(), reply);
-  SNOWFLK_ASSERT(ran != machine::ApplyStatus::malformed);  // Judged when it was admitted.
+  SNOWFLK_ASSERT(ran != machine::ApplyStatus::malformed);  // Validated at admission.
   if (ran == machine::ApplyStatus::done) return true;
   const auto damaged = fetch.damaged();
   if (damaged) reply.error(machine::ErrorKind::refused, damage_text(*damaged));

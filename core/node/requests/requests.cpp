@@ -89,7 +89,7 @@ void Requests::ask_for_round(const Lent& lent) {
 void Requests::expire(const Lent& lent, Instant time) {
   using machine::NodeError;
   const Context& context = lent.context;
-  // A full disk is the better reason: there may well be a leader and a quorum.
+  // If the disk is full, the error says so: there may well be a leader and a quorum.
   const bool full = lent.disk.out_of_space(context);
   parking_.expire(time, [&](const Parked& waiting) {
     context.answer(waiting.origin, full ? NodeError::disk_error : NodeError::no_leader);

@@ -105,7 +105,7 @@ void CatchUp::give_up_install(const Context& context, Hindrance why) {
   context.emit(InstallGivenUp{.member = follower, .why = why});
   laggards_.give_up(
       follower, why == Hindrance::no_room ? now : now + context.options.election_timeout_max * 8);
-  // Not even a quiet leader begins again in its next step.
+  // Even an idle leader waits for a heartbeat interval before it tries again.
   Instant& until = laggards_.of(follower).no_snapshot_until;
   until = std::max(until, now + context.options.heartbeat_interval);
   sender_.end(context.store);
@@ -144,7 +144,8 @@ void CatchUp::watch_followers(const Context& context, const Membership& membersh
   }
 }
 
-/// The last committed entry that a majority has which could rebuild `follower`; 0: there is none.
+/// The last committed entry that is held by a majority of healthy members without `follower`; 0:
+/// there is none.
 LogIndex CatchUp::held_without(const Context& context, NodeId follower) const {
   const LogIndex held = context.members.majority_index([&](NodeId voter) {
     const raft::Progress& progress = context.raft->progress(voter);
@@ -187,7 +188,8 @@ bool CatchUp::on_rebuild(const Context& context, const Membership& membership, N
   if (!context.leads() || !membership.can_compact(context.options, *context.raft)) return false;
   if (request.members != wire::members_hash(context.members.voters())) return false;
   const LogEnd end{context.raft->log().last_term(), context.raft->log().last_index()};
-  // The node may have acknowledged entries of a later leader. If not, the next election helps.
+  // The node may have acknowledged entries of a later leader, so this leader steps down. Even if it
+  // has not, the next election brings a term that is late enough.
   if (request.last_term > end.term) return true;
   const Instant until = context.now + context.options.election_timeout_max * 8;
   const LogEnd needed = rebuilds_.ask(from, request.token, end, until);

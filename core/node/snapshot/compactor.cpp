@@ -16,7 +16,7 @@ constexpr u64 kEntriesMax = 1ULL << 18;
 constexpr std::size_t kSegmentsForFollowers = 1;
 /// So many stay while peers may ask for repairs. Each start seals a segment.
 constexpr std::size_t kSegmentsForRepairs = 3;
-/// If more than so many would stay in their place, none stays.
+/// If keeping those segments would hold back more than this many, none is kept.
 constexpr std::size_t kSegmentsInstead = 8;
 /// Each key that has changed since the last snapshot takes memory. At so many, the next one is due.
 constexpr u64 kChangesMax = 1ULL << 20;
@@ -111,8 +111,8 @@ bitcask::Snapshots::Kept Compactor::kept_of_log(const Context& context, const Fa
   const bitcask::Snapshots::Kept kept{
       .after = facts.kept_after,
       .segments = for_repairs ? kSegmentsForRepairs : kSegmentsForFollowers};
-  // The log can be cut only where no later entry comes before. After a truncation, the last such
-  // place before the kept segments may lie far back.
+  // The log can be cut only before a segment that no later entry precedes. After a truncation, the
+  // last such place before the kept segments may lie far back.
   const bitcask::Store& store = context.store;
   if (expects_repairs_until_ == kNever) return kept;  // Without a leader, repairs come first.
   if (store.sealed_segments() <= kSegmentsInstead) return kept;

@@ -67,7 +67,7 @@ class Compactor {
   [[nodiscard]] bool is_active() const {
     return compacts_all() || is_snapshotting() || is_merging();
   }
-  /// The disk may still read what it writes.
+  /// Whether the disk may still read from this object's write buffers.
   [[nodiscard]] bool busy() const {
     return snapshots_.busy() || merges_.busy() || hint_copies_.busy();
   }

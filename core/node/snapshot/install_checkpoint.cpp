@@ -10,7 +10,7 @@ namespace snowflk::node {
 namespace {
 
 // All are u64: 0 | from | index | term | next part | count of merged files | {number, bytes}*
-// The state of a snapshot begins with its index, which is never 0.
+// The leading 0 distinguishes it from a snapshot's state, which begins with a nonzero index.
 constexpr std::size_t kCheckpointHeadWords = 6;
 /// Enough for 500,000 merged files.
 constexpr u64 kCheckpointBytesMax = 16ULL << 20;
@@ -74,7 +74,8 @@ std::optional<InstallCheckpoint> CheckpointSearch::go_on(bitcask::Store& store,
   auto found = at_ < unlisted_.size() ? claim() : std::nullopt;
   if (!found && read_next(out)) return std::nullopt;
   if (found) {
-    // It may be in the cache alone, and the one before it is removed next, in the same lane.
+    // Sync the checkpoint: it may be only in the page cache, and the previous one is removed next,
+    // in the same lane.
     const bitcask::FileId file{bitcask::FileKind::hint, found->file};
     out.disk.issue(bitcask::Lane::background, bitcask::Sync{.file = file});
   }
@@ -94,7 +95,8 @@ bool CheckpointSearch::read_next(bitcask::Output out) {
   return false;
 }
 
-/// The checkpoint that was read, if it counts. Its files leave unlisted_.
+/// The checkpoint that was read, if it is valid and all its files exist. Removes those files from
+/// unlisted_.
 std::optional<InstallCheckpoint> CheckpointSearch::claim() {
   const bitcask::FoundFile read = unlisted_[at_];
   std::optional<InstallCheckpoint> found;

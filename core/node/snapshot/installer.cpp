@@ -68,7 +68,7 @@ bool Installer::on_behind(const Context& context, NodeId from, const wire::Behin
   const Duration lasted = shortage_.lasts(
       context.now, {.last = context.store.last_index(), .part = receiver_.next_part()}, timeout);
   if (lasted < timeout) return false;
-  // The snapshot may have shrunk, so that it would fit in the place of what came of it.
+  // The leader's data may have shrunk, and fit into the room of the parts received so far.
   const u64 received = receiver_.bytes();
   if (for_snapshot && told.bytes <= received && receiver_.can_drop() &&
       shortage_.tries(told.bytes)) {

@@ -7,8 +7,9 @@
 // A follower without room for the snapshot may drop its data if a majority without it holds a
 // committed entry that it lacks. Each committed entry in its own log comes before that one, so that
 // majority has them all. And its members never drop theirs for that entry or an earlier one,
-// because they do not lack it. So of all that drop their data, the one with the latest entry leaves
-// a majority that has not. Until it is rebuilt (rebuild.hpp), the follower counts nowhere.
+// because they do not lack it. So among the followers that drop their data, take the one that
+// relied on the latest entry: the majority that it relied on still has its data. Until it is
+// rebuilt (rebuild.hpp), the follower counts nowhere.
 #pragma once
 
 #include <optional>

@@ -56,8 +56,9 @@ bool CatchUp::keeps_files(const Context& context, const DiskRoom& room) {
                                             sealed_after(store, context.replica.applied()) + 2;
 }
 
-/// The log grows during an install. Without it, the follower would need one snapshot after another.
-/// But if it grows by more than the snapshot, the follower is slower than the clients.
+/// The log after the snapshot is kept during an install, or the follower would need one snapshot
+/// after another. But if it grows by more than the snapshot, the follower is slower than the
+/// clients.
 void CatchUp::bound_what_is_kept(const Context& context, const DiskRoom& room) {
   if (!sender_.active()) return;
   if (!may_keep_log_after(context, room, sender_.index()) ||

@@ -20,7 +20,7 @@ class Laggards {
     std::optional<WallTime> lacks_since{};  // the stamp of the first committed entry that it lacks
     Instant no_log_until{};                 // it has no room for entries
     Instant no_snapshot_until{};            // nor for a snapshot
-    Instant paused_until{};                 // a busy leader begins no install before
+    Instant paused_until{};                 // until then, only an idle leader begins an install
     SNOWFLK_STATE(id, lacks_since, no_log_until, no_snapshot_until, paused_until);
   };
 
@@ -28,7 +28,7 @@ class Laggards {
     for (const NodeId voter : voters) followers_.push_back({.id = voter});
   }
 
-  /// REQUIRES of both: `voter` is one.
+  /// REQUIRES of both: `voter` is a voter.
   Follower& of(NodeId voter) { return followers_[place_of(voter)]; }
   [[nodiscard]] const Follower& of(NodeId voter) const { return followers_[place_of(voter)]; }
 
@@ -44,14 +44,15 @@ class Laggards {
     return true;
   }
 
-  /// An install was given up. The next one would keep the files that this one has kept.
+  /// Notes that an install was given up. No other begins before merged(): it would hold on to the
+  /// same obsolete files.
   void give_up(NodeId voter, Instant paused_until) {
     of(voter).paused_until = paused_until;
     awaits_merges_ = true;
   }
   /// No snapshot and no merge is due.
   void merged() { awaits_merges_ = false; }
-  /// `quiet`: nothing is written, so an install keeps nothing.
+  /// Whether an install may begin. `quiet`: the leader is idle, so an install holds back no files.
   [[nodiscard]] bool may_begin(NodeId voter, Instant now, bool quiet) const {
     const Follower& follower = of(voter);
     if (awaits_merges_ || now < follower.no_snapshot_until) return false;

@@ -31,7 +31,7 @@ struct Rebuild {
   Term sender_term{};              // of the leader whose parts come
   SNOWFLK_STATE(token, ask_at, needed, sender_term);
 
-  /// Each answer is enough, so the least counts.
+  /// Reaching the log end of any one answer is enough, so the lowest counts.
   void hear(const wire::RebuildReply& reply) {
     const LogEnd end{reply.last_log_term, reply.last_log_index};
     if (reply.token == token) needed = std::min(needed.value_or(end), end);
@@ -42,7 +42,8 @@ struct Rebuild {
 /// What a leader has answered to damaged nodes. A copyable value.
 class Rebuilds {
  public:
-  /// Returns what the node needs. `end`: of the leader's log. It is forgotten at `until`.
+  /// Returns the log end that the node's snapshot must reach: `end`, that of the leader's log, when
+  /// the token was first seen. The request is forgotten at `until`.
   LogEnd ask(NodeId node, u64 token, const LogEnd& end, Instant until) {
     const auto known = std::ranges::find(asked_, node, &Asked::node);
     const bool same = known != asked_.end() && known->token == token;

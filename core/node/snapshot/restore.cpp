@@ -23,7 +23,7 @@ void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundF
     if (!has_file(files, {bitcask::FileKind::hint, number}, bytes)) turn_to_copy(hints_.back());
     all_bytes += bytes;
   }
-  // A count that the hints cannot hold must not take memory.
+  // Reserve no memory for a key count that is too large for the hints to hold.
   const u64 key_bytes = manifest.key_count.mean_bytes;
   if (keys_ != 0 && keys_ <= all_bytes / (key_bytes + 1)) {
     replica.records().reserve(keys_, key_bytes);

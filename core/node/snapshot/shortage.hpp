@@ -20,8 +20,8 @@ class Shortage {
     friend bool operator==(const Position&, const Position&) = default;
   };
 
-  /// The leader's word has found the node without room. Returns for how long it has been so at this
-  /// position. After a longer silence than `gap` the time begins anew: what comes then may be old.
+  /// Called when a message of the leader finds the node without room. Returns how long it has been
+  /// stuck at `position`. A silence longer than `gap` restarts the clock: the message may be stale.
   Duration lasts(Instant now, const Position& position, Duration gap) {
     if (since_ == kNever || position != position_ || now - seen_at_ > gap) since_ = now;
     position_ = position;
@@ -30,7 +30,7 @@ class Shortage {
   }
   /// The node is making room by other means.
   void end() { since_ = kNever; }
-  /// Whether a snapshot of `bytes` is worth a new beginning: none as small has failed to fit.
+  /// Whether to restart the install for a snapshot of `bytes`: only if it is the smallest so far.
   bool tries(u64 bytes) { return bytes < std::exchange(tried_, std::min(tried_, bytes)); }
 
  private:

@@ -63,7 +63,7 @@ class IncomingState {
   /// Adds a piece, or a whole state. False: it does not begin where the others end.
   [[nodiscard]] bool add(const SnapshotPart& part);
   [[nodiscard]] Bytes bytes() const { return bytes_; }
-  /// Forgets all. Returns how many parts that were.
+  /// Forgets all pieces. Returns how many parts they took.
   u64 forget();
 
  private:
@@ -82,7 +82,7 @@ struct SnapshotRow {
 inline constexpr std::size_t kSnapshotRowHeadBytes = 8;
 
 void encode(const SnapshotRow& row, std::vector<std::byte>& out);
-/// The row at the front of `part`, which is removed there. Nothing: these bytes are none.
+/// Removes the first row from `part` and returns it. Nothing if `part` begins with no valid row.
 std::optional<SnapshotRow> take_row(Bytes& part);
 
 }  // namespace snowflk::node

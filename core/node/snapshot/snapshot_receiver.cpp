@@ -54,8 +54,8 @@ std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, T
   return {};
 }
 
-/// The state is judged before it is written: the node must not give up its data for a snapshot from
-/// which it cannot start.
+/// The state is validated before it is written: the node must not give up its data for a snapshot
+/// from which it cannot start.
 std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part,
                                                         const Options& options,
                                                         bitcask::Store& store) {

@@ -38,7 +38,7 @@ class SnapshotReceiver {
   [[nodiscard]] Term term() const { return received_.term; }
   /// The part that comes next. REQUIRES: active().
   [[nodiscard]] u64 next_part() const { return next_part_; }
-  /// Of the files that are complete.
+  /// The size of the files that are complete.
   [[nodiscard]] u64 bytes() const {
     u64 sum = 0;
     for (const bitcask::FoundFile& made : received_.files()) sum += made.size;
@@ -61,7 +61,7 @@ class SnapshotReceiver {
   [[nodiscard]] bitcask::SnapshotEdit edit() const;
   /// Forgets what came so far. REQUIRES: can_drop().
   void drop(bitcask::Store& store);
-  /// The disk may still read what it writes.
+  /// False while the disk may still read from this object's write buffers.
   [[nodiscard]] bool can_drop() const { return !file_.busy() && !hint_.busy(); }
 
   [[nodiscard]] Instant deadline() const { return std::min(hint_.deadline(), retry_at_); }

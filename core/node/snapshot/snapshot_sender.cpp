@@ -79,7 +79,7 @@ std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration timeout,
                                                   const bitcask::Store& store,
                                                   bitcask::Output out) {
   if (step_ == Step::gathering) piece_.reset();
-  // Until it waits for a read: nothing else would bring the next step soon.
+  // Go on until a read is pending: nothing else would trigger the next step soon.
   for (std::size_t before = SIZE_MAX; step_ == Step::gathering && before != added_;) {
     before = added_;
     ask_for_values(store, out);

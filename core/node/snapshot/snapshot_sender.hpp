@@ -28,7 +28,7 @@ class SnapshotSender {
   [[nodiscard]] NodeId to() const { return to_; }
   /// The last entry that the snapshot includes.
   [[nodiscard]] LogIndex index() const { return index_; }
-  /// Of the snapshot's files that are no part of the log.
+  /// The size of the snapshot's files that are no part of the log.
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
   /// `directory`: MemberDirectories::own(). REQUIRES: !active(); the store has a snapshot.
@@ -40,8 +40,8 @@ class SnapshotSender {
                                     const bitcask::Store& store, bitcask::Output out);
   /// The follower waits for this part.
   void wants(u64 part, Instant now);
-  /// Whether the follower has not answered for `timeout`. After the last part it starts again, and
-  /// may also take as long as the transfer did.
+  /// Whether the follower has not answered for `timeout`. After the last part the follower
+  /// restarts, so it gets as much extra time as the transfer took.
   [[nodiscard]] bool is_ignored(Instant now, Duration timeout) const {
     return now - heard_at_ > (is_last_ ? timeout + (heard_at_ - begun_at_) : timeout);
   }

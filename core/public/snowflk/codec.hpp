@@ -28,7 +28,7 @@ enum class FieldOrder : std::uint8_t { by_place, by_name };
 
 namespace detail {
 
-/// The order of its keys may follow from the places of fields.
+/// A set or map whose order of keys may depend on the order of the fields within a key.
 template <class T>
 concept OrderedByParts =
     Unique<T> && !std::is_scalar_v<typename T::key_type> && !Text<typename T::key_type>;

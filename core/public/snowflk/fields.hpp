@@ -251,7 +251,7 @@ consteval auto address_of_field() {
 #pragma clang diagnostic pop
 #endif
 
-// These return no class: g++ would explain its name at the end of the text.
+// These return a plain pointer: for a class, g++ would append its full name to the text.
 template <auto value>
 consteval const char* pretty_value() {
   return __PRETTY_FUNCTION__;

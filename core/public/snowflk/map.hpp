@@ -103,7 +103,7 @@ void append_value(const T& value, std::vector<std::string>& words) {
   }
 }
 
-/// The table as the simulator judges by: a std::map of bytes. Replicas do not use it.
+/// The model that the simulator checks against: a std::map of bytes. Replicas do not use it.
 template <class Key, class Value>
 class MapModel final : public AnyMachine {
  public:

@@ -215,7 +215,7 @@ class TypedMachine<State, Commands<Command...>> final : public AnyMachine {
     return true;
   }
 
-  /// Calls use(command) with the command that `fields` are of. False if they are none.
+  /// Decodes `fields` as a command and calls use(command). False if they do not decode.
   template <class Use>
   static bool with(std::size_t number, std::string_view fields, const Use& use) {
     bool good = false;

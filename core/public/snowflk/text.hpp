@@ -203,7 +203,7 @@ class JsonReader {
     std::underlying_type_t<T> number{};
     if (!read(number)) return false;
     value = static_cast<T>(number);
-    // Only numbers that can have a name are judged.
+    // Only 0 to 63 can have a name, so other numbers are accepted unchecked.
     bool known = number < 0 || number > 63;
     bool names = false;
     for_each_enumerator<T>([&](T one, std::string_view name) {
