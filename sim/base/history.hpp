@@ -32,8 +32,8 @@ struct OperationId {
 
 inline constexpr u64 kNoEvent = UINT64_MAX;
 
-/// A process has one operation at a time. A simulated client that sends several commands at once is
-/// a process for each: its own number, then one that is larger by this, and so on.
+/// A process has one operation at a time. So a client that sends several commands at once uses one
+/// process per command: its own number, that number plus kProcessStep, and so on.
 inline constexpr u64 kProcessStep = 1'000'000;
 
 struct Operation {

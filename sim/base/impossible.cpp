@@ -11,7 +11,7 @@ namespace {
 
 using raft::Raft;
 
-/// Another node claims the term whose leader is known.
+/// An AppendEntries from a second leader of the term whose leader the node already knows.
 bool claim_the_term(const Raft& raft, wire::Sender sender, std::vector<std::byte>& frame) {
   if (raft.leader().nobody() || raft.leader() == sender.self) return false;
   raft::AppendEntries heartbeat;
@@ -37,7 +37,7 @@ bool replace_committed(const Raft& raft, wire::Sender sender, std::vector<std::b
   return true;
 }
 
-/// It has entries that were never sent to it.
+/// A reply in which the sender acknowledges entries that were never sent to it.
 void answer_unasked(const Raft& raft, wire::Sender sender, std::vector<std::byte>& frame) {
   const Term current = raft.hard_state().current_term;
   const bool leads = raft.role() == raft::Role::leader;
@@ -79,7 +79,7 @@ bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, By
     case Impossible::none: return false;
     case Impossible::second_leader_of_a_term: return claim_the_term(*raft, sender, frame);
     case Impossible::lacks_a_committed_entry:
-      // Without room for entries, only what precedes them is looked at.
+      // A node without room for entries ignores them, so it would not see the contradiction.
       return hearer.store().can_append(0) && replace_committed(*raft, sender, frame);
     case Impossible::answers_what_was_not_asked: answer_unasked(*raft, sender, frame); return true;
     case Impossible::leaps_in_terms: request.term.value += Raft::kTermLeapMax; break;

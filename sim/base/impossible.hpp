@@ -37,11 +37,11 @@ inline constexpr auto kImpossibleWords = [] {
   return words;
 }();
 
-/// Why Raft refuses the message; nothing: its frame is refused before.
+/// Why Raft refuses the message; nothing: the frame is refused before Raft sees it.
 std::optional<raft::Contradiction> contradiction_in(Impossible kind);
 
-/// Writes such a message to `frame`, in place of `sent`, which `from` has sent to `hearer`. False:
-/// the state of `hearer` allows none of this kind.
+/// Writes an impossible message to `frame`, in place of `sent`, which `from` has sent to `hearer`.
+/// False: no message of this kind can be made for the current state of `hearer`.
 bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, Bytes sent,
                       std::vector<std::byte>& frame);
 

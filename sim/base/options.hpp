@@ -19,7 +19,7 @@
 namespace snowflk::sim {
 
 inline constexpr u32 kNodesMax = 9;
-/// The minor of worlds that name none. It stays, so that older scenarios keep their meaning.
+/// The wire minor of worlds that set none. It never changes, so old scenarios keep their meaning.
 inline constexpr u32 kOldestMinor = 4;
 
 /// Datagrams and streams of each ordered pair, and of each client with each node.

@@ -158,7 +158,7 @@ class Schedule {
   Prng ties_;
   u64 sequence_ = 0;
   VirtualTime now_;
-  // in_order() stands for the heap in the state: how a heap is armed out is the library's choice.
+  // The state has in_order() in place of the heap, whose layout depends on the standard library.
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(heap_), priorities_, ties_, sequence_, now_);
 };
 

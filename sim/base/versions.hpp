@@ -1,4 +1,4 @@
-// Versions of nodes, at the border between a node and its world.
+// Which version each simulated node runs, and what that means for its frames.
 //
 // A version is how many minors of the wire format a node is ahead of `base`, the minor of its world
 // (NodeTimes::minor). The core can play an earlier minor, which lacks all that came later:

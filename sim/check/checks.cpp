@@ -59,7 +59,8 @@ void Checks::observe(const StepView& view) {
   keep(snapshot_rules_.observe(view));
   keep(kept_for_others_.observe(view));
   if (!view.events.empty()) observe_events(view);
-  // Last: it also finds most of what the others find, and they name the broken promise.
+  // Refinement comes last: it finds most of what the other checks find, but their reports name the
+  // broken promise.
   keep(refinement_.observe(view));
 }
 
@@ -114,7 +115,7 @@ Finding Checks::compare_keydirs(const World& world) const {
     SNOWFLK_ASSERT(applied <= committed_log_.entries().size());
     if (!replay.advance_to(committed_log_, applied)) return std::nullopt;  // the witness reports it
     const Instant now{world.now().value};
-    // The convergence judges the key that the world has changed.
+    // If the world has tampered with a key, the check of convergence judges that key.
     const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};
     if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, spared)) {
       return finding;

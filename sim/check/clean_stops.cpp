@@ -11,7 +11,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// No draw of a waiting time exceeds its mean by more (sim/base/random.hpp).
+/// A drawn waiting time is at most this many times its mean (sim/base/random.hpp).
 constexpr i64 kLongestTail = 44;
 
 /// Whether nodes are only stopped and started, one by one, and messages only take time.
@@ -108,7 +108,7 @@ Finding CleanStops::answers(const StepView& view) const {
   for (const node::Reply& reply : view.replies) {
     const auto decoded = machine::decode_reply(reply.reply);
     if (!decoded || decoded->head().kind != machine::ReplyKind::error) continue;
-    // A node that stops itself refuses all that would have to wait.
+    // A node that is itself stopping may pass the refusal on: it cannot wait for the next leader.
     const bool passes_on =
         peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply> && !told_[view.node.value - 1];
     if (passes_on && as_text(decoded->head().bytes) == machine::kNoLeaderText) {

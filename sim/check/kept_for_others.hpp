@@ -13,18 +13,18 @@ class KeptForOthers {
   Finding observe(const StepView& view);
 
  private:
-  /// The largest that a node's files were when it began to send a snapshot, since its start.
+  /// The size of a node's files when it began to send a snapshot: the maximum since its start.
   struct Sent {
-    u64 segments = 0;  // that the files besides the log would fill
+    u64 segments = 0;  // how many segments the files outside the log would fill
     u64 bytes = 0;     // of all listed files
   };
   struct Member {
     Sent sent;
-    LogIndex sends;            // the snapshot; 0: none
+    LogIndex sends;            // the index of the snapshot that it sends; 0: none
     std::size_t files = 0;     // when they were last judged
-    LogIndex committed;        // the most that it has known to be committed
-    LogIndex durable;          // the most that its log has held
-    bool has_dropped = false;  // and has not started since
+    LogIndex committed;        // the highest commit index that it has had
+    LogIndex durable;          // the highest durable index that it has had
+    bool has_dropped = false;  // it has dropped its data, and not started since
   };
   static Finding judge_log(const StepView& view, const Member& member);
   static Finding judge_files(const StepView& view, Member& member);

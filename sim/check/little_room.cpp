@@ -15,10 +15,10 @@
 namespace snowflk::sim {
 namespace {
 
-/// In halves of a reserve.
+/// Free space, in halves of the size of a reserve.
 constexpr u64 kAmpleRoom = 1'000;
 
-/// 0: the node has none.
+/// The size of the node's reserve; 0: it has none.
 u64 reserve_of(const node::Node& node) {
   u64 bytes = 0;
   for (const auto& [file, size] : node.files()) {
@@ -39,8 +39,8 @@ class RoomTrial {
     }
   }
 
-  /// One follower's disk gets full first, so it falls behind. Then most of what filled it is
-  /// deleted. What stays is more than its reserve can take.
+  /// One follower's disk gets full first, so it falls behind. Then most of the data is deleted, but
+  /// the rest is still larger than the follower's reserve.
   Finding strands() {
     const NodeId behind{1 + world_.leader().value % world_.size()};
     const std::string value(50'000, 'v');
@@ -90,7 +90,7 @@ class RoomTrial {
     return std::nullopt;
   }
 
-  /// The deletions free nothing, and their own log takes more than the reserve.
+  /// Sends deletions that free nothing, until their entries take more room than the reserve.
   Finding deletes() {
     const std::vector<std::string> call{"DEL", std::string(3'000, '-')};
     for (u64 sent = 0; sent < 2 * reserve_; sent += call.back().size()) ask(call, microseconds(10));

@@ -18,7 +18,8 @@ Violation violation(const StepView& view, LogIndex index, Term term, NodeId othe
 }  // namespace
 
 Finding LogMatching::observe(const StepView& view) {
-  // A node may append entries and stop in the same step. Those that last are checked at its start.
+  // A node may append entries and stop in the same step. The entries that survive are checked when
+  // it starts again.
   const bool has_log = view.log != nullptr;
   Finding finding;
   const auto keep_first = [&](Finding found) {

@@ -89,7 +89,7 @@ class LogOrder {
       if (spare == 0) return not_asked_for(some, entry);
       spare -= 1;
     }
-    // If that entry was lost, a client's may have taken its place.
+    // If the starting entry was lost, an equal command of a client may have taken its index.
     if (start) take_soonest(waiting, *start);
     for (const OperationId id : some.operations) {
       const bool answered = operation(id).outcome == Outcome::ok;

@@ -38,7 +38,7 @@ bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& dis
   if (damage.kind == DamageKind::wiped) return true;
   if (damage.kind == DamageKind::rolled_back) return rot == nullptr;
   if (rot == nullptr) return damage.file.kind == FileKind::meta;
-  // A stale page is stale only once, and a running node reads it again.
+  // A page that is stale only once does not excuse a running node, which reads it again.
   const bool served = rot->rule == bitcask::rules::kReadBack;
   if (served && damage.kind == DamageKind::stale_once) return false;
   if (damage.file == rot->file) return true;

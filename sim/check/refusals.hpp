@@ -17,8 +17,8 @@ bool refuses(const World& world, NodeId node);
 /// The reason in the node's own words. REQUIRES: it refuses.
 std::string refusal_reason(const World& world, NodeId node);
 
-/// The harms that can have led to this refusal: those done to the node's disk at the place that it
-/// names. Empty: the refusal has no excuse. REQUIRES: it refuses.
+/// The damage that can have led to this refusal: that at the place of its disk which the node
+/// names. Empty: the refusal has no excuse. REQUIRES: the node refuses.
 std::vector<DiskDamage> excuses(const World& world, NodeId node);
 
 /// A node that refuses although the place that it names was not damaged.

@@ -218,7 +218,7 @@ class Trial {
            fmt::format("n{} does not keep exactly one copy of each hint", id.value));
   }
 
-  /// They would skip the commands of the version that the log has begun.
+  /// Older versions must refuse each directory: they would skip the newer commands in its log.
   void keeps_older_programs_out() {
     for (const NodeId node : world_.nodes()) {
       const Host& host = world_.host(node);
@@ -302,7 +302,7 @@ class Trial {
   World world_;
   Duration heartbeat_;
   Finding finding_;
-  bool found_damage_ = false;  // A repair is no rest.
+  bool found_damage_ = false;  // The bounds do not apply during a repair.
 };
 
 }  // namespace

@@ -19,7 +19,7 @@ class SnapshotRules {
     bool may_drop = false;  // it has known a leader, was told to merge, or its disk was full
     LogIndex next_floor{};  // of the manifest that is being written
     std::size_t sealed_for_install = 0;  // the shortest log since it last sent a part of a snapshot
-    std::map<NodeId, Instant> no_room_at{};  // when a follower last said so
+    std::map<NodeId, Instant> no_room_at{};  // when each follower last sent NoRoom
   };
   static Finding after_events(const StepView& view, SinceStart& since);
   static Finding keeps_log_for_followers(const StepView& view, SinceStart& since);

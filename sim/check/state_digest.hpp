@@ -20,7 +20,8 @@ class StateDigest {
     NodeId node;  // the first node that had it; nobody: unknown
   };
   std::vector<State> states_;  // by index
-  /// A single node has applied an entry without its damaged value. The digest includes the reply.
+  /// The only node of a cluster has applied an entry although the value that it needed was damaged.
+  /// The reply is part of the digest, so digests may differ from then on.
   bool lacked_value_ = false;
 };
 

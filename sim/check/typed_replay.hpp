@@ -1,9 +1,9 @@
 // Replays the committed log of a user's type in an empty copy of that type: the reply of each
 // entry, and the state after it.
 //
-// If it is told to, it goes on with a state that was rebuilt from its own encoding, every few
-// entries. Replicas with one history can agree on a mistake, such as a choice by the order in a
-// hash table; a rebuilt state has another history.
+// On request, the replay rebuilds the state from its own encoding every few entries. Replicas with
+// the same history can all make the same mistake, such as relying on the order of a hash table. A
+// rebuilt state has another history, so it can expose that mistake.
 #pragma once
 
 #include <memory>

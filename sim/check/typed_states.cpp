@@ -43,7 +43,7 @@ Violation violation(std::string sentence) {
 }  // namespace
 
 Finding TypedStates::observe(const StepView& view) {
-  // A start passes the indexes of earlier snapshots, and loads only the state of the last one.
+  // A starting node goes through the indexes of earlier snapshots, but loads only the last state.
   if (view.state == nullptr || view.state->phase() != node::Phase::running) return std::nullopt;
   const AnyMachine* const machine = view.state->replica().machine().typed();
   const u64 index = view.applied.value;

@@ -125,8 +125,8 @@ bool Clients::done() const {
   return std::ranges::none_of(clients_, [](const Client& client) { return !client.asked.empty(); });
 }
 
-/// Draws the next command of a client that sends several at once. False: it sends no more, because
-/// this one is of the other kind, or because its connection broke.
+/// Draws the next command of a client's pipeline. False: the pipeline ends, because reads and
+/// writes would mix, the connection broke, or no operations are left.
 bool Clients::sends_more(Client& client, u32 number) {
   client.more -= 1;
   if (client.connection == 0 || left_ == 0) return false;
@@ -136,7 +136,7 @@ bool Clients::sends_more(Client& client, u32 number) {
   return true;
 }
 
-/// After a command or an answer: the client sends another command at once, or waits, or thinks.
+/// After a command or an answer: a client with nothing more to send or to wait for thinks again.
 void Clients::go_on(u32 client_id, Schedule& schedule, EventId cause) {
   const Client& client = client_of(client_id);
   if (client.more == 0 && client.asked.empty()) think_later(client_id, schedule, cause);
@@ -193,8 +193,8 @@ void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventI
   client.connection = connect(number, choose_node(client, number));
 }
 
-// A loyal client always asks the same node, also when that has just restarted and does not know yet
-// what it has missed.
+// A loyal client always asks the same node, even if that node has just restarted and does not know
+// yet what it has missed.
 bool Clients::is_loyal(u32 client) const {
   return u64{client} * kMillion <= u64{options_.clients} * options_.loyal_ppm;
 }

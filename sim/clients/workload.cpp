@@ -14,7 +14,7 @@ namespace {
 
 using std::literals::operator""sv;
 
-/// Keys that a parser, a hash or a log could get wrong. With longer ones: odd_keys().
+/// Keys that a parser, a hash or a log could get wrong. odd_keys() adds some long ones.
 constexpr std::array kOddKeys = {""sv,     "\0"sv,   "k0\0"sv,       "k0 "sv,
                                  "\r\n"sv, "\xff"sv, "{k0}:*?[a]"sv, "$1\r\nk0\r\n"sv};
 

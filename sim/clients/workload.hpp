@@ -20,7 +20,7 @@ class Workload {
 
   /// Replaces `words` by the next command of `client`. Three quarters of the keys hold strings
   /// ("k0", "k1" …), the rest counters ("n0" …); few commands use the wrong kind. `values` decides
-  /// which values are empty, and draws the commands that can be any of the table.
+  /// which values are empty, and draws the calls that are picked from the whole table of commands.
   void draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
   /// The final reads are numbered from 0. Together they read all that clients can see: each key, or
   /// what a user's type answers.

@@ -126,12 +126,12 @@ class Disk {
   /// Flips a drawn bit of a durable byte. Nothing: no byte is durable, or the drawn one is spared.
   std::optional<DiskRotted> rot(Prng& prng, bool spares_metadata = false);
   /// Puts a blemish on a drawn settled page of a segment; with `recent`, on one of the last three.
-  /// Nothing: there is no such page, or without `recent` a page is misdirected already.
-  /// `only_once`: a stale page is so for one read.
+  /// Nothing: there is no such page, or a second page would be misdirected without `recent`.
+  /// `only_once`: a stale page is stale for one read only.
   std::optional<DiskBlemished> blemish(SectorFaultKind kind, Prng& prng, bool recent = false,
                                        bool only_once = false);
-  /// The last page that was written to the log reads as before. By then, a log that may write an
-  /// empty batch as witness has done so. Nothing: the disk was busy after `since`, or has no batch.
+  /// Makes the last page of the log read as before its write. The disk must have been idle since
+  /// `since`, so that the node had time to write a witness. Nothing: it was busy, or has no batch.
   std::optional<DiskBlemished> stale_last(VirtualTime since);
   /// Makes a drawn sector of the metadata unreadable. Nothing: there is no metadata.
   std::optional<DiskBlemished> bad_meta_sector(Prng& prng);

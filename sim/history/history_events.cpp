@@ -86,7 +86,7 @@ namespace {
 
 using MaybeWords = std::expected<std::vector<std::string>, std::string>;
 
-/// MGET or MSET if that is all, else TXN.
+/// MGET if all steps read, MSET if all write, else TXN.
 MaybeWords words_of_txn(const PlainEvent& event) {
   const auto writes = std::ranges::count(event.steps, true, &TxnStep::writes);
   const bool only_reads = writes == 0;

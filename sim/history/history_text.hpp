@@ -1,7 +1,7 @@
 // Histories as text, read from any recorder and written for any checker.
 //
-// docs/test/HISTORIES.md describes the formats. Reading is a gate: any bytes may come in, and an
-// error names its line.
+// docs/test/HISTORIES.md describes the formats. The parser validates its input: it takes any bytes,
+// and an error names its line.
 #pragma once
 
 #include <expected>

@@ -8,8 +8,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// The steps suffice for at least this many attempts. An attempt that uses up its share proves
-/// nothing.
+/// The budget of steps is divided into this many shares, one for each attempt. An attempt that uses
+/// up its share proves nothing.
 constexpr u64 kTriesAtLeast = 100;
 /// A search needs some steps for each operation, so a long history has more of them.
 constexpr u64 kStepsByOperation = 4;
@@ -54,8 +54,8 @@ class Explainer {
     return problem_.operations[all_.members[member]];
   }
 
-  /// What an operation becomes that need not be named. One that may be repeated costs the search
-  /// far less than one that may not, because an order cannot use it up.
+  /// The part of an operation that the explanation need not name. `repeated` costs the search far
+  /// less than `optional`, because an order cannot use such an operation up.
   [[nodiscard]] Part relaxed(u32 member) const {
     return writes_few_values(operation(member).command.verb) ? Part::repeated : Part::optional;
   }

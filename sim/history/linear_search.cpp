@@ -58,7 +58,7 @@ Found LinearSearch::run(std::span<const u32> members, std::span<const Part> part
     steps_all += found.steps;
     found.steps_all = steps_all;
     if (!bounded || found.judgement == Judgement::linearizable) return found;
-    // More freedom may help if there was no order. It does not help if the search took too long.
+    // A looser bound may help if no order was found, but not if the search ran out of steps.
     const bool in_vain = found.judgement == Judgement::undecided || idle == kIdleMax;
     idle = in_vain ? kAnyIdle : idle + 1;
   }

@@ -173,7 +173,7 @@ void carry_kind(Archive& archive, std::variant<Ts...>& value) {
   std::visit([&](auto& held) { carry(archive, held); }, value);
 }
 
-/// What only the machine knows.
+/// The state machine saves and loads itself: only it knows its members.
 template <class Archive>
 void carry_machine(Archive& archive, machine::Held& held) {
   if constexpr (Archive::kLoads) {

@@ -7,7 +7,7 @@
 namespace snowflk::sim::journal {
 namespace {
 
-/// The options that every journal has. The node's type is the program's.
+/// The options that every journal has. The replicated type is not stored: the program supplies it.
 template <class Archive>
 void carry_options(Archive& archive, node::Options& options) {
   const auto all = [&](auto&... each) { (carry(archive, each), ...); };
@@ -43,7 +43,7 @@ void carry_head(Archive& archive, Head& head) {
   carry(archive, head.options.trusts_state);
 }
 
-// An input has no list of its members. `files` holds the list of a Booted that is read.
+// Inputs have no lists of members, so this names them. On loading, `files` stores Booted's files.
 template <class Archive>
 struct InputCarrier {
   Archive& archive;

@@ -39,8 +39,8 @@ std::string_view name_of(LedgerPhase phase);
 
 inline constexpr std::size_t kLedgerClasses = std::tuple_size_v<decltype(FiredFaults::fields())>;
 
-/// How often each class of faults (in the order of FiredFaults) hit each phase; and the ways of
-/// marks.
+/// How often each class of faults (in the order of FiredFaults) hit each phase, and whether the
+/// condition of each mark was seen true and false.
 struct LedgerCounts {
   std::array<std::array<u64, kLedgerPhases>, kLedgerClasses> pairs{};
   MarkWays marks = MarkWays(all_marks().size());
@@ -70,13 +70,13 @@ class Ledger final : public Watcher {
   u32 readers_ = 0;
 };
 
-/// What never came: pairs such as "wipe x reads", if a swarm can draw the class and it can hit the
-/// phase; and the ways of marks.
+/// What never happened: pairs such as "wipe x reads", if a swarm can draw the class and it can hit
+/// the phase; and marks whose condition was never true, or never false.
 std::vector<std::string> never_hit(const LedgerCounts& counts);
 /// How many pairs never_hit() looks at.
 std::size_t expected_pairs();
-/// All lines that never_hit() can return; and how often each of them came, in the same order. A way
-/// of a mark counts at most once.
+/// The "ways" of a ledger are all lines that never_hit() can return. ledger_row() says how often
+/// each case happened, in the same order. Each outcome of a mark counts at most once.
 std::vector<std::string> ledger_ways();
 std::vector<u64> ledger_row(const LedgerCounts& counts);
 /// {"seeds":..,"pairs":{"loss":{"election":..}},"marks":..,"never":["..."]}, and a newline.

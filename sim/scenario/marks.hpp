@@ -16,7 +16,7 @@ namespace snowflk::sim::scenario {
 /// place.
 std::span<const Mark> all_marks();
 
-/// A mark's ways, as bits.
+/// A mark's ways, as bits: its condition was seen false, or true.
 inline constexpr u8 kWentFalse = 1;
 inline constexpr u8 kWentTrue = 2;
 /// In the order in which they are reported.

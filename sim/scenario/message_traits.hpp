@@ -9,7 +9,8 @@
 
 namespace snowflk::sim::scenario {
 
-/// Whether the message in `frame` is as `step` asks. A message without such a trait is not.
+/// Whether the message in `frame` has all traits that `step` asks for. False if the step asks for a
+/// trait that this type of message lacks.
 bool has_traits(Bytes frame, const Step& step);
 
 /// The error in a step that asks for a trait which its type of messages never has.

@@ -58,7 +58,7 @@ bool names_nodes(const Scenario& scenario) {
 void fit_minorities(const Value& file, WorldOptions& options) {
   const u32 minority = options.nodes - (options.nodes / 2 + 1);  // a majority stays undamaged
   u32& most = options.faults.rot_nodes_max;
-  // A kind of world damages its only node on purpose. No other world of one node draws damage.
+  // One kind of world damages its only node on purpose. No other world of one node draws damage.
   const bool drawn_alone =
       options.nodes == 1 && file.find("nodes") == nullptr && options.node.minor >= 5;
   if (!said(file, "faults", "rot_nodes_max") && !drawn_alone) {

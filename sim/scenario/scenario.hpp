@@ -237,7 +237,7 @@ struct Scenario {
   Value file;                            // checked; options_of() applies its options
   u64 hash = 0;                          // of the file's bytes
 
-  /// What is not by hand takes no time, and happens right after each step.
+  /// Whether all that the script does not drive by hand happens at once after each step.
   [[nodiscard]] bool comes_to_rest() const { return recorded || rest_after_steps; }
 };
 

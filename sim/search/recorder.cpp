@@ -34,7 +34,8 @@ WorldOptions without_draws(WorldOptions options) {
   options.disk.sync_mean = quiet.disk.sync_mean;
   options.disk.write_error_ppm = options.disk.sync_error_ppm = options.disk.read_error_ppm = 0;
   options.disk.short_ppm = 0;
-  // The script has the refusals. A capacity that is never reached keeps the check little_room on.
+  // The script has a step for each operation that a full disk refused, so no real limit is needed.
+  // A capacity that is never reached keeps the check little_room on.
   if (options.disk.capacity_bytes != 0 || options.disk.weak_capacity_bytes != 0) {
     options.disk.capacity_bytes = 1'000'000'000;
   }

@@ -22,7 +22,7 @@ bool touches(const Step& step, u32 node) {
          });
 }
 
-/// Those with higher numbers move down by one.
+/// Node `gone` is removed, so nodes with higher numbers move down by one.
 void renumber(NodeRef& ref, u32 gone) {
   if (ref.number > gone) ref.number -= 1;
 }
@@ -37,7 +37,8 @@ Recording without_node(const Recording& recording, u32 node) {
       renumber(link.from, node);
       renumber(link.to, node);
     }
-    // Frames name nodes, so no recorded hash can match. With 1, the ordinal decides.
+    // Frames contain node ids, so the recorded hash no longer matches. The hash 1 matches no frame,
+    // so the ordinal picks the message.
     if (step.frame != 0) step.frame = 1;
   }
   if (node <= scenario.start.size()) {

@@ -12,7 +12,7 @@ namespace snowflk::sim::search {
 
 /// Without steps [from, to).
 Recording without_steps(const Recording& recording, std::size_t from, std::size_t to);
-/// Removes these steps, which are in ascending order. The step after each waits as long.
+/// Removes these steps, which are in ascending order. Each one's wait goes to the step after it.
 void remove_steps_but_their_waits(Recording& recording, std::span<const std::size_t> steps);
 /// Steps [from, to) wait for nothing.
 Recording without_waits(const Recording& recording, std::size_t from, std::size_t to);
@@ -44,7 +44,7 @@ std::vector<Recording> quieter_worlds(const Recording& recording);
 
 /// The election times as in a quiet world; then each other option of the nodes by itself.
 std::vector<Recording> quieter_nodes(const Recording& recording);
-/// No message carries two entries. Long values have that effect too, but make a long scenario.
+/// At most one entry per message. Long values have that effect too, but make a long scenario.
 Recording with_an_entry_a_message(const Recording& recording);
 
 /// Nodes keep almost no values in memory, so a few values are enough to make them read from disk.

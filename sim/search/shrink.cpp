@@ -46,8 +46,8 @@ class Shrinker {
   }
 
  private:
-  /// Does these passes, up to the end of the search. For a long schedule, even the candidates of
-  /// one pass take long to make.
+  /// Runs these passes, and skips the rest once the search has ended: for a long schedule, even
+  /// making the candidates of a pass takes long.
   template <class... Pass>
   void each(Pass... passes) {
     ((exhausted() ? void() : static_cast<void>((this->*passes)())), ...);

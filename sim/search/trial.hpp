@@ -39,7 +39,7 @@ struct Trial {
   std::vector<std::size_t> passed_over;
 };
 
-/// What a search may use, and how far it is. All its parts share one.
+/// The resources and the progress of a search. All parts of a search share one Effort.
 class Effort {
  public:
   u32 jobs = 1;
@@ -50,7 +50,7 @@ class Effort {
   /// up, and the search ends with what it has. May be empty.
   std::function<bool(const Effort&)> may_go_on = {};
 
-  /// Asks. Once false, it stays false.
+  /// Calls may_go_on. Once the result is false, it stays false.
   bool goes_on() {
     if (!stopped_ && may_go_on) stopped_ = !may_go_on(*this);
     return !stopped_;

@@ -75,7 +75,7 @@ namespace snowflk::sim::state {
 template <class T>
 void walk(Visitor& visitor, const T& value);
 
-/// Only its source knows the parts of a node.
+/// Defined in walk_node.cpp, so that this header need not include the parts of a node.
 void walk_node(Visitor& visitor, const node::Node& node);
 
 template <bool kIsState, class T>

@@ -24,7 +24,7 @@ struct KeptBack {
 
 class Gathered {
  public:
-  /// pending: a client sent a command. Else: the command ended this way.
+  /// Counts a command that a client sent (Outcome::pending), or that ended with `outcome`.
   void outcome(VirtualTime at, Outcome outcome);
   void clock_jump(VirtualTime at, NodeId node) { jumps_.add(at, node); }
   void failed_read(VirtualTime at, NodeId node) { failed_reads_.add(at, node); }

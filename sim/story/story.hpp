@@ -21,7 +21,7 @@ namespace snowflk::sim::story {
 
 struct Style {
   bool colour = false;
-  bool every_operation = true;  // and every entry have a line; else they are gathered
+  bool every_operation = true;  // a line for each operation and entry; else they are counted
 };
 
 class Story {

@@ -292,15 +292,15 @@ WorldOptions draw_eighth(u64 seed) {
   draw_clients(prng, options.network.bytes_per_second != 0, options.workload);
   if (options.faults.wipe_every != Duration{0}) options.faults.wrong_start_ppm = wrong_starts;
   if (stops && !is_calm(seed)) options.faults.stop_every = stop;
-  // An earlier version believes a wiped node.
+  // Only worlds without wipes begin in an earlier version, which cannot tell that a node was wiped.
   const bool upgrades = options.faults.upgrade_every != Duration{0};
   const bool may_be_old = upgrades && options.faults.wipe_every == Duration{0};
   if (begins_old && may_be_old) options.versions.assign(options.nodes, -1);
   const bool impossible = prng.chance({1, 4});
   const u32 share = static_cast<u32>(octaves(prng, 500, 20'000));
   if (impossible && !is_calm(seed)) options.network.impossible_ppm = share;
-  // Safety needs neither. Without them, a leader that cannot hear may lead for ever, so the healing
-  // must reach all nodes.
+  // Some worlds switch off check_quorum and leader_stickiness, which safety does not need. A leader
+  // that cannot hear may then lead for ever, so the healing must reach all nodes.
   const bool some_read = prng.chance({1, 8});
   const u32 readers = static_cast<u32>(prng.below(options.workload.clients));
   const bool plain = prng.chance({1, 16});

@@ -41,11 +41,11 @@ inline u32 maybe_ppm(Prng& prng, u32 low, u32 high) {
 /// The world without its faults: delays, disks' times, clients and the nodes' own times stay.
 WorldOptions calmed(WorldOptions options);
 
-/// One world in four is of a kind that looks for one sort of bug, and has few other faults: the
-/// number of that kind. Worlds of fewer than three nodes are of none, for no minority may fail
-/// there.
+/// Some worlds are of a special kind, which looks for one sort of bug and has few other faults.
+/// Returns the number of that kind. A world of fewer than three nodes has no kind, because it has
+/// no minority that may fail.
 std::optional<std::size_t> kind_of(u64 seed, u32 nodes);
-/// That world; if it is of no kind, `options` as they are.
+/// The options of the seed's special kind; if it has no kind, `options` unchanged.
 WorldOptions draw_kind(u64 seed, const WorldOptions& options);
 
 /// Whether generator version 9 may put a world of one of its own kinds in the place of this one.

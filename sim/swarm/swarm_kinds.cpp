@@ -60,7 +60,8 @@ void fail_reads(Prng prng, WorldOptions& options) {
   options.disk.read_error_ppm = static_cast<u32>(octaves(prng, 100'000, 500'000));
   options.node.value_cache_bytes = 0;
   read_often(prng, options.workload);
-  // No lasting damage excuses a node then. With more keys, more reads go to older pages.
+  // With stale_once no damage lasts, so no node has an excuse to refuse. With more keys, more reads
+  // go to older pages.
   faults.stale_once = prng.chance({1, 2});
   if (faults.stale_once) options.workload.keys = 6;
 }
@@ -87,7 +88,7 @@ void pause_between_writes(Prng prng, WorldOptions& options) {
   if (prng.chance({1, 2})) options.workload.value_bytes = 53'000;
 }
 
-/// All is written when the leader's disk stalls, and nodes come back that lack entries.
+/// The leader's disk stalls after the clients' last write, and nodes that lack entries come back.
 void stall_when_all_is_written(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.left_out_max = minority_of(options.nodes);
@@ -283,7 +284,7 @@ void rebuild_among_leaders(Prng prng, WorldOptions& options) {
   options.workload.value_bytes = 200;
 }
 
-/// Each kind has one seed of so many.
+/// One seed in this many draws each kind.
 constexpr u64 kSeedsPerKind = 48;
 constexpr std::array kKinds{&restart_one_by_one,
                             &misdirect_reads,

@@ -7,7 +7,7 @@ namespace snowflk::sim {
 // need values come in pipelines, and restarts apply them again.
 void damage_a_lone_node(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
-  // The words of a type's read do not tell its key, so no check could excuse its failure.
+  // Not for a user's type: its reads name no key, so no check could excuse a read that fails.
   if (kv::service_of(options.type).type() != nullptr) return;
   options.nodes = 1;
   options.chaos = seconds(6);

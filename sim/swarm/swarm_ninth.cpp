@@ -46,7 +46,7 @@ void let_states_diverge(Prng prng, WorldOptions& options) {
   options.converge_within = seconds(60);
 }
 
-/// Each kind has one seed of so many.
+/// One seed in this many draws each kind.
 constexpr u64 kSeedsPerNinthKind = 32;
 constexpr std::array kNinthKinds{&weaken_members, &use_older_copies, &let_states_diverge,
                                  &damage_a_lone_node, &bound_state};

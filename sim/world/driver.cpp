@@ -13,7 +13,8 @@ void WorldDriver::record(std::span<const node::Event> events) {
   for (const node::Event& event : events) {
     const auto* own = std::get_if<node::NodeEvent>(&event);
     if (own == nullptr) continue;
-    // It starts in a term of which it has not heard, as a new directory does.
+    // A node that waits with a reused directory counts as new: it will start in a term of which it
+    // has not heard.
     const bool waits = std::holds_alternative<node::Waiting>(*own);
     if (waits && host_.node.directories().is_reused()) host_.forgot = true;
     if (!std::holds_alternative<node::Started>(*own)) continue;

@@ -5,7 +5,7 @@
 
 namespace snowflk::sim {
 
-/// Lives for one perform() and holds the two by reference.
+/// Lives for one perform(), and borrows the world and the host.
 class WorldDriver {
  public:
   WorldDriver(World& world, Host& host) : world_(world), host_(host) {}

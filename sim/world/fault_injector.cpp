@@ -265,8 +265,8 @@ bool FaultInjector::arm_trap(const Fault& fault) {
 
 /// Whether an operator would start the node in `version`. A node may go back while another one has
 /// never run the later version, because the cluster does not use it yet. The last node gets the
-/// later version when all others run it. Only worlds that are cruel on purpose have members that
-/// cannot talk.
+/// later version when all others run it. Members may be too far apart to talk only if
+/// upgrade_ahead_max is above 1.
 bool FaultInjector::may_run(const Host& at, i64 version) const {
   const bool all_talk = std::ranges::all_of(world_.hosts_, [&](const Host& other) {
     return other.id == at.id || understand(version, other.next_version);
@@ -446,7 +446,7 @@ void FaultInjector::replace_later(const Fault& fault) {
   world_.go_on_later({.fault = fault, .begins = Duration{0}}, kPause);
 }
 
-// An operator asks until the node takes part, while other faults come.
+// An operator repeats `member replace` until the node takes part. Other faults go on meanwhile.
 bool FaultInjector::replace(const Fault& fault) {
   if (world_.host(fault.node).forgot) {
     if (waits_for_replacement(world_, fault.node)) {
@@ -470,8 +470,9 @@ void FaultInjector::order_by_mistake(const Fault& fault) {
 
 // ---- Faults that no checksum shows ----------------------------------------------------------
 
-/// An older copy that nobody notices can break any promise (docs/run/SERVER.md). So can one that
-/// gets a request for a vote of a term that it has forgotten.
+/// Whether the cluster would notice a rollback to the node's older copy. An unnoticed one can break
+/// any promise (docs/run/SERVER.md), and so can a node that is asked for its vote in a term that it
+/// has forgotten.
 bool FaultInjector::would_notice_copy(const Host& at) const {
   if (!at.copy) return false;
   const raft::Raft& leader = *world_.node(world_.leader()).raft();

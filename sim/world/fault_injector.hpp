@@ -61,7 +61,7 @@ class FaultInjector {
   bool use_older_copy(const Fault& fault, StepRecord& record);
   bool plant_divergence(const Fault& fault, StepRecord& record);
 
-  /// The seat that the fault hits; the record names it.
+  /// The host that the fault hits. Also names its node in `record`.
   Host& hit(const Fault& fault, StepRecord& record);
   /// The set of one end of a link; nobody: all nodes.
   [[nodiscard]] u32 end_of(NodeId node) const;

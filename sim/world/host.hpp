@@ -37,16 +37,16 @@ struct Host {
   bool running = false;
   bool paused = false;
   VirtualTime awake_since;   // when its process last started or was resumed
-  bool comes_back = false;   // once it has stopped as it was told, or was misled
+  bool comes_back = false;   // it restarts after a clean stop, or after a misled start
   bool given_up = false;     // it refused its directory: a restart does not help
   bool mended = false;       // its disk was repaired after it may have refused it
   bool has_started = false;  // ever; if so, an empty directory means lost data
-  bool wiped = false;        // its directory was lost, and is another one since
-  bool bootstraps = false;   // it is started with --bootstrap all the same
+  bool wiped = false;        // its directory was lost, and it has a new one
+  bool bootstraps = false;   // it is started with --bootstrap although it has run before
   bool trusted = false;      // its next start has --trust-state
   bool misled = false;       // this start names other members than the cluster has
   bool forgot = false;       // it has not taken part since its directory was lost
-  bool began_anew = false;   // it last took part for the first time since then
+  bool began_anew = false;   // its latest start was the first with a new directory
   bool rolled_back = false;  // ever
   bool diverged = false;     // its state was ever changed behind its back
   std::optional<DirectoryCopy> copy = std::nullopt;

@@ -223,7 +223,7 @@ StepView World::view(const StepRecord& record) const {
   }
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     view.heard_from = frame->from;
-    // What a member with another directory says, the node does not hear.
+    // A node ignores frames from a member whose directory it refuses, so the checks do too.
     const bool counts = view.log == nullptr || !node.directories().refuses(frame->from);
     view.impossible = frame->impossible;
     if (counts && frame->impossible == Impossible::none) view.heard = record.bytes;

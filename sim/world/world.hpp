@@ -12,7 +12,7 @@
 //   world_healing.cpp  the healing, and the nodes that are left out of it
 //   world_journal.cpp  a real node whose inputs were recorded
 //
-// FaultInjector carries out drawn faults; Hands do what a script says.
+// FaultInjector carries out drawn faults; ScriptControls does what a script says.
 #pragma once
 
 #include <expected>
@@ -81,7 +81,7 @@ class World {
   /// Begins the second phase of a run: faults stop, and what they broke is mended, except at nodes
   /// that are left out.
   void heal();
-  /// From now on messages, requests and disks take the same short time whenever they are used.
+  /// From now on messages, requests and disk operations are fast, and have no random delay.
   void hasten();
   /// Draws which nodes the healing leaves in which fault. A majority of nodes with undamaged disks
   /// always remains. None, if the options say so.

@@ -83,7 +83,7 @@ void World::set_disk_full(Host& at, bool full) {
 void World::stall_disk(Host& at, VirtualTime until) {
   constexpr Duration kForGood = seconds(1'000'000);
   if (at.lasting == LastingFault::disk_stalled) until = schedule_.now() + kForGood;
-  // What waits for the end of a stall waits for its new end.
+  // Disk events that wait for the end of an earlier stall move to the new end.
   const VirtualTime old = at.disk.stalled_until();
   if (old > schedule_.now() && until != old) {
     schedule_.shift(until - old, [&](const Pending& pending) {

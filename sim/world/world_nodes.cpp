@@ -56,7 +56,7 @@ std::optional<Violation> misread(NodeId node, const FrameDelivered& frame,
   return broken(ViolationKind::liveness, "whose version differs from the reader's by one at most");
 }
 
-/// Another list of members, which has the node itself.
+/// Gives the node a wrong list of members, which still includes the node itself.
 void mislead(node::Options& options) {
   const NodeId other{options.self.value == 1 ? 2U : 1U};
   if (std::erase(options.voters, other) == 0) options.voters.push_back(other);
@@ -99,8 +99,8 @@ void World::boot(Host& at, StepRecord& record) {
   if (at.lasting == LastingFault::frozen && at.running) at.paused = true;
 }
 
-/// What a driver reads before it starts the node. A world begins with known ids, of which its disks
-/// hold nothing until the first change is written whole.
+/// Reads the directory ids, as a driver does before it starts the node. A world begins with agreed
+/// ids that are on no disk; they are used until the node has written a valid file of ids.
 void World::read_ids(const Host& at) {
   ids_.clear();
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {

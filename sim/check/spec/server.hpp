@@ -193,7 +193,7 @@ class Server {
   std::vector<Term> log_;  // index 1 first
   TermRuns runs_;          // the runs of log_
   LogIndex commit_index_;
-  LogIndex newest_commit_index_;  // that was known before the last start
+  LogIndex newest_commit_index_;  // the highest commitIndex before the last start
   u32 votes_granted_ = 0;
   std::array<LogIndex, kServersMax> match_index_{};
 

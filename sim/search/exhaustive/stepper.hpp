@@ -1,5 +1,5 @@
 // Carries out one action in a small world with the production core: one raft::Raft per node, and
-// the gate that holds back messages until the state that they report is durable.
+// the durability gate, which holds a message back until the state that it reports is durable.
 //
 // Each action loads the state of its nodes into these Rafts. Each thread needs its own Stepper.
 #pragma once
@@ -21,7 +21,7 @@ enum class StepResult : u8 {
   broken,   // broken() names the property
 };
 
-/// A message that a step put on a link, or that the gate of a doomed node holds back.
+/// A message that a step put on a link, or that the durability gate of a doomed node holds back.
 struct Sent {
   u8 from = 0;
   u8 to = 0;

@@ -62,7 +62,7 @@ int& alive() {
   return count;
 }
 
-/// What a signal does while there is none.
+/// The signal handler for the time in which no StopSignals exists.
 void (*&otherwise())(int) {
   static void (*handler)(int) = SIG_DFL;
   return handler;

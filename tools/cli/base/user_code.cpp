@@ -40,7 +40,7 @@ void tell_how_to_repeat() {
   if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
 }
 
-/// Says at which command the program ends. Then the signal does what it does.
+/// Says at which command the program ends. Then the signal takes its default action.
 void on_crash(int signal) {
   if (const typed::Call* const call = the_served().running.call) {
     complain(

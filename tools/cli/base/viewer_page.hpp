@@ -6,13 +6,13 @@
 
 namespace snowflk::tools {
 
-/// Without a run. The comment <!--run--> is where it belongs.
+/// The page without a run. The comment <!--run--> marks where a run is inserted.
 std::string_view viewer_page();
 
-/// With the run whose columns PageData::pack() gave.
+/// The page with `run`, the result of PageData::pack().
 std::string page_with(const std::string& run);
 
-/// `page` with the run that is in the page `other` as its second one.
+/// `page` with a second run, which is taken from the page `other`.
 std::string with_second_run(std::string page, std::string_view other);
 
 }  // namespace snowflk::tools

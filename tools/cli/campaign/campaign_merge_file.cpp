@@ -54,7 +54,8 @@ bool contains(const sim::SeedRange& seeds, u64 seed) {
   return seeds.first <= seed && seed <= seeds.last;
 }
 
-/// Whether `named` can be the first of `count` seeds, all among the first `ran` of the shard.
+/// Whether `named` is a valid list of the first few of `count` seeds: it has the right length,
+/// ascends, and lies within the first `ran` seeds of the shard.
 bool are_first_of(const std::vector<u64>& named, u64 count, u64 ran, const sim::SeedRange& seeds) {
   if (named.size() != std::min<u64>(count, kWeakPerShard)) return false;
   const bool ascend = std::ranges::adjacent_find(named, std::greater_equal<>{}) == named.end();
@@ -66,7 +67,7 @@ bool are_first_of(const std::vector<u64>& named, u64 count, u64 ran, const sim::
 /// Whether the numbers of the shard agree with each other.
 bool is_possible(const ShardSummary& shard) {
   const sim::SeedRange seeds = seeds_of(shard.begin.identity);
-  u64 failures = shard.so_far.failed;  // not yet found in a kind
+  u64 failures = shard.so_far.failed;  // failures that no kind accounts for yet
   for (const auto& [signature, kind] : shard.kinds) {
     if (!contains(seeds, kind.first) || !contains(seeds, kind.last)) return false;
     if (kind.first > kind.last || kind.count == 0 || kind.count > failures) return false;

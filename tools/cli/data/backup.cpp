@@ -55,7 +55,8 @@ bool is_in_use(const std::string& directory) {
   return lock.open() && ::flock(lock.get(), LOCK_SH | LOCK_NB) != 0;
 }
 
-/// A directory does not show how far the cluster is. But a leader runs, and has voted for itself.
+/// A directory does not show whether its node is behind the cluster. So this warns unless the node
+/// may be the leader: it runs, and has voted for itself.
 void warn_unless_it_may_lead(const CopySource& source, LogIndex last) {
   if (source.manifest.members.size() < 2) return;
   const NodeId node = source.meta.identity.node;

@@ -58,7 +58,7 @@ std::expected<DataDirectory, FileProblem> DataDirectory::open(const std::string&
     if (!fd.open() || ::fstat(fd.get(), &status) != 0) {
       return failed(real::system_failure("open " + real::path_of(path, *file)));
     }
-    // The name of a numbered file never leads to another file.
+    // A numbered file can safely be reopened later: its name is never reused for another file.
     if (directory.files_.size() >= open_max && bitcask::is_numbered(file->kind)) fd.reset();
     directory.files_.emplace(*file, File{std::move(fd), static_cast<u64>(status.st_size)});
   }

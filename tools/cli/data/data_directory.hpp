@@ -36,8 +36,8 @@ class DataDirectory {
     return true;
   }
 
-  /// The first read that the system has failed. What was concluded since then may be wrong, so it
-  /// must not be told as damage.
+  /// The first read that failed with a system error. Conclusions since then may be wrong, so they
+  /// must not be reported as damage.
   [[nodiscard]] const std::optional<FileProblem>& failure() const { return failure_; }
 
   bitcask::MetaChoice meta();

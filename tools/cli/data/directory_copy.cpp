@@ -80,7 +80,7 @@ class Copier {
   Copier(CopySource& source, const real::Directory& to, const std::optional<NewOwner>& owner)
       : source_(source), to_(to), files_(to), owner_(owner) {}
 
-  /// The mark comes first and goes last, so that no node starts on a part of the copy.
+  /// The backup mark is written first and removed last, so that no node starts on a partial copy.
   std::expected<CopyMade, FileProblem> run() {
     const real::Fd mark{
         ::openat(to_.fd(), real::kBackupMark, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
@@ -198,8 +198,8 @@ class Copier {
     perform(bitcask::SyncDirectory{});
   }
 
-  /// A value that is damaged is lost only if no other member has it. Members that are restored one
-  /// by one might find other damage, and would differ.
+  /// Whether damaged values may be marked as lost: only in a cluster of one. Otherwise another
+  /// member may have the value, and members that are restored one by one could end up different.
   [[nodiscard]] bool may_mark() const {
     const auto& members = owner_ ? owner_->members : source_.manifest.members;
     return members.size() == 1 && source_.meta.format >= bitcask::kSizedFormat;
@@ -289,7 +289,7 @@ class Copier {
   std::optional<FileProblem> problem_;  // the first
 };
 
-/// What `path` holds, but for a lock and the directory that file systems make.
+/// The entries of `path`, except LOCK and lost+found.
 std::vector<std::filesystem::path> contents_of(const std::string& path) {
   std::vector<std::filesystem::path> contents;
   std::error_code error;

@@ -33,8 +33,8 @@ struct SnapshotReport {
 };
 
 enum class RecordsWanted : u8 {
-  none,     // are read
-  damaged,  // all are read, and these are listed
+  none,     // no record is read
+  damaged,  // all are read, and the damaged ones are listed
   all,
 };
 

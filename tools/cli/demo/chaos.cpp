@@ -147,7 +147,7 @@ void Chaos::ask(const std::stop_token& stop, unsigned client) {
       history_.complete(operation, now(), outcome, is_ok ? text_of(*said) : std::string{});
     }
     if (!said) connection.reset();
-    // The command may still take effect, so whatever comes next is of another process.
+    // The command may still take effect, so the client goes on as a new process of the history.
     if (outcome == sim::Outcome::unknown) process += sim::kProcessStep;
   }
 }

@@ -18,7 +18,7 @@ using sim::scenario::CrashPoint;
 using sim::search::CrashCounts;
 using sim::search::CrashLimits;
 
-/// The run up to the points of an item is done once for all of them.
+/// The crash points of one item share the run that leads up to them.
 constexpr u64 kPointsPerItem = 8;
 
 struct CrashCount {

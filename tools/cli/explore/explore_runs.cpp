@@ -352,8 +352,8 @@ class Exploration {
   std::string members_of_found_;
   std::optional<u64> budget_ns_;
   u64 cpu_ns_ = 0;
-  u64 cpu_ns_here_ = 0;  // of them, spent by this call
-  u64 kept_at_ = 0;      // of cpu_ns_here_
+  u64 cpu_ns_here_ = 0;  // the part of cpu_ns_ that this call has spent
+  u64 kept_at_ = 0;      // cpu_ns_here_ when the search was last saved
   StatusLine status_;
 };
 

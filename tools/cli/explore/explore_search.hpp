@@ -1,7 +1,7 @@
 // The file in which `sim explore` keeps a search that can be resumed: one JSON object.
 //
-// Reading is a gate: each member is checked against its range, and the first that is wrong is
-// named.
+// Reading validates the file: each member is checked against its range, and the first that is wrong
+// is named.
 #pragma once
 
 #include <concepts>

@@ -32,7 +32,7 @@ std::expected<Opened, std::string> open_journal(const std::string& file) {
     return std::unexpected{file + ": it is of a node that replicated another type"};
   }
   if (head.build != build_id()) {
-    // The layout of a state follows the program.
+    // The layout of a saved state depends on the build.
     if (!head.begins_anew) {
       return std::unexpected{
           fmt::format("{}: only the build that wrote it can read it, {}", file, head.build)};

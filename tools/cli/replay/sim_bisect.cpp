@@ -25,7 +25,8 @@ using sim::chain::Parting;
 using sim::chain::Window;
 
 // A difference may not show in every pair of runs. If it shows in half of them, 16 pairs miss it
-// once in 65,536 cases. A look must then see it twice; 32 looks fail at that once in 10,000 cases.
+// once in 65,536 cases. Each attempt of look_closer() needs it to show twice, and 32 attempts all
+// fail once in 10,000 cases.
 constexpr int kPairsMax = 16;
 constexpr int kLooksMax = 32;
 

@@ -23,7 +23,7 @@ bool leave_trace(const Loaded& loaded, const std::string& path, Finished& run);
 /// Runs `seed` in a process of its own and writes a page of it to `path`, which appears there
 /// whole. `run`: how the run ended. Returns false if there is no page; why is printed.
 bool leave_page(const Loaded& loaded, u64 seed, const std::string& path, const Finished& run);
-/// The same, with a file named after the run in `directory`, which is created if need be.
+/// Like leave_trace(), with a file named after the run in `directory`, which is created if needed.
 void leave_failure_file(const Loaded& loaded, const std::string& directory, Finished& run);
 
 }  // namespace snowflk::tools

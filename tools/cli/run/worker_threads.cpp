@@ -55,7 +55,7 @@ void work_until_done(const std::shared_ptr<Shared>& shared) {
   while (true) {
     {
       const std::lock_guard lock{shared->mutex};
-      // After a loss no later piece is begun. All earlier pieces have been begun already.
+      // After a failed assertion no later piece is begun. All earlier pieces have been begun.
       if (shared->next == shared->pieces || !shared->lost.empty()) break;
       piece_of_thread = shared->next;
       shared->next += 1;

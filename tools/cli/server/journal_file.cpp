@@ -183,7 +183,7 @@ void JournalFile::close() {
   const bool shortens = named_ && !was_truncated();
   map_.reset();
   if (!named_) ::unlink((path_ + ".new").c_str());
-  // What is left over is zeros. If it stays, the file is only longer.
+  // The unused rest of the file is zeros, so a failed truncation does no harm.
   if (shortens) static_cast<void>(::ftruncate(file_.get(), static_cast<off_t>(used_)) == 0);
   file_.reset();
 }

@@ -1,9 +1,9 @@
 // A trace of `sim run --tla` as the TLA+ module snowflk_lines, which tools/tlc/snowflk_trace.tla
 // reads.
 //
-// This is a gate: TLC gets only lines that have all members, of the right types, in numbers that it
-// can hold. It also finds messages that nobody has sent, because TLC would have to remember every
-// message for that.
+// This validates the trace: TLC gets only lines that have all members, of the right types, in
+// numbers that it can hold. It also finds messages that nobody has sent, because TLC would have to
+// remember every message for that.
 #pragma once
 
 #include <expected>
