@@ -21,6 +21,7 @@
 #include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/refusals.hpp"
 #include "sim/check/rest.hpp"
+#include "sim/scenario/dispute.hpp"
 #include "sim/scenario/run_state.hpp"
 #include "sim/world/replacement.hpp"
 #include "sim/world/tampering.hpp"
@@ -109,6 +110,10 @@ std::string unrest(const RunState& run) {
     if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
     if (!is_in_core(world, NodeId{id})) continue;
     if (auto why = behind(world, NodeId{id}, *world.node(leader).raft()); !why.empty()) return why;
+    if (is_split(world)) {
+      if (world.node(NodeId{id}).comparison().is_in_doubt()) continue;
+      return fmt::format("no state has a majority, but n{} does not say so", id);
+    }
     if (planted_in(world.host(NodeId{id})) != planted_in(world.host(leader))) {
       return fmt::format("n{} and the leader have different states", id);
     }
@@ -116,36 +121,6 @@ std::string unrest(const RunState& run) {
   if (!world.clients().done()) return "clients still wait for answers";
   if (!all_answered(run)) return "a proposal of the script has no answer";
   return {};
-}
-
-/// As docs/run/SERVER.md tells an operator: if the leader reports that no majority confirms its
-/// state, the members with a rare state are stopped until the others have caught up.
-bool end_dispute(RunState& run) {
-  const World& world = run.world;
-  const NodeId leader = world.leader();
-  if (leader.nobody() || !world.node(leader).comparison().is_in_doubt()) return true;
-  std::vector<NodeId> rare;
-  for (const NodeId node : world.nodes()) {
-    const auto equal = std::ranges::count_if(world.nodes(), [&](NodeId other) {
-      return planted_in(world.host(other)) == planted_in(world.host(node));
-    });
-    const bool is_wrong = planted_in(world.host(node)) != Planted::right;
-    if (equal * 2 < world.size() && (node == leader || is_wrong)) rare.push_back(node);
-  }
-  rare.resize(std::min<std::size_t>(rare.size(), (world.size() - 1) / 2));
-  for (const NodeId node : rare) run.controls().crash(node, CrashKind::process);
-  // Without a majority, only a restart with --trust-state ends the doubt of the others.
-  for (const NodeId node : world.nodes()) {
-    if (!world.is_up(node) || !world.node(node).comparison().is_in_doubt()) continue;
-    if (std::ranges::find(rare, node) != rare.end()) continue;
-    run.controls().crash(node, CrashKind::process);
-    if (!run.run_for(milliseconds(1))) return false;  // A node that is still up ignores a restart.
-    run.controls().host(node).trusted = true;
-    run.controls().restart(node);
-  }
-  if (!run.run_for(world.options().node.election_timeout_max * 16)) return false;
-  for (const NodeId node : rare) run.controls().restart(node);
-  return run.settle();
 }
 
 bool find_rest(RunState& run, VirtualTime limit) {
@@ -353,11 +328,11 @@ bool final_reads(RunState& run, VirtualTime limit) {
   }
 }
 
-/// A healthy cluster wastes nothing. Damaged disks, and nodes that were left out, may cost more.
+/// A healthy cluster wastes nothing. Damaged disks, left-out nodes and a dispute may cost more.
 bool rests_well(RunState& run) {
   const World& world = run.world;
   if (world.options().safety_only || core_size(world) != world.size()) return true;
-  if (!unrest(run).empty()) return true;
+  if (!unrest(run).empty() || is_split(world)) return true;
   run.violation = judge_rest(world);
   return !run.violation;
 }
