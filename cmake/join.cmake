@@ -17,7 +17,7 @@ function(snowflk_join target count)
   # Builds with sanitizers, and those of .ci/run, are mostly whole ones: larger groups take less
   # time in all.
   if(SNOWFLK_SANITIZE OR DEFINED ENV{WHOLE_BUILD})
-    math(EXPR count "${count} * 3")
+    math(EXPR count "${count} * 2")
   endif()
   get_target_property(sources ${target} SOURCES)
   list(FILTER sources EXCLUDE REGEX "TARGET_OBJECTS")
@@ -34,11 +34,11 @@ function(snowflk_join target count)
     list(APPEND sources_of_${folder} ${source})
   endforeach()
   list(REMOVE_DUPLICATES folders)
-  # Folders with up to 4 files are joined as if they were one folder.
+  # Folders with fewer than 20 files are joined as if they were one folder, as in .ci/clang-tidy.
   set(small ${target}_small)
   foreach(folder IN LISTS folders)
     list(LENGTH sources_of_${folder} total)
-    if(total LESS_EQUAL 4)
+    if(total LESS 20)
       list(APPEND sources_of_${small} ${sources_of_${folder}})
       list(REMOVE_ITEM folders ${folder})
     endif()

@@ -32,7 +32,7 @@ target_compile_options(snowflk_core PRIVATE -fno-exceptions ${without_type_names
 target_precompile_headers(snowflk_core REUSE_FROM snowflk_raft_objects)
 add_library(snowflk::core ALIAS snowflk_core)
 
-snowflk_join(snowflk_core 8)
+snowflk_join(snowflk_core 16)
 # Other builds compile each file of Raft alone: the tests link a planted fault in place of one.
 if(SNOWFLK_SANITIZE)
   snowflk_join(snowflk_raft_objects 8)

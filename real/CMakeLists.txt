@@ -14,10 +14,11 @@ target_link_libraries(snowflk_real
   PRIVATE snowflk_warnings snowflk::dep::spdlog snowflk::dep::yaml Threads::Threads)
 target_compile_definitions(snowflk_real PRIVATE SNOWFLK_VERSION="${PROJECT_VERSION}")
 snowflk_distrust_string_warnings(snowflk_real)
-snowflk_join(snowflk_real 8)
+snowflk_join(snowflk_real 20)
 snowflk_precompile(snowflk_real <fmt/format.h> <core/node/api/boundary.hpp>)
 
 # Starts a cluster of processes on this machine and talks to it, for the demo, tests and benches.
 add_library(snowflk_local_cluster STATIC EXCLUDE_FROM_ALL ${cluster_sources})
 target_link_libraries(snowflk_local_cluster PUBLIC snowflk_real PRIVATE snowflk_warnings)
 snowflk_distrust_string_warnings(snowflk_local_cluster)
+snowflk_join(snowflk_local_cluster 20 ALONE client/typed_client.cpp)

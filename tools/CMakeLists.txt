@@ -83,10 +83,10 @@ foreach(target snowflk_tools snowflk_commands)
   snowflk_distrust_string_warnings(${target})
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)  # Nothing here is hot.
 endforeach()
-snowflk_join(snowflk_tools 8 ALONE cli/base/build_id.cpp)
+snowflk_join(snowflk_tools 16 ALONE cli/base/build_id.cpp)
 target_sources(snowflk_tools PRIVATE ${tlc_source} ${viewer_source} ${gallery_source})
 target_link_libraries(snowflk_tools PUBLIC snowflk::dep::zlib)
-snowflk_join(snowflk_commands 6)
+snowflk_join(snowflk_commands 12)
 target_link_libraries(snowflk_commands PRIVATE snowflk::dep::cli11)
 
 # The whole command as one library: a program that replicates a type of its own links it
@@ -94,8 +94,8 @@ target_link_libraries(snowflk_commands PRIVATE snowflk::dep::cli11)
 snowflk_need_yaml()
 find_package(Threads REQUIRED)
 add_library(snowflk_program STATIC)
-foreach(target snowflk_raft_objects snowflk_core snowflk_image snowflk_sim snowflk_real
-    snowflk_local_cluster snowflk_tools snowflk_commands)
+foreach(target snowflk_raft_objects snowflk_core snowflk_image snowflk_sim snowflk_sim_reports
+    snowflk_real snowflk_local_cluster snowflk_tools snowflk_commands)
   target_sources(snowflk_program PRIVATE $<TARGET_OBJECTS:${target}>)
 endforeach()
 set_target_properties(snowflk_program PROPERTIES OUTPUT_NAME snowflk LINKER_LANGUAGE CXX)

@@ -17,7 +17,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
-#include <tuple>
 #include <type_traits>
 
 namespace snowflk {
@@ -32,6 +31,23 @@ template <class Struct, class Member>
 Field(const char*, Member Struct::*) -> Field<Struct, Member>;
 template <class Struct, class Member>
 Field(const char*, Member Struct::*, const char*) -> Field<Struct, Member>;
+
+/// What fields() returns. It is no std::tuple, whose instantiation takes seconds in each source.
+template <class... Fields>
+constexpr auto field_list(Fields... fields) {
+  return [fields...](auto&& use) { return use(fields...); };
+}
+
+/// Returns use(field...), with all fields of `T`.
+template <class T, class Use>
+constexpr auto with_fields(Use&& use) {
+  constexpr auto kFields = T::fields();
+  return kFields(use);
+}
+
+template <class T>
+inline constexpr std::size_t kFieldCount =
+    with_fields<T>([](const auto&... field) { return sizeof...(field); });
 
 template <class T>
 concept Described = requires {
@@ -80,8 +96,8 @@ constexpr bool is_named(T value) {
 template <class T, class Visit>
   requires Described<std::remove_cvref_t<T>>
 constexpr void for_each_field(T& value, Visit&& visit) {
-  std::apply([&](const auto&... field) { (visit(field.name, value.*field.member), ...); },
-             std::remove_cvref_t<T>::fields());
+  with_fields<std::remove_cvref_t<T>>(
+      [&](const auto&... field) { (visit(field.name, value.*field.member), ...); });
 }
 
 /// Lambdas joined to one visitor.
@@ -97,10 +113,10 @@ Overloaded(Fs...) -> Overloaded<Fs...>;
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are names.
 
 /// Makes fields() of `Struct` from the names of its members.
-#define SNOWFLK_FIELDS(Struct, ...)                                      \
-  static constexpr auto fields() {                                       \
-    return std::tuple{SNOWFLK_EACH(SNOWFLK_FIELD, Struct, __VA_ARGS__)}; \
-  }                                                                      \
+#define SNOWFLK_FIELDS(Struct, ...)                                        \
+  static constexpr auto fields() {                                         \
+    return ::snowflk::field_list(SNOWFLK_FIELD_LIST(Struct, __VA_ARGS__)); \
+  }                                                                        \
   static_assert(true)
 
 /// Makes name_of() of `Enum`. The compiler reports an enumerator that is left out.
@@ -116,7 +132,10 @@ Overloaded(Fs...) -> Overloaded<Fs...>;
   enum class Enum : std::uint8_t { __VA_ARGS__ }; \
   SNOWFLK_NAMES(Enum, __VA_ARGS__)
 
-#define SNOWFLK_FIELD(Struct, member) ::snowflk::Field{#member, &Struct::member},
+#define SNOWFLK_FIELD_LIST(Struct, first, ...) \
+  ::snowflk::Field{#first, &Struct::first} SNOWFLK_EACH(SNOWFLK_FIELD, Struct, __VA_ARGS__)
+#define SNOWFLK_FIELD(Struct, member) \
+  , ::snowflk::Field { #member, &Struct::member }
 #define SNOWFLK_CASE(Enum, name) \
   case Enum::name: return #name;
 

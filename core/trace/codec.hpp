@@ -33,8 +33,7 @@ consteval bool fixed() {
   if constexpr (kIsBytes<T>) {
     return false;
   } else if constexpr (Described<T>) {
-    return std::apply([]<class... M>(const Field<T, M>&...) { return (fixed<M>() && ...); },
-                      T::fields());
+    return with_fields<T>([]<class... M>(const Field<T, M>&...) { return (fixed<M>() && ...); });
   } else {
     return true;
   }
@@ -46,11 +45,9 @@ consteval std::size_t size_at_least() {
   if constexpr (kIsBytes<T>) {
     return sizeof(u32);
   } else if constexpr (Described<T>) {
-    return std::apply(
-        []<class... M>(const Field<T, M>&...) {
-          return (std::size_t{0} + ... + size_at_least<M>());
-        },
-        T::fields());
+    return with_fields<T>([]<class... M>(const Field<T, M>&...) {
+      return (std::size_t{0} + ... + size_at_least<M>());
+    });
   } else if constexpr (Scalar<T>) {
     return sizeof(T::value);
   } else {

@@ -81,7 +81,7 @@ struct FaultOptions {
   Duration diverge_every;
   // NOLINTNEXTLINE(readability-function-size): one row an option.
   static constexpr auto fields() {
-    return std::tuple{
+    return field_list(
         Field{"process_crash_every_ns", &FaultOptions::process_crash_every,
               "Mean time between two crashes of a node's process"},
         Field{"machine_crash_every_ns", &FaultOptions::machine_crash_every,
@@ -202,7 +202,7 @@ struct FaultOptions {
               "Mean time between two steps of an operator who copies a follower's directory, later "
               "sets it back to that copy, and admits it again"},
         Field{"diverge_every_ns", &FaultOptions::diverge_every,
-              "Mean time between two silent changes of a node's state"}};
+              "Mean time between two silent changes of a node's state"});
   }
 };
 
@@ -320,7 +320,7 @@ constexpr std::string_view name_of(FaultClass kind) {
       if (field.member == row_of(kind).every) name = field.name;
     }
   };
-  std::apply([&](const auto&... field) { (look_at(field), ...); }, FaultOptions::fields());
+  with_fields<FaultOptions>([&](const auto&... field) { (look_at(field), ...); });
   return name.substr(0, name.size() - kSuffix.size());
 }
 static_assert(name_of(FaultClass::process_crash) == "process_crash");

@@ -44,7 +44,7 @@ struct NetworkOptions {
   // Since version 8.
   u32 impossible_ppm = 0;
   static constexpr auto fields() {
-    return std::tuple{
+    return field_list(
         Field{"loss_ppm", &NetworkOptions::loss_ppm, "Share of peers' messages that are lost"},
         Field{"duplicate_ppm", &NetworkOptions::duplicate_ppm,
               "Share of peers' messages that arrive more than once"},
@@ -72,7 +72,7 @@ struct NetworkOptions {
         Field{"late_answer_delay_ns", &NetworkOptions::late_answer_delay,
               "Mean delay of such a late copy"},
         Field{"impossible_ppm", &NetworkOptions::impossible_ppm,
-              "Share of peers' messages in whose place one arrives that no correct node sends"}};
+              "Share of peers' messages in whose place one arrives that no correct node sends"});
   }
 };
 
@@ -97,7 +97,7 @@ struct DiskOptions {
   // counts as in execution.
   bool waiting_is_under_way = false;
   static constexpr auto fields() {
-    return std::tuple{
+    return field_list(
         Field{"write_mean_ns", &DiskOptions::write_mean, "The mean time of a write"},
         Field{"sync_mean_ns", &DiskOptions::sync_mean, "The mean time of a sync"},
         Field{"read_mean_ns", &DiskOptions::read_mean, "The mean time of a read"},
@@ -120,7 +120,7 @@ struct DiskOptions {
         Field{"weak_capacity_bytes", &DiskOptions::weak_capacity_bytes,
               "Space for all files on a weak disk; 0: as on the others"},
         Field{"weak_delay_ns", &DiskOptions::weak_delay,
-              "What a weak disk adds to the mean time of a write"}};
+              "What a weak disk adds to the mean time of a write"});
   }
 };
 
@@ -129,10 +129,10 @@ struct ClockOptions {
   u32 drift_ppm_max = 200;  // 0 to 50,000
   Duration wall_offset_max;
   static constexpr auto fields() {
-    return std::tuple{Field{"drift_ppm_max", &ClockOptions::drift_ppm_max,
+    return field_list(Field{"drift_ppm_max", &ClockOptions::drift_ppm_max,
                             "The largest error of a clock's rate, in parts per million"},
                       Field{"wall_offset_max_ns", &ClockOptions::wall_offset_max,
-                            "The largest error of a wall clock at the start"}};
+                            "The largest error of a wall clock at the start"});
   }
 };
 
@@ -154,7 +154,7 @@ struct WorkloadOptions {
   u32 pipeline = 1;          // 1 to 1000
   u32 readers = 0;           // of the clients
   static constexpr auto fields() {
-    return std::tuple{
+    return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
         Field{"operations", &WorkloadOptions::operations,
               "How many operations all clients do together"},
@@ -175,7 +175,7 @@ struct WorkloadOptions {
               "How long a few values of such commands may be; 0: like the others"},
         Field{"pipeline", &WorkloadOptions::pipeline,
               "How many commands a client may send before it has an answer"},
-        Field{"readers", &WorkloadOptions::readers, "How many of the clients only read"}};
+        Field{"readers", &WorkloadOptions::readers, "How many of the clients only read"});
   }
 };
 
@@ -204,7 +204,7 @@ struct NodeTimes {
   u32 minor = kOldestMinor;  // to wire::kFrameMinor
   u64 state_bytes_max = machine::kStateBytesMax;
   static constexpr auto fields() {
-    return std::tuple{
+    return field_list(
         Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
               "The shortest election timeout"},
         Field{"election_timeout_max_ns", &NodeTimes::election_timeout_max,
@@ -245,7 +245,7 @@ struct NodeTimes {
               "single nodes count from it"},
         Field{"state_bytes_max", &NodeTimes::state_bytes_max,
               "The bound of a type's state in memory, at most 16 MiB; the state of a snapshot "
-              "travels in pieces of a 64th of it"}};
+              "travels in pieces of a 64th of it"});
   }
 };
 
@@ -275,17 +275,14 @@ struct WorldOptions {
   bool safety_only = false;        // faults are too strong to recover from: it need not converge
   bool check_expensive_invariants = true;
   static constexpr auto fields() {
-    return std::tuple{Field{"seed", &WorldOptions::seed},
-                      Field{"nodes", &WorldOptions::nodes},
+    return field_list(Field{"seed", &WorldOptions::seed}, Field{"nodes", &WorldOptions::nodes},
                       Field{"chaos_ns", &WorldOptions::chaos},
                       Field{"converge_within_ns", &WorldOptions::converge_within},
-                      Field{"network", &WorldOptions::network},
-                      Field{"disk", &WorldOptions::disk},
-                      Field{"clock", &WorldOptions::clock},
-                      Field{"faults", &WorldOptions::faults},
+                      Field{"network", &WorldOptions::network}, Field{"disk", &WorldOptions::disk},
+                      Field{"clock", &WorldOptions::clock}, Field{"faults", &WorldOptions::faults},
                       Field{"workload", &WorldOptions::workload},
                       Field{"node", &WorldOptions::node},
-                      Field{"safety_only", &WorldOptions::safety_only}};
+                      Field{"safety_only", &WorldOptions::safety_only});
   }
 };
 

@@ -44,15 +44,15 @@ struct NodeCrashed {
 };
 struct NodePaused {
   static constexpr std::string_view kName = "node_paused";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 struct NodeResumed {
   static constexpr std::string_view kName = "node_resumed";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 struct DeadlineReached {
   static constexpr std::string_view kName = "deadline_reached";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 
 // ---- Between peers --------------------------------------------------------------------------
@@ -106,12 +106,12 @@ struct ClientsCut {
 /// All machines lose power in this instant.
 struct PowerCut {
   static constexpr std::string_view kName = "power_cut";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 /// All faults end: links open, disks have space, nodes that are down come back.
 struct Healed {
   static constexpr std::string_view kName = "healed";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 struct StreamReset {
   static constexpr std::string_view kName = "stream_reset";
@@ -162,7 +162,7 @@ struct DiskRotted {
 struct ClockJumped {
   static constexpr std::string_view kName = "clock_jumped";
   Duration by;  // of the wall clock
-  static constexpr auto fields() { return std::tuple{Field{"by_ns", &ClockJumped::by}}; }
+  static constexpr auto fields() { return field_list(Field{"by_ns", &ClockJumped::by}); }
 };
 
 /// The clock of a node runs at another rate from now on.
@@ -193,7 +193,7 @@ struct FileLost {
 /// The process has ended, and all its files are gone.
 struct NodeWiped {
   static constexpr std::string_view kName = "node_wiped";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 
 /// What is done to a node behind its back (sim/world/tampering.hpp).

@@ -24,6 +24,12 @@ auto find_newest_first(auto& map, const auto& key) {
 
 }  // namespace
 
+Disk::Disk(const Disk& other) = default;
+Disk::Disk(Disk&& other) noexcept = default;
+Disk& Disk::operator=(const Disk& other) = default;
+Disk& Disk::operator=(Disk&& other) noexcept = default;
+Disk::~Disk() = default;
+
 Disk::Disk(u64 seed, NodeId node, const DiskOptions& options)
     : options_(options),
       node_(node),

@@ -74,6 +74,12 @@ class Disk {
  public:
   Disk() = default;
   Disk(u64 seed, NodeId node, const DiskOptions& options);
+  // These are large, so they are compiled only in disk.cpp.
+  Disk(const Disk& other);
+  Disk(Disk&& other) noexcept;
+  Disk& operator=(const Disk& other);
+  Disk& operator=(Disk&& other) noexcept;
+  ~Disk();
 
   // ---- For the node's driver ----------------------------------------------------------------
 

@@ -1,5 +1,7 @@
 #include "sim/scenario/fault_report.hpp"
 
+#include <tuple>
+
 #include <fmt/format.h>
 
 #include "sim/scenario/quantity.hpp"
@@ -36,7 +38,7 @@ void add(const Options& options, std::vector<DrawnFault>& faults) {
       faults.push_back({std::string{fault_name(field.name)}, strength(field.name, member)});
     }
   };
-  std::apply([&](const auto&... field) { (look_at(field), ...); }, Options::fields());
+  with_fields<Options>([&](const auto&... field) { (look_at(field), ...); });
 }
 
 /// These events have more than one cause: a relapse crashes processes too, a coup splits the
@@ -50,8 +52,8 @@ constexpr bool is_counted_by_events(FaultClass kind) {
 }  // namespace
 
 u64& FiredFaults::operator[](std::size_t place) {
-  static constexpr auto kMembers = std::apply(
-      [](const auto&... field) { return std::array{field.member...}; }, FiredFaults::fields());
+  static constexpr auto kMembers =
+      with_fields<FiredFaults>([](const auto&... field) { return std::array{field.member...}; });
   return this->*kMembers[place];
 }
 
@@ -153,8 +155,8 @@ std::string phrase_drawn(const WorldOptions& options) {
 }
 
 void add_fired(const FiredFaults& run, FiredFaults& sum) {
-  std::apply([&](const auto&... field) { ((sum.*field.member += run.*field.member), ...); },
-             FiredFaults::fields());
+  with_fields<FiredFaults>(
+      [&](const auto&... field) { ((sum.*field.member += run.*field.member), ...); });
 }
 
 std::string phrase_fired(const FiredFaults& fired) {

@@ -48,8 +48,8 @@ struct FiredFaults : detail::FiredCounts<std::make_index_sequence<kFiredCount>> 
   static constexpr std::string_view kName = "fired_faults";
   static constexpr auto fields() {
     return []<std::size_t... kPlaces>(std::index_sequence<kPlaces...>) {
-      return std::tuple{
-          Field<FiredFaults, u64>{fired_name(kPlaces), &detail::FiredCount<kPlaces>::times}...};
+      return field_list(
+          Field<FiredFaults, u64>{fired_name(kPlaces), &detail::FiredCount<kPlaces>::times}...);
     }(std::make_index_sequence<kFiredCount>{});
   }
   u64& operator[](std::size_t place);

@@ -62,7 +62,7 @@ Form options_form(std::string_view name) {
                             .means = field.help,
                             .otherwise = print_default(field.name, defaults.*field.member)});
   };
-  std::apply([&](const auto&... field) { (add(field), ...); }, Options::fields());
+  with_fields<Options>([&](const auto&... field) { (add(field), ...); });
   return form;
 }
 

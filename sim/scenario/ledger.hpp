@@ -37,7 +37,7 @@ enum class LedgerPhase : u8 {
 inline constexpr std::size_t kLedgerPhases = static_cast<std::size_t>(LedgerPhase::rest) + 1;
 std::string_view name_of(LedgerPhase phase);
 
-inline constexpr std::size_t kLedgerClasses = std::tuple_size_v<decltype(FiredFaults::fields())>;
+inline constexpr std::size_t kLedgerClasses = kFieldCount<FiredFaults>;
 
 /// How often each class of faults (in the order of FiredFaults) hit each phase, and whether the
 /// condition of each mark was seen true and false.

@@ -1,5 +1,4 @@
 // Rewrites of the options of the world that a schedule runs in.
-#include <tuple>
 #include <utility>
 
 #include "sim/base/options.hpp"
@@ -19,7 +18,7 @@ void add_quieter_numbers(const Recording& recording, const WorldOptions& quiet,
     number = quiet.node.*field.member;
     if (!invalid(changed.options)) quieter.push_back(std::move(changed));
   };
-  std::apply([&](const auto&... fields) { (add(fields), ...); }, NodeTimes::fields());
+  with_fields<NodeTimes>([&](const auto&... fields) { (add(fields), ...); });
 }
 
 }  // namespace

@@ -13,6 +13,12 @@ namespace {
 template <auto kGroup>
 using GroupOf = std::remove_cvref_t<decltype(std::declval<WorldOptions>().*kGroup)>;
 
+template <auto kGroup, std::size_t kField>
+constexpr auto field_at() {
+  return with_fields<GroupOf<kGroup>>(
+      [](const auto&... field) { return std::get<kField>(std::tuple{field...}); });
+}
+
 /// Resets all options of a group, or one of them, to the default: off.
 template <auto kGroup>
 void reset_group(WorldOptions& options) {
@@ -20,7 +26,7 @@ void reset_group(WorldOptions& options) {
 }
 template <auto kGroup, std::size_t kField>
 void reset_field(WorldOptions& options) {
-  constexpr auto kReset = std::get<kField>(GroupOf<kGroup>::fields());
+  constexpr auto kReset = field_at<kGroup, kField>();
   options.*kGroup.*kReset.member = GroupOf<kGroup>{}.*kReset.member;
 }
 
@@ -30,14 +36,14 @@ void add_field(std::vector<Disturbance>& all) {
     if (!scenario::brings_faults<Member>(field.name)) return;
     all.push_back({scenario::fault_name(field.name), reset_field<kGroup, kField>});
   };
-  add(std::get<kField>(GroupOf<kGroup>::fields()));
+  add(field_at<kGroup, kField>());
 }
 
 /// From the last to the first: the newest classes of faults make the schedules that are hardest to
 /// read, so they are switched off first.
 template <auto kGroup>
 void add_fields(std::vector<Disturbance>& all) {
-  constexpr std::size_t kCount = std::tuple_size_v<decltype(GroupOf<kGroup>::fields())>;
+  constexpr std::size_t kCount = kFieldCount<GroupOf<kGroup>>;
   [&]<std::size_t... kAt>(std::index_sequence<kAt...>) {
     (add_field<kGroup, kCount - 1 - kAt>(all), ...);
   }(std::make_index_sequence<kCount>{});
@@ -58,9 +64,8 @@ std::vector<Disturbance> all_disturbances() {
 template <class T>
 bool equal(const T& a, const T& b) {
   if constexpr (Described<T>) {
-    return std::apply(
-        [&](const auto&... fields) { return (equal(a.*fields.member, b.*fields.member) && ...); },
-        T::fields());
+    return with_fields<T>(
+        [&](const auto&... fields) { return (equal(a.*fields.member, b.*fields.member) && ...); });
   } else {
     return a == b;
   }

@@ -10,6 +10,7 @@
 //   world_nodes.cpp    a node's life: boot, input, effects, halt, crash
 //   world_faults.cpp   what faults, scripts and the healing share
 //   world_healing.cpp  the healing, and the nodes that are left out of it
+//   world_copies.cpp   copies, moves and the destructor
 //   world_journal.cpp  a real node whose inputs were recorded
 //
 // FaultInjector carries out drawn faults; ScriptControls does what a script says.
@@ -64,6 +65,12 @@ class World {
  public:
   /// All nodes boot at time 0. REQUIRES: !invalid(options).
   explicit World(const WorldOptions& options);
+  // These are large, so they are compiled only in world_copies.cpp.
+  World(const World& other);
+  World(World&& other) noexcept;
+  World& operator=(const World& other);
+  World& operator=(World&& other) noexcept;
+  ~World();
   /// The cluster as the journal of one member shows it: that node repeats its steps, and the others
   /// are down. The error is a sentence.
   static std::expected<World, std::string> repeating(

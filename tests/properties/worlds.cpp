@@ -173,17 +173,15 @@ template <class Options>
 std::string group_text(const Options& options, bool even_if_empty) {
   std::string fields;
   Options defaults;
-  std::apply(
-      [&](const auto&... field) {
-        const auto add = [&](const auto& each) {
-          if (options.*each.member == defaults.*each.member) return;
-          if (!fields.empty()) fields += ", ";
-          fields += '"' + std::string(scenario::key_of_field(each.name)) + "\": ";
-          fields += value_text(each.name, options.*each.member);
-        };
-        (add(field), ...);
-      },
-      Options::fields());
+  with_fields<Options>([&](const auto&... field) {
+    const auto add = [&](const auto& each) {
+      if (options.*each.member == defaults.*each.member) return;
+      if (!fields.empty()) fields += ", ";
+      fields += '"' + std::string(scenario::key_of_field(each.name)) + "\": ";
+      fields += value_text(each.name, options.*each.member);
+    };
+    (add(field), ...);
+  });
   if (fields.empty() && !even_if_empty) return {};
   return ",\n  \"" + std::string(Options::kName) + "\": {" + fields + '}';
 }

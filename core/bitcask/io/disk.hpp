@@ -93,7 +93,7 @@ struct Sync {
 /// Makes all earlier creations, renames and removals durable.
 struct SyncDirectory {
   static constexpr std::string_view kName = "sync_directory";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 struct Rename {
   static constexpr std::string_view kName = "rename";

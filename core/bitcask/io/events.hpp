@@ -44,7 +44,7 @@ struct RotFound {
 };
 struct NoSpace {
   static constexpr std::string_view kName = "no_space";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 /// A file that exists twice was damaged, short or missing. It was written anew from its twin.
 struct FileMended {

@@ -39,7 +39,7 @@ struct FrameRejected {
 /// The node found rot in its log: until that is repaired, it does not vote, campaign or serve.
 struct Refusing {
   static constexpr std::string_view kName = "refusing";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 
 /// `member` shows another directory than the cluster knows of it: nothing that it says counts.
@@ -51,7 +51,7 @@ struct MemberRefused {
 /// The directory is new. The node waits until the cluster begins, and does not take part before.
 struct Waiting {
   static constexpr std::string_view kName = "waiting";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 /// `by` knows another directory of this node, which has lost its disk.
 struct NotKnown {
@@ -116,19 +116,19 @@ struct CopyReceived {
 /// The damage cannot be patched: the node asks for the leader's snapshot.
 struct SnapshotWanted {
   static constexpr std::string_view kName = "snapshot_wanted";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 
 /// The damage is gone. The node starts again.
 struct Repaired {
   static constexpr std::string_view kName = "repaired";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 
 /// The node's own snapshot is damaged. It takes a whole new one.
 struct SnapshotDamaged {
   static constexpr std::string_view kName = "snapshot_damaged";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 
 /// The disk has become full, or has room again.
@@ -178,7 +178,7 @@ struct MemberLacksRoom {
 /// The node drops its data to make room for a snapshot. It counts nowhere until it has that.
 struct DataDropped {
   static constexpr std::string_view kName = "data_dropped";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 
 /// The command of the entry that is applied next needs a value that is damaged, and does without.

@@ -20,7 +20,7 @@ struct Inner {
   Term term;
   bool flag = false;
   static constexpr auto fields() {
-    return std::tuple{Field{"term", &Inner::term}, Field{"flag", &Inner::flag}};
+    return field_list(Field{"term", &Inner::term}, Field{"flag", &Inner::flag});
   }
   friend bool operator==(const Inner&, const Inner&) = default;
 };
@@ -35,9 +35,9 @@ struct Fixed {
   Colour colour = Colour::red;
   Inner inner;
   static constexpr auto fields() {
-    return std::tuple{Field{"small", &Fixed::small},       Field{"medium", &Fixed::medium},
+    return field_list(Field{"small", &Fixed::small}, Field{"medium", &Fixed::medium},
                       Field{"negative", &Fixed::negative}, Field{"duration", &Fixed::duration},
-                      Field{"colour", &Fixed::colour},     Field{"inner", &Fixed::inner}};
+                      Field{"colour", &Fixed::colour}, Field{"inner", &Fixed::inner});
   }
   friend bool operator==(const Fixed&, const Fixed&) = default;
 };
@@ -48,14 +48,14 @@ struct Sized {
   Bytes bytes;
   Inner inner;
   static constexpr auto fields() {
-    return std::tuple{Field{"from", &Sized::from}, Field{"bytes", &Sized::bytes},
-                      Field{"inner", &Sized::inner}};
+    return field_list(Field{"from", &Sized::from}, Field{"bytes", &Sized::bytes},
+                      Field{"inner", &Sized::inner});
   }
 };
 
 struct Empty {
   static constexpr std::string_view kName = "empty";
-  static constexpr auto fields() { return std::tuple{}; }
+  static constexpr auto fields() { return field_list(); }
 };
 
 }  // namespace snowflk::trace

@@ -13,7 +13,7 @@ constexpr u16 kBase = kOldestMinor;
 constexpr wire::Sender kSender{
     .cluster = ClusterId{kClusterIdOfWorlds}, .self = NodeId{2}, .minor = kBase};
 
-std::vector<std::byte> vote(i64 version = 0) {
+std::vector<std::byte> vote_frame(i64 version = 0) {
   wire::Sender sender = kSender;
   sender.minor = minor_of(kBase, version);
   std::vector<std::byte> frame;
@@ -87,7 +87,7 @@ TEST_CASE("a frame tells the version of its sender, and only neighbours read it"
   for (const i64 sender : {-2, -1, 0, 1, 2}) {
     for (const i64 reader : {-2, -1, 0, 1, 2}) {
       INFO(sender << " to " << reader);
-      const std::vector<std::byte> frame = vote(sender);
+      const std::vector<std::byte> frame = vote_frame(sender);
       CHECK(version_of_sender(kBase, frame) == sender);
       CHECK(fault_of(frame, reader).has_value() == !understand(sender, reader));
       if (!understand(sender, reader)) CHECK(fault_of(frame, reader) == wire::FrameFault::version);
@@ -96,7 +96,7 @@ TEST_CASE("a frame tells the version of its sender, and only neighbours read it"
 }
 
 TEST_CASE("a frame of a kind that a version has added is refused by the versions before it") {
-  CHECK(version_of_kind(kBase, vote()) == -kVersionsAway);
+  CHECK(version_of_kind(kBase, vote_frame()) == -kVersionsAway);
   for (i64 version = 1; version <= kVersionsAway; ++version) {
     for (const u64 number : {0U, 1U, 2U, 3U}) {
       std::vector<std::byte> future_frame;
