@@ -49,6 +49,7 @@ class Alone {
     options.self = NodeId{1};
     options.voters = {NodeId{1}};
     options.bootstrap = true;
+    options.compacts = false;  // Merges and copies of hints would read the disk.
     return options;
   }
   [[nodiscard]] bool leads() const {
