@@ -19,13 +19,14 @@ function(snowflk_precompile target)
 endfunction()
 
 # Turns off warnings that g++ gives wrongly for inlined code of the standard library: version 12 for
-# std::string (GCC bug 105329), and later ones for std::sort, std::vector and std::optional. The
-# core keeps them, and so does clang.
+# std::string (GCC bug 105329), and later ones for std::sort, std::vector, std::optional and the
+# buffers of fmt 9. The core keeps them, and so does clang.
 function(snowflk_distrust_string_warnings target)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
     target_compile_options(${target} PRIVATE -Wno-array-bounds -Wno-restrict
       -Wno-stringop-overread -Wno-stringop-overflow)
   elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    target_compile_options(${target} PRIVATE -Wno-array-bounds -Wno-maybe-uninitialized)
+    target_compile_options(${target} PRIVATE -Wno-array-bounds -Wno-maybe-uninitialized
+      -Wno-stringop-overflow)
   endif()
 endfunction()
