@@ -16,7 +16,7 @@ CommandError too_large(std::string_view what, u64 size, u64 limit) {
                       " bytes; the limit is " + std::to_string(limit) + ")"};
 }
 
-/// The second and further operands of a draft, as their record holds them.
+/// Encodes all operands but the first as the value of one record. The header holds the first.
 class FurtherOperands {
  public:
   explicit FurtherOperands(const Draft& draft) {

@@ -28,9 +28,9 @@ class Words {
   std::vector<u32> ends_;
 };
 
-/// Splits `line` into words as Redis does: blanks separate; "…" with \n \r \t \b \a \xHH and \",
-/// and '…' with \'. False if a quote is open at the end, or something other than a blank follows a
-/// closing quote.
+/// Splits `line` into words at whitespace, as Redis does. Double quotes allow the escapes \n, \r,
+/// \t, \b, \a, \xHH and \". Single quotes allow only \'. Returns false if a quote is not closed, or
+/// if something other than whitespace follows a closing quote.
 bool split_line(std::string_view line, Words& words);
 
 /// The rules for one connection.
@@ -52,7 +52,7 @@ class RequestParser {
   /// calls. After each call drop the first consumed() bytes.
   Status parse(Bytes unread, RequestLimits limits = {});
 
-  /// The bytes of the request just returned, and of empty lines.
+  /// Returns how many bytes the last parse() consumed: any empty lines, and a complete request.
   [[nodiscard]] std::size_t consumed() const { return consumed_; }
 
   /// The words of the request, at least one. They borrow the bytes given to parse(), or this
@@ -76,7 +76,7 @@ class RequestParser {
   Step bulk_head(Bytes unread, RequestLimits limits);
   Step unexpected(std::byte got);
   Step fail(std::string_view why);
-  /// The line at at_, without its end; false if its end has not arrived.
+  /// Sets `text` to the line at at_, without its newline. Returns false if the line is incomplete.
   bool line(Bytes unread, std::string_view& text, std::size_t& next);
   void restart();
 
@@ -86,7 +86,7 @@ class RequestParser {
   std::string fault_;
   std::size_t consumed_ = 0;
   std::size_t at_ = 0;       // the first byte not parsed yet
-  std::size_t scanned_ = 0;  // the line at at_ does not end before this
+  std::size_t scanned_ = 0;  // The search for a newline resumes here.
   u32 bulks_left_ = 0;       // of the array that is being read
   i64 bulk_size_ = -1;       // of the bulk that is being read; -1: its length comes next
   bool inline_ = false;      // the request just returned was an inline command

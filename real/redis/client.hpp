@@ -15,8 +15,8 @@
 
 namespace snowflk::real {
 
-/// Whether a request reads or writes data. Requests of one connection that wait for the core are
-/// all of one kind. So its reads see its earlier writes, and not its later ones.
+/// A request either reads or writes data. A connection never has both kinds in flight in the core,
+/// so a read sees the connection's earlier writes, and not its later ones.
 enum class RequestKind : u8 { read, write };
 inline constexpr std::size_t kRequestKinds = 2;
 
@@ -51,14 +51,14 @@ class Client {
   /// turn.
   [[nodiscard]] u64 unsent() const { return stream.output.size() + bytes_in_line_; }
 
-  /// The expected length of a reply to a request of `kind`. A longer reply raises it at once;
-  /// shorter ones lower it, by half each time. For reads it starts high, so that only two of them
-  /// wait at first: each may return the longest value.
+  /// Estimates the length of a reply to a request of `kind`. A longer reply raises the estimate at
+  /// once; a shorter one at most halves it. The estimate for reads starts high, because any read
+  /// may return the longest value. So a new connection has at most two reads in flight.
   [[nodiscard]] u64 expected_reply_bytes(RequestKind kind) const {
     return expected_[static_cast<std::size_t>(kind)];
   }
 
-  /// Closes the connection at the end of the turn. The log gets the first reason.
+  /// Marks the connection for Clients::settle() to close. Only the first reason is logged.
   void end(std::string_view why) {
     if (ending.empty()) ending = why;
   }
@@ -69,18 +69,18 @@ class Client {
   RequestKind waiting_kind = RequestKind::read;  // of the requests that wait for the core
   u32 waiting = 0;                               // how many they are
   bool held = false;                             // a parsed request waits (Clients::must_wait)
-  bool starved = false;      // more requests may wait in its input, but it is at a limit
+  bool starved = false;      // The client is at a limit, so its input is not parsed for now.
   bool leaving = false;      // read no more; close when all replies are sent
   bool input_ended = false;  // the client sends no more
   bool broken = false;       // the connection is dead in both directions
   bool touched = false;      // it is in the list of clients with work to do
   bool crowded_out = false;  // it waits until other clients use less memory
-  Instant stalled = kNever;  // since when it has read none of its replies
+  Instant stalled = kNever;  // The client has read none of its pending replies since then.
   Instant moved;             // when it last read some of a reply, or its last request began
-  u64 input_counted = 0;     // this client's part of the sums in Clients
+  u64 input_counted = 0;     // These three are the client's share of the byte totals in Clients.
   u64 unsent_counted = 0;
   u64 promised_counted = 0;
-  std::string ending;  // why to close it; empty: do not
+  std::string ending;  // This is the reason given to end(). It is empty until then.
 
  private:
   struct Place {

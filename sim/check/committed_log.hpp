@@ -1,5 +1,5 @@
-// The committed log: which entry was first applied at each index, and when, counted in events of
-// the clients' history. It is the witness for the order in which operations took effect.
+// The committed log records the entry that was first applied at each index, and the length of the
+// clients' history at that moment. It shows the order in which operations took effect.
 #pragma once
 
 #include <vector>
@@ -15,7 +15,7 @@ struct CommittedEntry {
   u64 client_events = 0;  // length of the history when a node first applied it
   NodeId applied_by;      // the first node that applied it
   WallTime time;          // when its leader stamped it
-  u16 version = 0;        // that the cluster uses from this entry on
+  u16 version = 0;        // The cluster uses this version from this entry on.
 };
 
 class CommittedLog {
@@ -28,7 +28,7 @@ class CommittedLog {
   }
   /// Entry i has index i + 1.
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }
-  /// The bound of a type's state at the nodes that have applied them.
+  /// Returns the size limit of a replicated type's state, as the nodes' options set it.
   [[nodiscard]] u64 state_bytes_max() const { return state_bytes_max_; }
 
  private:

@@ -1,5 +1,5 @@
-// Which marks of the core (SNOWFLK_MAYBE) a run reached, and which way each went: whether its
-// condition was true, false, or both.
+// This file measures condition coverage. It records which marks of the core (SNOWFLK_MAYBE) a run
+// reached, and the ways that each went. A way is an outcome of the condition: true or false.
 #pragma once
 
 #include <array>
@@ -12,14 +12,13 @@
 
 namespace snowflk::sim::scenario {
 
-/// All marks of this program, in the order in which they are stored. A mark is identified by its
-/// place.
+/// Returns all marks of this program. A mark's index in this span identifies it.
 std::span<const Mark> all_marks();
 
-/// A mark's ways, as bits: its condition was seen false, or true.
+/// These bits record that a mark's condition was false, or true, at least once.
 inline constexpr u8 kWentFalse = 1;
 inline constexpr u8 kWentTrue = 2;
-/// In the order in which they are reported.
+/// Reports list the two ways in this order.
 inline constexpr std::array kWaysOfMark{kWentTrue, kWentFalse};
 
 /// The ways that each mark went, in the order of all_marks().
@@ -38,8 +37,8 @@ class MarkNotes {
   MarkWays ways_;
 };
 
-/// "core/raft/raft.cpp:80 never holds: now >= heartbeat_deadline_": a line for each way that was
-/// never taken.
+/// Returns a line for each way that a mark never went, such as
+/// "core/raft/raft.cpp:80 never holds: now >= heartbeat_deadline_".
 std::vector<std::string> ways_never_gone(const MarkWays& ways);
 
 }  // namespace snowflk::sim::scenario

@@ -41,7 +41,7 @@ Planted planted_in(const Host& at) {
 bool diverge(Host& at) {
   if (!at.running || at.node.raft() == nullptr || at.node.is_merging()) return false;
   if (planted_in(at) != Planted::right) return false;
-  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): the fault is that its memory changes.
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): this fault corrupts the node's memory.
   auto& records = const_cast<bitcask::Records&>(at.node.replica().records());
   const Bytes key = as_bytes(kPlantedKey);
   const bitcask::RecordLocation right = records.find(key).location;

@@ -1,8 +1,9 @@
-// "Updated on stable storage before responding to RPCs" (Figure 2), in one place.
+// This gate enforces a rule of Figure 2 of the Raft paper: persistent state is "updated on stable
+// storage before responding to RPCs".
 //
-// A message that speaks for stored state (a vote, an append's acknowledgement or refusal, the
-// node's own vote and match index) waits here until every change made before it is durable. Raft
-// marks those messages; no other part needs to know them.
+// A message that depends on persistent state waits here until every earlier change is durable. Such
+// messages are votes, replies to appends, and the node's own vote and match index. Raft marks them,
+// so no other part needs to know which they are.
 //
 // Changes are numbered by the store's tickets, which are never used twice. So if an entry was
 // overwritten, the completion of the old write does not count for the new one.
@@ -16,7 +17,7 @@ namespace snowflk::node {
 
 class DurabilityGate {
  public:
-  /// `ticket`: that of the last change before the message. It never falls.
+  /// Queues `message` until the change with `ticket` is durable. Tickets must never decrease.
   void hold(u64 ticket, const raft::Outgoing& message) {
     SNOWFLK_ASSERT(held_.empty() || held_.back().ticket <= ticket);
     held_.push_back(Held{.ticket = ticket, .message = message});

@@ -1,4 +1,5 @@
-// The parts of a campaign's lines as JSON. Results files and merged files consist of them.
+// These functions convert a campaign's records to and from JSON. Results files and merged files
+// both consist of such records.
 #pragma once
 
 #include <concepts>
@@ -16,8 +17,8 @@
 
 namespace snowflk::tools {
 
-/// Reads the members of a JSON value that may be anything. A member that is missing or of another
-/// type is remembered; ok() tells at the end whether there was one.
+/// Reads the members of an unvalidated JSON value. ok() returns false if the value is not an
+/// object, or if a requested member was missing, of the wrong type or out of range.
 class JsonMembers {
  public:
   explicit JsonMembers(const nlohmann::json& object) : object_(&object), ok_(object.is_object()) {}
@@ -72,7 +73,7 @@ class JsonMembers {
 std::string failure_json(const CampaignFailure& failure);
 std::string totals_json(const ShardTotals& so_far, u32 format);
 std::string weak_json(const WeakPasses& weak);
-// These return nothing if `object` is no such object.
+// These functions return nullopt if `object` is not a valid record of their kind.
 std::optional<BeginLine> begin_of(const nlohmann::json& object);
 std::optional<CampaignFailure> failure_of(const nlohmann::json& object);
 std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardIdentity& identity);
