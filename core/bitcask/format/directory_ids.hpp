@@ -34,7 +34,7 @@ struct DirectoryIds {
   bool reused = false;
   /// The node's state differs from that of the majority, and must be rebuilt.
   bool differs = false;
-  /// The keys on which the node's state is in doubt (core/node/audit/comparison.hpp). 0: none.
+  /// The keys at which the state came into doubt (core/node/audit/comparison.hpp); 0: no doubt.
   u32 doubt = 0;
   /// The directory replaces one that may have voted in terms up to this one. 0: it replaces none.
   Term lost_votes;

@@ -44,7 +44,7 @@ void Auditor::on_question(const Context& context, NodeId from, const wire::Compa
 void Auditor::on_table(const Context& context, Membership& membership, NodeId from,
                        const wire::Compared& table) {
   if (from != context.raft->leader()) return;
-  if (comparison_.on_table(from, table)) {
+  if (comparison_.on_table(context.now, from, table)) {
     context.emit(StatesCompared{.index = table.index,
                                 .differing = comparison_.result().differing.size(),
                                 .disputed = comparison_.is_disputed()});

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <utility>
 
 #include "core/raft/quorum.hpp"
@@ -14,6 +13,8 @@ namespace {
 constexpr i64 kRoundSoon = 1;
 constexpr i64 kRoundInterval = 10;
 constexpr i64 kRoundLength = 4;  // counted again from the leader's own answer
+/// During a sweep, so many pauses make up one timeout.
+constexpr i64 kSweepRounds = 64;
 /// For each so many bytes of a hash, the pauses are that much longer again.
 constexpr u64 kBytesPerPause = 1U << 20;
 
@@ -67,11 +68,12 @@ std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex l
   if (term != term_) {
     term_ = term;
     round_ = {};
+    silent_ = 0;
     due_at_ = term == Term{} ? kNever : now + pause(kRoundSoon);
   }
   if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
   round_ = last_index;
-  slice_ = Slice::around(is_disputed() ? disputed_from_ : cursor_, keys).code;
+  slice_ = Slice::around(is_disputed() ? dispute_.position() : cursor_, keys).code;
   // The entry may not be committed before a follower has got a snapshot, which a dispute holds up.
   due_at_ = now + pause(kRoundLength);
   awaited_ = 0;
@@ -88,11 +90,12 @@ void Comparison::on_reply(Instant now, NodeId from, const wire::CompareReply& re
 }
 
 std::optional<wire::Compared> Comparison::conclude(Instant now) {
-  if (round_ == LogIndex{} || (awaited_ != 0 && now < due_at_)) return std::nullopt;
+  if (round_ == LogIndex{} || ((awaited_ & ~silent_) != 0 && now < due_at_)) return std::nullopt;
   if (task_.step == Step::hashing) {
     due_at_ = kNever;  // until the leader's own answer
     return std::nullopt;
   }
+  silent_ = 0;
   due_at_ = now + pause(hurried_ ? kRoundSoon : kRoundInterval);
   return wire::Compared{.index = std::exchange(round_, {}), .slice = slice_, .hashes = table_};
 }
@@ -127,7 +130,7 @@ std::optional<wire::CompareReply> Comparison::take_answer() {
   return wire::CompareReply{.index = task_.index, .slice = task_.slice, .hash = task_.hash};
 }
 
-bool Comparison::on_table(NodeId leader, const wire::Compared& table) {
+bool Comparison::on_table(Instant now, NodeId leader, const wire::Compared& table) {
   if (table.hashes.size() != members_.size() * sizeof(u64)) return false;
   std::array<u64, raft::kVotersMax> all{};
   const std::span<u64> hashes = std::span{all}.first(members_.size());
@@ -143,37 +146,52 @@ bool Comparison::on_table(NodeId leader, const wire::Compared& table) {
 
   ComparisonResult result = read_table(hashes, members_, place_of(leader));
   result.index = table.index;
-  if (has_majority(hashes, own)) confirmed_ = table.index;
   const Slice slice{table.slice};
+  const bool all_agree = result.agreement == Agreement::all;
   move_on(slice, result, answered);
   // A node that has missed the round learns nothing about its own state.
   const u64 questioned = is_in_doubt() ? own : hashes[place_of(leader)];
-  if (follow_dispute(slice, result, has_majority(hashes, questioned))) return false;
-  const bool changed =
-      result.agreement != result_.agreement || result.differing != result_.differing;
-  result_ = std::move(result);
+  bool changed = false;
+  if (!follow_dispute(slice, result, has_majority(hashes, questioned))) {
+    changed = result.agreement != result_.agreement || result.differing != result_.differing;
+    result_ = std::move(result);
+  }
+  if (!has_majority(hashes, own)) return changed;
+  if (!is_in_doubt()) confirmed_ = table.index;
+  const bool sweeps = is_disputed() || (suspects_ & answered) != 0;
+  if (leader == self_ && all_agree && sweeps) {
+    due_at_ = now + pause(1) / kSweepRounds;
+    silent_ = ~answered;
+  }
   return changed;
 }
 
 void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answered) {
+  const u32 present = suspects_ & answered;
   if (found.agreement != Agreement::all) {
     for (const NodeId member : found.differing) suspects_ |= bit_of(member);
-    suspect_at_ = slice.begin();
-  } else if (slice.has(suspect_at_)) {
-    suspects_ &= ~answered;
+    suspicion_.begin(slice);
+    swept_ = suspects_;
+  } else if (present != 0 && slice.has(suspicion_.position())) {
+    if ((swept_ & present) == 0) {  // Only other suspects answer now, so their sweep begins.
+      suspicion_.begin(slice);
+      swept_ = present;
+    }
+    swept_ &= present;
+    suspicion_.pass(slice);
+    if (suspicion_.is_done()) suspects_ &= ~std::exchange(swept_, 0);
   }
-  cursor_ = (suspects_ & answered) != 0 ? suspect_at_ : static_cast<u32>(slice.end());
+  cursor_ = (suspects_ & answered) != 0 ? suspicion_.position() : static_cast<u32>(slice.end());
 }
 
-/// The store may have grown since the dispute began. Its keys then fill several slices.
 bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed) {
   if (!found.is_dispute()) {
     if (std::ranges::binary_search(found.differing, self_)) return false;  // It is outvoted.
-    if (confirmed && slice.has(disputed_from_)) disputed_from_ = slice.end();
-    return is_disputed() && disputed_from_ < disputed_to_;
+    if (confirmed && slice.has(dispute_.position())) dispute_.pass(slice);
+    return is_disputed() && !dispute_.is_done();
   }
-  disputed_from_ = is_disputed() ? std::min(disputed_from_, slice.begin()) : slice.begin();
-  disputed_to_ = is_disputed() ? std::max(disputed_to_, slice.end()) : slice.end();
+  disputed_in_ = slice.middle();
+  dispute_.begin(slice);
   // A majority has shown who differs. That a member misses a round does not take this back.
   return result_.agreement == Agreement::leader_differs &&
          found.agreement == Agreement::no_majority && found.differing.size() < members_.size();
@@ -184,17 +202,10 @@ bool Comparison::is_in_doubt() const {
          (is_disputed() && std::ranges::binary_search(result_.differing, self_));
 }
 
-u32 Comparison::doubt() const {
-  if (!is_in_doubt()) return 0;
-  const u64 half = std::bit_floor((disputed_from_ ^ (disputed_to_ - 1)) | 1);
-  return static_cast<u32>((disputed_from_ & ~(half - 1)) | half);
-}
-
 void Comparison::resume(u32 doubt) {
   if (doubt == 0) return;
-  const u64 half = u64{1} << std::countr_zero(doubt);
-  disputed_from_ = doubt - half;
-  disputed_to_ = doubt + half;
+  disputed_in_ = doubt;
+  dispute_.begin(Slice::with_middle(doubt));
   result_.agreement = Agreement::no_majority;
 }
 

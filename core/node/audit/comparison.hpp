@@ -8,11 +8,13 @@
 //   they are rebuilt from the leader's snapshot (rebuild.hpp).
 // - Any other difference is a dispute. All go on serving, but a leader whose state is in doubt
 //   sends no snapshot: it might overwrite the right state. The dispute stands until a majority has
-//   agreed with a leader on the keys in question. Answers that are missing never end it, and a
-//   node that is in doubt stays so after a restart, unless the operator trusts its state.
+//   agreed with a leader on all keys, because any key may have caused a reply that differed.
+//   Answers that are missing never end it, and a node that is in doubt stays so after a restart,
+//   unless the operator trusts its state.
 //
 // A round follows soon after an election or the start of a member, and then one at each interval.
-// When a member that has differed answers again, the rounds return to the keys in question.
+// After a difference the rounds sweep all keys with short pauses, beginning where it was found.
+// They do so again when a member that has differed answers again.
 #pragma once
 
 #include <optional>
@@ -82,15 +84,15 @@ class Comparison {
   std::optional<wire::CompareReply> take_answer();
   [[nodiscard]] NodeId asker() const { return task_.asker; }
   /// Reads the table of `leader`. Returns whether the result has changed in more than its index.
-  bool on_table(NodeId leader, const wire::Compared& table);
+  bool on_table(Instant now, NodeId leader, const wire::Compared& table);
 
   /// Of the last table, or of the dispute that stands.
   [[nodiscard]] const ComparisonResult& result() const { return result_; }
   [[nodiscard]] bool is_disputed() const { return result_.is_dispute(); }
   /// Whether a dispute stands in which no majority has agreed with this node.
   [[nodiscard]] bool is_in_doubt() const;
-  /// The keys of that dispute, as the middle position of a slice that has them all; 0: no doubt.
-  [[nodiscard]] u32 doubt() const;
+  /// Slice::middle() of the slice in which that dispute was found; 0: there is no doubt.
+  [[nodiscard]] u32 doubt() const { return is_in_doubt() ? disputed_in_ : 0; }
   /// Continues from what doubt() has returned before a restart.
   void resume(u32 doubt);
   /// Whether the last table has outvoted this node.
@@ -130,21 +132,23 @@ class Comparison {
   LogIndex round_;           // the entry of the present round; 0: there is none
   u64 slice_ = 0;            // of the present round
   u32 awaited_ = 0;          // members, as bits
+  u32 silent_ = 0;           // the members for which this round of a sweep does not wait
   bool hurried_ = false;     // during the present round
   std::vector<std::byte> table_;
 
   Task task_;
   StateHash hash_;
   u64 cursor_ = 0;    // the position of the next round, unless a dispute stands
-  u32 suspects_ = 0;  // the members that have differed, and have not agreed at suspect_at_ since
-  u64 suspect_at_ = 0;
-  u64 disputed_from_ = 0;  // the positions that the dispute is about
-  u64 disputed_to_ = 0;
+  u32 suspects_ = 0;  // the members that have differed, and have not agreed on all keys since
+  u32 swept_ = 0;     // the suspects that have answered in each round of their sweep
+  Sweep suspicion_;
+  u32 disputed_in_ = 0;  // see doubt()
+  Sweep dispute_;        // through the keys on which no majority has agreed since
   ComparisonResult result_;
   LogIndex confirmed_;
-  SNOWFLK_STATE(members_, self_, timeout_, term_, due_at_, round_, slice_, awaited_, hurried_,
-                table_, task_, hash_, cursor_, suspects_, suspect_at_, disputed_from_, disputed_to_,
-                result_, confirmed_);
+  SNOWFLK_STATE(members_, self_, timeout_, term_, due_at_, round_, slice_, awaited_, silent_,
+                hurried_, table_, task_, hash_, cursor_, suspects_, swept_, suspicion_,
+                disputed_in_, dispute_, result_, confirmed_);
 };
 
 }  // namespace snowflk::node

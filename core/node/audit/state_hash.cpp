@@ -1,6 +1,7 @@
 #include "core/node/audit/state_hash.hpp"
 
 #include <algorithm>
+#include <bit>
 
 #include "core/base/hash.hpp"
 
@@ -17,6 +18,12 @@ Slice Slice::around(u64 position, u64 keys) {
   return {position << kPositionBits | bits};
 }
 
+Slice Slice::with_middle(u32 middle) {
+  SNOWFLK_ASSERT(middle != 0);
+  const auto below = static_cast<unsigned>(std::countr_zero(middle));
+  return {u64{middle} << kPositionBits | (kPositionBits - 1 - below)};
+}
+
 unsigned Slice::bits() const { return std::min(static_cast<unsigned>(code % 64), kPositionBits); }
 
 u64 Slice::begin() const {
@@ -25,6 +32,21 @@ u64 Slice::begin() const {
 }
 
 u64 Slice::end() const { return begin() + (u64{1} << (kPositionBits - bits())); }
+
+u32 Slice::middle() const {
+  return static_cast<u32>(begin() | std::max<u64>((end() - begin()) / 2, 1));
+}
+
+void Sweep::begin(Slice slice) {
+  position_ = static_cast<u32>(slice.begin());
+  left_ = u64{1} << kPositionBits;
+}
+
+void Sweep::pass(Slice slice) {
+  SNOWFLK_ASSERT(slice.has(position_));
+  left_ -= std::min(left_, slice.end() - position_);
+  position_ = static_cast<u32>(slice.end());
+}
 
 void StateHash::begin(const machine::Replica& replica, Slice slice, const bitcask::Store& store,
                       bitcask::Output out) {

@@ -23,10 +23,31 @@ struct Slice {
 
   /// The slice around `position` that has about kSliceKeys of so many keys.
   static Slice around(u64 position, u64 keys);
+  /// The inverse of middle().
+  static Slice with_middle(u32 middle);
   [[nodiscard]] unsigned bits() const;
   [[nodiscard]] u64 begin() const;
   [[nodiscard]] u64 end() const;
+  /// This position tells where the slice is, and how large. It is never 0.
+  [[nodiscard]] u32 middle() const;
   [[nodiscard]] bool has(u64 position) const { return begin() <= position && position < end(); }
+};
+
+/// Goes once through all positions, slice by slice. It wraps around at the last one.
+class Sweep {
+ public:
+  /// Begins anew, with the keys of `slice`.
+  void begin(Slice slice);
+  /// The first position that has not been passed.
+  [[nodiscard]] u32 position() const { return position_; }
+  /// Moves behind `slice`. REQUIRES: it has position().
+  void pass(Slice slice);
+  [[nodiscard]] bool is_done() const { return left_ == 0; }
+
+ private:
+  u32 position_ = 0;
+  u64 left_ = 0;  // how many positions remain
+  SNOWFLK_STATE(position_, left_);
 };
 
 /// A copyable value.

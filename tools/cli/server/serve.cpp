@@ -167,8 +167,8 @@ void add_serve(CLI::App& root, Action& action) {
   command.add_flag("--bootstrap", options->bootstrap,
                    "Create a new log in an empty directory; only for the first start of a node");
   command.add_flag("--trust-state", options->trusts_state,
-                   "Let this node send its snapshot although no majority has confirmed its state; "
-                   "for one start");
+                   "End the doubt about this node's state, so that it sends its snapshot although "
+                   "no majority has confirmed that state");
   options->flags.resize(real::keys().size());
   for (std::size_t i = 0; i < real::keys().size(); ++i) {
     const auto& key = real::keys()[i];

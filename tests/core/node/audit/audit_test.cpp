@@ -158,7 +158,7 @@ TEST_CASE("a node whose state is in doubt sends no snapshot after a restart") {
   CHECK(events_of<node::SnapshotReceived>(at.cluster.host(at.third)) == 0);
 }
 
-TEST_CASE("a stored doubt ends when a majority agrees on the keys in question") {
+TEST_CASE("a stored doubt ends when a majority agrees on all keys") {
   Audited at;
   at.add_keys(7);
   at.cluster.host(at.third).cut_off = true;
@@ -202,6 +202,50 @@ TEST_CASE("a former leader that has differed is compared on those keys when it r
   at.cluster.host(at.leader).cut_off = false;
   at.cluster.run(kRound * 3);
   CHECK(at.cluster.ask(at.leader, {"GET", "k"}) == bulk("right"));
+}
+
+TEST_CASE("a difference that a reply has shown stands after an election") {
+  Audited at;
+  at.add_keys(31);
+  at.diverge(at.leader);
+  REQUIRE(at.cluster.ask(at.leader, {"SET", "k", "new", "NX", "GET"}) == bulk("wrong"));
+  const auto doubts = [&] { return at.cluster.node(at.leader).directories().doubt() != 0; };
+  REQUIRE(at.until(kRound, doubts));
+  at.cluster.run(milliseconds(100));
+
+  SECTION("the node restarts, and only one other answers") {
+    at.cluster.host(at.third).cut_off = true;
+    at.cluster.host(at.follower).cut_off = true;
+    at.cluster.run(seconds(1));
+    at.cluster.restart(at.leader);
+    at.cluster.host(at.follower).cut_off = false;
+    CHECK(!at.until(kRound * 2, [&] { return !doubts(); }));
+    CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
+  }
+  SECTION("another leader finds the key soon") {
+    at.cluster.host(at.leader).cut_off = true;
+    at.cluster.run(seconds(2));
+    CHECK(at.agreement(at.third) == Agreement::all);
+    at.cluster.host(at.leader).cut_off = false;
+    at.cluster.run(kRound * 2);
+    CHECK(at.cluster.ask(at.leader, {"GET", "k"}) == bulk("right"));
+    CHECK(!doubts());
+  }
+}
+
+TEST_CASE("a sweep passes each position once, wherever it begins and as slices shrink") {
+  node::Slice slice = node::Slice::around(0xC000'0000, 4 * node::StateHash::kSliceKeys);
+  const node::Slice stored = node::Slice::with_middle(slice.middle());
+  CHECK((stored.begin() == slice.begin() && stored.end() == slice.end()));
+  node::Sweep sweep;
+  sweep.begin(slice);
+  u32 rounds = 0;
+  for (; !sweep.is_done(); ++rounds) {
+    sweep.pass(slice);
+    slice = node::Slice::around(sweep.position(), 8 * node::StateHash::kSliceKeys);
+  }
+  CHECK(rounds == 1 + 6);
+  CHECK(sweep.position() == 0xC000'0000);
 }
 
 TEST_CASE("replies that differed before minor 5 are no difference of states") {
