@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "core/bitcask/format/directory_ids.hpp"
 #include "core/bitcask/io/disk.hpp"
 #include "snowflk/bitcask.hpp"
 #include "tests/catch.hpp"
@@ -112,6 +113,26 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
   CHECK(answers(leader, {"GET", "victim"}, "new"));
 }
 
+/// Marks the state in the directory as in doubt, and then as wrong.
+void check_warnings_of_state(const testing::Scratch& scratch, const std::string& data) {
+  for (const bool differs : {false, true}) {
+    auto ids = bitcask::decode_ids(as_bytes(testing::read_whole(data + "/ids.0"))).value();
+    ids.generation += 2;
+    ids.differs = differs;
+    ids.doubt = 1;
+    std::vector<std::byte> bytes;
+    bitcask::encode_ids(ids, bytes);
+    std::ofstream{data + "/ids.0", std::ios::binary} << as_text(bytes);
+    const std::string said = differs ? "holds wrong data" : "is in doubt";
+    const std::string to = differs ? " wrong" : " doubted";
+    CHECK(testing::snowflk(scratch, std::string{"backup "} + data + to).err.contains(said));
+    const auto inspected = testing::snowflk(scratch, "inspect " + data);
+    CHECK(inspected.err.contains(said));
+    CHECK(inspected.out.contains(differs ? "verdict=refuses" : "verdict=starts"));
+    CHECK(inspected.exit == (differs ? 3 : 0));
+  }
+}
+
 TEST_CASE("a backup of a busy node is restored as a new cluster") {
   const testing::Scratch scratch;
   TestCluster cluster{kSmallFiles};
@@ -143,6 +164,7 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
       testing::snowflk(scratch, "inspect --records a").out.contains(R"(rule=intact key="old\n")"));
   CHECK(testing::snowflk(scratch, "inspect a").err.contains("this is a backup"));
   CHECK(testing::snowflk(scratch, "inspect " + source.data).err.empty());
+  check_warnings_of_state(scratch, source.data);
   for (const char* ids : {"/ids.0", "/ids.1"}) std::filesystem::remove(source.data + ids);
   CHECK(
       testing::snowflk(scratch, "inspect " + source.data).err.contains("no file ids.* is intact"));

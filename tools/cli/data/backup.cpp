@@ -80,6 +80,7 @@ Exit run(const CopyArguments& arguments) {
   const auto made = copy_directory(*source, arguments.to, owner);
   if (!made) return refuse(made.error());
   if (!owner) warn_unless_it_may_lead(*source, made->last_index);
+  warn_of_state(source->directory.ids());
   const bitcask::Identity whose = owner ? owner->identity : source->meta.identity;
   const std::string_view form =
       arguments.json ? R"({{"cluster":{},"node":{},"entries":{},"files":{},"bytes":{}}})"

@@ -10,6 +10,7 @@
 #include "core/typed/description.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/disk/type_file.hpp"
+#include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
 
 namespace snowflk::tools {
@@ -116,6 +117,24 @@ bitcask::Recovery DataDirectory::recover() {
     recovery.on_read(read(next.file, next.offset, next.length), {requests, events});
   }
   return recovery;
+}
+
+std::optional<bitcask::DirectoryIds> DataDirectory::ids() {
+  std::optional<bitcask::DirectoryIds> newest;
+  for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
+    const auto bytes = read({bitcask::FileKind::ids, number}, 0, bitcask::kIdsFileBytes);
+    auto found = bytes ? bitcask::decode_ids(*bytes) : std::nullopt;
+    if (found && (!newest || found->generation > newest->generation)) newest = std::move(found);
+  }
+  return newest;
+}
+
+void warn_of_state(const std::optional<bitcask::DirectoryIds>& ids) {
+  if (!ids || (!ids->differs && ids->doubt == 0)) return;
+  complain(ids->differs ? "warning: the state of this node differs from that of the majority. It "
+                          "holds wrong data, and serves nothing until the leader has rebuilt it"
+                        : "warning: the state of this node is in doubt. It has differed from that "
+                          "of another member, and may hold wrong data");
 }
 
 }  // namespace snowflk::tools

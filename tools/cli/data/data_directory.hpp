@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/bitcask/format/directory_ids.hpp"
 #include "core/bitcask/recovery/recovery.hpp"
 #include "real/os/fd.hpp"
 #include "tools/cli/base/files.hpp"
@@ -41,6 +42,8 @@ class DataDirectory {
   [[nodiscard]] const std::optional<FileProblem>& failure() const { return failure_; }
 
   bitcask::MetaChoice meta();
+  /// Nothing: no file with ids is intact.
+  std::optional<bitcask::DirectoryIds> ids();
   /// What a start would find.
   bitcask::Recovery recover();
 
@@ -54,5 +57,8 @@ class DataDirectory {
   std::vector<std::byte> buffer_;
   std::optional<FileProblem> failure_;
 };
+
+/// Warns if a comparison with the other members has found that the node's state may be wrong.
+void warn_of_state(const std::optional<bitcask::DirectoryIds>& ids);
 
 }  // namespace snowflk::tools

@@ -48,11 +48,7 @@ void warn_of_membership(DataDirectory& directory, const bitcask::Meta& meta) {
     return complain("this is a backup: a node starts only on what snowflk restore makes of it");
   }
   if (!meta.has_ids || meta.term == Term{}) return;
-  for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
-    const auto bytes = directory.read({bitcask::FileKind::ids, number}, 0, bitcask::kIdsFileBytes);
-    if (bytes && bitcask::decode_ids(*bytes)) return;
-  }
-  if (directory.failure()) return;
+  if (directory.ids() || directory.failure()) return;
   complain("no file ids.* is intact: the other members will not recognise this directory");
 }
 
@@ -65,13 +61,16 @@ Exit run(const InspectArguments& arguments) {
   const auto judgement = bitcask::judge_log(recovery.scans(), manifest.start, manifest.witnessed);
   RecordsWanted wanted = arguments.verify ? RecordsWanted::damaged : RecordsWanted::none;
   if (arguments.records) wanted = RecordsWanted::all;
-  const SnapshotReport snapshot = judge_snapshot(manifest, *directory, wanted);
+  SnapshotReport snapshot = judge_snapshot(manifest, *directory, wanted);
+  const auto ids = directory->ids();
+  snapshot.is_outvoted = ids && ids->differs;
+  warn_of_state(ids);
   warn_of_membership(*directory, recovery.meta());
   if (directory->failure()) return refuse(*directory->failure());
   Output out;
   out.line(arguments.json ? inspect_as_json(recovery, judgement, snapshot)
                           : inspect_as_text(recovery, judgement, snapshot));
-  const bool intact = snapshot.damaged_hint.empty() && snapshot.values_are_intact();
+  const bool intact = !snapshot.needs_rebuild() && snapshot.values_are_intact();
   return out.finish(intact ? exit_of_recovery(recovery) : Exit::safety);
 }
 

@@ -68,7 +68,7 @@ std::string piece_as_line(const SegmentScan& scan, const Piece& piece, const Jud
 }
 
 std::string_view verdict_of(const Recovery& recovery, const SnapshotReport& snapshot) {
-  if (!snapshot.damaged_hint.empty()) return "refuses";
+  if (snapshot.needs_rebuild()) return "refuses";
   switch (recovery.step()) {
     case RecoveryStep::done: return snapshot.values_are_intact() ? "starts" : "damaged";
     case RecoveryStep::refused: return "refuses";

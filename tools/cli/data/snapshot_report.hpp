@@ -27,6 +27,8 @@ struct SnapshotReport {
   std::string damaged_hint;
   std::string damaged_record;
 
+  bool is_outvoted = false;  // A majority of the members has another state.
+  [[nodiscard]] bool needs_rebuild() const { return is_outvoted || !damaged_hint.empty(); }
   [[nodiscard]] bool values_are_intact() const {
     return damaged_record.empty() && marked_keys.empty();
   }
