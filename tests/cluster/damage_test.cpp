@@ -120,7 +120,7 @@ void check_warnings_of_state(const testing::Scratch& scratch, const std::string&
     ids.generation += 2;
     ids.differs = differs;
     ids.doubt = 1;
-    std::vector<std::byte> bytes;
+    std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
     bitcask::encode_ids(ids, bytes);
     std::ofstream{data + "/ids.0", std::ios::binary} << as_text(bytes);
     const std::string said = differs ? "holds wrong data" : "is in doubt";
