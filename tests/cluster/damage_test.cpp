@@ -41,6 +41,26 @@ void restore_as_77(const testing::Scratch& scratch, TestCluster& cluster, LocalN
   cluster.start(node);
 }
 
+/// Marks the state in the directory as in doubt, and then as wrong.
+void check_warnings_of_state(const testing::Scratch& scratch, const std::string& data) {
+  for (const bool differs : {false, true}) {
+    auto ids = bitcask::decode_ids(as_bytes(testing::read_whole(data + "/ids.0"))).value();
+    ids.generation += 2;
+    ids.differs = differs;
+    ids.doubt = 1;
+    std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
+    bitcask::encode_ids(ids, bytes);
+    std::ofstream{data + "/ids.0", std::ios::binary} << as_text(bytes);
+    const std::string said = differs ? "holds wrong data" : "is in doubt";
+    const std::string to = differs ? " wrong" : " doubted";
+    CHECK(testing::snowflk(scratch, std::string{"backup "} + data + to).err.contains(said));
+    const auto inspected = testing::snowflk(scratch, "inspect " + data);
+    CHECK(inspected.err.contains(said));
+    CHECK(inspected.out.contains(differs ? "verdict=refuses" : "verdict=starts"));
+    CHECK(inspected.exit == (differs ? 3 : 0));
+  }
+}
+
 }  // namespace
 
 TEST_CASE("real nodes repair each other's logs") {
@@ -111,26 +131,6 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
   CHECK(info(away).contains("bitcask_snapshots_installed:1"));
   CHECK(answers(away, {"SET", "victim", "new"}, "OK"));
   CHECK(answers(leader, {"GET", "victim"}, "new"));
-}
-
-/// Marks the state in the directory as in doubt, and then as wrong.
-void check_warnings_of_state(const testing::Scratch& scratch, const std::string& data) {
-  for (const bool differs : {false, true}) {
-    auto ids = bitcask::decode_ids(as_bytes(testing::read_whole(data + "/ids.0"))).value();
-    ids.generation += 2;
-    ids.differs = differs;
-    ids.doubt = 1;
-    std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
-    bitcask::encode_ids(ids, bytes);
-    std::ofstream{data + "/ids.0", std::ios::binary} << as_text(bytes);
-    const std::string said = differs ? "holds wrong data" : "is in doubt";
-    const std::string to = differs ? " wrong" : " doubted";
-    CHECK(testing::snowflk(scratch, std::string{"backup "} + data + to).err.contains(said));
-    const auto inspected = testing::snowflk(scratch, "inspect " + data);
-    CHECK(inspected.err.contains(said));
-    CHECK(inspected.out.contains(differs ? "verdict=refuses" : "verdict=starts"));
-    CHECK(inspected.exit == (differs ? 3 : 0));
-  }
 }
 
 TEST_CASE("a backup of a busy node is restored as a new cluster") {
