@@ -122,6 +122,7 @@ TEST_CASE("a part of a copy does not count after a crash") {
   REQUIRE(disk.operations().size() == 1);
   const auto create = std::get<bitcask::Create>(disk.operations().front().action);
   host.disk.contents()[create.file].resize(create.size);
+  CHECK_FALSE(files_of_kind(host, bitcask::FileKind::hint).contains(create.file.number));
   cluster.restart(1);
   cluster.run(seconds(1));
   CHECK(each_hint_equals_its_copy(host));
