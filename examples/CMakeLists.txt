@@ -1,4 +1,7 @@
 # Programs that replicate types of their own: one for each source.
+if(SNOWFLK_SANITIZE)
+  add_compile_options(${SNOWFLK_COLD_OPTIONS})
+endif()
 file(GLOB examples CONFIGURE_DEPENDS *.cpp)
 foreach(source IN LISTS examples)
   get_filename_component(name ${source} NAME_WE)

@@ -4,6 +4,10 @@ snowflk_need_spdlog()
 snowflk_need_yaml()
 find_package(Threads REQUIRED)
 
+if(SNOWFLK_SANITIZE)
+  add_compile_options(${SNOWFLK_COLD_OPTIONS})
+endif()
+
 # These belong to snowflk_local_cluster: a server does not need them.
 file(GLOB cluster_sources CONFIGURE_DEPENDS client/*.cpp os/process.cpp)
 file(GLOB_RECURSE real_sources CONFIGURE_DEPENDS *.cpp)

@@ -9,17 +9,18 @@ if(SNOWFLK_SANITIZE STREQUAL "thread")
   add_compile_options(-O0 -fno-sanitize=thread)
 endif()
 
-# What tells of a run is not hot, so it is compiled with -O1.
-file(GLOB report_sources CONFIGURE_DEPENDS
-  chain/*.cpp page/*.cpp story/*.cpp timeline/*.cpp trace_file/*.cpp)
-list(REMOVE_ITEM sim_sources ${report_sources})
-add_library(snowflk_sim_reports OBJECT ${report_sources})
-if(NOT SNOWFLK_SANITIZE)
-  target_compile_options(snowflk_sim_reports PRIVATE $<$<CONFIG:Release>:-O1>)
+# Reports are cold code. With sanitizers, which run few seeds, so are scenarios and searches.
+set(cold chain/*.cpp page/*.cpp story/*.cpp timeline/*.cpp trace_file/*.cpp)
+if(SNOWFLK_SANITIZE)
+  list(APPEND cold scenario/*.cpp search/*.cpp swarm/*.cpp workers/*.cpp)
 endif()
+file(GLOB cold_sources CONFIGURE_DEPENDS ${cold})
+list(REMOVE_ITEM sim_sources ${cold_sources})
+add_library(snowflk_sim_cold OBJECT ${cold_sources})
+target_compile_options(snowflk_sim_cold PRIVATE ${SNOWFLK_COLD_OPTIONS})
 
-add_library(snowflk_sim STATIC ${sim_sources} $<TARGET_OBJECTS:snowflk_sim_reports>)
-foreach(target snowflk_sim snowflk_sim_reports)
+add_library(snowflk_sim STATIC ${sim_sources} $<TARGET_OBJECTS:snowflk_sim_cold>)
+foreach(target snowflk_sim snowflk_sim_cold)
   target_link_libraries(${target} PUBLIC snowflk_core PRIVATE
     snowflk_image snowflk_warnings snowflk::dep::fmt snowflk::dep::json)
   snowflk_distrust_string_warnings(${target})

@@ -81,7 +81,7 @@ foreach(target snowflk_tools snowflk_commands)
   target_link_libraries(${target} PRIVATE
     snowflk_core snowflk_sim snowflk_local_cluster snowflk_warnings snowflk::dep::fmt snowflk::dep::json)
   snowflk_distrust_string_warnings(${target})
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)  # Nothing here is hot.
+  target_compile_options(${target} PRIVATE ${SNOWFLK_COLD_OPTIONS})
 endforeach()
 snowflk_join(snowflk_tools 16 ALONE cli/base/build_id.cpp)
 target_sources(snowflk_tools PRIVATE ${tlc_source} ${viewer_source} ${gallery_source})
@@ -94,7 +94,7 @@ target_link_libraries(snowflk_commands PRIVATE snowflk::dep::cli11)
 snowflk_need_yaml()
 find_package(Threads REQUIRED)
 add_library(snowflk_program STATIC)
-foreach(target snowflk_raft_objects snowflk_core snowflk_image snowflk_sim snowflk_sim_reports
+foreach(target snowflk_raft_objects snowflk_core snowflk_image snowflk_sim snowflk_sim_cold
     snowflk_real snowflk_local_cluster snowflk_tools snowflk_commands)
   target_sources(snowflk_program PRIVATE $<TARGET_OBJECTS:${target}>)
 endforeach()

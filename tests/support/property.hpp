@@ -10,11 +10,9 @@
 #include <string>
 #include <utility>
 
-namespace snowflk::testing {
+#include "tests/support/cases.hpp"
 
-/// How many cases a test with a loop of its own tries: `usual`, or `most` if LONG_TESTS is set, or
-/// `few` in builds with sanitizers.
-unsigned cases_of(unsigned few, unsigned usual, unsigned most);
+namespace snowflk::testing {
 
 /// Checks `property` and fails the running test case if it does not hold. Tries `cases` cases, and
 /// ten times as many if LONG_TESTS is set, and a quarter of them in builds with sanitizers. `hint`

@@ -2,7 +2,10 @@
 # command.
 file(GLOB tidy_sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER tidy_sources EXCLUDE REGEX "/main\\.cpp$")
+add_compile_options(${SNOWFLK_COLD_OPTIONS})
 add_library(snowflk_tidy_rules STATIC ${tidy_sources})
+snowflk_join(snowflk_tidy_rules 20)
+snowflk_distrust_string_warnings(snowflk_tidy_rules)
 target_include_directories(snowflk_tidy_rules PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(snowflk_tidy_rules PRIVATE snowflk_warnings)
 add_executable(snowflk_tidy main.cpp)

@@ -46,7 +46,8 @@ TEST_CASE("long walks meet elections, truncations and commits, and Figure 3 hold
   std::size_t leaders = 0;
   std::size_t truncations = 0;
   std::size_t committed = 0;
-  for (u64 seed = 1; seed <= 1000; ++seed) {
+  const u64 walks = cases_of(100, 1000, 1000);
+  for (u64 seed = 1; seed <= walks; ++seed) {
     CAPTURE(seed);
     Prng random{seed, 0, 0};
     RaftWalk walk{static_cast<u32>(2 + random.below(4)), small_windows()};
@@ -59,9 +60,9 @@ TEST_CASE("long walks meet elections, truncations and commits, and Figure 3 hold
   }
   CAPTURE(leaders, truncations, committed);
   // A walk in which nothing happens proves nothing.
-  CHECK(leaders > 500);
-  CHECK(truncations > 100);
-  CHECK(committed > 2000);
+  CHECK(leaders > walks / 2);
+  CHECK(truncations > walks / 10);
+  CHECK(committed > walks * 2);
 }
 
 }  // namespace

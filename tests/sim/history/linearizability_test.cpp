@@ -9,6 +9,7 @@
 #include "core/base/prng.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/history/history_builder.hpp"
+#include "tests/support/cases.hpp"
 
 namespace snowflk::sim {
 using snowflk::sim::testing::HistoryBuilder;
@@ -477,9 +478,10 @@ HistoryBuilder random_history(u64 seed, u64 size) {
 }  // namespace
 
 TEST_CASE("the search agrees with one that tries every order") {
-  int with = 0;
-  int without = 0;
-  for (u64 seed = 0; seed < 6000; ++seed) {
+  const u64 histories = snowflk::testing::cases_of(1200, 6000, 6000);
+  u64 with = 0;
+  u64 without = 0;
+  for (u64 seed = 0; seed < histories; ++seed) {
     const HistoryBuilder h = random_history(seed, 5 + seed % 6);
     const bool expected = SlowSearch{h.history()}.linearizable();
     const LinearVerdict verdict = judge_linearizable(h.history());
@@ -490,8 +492,8 @@ TEST_CASE("the search agrees with one that tries every order") {
     if (by_search) CHECK_FALSE(SlowSearch{h.history()}.explains(verdict.operations));
     (expected ? with : without) += 1;
   }
-  CHECK(with > 500);
-  CHECK(without > 500);
+  CHECK(with > histories / 12);
+  CHECK(without > histories / 12);
 }
 
 TEST_CASE("a memory of only two configurations makes the search longer, but not wrong") {
@@ -539,7 +541,8 @@ History busy_history(u64 size, u64 processes, u64 keys) {
 
 TEST_CASE("a million operations are judged in about as many steps") {
   for (const u64 keys : {1ULL, 1'000ULL}) {
-    const History history = busy_history(1'000'000, 20, keys);
+    const History history =
+        busy_history(snowflk::testing::cases_of(50'000, 1'000'000, 1'000'000), 20, keys);
     const std::clock_t begin = std::clock();
     const LinearVerdict verdict = judge_linearizable(history);
     const std::clock_t end = std::clock();

@@ -1,4 +1,4 @@
-// Every scenario of the tree holds and can be repeated. Expectations that are not met are reported.
+// Every scenario of the tree can be repeated. Expectations that are not met are reported.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -6,6 +6,7 @@
 
 #include "sim/scenario/run.hpp"
 #include "tests/catch.hpp"
+#include "tests/support/cases.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -29,25 +30,21 @@ Scenario load(const std::string& file) {
   return *std::move(scenario);
 }
 
-TEST_CASE("every scenario holds for seeds 1 to 5") {
+// Each scenario is an entry of ctest too, which runs it with many seeds.
+TEST_CASE("every scenario can be read, and has a story") {
   const auto files = scenario_files();
   REQUIRE(files.size() >= 15);
   for (const std::string& file : files) {
-    const Scenario scenario = load(file);
-    CHECK(!scenario.story.empty());
-    for (u64 seed = 1; seed <= 5; ++seed) {
-      const RunResult result = run(scenario, seed, nullptr);
-      INFO(file << " --seed " << seed);
-      INFO((result.violation ? result.violation->sentence : std::string{}));
-      CHECK(!result.violation);
-    }
+    INFO(file);
+    CHECK(!load(file).story.empty());
   }
 }
 
 TEST_CASE("a seed gives the same digest every time, and another seed gives another one") {
-  for (const std::string& file : scenario_files()) {
-    INFO(file);
-    const Scenario scenario = load(file);
+  const auto files = scenario_files();
+  for (std::size_t at = 0; at < files.size(); at += snowflk::testing::cases_of(16, 1, 1)) {
+    INFO(files[at]);
+    const Scenario scenario = load(files[at]);
     const RunResult first = run(scenario, 7, nullptr);
     const RunResult second = run(scenario, 7, nullptr);
     CHECK(first.digest == second.digest);

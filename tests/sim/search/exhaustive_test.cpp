@@ -5,6 +5,7 @@
 
 #include "sim/search/exhaustive/saved.hpp"
 #include "tests/catch.hpp"
+#include "tests/support/cases.hpp"
 
 namespace snowflk::sim::exhaustive {
 namespace {
@@ -48,6 +49,12 @@ Result explore(const Bounds& bounds, const Workers& workers = in_sequence) {
   Search search{bounds};
   const Outcome outcome = search.run({}, workers, go_on);
   return result_of(search, outcome);
+}
+
+Bounds many_states() {
+  Bounds bounds{.terms = 2, .entries = 1};
+  bounds.crashes = snowflk::testing::cases_of(0, 1, 1);
+  return bounds;
 }
 
 std::string saved(const Progress& progress) {
@@ -101,9 +108,9 @@ TEST_CASE("small worlds have this many states, and no violation") {
 }
 
 TEST_CASE("the distribution of pieces changes nothing, not even the path to each state") {
-  const Bounds bounds{.terms = 2, .entries = 1, .crashes = 1};
+  const Bounds bounds = many_states();
   const Result alone = explore(bounds);
-  CHECK(alone.states > 1000 * Search::kPieces);
+  CHECK(alone.states > snowflk::testing::cases_of(400, 1000, 1000) * Search::kPieces);
   CHECK(explore(bounds, threads(2)) == alone);
   CHECK(explore(bounds, threads(3)) == alone);
 }
@@ -121,7 +128,7 @@ TEST_CASE("states that differ only in names count as one: six times fewer, with 
 }
 
 TEST_CASE("a search that was saved and resumed ends like one that never stopped") {
-  const Bounds bounds{.terms = 2, .entries = 1, .crashes = 1};
+  const Bounds bounds = many_states();
   const Result whole = explore(bounds);
   Search search{bounds};
   u64 stops = 0;
@@ -132,7 +139,7 @@ TEST_CASE("a search that was saved and resumed ends like one that never stopped"
     auto again = loaded(saved(search.progress()));
     REQUIRE(again.has_value());
     search = Search{std::move(*again)};
-    limits.states = search.progress().states() + 20'000;
+    limits.states = search.progress().states() + snowflk::testing::cases_of(2'000, 20'000, 20'000);
     outcome = search.run(limits, in_sequence, go_on);
   }
   CHECK(stops > 3);

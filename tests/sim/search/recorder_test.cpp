@@ -9,6 +9,7 @@
 #include "sim/scenario/write.hpp"
 #include "sim/search/rewrites.hpp"
 #include "tests/catch.hpp"
+#include "tests/support/cases.hpp"
 
 namespace snowflk::sim::search {
 namespace {
@@ -155,7 +156,7 @@ TEST_CASE("damage to single pages is recorded, and the same reads meet it again"
     const scenario::Scenario scenario = of_faults(one.faults);
     std::vector<u64> damaged(one.damages.size(), 0);
     u64 met = 0;
-    for (u64 seed = 1; seed <= 6; ++seed) {
+    for (u64 seed = 1; seed <= snowflk::testing::cases_of(3, 6, 6); ++seed) {
       INFO(one.faults << ", seed " << seed);
       const Twice times = run_twice(scenario, seed);
       CHECK(times.first == times.again);
@@ -173,7 +174,7 @@ TEST_CASE("damage to single pages is recorded, and the same reads meet it again"
 TEST_CASE("a crash leaves an operation in progress in the same state as when it was recorded") {
   const scenario::Scenario scenario = of_faults(R"("process_crash_every": "500ms")");
   u64 differ = 0;
-  for (u64 seed = 1; seed <= 6; ++seed) {
+  for (u64 seed = 1; seed <= snowflk::testing::cases_of(3, 6, 6); ++seed) {
     INFO("seed " << seed);
     const Twice times = run_twice(scenario, seed);
     CHECK(times.first == times.again);
@@ -192,7 +193,7 @@ TEST_CASE("partial reads and damaged frames are recorded") {
   if (!scenario) FAIL(scenario::describe("parts", scenario.error()));
   u64 short_reads = 0;
   u64 damaged = 0;
-  for (u64 seed = 1; seed <= 6; ++seed) {
+  for (u64 seed = 1; seed <= snowflk::testing::cases_of(3, 6, 6); ++seed) {
     INFO("seed " << seed);
     const Twice times = run_twice(*scenario, seed);
     CHECK(times.first == times.again);
@@ -218,7 +219,7 @@ TEST_CASE("a node that was still reading when it crashed has no operation in pro
     return changed;
   };
   u64 differ = 0;
-  for (u64 seed = 1; seed <= 6; ++seed) {
+  for (u64 seed = 1; seed <= snowflk::testing::cases_of(3, 6, 6); ++seed) {
     INFO("seed " << seed);
     const Twice times = run_twice(*scenario, seed);
     CHECK(times.first == times.again);
@@ -236,14 +237,15 @@ TEST_CASE("streams are recorded, but most runs can be repeated without them too"
   REQUIRE(scenario);
   u64 told = 0;
   u64 by_themselves = 0;
-  for (u64 seed = 1; seed <= 60; ++seed) {
+  const u64 runs = snowflk::testing::cases_of(10, 60, 60);
+  for (u64 seed = 1; seed <= runs; ++seed) {
     const Twice times = run_twice(*scenario, seed);
     if (times.first == times.again) told += 1;
     const Twice without = run_twice(*scenario, seed, with_streams_by_themselves);
     if (without.first == without.again) by_themselves += 1;
   }
-  CHECK(told >= 58);
-  CHECK(by_themselves >= 48);
+  CHECK(told >= runs * 58 / 60);
+  CHECK(by_themselves >= runs * 48 / 60);
 }
 
 /// What each node received, and when: from its peers, its clock and its disk.

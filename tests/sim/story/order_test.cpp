@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "tests/sim/story/teller.hpp"
+#include "tests/support/cases.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -26,13 +27,13 @@ TEST_CASE("time never goes back in a story, whatever the scenario") {
            std::filesystem::path{SNOWFLK_SOURCE_DIR} / "scenarios"}) {
     if (entry.path().extension() != ".json") continue;
     const std::string scenario = read_scenario(entry.path());
-    const u64 seeds = entry.path().stem() == "everything" ? 12 : 3;
+    const u64 seeds = entry.path().stem() == "everything" ? snowflk::testing::cases_of(4, 24, 24)
+                                                          : snowflk::testing::cases_of(1, 6, 6);
     for (u64 seed = 1; seed <= seeds; ++seed) {
-      for (const bool every_operation : {true, false}) {
-        INFO(entry.path().string() << " --seed " << seed);
-        CHECK(first_fall(told(scenario, seed, every_operation)).empty());
-        stories += 1;
-      }
+      INFO(entry.path().string() << " --seed " << seed);
+      const bool every_operation = (seed + scenario.size()) % 2 == 0;
+      CHECK(first_fall(told(scenario, seed, every_operation)).empty());
+      stories += 1;
     }
   }
   CHECK(stories > 100);

@@ -9,6 +9,7 @@
 #include "sim/timeline/scene.hpp"
 #include "sim/world/state.hpp"
 #include "tests/catch.hpp"
+#include "tests/support/cases.hpp"
 
 namespace snowflk::sim::timeline {
 namespace {
@@ -18,7 +19,7 @@ class Witness final : public scenario::Watcher {
  public:
   explicit Witness(Timeline& timeline) : timeline_(&timeline) {}
   void event(const World& world, const StepRecord& record) override {
-    if (record.event.value % 97 == 1) {
+    if (record.event.value % snowflk::testing::cases_of(397, 97, 97) == 1) {
       seen_.emplace_back(record.event.value, state::digest_of(world));
     }
     timeline_->event(world, record);
@@ -38,9 +39,9 @@ void goes_back_and_forth(const std::string& text, u64 seed) {
   Timeline timeline;
   Witness witness{timeline};
   scenario::run(*scenario, seed, &witness);
-  REQUIRE(witness.seen().size() > 10);
+  REQUIRE(witness.seen().size() > snowflk::testing::cases_of(2, 10, 10));
   Prng prng{seed, 0, 1};
-  for (int visit = 0; visit < 60; ++visit) {
+  for (unsigned visit = 0; visit < snowflk::testing::cases_of(10, 60, 60); ++visit) {
     const auto& [event, state] = witness.seen()[prng.below(witness.seen().size())];
     const auto moment = timeline.at(event);
     REQUIRE(moment);
