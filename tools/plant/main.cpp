@@ -3,18 +3,25 @@
 // usage: snowflk_plant where TOP MUTANT...     prints each mutant with the sources that it changes
 //        snowflk_plant copy TOP MUTANT OUTPUT  writes the changed sources into one file
 //        snowflk_plant edit TOP MUTANT         changes the sources themselves
+//        snowflk_plant draw TOP SEED N FOLDER  makes N mutants by rule: FOLDER/R1.mutant and so on;
+//                                              prints how many there could be
 //
 // Exit codes: 0 done, 1 a mutant does not apply, 2 wrong arguments.
+#include <algorithm>
+#include <array>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
 #include <sstream>
 
 #include "tools/plant/plant.hpp"
+#include "tools/plant/rules.hpp"
 
 namespace {
 
 namespace fs = std::filesystem;
+using snowflk::plant::Change;
 using snowflk::plant::File;
 using snowflk::plant::Tree;
 
@@ -51,9 +58,37 @@ std::vector<File> changed_by(const Tree& tree, const std::string& mutant) {
   return {};
 }
 
+/// Whether random mutants may be in this source.
+bool is_sampled(const std::string& path) {
+  const auto is_below = [&](const char* folder) { return path.starts_with(folder); };
+  return std::ranges::any_of(
+             std::array{"core/raft/", "core/node/", "core/bitcask/", "core/machine/"}, is_below) &&
+         !is_below("core/bitcask/testing/") && !path.ends_with("/invariants.cpp");
+}
+
+bool draw(const Tree& tree, const std::string& seed, std::size_t wanted, const fs::path& folder) {
+  std::vector<Change> changes;
+  for (const File& file : tree.files()) {
+    if (is_sampled(file.path)) std::ranges::move(changes_of(file), std::back_inserter(changes));
+  }
+  shuffle(changes, seed);
+  std::size_t made = 0;
+  for (std::size_t at = 0; at < changes.size() && made < wanted; ++at) {
+    const File& file = *std::ranges::find(tree.files(), changes[at].path, &File::path);
+    const std::string mutant = mutant_of(changes[at], file, tree);
+    if (mutant.empty()) continue;
+    made += 1;
+    if (!put(folder / ("R" + std::to_string(made) + ".mutant"), mutant)) return false;
+  }
+  std::cout << changes.size() << "\n";
+  return true;
+}
+
 bool run(const std::vector<std::string>& words) {
   const fs::path top = words[1];
   const Tree tree = tree_at(top);
+  if (words[0] == "draw")
+    return draw(tree, words[2], std::strtoul(words[3].c_str(), nullptr, 10), words[4]);
   bool done = true;
   const std::size_t end = words[0] == "where" ? words.size() : 3;
   for (std::size_t at = 2; at < end; ++at) {
@@ -75,12 +110,13 @@ bool run(const std::vector<std::string>& words) {
 int main(int argc, char** argv) {
   const std::vector<std::string> words(argv + 1, argv + argc);
   const bool known =
-      words.size() >= 3 && (words[0] == "where" || (words[0] == "copy" && words.size() == 4) ||
-                            (words[0] == "edit" && words.size() == 3));
+      words.size() >= 3 &&
+      (words[0] == "where" || (words[0] == "copy" && words.size() == 4) ||
+       (words[0] == "edit" && words.size() == 3) || (words[0] == "draw" && words.size() == 5));
   if (known && fs::is_directory(words[1] + "/core") && fs::is_directory(words[1] + "/sim")) {
     return run(words) ? 0 : 1;
   }
   std::cerr << "usage: snowflk_plant where TOP MUTANT... | copy TOP MUTANT OUTPUT | edit TOP "
-               "MUTANT\n";
+               "MUTANT | draw TOP SEED N FOLDER\n";
   return 2;
 }

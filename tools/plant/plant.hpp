@@ -21,6 +21,7 @@ class Tree {
 
   /// The files that `mutant` changes, with their new texts; or why it does not apply.
   [[nodiscard]] std::expected<std::vector<File>, std::string> with(std::string_view mutant) const;
+  [[nodiscard]] const std::vector<File>& files() const { return files_; }
 
  private:
   std::vector<File> files_;

@@ -7,6 +7,7 @@
 
 #include "tests/catch.hpp"
 #include "tools/plant/plant.hpp"
+#include "tools/plant/rules.hpp"
 
 namespace snowflk {
 namespace {
@@ -119,6 +120,48 @@ TEST_CASE("a mutant that does not name exactly one place is refused") {
   CHECK_THAT(why("find:\n stop();\n"), Contains("pairs"));
   CHECK_THAT(why("rule: x\n"), Contains("pairs"));
   CHECK_THAT(why("find:\n stop\nreplace:\nfind:\n stop();\nreplace:\n"), Contains("overlap"));
+}
+
+std::set<std::string> made_of(const std::string& lines) {
+  std::set<std::string> made;
+  for (const auto& change : plant::changes_of({"a.cpp", "void f() {\n" + lines + "\n}\n"})) {
+    made.insert(change.after);
+  }
+  return made;
+}
+
+TEST_CASE("rules drop statements, change conditions and bounds, and leave out syncs") {
+  using Made = std::set<std::string>;
+  CHECK(made_of("  go(a, b);  // so") == Made{"{}"});
+  CHECK(made_of("  count_ += size;") == Made{"{}"});
+  CHECK(made_of("  if (a(b && c) || d) {") ==
+        Made{"if (!(a(b && c) || d)) {", "if (a(b && c)) {", "if (d) {"});
+  CHECK(made_of("  return a < b + 1;") == Made{"return a <= b + 1;", "return a < b;"});
+  CHECK(made_of("  const u64 at = issue(Sync{.file = {a, b}});") ==
+        Made{"const u64 at = issue(SyncDirectory{});"});
+}
+
+TEST_CASE("rules spare declarations, assertions and the parts of longer statements") {
+  CHECK(made_of("  std::vector<u64> rows(size + 10);").empty());
+  CHECK(made_of("  SNOWFLK_ASSERT(a &&\n                 b < c);").empty());
+  CHECK(made_of("  const u64 sum =\n      add(a, b);").empty());
+}
+
+TEST_CASE("a random mutant changes its own line, also if other lines are equal") {
+  const plant::File file{"a.cpp", "void f() {\n  go();\n}\nvoid g() {\n  go();\n}\n"};
+  const plant::Tree tree{{file}};
+  std::vector<plant::Change> changes = plant::changes_of(file);
+  REQUIRE(changes.size() == 2);
+  const auto changed = tree.with(plant::mutant_of(changes[1], file, tree));
+  REQUIRE(changed);
+  CHECK(changed->front().text == "void f() {\n  go();\n}\nvoid g() {\n  {}\n  }\n");
+  std::set<std::size_t> first;
+  for (const std::string seed : {"a", "b", "c", "d", "e", "f"}) {
+    changes = plant::changes_of(file);
+    plant::shuffle(changes, seed);
+    first.insert(changes.front().line);
+  }
+  CHECK(first.size() == 2);
 }
 
 }  // namespace

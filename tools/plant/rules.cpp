@@ -1,0 +1,192 @@
+#include "tools/plant/rules.hpp"
+
+#include <algorithm>
+#include <array>
+#include <sstream>
+#include <utility>
+
+#include "core/base/hash.hpp"
+
+namespace snowflk::plant {
+namespace {
+
+using Text = std::string_view;
+constexpr std::size_t kNowhere = Text::npos;
+
+std::vector<std::string> lines_in(const std::string& text) {
+  std::vector<std::string> lines;
+  std::istringstream in{text};
+  for (std::string line; std::getline(in, line);) lines.push_back(line);
+  return lines;
+}
+
+/// The line without its indentation and its comment.
+Text bare(Text line) {
+  line = line.substr(0, line.find("//"));
+  line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
+  return line.substr(0, line.find_last_not_of(' ') + 1);
+}
+
+/// The first `wanted` from `from` on that no bracket encloses which opens there or later.
+std::size_t find_outside(Text code, Text wanted, std::size_t from) {
+  int depth = 0;
+  for (std::size_t at = from; at < code.size() && depth >= 0; ++at) {
+    if (depth == 0 && code.substr(at).starts_with(wanted)) return at;
+    if (Text{"([{"}.contains(code[at])) depth += 1;
+    if (Text{")]}"}.contains(code[at])) depth -= 1;
+  }
+  return kNowhere;
+}
+
+/// Whether it is a call, an assignment, or an `if` with its statement. A declaration is none.
+bool is_whole_statement(Text code) {
+  if (!code.ends_with(';') || find_outside(code, ";", 0) != code.size() - 1) return false;
+  if (code.starts_with("if (") || code.starts_with("for (")) return true;
+  const std::size_t space = find_outside(code, " ", 0);
+  if (space == kNowhere) return code.ends_with(");") || code.contains("++") || code.contains("--");
+  const Text rest = code.substr(space + 1);
+  return rest.starts_with("= ") || (rest.size() > 2 && rest.substr(1).starts_with("= "));
+}
+
+class Rules {
+ public:
+  Rules(Text code, Change place, std::vector<Change>& changes)
+      : code_(code), place_(std::move(place)), changes_(changes) {}
+
+  void drop_statement() {
+    if (is_whole_statement(code_)) add("a statement is dropped", 0, code_.size(), "{}");
+  }
+
+  void change_condition() {
+    for (const Text head : {"if (", "} else if (", "while ("}) {
+      if (!code_.starts_with(head)) continue;
+      const std::size_t end = find_outside(code_, ")", head.size());
+      const Text condition = code_.substr(head.size(), end - head.size());
+      if (end == kNowhere || condition.contains(" = ")) return;
+      add("a condition is negated", head.size(), end, "!(" + std::string{condition} + ")");
+      halve(head.size(), end);
+    }
+    if (!code_.ends_with(';')) return;
+    if (code_.starts_with("return ")) halve(Text{"return "}.size(), code_.size() - 1);
+    if (code_.starts_with("const bool ")) halve(code_.find('=') + 2, code_.size() - 1);
+  }
+
+  void shift_bounds() {
+    constexpr std::array<std::pair<Text, Text>, 6> kShifts{{{" < ", " <= "},
+                                                            {" <= ", " < "},
+                                                            {" > ", " >= "},
+                                                            {" >= ", " > "},
+                                                            {" + 1", ""},
+                                                            {" - 1", ""}}};
+    for (const auto& [from, to] : kShifts) {
+      for (std::size_t at = 0; (at = code_.find(from, at)) != kNowhere; ++at) {
+        const std::size_t end = at + from.size();
+        const bool is_one =
+            !to.empty() || end == code_.size() || Text{" );,]"}.contains(code_[end]);
+        if (is_one) add("a bound is off by one", at, end, std::string{to});
+      }
+    }
+  }
+
+  /// The node still waits for an operation, but for one that does not make the same thing durable.
+  void leave_out_sync() {
+    constexpr Text kRule = "a sync is left out";
+    constexpr Text kOfDirectory = "SyncDirectory{}";
+    if (const std::size_t at = code_.find("Sync{"); at != kNowhere) {
+      add(kRule, at, find_outside(code_, "}", at + 5) + 1, std::string{kOfDirectory});
+    }
+    if (const std::size_t at = code_.find(kOfDirectory); at != kNowhere) {
+      add(kRule, at, at + kOfDirectory.size(), "Sync{.file = {bitcask::FileKind::meta, 0}}");
+    }
+  }
+
+ private:
+  /// Keeps what stands before the first operator, or what stands behind it.
+  void halve(std::size_t begin, std::size_t end) {
+    if (find_outside(code_, " ? ", begin) < end) return;
+    std::size_t at = find_outside(code_, " || ", begin);
+    if (at >= end) at = find_outside(code_, " && ", begin);
+    if (at >= end) return;
+    add("a condition is halved", at, end, "");
+    add("a condition is halved", begin, at + 4, "");
+  }
+
+  void add(Text rule, std::size_t begin, std::size_t end, const std::string& instead) {
+    Change change = place_;
+    change.rule = rule;
+    change.before = code_;
+    change.after = std::string{code_.substr(0, begin)} + instead + std::string{code_.substr(end)};
+    changes_.push_back(std::move(change));
+  }
+
+  Text code_;
+  Change place_;
+  std::vector<Change>& changes_;
+};
+
+}  // namespace
+
+std::vector<Change> changes_of(const File& file) {
+  std::vector<Change> changes;
+  const std::vector<std::string> lines = lines_in(file.text);
+  bool begins = true;   // a statement begins with this line
+  bool spared = false;  // the present statement is not changed
+  for (std::size_t at = 0; at < lines.size(); ++at) {
+    const Text code = bare(lines[at]);
+    if (code.empty() || code.starts_with('#')) continue;
+    spared = (spared && !begins) || code.contains("SNOWFLK_") || code.contains("static_assert") ||
+             code.contains("constexpr");
+    if (!spared && lines[at].starts_with("  ")) {
+      Rules rules{code,
+                  {.path = file.path, .line = at + 1, .rule = {}, .before = {}, .after = {}},
+                  changes};
+      if (begins) rules.drop_statement();
+      if (begins) rules.change_condition();
+      if (!code.contains('"')) rules.shift_bounds();
+      rules.leave_out_sync();
+    }
+    begins = Text{";{}:"}.contains(code.back());
+  }
+  return changes;
+}
+
+void shuffle(std::vector<Change>& changes, std::string_view seed) {
+  const u64 key = hash64(as_bytes(seed), 0);
+  std::vector<std::pair<u64, Change>> ranked;
+  for (Change& change : changes) {
+    const std::string text = change.path + change.before + change.after;
+    ranked.emplace_back(hash64(as_bytes(text), key), std::move(change));
+  }
+  // Equal lines of one file get ranks of their own, by their order.
+  std::ranges::stable_sort(ranked, {}, &std::pair<u64, Change>::first);
+  for (std::size_t at = ranked.size(), equal = 0; at-- > 1; equal = 0) {
+    while (equal < at && ranked[at - equal - 1].first == ranked[at].first) equal += 1;
+    if (equal != 0) ranked[at].first = mix64(ranked[at].first + equal);
+  }
+  std::ranges::stable_sort(ranked, {}, &std::pair<u64, Change>::first);
+  for (std::size_t at = 0; at < ranked.size(); ++at) changes[at] = std::move(ranked[at].second);
+}
+
+std::string mutant_of(const Change& change, const File& file, const Tree& tree) {
+  constexpr std::size_t kLinesAroundMax = 12;
+  const std::vector<std::string> lines = lines_in(file.text);
+  const std::size_t own = change.line - 1;
+  for (std::size_t around = 0; around <= kLinesAroundMax; ++around) {
+    std::string find;
+    std::string replace;
+    for (std::size_t at = own - std::min(own, around); at <= own + around && at < lines.size();
+         ++at) {
+      find += "  " + std::string{bare(lines[at])} + "\n";
+      replace += "  " + (at == own ? change.after : std::string{bare(lines[at])}) + "\n";
+    }
+    std::ostringstream text;
+    text << "rule: " << change.rule << "\nplace: " << change.path << ":" << change.line
+         << "\n\nfind:\n"
+         << find << "replace:\n"
+         << replace;
+    if (tree.with(text.str())) return text.str();
+  }
+  return {};
+}
+
+}  // namespace snowflk::plant
