@@ -91,7 +91,17 @@ bool DamagedBatch::seal() {
   SNOWFLK_ASSERT(next_ == extent_.count);
   std::array<std::byte, kUnitBytes> head{};
   std::ranges::copy(bytes().first(kUnitBytes), head.begin());
+  const Bytes checksums = bytes().subspan(kUnitBytes, table_at_ - kUnitBytes);
+  const std::vector<std::byte> before{checksums.begin(), checksums.end()};
   seal_again(body_bytes_, extent_.seed, bytes_);
+  // The head has CRCs of CRCs, in which two flipped bits of the body can cancel out. So checksums
+  // that agree with the head were intact, and must not have changed.
+  for (u64 at = 0; at < before.size(); at += kUnitBytes) {
+    const Bytes old = Bytes{before}.subspan(at, kUnitBytes);
+    const Bytes anew = checksums.subspan(at, kUnitBytes);
+    const bool was_intact = crc32c(old, extent_.seed) == crc32c(anew, extent_.seed);
+    if (was_intact && !std::ranges::equal(old, anew)) return false;
+  }
   return std::ranges::equal(head, bytes().first(kUnitBytes));
 }
 
