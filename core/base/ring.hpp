@@ -9,6 +9,13 @@
 
 namespace snowflk {
 
+/// Frees a buffer that is too large to keep for reuse. Otherwise each slot of a queue would come to
+/// keep as much as the largest element that ever passed through it.
+inline void release_if_large(std::vector<std::byte>& buffer, std::size_t kept_max = 16U << 10) {
+  if (buffer.capacity() > kept_max) buffer = std::vector<std::byte>{};
+}
+
+/// If T has a member release(), it is called for each element that leaves.
 template <class T>
 class Ring {
  public:
@@ -39,14 +46,18 @@ class Ring {
   }
   /// The slot keeps its element's memory, for extend().
   void pop_front() {
-    SNOWFLK_ASSERT(count_ > 0);
+    release(front());
     first_ = (first_ + 1) & (slots_.size() - 1);
     count_ -= 1;
   }
   void clear() {
+    for (std::size_t at = 0; at < count_; ++at) release((*this)[at]);
     first_ = 0;
     count_ = 0;
   }
+
+  /// All slots, also those that hold no element. It is for measuring memory.
+  [[nodiscard]] const std::vector<T>& slots() const { return slots_; }
 
   /// Drops every element for which `unwanted` holds; the others keep their order.
   template <class Predicate>
@@ -57,10 +68,14 @@ class Ring {
       if (kept != at) std::swap((*this)[kept], (*this)[at]);
       kept += 1;
     }
+    for (std::size_t at = kept; at < count_; ++at) release((*this)[at]);
     count_ = kept;
   }
 
  private:
+  static void release(T& element) {
+    if constexpr (requires { element.release(); }) element.release();
+  }
   void grow() {
     std::vector<T> larger(slots_.empty() ? 8 : slots_.size() * 2);
     for (std::size_t at = 0; at < count_; ++at) larger[at] = std::move((*this)[at]);

@@ -17,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/bounds.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/keys/records.hpp"
 #include "core/machine/reply.hpp"
@@ -168,7 +169,7 @@ enum class ApplyStatus : u8 {
 
 /// The bound of the state that a machine has in its own members. A larger state belongs into the
 /// records.
-inline constexpr u64 kStateBytesMax = 16U << 20;
+inline constexpr u64 kStateBytesMax = kShippedBounds.state_bytes_max;
 /// From this version on, a snapshot holds all that a machine decides by, and names its fields.
 inline constexpr u16 kWholeStateSince = 5;
 

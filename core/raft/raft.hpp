@@ -17,6 +17,7 @@
 #include <span>
 #include <vector>
 
+#include "core/base/bounds.hpp"
 #include "core/base/prng.hpp"
 #include "core/base/state.hpp"
 #include "core/raft/log.hpp"
@@ -33,10 +34,11 @@ struct Options {
   Duration election_timeout_min = milliseconds(150);
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);
-  u32 entries_per_message_max = 1024;
+  u32 entries_per_message_max = kShippedBounds.entries_per_message_max;
   u64 bytes_per_message_max = 1ULL << 20;
-  u32 inflight_messages_max = 4;  // at most Inflight::kMessagesMax
-  u64 inflight_bytes_max = 4ULL << 20;
+  u32 inflight_messages_max = kShippedBounds.inflight_messages_max;  // <= Inflight::kMessagesMax
+  u64 inflight_bytes_max = kShippedBounds.inflight_bytes_max;
+  u64 peer_reads_max = kShippedBounds.peer_reads_max;
   bool check_quorum = true;       // a leader that no majority answers steps down (thesis §6.2)
   bool leader_stickiness = true;  // no vote or pre-vote while a leader is heard (thesis §4.2.3)
   bool check_expensive_invariants = false;
@@ -44,8 +46,6 @@ struct Options {
 
 class Raft {
  public:
-  /// With so many reads pending, a leader drops further ones of other servers, which ask again.
-  static constexpr std::size_t kPendingReadsMax = 4096;
   /// A message whose term is further ahead is refused: a cluster cannot have had so many elections
   /// while this server was away (ten a second for 13 years).
   static constexpr u64 kTermLeapMax = 1ULL << 32;

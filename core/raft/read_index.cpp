@@ -23,7 +23,7 @@ bool Raft::read_index(Instant /*now*/, ReadId read, Output& out) {
 void Raft::on(Instant /*now*/, NodeId from, const ReadIndex& m, Output& out) {
   if (role_ != Role::leader) return;              // The sender asks again.
   if (m.term < hard_state_.current_term) return;  // The sender follows an earlier leader.
-  if (pending_reads_.size() >= kPendingReadsMax) return;
+  if (pending_reads_.size() >= options_.peer_reads_max) return;  // The sender asks again.
   register_read(from, m.read, out);
 }
 

@@ -79,6 +79,12 @@ struct FaultOptions {
   // Since version 9. These hit only the nodes that rot may hit (sim/world/tampering.hpp).
   Duration roll_back_every;
   Duration diverge_every;
+  // Since version 10.
+  Duration lane_stall_every;
+  Duration io_error_every;
+  Duration command_every;
+  Duration aimed_every;
+  bool spares_new_cluster = false;
   // NOLINTNEXTLINE(readability-function-size): one row an option.
   static constexpr auto fields() {
     return field_list(
@@ -202,7 +208,21 @@ struct FaultOptions {
               "Mean time between two steps of an operator who copies a follower's directory, later "
               "sets it back to that copy, and admits it again"},
         Field{"diverge_every_ns", &FaultOptions::diverge_every,
-              "Mean time between two silent changes of a node's state"});
+              "Mean time between two silent changes of a node's state"},
+        Field{"lane_stall_every_ns", &FaultOptions::lane_stall_every,
+              "Mean time between two stalls of a disk's reads, or of one of its two lanes; the "
+              "rest goes on"},
+        Field{"io_error_every_ns", &FaultOptions::io_error_every,
+              "Mean time between two errors of a disk: its next operation of some kind fails, or "
+              "several reads of one place do"},
+        Field{"command_every_ns", &FaultOptions::command_every,
+              "Mean time between two commands of an operator, each of any kind and at any moment"},
+        Field{"aimed_every_ns", &FaultOptions::aimed_every,
+              "Mean time between two faults, of any class, that wait for a rare event of a node "
+              "and follow it within a few steps"},
+        Field{"spares_new_cluster", &FaultOptions::spares_new_cluster,
+              "No disk is damaged, and no node is left out, until the cluster has begun and uses "
+              "its version: it needs all nodes for that"});
   }
 };
 
@@ -240,6 +260,10 @@ enum class FaultClass : u8 {
   mistake,
   roll_back,
   diverge,
+  lane_stall,
+  io_error,
+  command,
+  aimed,
 };
 
 /// Whom the faults of a class hit. Half of those with `one_node` or `each_node` are aimed at the
@@ -257,24 +281,27 @@ struct FaultRow {
   Duration FaultOptions::* every = nullptr;
   Hits hits = Hits::cluster;
   Duration FaultOptions::* lasts = nullptr;  // the mean length; null: none, or drawn otherwise
+  /// Its weight among the aimed faults, even where the class is off. Only a class that is within
+  /// the bounds of every world has one. Any other class has the weight 1 where it is on.
+  u32 aimed = 0;
 };
 
 inline constexpr std::array kFaultRows = [] {
   using enum FaultClass;
   using O = FaultOptions;
   return std::array{
-      FaultRow{process_crash, &O::process_crash_every, Hits::each_node},
-      FaultRow{machine_crash, &O::machine_crash_every, Hits::each_node},
-      FaultRow{power_cut, &O::power_cut_every, Hits::cluster},
-      FaultRow{pause, &O::pause_every, Hits::each_node, &O::pause_mean},
-      FaultRow{partition, &O::partition_every, Hits::cluster, &O::cut_mean},
-      FaultRow{one_way, &O::one_way_every, Hits::cluster, &O::cut_mean},
+      FaultRow{process_crash, &O::process_crash_every, Hits::each_node, nullptr, 3},
+      FaultRow{machine_crash, &O::machine_crash_every, Hits::each_node, nullptr, 5},
+      FaultRow{power_cut, &O::power_cut_every, Hits::cluster, nullptr, 1},
+      FaultRow{pause, &O::pause_every, Hits::each_node, &O::pause_mean, 1},
+      FaultRow{partition, &O::partition_every, Hits::cluster, &O::cut_mean, 3},
+      FaultRow{one_way, &O::one_way_every, Hits::cluster, &O::cut_mean, 1},
       FaultRow{jam, &O::jam_every, Hits::cluster, &O::cut_mean},
       FaultRow{client_cut, &O::client_cut_every, Hits::one_node, &O::cut_mean},
-      FaultRow{reset, &O::reset_every, Hits::cluster},
+      FaultRow{reset, &O::reset_every, Hits::cluster, nullptr, 1},
       FaultRow{clock_jump, &O::clock_jump_every, Hits::each_node_alike},
-      FaultRow{stall, &O::stall_every, Hits::each_node, &O::stall_mean},
-      FaultRow{disk_full, &O::disk_full_every, Hits::each_node, &O::disk_full_mean},
+      FaultRow{stall, &O::stall_every, Hits::each_node, &O::stall_mean, 1},
+      FaultRow{disk_full, &O::disk_full_every, Hits::each_node, &O::disk_full_mean, 2},
       FaultRow{rot, &O::rot_every, Hits::damaged_node},
       FaultRow{shape, &O::shape_every, Hits::cluster, &O::cut_mean},
       FaultRow{swizzle, &O::swizzle_every, Hits::cluster, &O::cut_mean},
@@ -286,15 +313,19 @@ inline constexpr std::array kFaultRows = [] {
       FaultRow{misdirected_write, &O::misdirected_write_every, Hits::damaged_node},
       FaultRow{lost_file, &O::lost_file_every, Hits::damaged_node},
       FaultRow{wipe, &O::wipe_every, Hits::damaged_node},
-      FaultRow{coup, &O::coup_every, Hits::cluster},
-      FaultRow{relapse, &O::relapse_every, Hits::one_node, &O::relapse_mean},
+      FaultRow{coup, &O::coup_every, Hits::cluster, nullptr, 1},
+      FaultRow{relapse, &O::relapse_every, Hits::one_node, &O::relapse_mean, 1},
       FaultRow{lost_vote, &O::lost_vote_every, Hits::damaged_node},
       FaultRow{upgrade, &O::upgrade_every, Hits::each_node},
       FaultRow{kind_loss, &O::kind_loss_every, Hits::cluster, &O::cut_mean},
-      FaultRow{stop, &O::stop_every, Hits::each_node},
+      FaultRow{stop, &O::stop_every, Hits::each_node, nullptr, 2},
       FaultRow{mistake, &O::mistake_every, Hits::one_node},
       FaultRow{roll_back, &O::roll_back_every, Hits::damaged_node},
       FaultRow{diverge, &O::diverge_every, Hits::damaged_node},
+      FaultRow{lane_stall, &O::lane_stall_every, Hits::each_node, &O::stall_mean, 3},
+      FaultRow{io_error, &O::io_error_every, Hits::each_node, nullptr, 3},
+      FaultRow{command, &O::command_every, Hits::one_node, nullptr, 2},
+      FaultRow{aimed, &O::aimed_every, Hits::cluster},
   };
 }();
 inline constexpr unsigned kFaultClassCount = kFaultRows.size();

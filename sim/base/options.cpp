@@ -193,18 +193,15 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.heartbeat_interval = options.node.heartbeat_interval;
   made.park_timeout = options.node.park_timeout;
   made.request_timeout = options.node.request_timeout;
-  made.entries_per_message_max = options.node.entries_per_message_max;
   made.segment_bytes = options.node.segment_bytes;
   made.batch_bytes_max = options.node.batch_bytes_max;
   made.value_cache_bytes = options.node.value_cache_bytes;
-  made.applies_per_step_max = options.node.applies_per_step_max;
-  made.reply_bytes_per_step_max = options.node.reply_bytes_per_step_max;
+  made.bounds = static_cast<const NodeBounds&>(options.node);
   // A cluster that was made by an earlier version learns the ids of its directories.
   const u16 first = minor_of(options.node.minor, first_version(options));
   made.introduces = options.node.introductions || !has_ids(first);
   made.version = minor_of(options.node.minor, 0);
   if (!options.node.introductions) made.first_version = first;
-  made.state_bytes_max = options.node.state_bytes_max;
   made.check_quorum = options.node.check_quorum;
   made.leader_stickiness = options.node.leader_stickiness;
   made.compacts = options.node.compacts;

@@ -8,6 +8,7 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/describe.hpp"
@@ -180,19 +181,16 @@ struct WorkloadOptions {
 };
 
 /// What the nodes are started with (core/node/api/options.hpp), the same for all.
-struct NodeTimes {
+struct NodeTimes : NodeBounds {
   static constexpr std::string_view kName = "node";
   Duration election_timeout_min = milliseconds(150);
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);
   Duration park_timeout = milliseconds(600);
   Duration request_timeout = milliseconds(2000);
-  u32 entries_per_message_max = 1024;
   u64 segment_bytes = 256ULL << 10;
   u64 batch_bytes_max = 64ULL << 10;
   u64 value_cache_bytes = 64ULL << 10;
-  u32 applies_per_step_max = limits::kAppliesPerStepMax;
-  u64 reply_bytes_per_step_max = limits::kReplyBytesPerStepMax;
   bool introductions = false;
   bool check_quorum = true;
   bool leader_stickiness = true;
@@ -202,8 +200,7 @@ struct NodeTimes {
   bool copies_hints = false;
   Duration scrub_interval{};
   u32 minor = kOldestMinor;  // to wire::kFrameMinor
-  u64 state_bytes_max = machine::kStateBytesMax;
-  static constexpr auto fields() {
+  static constexpr auto fields_with(auto... bounds) {
     return field_list(
         Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
               "The shortest election timeout"},
@@ -214,16 +211,10 @@ struct NodeTimes {
         Field{"park_timeout_ns", &NodeTimes::park_timeout, "How long a request waits for a leader"},
         Field{"request_timeout_ns", &NodeTimes::request_timeout,
               "How long a write may take before its outcome is unknown"},
-        Field{"entries_per_message_max", &NodeTimes::entries_per_message_max,
-              "How many entries one AppendEntries carries at most"},
         Field{"segment_bytes", &NodeTimes::segment_bytes, "Size of a log segment"},
         Field{"batch_bytes_max", &NodeTimes::batch_bytes_max,
               "The largest payload that is written at once"},
         Field{"value_cache_bytes", &NodeTimes::value_cache_bytes, "Memory for values"},
-        Field{"applies_per_step_max", &NodeTimes::applies_per_step_max,
-              "How many entries one step applies at most"},
-        Field{"reply_bytes_per_step_max", &NodeTimes::reply_bytes_per_step_max,
-              "A step ends when its replies have this many bytes"},
         Field{"introductions", &NodeTimes::introductions,
               "Nodes begin without the ids of each other's directories, as those of a new cluster "
               "do, and introduce themselves"},
@@ -243,9 +234,13 @@ struct NodeTimes {
         Field{"minor", &NodeTimes::minor,
               "The minor version of the wire format that the nodes run, 4 or 5; the versions of "
               "single nodes count from it"},
-        Field{"state_bytes_max", &NodeTimes::state_bytes_max,
-              "The bound of a type's state in memory, at most 16 MiB; the state of a snapshot "
-              "travels in pieces of a 64th of it"});
+        bounds...);
+  }
+  static constexpr auto fields() {
+    return []<std::size_t... kAt>(std::index_sequence<kAt...>) {
+      return fields_with(Field<NodeTimes, u64>{
+          kBoundRows[kAt].field.name, kBoundRows[kAt].field.member, kBoundRows[kAt].field.help}...);
+    }(std::make_index_sequence<kBoundRows.size()>{});
   }
 };
 

@@ -33,13 +33,13 @@ enum class EventKind : u8 {
   client_gone,      // argument: connection
   client_broken,    // argument: connection
   client_patience,  // argument: operation
-  fault,            // argument: class of faults
-  fault_goes_on,    // argument: which of the ongoing faults
-  crash,            // of a node; argument: OrderedCrash
-  resume,           // a paused node goes on
-  scripted_input,   // a script gives a node an input; argument: ScriptedInput
-  leave_out,        // a node; argument: LastingFault
-  recorded,         // an input of a real node; argument: its place in the journal
+  fault,           // argument: class of faults; above its lowest byte, the node that it is aimed at
+  fault_goes_on,   // argument: which of the ongoing faults
+  crash,           // of a node; argument: OrderedCrash
+  resume,          // a paused node goes on
+  scripted_input,  // a script gives a node an input; argument: ScriptedInput
+  leave_out,       // a node; argument: LastingFault
+  recorded,        // an input of a real node; argument: its place in the journal
 };
 
 struct Pending {

@@ -29,6 +29,7 @@ struct StepView {
   std::span<const node::Event> events;
   std::span<const node::Send> sends;
   std::span<const node::Reply> replies;
+  std::span<const bitcask::DiskRead> reads;
   std::span<const node::Halt> halt;  // at most one
   NodeId heard_from;                 // who sent the frame that this step took in; nobody: no frame
   Bytes heard;                       // that frame, as it arrived
@@ -48,6 +49,7 @@ struct StepView {
   bool began_anew = false;    // if it has started in this step: with a new directory
   bool rolled_back = false;   // its directory was ever set back to an older copy
   bool any_diverged = false;  // the state of some node was ever changed behind its back
+  bool disk_harmed = false;   // its disk was ever damaged, or has failed a read
   bool woken_in_vain = false;         // a deadline woke it, and the next has passed too
   const raft::Log* log = nullptr;     // null until the node runs
   const node::Node* state = nullptr;  // null in tests that need no node

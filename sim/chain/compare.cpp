@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -130,13 +131,16 @@ FieldDifference first_field(const Json& a, const Json& b) {
   return difference;
 }
 
-/// `a` without the members that `b` lacks, at any depth.
+/// `a` without the members that `b` lacks, at any depth. They are sorted, because builds may list
+/// them in different orders.
 Json common_part(const Json& a, const Json& b) {
   if (!a.is_object() || !b.is_object()) return a;
-  Json common = Json::object();
+  std::set<std::string> keys;
   for (const auto& [key, value] : a.items()) {
-    if (const auto other = b.find(key); other != b.end()) common[key] = common_part(value, *other);
+    if (b.contains(key)) keys.insert(key);
   }
+  Json common = Json::object();
+  for (const std::string& key : keys) common[key] = common_part(a.at(key), b.at(key));
   return common;
 }
 

@@ -17,7 +17,7 @@ class BoundedSteps {
   [[nodiscard]] Finding observe(const StepView& view) const;
 
  private:
-  u32 applies_max_;
+  u64 applies_max_;
   u64 reply_bytes_max_;
 };
 

@@ -59,6 +59,7 @@ void Checks::observe(const StepView& view) {
   keep(snapshot_rules_.observe(view));
   keep(kept_for_others_.observe(view));
   if (!view.events.empty()) observe_events(view);
+  if (!view.events.empty() || !view.reads.empty()) keep(true_alarms(view));
   // Refinement comes last: it finds most of what the other checks find, but their reports name the
   // broken promise.
   keep(refinement_.observe(view));
@@ -75,7 +76,6 @@ void Checks::observe_events(const StepView& view) {
   keep(state_digest_.observe(view));
   keep(stamps_never_fall_.observe(view));
   keep(contradictions_.observe(view));
-  keep(true_alarms(view));
   committed_log_.observe(view);
 }
 

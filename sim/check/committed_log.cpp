@@ -15,7 +15,7 @@ void CommittedLog::first_applied(const StepView& view, const node::Applied& appl
   if (view.state == nullptr) return;
   entry.time = view.state->store().time_at(applied.index);
   entry.version = view.state->versions().in_use(applied.index);
-  state_bytes_max_ = view.state->options().state_bytes_max;
+  state_bytes_max_ = view.state->options().bounds.state_bytes_max;
 }
 
 }  // namespace snowflk::sim

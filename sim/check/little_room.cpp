@@ -9,8 +9,6 @@
 
 #include "core/bitcask/compaction/merge_choice.hpp"
 #include "core/node/membership/versions.hpp"
-#include "sim/world/script_controls.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -30,12 +28,12 @@ u64 reserve_of(const node::Node& node) {
 class RoomTrial {
  public:
   /// Each disk has room for so many halves of its reserve.
-  RoomTrial(const World& world, u64 halves) : world_(world) {
+  RoomTrial(const WatchedWorld& trial, u64 halves) : trial_(trial) {
     for (const NodeId id : world_.nodes()) {
       reserve_ = std::min(reserve_, reserve_of(world_.node(id)));
     }
     for (const NodeId id : world_.nodes()) {
-      ScriptControls{world_}.leave_room(id, reserve_ * halves / 2);
+      trial_.controls().leave_room(id, reserve_ * halves / 2);
     }
   }
 
@@ -57,15 +55,15 @@ class RoomTrial {
     write(2 * (reserve + world_.options().node.segment_bytes) +
           world_.node(behind).file_bytes() / 4);
     run_for(milliseconds(200));
-    ScriptControls{world_}.leave_room(behind, 0);
+    trial_.controls().leave_room(behind, 0);
     write(2 * reserve);
     deletion.erase(deletion.begin() + 1, deletion.begin() + 1 + staying);
     if (!ask(deletion, seconds(1))) return broken("one full follower has stopped a deletion");
     const LogIndex deleted = world_.node(world_.leader()).applied_index();
     for (int waited = 0; waited < 30; ++waited) {
-      if (world_.node(behind).applied_index() >= deleted) return std::nullopt;
+      if (world_.node(behind).applied_index() >= deleted) return trial_.violation();
       for (const NodeId id : world_.nodes()) {
-        ScriptControls{world_}.give(id, ScriptedInput::compact);
+        trial_.controls().give(id, ScriptedInput::compact);
       }
       run_for(world_.options().node.election_timeout_max * 3);
     }
@@ -80,14 +78,18 @@ class RoomTrial {
       if (seen % 4 == 0 && seen <= 1024) call.emplace_back(as_text(key));
     });
     ask(call, seconds(1));
-    for (const NodeId id : world_.nodes()) ScriptControls{world_}.give(id, ScriptedInput::compact);
+    for (const NodeId id : world_.nodes()) trial_.controls().give(id, ScriptedInput::compact);
     run_for(seconds(2));
+    trial_.wait(seconds(20), [&] {  // Small bounds make many merges of one.
+      return std::ranges::none_of(world_.nodes(),
+                                  [&](NodeId id) { return world_.node(id).is_compacting(); });
+    });
     for (const NodeId id : world_.nodes()) {
       if (has_cheap_merge(world_.node(id))) {
         return broken(fmt::format("n{} left out a merge for which it had room", id.value));
       }
     }
-    return std::nullopt;
+    return trial_.violation();
   }
 
   /// Sends deletions that free nothing, until their entries take more room than the reserve.
@@ -96,13 +98,14 @@ class RoomTrial {
     for (u64 sent = 0; sent < 2 * reserve_; sent += call.back().size()) ask(call, microseconds(10));
     run_for(world_.options().node.request_timeout + seconds(2));
     for (int tried = 0; tried < 10; ++tried) {
-      if (ask({"DEL", "rest"}, seconds(1))) return std::nullopt;
+      if (ask({"DEL", "rest"}, seconds(1))) return trial_.violation();
     }
     return broken("deletions have stopped the cluster");
   }
 
  private:
-  static Violation broken(std::string_view what) {
+  [[nodiscard]] Violation broken(std::string_view what) const {
+    if (trial_.violation()) return *trial_.violation();
     return {.property = "little_room",
             .kind = ViolationKind::liveness,
             .sentence = fmt::format("on nearly full disks, {}", what)};
@@ -122,29 +125,27 @@ class RoomTrial {
     });
   }
 
-  void run_for(Duration span) {
-    const VirtualTime end = world_.now() + span;
-    while (world_.step(end)) {
-    }
-  }
+  void run_for(Duration span) { trial_.run_for(span); }
 
   /// Whether the command has succeeded after `span`.
   bool ask(const std::vector<std::string>& call, Duration span) {
     const std::vector<std::string_view> words{call.begin(), call.end()};
     const NodeId to = world_.leader().nobody() ? world_.nodes().front() : world_.leader();
     const OperationId asked =
-        ScriptControls{world_}.propose(to, words, world_.options().node.request_timeout);
+        trial_.controls().propose(to, words, world_.options().node.request_timeout);
     run_for(span);
     return world_.history().operation(asked).outcome == Outcome::ok;
   }
 
-  World world_;
+  WatchedWorld trial_;
+  const World& world_ = trial_.world();
   u64 reserve_ = UINT64_MAX;  // the smallest one
 };
 
 }  // namespace
 
-Finding judge_little_room(const World& world) {
+Finding judge_little_room(const WatchedWorld& trial) {
+  const World& world = trial.world();
   const DiskOptions& disk = world.options().disk;
   const bool were_small = disk.capacity_bytes != 0 || disk.weak_capacity_bytes != 0;
   if (!were_small || world.leader().nobody()) return std::nullopt;
@@ -153,13 +154,13 @@ Finding judge_little_room(const World& world) {
            world.host(id).disk.damages().empty();
   });
   if (!all_are_fit) return std::nullopt;
-  if (Finding finding = RoomTrial{world, 1}.merges()) return finding;
-  if (Finding finding = RoomTrial{world, 0}.deletes()) return finding;
+  if (Finding finding = RoomTrial{trial, 1}.merges()) return finding;
+  if (Finding finding = RoomTrial{trial, 0}.deletes()) return finding;
   const node::Node& leader = world.node(world.leader());
   const bool can_drop =
       world.size() >= 3 && world.options().node.repairs &&
       leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::Behind>;
-  return can_drop ? RoomTrial{world, kAmpleRoom}.strands() : std::nullopt;
+  return can_drop ? RoomTrial{trial, kAmpleRoom}.strands() : std::nullopt;
 }
 
 }  // namespace snowflk::sim

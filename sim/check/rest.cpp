@@ -12,9 +12,9 @@
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/versions.hpp"
 #include "sim/check/little_room.hpp"
+#include "sim/check/memory.hpp"
+#include "sim/check/restart.hpp"
 #include "sim/world/metadata.hpp"
-#include "sim/world/script_controls.hpp"
-#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -31,9 +31,7 @@ constexpr u64 kSmallHintsBytes = 144 << 10;  // that hints and their copies may 
 
 class Trial {
  public:
-  explicit Trial(const World& world) : world_(world), heartbeat_(options().heartbeat_interval) {
-    world_.hasten();
-  }
+  Trial(const World& world, const Checks& checks) : trial_(world, checks) { trial_.hasten(); }
 
   Finding judge() {
     for (const NodeId node : world_.nodes()) {
@@ -53,9 +51,12 @@ class Trial {
       reads(node);
     }
     keeps_nothing();
-    if (!finding_) finding_ = judge_little_room(world_);
+    const auto goes_on = [&] { return !finding_ && !trial_.violation() && !trial_.found_damage(); };
+    if (goes_on()) finding_ = judge_memory(world_);
+    if (goes_on()) finding_ = judge_little_room(trial_);
+    if (goes_on()) finding_ = judge_restart(trial_);
     if (options().compacts) gives_space_back();
-    return finding_;
+    return finding_ ? finding_ : trial_.violation();
   }
 
  private:
@@ -75,31 +76,10 @@ class Trial {
     const u64 reads = disk(node).reads - world_.node(node).comparison().hash().reads();
     return disk(node).writes + disk(node).syncs + (scrubs ? 0 : reads);
   }
-  bool step(VirtualTime end) {
-    const auto record = world_.step(end);
-    if (!record || !record->stepped || found_damage_) return record.has_value();
-    const Host& host = world_.host(record->node);
-    const auto note = [&] { found_damage_ = !host.disk.damages().empty(); };
-    for_each_event(world_.view(*record),
-                   Overloaded{[&](const node::Refusing&) { note(); },
-                              [&](const node::SnapshotDamaged&) { note(); }, [](const auto&) {}});
-    return true;
-  }
-  void run_for(Duration span) {
-    const VirtualTime end = world_.now() + span;
-    while (step(end)) {
-    }
-  }
-  template <class Ready>
-  bool wait(Duration span, Ready&& ready) {
-    const VirtualTime end = world_.now() + span;
-    while (!ready()) {
-      if (!step(end)) return ready();
-    }
-    return true;
-  }
+  void run_for(Duration span) { trial_.run_for(span); }
+  /// The bounds do not apply during a repair.
   void unless(bool holds, std::string_view what) {
-    if (holds || finding_ || found_damage_) return;
+    if (holds || finding_ || trial_.violation() || trial_.found_damage()) return;
     finding_ = Violation{.property = "rest",
                          .kind = ViolationKind::liveness,
                          .sentence = fmt::format("the cluster was at rest, but {}", what)};
@@ -108,7 +88,7 @@ class Trial {
   /// A node may notice late that a peer has lost its power, and connects to it only then.
   bool serves_again(NodeId node) {
     const VirtualTime end = world_.now() + kReconnecting;
-    while (world_.now() < end) {
+    while (world_.now() < end && !trial_.violation()) {
       if (ask(node, kWrite)) return true;
       run_for(heartbeat_);
     }
@@ -125,7 +105,8 @@ class Trial {
         const bitcask::FileKind kind = found.file.kind;
         return !bitcask::is_numbered(kind) && kind != bitcask::FileKind::reserve;
       }));
-      unless(others <= kFilesMax,
+      // The next start makes up for a removal that has failed.
+      unless(others <= kFilesMax + disk(node).ordered_errors,
              fmt::format("the directory of n{} has {} files besides data and hints", node.value,
                          others));
     }
@@ -257,10 +238,9 @@ class Trial {
 
   /// Whether the answer came in time.
   bool ask(NodeId node, std::span<const std::string_view> words) {
-    const OperationId asked =
-        ScriptControls{world_}.propose(node, words, options().request_timeout);
-    return wait(kAnswerMax,
-                [&] { return world_.history().operation(asked).outcome == Outcome::ok; });
+    const OperationId asked = trial_.controls().propose(node, words, options().request_timeout);
+    return trial_.wait(kAnswerMax,
+                       [&] { return world_.history().operation(asked).outcome == Outcome::ok; });
   }
 
   [[nodiscard]] bool all_have_applied() const {
@@ -276,7 +256,7 @@ class Trial {
            fmt::format("n{} did not answer a write within {}", asked.value, print(kAnswerMax)));
     reads(NodeId{1 + asked.value % world_.size()});  // Another node has not applied it yet.
     const Duration timeout = heartbeat_ * 2 + kAnswerMax;
-    unless(wait(timeout, [&] { return all_have_applied(); }),
+    unless(trial_.wait(timeout, [&] { return all_have_applied(); }),
            fmt::format("not all nodes applied a write within {}", print(timeout)));
     run_for(kSettling);
     for (const NodeId node : world_.nodes()) {
@@ -286,8 +266,12 @@ class Trial {
       unless(world_.node(node).store().is_quiet(),
              fmt::format("the last batch of n{} has no witness after {}", node.value,
                          print(kSettling)));
-      // A snapshot writes as much as has changed since the one before.
-      const bool few = options().compacts ? syncs <= kWithSnapshotMax
+      // A snapshot writes as much as has changed since the one before. Small merges come several
+      // at a time.
+      const bool merges_little = options().small_files_max != kShippedBounds.small_files_max ||
+                                 options().merge_records_max != kShippedBounds.merge_records_max ||
+                                 options().merge_bytes_max != kShippedBounds.merge_bytes_max;
+      const bool few = options().compacts ? syncs <= kWithSnapshotMax * (merges_little ? 4 : 1)
                                           : std::max(writes, syncs) <= kOperationsPerWriteMax;
       unless(few, fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
                               node.value, writes, syncs));
@@ -299,14 +283,16 @@ class Trial {
            fmt::format("n{} did not answer a read within {}", asked.value, print(kAnswerMax)));
   }
 
-  World world_;
-  Duration heartbeat_;
+  WatchedWorld trial_;
+  const World& world_ = trial_.world();
+  Duration heartbeat_ = options().heartbeat_interval;
   Finding finding_;
-  bool found_damage_ = false;  // The bounds do not apply during a repair.
 };
 
 }  // namespace
 
-Finding judge_rest(const World& world) { return Trial{world}.judge(); }
+Finding judge_rest(const World& world, const Checks& checks) {
+  return Trial{world, checks}.judge();
+}
 
 }  // namespace snowflk::sim

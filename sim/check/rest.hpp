@@ -9,10 +9,11 @@
 
 namespace snowflk::sim {
 
+class Checks;
 class World;
 
 /// Tries it on a copy of `world`, whose own run does not change. REQUIRES: the world is healed, all
 /// nodes take part, their logs are equal, and all clients have their answers.
-Finding judge_rest(const World& world);
+Finding judge_rest(const World& world, const Checks& checks);
 
 }  // namespace snowflk::sim

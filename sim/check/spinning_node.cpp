@@ -15,14 +15,13 @@ Violation spins(const StepView& view, const std::string& how) {
 Finding SpinningNode::observe(const StepView& view) {
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   Activity& activity = nodes_[view.node.value - 1];
-  if (activity.instant != view.at) {
+  if (view.at - activity.instant > kWindow) {
     activity.instant = view.at;
     activity.inputs = 0;
   }
   activity.inputs += 1;
-  if (activity.inputs > kInputsPerInstantMax) {
-    return spins(view,
-                 "took in " + std::to_string(activity.inputs) + " inputs while no time passed");
+  if (activity.inputs > kInputsMax) {
+    return spins(view, "took in " + std::to_string(activity.inputs) + " inputs in 10 ms");
   }
 
   if (!view.woken_in_vain) return std::nullopt;

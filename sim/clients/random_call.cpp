@@ -11,11 +11,11 @@ struct Call {
   std::vector<kv::Argument> arguments;
 };
 
-std::vector<Call> calls_of_the_machine() {
+std::vector<Call> calls_of(Caller caller) {
   std::vector<Call> calls;
   for (const kv::CommandSpec& spec : kv::command_table().rows()) {
     const bool by_operators = (spec.flags & kv::kAdmin) != 0;
-    if (kv::find_op(spec.op) == nullptr || by_operators) continue;
+    if (kv::find_op(spec.op) == nullptr || by_operators != (caller == Caller::admin)) continue;
     calls.push_back({spec.name, kv::arguments_of(spec.synopsis)});
   }
   return calls;
@@ -34,9 +34,12 @@ void append_part(const Part& part, const WordFor& word_for, std::vector<std::str
 
 }  // namespace
 
-void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words) {
-  static const std::vector<Call> kCalls = calls_of_the_machine();
-  const Call& call = kCalls[prng.below(kCalls.size())];
+void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words,
+               Caller caller) {
+  static const std::vector<Call> kOfClients = calls_of(Caller::client);
+  static const std::vector<Call> kOfAdmins = calls_of(Caller::admin);
+  const std::vector<Call>& calls = caller == Caller::client ? kOfClients : kOfAdmins;
+  const Call& call = calls[prng.below(calls.size())];
   words.assign(1, std::string{call.name});
   for (const kv::Argument& argument : call.arguments) {
     if (argument.optional && prng.chance({1, 2})) continue;

@@ -11,11 +11,15 @@
 
 namespace snowflk::sim {
 
+/// Whose commands are drawn: those that the table marks with kAdmin, or the others.
+enum class Caller : u8 { client, admin };
+
 /// Returns the word for a name in a synopsis, such as "key" or "increment".
 using WordFor = std::function<std::string(std::string_view name)>;
 
 /// Replaces `words` by a random call. What may be repeated comes up to three times, and rarely up
 /// to `many` times.
-void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words);
+void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words,
+               Caller caller = Caller::client);
 
 }  // namespace snowflk::sim

@@ -129,6 +129,7 @@ Duration Disk::duration_of(const DiskTask& task) {
 // do not do that, and neither does the model of torn writes.
 void Disk::draw_go(DiskTask& task) {
   if (task.action != DiskActionKind::write) return;
+  counters_.largest_write = std::max<u64>(counters_.largest_write, task.bytes.size());
   const u64 left = task.bytes.size() - task.done;
   task.this_time = left;
   if (left == 0) return;
@@ -153,7 +154,9 @@ std::optional<DiskOpFinished> Disk::finish(Lane lane, Schedule& schedule, u32 in
   SNOWFLK_ASSERT(state.executing);
   SNOWFLK_ASSERT(!state.queue.empty());
   if (stalls(state, schedule.now())) {
-    schedule_front(lane, schedule, incarnation, stalled_until_);
+    // The healing may end a lane's stall early, so the operation looks again soon.
+    const VirtualTime soon = std::min(state.stalled_until, schedule.now() + milliseconds(20));
+    schedule_front(lane, schedule, incarnation, std::max(stalled_until_, soon));
     return std::nullopt;
   }
   DiskTask& task = state.queue.front();

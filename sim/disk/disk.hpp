@@ -43,6 +43,7 @@ struct DiskTask {
 
 struct DiskCounters {
   u64 bytes_written = 0;
+  u64 largest_write = 0;  // in bytes, of those that were issued
   u64 writes = 0;
   u64 syncs = 0;
   u64 reads = 0;
@@ -64,10 +65,10 @@ struct DiskCounters {
   u64 wipes = 0;
   u64 lies = 0;     // syncs that reported success and made nothing durable
   u64 choices = 0;  // Disk::choices() at the last power cut with Unsynced::chosen
-  SNOWFLK_STATE(bytes_written, writes, syncs, reads, write_errors, sync_errors, ordered_errors,
-                read_errors, short_writes, short_reads, writebacks, no_space, sectors_at_risk,
-                rotted, garbage, blemishes, bad_sector_reads, blemished_reads, lost_files, wipes,
-                lies, choices);
+  SNOWFLK_STATE(bytes_written, largest_write, writes, syncs, reads, write_errors, sync_errors,
+                ordered_errors, read_errors, short_writes, short_reads, writebacks, no_space,
+                sectors_at_risk, rotted, garbage, blemishes, bad_sector_reads, blemished_reads,
+                lost_files, wipes, lies, choices);
 };
 
 class Disk {
@@ -128,6 +129,10 @@ class Disk {
 
   void stall_until(VirtualTime until) { stalled_until_ = until; }
   [[nodiscard]] VirtualTime stalled_until() const { return stalled_until_; }
+  /// No operation of this lane ends before `until`; the other lane and reads go on.
+  void stall_lane(bitcask::Lane lane, VirtualTime until) { lane_of(lane).stalled_until = until; }
+  /// Reads that are issued before `until` begin only then; both lanes go on.
+  void stall_reads(VirtualTime until) { reads_stalled_until_ = until; }
   void set_full(bool full) { full_ = full; }
   /// Flips a drawn bit of a durable byte. Nothing: no byte is durable, or the drawn one is spared.
   std::optional<DiskRotted> rot(Prng& prng, bool spares_metadata = false);
@@ -191,8 +196,13 @@ class Disk {
   void fail_read(std::optional<bitcask::FileId> file, u64 offset, u64 bytes = 0) {
     fail_reads_.push_back({.file = file, .offset = offset, .bytes = bytes});
   }
-  /// Cancels all ordered failures.
+  /// The next read fails, and so do further ones of its place, `times` in all.
+  void fail_one_place(u64 times) {
+    fail_reads_.push_back({.file = std::nullopt, .offset = 0, .bytes = 0, .times = times});
+  }
+  /// Cancels all ordered failures, and the stalls of lanes.
   void fail_no_more() {
+    for (LaneState& lane : lanes_) lane.stalled_until = {};
     fail_next_.clear();
     fail_reads_.clear();
   }
@@ -220,6 +230,10 @@ class Disk {
   /// The damage to bytes that are still there, in the order in which it happened. Damage that was
   /// undone is not among it, except lost files that came back.
   [[nodiscard]] std::vector<DiskDamage> damages() const;
+  /// Whether it was ever damaged, has failed a read, or has lied about a sync.
+  [[nodiscard]] bool was_harmed() const {
+    return was_damaged_ || counters_.read_errors + counters_.ordered_errors + counters_.lies != 0;
+  }
   [[nodiscard]] u64 used_bytes() const;
 
  private:
@@ -230,7 +244,9 @@ class Disk {
     bool held = false;
     std::optional<bitcask::DiskError> ordered_error;  // with which a script fails the front
     bool ordered = false;  // by a script: the front ends even while the disk stalls
-    SNOWFLK_STATE(queue, SNOWFLK_NOT_STATE(spare), executing, held, ordered_error, ordered);
+    VirtualTime stalled_until;
+    SNOWFLK_STATE(queue, SNOWFLK_NOT_STATE(spare), executing, held, ordered_error, ordered,
+                  stalled_until);
   };
   struct Job {
     bitcask::DiskRead asked;
@@ -272,7 +288,8 @@ class Disk {
     std::optional<bitcask::FileId> file;  // nothing: any file
     u64 offset = 0;
     u64 bytes = 0;  // how many it returns at most; 0: it fails
-    SNOWFLK_STATE(file, offset, bytes);
+    u64 times = 1;
+    SNOWFLK_STATE(file, offset, bytes, times);
     friend bool operator==(const FailingRead&, const FailingRead&) = default;
   };
   struct Lost {
@@ -289,7 +306,7 @@ class Disk {
   void schedule_front(bitcask::Lane lane, Schedule& schedule, u32 incarnation, VirtualTime at);
   Duration duration_of(const DiskTask& task);
   [[nodiscard]] bool stalls(const LaneState& lane, VirtualTime now) const {
-    return !lane.ordered && stalled_until_ > now;
+    return !lane.ordered && std::max(stalled_until_, lane.stalled_until) > now;
   }
   bool fails_by_order(DiskActionKind action);
   /// Removes and returns the failure that a script ordered for this read.
@@ -335,10 +352,12 @@ class Disk {
   u64 last_inode_ = 0;
   NodeId node_;
   VirtualTime stalled_until_;
+  VirtualTime reads_stalled_until_;
   VirtualTime last_finished_;  // when an operation last ended
   bool full_ = false;
   bool lies_ = false;
   bool has_misled_ = false;
+  bool was_damaged_ = false;
   std::string chosen_;  // see choose()
   SectorFaults sector_faults_;
   std::vector<Lost> lost_;
@@ -353,10 +372,10 @@ class Disk {
   Prng writeback_;
   DiskCounters counters_;
   SNOWFLK_STATE(options_, lanes_, reads_, reads_are_held_, held_reads_, inodes_, names_,
-                durable_names_, unsynced_names_, last_inode_, node_, stalled_until_, last_finished_,
-                full_, lies_, has_misled_, chosen_, sector_faults_, lost_, damages_, fail_next_,
-                fail_reads_, begun_, under_way_at_crash_, latency_, errors_, crashes_, writeback_,
-                counters_);
+                durable_names_, unsynced_names_, last_inode_, node_, stalled_until_,
+                reads_stalled_until_, last_finished_, full_, lies_, has_misled_, was_damaged_,
+                chosen_, sector_faults_, lost_, damages_, fail_next_, fail_reads_, begun_,
+                under_way_at_crash_, latency_, errors_, crashes_, writeback_, counters_);
 };
 
 }  // namespace snowflk::sim

@@ -19,7 +19,8 @@ void Disk::issue(const bitcask::DiskRead& read, Schedule& schedule, u32 incarnat
     return;
   }
   const Duration length = geometric(latency_, options_.read_mean);
-  schedule.push(done(issued, std::max(schedule.now(), stalled_until_) + length));
+  schedule.push(
+      done(issued, std::max({schedule.now(), stalled_until_, reads_stalled_until_}) + length));
 }
 
 Pending Disk::done(const HeldRead& read, VirtualTime at) const {
@@ -71,7 +72,8 @@ std::optional<Disk::FailingRead> Disk::take_order(const bitcask::DiskRead& read)
   });
   if (told != fail_reads_.end()) {
     const FailingRead order = *told;
-    fail_reads_.erase(told);
+    *told = {.file = read.file, .offset = read.offset, .bytes = 0, .times = order.times - 1};
+    if (told->times == 0) fail_reads_.erase(told);
     return order;
   }
   if (!fails_by_order(DiskActionKind::read)) return std::nullopt;

@@ -11,13 +11,18 @@ namespace {
 template <class Archive>
 void carry_options(Archive& archive, node::Options& options) {
   const auto all = [&](auto&... each) { (carry(archive, each), ...); };
+  // A server has the shipped bounds. The format has three of them all the same.
+  NodeBounds& bounds = options.bounds;
+  auto entries = static_cast<u32>(bounds.entries_per_message_max);
+  auto applies = static_cast<u32>(bounds.applies_per_step_max);
   all(options.cluster, options.self, options.voters, options.bootstrap,
       options.election_timeout_min, options.election_timeout_max, options.heartbeat_interval,
-      options.park_timeout, options.request_timeout, options.entries_per_message_max,
-      options.segment_bytes, options.batch_bytes_max, options.value_cache_bytes,
-      options.applies_per_step_max, options.reply_bytes_per_step_max, options.check_quorum,
-      options.leader_stickiness, options.introduces, options.version, options.first_version,
-      options.check_expensive_invariants, options.compacts);
+      options.park_timeout, options.request_timeout, entries, options.segment_bytes,
+      options.batch_bytes_max, options.value_cache_bytes, applies, bounds.reply_bytes_per_step_max,
+      options.check_quorum, options.leader_stickiness, options.introduces, options.version,
+      options.first_version, options.check_expensive_invariants, options.compacts);
+  bounds.entries_per_message_max = entries;
+  bounds.applies_per_step_max = applies;
 }
 
 template <class Archive>

@@ -216,6 +216,20 @@ bool leave_out_drawn(RunState& run) {
   return run.settle();
 }
 
+/// An operator who has given up members upgrades them afterwards.
+bool upgrade_given_up(RunState& run) {
+  if (!run.world.may_have_given_up()) return true;
+  i64 newest = -kVersionsAway;
+  for (const NodeId id : run.world.nodes()) {
+    newest = std::max(newest, run.world.host(id).newest_version);
+  }
+  for (const NodeId id : run.world.nodes()) {
+    const bool is_older = run.world.host(id).next_version < newest;
+    if (is_older && !run.world.is_left_out(id)) run.controls().upgrade(id, newest);
+  }
+  return run.settle();
+}
+
 bool anybody_is_left_out(const World& world) {
   return std::ranges::any_of(world.nodes(), [&](NodeId id) { return world.is_left_out(id); });
 }
@@ -263,13 +277,18 @@ bool reads_a_lost_value(const World& world, const Clients::FinalRead& read) {
 /// The final read that must have an answer and has none. The exceptions:
 /// - an impatient client may leave while its answer is under way;
 /// - a read may find rot, and then that node stops answering others too;
-/// - a single node refuses the read of a damaged value.
+/// - a single node refuses the read of a damaged value;
+/// - the clients can send more reads at once than a node lets wait.
 std::optional<Clients::FinalRead> unanswered(const World& world) {
-  const bool impatient = world.options().workload.timeout < kAnswerTimeout;
+  const WorkloadOptions& workload = world.options().workload;
+  const NodeBounds& bounds = world.options().node;
+  const u64 at_once = u64{workload.clients} * workload.pipeline;
+  const bool may_be_busy = at_once > std::min(bounds.pending_reads_max, bounds.peer_reads_max);
+  const bool impatient = workload.timeout < kAnswerTimeout;
   for (const Clients::FinalRead& read : world.clients().final_reads()) {
     const Outcome outcome = world.history().operation(read.operation).outcome;
     if (outcome == Outcome::ok || !is_in_core(world, read.node)) continue;
-    if (outcome == Outcome::failed && reads_a_lost_value(world, read)) continue;
+    if (outcome == Outcome::failed && (may_be_busy || reads_a_lost_value(world, read))) continue;
     if (outcome != Outcome::unknown || !impatient) return read;
   }
   return std::nullopt;
@@ -333,14 +352,14 @@ bool rests_well(RunState& run) {
   const World& world = run.world;
   if (world.options().safety_only || core_size(world) != world.size()) return true;
   if (!unrest(run).empty() || is_split(world)) return true;
-  run.violation = judge_rest(world);
+  run.violation = judge_rest(world, run.checks);
   return !run.violation;
 }
 
 }  // namespace
 
 bool converge(RunState& run) {
-  if (!leave_out_drawn(run)) return false;
+  if (!leave_out_drawn(run) || !upgrade_given_up(run)) return false;
   run.say("faults stop: links are joined, and nodes that are down start");
   let_go(run);
   run.change().heal();

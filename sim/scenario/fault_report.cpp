@@ -112,12 +112,10 @@ std::vector<DrawnFault> drawn_faults(const WorldOptions& options) {
   if (options.workload.loyal_ppm != 0) {
     faults.push_back({"loyal", percent(options.workload.loyal_ppm)});
   }
-  if (options.node.applies_per_step_max != limits::kAppliesPerStepMax) {
-    faults.push_back({"applies_per_step", fmt::format("{}", options.node.applies_per_step_max)});
-  }
-  if (options.node.reply_bytes_per_step_max != limits::kReplyBytesPerStepMax) {
-    faults.push_back(
-        {"reply_bytes_per_step", fmt::format("{}", options.node.reply_bytes_per_step_max)});
+  for (const BoundRow& row : kBoundRows) {
+    const u64 bound = options.node.*row.field.member;
+    if (bound == row.shipped) continue;
+    faults.push_back({std::string{fault_name(row.field.name)}, fmt::format("{}", bound)});
   }
   if (options.clock.drift_ppm_max != 0) {
     faults.push_back({"drift", percent(options.clock.drift_ppm_max)});

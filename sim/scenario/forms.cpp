@@ -33,6 +33,12 @@ constexpr ValueShape shape_of(std::string_view field) {
     return ValueShape{.kind = Kind::integer, .low = 1, .high = kVersionsAway};
   }
   if (field == "value_bytes") return ValueShape{.kind = Kind::integer, .low = 0, .high = 60'000};
+  for (const BoundRow& row : kBoundRows) {
+    if (field != row.field.name) continue;
+    return {.kind = Kind::integer,
+            .low = static_cast<i64>(row.least),
+            .high = static_cast<i64>(row.most)};
+  }
   if constexpr (std::is_same_v<Member, Duration>) return kDuration;
   if constexpr (std::is_same_v<Member, bool>) return kFlag;
   if (field.ends_with("_ppm")) return kShare;

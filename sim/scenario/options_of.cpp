@@ -65,6 +65,9 @@ void fit_minorities(const Value& file, WorldOptions& options) {
     most = std::min(most, options.safety_only ? options.nodes : minority);
   }
   if (file.find("nodes") == nullptr) most = std::min(most, options.nodes);
+  if (!said(file, "disk", "weak_nodes")) {
+    options.disk.weak_nodes = std::min(options.disk.weak_nodes, options.nodes);
+  }
   if (!said(file, "faults", "left_out_max")) {
     options.faults.left_out_max = std::min(options.faults.left_out_max, minority);
   }

@@ -11,6 +11,7 @@
 #include "core/trace/json.hpp"
 #include "sim/scenario/forms.hpp"
 #include "sim/scenario/verbs.hpp"
+#include "sim/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
 
@@ -105,7 +106,63 @@ std::string versions_text(const std::vector<i64>& versions) {
   return nodes.object();
 }
 
+/// Writes a value of a file again.
+std::string file_text_of(const Value& value) {
+  std::vector<std::string> items;
+  for (std::size_t at = 0; at < value.items.size(); ++at) {
+    const std::string key = value.keys.empty() ? "" : json_text(value.keys[at]) + ": ";
+    items.push_back(key + file_text_of(value.items[at]));
+  }
+  switch (value.kind) {
+    case ValueKind::null: break;
+    case ValueKind::boolean: return value.boolean ? "true" : "false";
+    case ValueKind::integer: return fmt::format("{}", value.integer);
+    case ValueKind::number: return value.text;
+    case ValueKind::text: return json_text(value.text);
+    case ValueKind::list: return fmt::format("[{}]", fmt::join(items, ", "));
+    case ValueKind::object: return fmt::format("{{{}}}", fmt::join(items, ", "));
+  }
+  return "null";
+}
+
 }  // namespace
+
+std::string write_world(const Scenario& scenario, const WorldOptions& options) {
+  // Only a swarm can go beyond the bounds. Any other file needs no generator.
+  const bool draws = options.safety_only;
+  const WorldOptions base =
+      draws ? swarm_options(options.seed, scenario.generator, scenario.mode, *scenario.type)
+            : quiet_options(scenario);
+  std::vector<std::string> keys;
+  std::vector<std::string> lines;
+  const auto add = [&](std::string_view key, const std::string& value) {
+    keys.emplace_back(key);
+    if (!value.empty()) lines.push_back(fmt::format("  {}: {}", json_text(key), value));
+  };
+  add("story", json_text(scenario.story));
+  add("swarm", draws ? "true" : "");
+  add("generator", draws ? fmt::format("{}", scenario.generator) : "");
+  add("mode", draws ? json_text(name_of(scenario.mode)) : "");
+  add("nodes", fmt::format("{}", options.nodes));
+  add("seed", fmt::format("{}", options.seed));
+  add("duration", value_text("duration", options.chaos));
+  add("converge_within", value_text("converge_within", options.converge_within));
+  add("network", group_text(options.network, base.network));
+  add("disk", group_text(options.disk, base.disk));
+  add("clock", group_text(options.clock, base.clock));
+  add("faults", group_text(options.faults, base.faults));
+  const std::string workload =
+      group_text(options.workload, draws ? base.workload : WorkloadOptions{});
+  add("workload", workload.empty() ? "{}" : workload);
+  add("node", group_text(options.node, base.node));
+  add("versions", options.versions.empty() ? "" : versions_text(options.versions));
+  for (std::size_t at = 0; at < scenario.file.keys.size(); ++at) {
+    const std::string& key = scenario.file.keys[at];
+    const bool is_written = std::ranges::count(keys, key) != 0 || key == "$schema";
+    if (!is_written) add(key, file_text_of(scenario.file.items[at]));
+  }
+  return fmt::format("{{\n{}\n}}\n", fmt::join(lines, ",\n"));
+}
 
 std::string write_step(const Step& step) {
   Members members;

@@ -19,6 +19,10 @@ std::string json_texts(const std::vector<std::string>& texts);
 /// that the file has as "expect".
 std::string write(const Scenario& scenario, const WorldOptions& options, std::string_view expect);
 
+/// The file that `scenario` was read from, with its present story, and with `options` in place of
+/// those that it set or drew.
+std::string write_world(const Scenario& scenario, const WorldOptions& options);
+
 /// One step as it stands in such a file. REQUIRES: it has no claims, or is written without them.
 std::string write_step(const Step& step);
 

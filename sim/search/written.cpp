@@ -142,9 +142,10 @@ Recording with_leaders_named(const Recording& recording, Effort& effort) {
 std::string file_of(const Recording& recording, const Failure& failure, std::string_view origin) {
   Recording told = recording;
   const bool asserted = failure.property.starts_with("assertion: ");
-  told.scenario.story =
-      fmt::format("This schedule, shrunk from {}, broke {} when it was found: {}", origin,
-                  asserted ? "an assertion" : failure.property, failure.sentence);
+  told.scenario.story = fmt::format("This {}, shrunk from {}, broke {} when it was found: {}",
+                                    told.scenario.recorded ? "schedule" : "world", origin,
+                                    asserted ? "an assertion" : failure.property, failure.sentence);
+  if (!told.scenario.recorded) return scenario::write_world(told.scenario, told.options);
   // Every correct core meets this expectation. The checks judge the run in any case.
   return scenario::write(told.scenario, told.options, R"({"leaders_per_term_max": 1})");
 }

@@ -1,5 +1,7 @@
 #include "sim/state/visitor.hpp"
 
+#include <utility>
+
 #include <fmt/format.h>
 
 namespace snowflk::sim::state {
@@ -11,6 +13,8 @@ constexpr std::string_view kHosts = "hosts";  // of a world: listed as n1, n2 ..
 }  // namespace
 
 void Visitor::bytes(Bytes bytes) {
+  measured_.buffers += bytes.size();
+  if (sizes_ != nullptr) return;
   const u64 hash = hash64(bytes, kHashKey);
   if (list_ == nullptr) {
     digest_.add(bytes.size());
@@ -53,6 +57,34 @@ void Visitor::enter_element(std::size_t place) {
   } else {
     path_ += fmt::format("[{}]", place);
   }
+}
+
+void Visitor::enter_measured(std::string_view name) {
+  if (unnamed_ != 0 || lengths_.size() == 5) {
+    unnamed_ += 1;
+    return;
+  }
+  add_measured();
+  enter_member(name);
+}
+
+void Visitor::leave_measured() {
+  if (unnamed_ != 0) {
+    unnamed_ -= 1;
+    return;
+  }
+  add_measured();
+  leave_part();
+}
+
+void Visitor::add_measured() {
+  // Most parts are single numbers, which are not worth a row.
+  constexpr u64 kBytesMin = 64;
+  const Size size = std::exchange(measured_, {});
+  if (size.numbers + size.buffers < kBytesMin) return;
+  Size& sum = (*sizes_)[path_];
+  sum.numbers += size.numbers;
+  sum.buffers += size.buffers;
 }
 
 void Visitor::leave_part() {

@@ -1,9 +1,10 @@
-// Receives every part of a state from the walk (sim/state/walk.hpp). Makes a digest of them, or a
-// list with the name of each part.
+// Receives every part of a state from the walk (sim/state/walk.hpp). Makes a digest of them, a list
+// with the name of each part, or the sums of their sizes.
 //
-// One class does both, so that the walk is compiled once.
+// One class does all three, so that the walk is compiled once.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,17 +19,29 @@ namespace snowflk::sim::state {
 template <class T>
 concept Number = std::is_arithmetic_v<T> || std::is_enum_v<T> || Scalar<T>;
 
+struct Size {
+  u64 numbers = 0;  // bytes of numbers, also of those in tables and queues
+  u64 buffers = 0;  // bytes of texts and of other buffers
+};
+/// By the path of a part, such as "store.writer.batch". A path has at most five names, and
+/// ends at the first container.
+using Sizes = std::map<std::string, Size>;
+
 class Visitor {
  public:
   /// Makes a digest.
   Visitor() = default;
   /// Appends one line for each part to `list`, which is borrowed.
   explicit Visitor(std::string& list) : list_(&list) {}
+  /// Adds to `sizes`, which is borrowed.
+  explicit Visitor(Sizes& sizes) : sizes_(&sizes) {}
 
   template <Number T>
   void value(const T& number) {
     if constexpr (Scalar<T>) {
       value(number.value);
+    } else if (sizes_ != nullptr) {
+      measured_.numbers += sizeof(T);
     } else if (list_ == nullptr) {
       digest_.add(static_cast<u64>(number));
     } else if constexpr (NamedEnum<T>) {
@@ -48,15 +61,19 @@ class Visitor {
   /// What follows, up to leave(), is in the member `name`.
   void enter(std::string_view name) {
     if (list_ != nullptr) enter_member(name);
+    if (sizes_ != nullptr) enter_measured(name);
   }
   /// What follows, up to leave(), is in the element `place`.
   void enter(std::size_t place) {
     if (list_ != nullptr) enter_element(place);
+    if (sizes_ != nullptr) unnamed_ += 1;
   }
   void leave() {
     if (list_ != nullptr) leave_part();
+    if (sizes_ != nullptr) leave_measured();
   }
 
+  [[nodiscard]] bool measures() const { return sizes_ != nullptr; }
   [[nodiscard]] Digest digest() const { return digest_.finished(); }
 
  private:
@@ -66,6 +83,9 @@ class Visitor {
   void enter_member(std::string_view name);
   void enter_element(std::size_t place);
   void leave_part();
+  void enter_measured(std::string_view name);
+  void leave_measured();
+  void add_measured();
 
   Digest digest_;
   PageBytes last_page_;
@@ -75,6 +95,10 @@ class Visitor {
   std::string path_;                  // "n2.node.raft.commit_index"
   std::vector<std::size_t> lengths_;  // of the path, before each of its names was added
   bool in_host_ = false;
+
+  Sizes* sizes_ = nullptr;
+  Size measured_;    // what the present path has, and is not in sizes_ yet
+  u64 unnamed_ = 0;  // how many levels below the present path the walk is
 };
 
 }  // namespace snowflk::sim::state

@@ -151,6 +151,7 @@ void walk_kind(Visitor& visitor, const std::vector<T>& value) {
 }
 template <class T>
 void walk_kind(Visitor& visitor, const Ring<T>& value) {
+  if (visitor.measures()) return walk_elements(visitor, value.slots());
   walk_elements(visitor, value);
 }
 template <class T, std::size_t kSize>

@@ -280,7 +280,7 @@ void draw_clients(Prng& prng, bool narrow, WorkloadOptions& workload) {
 /// What version 8 adds, likewise: where pages are read as before their last write, some of them are
 /// the last page of the log. Some wiped nodes are started as if they were new. Some clusters that
 /// are upgraded begin in the version before this build's. Clients do more.
-WorldOptions draw_eighth(u64 seed) {
+WorldOptions draw_unfocused(u64 seed) {
   WorldOptions options = draw_seventh(seed);
   Prng prng = stream_of(seed, 0, Stream::swarm_eighth);
   const u32 last = maybe_ppm(prng, 200'000, 1'000'000);
@@ -324,6 +324,10 @@ WorldOptions draw_eighth(u64 seed) {
   options.node.scrub_interval = maybe_every(prng, seconds(1), seconds(8));
   options.node.copies_hints = prng.chance({1, 2});
   options.network.bytes_per_second /= 2;  // so that these clients still fill a narrow link
+  return options;
+}
+WorldOptions draw_eighth(u64 seed) {
+  const WorldOptions options = draw_unfocused(seed);
   return is_calm(seed) ? options : draw_kind(seed, options);
 }
 
@@ -339,9 +343,9 @@ WorldOptions draw_of(u64 seed, u32 generator, const machine::Type& type) {
     case 8: return draw_eighth(seed);
     default: break;
   }
-  WorldOptions options = draw_eighth(seed);
+  WorldOptions options = generator == 9 ? draw_eighth(seed) : draw_unfocused(seed);
   options.type = &type;  // Some kinds of worlds need the key-value store.
-  return draw_ninth(seed, options, is_calm(seed));
+  return (generator == 9 ? draw_ninth : draw_tenth)(seed, options, is_calm(seed));
 }
 
 WorldOptions draw_beyond(u64 seed, u32 generator, const machine::Type& type) {

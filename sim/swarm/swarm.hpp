@@ -1,10 +1,10 @@
 // The swarm draws a run's options from its seed: which faults happen, how often, and how large
 // everything is.
 //
-// Each class of faults is off in at least half of all seeds, and three runs in ten have no disk
-// fault at all. Rates are drawn evenly over octaves. Only a minority of the nodes gets damaged
-// disks, so the others must converge after the faults; `beyond` has no such limit. No disk lies
-// about a sync. In about half of all worlds, a minority stays faulty when the others are healed.
+// Each class of faults is off in most seeds. Rates are drawn evenly over octaves. Only a minority
+// of the nodes gets damaged disks, so the others must converge after the faults; `beyond` has no
+// such limit. No disk lies about a sync. In some worlds, a minority stays faulty when the others
+// are healed.
 #pragma once
 
 #include "core/base/describe.hpp"

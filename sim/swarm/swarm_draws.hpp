@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <span>
 
 #include "sim/base/random.hpp"
 #include "sim/swarm/swarm.hpp"
@@ -59,6 +60,15 @@ void weaken_members(Prng prng, WorldOptions& options);
 
 /// A kind of generator version 9: a type's state has a small bound, and travels in pieces.
 void bound_state(Prng prng, WorldOptions& options);
+
+/// Sets the options that must come together to show one sort of bug.
+using Focus = void (*)(Prng prng, WorldOptions& options);
+/// Those that generator versions 8 and 9 have added.
+std::span<const Focus> eighth_focuses();
+std::span<const Focus> ninth_focuses();
+
+/// What generator version 10 makes of the world `options` of version 8 before it has a kind.
+WorldOptions draw_tenth(u64 seed, WorldOptions options, bool calm);
 
 /// Few and mild faults in a small world that is soon over.
 WorldOptions draw_lite(u64 seed, u32 generator);

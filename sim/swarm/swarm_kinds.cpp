@@ -304,6 +304,8 @@ constexpr std::array kKinds{&restart_one_by_one,
 
 }  // namespace
 
+std::span<const Focus> eighth_focuses() { return kKinds; }
+
 WorldOptions calmed(WorldOptions options) {
   const NetworkOptions network = options.network;
   const DiskOptions disk = options.disk;

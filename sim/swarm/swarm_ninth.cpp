@@ -53,6 +53,8 @@ constexpr std::array kNinthKinds{&weaken_members, &use_older_copies, &let_states
 
 }  // namespace
 
+std::span<const Focus> ninth_focuses() { return kNinthKinds; }
+
 bool may_be_of_ninth_kind(u64 seed) {
   return stream_of(seed, 0, Stream::swarm_ninth).below(kSeedsPerNinthKind) < kNinthKinds.size();
 }

@@ -2,17 +2,21 @@
 
 #include <poll.h>
 #include <signal.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <cstring>
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "core/base/assert.hpp"
+#include "sim/base/step_marks.hpp"
 #include "sim/workers/child_process.hpp"
 
 namespace snowflk::sim {
@@ -79,11 +83,30 @@ void on_assertion(const AssertInfo& info) {
   ::_exit(7);
 }
 
+/// Comes after each kStepSecondsMax of processor time.
+void on_time_spent(int) {
+  static u64 before = 0;
+  const u64 marks = step_marks();
+  if (marks % 2 == 0 || std::exchange(before, marks) != marks) return;
+  send_result(RunStatus::assertion, "a step of a node ends (sim/workers/runner.cpp)");
+  ::_exit(7);
+}
+
+/// A node that loops within a step ends its run, and not the whole swarm.
+void watch_steps() {
+  // The check of a user's code waits for ten seconds, and names the command.
+  constexpr timeval kStepSecondsMax{.tv_sec = 15, .tv_usec = 0};
+  std::signal(SIGPROF, on_time_spent);
+  const itimerval every{.it_interval = kStepSecondsMax, .it_value = kStepSecondsMax};
+  ::setitimer(ITIMER_PROF, &every, nullptr);
+}
+
 [[noreturn]] void work_until_closed(int seeds, int results,
                                     const std::function<std::string(u64)>& work) {
   u64& seed = assignment().seed;
   assignment().results = results;
   set_assert_handler(on_assertion);
+  watch_steps();
   while (read_all(seeds, &seed, sizeof seed)) {
     const std::string text = work(seed);
     send_result(RunStatus::finished, text);

@@ -4,6 +4,7 @@
 
 #include "sim/world/coup.hpp"
 #include "sim/world/lost_vote.hpp"
+#include "sim/world/operator.hpp"
 #include "sim/world/swizzle.hpp"
 
 namespace snowflk::sim {
@@ -11,7 +12,9 @@ namespace snowflk::sim {
 bool FaultInjector::begin(const Pending& pending, StepRecord& record) {
   const auto fault = world_.faults_.draw(pending.argument, world_.leader(), world_.schedule_);
   if (!fault) return false;
+  if (row_of(fault->kind).hits == Hits::damaged_node && world_.is_spared()) return false;
   record.node = {};
+  if (fault->is_aimed) world_.faults_.count(FaultClass::aimed);
   if (!begin(*fault, record)) return false;
   world_.faults_.count(fault->kind);
   return true;
@@ -54,6 +57,10 @@ bool FaultInjector::begin(const Fault& fault, StepRecord& record) {
     case FaultClass::coup: Coup::begin(world_, fault); return false;
     case FaultClass::lost_vote: LostVote{world_}.arm_trap(fault); return false;
     case FaultClass::mistake: order_by_mistake(fault); return false;
+    case FaultClass::lane_stall: stall_lane(fault); return false;
+    case FaultClass::io_error: order_error(fault); return false;
+    case FaultClass::command: Operator{world_}.give_command(fault.node); return false;
+    case FaultClass::aimed: world_.aim_.load(); return false;
   }
   return false;
 }
@@ -246,10 +253,11 @@ bool FaultInjector::arm_trap(const Fault& fault) {
 }
 
 /// Whether an operator would start the node in `version`. A node may go back while another one has
-/// never run the later version, because the cluster does not use it yet. The last node gets the
-/// later version when all others run it. Members may be too far apart to talk only if
-/// upgrade_ahead_max is above 1.
+/// never run the later version, because the cluster does not use it yet, unless it has given up
+/// that node. The last node gets the later version when all others run it. Members may be too far
+/// apart to talk only if upgrade_ahead_max is above 1.
 bool FaultInjector::may_run(const Host& at, i64 version) const {
+  if (world_.gave_up_ && version < at.newest_version) return false;
   const bool all_talk = std::ranges::all_of(world_.hosts_, [&](const Host& other) {
     return other.id == at.id || understand(version, other.next_version);
   });

@@ -30,6 +30,32 @@ bool FaultInjector::stall(const Fault& fault, StepRecord& record) {
   return true;
 }
 
+void FaultInjector::stall_lane(const Fault& fault) {
+  const u64 lane = world_.faults_.place_stream(fault.kind).below(bitcask::kLaneCount + 1);
+  Disk& disk = world_.place(fault.node).disk;
+  if (lane < bitcask::kLaneCount) {
+    disk.stall_lane(static_cast<bitcask::Lane>(lane), world_.now() + fault.length);
+  } else {  // The healing does not bring these reads forward, so they must end before it.
+    const VirtualTime healing{world_.options().chaos.value};
+    disk.stall_reads(std::min(world_.now() + fault.length, healing));
+  }
+  world_.faults_.count(fault.kind);
+}
+
+void FaultInjector::order_error(const Fault& fault) {
+  Prng& prng = world_.faults_.place_stream(fault.kind);
+  Disk& disk = world_.place(fault.node).disk;
+  const auto action =
+      static_cast<DiskActionKind>(prng.below(std::variant_size_v<bitcask::DiskAction>));
+  const u64 times = 1 + prng.below(4);
+  if (prng.chance({2, 3})) {
+    disk.fail_one_place(times);
+  } else {
+    disk.fail_next(action);
+  }
+  world_.faults_.count(fault.kind);
+}
+
 bool FaultInjector::fill_disk(const Fault& fault, StepRecord& record) {
   Host& at = hit(fault, record);
   if (at.disk_full) return false;

@@ -57,6 +57,7 @@ void Faults::schedule_next(FaultClass kind, Schedule& schedule) {
 
 std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedule) {
   if (stopped_) return std::nullopt;
+  if (argument >> 8 != 0) return draw_aimed(NodeId{static_cast<u32>(argument >> 8)}, leader);
   SNOWFLK_ASSERT(argument < kFaultClassCount);
   const FaultClass kind = static_cast<FaultClass>(argument);
   Class& of = classes_[argument];
@@ -67,6 +68,34 @@ std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedul
   fault.node = draw_target(row.hits, of, leader);
   if (row.lasts != nullptr) fault.length = geometric(of.length, options_.*row.lasts);
   draw_details(of, leader, fault);
+  return fault;
+}
+
+u32 Faults::aimed_weight(const FaultRow& row, NodeId target) const {
+  if (row.aimed != 0) return row.aimed;
+  if (row.kind == FaultClass::aimed || !enabled(row.kind)) return 0;
+  return row.hits != Hits::damaged_node || std::ranges::count(rotten_, target) != 0 ? 1 : 0;
+}
+
+// A follower's peer is its leader, and a leader's is any node.
+Fault Faults::draw_aimed(NodeId cued, NodeId leader) {
+  Class& of = classes_[static_cast<unsigned>(FaultClass::aimed)];
+  const NodeId peer = leader.nobody() || leader == cued ? draw_node(of, {}) : leader;
+  const NodeId target = of.place.chance({1, 3}) ? peer : cued;
+  u64 sum = 0;
+  for (const FaultRow& row : kFaultRows) sum += aimed_weight(row, target);
+  u64 die = of.place.below(sum);
+  const FaultRow* row = kFaultRows.data();
+  for (; die >= aimed_weight(*row, target); ++row) die -= aimed_weight(*row, target);
+
+  Fault fault;
+  fault.kind = row->kind;
+  fault.is_aimed = true;
+  if (row->hits != Hits::cluster) fault.node = target;
+  if (row->lasts != nullptr) fault.length = geometric(of.length, options_.*row->lasts);
+  draw_details(of, row->kind == FaultClass::coup ? leader : target, fault);
+  if (row->kind == FaultClass::partition) fault.side = 1U << (target.value - 1);
+  if (row->kind == FaultClass::reset) fault.node = target;
   return fault;
 }
 

@@ -33,10 +33,11 @@ struct Fault {
                       // left; of an upgrade: how many versions further
   u32 part = 0;       // of a coup: which of its cuts; of a lost vote: which copy
   bool before = false;  // the crash comes before the effect, else after it
+  bool is_aimed = false;
   CrashKind crash = CrashKind::process;
   wire::FrameKind message = wire::kKindOf<raft::RequestVote>;  // the kind of messages that is lost
   SNOWFLK_STATE(kind, node, other, side, length, by, ppm, shape, order, joined, jams, effect, nth,
-                part, before, crash, message);
+                part, before, is_aimed, crash, message);
 };
 
 /// A fault that is not over. Its next event ends it or, with `begins`, begins its next part.
@@ -61,6 +62,10 @@ class Faults {
   /// Draws the fault of EventKind::fault with `argument`, and schedules the next of its class.
   /// Nothing when faults have stopped. Half of the faults are aimed at `leader`, if it is known.
   std::optional<Fault> draw(u64 argument, NodeId leader, Schedule& schedule);
+  /// The argument for a fault of any class at `node` or at a peer of it (sim/world/aim.hpp).
+  static u64 aimed_at(NodeId node) {
+    return u64{node.value} << 8 | static_cast<u64>(FaultClass::aimed);
+  }
 
   /// How long a node stays down.
   Duration down_time(NodeId node);
@@ -85,6 +90,8 @@ class Faults {
   };
   /// The mean time between two faults of the class in the whole cluster; zero: it is off.
   [[nodiscard]] Duration interval(FaultClass kind) const;
+  Fault draw_aimed(NodeId cued, NodeId leader);
+  [[nodiscard]] u32 aimed_weight(const FaultRow& row, NodeId target) const;
   NodeId draw_node(Class& of, NodeId leader) const;
   NodeId draw_target(Hits hits, Class& of, NodeId leader) const;
   NodeOrder draw_order(Class& of, NodeId first) const;

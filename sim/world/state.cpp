@@ -1,5 +1,7 @@
 #include "sim/world/state.hpp"
 
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/versions.hpp"
 #include "sim/state/walk.hpp"
 
 namespace snowflk::sim::state {
@@ -25,6 +27,56 @@ Digest digest_of(const World& world) {
   Visitor visitor;
   walk(visitor, world);
   return visitor.digest();
+}
+
+std::string shared_knowledge(const node::Node& node) {
+  std::string list;
+  Visitor visitor{list};
+  const auto show = [&](std::string_view name, const auto& part) {
+    walk_member<true>(visitor, name, part);
+  };
+  std::vector<std::byte> saved;
+  // Earlier versions did not store all that a type's bound decides by.
+  if (node.versions().in_use(node.applied_index()) >= machine::kWholeStateSince) {
+    node.replica().machine().save(saved);
+  }
+  const auto [begun_at, version] = node.versions().begun_by(node.applied_index());
+  show("machine", saved);
+  show("digest", node.state_digest());
+  show("keys", node.replica().records().size());
+  show("key_bytes", node.replica().records().keydir().key_bytes_bound());
+  show("version", version);
+  show("version_begun_at", begun_at);
+  show("replaced_at", node.directories().as_of());
+  if (node.directories().as_of() != LogIndex{}) show("directories", node.directories().ids());
+  return list;
+}
+
+std::string own_knowledge(const node::Node& node) {
+  std::string list;
+  Visitor visitor{list};
+  const auto show = [&](std::string_view name, const auto& part) {
+    walk_member<true>(visitor, name, part);
+  };
+  if (node.options().voters.size() > 1) {  // A single voter begins a term at once.
+    show("hard_state", node.raft()->hard_state());
+    show("last_index", node.raft()->log().last_index());
+    show("last_term", node.raft()->log().last_term());
+  }
+  show("snapshot", node.store().snapshot());
+  show("format", node.store().format());
+  show("needed_version", node.versions().needed());
+  show("directories", node.directories().ids());
+  show("lost_votes", node.directories().lost_votes());
+  show("doubt", node.directories().doubt());
+  return list;
+}
+
+Sizes sizes_of(const node::Node& node) {
+  Sizes sizes;
+  Visitor visitor{sizes};
+  walk(visitor, node);
+  return sizes;
 }
 
 Digest digest_of(const Disk& disk) {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "core/base/hash.hpp"
+#include "sim/state/visitor.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim::state {
@@ -18,6 +19,14 @@ Digest digest_of(const Disk& disk);
 /// Appends one line for each part, such as "n2.node.raft.commit_index = 17". Bytes are shown as
 /// their number and a hash.
 void append_list(std::string& out, const World& world);
+
+/// Such a list of what follows from the committed log: it is equal on all nodes that have applied
+/// the same entries, however they came by them.
+std::string shared_knowledge(const node::Node& node);
+/// Such a list of what else a node must keep across a power cut. REQUIRES: it is running.
+std::string own_knowledge(const node::Node& node);
+/// How many bytes each part of the node's state takes.
+Sizes sizes_of(const node::Node& node);
 
 /// Whether both worlds reached the same state in the same way. If so, they go on in the same way.
 bool equal(const World& a, const World& b);

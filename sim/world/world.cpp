@@ -16,7 +16,8 @@ World::World(const WorldOptions& options)
       network_(options.seed, options.nodes, options.network),
       streams_(options.seed, options.nodes, options.network),
       clients_(options),
-      faults_(options.seed, options.nodes, options.faults) {
+      faults_(options.seed, options.nodes, options.faults),
+      aim_(options.seed) {
   SNOWFLK_ASSERT(!invalid(options));
   for (u32 id = 1; id <= options.nodes; ++id) {
     Prng random = stream_of(options.seed, id, Stream::clock);
@@ -130,6 +131,7 @@ void World::fork(u64 number) {
   streams_.fork(number);
   clients_.fork(number);
   faults_.fork(number);
+  aim_.fork(number);
   for (Host& at : hosts_) {
     at.disk.fork(number);
     at.entropy.fork(number);
@@ -215,6 +217,8 @@ StepView World::view(const StepRecord& record) const {
   view.began_anew = host(record.node).began_anew;
   view.rolled_back = host(record.node).rolled_back;
   view.any_diverged = !view.events.empty() && std::ranges::any_of(hosts_, &Host::diverged);
+  view.disk_harmed = host(record.node).disk.was_harmed();
+  view.reads = effects_.reads;
   view.woken_in_vain =
       std::holds_alternative<DeadlineReached>(record.what) && view.deadline <= view.clock;
   if (const auto* given = std::get_if<InputGiven>(&record.what)) {

@@ -36,6 +36,7 @@
 #include "sim/network/cuts.hpp"
 #include "sim/network/network.hpp"
 #include "sim/network/streams.hpp"
+#include "sim/world/aim.hpp"
 #include "sim/world/faults.hpp"
 #include "sim/world/host.hpp"
 #include "sim/world/script_hooks.hpp"
@@ -129,6 +130,8 @@ class World {
     return schedule_.empty() ? kEndOfTime : schedule_.next().at;
   }
   [[nodiscard]] bool healed() const { return healed_; }
+  /// Whether a drawn command may have let the cluster go on to a version without some members.
+  [[nodiscard]] bool may_have_given_up() const { return gave_up_; }
   [[nodiscard]] const WorldCounters& counters() const { return counters_; }
   /// Of all inputs and effects so far.
   [[nodiscard]] Digest digest() const { return digest_.finished(); }
@@ -176,6 +179,7 @@ class World {
   friend class Coup;
   friend class Swizzle;
   friend class LostVote;
+  friend class Operator;
 
   // world.cpp
   std::optional<StepRecord> take_next(VirtualTime limit);
@@ -231,6 +235,8 @@ class World {
 
   // world_healing.cpp
   bool on_leave_out(const Pending& pending, StepRecord& record);
+  /// See FaultOptions::spares_new_cluster.
+  [[nodiscard]] bool is_spared() const;
   static bool keeps_clients_off(const Host& at);
   void set_disk_full(Host& at, bool full);
   void stall_disk(Host& at, VirtualTime until);
@@ -255,6 +261,7 @@ class World {
   Streams streams_;
   Clients clients_;
   Faults faults_;
+  Aim aim_;
   Cuts cuts_;
   Cuts lasting_cuts_;                  // of nodes that are left out: the healing keeps them
   std::vector<OngoingFault> ongoing_;  // by the argument of fault_goes_on; never shrinks
@@ -262,6 +269,7 @@ class World {
   Traps traps_;
   bool healed_ = false;
   bool restarts_ = true;  // a supervisor restarts crashed nodes
+  bool gave_up_ = false;  // an operator has sent RAFT.GIVEUP
   WorldCounters counters_;
   Digest digest_;
   std::optional<Violation> violation_;
@@ -276,8 +284,8 @@ class World {
   EventId sprung_by_;                                  // the event whose effect it waited for
   std::shared_ptr<const journal::Recording> journal_;  // null: this is a simulated cluster
   Digest repeated_;                                    // of all effects since its beginning
-  SNOWFLK_STATE(options_, schedule_, hosts_, network_, streams_, clients_, faults_, cuts_,
-                lasting_cuts_, ongoing_, holds_, traps_, healed_, restarts_, counters_,
+  SNOWFLK_STATE(options_, schedule_, hosts_, network_, streams_, clients_, faults_, aim_, cuts_,
+                lasting_cuts_, ongoing_, holds_, traps_, healed_, restarts_, gave_up_, counters_,
                 SNOWFLK_NOT_STATE(digest_), violation_,
                 SNOWFLK_NOT_STATE(effects_, notes_, files_, ids_, forged_), fired_, sprung_by_,
                 SNOWFLK_NOT_STATE(journal_, repeated_));

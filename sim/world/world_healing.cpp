@@ -1,6 +1,7 @@
 // The healing: faults stop, and what they broke is mended, except at the nodes that are left out.
 #include <algorithm>
 
+#include "core/node/membership/versions.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -16,12 +17,21 @@ bool is_sound(const Host& at) { return at.disk.damages().empty(); }
 
 }  // namespace
 
+bool World::is_spared() const {
+  if (!options_.faults.spares_new_cluster) return false;
+  const u16 first = minor_of(options_.node.minor, first_version(options_));
+  const auto uses_it = [&](const Host& at) {
+    return at.node.versions().in_use(at.node.applied_index()) >= first;
+  };
+  return !std::ranges::all_of(hosts_, &Host::has_started) || std::ranges::none_of(hosts_, uses_it);
+}
+
 bool World::keeps_clients_off(const Host& at) { return cuts_links(at.lasting); }
 
 // A node with a damaged disk may refuse to take part. So a majority of the other nodes must remain.
 std::vector<LeftOut> World::draw_left_out() {
   std::vector<LeftOut> drawn;
-  if (options_.faults.left_out_max == 0) return drawn;
+  if (options_.faults.left_out_max == 0 || is_spared()) return drawn;
   Prng& prng = faults_.healing_stream();
   const u64 wanted = 1 + prng.below(options_.faults.left_out_max);
   std::vector<NodeId> order = nodes();

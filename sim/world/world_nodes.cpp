@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/bitcask/format/directory_ids.hpp"
+#include "sim/base/step_marks.hpp"
 #include "sim/disk/starting_log.hpp"
 #include "sim/world/driver.hpp"
 #include "sim/world/world.hpp"
@@ -172,9 +173,18 @@ void World::input(Host& at, const node::Input& what, StepRecord& record) {
   SNOWFLK_ASSERT(!at.paused);
   counters_.inputs += 1;
   record.stepped = true;
+  step_marks() = step_marks() + 1;
   at.node.step(at.clock.now(schedule_.now()), what, effects_);
+  step_marks() = step_marks() + 1;
   WorldDriver driver{*this, at};
   node::perform(effects_, driver);
+  const bool aims = options_.faults.aimed_every != Duration{0} && !healed_;
+  if (aims && aim_.observe(at.id, at.node.phase(), effects_, schedule_.now())) {
+    schedule_.push_first(Pending{.at = schedule_.now(),
+                                 .cause = current(),
+                                 .argument = Faults::aimed_at(at.id),
+                                 .kind = EventKind::fault});
+  }
   after_step(at, record);
 }
 

@@ -118,7 +118,7 @@ NodeTimes draw_node(const WorkloadOptions& workload) {
   node.heartbeat_interval = milliseconds(50) * slower;
   node.park_timeout = octaves(milliseconds(800), milliseconds(100));
   node.request_timeout = octaves(seconds(4), milliseconds(500));
-  node.entries_per_message_max = static_cast<u32>(octaves(1024, 1));
+  node.entries_per_message_max = octaves(1024, 1);
   node.segment_bytes = 64ULL << (10 + between(0, 3));
   // As in sim/swarm/swarm.cpp: APPEND makes values grow, and a value must fit in one batch.
   const u64 grown = u64{workload.value_bytes} * workload.operations / 4;

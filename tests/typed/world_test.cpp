@@ -26,8 +26,9 @@ scenario::Scenario worlds_of() {
 /// The first violation in random worlds of a program that replicates `State`; empty: none of
 /// `seeds` worlds has one.
 template <class State>
-std::string violation_of(u64 seeds) {
-  const scenario::Scenario random = worlds_of<State>();
+std::string violation_of(u64 seeds, u32 generator = kGeneratorVersion) {
+  scenario::Scenario random = worlds_of<State>();
+  random.generator = generator;
   for (u64 seed = 1; seed <= seeds; ++seed) {
     const scenario::RunResult result = scenario::run(random, seed, nullptr, {});
     if (result.violation) return result.violation->property + ": " + result.violation->sentence;
@@ -75,7 +76,7 @@ class SmallBounds final : public scenario::Watcher {
     const scenario::Scenario random = worlds_of<Queue>();
     for (u64 seed = 1, worlds = 0; worlds < 6; ++seed) {
       WorldOptions options = scenario::run_options(random, seed);
-      if (options.node.state_bytes_max == machine::kStateBytesMax) continue;
+      if (options.node.state_bytes_max > 1'000 || options.node.state_bytes_max < 16) continue;
       worlds += 1;
       options.node.minor = minor;
       const scenario::RunResult result = scenario::run_in(random, options, this);
@@ -139,7 +140,7 @@ struct Forgetful {
 };
 
 TEST_CASE("a state that its encoding does not hold whole is found") {
-  const std::string said = violation_of<Forgetful>(3);
+  const std::string said = violation_of<Forgetful>(3, 9);  // These worlds take no snapshot before.
   INFO(said);
   CHECK(said.starts_with("rebuilt_state: entry "));
   CHECK(said.find(" by a state that was rebuilt from its encoding") != std::string::npos);

@@ -5,7 +5,6 @@
 namespace snowflk::bitcask {
 namespace {
 
-constexpr unsigned kTablesAtOnce = 4;
 constexpr Duration kRetry = milliseconds(100);
 
 }  // namespace
@@ -62,7 +61,7 @@ bool HintFile::go_on(Instant now, const Content& content, Store& store, Output o
       return false;
     case FileStep::open: break;
   }
-  for (unsigned i = 0; i < kTablesAtOnce && table_ < content.keys.tables(); ++i) {
+  for (u64 i = 0; i < store.bounds().tables_per_step_max && table_ < content.keys.tables(); ++i) {
     if (portion_.size() < store.portion_bytes()) add_table(content, store.format());
   }
   if (table_ == content.keys.tables() && !ended_) {

@@ -10,13 +10,12 @@
 namespace snowflk::bitcask {
 namespace {
 
-constexpr u64 kLiveBytesMax = 64ULL << 20;
 constexpr u64 kPostponedBytesMin = 32ULL << 10;
-/// Once there are this many small files, they are joined, however much of them is live.
-constexpr i64 kSmallFilesMax = 16;
 /// A file is old once its age exceeds this many times the number of files. Its live records are
 /// then unlikely to die soon.
 constexpr u64 kOldTurnovers = 16;
+
+bool gives_back(const FileUse& use) { return 8 * merged_bytes(use.live) <= 7 * use.bytes; }
 
 /// A file gets emptier over time, and so cheaper to merge. So most files are left alone until the
 /// space is needed.
@@ -63,21 +62,29 @@ bool is_crowded(std::span<const FileUse> files) {
   return bytes > 2 * live;
 }
 
-u64 choose_files(std::span<FileUse> files, const MergeRules& rules) {
+u64 choose_files(std::span<FileUse> files, const MergeRules& rules, const NodeBounds& bounds) {
   const auto is_small = [&](const FileUse& file) { return file.bytes < rules.small_bytes; };
-  const bool joins = std::ranges::count_if(files, is_small) >= kSmallFilesMax;
+  const bool joins =
+      std::cmp_greater_equal(std::ranges::count_if(files, is_small), bounds.small_files_max);
   for (FileUse& file : files) file.chosen = file.live == 0;
   FileUse sum;
   std::vector<FileUse*> taken;
   for (FileUse* file : worth_merging(files, rules, joins)) {
     const u64 live = sum.live + file->live;
-    const bool fits = live <= kLiveBytesMax && sum.records + file->records <= kMergedRecordsMax;
-    if ((!taken.empty() && !fits) || live > rules.room) continue;
+    const bool fits =
+        live <= bounds.merge_bytes_max && sum.records + file->records <= bounds.merge_records_max;
+    // A file that gives back nothing must not stand in the way of a large one that does.
+    const bool replaces =
+        !fits && !gives_back(sum) && gives_back(*file) && file->live <= rules.room;
+    if (replaces) {
+      sum = *file;
+      taken.assign(1, file);
+    }
+    if (replaces || (!taken.empty() && !fits) || live > rules.room) continue;
     sum = {.bytes = sum.bytes + file->bytes, .live = live, .records = sum.records + file->records};
     taken.push_back(file);
   }
-  const bool gives_back = 8 * merged_bytes(sum.live) <= 7 * sum.bytes;
-  if (!gives_back && (!joins || taken.size() < 2)) return 0;
+  if (!gives_back(sum) && (!joins || taken.size() < 2)) return 0;
   for (FileUse* file : taken) file->chosen = true;
   return sum.records;
 }

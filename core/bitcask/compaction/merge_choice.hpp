@@ -3,13 +3,11 @@
 
 #include <span>
 
+#include "core/base/bounds.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 
 namespace snowflk::bitcask {
-
-/// The most records that one merge copies. This bounds its memory.
-inline constexpr u64 kMergedRecordsMax = 1U << 19;
 
 /// A file with records.
 struct FileUse {
@@ -41,7 +39,8 @@ bool is_crowded(std::span<const FileUse> files);
 /// Sets `chosen` for as many files as one merge can empty (docs/run/STORAGE.md has the rules). Each
 /// merge leaves fewer bytes or fewer files, so merges come to an end. Returns the number of records
 /// to copy.
-u64 choose_files(std::span<FileUse> files, const MergeRules& rules);
+u64 choose_files(std::span<FileUse> files, const MergeRules& rules,
+                 const NodeBounds& bounds = kShippedBounds);
 
 /// Deselects the files with live records if there is much to copy and the slack allows it: while
 /// clients write, many of those records die anyway. Returns whether it did.

@@ -11,8 +11,6 @@
 namespace snowflk::bitcask {
 namespace {
 
-constexpr unsigned kTablesPerStep = 4;
-constexpr std::size_t kMovesAtOnce = 1024;
 /// A merge writes at most 125 MB a second. It makes up for a short delay, such as a late timer.
 constexpr Duration kTimePerByte{8};
 constexpr Duration kDelayMax = milliseconds(10);
@@ -75,8 +73,8 @@ void Merges::measure_again() {
   step_ = MergeStep::measuring;
 }
 
-void Merges::choose() {
-  moves_.reserve(std::min(choose_files(uses_, rules_), kMergedRecordsMax));
+void Merges::choose(const NodeBounds& bounds) {
+  moves_.reserve(std::min(choose_files(uses_, rules_, bounds), bounds.merge_records_max));
   postponed_ = postpone_copies(uses_, rules_) || (rules_.slack != 0 && is_crowded(uses_));
   sizes_ = std::ranges::any_of(uses_, [](const FileUse& use) { return use.chosen && use.unsized; });
   table_ = 0;
@@ -85,9 +83,9 @@ void Merges::choose() {
   step_ = MergeStep::marking;
 }
 
-void Merges::mark(const Keydir& keys) {
+void Merges::mark(const Keydir& keys, u64 records_max) {
   keys.for_each_in(table_, [&](Bytes, u64 slot) {
-    if (!Records::is_placed(slot) || moves_.size() >= kMergedRecordsMax) return;
+    if (!Records::is_placed(slot) || moves_.size() >= records_max) return;
     const auto location = RecordLocation::unpack(slot);
     const FileUse* const use = use_of(location.segment);
     if (use == nullptr || !use->chosen || (sizes_ && location.is_sized())) return;
@@ -99,8 +97,8 @@ void Merges::mark(const Keydir& keys) {
 }
 
 /// A piece of a heapsort: the first next_ moves are the heap. Returns whether all are sorted.
-bool Merges::sort() {
-  for (std::size_t i = 0; i < kMovesAtOnce && next_ > 0; ++i, --next_) {
+bool Merges::sort(u64 moves_max) {
+  for (std::size_t i = 0; i < moves_max && next_ > 0; ++i, --next_) {
     std::ranges::pop_heap(std::span{moves_}.first(next_), {}, &Move::from);
   }
   return next_ == 0;
@@ -108,15 +106,17 @@ bool Merges::sort() {
 
 bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
   const Keydir& keys = records.keydir();
+  const NodeBounds& bounds = store.bounds();
+  const std::size_t end = std::min(keys.tables(), table_ + bounds.tables_per_step_max);
   switch (step_) {
     case MergeStep::idle: return false;
     case MergeStep::measuring:
-      for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) measure(keys);
-      if (table_ == keys.tables()) choose();
+      while (table_ < end) measure(keys);
+      if (table_ == keys.tables()) choose(bounds);
       return true;
     case MergeStep::marking:
-      for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) mark(keys);
-      if (table_ < keys.tables() || !sort()) return true;
+      while (table_ < end) mark(keys, bounds.merge_records_max);
+      if (table_ < keys.tables() || !sort(bounds.moves_per_step_max)) return true;
       if (sizes_) {
         step_ = MergeStep::sizing;
         return true;
@@ -127,10 +127,10 @@ bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
     case MergeStep::copying: copy(now, store, out); return step_ == MergeStep::measuring;
     case MergeStep::checking: return false;
     case MergeStep::naming:
-      for (unsigned i = 0; i < kTablesPerStep && table_ < keys.tables(); ++i) name(keys);
+      while (table_ < end) name(keys);
       if (table_ == keys.tables()) step_ = MergeStep::moving;
       return true;
-    case MergeStep::moving: return move(records);
+    case MergeStep::moving: return move(records, bounds);
   }
   return false;
 }
@@ -155,7 +155,7 @@ bool Merges::pauses(Instant now, u64 bytes) {
 }
 
 void Merges::start_copying(Store& store, Output out) {
-  if (moves_.empty()) return finish(false);
+  if (moves_.empty()) return finish(false, store.bounds());
 
   u64 bytes = 0;
   for (const Move& move : moves_) bytes += RecordLocation::unpack(move.from).length;
@@ -174,7 +174,7 @@ void Merges::copy(Instant now, const Store& store, Output out) {
   if (file_.step() == FileStep::full) {
     // Files without live records still go. That may make room for the next merge.
     for (FileUse& use : uses_) use.chosen = use.live == 0;
-    if (std::ranges::any_of(uses_, &FileUse::chosen)) return finish(false);
+    if (std::ranges::any_of(uses_, &FileUse::chosen)) return finish(false, store.bounds());
     // A smaller merge may fit.
     rules_.room = std::min(rules_.room, file_.size()) * 2 / 3;
     file_.close();
@@ -307,6 +307,7 @@ ReadStatus Merges::check(Bytes bytes, Store& store, Output out) {
 /// The new file is not what was written. The old ones are as they were.
 void Merges::give_up(Store& store) {
   if (!sizes_) store.discard(file_.file());
+  tries_ = {};  // Otherwise one misread in the next merge would count as rot.
   file_.close();
   step_ = MergeStep::idle;
 }
@@ -328,8 +329,8 @@ void Merges::name(const Keydir& keys) {
   table_ += 1;
 }
 
-bool Merges::move(Records& records) {
-  const std::size_t end = std::min(moves_.size(), next_ + kMovesAtOnce);
+bool Merges::move(Records& records, const NodeBounds& bounds) {
+  const std::size_t end = std::min(moves_.size(), next_ + bounds.moves_per_step_max);
   for (; next_ < end; ++next_) {
     const Move& move = moves_[next_];
     if (move.to == 0) continue;
@@ -341,14 +342,14 @@ bool Merges::move(Records& records) {
     measure_again();
     return true;
   }
-  finish(true);
+  finish(true, bounds);
   return false;
 }
 
 /// `made`: a file was made. The chosen files that hold no other records are useless.
-void Merges::finish(bool made) {
+void Merges::finish(bool made, const NodeBounds& bounds) {
   if (made) ready_.made.push_back({.number = file_.file().number, .bytes = file_.size()});
-  const bool all = moves_.size() < kMergedRecordsMax;
+  const bool all = moves_.size() < bounds.merge_records_max;
   for (const FileUse& use : uses_) {
     if (use.chosen && (all || use.live == 0)) ready_.useless.push_back(use.number);
   }

@@ -59,6 +59,9 @@ class Merges {
   /// rot.
   void skip_rotten();
 
+  /// Whether some keys point into a file that ready() does not have yet. A snapshot of these keys
+  /// would not list that file, and the next start would remove it.
+  [[nodiscard]] bool is_half_moved() const { return step_ == MergeStep::moving && next_ != 0; }
   /// What the next snapshot is to list and to remove.
   [[nodiscard]] const MergedFiles& ready() const { return ready_; }
   MergedFiles take_ready();
@@ -78,9 +81,9 @@ class Merges {
   [[nodiscard]] FileUse* use_of(u64 number);
   void measure(const Keydir& keys);
   void measure_again();
-  void choose();
-  void mark(const Keydir& keys);
-  bool sort();
+  void choose(const NodeBounds& bounds);
+  void mark(const Keydir& keys, u64 records_max);
+  bool sort(u64 moves_max);
   bool size(Instant now, const Store& store, Output out);
   bool pauses(Instant now, u64 bytes);
   void start_copying(Store& store, Output out);
@@ -93,8 +96,8 @@ class Merges {
   void ask_back(Output out);
   void start_moving();
   void name(const Keydir& keys);
-  bool move(Records& records);
-  void finish(bool made);
+  bool move(Records& records, const NodeBounds& bounds);
+  void finish(bool made, const NodeBounds& bounds);
   void give_up(Store& store);
 
   MergeStep step_ = MergeStep::idle;

@@ -7,11 +7,8 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// Below these numbers of rows and files, reading all hints is fast enough.
-constexpr u64 kRowsMin = 1024;
-constexpr std::size_t kHintsMax = 16;
 /// Hints may always waste so much.
-constexpr u64 kHintSlackBytes = kHintsMax * kBlockBytes;
+constexpr u64 kHintSlackBytes = kShippedBounds.hints_max * kBlockBytes;
 
 KeyCount count_keys(const Keydir& keys) {
   if (keys.size() == 0 || keys.size() > UINT32_MAX) return {};
@@ -37,9 +34,11 @@ void Snapshots::begin(const Records& records, const Store& store, u64 room) {
   const u64 bytes = records.size() * kHintRowBytes + records.keydir().key_bytes_bound();
   // Each hint has a whole state, and only the last one counts.
   const bool state_is_large = state_.size() > std::max(bytes, kChunkBytes);
-  const bool worth_it = rows_ + records.changes() > 2 * records.size() + kRowsMin ||
-                        state_is_large || store.manifest().hints.size() >= kHintsMax ||
-                        wastes_space(records, store, state_.size());
+  const NodeBounds& bounds = store.bounds();
+  const bool worth_it =
+      rows_ + records.changes() > 2 * records.size() + bounds.spare_hint_rows_max ||
+      state_is_large || store.manifest().hints.size() >= bounds.hints_max ||
+      wastes_space(records, store, state_.size());
   writes_all_ = distrusted_ || (worth_it && bytes < room);
   step_ = writes_all_ ? SnapshotStep::writing_all : SnapshotStep::placing;
   wants_state_ = !writes_all_;

@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "core/base/bounds.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/format/meta.hpp"
 #include "core/bitcask/io/layout.hpp"
@@ -27,6 +28,7 @@ struct StoreOptions {
   bool has_ids = true;            // a new directory gets an id (directory_ids.hpp)
   u16 meta_format = kMetaFormat;  // the newest that is understood (meta.hpp)
   u64 first_number = 1;           // of new files; smaller numbers may have been in use
+  NodeBounds bounds = {};
 };
 
 }  // namespace snowflk::bitcask

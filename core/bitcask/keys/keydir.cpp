@@ -1,9 +1,9 @@
 // The keydir: finds a key's table, and splits tables that are large.
 #include "core/bitcask/keys/keydir.hpp"
 
+#include <numeric>
 #include <utility>
 
-#include <numeric>
 #include "core/base/assert.hpp"
 
 namespace snowflk::bitcask {
@@ -14,7 +14,8 @@ constexpr unsigned kDepthMax = 32;
 
 }  // namespace
 
-Keydir::Keydir(u64 salt) : salt_(salt), directory_{0}, tables_{KeydirTable{0, salt}} {}
+Keydir::Keydir(u64 salt, u64 table_keys_max)
+    : salt_(salt), table_keys_max_(table_keys_max), directory_{0}, tables_{KeydirTable{0, salt}} {}
 
 u32 Keydir::table_of(u64 hash) const {
   if (depth_ == 0) return 0;
@@ -32,7 +33,7 @@ std::optional<u64> Keydir::put(u64 hash, Bytes key, u64 value) {
   if (before) return before;
   size_ += 1;
   key_bytes_ += KeydirTable::stored_bytes(key);
-  if (tables_[table].large() && tables_[table].depth() < kDepthMax) split(table);
+  if (tables_[table].large(table_keys_max_) && tables_[table].depth() < kDepthMax) split(table);
   return std::nullopt;
 }
 
@@ -55,12 +56,12 @@ void Keydir::prefetch(std::span<const u64> hashes) const {
   for (const u64 hash : hashes) tables_[table_of(hash)].prefetch_entry(hash);
 }
 
-void Keydir::clear() { *this = Keydir{salt_}; }
+void Keydir::clear() { *this = Keydir{salt_, table_keys_max_}; }
 
 void Keydir::reserve(u64 keys, u64 key_bytes) {
   SNOWFLK_ASSERT(size_ == 0);
   depth_ = 0;
-  while (!KeydirTable::holds(keys >> depth_, key_bytes)) depth_ += 1;
+  while (!KeydirTable::holds(keys >> depth_, key_bytes, table_keys_max_)) depth_ += 1;
   tables_.assign(std::size_t{1} << depth_, KeydirTable{depth_, salt_});
   for (KeydirTable& table : tables_) table.reserve(keys >> depth_, key_bytes);
   directory_.resize(tables_.size());

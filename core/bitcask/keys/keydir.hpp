@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "core/base/bounds.hpp"
 #include "core/base/hash.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
@@ -19,7 +20,7 @@ namespace snowflk::bitcask {
 class Keydir {
  public:
   /// `salt` keys the hash, so that clients cannot choose keys that collide.
-  explicit Keydir(u64 salt = 0);
+  explicit Keydir(u64 salt = 0, u64 table_keys_max = kShippedBounds.table_keys_max);
 
   [[nodiscard]] std::optional<u64> find(Bytes key) const;
   /// Returns the previous value. REQUIRES: key.size() <= kKeyBytesMax.
@@ -77,12 +78,14 @@ class Keydir {
   void split(u32 table);
 
   u64 salt_ = 0;
+  u64 table_keys_max_ = 0;
   u64 size_ = 0;
   u64 key_bytes_ = 0;
   unsigned depth_ = 0;          // directory_ has 2^depth_ rows, by the top bits of the hash
   std::vector<u32> directory_;  // into tables_; a table of smaller depth has several rows
   std::vector<KeydirTable> tables_;
-  SNOWFLK_STATE(salt_, size_, key_bytes_, depth_, directory_, tables_);
+  SNOWFLK_STATE(salt_, SNOWFLK_NOT_STATE(table_keys_max_), size_, key_bytes_, depth_, directory_,
+                tables_);
 };
 
 }  // namespace snowflk::bitcask

@@ -116,8 +116,8 @@ KeydirTable KeydirTable::empty_with(u64 slots, u64 arena_bytes) const {
   return table;
 }
 
-bool KeydirTable::holds(u64 keys, u64 key_bytes) {
-  return with_margin(keys) < kKeysMax && with_margin(keys) * (sizeof(u64) + key_bytes) < kArenaMax;
+bool KeydirTable::holds(u64 keys, u64 key_bytes, u64 keys_max) {
+  return with_margin(keys) < keys_max && with_margin(keys) * (sizeof(u64) + key_bytes) < kArenaMax;
 }
 
 void KeydirTable::reserve(u64 keys, u64 key_bytes) {

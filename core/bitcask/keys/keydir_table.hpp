@@ -32,7 +32,7 @@ class KeydirTable {
   /// Gives away the keys whose next bit of the hash is set.
   KeydirTable split();
   /// Whether a table has room for about so many keys of this mean size.
-  static bool holds(u64 keys, u64 key_bytes);
+  static bool holds(u64 keys, u64 key_bytes, u64 keys_max);
   /// Makes that room. REQUIRES: size() is 0.
   void reserve(u64 keys, u64 key_bytes);
   /// These bring a key's slot, and then its entry, into the processor's cache.
@@ -42,7 +42,7 @@ class KeydirTable {
   [[nodiscard]] unsigned depth() const { return depth_; }
   [[nodiscard]] u64 size() const { return size_; }
   /// Whether it should be split.
-  [[nodiscard]] bool large() const { return size_ >= kKeysMax || used_ >= kArenaMax; }
+  [[nodiscard]] bool large(u64 keys_max) const { return size_ >= keys_max || used_ >= kArenaMax; }
   [[nodiscard]] u64 memory() const;
   /// What a key takes in its entry, with the varint.
   static u64 stored_bytes(Bytes key) {
@@ -62,7 +62,6 @@ class KeydirTable {
   }
 
  private:
-  static constexpr u64 kKeysMax = 3072;
   static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // A slot can name four times as much.
 
   struct Entry {

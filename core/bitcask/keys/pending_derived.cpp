@@ -6,8 +6,15 @@
 #include <utility>
 
 #include "core/base/assert.hpp"
+#include "core/base/ring.hpp"
 
 namespace snowflk::bitcask {
+namespace {
+
+/// The ring may have many thousand slots. Each keeps enough for a counter and its key.
+constexpr std::size_t kKeptValueBytesMax = 256;
+
+}  // namespace
 
 u64 PendingDerived::add(LogIndex index, u32 sub, Bytes key, Bytes value) {
   if (size() > 0) {
@@ -66,6 +73,7 @@ void PendingDerived::done(u64 handle) {
   SNOWFLK_ASSERT(!at.done);
   bytes_ -= at.bytes.size();
   at.done = true;
+  release_if_large(at.bytes, kKeptValueBytesMax);
   while (first_ < next_ && slot(first_).done) ++first_;
 }
 

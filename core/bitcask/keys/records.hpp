@@ -44,12 +44,13 @@ class Records {
   struct Options {
     u64 cache_bytes = 64ULL << 20;  // for values; 0: every value is read from its file
     u64 salt = 0;                   // keys the hash of the keydir; changes no answer and no digest
+    u64 table_keys_max = kShippedBounds.table_keys_max;
   };
   explicit Records(const Options& options)
-      : keydir_(options.salt),
+      : keydir_(options.salt, options.table_keys_max),
         cache_(options.cache_bytes),
-        changes_(options.salt),
-        frozen_(options.salt) {}
+        changes_(options.salt, options.table_keys_max),
+        frozen_(options.salt, options.table_keys_max) {}
 
   [[nodiscard]] Found find(Bytes key) const;
   /// Nothing if the key is absent. Borrowed until the records change. REQUIRES: its value is in

@@ -270,8 +270,9 @@ void Store::flush(Instant now, LogIndex commit, Output out) {
 
 void Store::cut(LogIndex commit, Output out) {
   const Gather& gather = writer_.gather();
-  const bool derived_alone =
-      gather.has_derived() && (hurries_ || gather.derived_load() >= writer_.load_max() / 2);
+  // Above their bound, computed values hold up the entries with which they would be written.
+  const u64 enough = std::min(writer_.load_max() / 2, bounds().derived_bytes_max);
+  const bool derived_alone = gather.has_derived() && (hurries_ || gather.derived_load() >= enough);
   if (writer_.flying() || !(gather.must_write() || derived_alone)) return;
   if (!find_room(out)) return;
   writer_.write(context(std::min(commit, durable_index_)), out);

@@ -42,15 +42,10 @@ std::optional<std::string> invalid_times(const Options& options) {
 }
 
 std::optional<std::string> invalid_sizes(const Options& options) {
-  if (options.entries_per_message_max == 0) return "a message would carry no entry";
-  if (options.entries_per_message_max > wire::kEntriesPerMessageMax) {
-    return "a message would carry more than 4096 entries";
-  }
   if (options.segment_bytes < kSegmentBytesMin || options.segment_bytes % kBlockBytes != 0) {
     return "the size of a segment is below 65536 bytes, or not a multiple of 4096";
   }
   if (options.segment_bytes > bitcask::kSegmentBytesMax) return "a segment is larger than 1 GiB";
-  if (options.state_bytes_max > machine::kStateBytesMax) return "a state is larger than 16 MiB";
   if (options.batch_bytes_max > bitcask::kBatchBytesMax) return "a batch is larger than 4 MiB";
   if (options.batch_bytes_max == 0 || options.batch_bytes_max > options.segment_bytes / 4) {
     return "the size of a batch is 0, or more than a quarter of a segment";
@@ -58,17 +53,20 @@ std::optional<std::string> invalid_sizes(const Options& options) {
   return std::nullopt;
 }
 
-std::optional<std::string> invalid_steps(const Options& options) {
-  if (options.applies_per_step_max == 0) return "a step would apply no entry";
-  if (options.applies_per_step_max > limits::kAppliesPerStepMax) {
-    return "a step would apply more than 1024 entries";
-  }
-  if (options.reply_bytes_per_step_max == 0) return "a step would give no reply";
-  if (options.reply_bytes_per_step_max > limits::kReplyBytesPerStepMax) {
-    return "a step would give more than 1 MiB of replies";
+std::optional<std::string> invalid_bounds(const NodeBounds& bounds) {
+  for (const BoundRow& row : kBoundRows) {
+    const u64 value = bounds.*row.field.member;
+    if (value >= row.least && value <= row.most) continue;
+    return std::string{row.field.name} + " is " + std::to_string(value) + ", but must be from " +
+           std::to_string(row.least) + " to " + std::to_string(row.most);
   }
   return std::nullopt;
 }
+
+static_assert(std::ranges::any_of(kBoundRows, [](const BoundRow& row) {
+  return row.field.member == &NodeBounds::entries_per_message_max &&
+         row.most == wire::kEntriesPerMessageMax;
+}));
 
 }  // namespace
 
@@ -76,7 +74,7 @@ std::optional<std::string> invalid(const Options& options) {
   if (auto why = invalid_members(options)) return why;
   if (auto why = invalid_times(options)) return why;
   if (auto why = invalid_sizes(options)) return why;
-  return invalid_steps(options);
+  return invalid_bounds(options.bounds);
 }
 
 }  // namespace snowflk::node

@@ -1,13 +1,14 @@
 // The options of one incarnation of a node: its id, its peers, its timeouts and sizes.
 //
 // Safety depends on no option that a server sets: each may have any value in its range, and
-// invalid() checks the ranges. Bounds that are the same for every node are in limits.hpp.
+// invalid() checks the ranges.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "core/base/bounds.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/format/meta.hpp"
 #include "core/machine/machine.hpp"
@@ -29,17 +30,13 @@ struct Options {
   Duration park_timeout = milliseconds(600);      // how long a request waits for a leader
   Duration scrub_interval = seconds(3600);        // before each reading of all data; 0: none
   Duration request_timeout = milliseconds(5000);  // then the outcome of a write is "unknown"
-  u32 entries_per_message_max = 1024;             // of one AppendEntries; 1 to 4096
   /// A multiple of 4096, at least 64 KiB; a batch that needs a larger segment gets one.
   u64 segment_bytes = 64ULL << 20;
   /// The payload bytes that one write gathers; at most a quarter of segment_bytes. It does not
   /// bound commands: a larger entry becomes a batch of its own, so nodes may differ in this.
   u64 batch_bytes_max = 4ULL << 20;
   u64 value_cache_bytes = 64ULL << 20;  // memory for values and recent entries
-  /// The most entries that one step applies and the most bytes of replies that it gives; the rest
-  /// follows in the next step. The last reply may exceed it. 1 to the bounds of limits.hpp.
-  u32 applies_per_step_max = limits::kAppliesPerStepMax;
-  u64 reply_bytes_per_step_max = limits::kReplyBytesPerStepMax;
+  NodeBounds bounds;                    // Only simulated nodes have others than the shipped ones.
   /// Whether a leader that no majority answers steps down, and whether a node that hears a leader
   /// refuses its vote to others. Safety depends on neither. Only simulated nodes do without.
   bool check_quorum = true;
@@ -53,9 +50,6 @@ struct Options {
   /// The version that the cluster uses before its log names one. Only simulated clusters begin with
   /// a later one than clusters that were made before versions were told apart.
   u16 first_version = wire::kFirstMinor;
-  /// The bound of a type's state in memory. It decides what commands do, so it is the same on all
-  /// members. Only simulated clusters have another one.
-  u64 state_bytes_max = machine::kStateBytesMax;
   /// Whether the node takes snapshots, and merges files that mostly hold dead records. Off in some
   /// simulated worlds.
   bool compacts = true;

@@ -15,7 +15,10 @@ inline raft::Options raft_options(const Options& options) {
   raft.election_timeout_min = options.election_timeout_min;
   raft.election_timeout_max = options.election_timeout_max;
   raft.heartbeat_interval = options.heartbeat_interval;
-  raft.entries_per_message_max = options.entries_per_message_max;
+  raft.entries_per_message_max = static_cast<u32>(options.bounds.entries_per_message_max);
+  raft.inflight_messages_max = static_cast<u32>(options.bounds.inflight_messages_max);
+  raft.inflight_bytes_max = options.bounds.inflight_bytes_max;
+  raft.peer_reads_max = options.bounds.peer_reads_max;
   raft.bytes_per_message_max = options.batch_bytes_max;
   raft.check_quorum = options.check_quorum;
   raft.leader_stickiness = options.leader_stickiness;
@@ -33,11 +36,14 @@ inline bitcask::StoreOptions store_options(const Options& options, u64 entropy) 
                                .entropy = entropy,
                                .bootstrap = options.bootstrap,
                                .has_ids = knows_ids(options),
-                               .meta_format = meta_format_of(options.version)};
+                               .meta_format = meta_format_of(options.version),
+                               .bounds = options.bounds};
 }
 
 inline bitcask::Records::Options records_options(const Options& options) {
-  return {.cache_bytes = options.value_cache_bytes / 2, .salt = options.cluster.value};
+  return {.cache_bytes = options.value_cache_bytes / 2,
+          .salt = options.cluster.value,
+          .table_keys_max = options.bounds.table_keys_max};
 }
 
 }  // namespace snowflk::node

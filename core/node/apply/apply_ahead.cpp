@@ -21,8 +21,9 @@ std::optional<Bytes> ApplyAhead::payload(LogIndex index, LogIndex last, const bi
 
 void ApplyAhead::ask(LogIndex first, LogIndex last, const bitcask::Store& store,
                      bitcask::Output out) {
-  const bool many = last - first >= limits::kManyEntries;
-  const std::size_t most = many ? limits::kManyEntries : limits::kApplyReadAheadMax;
+  const NodeBounds& bounds = store.bounds();
+  const bool many = last - first >= bounds.many_entries;
+  const std::size_t most = many ? bounds.many_entries : bounds.read_ahead_max;
   std::size_t group = 0;  // the first entry of the read that is put together
   bitcask::RecordLocation read;
   const auto issue = [&] {
@@ -31,14 +32,14 @@ void ApplyAhead::ask(LogIndex first, LogIndex last, const bitcask::Store& store,
     for (; group < ahead_.size(); ++group) ahead_[group].id = id;
   };
   u64 bytes = 0;
-  for (LogIndex next = first; next <= last && bytes < limits::kApplyReadAheadBytesMax;
+  for (LogIndex next = first; next <= last && bytes < bounds.read_ahead_bytes_max;
        next = next.next()) {
     if (ahead_.size() == most || store.payload(next)) break;
     const bitcask::RecordLocation place = store.payload_location(next);
     bytes += place.length;
     const u64 end = read.offset + bitcask::align_up(read.length, bitcask::kRecordAlign);
     const bool follows = many && group < ahead_.size() && place.segment == read.segment &&
-                         place.offset == end && read.length < limits::kReadAtOnceMax;
+                         place.offset == end && read.length < bounds.joined_read_bytes_max;
     if (!follows) {
       issue();
       read = place;

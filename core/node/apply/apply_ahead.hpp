@@ -9,7 +9,6 @@
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
 #include "core/bitcask/store/store.hpp"
-#include "core/node/api/limits.hpp"
 #include "core/node/apply/fetch.hpp"
 
 namespace snowflk::node {
@@ -35,6 +34,8 @@ class ApplyAhead {
   bitcask::ReadStatus take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
                            const bitcask::Store& store, bitcask::Output out);
 
+  /// A start fills all slots once, and they stay for as long as the node runs.
+  static constexpr std::size_t kKeptBytesMax = 256;
   struct Ahead {
     LogIndex index;
     bitcask::DiskReadId id;
@@ -42,6 +43,7 @@ class ApplyAhead {
     bool arrived = false;
     u64 offset = 0;  // of the payload, in what is read
     std::vector<std::byte> payload;
+    void release() { release_if_large(payload, kKeptBytesMax); }
     SNOWFLK_STATE(index, id, tries, arrived, offset, payload);
   };
   Ring<Ahead> ahead_;  // ascending, without gaps

@@ -51,7 +51,10 @@ ComparisonResult read_table(std::span<const u64> hashes, std::span<const NodeId>
 }  // namespace
 
 Comparison::Comparison(const Options& options)
-    : members_(options.voters), self_(options.self), timeout_(options.election_timeout_max) {}
+    : members_(options.voters),
+      self_(options.self),
+      timeout_(options.election_timeout_max),
+      slice_keys_(options.bounds.slice_keys) {}
 
 std::size_t Comparison::place_of(NodeId member) const {
   return static_cast<std::size_t>(std::ranges::find(members_, member) - members_.begin());
@@ -73,7 +76,7 @@ std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex l
   }
   if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
   round_ = last_index;
-  slice_ = Slice::around(is_disputed() ? dispute_.position() : cursor_, keys).code;
+  slice_ = Slice::around(is_disputed() ? dispute_.position() : cursor_, keys, slice_keys_).code;
   // The entry may not be committed before a follower has got a snapshot, which a dispute holds up.
   due_at_ = now + pause(kRoundLength);
   awaited_ = 0;

@@ -126,6 +126,7 @@ class Comparison {
   std::vector<NodeId> members_;
   NodeId self_;
   Duration timeout_;
+  u64 slice_keys_;
 
   Term term_;                // in which this node leads
   Instant due_at_ = kNever;  // when the next round begins, or the present one ends
@@ -146,9 +147,9 @@ class Comparison {
   Sweep dispute_;        // through the keys on which no majority has agreed since
   ComparisonResult result_;
   LogIndex confirmed_;
-  SNOWFLK_STATE(members_, self_, timeout_, term_, due_at_, round_, slice_, awaited_, silent_,
-                hurried_, table_, task_, hash_, cursor_, suspects_, swept_, suspicion_,
-                disputed_in_, dispute_, result_, confirmed_);
+  SNOWFLK_STATE(members_, self_, timeout_, SNOWFLK_NOT_STATE(slice_keys_), term_, due_at_, round_,
+                slice_, awaited_, silent_, hurried_, table_, task_, hash_, cursor_, suspects_,
+                swept_, suspicion_, disputed_in_, dispute_, result_, confirmed_);
 };
 
 }  // namespace snowflk::node

@@ -12,9 +12,9 @@ constexpr unsigned kPositionBits = 32;
 
 }  // namespace
 
-Slice Slice::around(u64 position, u64 keys) {
+Slice Slice::around(u64 position, u64 keys, u64 wanted) {
   unsigned bits = 0;
-  while (keys >> bits > StateHash::kSliceKeys) bits += 1;
+  while (keys >> bits > wanted) bits += 1;
   return {position << kPositionBits | bits};
 }
 

@@ -21,8 +21,8 @@ struct Slice {
   /// In frames: a position in the upper half, and in the lowest 6 bits how many of its bits count.
   u64 code = 0;
 
-  /// The slice around `position` that has about kSliceKeys of so many keys.
-  static Slice around(u64 position, u64 keys);
+  /// The slice around `position` that has about `wanted` of so many keys.
+  static Slice around(u64 position, u64 keys, u64 wanted = kShippedBounds.slice_keys);
   /// The inverse of middle().
   static Slice with_middle(u32 middle);
   [[nodiscard]] unsigned bits() const;
@@ -53,8 +53,6 @@ class Sweep {
 /// A copyable value.
 class StateHash {
  public:
-  static constexpr u64 kSliceKeys = 256;
-
   /// Begins with the state as it is now. Gives up an earlier hash.
   void begin(const machine::Replica& replica, Slice slice, const bitcask::Store& store,
              bitcask::Output out);

@@ -145,7 +145,8 @@ bool DiskHealth::strains_reserve(const Context& context) const {
 bool DiskHealth::has_room(const Context& context, u64 bytes) {
   const bool fits = context.store.can_append(bytes);
   SNOWFLK_MAYBE(fits);
-  const bool has = fits && context.records().pending().bytes() <= limits::kPendingDerivedBytesMax;
+  const bool has =
+      fits && context.records().pending().bytes() <= context.options.bounds.derived_bytes_max;
   if (!has) refused_room_ = std::max(refused_room_, bytes);
   return has;
 }

@@ -5,7 +5,7 @@ namespace snowflk::node {
 Outbox::Outbox(const Options& options)
     : peers_(options.voters),
       sender_{.cluster = options.cluster, .self = options.self, .minor = options.version},
-      budget_(options.applies_per_step_max, options.reply_bytes_per_step_max) {}
+      budget_(options.bounds.applies_per_step_max, options.bounds.reply_bytes_per_step_max) {}
 
 void Outbox::begin_step(const Options& options, Effects& effects) {
   SNOWFLK_ASSERT(store_events_.empty());
@@ -18,7 +18,8 @@ void Outbox::begin_step(const Options& options, Effects& effects) {
   effects.events.clear();
   effects.deadline = kNever;
   disk_.clear();
-  budget_ = StepBudget{options.applies_per_step_max, options.reply_bytes_per_step_max};
+  budget_ =
+      StepBudget{options.bounds.applies_per_step_max, options.bounds.reply_bytes_per_step_max};
 }
 
 void Outbox::end_step(Effects& effects) {

@@ -9,14 +9,14 @@ namespace snowflk::node {
 
 class StepBudget {
  public:
-  StepBudget(u32 entries, u64 reply_bytes) : entries_(entries), reply_bytes_(reply_bytes) {}
+  StepBudget(u64 entries, u64 reply_bytes) : entries_(entries), reply_bytes_(reply_bytes) {}
   [[nodiscard]] bool spent() const { return entries_ == 0 || reply_bytes_ == 0; }
-  void spend_entry() { entries_ -= std::min(entries_, 1U); }
+  void spend_entry() { entries_ -= std::min<u64>(entries_, 1); }
   /// The last reply may exceed the budget: a reply is never split.
   void spend_reply(u64 bytes) { reply_bytes_ -= std::min(reply_bytes_, bytes); }
 
  private:
-  u32 entries_;
+  u64 entries_;
   u64 reply_bytes_;
 };
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "core/base/maybe.hpp"
-#include "core/node/api/limits.hpp"
 
 namespace snowflk::node {
 namespace {
@@ -23,7 +22,7 @@ void PendingSends::add(NodeId to, const raft::AppendEntries& message,
   SNOWFLK_ASSERT(message.entry_count == rows.size());
   const auto to_same = std::ranges::count(waiting_, to, &Waiting::to);
   SNOWFLK_MAYBE(to_same > 0);
-  if (static_cast<std::size_t>(to_same) >= limits::kPendingSendsMax) return;
+  if (static_cast<std::size_t>(to_same) >= store.bounds().pending_sends_max) return;
 
   Waiting waiting;
   waiting.to = to;

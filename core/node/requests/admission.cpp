@@ -41,7 +41,7 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
 Requests::Admitted Requests::admit_read(const Context& context, const Origin& origin,
                                         Bytes command) {
   if (context.raft->leader().nobody()) return Admitted::wait;
-  if (reads_.size() >= limits::kPendingReadsMax) {
+  if (reads_.size() >= context.options.bounds.pending_reads_max) {
     context.answer(origin, NodeError::busy);
     return Admitted::done;
   }
@@ -107,7 +107,9 @@ std::optional<Requests::Admitted> Requests::check_value(const Context& context,
 
 Requests::Admitted Requests::admit_write(const Lent& lent, const Origin& origin, Bytes command) {
   const Context& context = lent.context;
-  if (context.raft->uncommitted_bytes() + command.size() > limits::kUncommittedBytesMax) {
+  const u64 uncommitted = context.raft->uncommitted_bytes();
+  if (uncommitted != 0 &&
+      uncommitted + command.size() > context.options.bounds.uncommitted_bytes_max) {
     context.answer(origin, NodeError::busy);
     return Admitted::done;
   }

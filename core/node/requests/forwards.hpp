@@ -26,6 +26,7 @@ struct Forwarded {
   Instant deadline;
   bool refused = false;    // It waits for the answers to later commands of its client.
   bool overtaken = false;  // A later command of its client may have been carried out.
+  void release() { release_if_large(command); }
   SNOWFLK_STATE(id, leader, epoch, origin, command, deadline, refused, overtaken);
 };
 
@@ -96,7 +97,6 @@ class Forwards {
   void expire(Instant now, GiveUp give_up) {
     while (!waiting_.empty() && waiting_.front().deadline <= now) {
       give_up(waiting_.front());
-      release_if_large(waiting_.front().command);
       waiting_.pop_front();
     }
     if (superseded_until_ > now) return;
@@ -125,7 +125,6 @@ class Forwards {
     has_refused_ = false;
     waiting_.remove_if([&](Forwarded& one) {
       const bool goes = unwanted(one);
-      if (goes) release_if_large(one.command);
       if (!goes && one.refused) has_refused_ = true;
       return goes;
     });

@@ -6,32 +6,25 @@
 
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
-#include "core/node/api/limits.hpp"
 #include "core/node/outbox/origin.hpp"
 
 namespace snowflk::node {
-
-/// A queue reuses the buffers of its commands. This frees a buffer that is too large to keep.
-inline void release_if_large(std::vector<std::byte>& command) {
-  if (command.capacity() > limits::kKeptCommandBytesMax) command = std::vector<std::byte>{};
-}
 
 struct Parked {
   Origin origin;
   std::vector<std::byte> command;
   Instant deadline;
   u64 rank = 0;
+  void release() { release_if_large(command); }
   SNOWFLK_STATE(origin, command, deadline, rank);
 };
 
 class Parking {
  public:
-  [[nodiscard]] bool full() const { return parked_.size() >= limits::kParkedRequestsMax; }
   [[nodiscard]] bool empty() const { return parked_.empty(); }
   [[nodiscard]] std::size_t size() const { return parked_.size(); }
 
-  /// Keeps a copy of `command`, behind those of the same or a lower rank. A new request is refused
-  /// if the queue is full(); one that was accepted before is not.
+  /// Keeps a copy of `command`, behind those of the same or a lower rank.
   void add(const Origin& origin, Bytes command, Instant deadline, u64 rank = 0) {
     Parked& parked = parked_.extend();
     parked.origin = origin;
@@ -64,10 +57,7 @@ class Parking {
   /// Calls admit(parked) for each in the order in which they came, until one must go on waiting.
   template <class Admit>
   void retry(Admit admit) {
-    while (!parked_.empty() && admit(parked_.front())) {
-      release_if_large(parked_.front().command);
-      parked_.pop_front();
-    }
+    while (!parked_.empty() && admit(parked_.front())) parked_.pop_front();
   }
 
   /// Calls refuse(parked) for each whose deadline has passed.

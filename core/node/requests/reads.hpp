@@ -24,6 +24,7 @@ struct WaitingRead {
   u64 round = 0;
   LogIndex index;  // once confirmed: the read index, from which on any state may answer
   bool confirmed = false;
+  void release() { release_if_large(command); }
   SNOWFLK_STATE(origin, command, deadline, round, index, confirmed);
 };
 

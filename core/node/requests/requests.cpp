@@ -12,7 +12,9 @@ void Requests::on_request(const Lent& lent, const ClientRequest& input) {
 }
 
 void Requests::park(const Context& context, const Origin& origin, Bytes command) {
-  if (parking_.full()) return context.answer(origin, machine::NodeError::busy);
+  if (parking_.size() >= context.options.bounds.parked_requests_max) {
+    return context.answer(origin, machine::NodeError::busy);
+  }
   // Behind a write whose value is checked, the request waits for the disk and not for a leader.
   const Duration timeout =
       write_check_.active() ? context.options.request_timeout : context.options.park_timeout;

@@ -69,7 +69,7 @@ class Requests {
   [[nodiscard]] std::size_t under_way() const { return proposed() + forwarded() + reading(); }
 
   void check_invariants(const Context& context) const {
-    SNOWFLK_ASSERT(reads_.size() <= limits::kPendingReadsMax);
+    SNOWFLK_ASSERT(reads_.size() <= context.options.bounds.pending_reads_max);
     SNOWFLK_ASSERT(forwards_.empty() || !context.members.is_single());
   }
 

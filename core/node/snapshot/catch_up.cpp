@@ -67,7 +67,7 @@ void CatchUp::begin_install(const Context& context, const Membership& membership
 /// `in_pieces`: all members can take a large state in several parts.
 void CatchUp::send_part(const Context& context, bool in_pieces) {
   const u64 piece_bytes =
-      in_pieces ? std::max(kPieceBytesMin, context.options.state_bytes_max / kPiecesAtBound)
+      in_pieces ? std::max(kPieceBytesMin, context.options.bounds.state_bytes_max / kPiecesAtBound)
                 : UINT64_MAX;
   const auto part = sender_.go_on(context.now, context.options.heartbeat_interval * 4, piece_bytes,
                                   context.store, context.out());

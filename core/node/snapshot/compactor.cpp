@@ -10,16 +10,12 @@ namespace {
 
 /// A snapshot is worth it when so many segments can leave the log. At rest, one is enough.
 constexpr std::size_t kSegmentsMin = 2;
-/// A start applies at most so many entries again, which takes a second.
-constexpr u64 kEntriesMax = 1ULL << 18;
 /// So many sealed segments stay in the log for followers that are a little behind.
 constexpr std::size_t kSegmentsForFollowers = 1;
 /// So many stay while peers may ask for repairs. Each start seals a segment.
 constexpr std::size_t kSegmentsForRepairs = 3;
 /// If keeping those segments would hold back more than this many, none is kept.
 constexpr std::size_t kSegmentsInstead = 8;
-/// Each key that has changed since the last snapshot takes memory. At so many, the next one is due.
-constexpr u64 kChangesMax = 1ULL << 20;
 
 /// What the node knows besides the keys, after the last entry that was applied.
 std::vector<std::byte> snapshot_state(const Context& context, const Membership& membership,
@@ -135,9 +131,11 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   if (!facts.room.is_full && snapshots_.wastes_space(context.records(), store)) return true;
   const bool hurries = store.is_quiet() || facts.room.is_full || store.is_retiring();
   const std::size_t worth_it = hurries ? 1 : kSegmentsMin;
+  // Each changed key takes memory, and a start applies each later entry again.
+  const NodeBounds& bounds = context.options.bounds;
   return store.leaving_segments(kept.after, kept.segments) >= worth_it ||
-         !merges_.ready().empty() || context.records().changes() >= kChangesMax ||
-         applied - store.snapshot() >= kEntriesMax;
+         !merges_.ready().empty() || context.records().changes() >= bounds.snapshot_changes_max ||
+         applied - store.snapshot() >= bounds.snapshot_entries_max;
 }
 
 void Compactor::begin_merge_if_due(const Context& context, bool is_full, u64 room) {

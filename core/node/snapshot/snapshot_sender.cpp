@@ -7,11 +7,6 @@
 #include "core/node/snapshot/snapshot_parts.hpp"
 
 namespace snowflk::node {
-namespace {
-
-constexpr std::size_t kValuesAtOnce = 64;
-
-}  // namespace
 
 void SnapshotSender::begin(NodeId to, u64 directory, Instant now, bitcask::Store& store) {
   SNOWFLK_ASSERT(!active());
@@ -160,7 +155,7 @@ bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store&
 }
 
 void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output out) {
-  for (; asked_ < rows_.size() && asked_ < added_ + kValuesAtOnce; ++asked_) {
+  for (; asked_ < rows_.size() && asked_ < added_ + store.bounds().install_reads_max; ++asked_) {
     Row& row = rows_[asked_];
     row.arrived =
         row.place == bitcask::HintEncoder::kErased || row.place == bitcask::kDamageMark.pack();

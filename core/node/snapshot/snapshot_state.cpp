@@ -12,7 +12,7 @@ constexpr std::size_t kTermBytes = 2 * sizeof(u64);
 }  // namespace
 
 void prepare(machine::Machine& machine, const Options& options) {
-  machine.set_bound(options.state_bytes_max);
+  machine.set_bound(options.bounds.state_bytes_max);
   machine.begin_version(options.first_version);
 }
 

@@ -43,4 +43,24 @@ TEST_CASE("a copy of a ring is independent of it") {
   CHECK(ring.front() == 1);
 }
 
+TEST_CASE("a ring frees the large buffers of elements that leave it, and keeps the small ones") {
+  struct Element {
+    std::vector<std::byte> buffer;
+    void release() { release_if_large(buffer, 100); }
+  };
+  Ring<Element> ring;
+  for (const std::size_t size : {101U, 102U, 100U, 103U, 104U}) ring.extend().buffer.resize(size);
+  const auto kept = [&] {
+    std::size_t sum = 0;
+    for (const Element& slot : ring.slots()) sum += slot.buffer.capacity();
+    return sum;
+  };
+  ring.pop_front();
+  CHECK(kept() == 102 + 100 + 103 + 104);
+  ring.remove_if([](const Element& one) { return one.buffer.size() < 103; });
+  CHECK(kept() == 100 + 103 + 104);
+  ring.clear();
+  CHECK(kept() == 100);
+}
+
 }  // namespace snowflk

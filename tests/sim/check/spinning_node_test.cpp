@@ -52,9 +52,9 @@ TEST_CASE("A past deadline now and then is harmless") {
 
 TEST_CASE("Endless inputs while no time passes count as spinning") {
   Node node;
-  for (u64 i = 0; i <= SpinningNode::kInputsPerInstantMax; ++i) node.step(Duration{}, false);
+  for (u64 i = 0; i <= SpinningNode::kInputsMax; ++i) node.step(Duration{}, false);
   REQUIRE(node.found);
-  CHECK(node.found->sentence.starts_with("node 2 took in 100001 inputs while no time passed"));
+  CHECK(node.found->sentence.starts_with("node 2 took in 100001 inputs in 10 ms"));
 }
 
 }  // namespace snowflk::sim

@@ -266,11 +266,11 @@ TEST_CASE("node options are reset one number at a time, never to a value that no
   recording.options.node.batch_bytes_max = 1 << 18;
   recording.options.node.entries_per_message_max = 1;
   const std::vector<Recording> quieter = quieter_nodes(recording);
-  // The election timeouts, the entries and the batches. Segments of 256 KiB would be too small for
+  // The election timeouts, the batches and the entries. Segments of 256 KiB would be too small for
   // the batch.
   REQUIRE(quieter.size() == 3);
-  CHECK(quieter[1].options.node.entries_per_message_max == 1024);
-  CHECK(quieter[2].options.node.batch_bytes_max == 64U << 10U);
+  CHECK(quieter[2].options.node.entries_per_message_max == 1024);
+  CHECK(quieter[1].options.node.batch_bytes_max == 64U << 10U);
   const auto small = with_a_small_cache(recording);
   REQUIRE(small);
   CHECK(small->options.node.value_cache_bytes == 1024);

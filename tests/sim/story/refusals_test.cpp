@@ -60,7 +60,7 @@ TEST_CASE("entries that a leader sent ahead beyond a gap are refused only once")
 }
 
 TEST_CASE("in a run of many operations, only refusals that depend on the logs are told") {
-  const std::string text = told(file("swarm/everything.json"), 13, false);
+  const std::string text = told(R"({"story": "Any.", "swarm": true, "generator": 9})", 13, false);
   CHECK(!has(text, "it voted for"));
   CHECK(!has(text, "would not vote"));
   CHECK(!has(text, "lacks entry"));

@@ -39,7 +39,7 @@ TEST_CASE("a leader's entries are told before a log shows them, even in a run of
   CHECK(has(text, "appends entries 2 to 3\n"));
   CHECK(has(text, "appends entries 4 to 102, commits entries 1 to 102\n"));
   // A command that waited for a leader is appended after the election, and not before.
-  const std::string waited = told(file("swarm/everything.json"), 12, false);
+  const std::string waited = told(R"({"story": "Any.", "swarm": true, "generator": 9})", 12, false);
   const auto elected = waited.find("is elected: leads term 2\n");
   const auto appended = waited.find("appends entry 2: ");
   REQUIRE(elected != std::string::npos);

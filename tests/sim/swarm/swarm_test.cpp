@@ -310,5 +310,44 @@ TEST_CASE("lite worlds are small, and have reliable disks and clocks") {
   }
 }
 
+TEST_CASE("most worlds have the configuration of a server, and focuses meet other faults") {
+  u64 as_a_server = 0;
+  u64 full_and_damaged = 0;
+  for (u64 seed = 1; seed <= 4 * kDrawn; ++seed) {
+    const WorldOptions options = swarm_options(seed);
+    const NodeTimes& node = options.node;
+    as_a_server += node.compacts && node.repairs && node.reserves && node.copies_hints ? 1 : 0;
+    const bool is_damaged = options.faults.rot_every != Duration{0};
+    full_and_damaged += options.disk.capacity_bytes != 0 && is_damaged ? 1 : 0;
+  }
+  CHECK(as_a_server > 4 * kDrawn * 8 / 10);
+  CHECK(full_and_damaged > 0);
+}
+
+TEST_CASE("each bound is small in some worlds, and as shipped in most") {
+  for (const BoundRow& row : kBoundRows) {
+    CAPTURE(row.field.name);
+    u64 shipped = 0;
+    u64 smallest = row.shipped;
+    for (u64 seed = 1; seed <= kDrawn; ++seed) {
+      const u64 bound = swarm_options(seed).node.*row.field.member;
+      shipped += bound == row.shipped ? 1 : 0;
+      smallest = std::min(smallest, bound);
+    }
+    CHECK(smallest <= 2 * row.least + 2);
+    CHECK(shipped > kDrawn / 3);
+  }
+}
+
+TEST_CASE("a bound outside its range is refused by its name") {
+  for (const BoundRow& row : kBoundRows) {
+    WorldOptions options;
+    options.node.*row.field.member = row.most + 1;
+    CHECK(invalid(options).value_or("").starts_with(row.field.name));
+    options.node.*row.field.member = row.least;
+    CHECK_FALSE(invalid(options));
+  }
+}
+
 }  // namespace
 }  // namespace snowflk::sim

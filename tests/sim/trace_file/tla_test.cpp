@@ -64,7 +64,7 @@ std::string written(World& world, Duration span) {
 
 TEST_CASE("the lines for TLC contain all variables of all servers") {
   for (const u64 seed : {3U, 5U, 8U}) {
-    World world{swarm_options(seed)};
+    World world{swarm_options(seed, 9)};
     const auto lines = lines_of(written(world, seconds(4)));
     CHECK(lines.at(0).at("schema") == kTlaSchema);
     CHECK(lines.at(0).at("Server").size() == world.size());

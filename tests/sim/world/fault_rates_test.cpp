@@ -76,17 +76,22 @@ void note_classes(Shares& shares, const World& world) {
   }
 }
 
-/// These classes have kinds of worlds to themselves, each of which takes one seed of 32.
+/// These classes come only with a focus, or since generator 10.
 void note_rare_classes(Shares& shares) {
+  using enum FaultClass;
   for (u64 seed = 1; seed <= kSeeds * 5; ++seed) {
     WorldOptions options = swarm_options(seed);
     const FaultOptions& faults = options.faults;
-    if (faults.diverge_every == Duration{0} && faults.roll_back_every == Duration{0}) continue;
+    const bool is_rare =
+        faults.diverge_every != Duration{0} || faults.roll_back_every != Duration{0};
+    if (!is_rare && seed > kSeeds) continue;
     options.check_expensive_invariants = false;
     World world{options};
     while (world.step(VirtualTime{options.chaos.value})) {
     }
-    for (const FaultClass kind : {FaultClass::diverge, FaultClass::roll_back}) {
+    for (const FaultClass kind : {diverge, roll_back, lane_stall, io_error, command, aimed}) {
+      // An aimed fault may be of a class that is off.
+      if (!world.faults().enabled(kind) && world.faults().enabled(aimed)) continue;
       note(shares, name_of(kind), world.faults().enabled(kind), world.faults().counted(kind));
     }
   }
@@ -121,7 +126,7 @@ TEST_CASE("Each class of faults occurs in at least a quarter of the seeds that e
   for (u64 seed = 1; drawn < kSeeds; ++seed) {
     if (may_be_of_ninth_kind(seed)) continue;
     seen += 1;
-    WorldOptions options = swarm_options(seed);
+    WorldOptions options = swarm_options(seed, 9);
     const bool has_few_classes = kind_of(seed, options.nodes).has_value();
     if (has_few_classes && seen > kSeeds) continue;
     options.check_expensive_invariants = false;

@@ -315,11 +315,11 @@ TEST_CASE("A node that finds rot in its log refuses to serve, and the others con
   CHECK_FALSE(world.leader().nobody());
 }
 
-TEST_CASE("Each class of faults is on in a quarter to three quarters of the swarm's seeds") {
+TEST_CASE("Each class of faults is on in a quarter to three quarters of generator 9's seeds") {
   std::map<std::string, int> on;
   int drawn = 0;
   for (u64 seed = 1; drawn < 200; ++seed) {
-    const WorldOptions options = swarm_options(seed);
+    const WorldOptions options = swarm_options(seed, 9);
     REQUIRE_FALSE(invalid(options));
     REQUIRE(options.seed == seed);
     if (kind_of(seed, options.nodes)) continue;  // These have few classes each.

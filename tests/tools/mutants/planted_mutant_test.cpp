@@ -15,10 +15,13 @@ namespace {
 TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
+  scratch.file("short.json",
+               R"({"story": "Short.", "swarm": true, "generator": 9, "duration": "4s"})");
   for (const std::string strategy : {"forks --seed 300", "priorities --seed 700"}) {
     CAPTURE(strategy);
-    const Ran found = run_program(scratch, mutant,
-                                  "sim explore --" + strategy + " --budget-runs 1000 --save none");
+    const Ran found =
+        run_program(scratch, mutant,
+                    "sim explore --" + strategy + " short.json --budget-runs 1000 --save none");
     CHECK(found.exit == 3);
     CHECK(contains(found.out, "commit_restriction does not hold: "));
     std::smatch command;
@@ -85,7 +88,8 @@ TEST_CASE("if an assertion ends a run, every event before it can be shown") {
 TEST_CASE("sim explain needs every step of a schedule that sim shrink calls minimal") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B50";
-  CHECK(run_program(scratch, mutant, "sim swarm --seeds 2..2 --failures .").exit == 4);
+  CHECK(run_program(scratch, mutant, "sim swarm --generator 9 --seeds 2..2 --failures .").exit ==
+        4);
   // The output is a symbolic link, which stays one.
   scratch.file("target.json", "before");
   std::filesystem::create_symlink("target.json", scratch.path("small.json"));

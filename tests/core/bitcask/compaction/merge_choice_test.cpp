@@ -48,6 +48,16 @@ TEST_CASE("at rest the hints count too, and a dead quarter is enough") {
   CHECK(chosen(10'000, 0) == "..");
 }
 
+TEST_CASE("a small file does not stand in the way of a large one") {
+  // The small file is emptier, but its copy would be as large. The other has many tiny records.
+  std::vector<bitcask::FileUse> files{
+      {.number = 1, .bytes = 8192, .live = 100, .records = 1},
+      {.number = 2, .bytes = 64 << 20, .live = 20 << 20, .records = 600'000}};
+  CHECK(bitcask::choose_files(files, {.next_number = 3}) == 600'000);
+  CHECK_FALSE(files[0].chosen);
+  CHECK(files[1].chosen);
+}
+
 TEST_CASE("an old file is merged once it is half dead") {
   CHECK(chosen_of({40, 60, 100}, {.next_number = 100}) == "x..");
 }

@@ -42,7 +42,7 @@ struct Audited {
   }
   void add_keys(u64 slices) {
     std::vector<std::string> words{"MSET"};
-    for (u32 i = 0; i < slices * node::StateHash::kSliceKeys; ++i) {
+    for (u32 i = 0; i < slices * kShippedBounds.slice_keys; ++i) {
       words.insert(words.end(), {"key" + std::to_string(i), "value"});
     }
     REQUIRE(cluster.ask(leader, {words.begin(), words.end()}) == "+OK");
@@ -234,7 +234,7 @@ TEST_CASE("a difference that a reply has shown stands after an election") {
 }
 
 TEST_CASE("a sweep passes each position once, wherever it begins and as slices shrink") {
-  node::Slice slice = node::Slice::around(0xC000'0000, 4 * node::StateHash::kSliceKeys);
+  node::Slice slice = node::Slice::around(0xC000'0000, 4 * kShippedBounds.slice_keys);
   const node::Slice stored = node::Slice::with_middle(slice.middle());
   CHECK((stored.begin() == slice.begin() && stored.end() == slice.end()));
   node::Sweep sweep;
@@ -242,7 +242,7 @@ TEST_CASE("a sweep passes each position once, wherever it begins and as slices s
   u32 rounds = 0;
   for (; !sweep.is_done(); ++rounds) {
     sweep.pass(slice);
-    slice = node::Slice::around(sweep.position(), 8 * node::StateHash::kSliceKeys);
+    slice = node::Slice::around(sweep.position(), 8 * kShippedBounds.slice_keys);
   }
   CHECK(rounds == 1 + 6);
   CHECK(sweep.position() == 0xC000'0000);
@@ -306,7 +306,7 @@ TEST_CASE("successive comparisons cover the values of all keys") {
   const Host& host = at.cluster.host(at.follower);
   CHECK(at.until(kRound * 4, [&] { return host.node->comparison().hash().reads() > 0; }));
   at.cluster.run(milliseconds(10));
-  CHECK(host.node->comparison().hash().reads() <= 2 * node::StateHash::kSliceKeys);
+  CHECK(host.node->comparison().hash().reads() <= 2 * kShippedBounds.slice_keys);
   at.cluster.run(kRound * 4);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
 }

@@ -1,6 +1,5 @@
 // Appends to peers that wait until their entries are read from the disk.
 #include "core/node/replication/pending_sends.hpp"
-#include "core/node/api/limits.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/store_rig.hpp"
 

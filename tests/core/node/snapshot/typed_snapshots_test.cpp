@@ -67,7 +67,7 @@ class Shops {
                 [&](Host& host) {
                   host.options.type = service_of<shop_first::Shop>();
                   host.options.version = version;
-                  host.options.state_bytes_max = bound;
+                  host.options.bounds.state_bytes_max = bound;
                 }),
         leader(cluster.elect()),
         other(leader % nodes + 1) {

@@ -1,0 +1,140 @@
+// Generator version 10: one draw for all worlds. Most nodes are configured as a server is, any
+// bound may be small, and the focuses of versions 8 and 9 combine with all faults and each other.
+#include <bit>
+
+#include "sim/base/versions.hpp"
+#include "sim/swarm/swarm_draws.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Each fault that is on stays on with this chance.
+void thin_faults(Prng& prng, Ratio stays, WorldOptions& options) {
+  const WorldOptions calm = calmed(options);
+  const auto thin = [&]<class Group>(Group& group, const Group& off) {
+    const auto one = [&](const auto& field) {
+      const bool is_fault = field.name.ends_with("_every_ns") || field.name.ends_with("_ppm") ||
+                            field.name == "bytes_per_second" || field.name == "queue_max" ||
+                            field.name == "left_out_max";
+      if (is_fault && !prng.chance(stays)) group.*field.member = off.*field.member;
+    };
+    with_fields<Group>([&](const auto&... field) { (one(field), ...); });
+  };
+  thin(options.network, calm.network);
+  thin(options.disk, calm.disk);
+  thin(options.faults, calm.faults);
+}
+
+void draw_newer_faults(Prng& prng, FaultOptions& faults) {
+  faults.lane_stall_every = maybe_every(prng, seconds(2), seconds(30));
+  faults.io_error_every = maybe_every(prng, seconds(2), seconds(30));
+  faults.command_every = maybe_every(prng, milliseconds(250), seconds(4));
+}
+
+/// Short runs with small segments, so that they soon take snapshots and merge files.
+void shorten(Prng& prng, WorldOptions& options) {
+  WorkloadOptions& workload = options.workload;
+  options.chaos = options.chaos / 2;
+  workload.operations /= 2;
+  const bool more_keys = prng.chance({1, 2});
+  const auto keys = static_cast<u32>(octaves(prng, 8, 128));
+  if (more_keys) workload.keys = std::max(workload.keys, keys);
+  if (prng.chance({1, 4})) return;
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = octaves(prng, 1 << 10, 16 << 10);
+}
+
+/// A small bound is at most about four times the square root of the shipped one.
+void draw_bounds(Prng& prng, NodeBounds& bounds) {
+  constexpr Ratio kShares[] = {{0, 1}, {1, 8}, {1, 4}, {1, 2}};
+  const Ratio share = kShares[prng.below(std::size(kShares))];
+  for (const BoundRow& row : kBoundRows) {
+    const u64 least = std::max<u64>(row.least, 1);
+    const u64 root = u64{1} << (std::bit_width(row.shipped) / 2);
+    const u64 small = octaves(prng, least, std::min(row.shipped, std::max(4 * least, 4 * root)));
+    if (prng.chance(share)) bounds.*row.field.member = small;
+  }
+}
+
+/// No world may go beyond what a cluster must recover from (docs/test/SWARM.md).
+void keep_within_bounds(WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  const u32 minority = (options.nodes - 1) / 2;
+  const bool is_lone = options.nodes == 1 && faults.rot_nodes_max != 0;
+  if (is_lone) {  // It has no peer to repair its log and its metadata from.
+    faults.wipe_every = faults.lost_file_every = faults.lost_vote_every = Duration{0};
+    faults.diverge_every = Duration{0};
+  } else {
+    faults.rot_nodes_max = std::min(faults.rot_nodes_max, minority);
+  }
+  faults.left_out_max = options.node.check_quorum ? std::min(faults.left_out_max, minority) : 0;
+  // Only a majority of right states ends a dispute.
+  if (faults.diverge_every != Duration{0}) faults.left_out_max = 0;
+  faults.spares_new_cluster = options.node.introductions;
+  options.disk.weak_nodes = std::min(options.disk.weak_nodes, minority);
+  options.workload.readers = std::min(options.workload.readers, options.workload.clients - 1);
+  if (!options.versions.empty()) options.versions.resize(options.nodes);
+  // Earlier versions notice neither a wipe nor a state that differs.
+  if (first_version(options) < 0) faults.wipe_every = faults.diverge_every = Duration{0};
+  if (!options.node.repairs || !options.node.compacts) faults.diverge_every = Duration{0};
+}
+
+/// Before minor 5, replicas of a type could differ at its bound. A cluster whose nodes introduce
+/// themselves begins with that rule too.
+WorldOptions fit_state_bound(WorldOptions options) {
+  NodeTimes& node = options.node;
+  const bool is_older = minor_of(node.minor, first_version(options)) < machine::kWholeStateSince;
+  if (is_older || node.introductions) node.state_bytes_max = kShippedBounds.state_bytes_max;
+  return options;
+}
+
+/// Applies one of all focuses to `options`.
+void focus(Prng& prng, WorldOptions& options) {
+  const std::span<const Focus> eighth = eighth_focuses();
+  const std::span<const Focus> ninth = ninth_focuses();
+  const u64 number = prng.below(eighth.size() + ninth.size());
+  const Focus chosen = number < eighth.size() ? eighth[number] : ninth[number - eighth.size()];
+  const Prng own{prng.next(), 0, 0};
+  if (options.nodes >= 3) chosen(own, options);
+}
+
+}  // namespace
+
+WorldOptions draw_tenth(u64 seed, WorldOptions options, bool calm) {
+  Prng prng = stream_of(seed, 0, Stream::swarm_tenth);
+  NodeTimes& node = options.node;
+  const bool from_third = prng.chance({1, 4}) && first_version(options) < 0;
+  if (!from_third) node.minor = wire::kFrameMinor;
+  if (prng.chance({7, 8})) node.compacts = node.repairs = node.reserves = node.copies_hints = true;
+  node.introductions = prng.chance({1, 3});
+  shorten(prng, options);
+  draw_bounds(prng, node);
+  if (calm) return fit_state_bound(options);
+
+  draw_newer_faults(prng, options.faults);
+  // A focus shows most where the cluster makes progress, so such worlds have fewer other faults.
+  constexpr u32 kFocuses[] = {0, 0, 0, 1, 1, 1, 1, 2};
+  const u32 focuses = from_third ? 0 : kFocuses[prng.below(std::size(kFocuses))];
+  const auto eighths = static_cast<u32>(focuses == 0 ? u64{2} << prng.below(3) : prng.below(4));
+  thin_faults(prng, {eighths, 8}, options);
+  const bool aims = prng.chance({2, 3});
+  const Duration aimed = octaves(prng, milliseconds(250), seconds(4));
+  if (aims) options.faults.aimed_every = aimed;
+  for (u32 left = focuses; left > 0; --left) {
+    const WorldOptions before = options;
+    const Prng same = prng;
+    focus(prng, options);
+    if (options.faults.roll_back_every == Duration{0}) continue;
+    // Only a leader that stays notices an older copy, so this focus has no other fault.
+    options = calmed(before);
+    options.versions.clear();
+    options.node.check_quorum = options.node.leader_stickiness = true;
+    prng = same;
+    focus(prng, options);
+    break;
+  }
+  keep_within_bounds(options);
+  return fit_state_bound(options);
+}
+
+}  // namespace snowflk::sim
