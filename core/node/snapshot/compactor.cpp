@@ -75,7 +75,7 @@ Compactor::Outcome Compactor::go_on(const Context& context, const Membership& me
     snapshots_.begin(records, store, room / 16);
   }
   outcome.has_more_work = snapshots_.go_on(context.now, kept, records, store, out);
-  if (snapshots_.wants_state()) {
+  if (snapshots_.wants_state() && !merges_.is_half_moved()) {
     const u64 emptied = merges_.ready().useless.size();
     if (emptied != 0) context.emit(FilesMerged{.files = emptied});
     snapshots_.freeze(context.replica.applied(),
