@@ -7,7 +7,7 @@ namespace {
 /// A command ends within two seconds. Other tests may keep the machine busy.
 constexpr int kSoonMs = 8000;
 
-/// A failure that takes minutes to shrink: disks report syncs that they did not do.
+/// A failure that takes seconds to shrink: disks report syncs that they did not do.
 constexpr const char* kLies = R"({
   "story": "Disks lie.", "duration": "6s", "nodes": 5,
   "workload": {"clients": 8, "operations": 1500, "think_mean": "5ms"},
@@ -75,8 +75,9 @@ TEST_CASE("a signal ends sim shrink soon, and the smallest scenario so far is in
   scratch.file("lies.json", kLies);
   const Started started{scratch, {"sim", "shrink", "lies.json", "--seed", "1", "--out", "s.json"}};
   // The file is written now and then, so that a search that is killed leaves something too.
-  for (int waited = 0; waited < 120 && !std::filesystem::exists(scratch.path("s.json")); ++waited) {
-    REQUIRE(!started.all_end_within(500));
+  for (int waited = 0; waited < 3000 && !std::filesystem::exists(scratch.path("s.json"));
+       ++waited) {
+    REQUIRE(!started.all_end_within(20));
   }
   started.kill(SIGTERM);
   CHECK(started.all_end_within(kSoonMs));

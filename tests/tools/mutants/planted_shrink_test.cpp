@@ -40,5 +40,24 @@ TEST_CASE("a run of four seconds can be recorded as a schedule") {
   }
 }
 
+TEST_CASE("a run that cannot be a schedule is shrunk to a smaller world") {
+  const Scratch scratch;
+  scratch.file("busy.json", R"({"story": "No schedule has this expectation.", "nodes": 5,
+    "duration": "8s", "workload": {"clients": 4, "operations": 400},
+    "network": {"loss": "5%"}, "faults": {"process_crash_every": "2s", "pause_every": "2s"},
+    "node": {"read_ahead_max": 2}, "expect": {"events_max": {"became_leader": 1}}})");
+  const Ran small = snowflk(scratch, "sim shrink busy.json --seed 1 --out small.json");
+  INFO(small.out << small.err);
+  REQUIRE(small.exit == 0);
+  CHECK(contains(small.out, "the result is a smaller random world"));
+  const auto file = nlohmann::json::parse(read_whole(scratch.path("small.json")));
+  CHECK(file["nodes"] == 3);
+  CHECK(file["workload"]["clients"] == 1);
+  CHECK_FALSE(file.contains("node"));
+  const Ran again = snowflk(scratch, "sim run small.json --failures none");
+  CHECK(again.exit == 3);
+  CHECK(contains(again.out, "expectation does not hold"));
+}
+
 }  // namespace
 }  // namespace snowflk::testing

@@ -10,6 +10,7 @@
 #include "sim/search/record.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/search/simpler_options.hpp"
+#include "sim/search/smaller_world.hpp"
 #include "sim/search/written.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
@@ -44,19 +45,29 @@ std::string default_out(const FailedRun& run) {
 }
 
 /// The run as a schedule. A shrunk scenario is one already. Any other run is recorded with as few
-/// classes of faults as the failure needs or, if that cannot be recorded, with all of them.
-std::expected<Recording, std::string> recorded(const FailedRun& failed, const Failure& failure,
-                                               Effort& effort) {
+/// classes of faults as the failure needs. If that gives a long schedule or none, its world is made
+/// smaller first. If no run can be recorded, the result is that world, and is not `recorded`.
+Recording recorded(const FailedRun& failed, const Failure& failure, Effort& effort) {
+  constexpr std::size_t kLongSchedule = 3'000;  // steps
   const auto& scenario = failed.loaded.scenario;
   const sim::WorldOptions drawn = sim::scenario::run_options(scenario, failed.seed);
   if (auto before = sim::search::recorded_before(scenario, drawn, failure, effort)) {
     return *std::move(before);
   }
+  const auto record = [&](const sim::WorldOptions& options) {
+    return sim::search::record_failure(scenario, options, failure, effort);
+  };
   const auto simpler = sim::search::simpler_options(scenario, drawn, failure, effort);
-  if (auto recording = sim::search::record_failure(scenario, simpler, failure, effort)) {
-    return recording;
-  }
-  return sim::search::record_failure(scenario, drawn, failure, effort);
+  auto first = record(simpler);
+  if (first && first->scenario.script.size() < kLongSchedule) return *std::move(first);
+  const auto smaller = sim::search::smaller_world(scenario, simpler, failure, effort);
+  if (auto second = record(smaller)) return *std::move(second);
+  if (!first) first = record(drawn);
+  if (first) return *std::move(first);
+  Recording world{.scenario = scenario, .options = smaller};
+  world.scenario.nodes = smaller.nodes;
+  world.scenario.recorded = false;
+  return world;
 }
 
 std::string as_json(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs) {
@@ -70,7 +81,8 @@ std::string as_json(const ShrunkFile& file, const Failure& failure, bool minimal
     json.member("nodes", scenario.nodes)
         .member("steps", scenario.script.size())
         .member("faults", sim::search::count_faults(scenario))
-        .member("inputs", trial.events);
+        .member("inputs", trial.events)
+        .member("schedule", scenario.recorded);
   }
   json.member("runs", runs).member("minimal", minimal).end_object();
   return line;
@@ -94,6 +106,9 @@ Exit tell(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs
                          file.path()));
   }
   out.line(fmt::format("{} does not hold: {}", failure.property, trial.failure.sentence));
+  if (!scenario.recorded) {
+    out.line("the run cannot be written as a schedule, so the result is a smaller random world");
+  }
   out.line(fmt::format("the smallest scenario that fails alike: {} ({} sim run {})", file.path(),
                        program_name(), file.path()));
   out.line(fmt::format("shrunk nodes={} events={} faults={} inputs={} runs={} minimal={}",
@@ -187,10 +202,11 @@ Exit run(const ShrinkArguments& arguments) {
   const auto recording = recorded(*failed, failure, effort);
   if (effort.stopped()) return tell_so_far(false);
   effort.clear();
-  if (!recording) return refuse(fmt::format("{}: {}", failed->origin, recording.error()));
   const auto keep = [&](const Recording& smaller) { file.keep(smaller, effort); };
   const Shrunk shrunk =
-      smallest(*recording, failure, {.runs_max = arguments.runs, .smaller = keep}, effort);
+      recording.scenario.recorded
+          ? smallest(recording, failure, {.runs_max = arguments.runs, .smaller = keep}, effort)
+          : Shrunk{.recording = recording};
   effort.clear();
   if (const auto problem = write_last(file, shrunk, effort.stopped())) return refuse(*problem);
   if (!arguments.page.empty() && !effort.stopped()) {

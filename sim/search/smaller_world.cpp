@@ -1,0 +1,108 @@
+#include "sim/search/smaller_world.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "sim/search/simpler_options.hpp"
+
+namespace snowflk::sim::search {
+namespace {
+
+constexpr u64 kSeedsPerCut = 24;
+constexpr int kRoundsMax = 3;
+
+template <class Number>
+bool halve(Number& number, Number least) {
+  if (number <= least) return false;
+  number = std::max(number / 2, least);
+  return true;
+}
+
+/// Each makes a world smaller. False: it cannot.
+using Cut = bool (*)(WorldOptions&);
+constexpr std::array<Cut, 7> kCuts{
+    [](WorldOptions& world) { return halve(world.chaos, milliseconds(250)); },
+    [](WorldOptions& world) { return halve(world.workload.operations, 0U); },
+    [](WorldOptions& world) {
+      if (world.nodes <= 3) return false;
+      world.nodes = 3;
+      if (world.versions.size() > 3) world.versions.resize(3);
+      for (u32* minority : {&world.faults.left_out_max, &world.disk.weak_nodes}) {
+        *minority = std::min(*minority, 1U);
+      }
+      world.faults.rot_nodes_max =
+          std::min(world.faults.rot_nodes_max, world.safety_only ? 3U : 1U);
+      return true;
+    },
+    [](WorldOptions& world) { return halve(world.workload.clients, world.workload.readers + 1); },
+    [](WorldOptions& world) { return halve(world.workload.pipeline, 1U); },
+    [](WorldOptions& world) { return halve(world.workload.keys, 1U); },
+    [](WorldOptions& world) { return halve(world.workload.value_bytes, 8U); },
+};
+
+class WorldShrinker {
+ public:
+  WorldShrinker(const scenario::Scenario& scenario, const Failure& failure, Effort& effort)
+      : scenario_(scenario), failure_(failure), effort_(effort) {}
+
+  /// False: `best` has not changed.
+  bool cut(WorldOptions& best) {
+    bool changed = false;
+    for (const Cut make_smaller : kCuts) {
+      for (WorldOptions next = best; make_smaller(next) && take(next, seeds(), best); next = best) {
+        changed = true;
+      }
+    }
+    return changed;
+  }
+
+  void ship_bounds(WorldOptions& best) {
+    for (const BoundRow& row : kBoundRows) {
+      WorldOptions next = best;
+      if (std::exchange(next.node.*row.field.member, row.shipped) != row.shipped)
+        take(next, 1, best);
+    }
+  }
+
+ private:
+  /// Forks and crash points name events of one run, and so belong to its seed.
+  [[nodiscard]] u64 seeds() const {
+    const scenario::Deviations& deviations = scenario_.deviations;
+    return deviations.forks.empty() && !deviations.crash_point ? kSeedsPerCut : 1;
+  }
+
+  bool take(const WorldOptions& next, u64 seeds, WorldOptions& best) {
+    // A script may name any node of the cluster.
+    if (invalid(next) || (next.nodes != best.nodes && !scenario_.script.empty())) return false;
+    const auto make = [&](u64 index) {
+      Recording tried{.scenario = scenario_, .options = next};
+      if (index != 0) tried.options.seed = index;
+      return tried;
+    };
+    const auto found = first_like(failure_, seeds, make, effort_);
+    if (found) best = make(found->index).options;
+    return found.has_value();
+  }
+
+  const scenario::Scenario& scenario_;
+  const Failure& failure_;
+  Effort& effort_;
+};
+
+}  // namespace
+
+WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
+                           const Failure& failure, Effort& effort) {
+  WorldShrinker shrinker{scenario, failure, effort};
+  WorldOptions best = options;
+  for (int round = 0; round < kRoundsMax; ++round) {
+    best = simpler_options(scenario, best, failure, effort);
+    effort.pass = "a smaller world";
+    shrinker.ship_bounds(best);
+    if (!shrinker.cut(best)) break;
+  }
+  return best;
+}
+
+}  // namespace snowflk::sim::search
