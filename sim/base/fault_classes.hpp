@@ -66,6 +66,7 @@ struct FaultOptions {
   u32 stale_last_ppm = 0;
   bool stale_once = false;
   bool rot_spares_metadata = false;
+  bool spares_new_cluster = false;  // since version 10
   u32 wrong_start_ppm = 0;
   Duration stop_every;
   bool stop_one_by_one = false;
@@ -84,7 +85,6 @@ struct FaultOptions {
   Duration io_error_every;
   Duration command_every;
   Duration aimed_every;
-  bool spares_new_cluster = false;
   // NOLINTNEXTLINE(readability-function-size): one row an option.
   static constexpr auto fields() {
     return field_list(

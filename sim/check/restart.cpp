@@ -16,8 +16,9 @@ Violation knows_otherwise(std::string sentence) {
 Finding compare_with_first(const World& world, NodeId id) {
   const node::Node& first = world.node(NodeId{1});
   const node::Node& other = world.node(id);
-  if (first.applied_index() != other.applied_index() || any_has_diverged(world))
+  if (first.applied_index() != other.applied_index() || any_has_diverged(world)) {
     return std::nullopt;
+  }
   const auto difference =
       state::first_difference(state::shared_knowledge(first), state::shared_knowledge(other));
   if (!difference) return std::nullopt;
@@ -52,8 +53,9 @@ Finding judge_restart(const WatchedWorld& trial) {
   });
   alone.look();
   if (alone.violation()) return alone.violation();
-  if (!is_back)
+  if (!is_back) {
     return knows_otherwise(fmt::format("n{} does not start after a power cut at rest", id.value));
+  }
   const node::Node& node = alone.world().node(id);
   auto difference = state::first_difference(before, state::own_knowledge(node));
   if (!difference && node.applied_index() == applied) {

@@ -60,8 +60,8 @@ class WorldShrinker {
   void ship_bounds(WorldOptions& best) {
     for (const BoundRow& row : kBoundRows) {
       WorldOptions next = best;
-      if (std::exchange(next.node.*row.field.member, row.shipped) != row.shipped)
-        take(next, 1, best);
+      u64& bound = next.node.*row.field.member;
+      if (std::exchange(bound, row.shipped) != row.shipped) take(next, 1, best);
     }
   }
 

@@ -133,6 +133,10 @@ WorldOptions draw_tenth(u64 seed, WorldOptions options, bool calm) {
     focus(prng, options);
     break;
   }
+  // Most focuses have clients that wait for each answer.
+  const bool at_once = prng.chance({1, 4});
+  const auto pipeline = static_cast<u32>(octaves(prng, 2, 64));
+  if (at_once && !options.faults.stop_one_by_one) options.workload.pipeline = pipeline;
   keep_within_bounds(options);
   return fit_state_bound(options);
 }

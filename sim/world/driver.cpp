@@ -2,6 +2,7 @@
 #include "core/node/membership/member_directories.hpp"
 #include "sim/world/metadata.hpp"
 #include "sim/world/patch_restores.hpp"
+#include "sim/world/whole_snapshot.hpp"
 
 namespace snowflk::sim {
 
@@ -13,6 +14,9 @@ void WorldDriver::record(std::span<const node::Event> events) {
   for (const node::Event& event : events) {
     const auto* own = std::get_if<node::NodeEvent>(&event);
     if (own == nullptr) continue;
+    if (std::holds_alternative<node::SnapshotTaken>(*own) && !world_.violation_) {
+      world_.violation_ = whole_snapshot(host_);
+    }
     // A node that waits with a reused directory counts as new: it will start in a term of which it
     // has not heard.
     const bool waits = std::holds_alternative<node::Waiting>(*own);

@@ -18,8 +18,9 @@ void Operator::give_command(NodeId member) {
   const auto word_for = [&](std::string_view name) {
     const bool is_right = words.size() == 1;  // Further members are any.
     const bool mistyped = prng.chance({1, 4});
-    if (name == "directory")
+    if (name == "directory") {
       return std::to_string(directory_of(world_, member) + (mistyped ? 1 : 0));
+    }
     return std::to_string(is_right && !mistyped ? member.value : prng.below(world_.size() + 2));
   };
   draw_call(prng, 3, word_for, words, Caller::admin);

@@ -87,8 +87,9 @@ bool draw(const Tree& tree, const std::string& seed, std::size_t wanted, const f
 bool run(const std::vector<std::string>& words) {
   const fs::path top = words[1];
   const Tree tree = tree_at(top);
-  if (words[0] == "draw")
+  if (words[0] == "draw") {
     return draw(tree, words[2], std::strtoul(words[3].c_str(), nullptr, 10), words[4]);
+  }
   bool done = true;
   const std::size_t end = words[0] == "where" ? words.size() : 3;
   for (std::size_t at = 2; at < end; ++at) {

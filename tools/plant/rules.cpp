@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <sstream>
 #include <utility>
 
@@ -152,19 +153,15 @@ std::vector<Change> changes_of(const File& file) {
 
 void shuffle(std::vector<Change>& changes, std::string_view seed) {
   const u64 key = hash64(as_bytes(seed), 0);
-  std::vector<std::pair<u64, Change>> ranked;
+  std::map<u64, Change> ranked;
   for (Change& change : changes) {
     const std::string text = change.path + change.before + change.after;
-    ranked.emplace_back(hash64(as_bytes(text), key), std::move(change));
+    u64 rank = hash64(as_bytes(text), key);
+    while (ranked.contains(rank)) rank = mix64(rank + 1);  // Equal lines of a file take turns.
+    ranked.emplace(rank, std::move(change));
   }
-  // Equal lines of one file get ranks of their own, by their order.
-  std::ranges::stable_sort(ranked, {}, &std::pair<u64, Change>::first);
-  for (std::size_t at = ranked.size(), equal = 0; at-- > 1; equal = 0) {
-    while (equal < at && ranked[at - equal - 1].first == ranked[at].first) equal += 1;
-    if (equal != 0) ranked[at].first = mix64(ranked[at].first + equal);
-  }
-  std::ranges::stable_sort(ranked, {}, &std::pair<u64, Change>::first);
-  for (std::size_t at = 0; at < ranked.size(); ++at) changes[at] = std::move(ranked[at].second);
+  changes.clear();
+  for (auto& [rank, change] : ranked) changes.push_back(std::move(change));
 }
 
 std::string mutant_of(const Change& change, const File& file, const Tree& tree) {

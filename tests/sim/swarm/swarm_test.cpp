@@ -342,9 +342,10 @@ TEST_CASE("each bound is small in some worlds, and as shipped in most") {
 TEST_CASE("a bound outside its range is refused by its name") {
   for (const BoundRow& row : kBoundRows) {
     WorldOptions options;
-    options.node.*row.field.member = row.most + 1;
+    u64& bound = options.node.*row.field.member;
+    bound = row.most + 1;
     CHECK(invalid(options).value_or("").starts_with(row.field.name));
-    options.node.*row.field.member = row.least;
+    bound = row.least;
     CHECK_FALSE(invalid(options));
   }
 }

@@ -27,7 +27,8 @@ TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
     std::smatch command;
     const std::regex to_shrink{"to make it small: snowflk (sim shrink [^\\n]+)"};
     REQUIRE(std::regex_search(found.out, command, to_shrink));
-    const Ran small = run_program(scratch, mutant, command[1].str() + " --out small.json");
+    const Ran small =
+        run_program(scratch, mutant, command[1].str() + " --runs 200 --out small.json");
     CHECK(small.exit == 0);
     CHECK(run_program(scratch, mutant, "sim run small.json").exit == 3);
     CHECK(snowflk(scratch, "sim run small.json").exit == 0);
