@@ -160,7 +160,10 @@ Finding judge_little_room(const WatchedWorld& trial) {
   const bool can_drop =
       world.size() >= 3 && world.options().node.repairs &&
       leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::Behind>;
-  return can_drop ? RoomTrial{trial, kAmpleRoom}.strands() : std::nullopt;
+  // The trial does not wait for its writes, so a small bound would refuse most of them.
+  const bool takes_all =
+      world.options().node.uncommitted_bytes_max == kShippedBounds.uncommitted_bytes_max;
+  return can_drop && takes_all ? RoomTrial{trial, kAmpleRoom}.strands() : std::nullopt;
 }
 
 }  // namespace snowflk::sim

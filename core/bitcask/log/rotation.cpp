@@ -182,7 +182,7 @@ void Rotation::remove_files(Output out) {
       continue;
     }
     unlink({FileKind::segment, row.segment});
-    removals_.push_back({.segment = row.segment});
+    removals_.push_back({.segment = row.segment, .unlinked_by = ignorable_.back()});
   }
   // A segment stays listed until its removal is durable: an unlisted one with a batch is
   // corruption. Without snapshots, the next start does this.
@@ -195,6 +195,8 @@ void Rotation::remove_files(Output out) {
 }
 
 bool Rotation::on_refused(u64 sequence, DiskError error, Output out) {
+  // A segment that is still there stays listed, and its removal is tried again later.
+  std::erase_if(removals_, [&](const Removal& one) { return one.unlinked_by == sequence; });
   if (std::erase(ignorable_, sequence) != 0) return true;
   const bool creating = step_ == RotationStep::creating_meta ||
                         step_ == RotationStep::creating_segment ||

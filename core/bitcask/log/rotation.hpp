@@ -122,9 +122,10 @@ class Rotation {
  private:
   struct Removal {
     u64 segment = 0;
+    u64 unlinked_by = 0;
     u64 synced_by = 0;  // the operation that makes it durable; 0: none was issued
     bool durable = false;
-    SNOWFLK_STATE(segment, synced_by, durable);
+    SNOWFLK_STATE(segment, unlinked_by, synced_by, durable);
   };
 
   void begin(RotationStep step, Output out);
