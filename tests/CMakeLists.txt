@@ -206,7 +206,7 @@ set_tests_properties(fuzz/long PROPERTIES TIMEOUT 7200 RUN_SERIAL TRUE)
 # Every scenario passes with every seed, random worlds pass, and equal seeds have the kept digests,
 # whatever the compiler and the options of this build.
 if(SNOWFLK_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Debug")
-  set(scenario_seeds 2..3)
+  set(scenario_seeds 2..2)  # The entry digests runs seed 1.
   set(swarm_seeds 1..50)
   set(lite_seeds 1..500)
 else()

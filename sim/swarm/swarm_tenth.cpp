@@ -1,5 +1,6 @@
 // Generator version 10: one draw for all worlds. Most nodes are configured as a server is, any
 // bound may be small, and the focuses of versions 8 and 9 combine with all faults and each other.
+#include <algorithm>
 #include <bit>
 
 #include "sim/base/versions.hpp"
@@ -68,8 +69,6 @@ void keep_within_bounds(WorldOptions& options) {
     faults.rot_nodes_max = std::min(faults.rot_nodes_max, minority);
   }
   faults.left_out_max = options.node.check_quorum ? std::min(faults.left_out_max, minority) : 0;
-  // Only a majority of right states ends a dispute.
-  if (faults.diverge_every != Duration{0}) faults.left_out_max = 0;
   faults.spares_new_cluster = options.node.introductions;
   options.disk.weak_nodes = std::min(options.disk.weak_nodes, minority);
   options.workload.readers = std::min(options.workload.readers, options.workload.clients - 1);
@@ -77,6 +76,14 @@ void keep_within_bounds(WorldOptions& options) {
   // Earlier versions notice neither a wipe nor a state that differs.
   if (first_version(options) < 0) faults.wipe_every = faults.diverge_every = Duration{0};
   if (!options.node.repairs || !options.node.compacts) faults.diverge_every = Duration{0};
+  if (faults.diverge_every == Duration{0}) return;
+  faults.left_out_max = 0;  // Only a majority of right states ends a dispute.
+  // A comparison comes every ten election timeouts, and covers one slice of the keys.
+  constexpr i64 kSlicesMax = 16;
+  u64& slice = options.node.slice_keys;
+  slice = std::min(std::max<u64>(slice, 1 + options.workload.keys / u64{kSlicesMax / 4}),
+                   kShippedBounds.slice_keys);
+  options.converge_within = seconds(60) + options.node.election_timeout_max * (3 * 10 * kSlicesMax);
 }
 
 /// Before minor 5, replicas of a type could differ at its bound. A cluster whose nodes introduce

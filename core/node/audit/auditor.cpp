@@ -35,6 +35,7 @@ void Auditor::go_on(const Context& context, Membership& membership) {
   }
 }
 
+// Only the leader may begin a comparison.
 void Auditor::on_question(const Context& context, NodeId from, const wire::Compare& question) {
   if (from != context.raft->leader()) return;
   comparison_.on_question(from, question);
