@@ -59,6 +59,7 @@ class WorldShrinker {
 
   void ship_bounds(WorldOptions& best) {
     for (const BoundRow& row : kBoundRows) {
+      // NOLINTNEXTLINE(misc-const-correctness): the check overlooks pointers to members.
       WorldOptions next = best;
       u64& bound = next.node.*row.field.member;
       if (std::exchange(bound, row.shipped) != row.shipped) take(next, 1, best);

@@ -78,6 +78,8 @@ void keep_within_bounds(WorldOptions& options) {
   if (!options.node.repairs || !options.node.compacts) faults.diverge_every = Duration{0};
   if (faults.diverge_every == Duration{0}) return;
   faults.left_out_max = 0;  // Only a majority of right states ends a dispute.
+  // A node that cannot read a value of a slice gives no answer, until the scrub has found that.
+  if (options.node.scrub_interval == Duration{0}) options.node.scrub_interval = seconds(8);
   // A comparison comes every ten election timeouts, and covers one slice of the keys.
   constexpr i64 kSlicesMax = 16;
   u64& slice = options.node.slice_keys;

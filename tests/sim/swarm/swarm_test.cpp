@@ -341,6 +341,7 @@ TEST_CASE("each bound is small in some worlds, and as shipped in most") {
 
 TEST_CASE("a bound outside its range is refused by its name") {
   for (const BoundRow& row : kBoundRows) {
+    // NOLINTNEXTLINE(misc-const-correctness): the check overlooks pointers to members.
     WorldOptions options;
     u64& bound = options.node.*row.field.member;
     bound = row.most + 1;
