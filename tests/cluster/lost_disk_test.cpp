@@ -9,6 +9,20 @@
 #include "tests/cluster/support.hpp"
 
 namespace snowflk::real::test {
+namespace {
+
+/// A follower can answer a read of an entry before it has acknowledged the entry to its leader.
+bool has_acknowledged_all(const LocalNode& follower, const LocalNode& leader) {
+  const std::string info = ask(leader, {"INFO", "everything"});
+  const std::string_view name = "raft_last_log_index:";
+  const std::size_t at = info.find(name);
+  if (at == std::string::npos) return false;
+  const u64 last = std::stoull(info.substr(at + name.size()));
+  return info.find("port=" + std::to_string(follower.port) +
+                   ",state=online,offset=" + std::to_string(last) + ",") != std::string::npos;
+}
+
+}  // namespace
 
 TEST_CASE("a node that has lost its disk loses no acknowledged write, and can be replaced") {
   TestCluster cluster;
@@ -48,7 +62,9 @@ TEST_CASE("a node that has lost its disk loses no acknowledged write, and can be
 }
 
 TEST_CASE("a follower on an older copy of its directory says so, and catches up once admitted") {
-  TestCluster cluster{{"segment_size: 1MiB", "batch_size: 256KiB"}};
+  // Only a leader that stays in office notices the older copy.
+  TestCluster cluster{{"segment_size: 1MiB", "batch_size: 256KiB", "election_timeout_min: 2s",
+                       "election_timeout_max: 3s"}};
   INFO(cluster.logs());
   REQUIRE(answers(cluster.leader(), {"SET", "k", "old"}, "OK"));
   LocalNode& follower = cluster.follower();
@@ -58,7 +74,7 @@ TEST_CASE("a follower on an older copy of its directory says so, and catches up 
   cluster.start(follower);
   const LocalNode& leader = cluster.leader();
   REQUIRE(answers(leader, {"SET", "k", "new"}, "OK"));
-  REQUIRE(answers(follower, {"GET", "k"}, "new"));
+  REQUIRE(wait_until(kEnough, [&] { return has_acknowledged_all(follower, leader); }));
   cluster.kill(follower);
   std::filesystem::remove_all(follower.data);
   std::filesystem::rename(copy, follower.data);
