@@ -43,11 +43,12 @@ Forwarded& Forwards::with(ForwardId id) {
   return waiting_[at];
 }
 
-bool Forwards::awaits_later(ClientId client, ForwardId id) const {
-  for (std::size_t at = waiting_.size(); waiting_[at - 1].id != id; --at) {
-    if (waiting_[at - 1].origin.is_client(client) && !waiting_[at - 1].refused) return true;
+ForwardId Forwards::last_unanswered(ClientId client) const {
+  for (std::size_t at = waiting_.size(); at > 0; --at) {
+    const Forwarded& one = waiting_[at - 1];
+    if (one.origin.is_client(client) && !one.refused) return one.id;
   }
-  return false;
+  return ForwardId{};
 }
 
 }  // namespace snowflk::node

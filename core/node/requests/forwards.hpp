@@ -60,15 +60,15 @@ class Forwards {
     });
   }
   /// The command was refused because another node leads. It stays until no later command of its
-  /// client is unanswered. Then calls again(forwarded) for the client's refused commands, in order.
+  /// client is unanswered. Calls again(forwarded) for those that need not stay, in their order.
   template <class Again>
   void refused(ForwardId id, Again again) {
     const ClientId client = with(id).origin.client;
     with(id).refused = true;
     has_refused_ = true;
-    if (awaits_later(client, id)) return;
+    const ForwardId unanswered = last_unanswered(client);
     remove_if([&](const Forwarded& one) {
-      if (!one.refused || !one.origin.is_client(client)) return false;
+      if (!one.origin.is_client(client) || one.id <= unanswered) return false;
       again(one);
       return true;
     });
@@ -119,7 +119,8 @@ class Forwards {
 
  private:
   [[nodiscard]] Forwarded& with(ForwardId id);
-  [[nodiscard]] bool awaits_later(ClientId client, ForwardId id) const;
+  /// 0: all commands of the client were refused.
+  [[nodiscard]] ForwardId last_unanswered(ClientId client) const;
   template <class Unwanted>
   void remove_if(Unwanted unwanted) {
     has_refused_ = false;

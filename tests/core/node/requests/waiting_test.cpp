@@ -117,6 +117,21 @@ TEST_CASE("refused commands of a client are sent again in order, once all later 
   CHECK(forwards.size() == 1);
 }
 
+TEST_CASE("a refused command stays while any later one of its client is unanswered") {
+  Forwards forwards;
+  const ForwardId first = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
+  const ForwardId middle = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
+  const ForwardId last = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
+  std::vector<ForwardId> again;
+  const auto into = [&](const Forwarded& it) { again.push_back(it.id); };
+  forwards.refused(first, into);
+  forwards.refused(last, into);
+  CHECK(again == std::vector{last});
+  CHECK(forwards.has_others(client(10), NodeId{2}, 1));  // So the last one is parked.
+  forwards.refused(middle, into);
+  CHECK(again == std::vector{last, first, middle});
+}
+
 TEST_CASE("a command is not sent again if a later one of its client may have been carried out") {
   Forwards forwards;
   const ForwardId refused = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
