@@ -81,6 +81,7 @@ std::string on(NodeId from, const raft::PreVote& m, const raft::Raft& raft,
 std::string Refusals::phrase(const StepRecord& record, const node::Node& node, Told told) {
   const auto* delivered = std::get_if<FrameDelivered>(&record.what);
   if (delivered == nullptr || !record.stepped || delivered->damaged) return {};
+  if (node.raft() != nullptr && node.directories().refuses(delivered->from)) return {};
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || std::ranges::any_of(record.effects->events, is_rejected)) return {};
   const auto frame = wire::decode(node.options().cluster, record.bytes, node.options().version);

@@ -60,8 +60,9 @@ bool Membership::on_introduction(const Context& context, NodeId from,
   if (!directories_.refused_by().nobody() && refused_by.nobody()) {
     context.emit(NotKnown{.by = directories_.refused_by()});
   }
-  // A replaced directory may still have been starting when this node introduced itself.
-  if (answers || (newly_refused && audits(context.options))) introduce(context, from);
+  // A member that has missed a replacement may have been starting when this node introduced itself.
+  const bool is_behind = newly_refused || (said.begun && said.as_of < directories_.stored_as_of());
+  if (answers || (is_behind && audits(context.options))) introduce(context, from);
   return true;
 }
 

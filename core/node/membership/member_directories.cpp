@@ -64,7 +64,19 @@ bool MemberDirectories::refuses(NodeId member) const {
   // A member that has not introduced itself is accepted: earlier versions never do, and later ones
   // will do so soon.
   if (!at || heard_[*at].ids.empty()) return false;
-  return heard_[*at].ids[*at] != wanted_.ids[*at];
+  return heard_[*at].ids[*at] != wanted_.ids[*at] && !is_vouched_for(*at);
+}
+
+/// Whether a member with a known directory has applied a replacement that this node has not, and
+/// knows the directory that the member at `at` shows. The replaced member may be the leader, and
+/// then only it can send that entry.
+bool MemberDirectories::is_vouched_for(std::size_t at) const {
+  for (std::size_t other = 0; other < members_.size(); ++other) {
+    const Heard& heard = heard_[other];
+    if (!heard.begun || heard.as_of <= wanted_.as_of) continue;
+    if (heard.ids[other] == wanted_.ids[other] && heard.ids[at] == heard_[at].ids[at]) return true;
+  }
+  return false;
 }
 
 /// A member that has begun knows another directory for this node. If it knows none, it belongs to a
@@ -139,6 +151,7 @@ bool MemberDirectories::hear(NodeId from, const wire::Introduction& said) {
   const std::size_t at = *place;
   Heard& heard = heard_[at];
   heard.begun = said.begun;
+  heard.as_of = said.as_of;
   heard.ids.resize(members_.size());
   for (std::size_t i = 0; i < members_.size(); ++i) {
     heard.ids[i] = trace::loaded<u64>(said.ids.data() + i * sizeof(u64));

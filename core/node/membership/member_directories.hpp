@@ -85,6 +85,7 @@ class MemberDirectories {
 
   /// The entry that has replaced a member last, and the directories of all since then.
   [[nodiscard]] LogIndex as_of() const { return wanted_.as_of; }
+  [[nodiscard]] LogIndex stored_as_of() const { return durable_.as_of; }
   [[nodiscard]] const std::vector<u64>& ids() const { return wanted_.ids; }
   /// Takes as_of() and the directories from a snapshot. No effect if this node knows a later entry.
   void restore(LogIndex as_of, const std::vector<u64>& directories);
@@ -105,11 +106,13 @@ class MemberDirectories {
   /// What a member has said on the present connection.
   struct Heard {
     bool begun = false;
+    LogIndex as_of;
     std::vector<u64> ids;  // empty: nothing yet
-    SNOWFLK_STATE(begun, ids);
+    SNOWFLK_STATE(begun, as_of, ids);
   };
   /// The place of `member` among the members; nothing: it is none.
   [[nodiscard]] std::optional<std::size_t> place_of(NodeId member) const;
+  [[nodiscard]] bool is_vouched_for(std::size_t at) const;
   [[nodiscard]] bool knows_another(const Heard& heard) const;
   void begin_if_all_agree();
 

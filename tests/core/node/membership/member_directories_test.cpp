@@ -69,6 +69,25 @@ Members three() {
 
 }  // namespace
 
+TEST_CASE("a node that has missed a replacement takes the word of a known member only") {
+  Members members = three();
+  members.talk();
+  members.lose_disk(2);
+  members.members.at(1).replace(NodeId{2}, members.members.at(2).own(), LogIndex{9});
+  members.store(1);
+  members.talk({1, 2});
+  const MemberDirectories& behind = members.members.at(3);
+  members.members.at(3).forget(NodeId{1});
+  members.tell(2, 3);
+  CHECK(behind.refuses(NodeId{2}));
+  members.tell(1, 3);
+  CHECK_FALSE(behind.refuses(NodeId{2}));
+
+  members.lose_disk(2);  // Nobody knows this directory.
+  members.tell(2, 3);
+  CHECK(behind.refuses(NodeId{2}));
+}
+
 TEST_CASE("a cluster begins when every member has stored the ids of all") {
   Members members = three();
   members.talk({1, 2});
