@@ -23,14 +23,19 @@ bool lists_data(const bitcask::Manifest& manifest, bitcask::FileId file) {
 std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
   bitcask::Keydir keys;
   std::vector<std::byte> bytes;
+  std::optional<bitcask::FileId> repeated_in;
   for (const bitcask::ManifestFile& hint : manifest.hints) {
     const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
     bytes.resize(hint.bytes);
     bytes.resize(disk.peek(file, 0, bytes));
     bitcask::HintDecoder decoder{hint.number};
     const auto take = [&](Bytes key, u64 place) {
-      static_cast<void>(place == bitcask::HintEncoder::kErased ? keys.erase(key)
-                                                               : keys.put(key, place));
+      const auto before =
+          place == bitcask::HintEncoder::kErased ? keys.erase(key) : keys.put(key, place);
+      // A node writes the row of a small record again when it has learned its size.
+      using bitcask::RecordLocation;
+      if (before != place || place == bitcask::kDamageMark.pack()) return;
+      if (RecordLocation::unpack(place).length > RecordLocation::kUnsizedLength) repeated_in = file;
     };
     const bool is_whole = decoder.feed(bytes, take, [](Bytes) {}) && decoder.at_end();
     if (!is_whole || disk.is_unsynced(file, 0)) {
@@ -40,6 +45,7 @@ std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
   if (manifest.key_count.keys != 0 && keys.size() != manifest.key_count.keys) {
     return fmt::format("its hints have {} of {} keys", keys.size(), manifest.key_count.keys);
   }
+  if (repeated_in) return file_name(*repeated_in) + " repeats a row, so an install sends it twice";
   std::string flaw;
   keys.for_each([&](Bytes, u64 slot) {
     const auto place = bitcask::RecordLocation::unpack(slot);

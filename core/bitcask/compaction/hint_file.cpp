@@ -35,15 +35,15 @@ void HintFile::create(const Content& content, Store& store, Output out) {
   ended_ = false;
   retry_at_ = kNever;
   u64 bytes = bytes_for(content);
-  if (content.changes && !store.is_quiet()) bytes += bytes / 4;  // for keys that are added
+  if (content.changed != nullptr && !store.is_quiet())
+    bytes += bytes / 4;  // for keys that are added
   file_.create({FileKind::hint, number}, align_up(bytes, kBlockBytes), out);
 }
 
 void HintFile::add_table(const Content& content, u16 format) {
   content.keys.for_each_in(table_, [&](Bytes key, u64 place) {
-    const bool placed = Records::is_placed(place);
-    if (content.changes && !placed) return;
-    const bool as_it_is = format >= kSizedFormat || !placed;
+    if (content.changed != nullptr && content.changed->find(key)) return;
+    const bool as_it_is = format >= kSizedFormat || !Records::is_placed(place);
     encoder_.row(key, as_it_is ? place : without_small_length(place), portion_);
     rows_ += 1;
   });

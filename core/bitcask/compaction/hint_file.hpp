@@ -18,9 +18,9 @@ class HintFile {
     const Keydir& keys;
     /// The rest of the state (snapshot_state.hpp); empty: the hint has none.
     Bytes state;
-    /// Whether keys may change while they are written. Each is then written as it is at some
-    /// moment, and not at all while its value is on its way to disk.
-    bool changes = false;
+    /// Set if keys may change while they are written: those that have changed so far. They are left
+    /// to the next hint. If both hints had them, an install would send their values twice.
+    const Keydir* changed = nullptr;
   };
 
   /// A file size that is enough for all rows and the state.

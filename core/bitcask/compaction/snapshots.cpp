@@ -66,8 +66,9 @@ bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& st
         writes_all_ = false;  // The changes alone take less.
         lacked_room_ = true;
       } else {
-        return file_.go_on(now, {.keys = records.keydir(), .state = {}, .changes = true}, store,
-                           out);
+        return file_.go_on(now,
+                           {.keys = records.keydir(), .state = {}, .changed = &records.changed()},
+                           store, out);
       }
       file_.begin();
       step_ = SnapshotStep::placing;

@@ -4,8 +4,8 @@
 // No value is copied. A snapshot is the keydir as it was after one entry: where the record of each
 // key lies. It is written as hints (bitcask/format/hint.hpp), each with the keys that have changed
 // since the one before. When the hints have many more rows than there are keys, a snapshot writes
-// all keys: first each key with its current place, table by table, while commands go on; then the
-// keys that have changed since the previous snapshot, as they were at the new snapshot's entry.
+// all keys: first those that have not changed since the previous snapshot, table by table, while
+// commands go on; then those that have, as they were at the new snapshot's entry.
 // Later rows override earlier ones, so the result is the state at that entry.
 //
 // A snapshot counts once the manifest lists it. That also proves that the batches which it names
@@ -23,7 +23,7 @@
 namespace snowflk::bitcask {
 
 SNOWFLK_ENUM(SnapshotStep, idle,
-             writing_all,  // a hint with all keys
+             writing_all,  // a hint with all other keys
              placing,      // waits until each frozen value has a place on disk
              writing,      // a hint with the frozen keys and the rest of the state
              listing       // waits until the manifest can be changed

@@ -80,6 +80,7 @@ class Records {
   void track() { tracks_ = true; }
   /// How many keys have changed since the last freeze().
   [[nodiscard]] u64 changes() const { return changes_.size(); }
+  [[nodiscard]] const Keydir& changed() const { return changes_; }
   /// Sets aside the keys that have changed, as they are now. REQUIRES: no earlier ones are set
   /// aside.
   void freeze();
