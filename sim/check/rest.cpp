@@ -10,9 +10,11 @@
 
 #include "core/base/quantity.hpp"
 #include "core/node/audit/comparison.hpp"
+#include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
 #include "sim/check/little_room.hpp"
 #include "sim/check/memory.hpp"
+#include "sim/check/repair_in_place.hpp"
 #include "sim/check/restart.hpp"
 #include "sim/world/metadata.hpp"
 
@@ -40,8 +42,13 @@ class Trial {
     // By then each request was answered or refused, and the last batch has its witness.
     const i64 repairs = options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
     run_for(std::max({options().request_timeout, options().park_timeout,
-                      options().election_timeout_max * repairs}) +
-            kSettling);
+                      options().election_timeout_max * repairs}));
+    // A node stores the end of a doubt, which takes a comparison of all keys.
+    const auto is_in_doubt = [&](NodeId id) { return world_.node(id).directories().doubt() != 0; };
+    unless(trial_.wait(world_.options().converge_within,
+                       [&] { return std::ranges::none_of(world_.nodes(), is_in_doubt); }),
+           "the state of a node stays in doubt");
+    run_for(kSettling);
     keeps_nothing();
     keeps_older_programs_out();
     for (const NodeId node : world_.nodes()) stays_small(node);
@@ -55,6 +62,7 @@ class Trial {
     if (goes_on()) finding_ = judge_memory(world_);
     if (goes_on()) finding_ = judge_little_room(trial_);
     if (goes_on()) finding_ = judge_restart(trial_);
+    if (goes_on()) finding_ = judge_repair_in_place(trial_);
     if (options().compacts) gives_space_back();
     return finding_ ? finding_ : trial_.violation();
   }

@@ -93,6 +93,12 @@ void World::boot(Host& at, StepRecord& record) {
   record.what = NodeBooted{.start = at.starts};
   record.booted = true;
   at.disk.list(files_);
+  // A real driver knows the files only by their names.
+  for (bitcask::FoundFile& found : files_) {
+    const auto parsed = bitcask::parse_file_name(bitcask::file_name(found.file));
+    SNOWFLK_ASSERT(parsed.has_value());
+    found.file = *parsed;
+  }
   const u64 entropy = at.entropy.next();
   streams_.poke(at.id, schedule_, current());
   read_ids(at);
