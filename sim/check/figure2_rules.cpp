@@ -106,6 +106,7 @@ Finding WholeTermsSkipped::judge(const StepView& view) const {
   const auto reply = fields_in<raft::AppendEntriesReply>(view.heard);
   if (probe == probes_.end() || !reply || reply->success || view.heard_wrong) return std::nullopt;
   if (reply->term != view.term || probe->second.term != view.term) return std::nullopt;
+  if (view.state->versions().refuses(view.heard_from)) return std::nullopt;  // It does not count.
   const raft::Raft& raft = *view.state->raft();
   const raft::Progress& progress = raft.progress(view.heard_from);
   const LogIndex refused = reply->match_index;

@@ -46,15 +46,22 @@ Finding judge_restart(const WatchedWorld& trial) {
   alone.controls().crash(id, CrashKind::machine);
   alone.wait(seconds(1), [&] { return !alone.world().is_up(id); });
   alone.controls().restart(id);
+  std::optional<LogIndex> started_from;  // The node may take another snapshot while it applies.
   const bool is_back = alone.wait(seconds(1), [&] {
     const node::Node& node = alone.world().node(id);
-    return alone.world().is_up(id) && node.raft() != nullptr &&
-           node.applied_index() >= node.raft()->commit_index();
+    if (!alone.world().is_up(id) || node.raft() == nullptr) return false;
+    if (!started_from) started_from = node.store().snapshot();
+    return node.applied_index() >= node.raft()->commit_index();
   });
   alone.look();
   if (alone.violation()) return alone.violation();
   if (!is_back) {
     return knows_otherwise(fmt::format("n{} does not start after a power cut at rest", id.value));
+  }
+  if (const LogIndex snapshot = world.node(id).store().snapshot(); started_from != snapshot) {
+    return knows_otherwise(
+        fmt::format("n{} had a snapshot up to entry {} at rest, but starts from entry {}", id.value,
+                    snapshot.value, started_from.value_or(LogIndex{}).value));
   }
   const node::Node& node = alone.world().node(id);
   auto difference = state::first_difference(before, state::own_knowledge(node));

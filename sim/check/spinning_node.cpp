@@ -1,7 +1,17 @@
 #include "sim/check/spinning_node.hpp"
 
+#include "core/node/node.hpp"
+
 namespace snowflk::sim {
 namespace {
+
+/// With small bounds, a snapshot and a merge take many steps to go through all keys.
+u64 steps_for_all_keys(const node::Node* node) {
+  if (node == nullptr || node->raft() == nullptr) return 0;
+  const bitcask::Keydir& keys = node->replica().records().keydir();
+  const NodeBounds& bounds = node->options().bounds;
+  return 4 * (keys.size() / bounds.moves_per_step_max + keys.tables() / bounds.tables_per_step_max);
+}
 
 Violation spins(const StepView& view, const std::string& how) {
   return Violation{
@@ -31,7 +41,7 @@ Finding SpinningNode::observe(const StepView& view) {
     activity.wakes = 0;
   }
   activity.wakes += 1;
-  if (activity.wakes <= kWakesMax) return std::nullopt;
+  if (activity.wakes <= kWakesMax + steps_for_all_keys(view.state)) return std::nullopt;
   return spins(view, "was woken " + std::to_string(activity.wakes) +
                          " times in 10 ms, applied nothing, and each time asked for a deadline "
                          "that had already passed");

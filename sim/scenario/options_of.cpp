@@ -103,8 +103,18 @@ void fit_sizes(const Value& file, NodeTimes& node) {
   if (!segment && batch) node.segment_bytes = std::max(node.segment_bytes, room);
 }
 
+bool disturbs(const Value& file) {
+  constexpr std::string_view kGroups[] = {"network", "disk", "faults", "script"};
+  return std::ranges::any_of(kGroups,
+                             [&](std::string_view group) { return file.find(group) != nullptr; });
+}
+
 /// Changes what the seed drew where it does not fit what the file says.
 void fit_draw(const Scenario& scenario, WorldOptions& options) {
+  // With the file's own faults, a rollback may go unnoticed.
+  if (disturbs(scenario.file) && !said(scenario.file, "faults", "roll_back_every")) {
+    options.faults.roll_back_every = Duration{0};
+  }
   fit_minorities(scenario.file, options);
   fit_times(scenario.file, options.node);
   fit_sizes(scenario.file, options.node);

@@ -57,6 +57,11 @@ void draw_bounds(Prng& prng, NodeBounds& bounds) {
   }
 }
 
+/// A timeout bounds a queue too: with a brief one, some of its requests are refused and others not.
+void draw_brief_waits(Prng prng, NodeTimes& node) {
+  if (prng.chance({1, 6})) node.park_timeout = octaves(prng, milliseconds(4), milliseconds(100));
+}
+
 /// No world may go beyond what a cluster must recover from (docs/test/SWARM.md).
 void keep_within_bounds(WorldOptions& options) {
   FaultOptions& faults = options.faults;
@@ -73,6 +78,11 @@ void keep_within_bounds(WorldOptions& options) {
   options.disk.weak_nodes = std::min(options.disk.weak_nodes, minority);
   options.workload.readers = std::min(options.workload.readers, options.workload.clients - 1);
   if (!options.versions.empty()) options.versions.resize(options.nodes);
+  // The healing starts a node after a drawn time. After a power cut, each client may wait in vain
+  // on its connection for as long as it is patient.
+  const Duration waits =
+      faults.down_mean * 20 + options.workload.timeout * options.workload.clients;
+  options.converge_within = std::max(options.converge_within, seconds(10) + waits);
   // Earlier versions notice neither a wipe nor a state that differs.
   if (first_version(options) < 0) faults.wipe_every = faults.diverge_every = Duration{0};
   if (!options.node.repairs || !options.node.compacts) faults.diverge_every = Duration{0};
@@ -85,7 +95,8 @@ void keep_within_bounds(WorldOptions& options) {
   u64& slice = options.node.slice_keys;
   slice = std::min(std::max<u64>(slice, 1 + options.workload.keys / u64{kSlicesMax / 4}),
                    kShippedBounds.slice_keys);
-  options.converge_within = seconds(60) + options.node.election_timeout_max * (3 * 10 * kSlicesMax);
+  options.converge_within = options.converge_within + seconds(30) +
+                            options.node.election_timeout_max * (3 * 10 * kSlicesMax);
 }
 
 /// Before minor 5, replicas of a type could differ at its bound. A cluster whose nodes introduce
@@ -118,6 +129,7 @@ WorldOptions draw_tenth(u64 seed, WorldOptions options, bool calm) {
   node.introductions = prng.chance({1, 3});
   shorten(prng, options);
   draw_bounds(prng, node);
+  draw_brief_waits(stream_of(seed, 1, Stream::swarm_tenth), node);
   if (calm) return fit_state_bound(options);
 
   draw_newer_faults(prng, options.faults);

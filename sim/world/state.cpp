@@ -63,7 +63,6 @@ std::string own_knowledge(const node::Node& node) {
     show("last_index", node.raft()->log().last_index());
     show("last_term", node.raft()->log().last_term());
   }
-  show("snapshot", node.store().snapshot());
   show("format", node.store().format());
   show("needed_version", node.versions().needed());
   show("directories", node.directories().ids());
