@@ -43,8 +43,9 @@ constexpr std::array<Cut, 7> kCuts{
 
 class WorldShrinker {
  public:
-  WorldShrinker(const scenario::Scenario& scenario, const Failure& failure, Effort& effort)
-      : scenario_(scenario), failure_(failure), effort_(effort) {}
+  WorldShrinker(const scenario::Scenario& scenario, const Failure& failure, u64 runs_max,
+                Effort& effort)
+      : scenario_(scenario), failure_(failure), runs_max_(runs_max), effort_(effort) {}
 
   /// False: `best` has not changed.
   bool cut(WorldOptions& best) {
@@ -66,6 +67,8 @@ class WorldShrinker {
     }
   }
 
+  [[nodiscard]] u64 runs_left() const { return runs_max_ - std::min(runs_max_, effort_.runs); }
+
  private:
   /// Forks and crash points name events of one run, and so belong to its seed.
   [[nodiscard]] u64 seeds() const {
@@ -81,23 +84,24 @@ class WorldShrinker {
       if (index != 0) tried.options.seed = index;
       return tried;
     };
-    const auto found = first_like(failure_, seeds, make, effort_);
+    const auto found = first_like(failure_, std::min(seeds, runs_left()), make, effort_);
     if (found) best = make(found->index).options;
     return found.has_value();
   }
 
   const scenario::Scenario& scenario_;
   const Failure& failure_;
+  u64 runs_max_;
   Effort& effort_;
 };
 
 }  // namespace
 
 WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
-                           const Failure& failure, Effort& effort) {
-  WorldShrinker shrinker{scenario, failure, effort};
+                           const Failure& failure, u64 runs_max, Effort& effort) {
+  WorldShrinker shrinker{scenario, failure, runs_max, effort};
   WorldOptions best = options;
-  for (int round = 0; round < kRoundsMax; ++round) {
+  for (int round = 0; round < kRoundsMax && shrinker.runs_left() != 0; ++round) {
     best = simpler_options(scenario, best, failure, effort);
     effort.pass = "a smaller world";
     shrinker.ship_bounds(best);

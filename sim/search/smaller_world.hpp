@@ -10,8 +10,9 @@
 namespace snowflk::sim::search {
 
 /// The result fails like `failure`. It may have another seed: a smaller world draws other events,
-/// so each one gets several tries. REQUIRES: a run with `options` fails like `failure`.
+/// so each one gets several tries. It ends when `effort` has taken `runs_max` runs.
+/// REQUIRES: a run with `options` fails like `failure`.
 WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
-                           const Failure& failure, Effort& effort);
+                           const Failure& failure, u64 runs_max, Effort& effort);
 
 }  // namespace snowflk::sim::search

@@ -49,7 +49,7 @@ TEST_CASE("a run that cannot be a schedule is shrunk to a smaller world") {
   const Ran small = snowflk(scratch, "sim shrink busy.json --seed 1 --out small.json");
   INFO(small.out << small.err);
   REQUIRE(small.exit == 0);
-  CHECK(contains(small.out, "the result is a smaller random world"));
+  CHECK(contains(small.out, "the result is a world with random faults"));
   const auto file = nlohmann::json::parse(read_whole(scratch.path("small.json")));
   CHECK(file["nodes"] == 3);
   CHECK(file["workload"]["clients"] == 1);
@@ -57,6 +57,10 @@ TEST_CASE("a run that cannot be a schedule is shrunk to a smaller world") {
   const Ran again = snowflk(scratch, "sim run small.json --failures none");
   CHECK(again.exit == 3);
   CHECK(contains(again.out, "expectation does not hold"));
+
+  const Ran brief = snowflk(scratch, "sim shrink busy.json --seed 1 --out brief.json --runs 1");
+  REQUIRE(brief.exit == 0);
+  CHECK(nlohmann::json::parse(read_whole(scratch.path("brief.json")))["nodes"] == 5);
 }
 
 }  // namespace

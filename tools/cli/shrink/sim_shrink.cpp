@@ -47,7 +47,7 @@ std::string default_out(const FailedRun& run) {
 /// The run as a schedule. A shrunk scenario is one already. Any other run is recorded with as few
 /// classes of faults as the failure needs. If that gives a long schedule or none, its world is made
 /// smaller first. If no run can be recorded, the result is that world, and is not `recorded`.
-Recording recorded(const FailedRun& failed, const Failure& failure, Effort& effort) {
+Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max, Effort& effort) {
   constexpr std::size_t kLongSchedule = 3'000;  // steps
   const auto& scenario = failed.loaded.scenario;
   const sim::WorldOptions drawn = sim::scenario::run_options(scenario, failed.seed);
@@ -60,7 +60,7 @@ Recording recorded(const FailedRun& failed, const Failure& failure, Effort& effo
   const auto simpler = sim::search::simpler_options(scenario, drawn, failure, effort);
   auto first = record(simpler);
   if (first && first->scenario.script.size() < kLongSchedule) return *std::move(first);
-  const auto smaller = sim::search::smaller_world(scenario, simpler, failure, effort);
+  const auto smaller = sim::search::smaller_world(scenario, simpler, failure, runs_max, effort);
   if (auto second = record(smaller)) return *std::move(second);
   if (!first) first = record(drawn);
   if (first) return *std::move(first);
@@ -107,13 +107,15 @@ Exit tell(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs
   }
   out.line(fmt::format("{} does not hold: {}", failure.property, trial.failure.sentence));
   if (!scenario.recorded) {
-    out.line("the run cannot be written as a schedule, so the result is a smaller random world");
+    out.line("no schedule of this run fails alike, so the result is a world with random faults");
   }
   out.line(fmt::format("the smallest scenario that fails alike: {} ({} sim run {})", file.path(),
                        program_name(), file.path()));
-  out.line(fmt::format("shrunk nodes={} events={} faults={} inputs={} runs={} minimal={}",
-                       scenario.nodes, scenario.script.size(), sim::search::count_faults(scenario),
-                       trial.events, runs, minimal ? "yes" : "no"));
+  const std::string schedule = fmt::format(" events={} faults={}", scenario.script.size(),
+                                           sim::search::count_faults(scenario));
+  out.line(fmt::format("shrunk nodes={}{} inputs={} runs={} minimal={}", scenario.nodes,
+                       scenario.recorded ? schedule : "", trial.events, runs,
+                       minimal ? "yes" : "no"));
   return out.finish(code);
 }
 
@@ -199,7 +201,7 @@ Exit run(const ShrinkArguments& arguments) {
   if (failure.kind == sim::ViolationKind::mistake) {
     return refuse(fmt::format("{}: {}", failed->loaded.name, failure.sentence));
   }
-  const auto recording = recorded(*failed, failure, effort);
+  const auto recording = recorded(*failed, failure, arguments.runs, effort);
   if (effort.stopped()) return tell_so_far(false);
   effort.clear();
   const auto keep = [&](const Recording& smaller) { file.keep(smaller, effort); };
@@ -232,7 +234,9 @@ void add_sim_shrink(CLI::App& sim, Action& action) {
                       "The scenario file to write [snowflk-NAME-seedN.min.json]");
   command->add_option("--page", arguments->page,
                       "Write a page that shows the scenario beside the whole run to this file");
-  command->add_option("--runs", arguments->runs, "How many runs to try at most [20000]");
+  command->add_option(
+      "--runs", arguments->runs,
+      "How many smaller worlds, and how many shorter schedules, to try at most [20000]");
   command->add_option("--jobs", arguments->jobs, "How many processes try runs")
       ->check(CLI::Range(1U, 1024U));
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
