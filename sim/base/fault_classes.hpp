@@ -206,7 +206,8 @@ struct FaultOptions {
               "healthy member"},
         Field{"roll_back_every_ns", &FaultOptions::roll_back_every,
               "Mean time between two steps of an operator who copies a follower's directory, later "
-              "sets it back to that copy, and admits it again"},
+              "sets it back to that copy, and admits it again. With other faults the copy may go "
+              "unnoticed, and then any check can fail"},
         Field{"diverge_every_ns", &FaultOptions::diverge_every,
               "Mean time between two silent changes of a node's state"},
         Field{"lane_stall_every_ns", &FaultOptions::lane_stall_every,
@@ -217,9 +218,10 @@ struct FaultOptions {
               "several reads of one place do"},
         Field{"command_every_ns", &FaultOptions::command_every,
               "Mean time between two commands of an operator, each of any kind and at any moment"},
-        Field{"aimed_every_ns", &FaultOptions::aimed_every,
-              "Mean time between two faults, of any class, that wait for a rare event of a node "
-              "and follow it within a few steps"},
+        Field{
+            "aimed_every_ns", &FaultOptions::aimed_every,
+            "Mean time between two faults, of any class, that are made ready. Each then waits for "
+            "a rare event of a node, so a quiet cluster gets few"},
         Field{"spares_new_cluster", &FaultOptions::spares_new_cluster,
               "No disk is damaged, and no node is left out, until the cluster has begun and uses "
               "its version: it needs all nodes for that"});

@@ -47,16 +47,17 @@ std::optional<std::string> invalid_disk(const DiskOptions& disk) {
 // most.
 std::optional<std::string> invalid_faults(const FaultOptions& faults) {
   bool negative = false;
-  bool too_often = false;
+  std::string_view too_often;
   for_each_field(faults, [&]<class Member>(std::string_view field, const Member& member) {
     if constexpr (std::is_same_v<Member, Duration>) {
       negative |= member < Duration{0};
-      too_often |=
-          field.ends_with("_every_ns") && member != Duration{0} && member < milliseconds(1);
+      if (field.ends_with("_every_ns") && member != Duration{0} && member < milliseconds(1)) {
+        too_often = field.substr(0, field.rfind('_'));
+      }
     }
   });
   if (negative) return "a duration in the options of faults is negative";
-  if (too_often) return "a fault would come more often than once a millisecond";
+  if (!too_often.empty()) return std::string{too_often} + " is less than a millisecond";
   if (faults.upgrade_ahead_max < 1) return "upgrade_ahead_max is less than 1";
   if (faults.upgrade_ahead_max > kVersionsAway) return "upgrade_ahead_max is more than 2";
   return std::nullopt;

@@ -147,6 +147,14 @@ struct DiskStalled {
   bool over = false;
   SNOWFLK_FIELDS(DiskStalled, over);
 };
+SNOWFLK_ENUM(DiskPart, log, background, reads);
+/// One part of a disk stalls for `length`, and the others go on.
+struct LaneStalled {
+  static constexpr std::string_view kName = "lane_stalled";
+  DiskPart part = DiskPart::log;
+  Duration length;
+  SNOWFLK_FIELDS(LaneStalled, part, length);
+};
 struct DiskFilled {
   static constexpr std::string_view kName = "disk_filled";
   bool over = false;
@@ -310,7 +318,7 @@ using Happening =
                  StreamReset, DiskOpFinished, ReadFinished, DiskStalled, DiskFilled, DiskRotted,
                  ClockJumped, Invoked, Returned, RequestArrived, ClientLeft, ConnectionLost,
                  ClusterShaped, Swizzled, DriftChanged, DiskBlemished, FileLost, NodeWiped,
-                 NodeLeftOut, NodeUpgraded, KindLost, InputGiven, NodeTampered>;
+                 NodeLeftOut, NodeUpgraded, KindLost, InputGiven, NodeTampered, LaneStalled>;
 
 /// What became of a frame that the step sent.
 SNOWFLK_ENUM(Fate, sent,
@@ -333,6 +341,7 @@ struct StepRecord {
   bool stepped = false;                    // it was an input to `node`, and `effects` came of it
   bool booted = false;                     // the first step of an incarnation
   bool stopped = false;                    // with this event the incarnation ended: crash or halt
+  bool aimed = false;                      // a fault that waited for a rare event
   Bytes bytes;                             // of a frame; else empty
   bitcask::DiskReadId read;                // of a read; unique only within an incarnation
   u64 brought = 0;                         // of a read: how many bytes it returned

@@ -11,6 +11,7 @@ namespace {
 std::string told_by_both(const Violation& found, const LinearVerdict& verdict) {
   switch (verdict.judgement) {
     case Judgement::linearizable:
+      if (found.property == "client_order") return found.sentence;  // The search does not judge it.
       return found.sentence +
              ". The search without the log disagrees: it found a valid order of all operations";
     case Judgement::undecided:

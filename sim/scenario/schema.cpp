@@ -10,6 +10,7 @@
 
 #include "core/base/assert.hpp"
 #include "sim/scenario/forms.hpp"
+#include "sim/scenario/shapes.hpp"
 #include "sim/scenario/verbs.hpp"
 
 namespace snowflk::sim::scenario {
@@ -152,7 +153,9 @@ std::string type_of(const ValueShape& shape) {
     case Kind::file: return "name of a file";
     case Kind::digits: return "digits 0 and 1";
     case Kind::boolean: return "true or false";
-    case Kind::integer: return "integer";
+    case Kind::integer:
+      if (shape.high >= kIndexMax) return "integer";
+      return fmt::format("integer, {} to {}", shape.low, shape.high);
     case Kind::duration: return "duration";
     case Kind::share: return "share";
     case Kind::word: return fmt::format("`{}`", fmt::join(shape.words, "`, `"));

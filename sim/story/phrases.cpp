@@ -331,6 +331,11 @@ std::string phrase(const Happening& happening) {
           [](const DiskStalled& e) {
             return std::string{e.over ? "its disk works normally again" : "its disk stalls"};
           },
+          [](const LaneStalled& e) {
+            const std::string_view unit = e.part == DiskPart::reads ? "" : " lane";
+            return fmt::format("its disk stalls the {}{} for {} ms", name_of(e.part), unit,
+                               e.length.value / milliseconds(1).value);
+          },
           [](const DiskFilled& e) {
             return std::string{e.over ? "its disk has space again" : "its disk is full"};
           },

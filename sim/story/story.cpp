@@ -67,7 +67,9 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
   if (!gather(record)) {
     observe_operation(record, history);
     const bool better = std::holds_alternative<NodeResumed>(record.what);
-    add(told, phrase(record.what), better ? Tone::plain : Tone::fault);
+    std::string text = phrase(record.what);
+    if (record.aimed && !text.empty()) text += " (aimed)";
+    add(told, std::move(text), better ? Tone::plain : Tone::fault);
   }
   if (!actor.node.nobody()) observe_events(record, actor, told);
   tell(record.at, actor, told, is_a_cause(record.what));

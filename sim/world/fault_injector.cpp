@@ -17,6 +17,7 @@ bool FaultInjector::begin(const Pending& pending, StepRecord& record) {
   if (fault->is_aimed) world_.faults_.count(FaultClass::aimed);
   if (!begin(*fault, record)) return false;
   world_.faults_.count(fault->kind);
+  record.aimed = fault->is_aimed;
   return true;
 }
 
@@ -57,7 +58,7 @@ bool FaultInjector::begin(const Fault& fault, StepRecord& record) {
     case FaultClass::coup: Coup::begin(world_, fault); return false;
     case FaultClass::lost_vote: LostVote{world_}.arm_trap(fault); return false;
     case FaultClass::mistake: order_by_mistake(fault); return false;
-    case FaultClass::lane_stall: stall_lane(fault); return false;
+    case FaultClass::lane_stall: return stall_lane(fault, record);
     case FaultClass::io_error: order_error(fault); return false;
     case FaultClass::command: Operator{world_}.give_command(fault.node); return false;
     case FaultClass::aimed: world_.aim_.load(); return false;

@@ -48,7 +48,7 @@ class FaultInjector {
   bool jump_clock(const Fault& fault, StepRecord& record);
   // Disks.
   bool stall(const Fault& fault, StepRecord& record);
-  void stall_lane(const Fault& fault);
+  bool stall_lane(const Fault& fault, StepRecord& record);
   void order_error(const Fault& fault);
   bool fill_disk(const Fault& fault, StepRecord& record);
   bool rot(const Fault& fault, StepRecord& record);

@@ -30,16 +30,17 @@ bool FaultInjector::stall(const Fault& fault, StepRecord& record) {
   return true;
 }
 
-void FaultInjector::stall_lane(const Fault& fault) {
+bool FaultInjector::stall_lane(const Fault& fault, StepRecord& record) {
   const u64 lane = world_.faults_.place_stream(fault.kind).below(bitcask::kLaneCount + 1);
-  Disk& disk = world_.place(fault.node).disk;
+  Disk& disk = hit(fault, record).disk;
   if (lane < bitcask::kLaneCount) {
     disk.stall_lane(static_cast<bitcask::Lane>(lane), world_.now() + fault.length);
   } else {  // The healing does not bring these reads forward, so they must end before it.
     const VirtualTime healing{world_.options().chaos.value};
     disk.stall_reads(std::min(world_.now() + fault.length, healing));
   }
-  world_.faults_.count(fault.kind);
+  record.what = LaneStalled{.part = static_cast<DiskPart>(lane), .length = fault.length};
+  return true;
 }
 
 void FaultInjector::order_error(const Fault& fault) {
@@ -176,7 +177,8 @@ bool FaultInjector::would_notice_copy(const Host& at) const {
   const bool same_term = at.copy->term == leader.hard_state().current_term;
   if (!same_term && world_.options().network.straggler_ppm != 0) return false;
   const bool was_replaced = at.copy->id != at.node.directories().own();
-  return was_replaced || at.copy->last_index < leader.progress(at.id).match_index;
+  if (was_replaced) return at.node.options().introduces;
+  return at.copy->last_index < leader.progress(at.id).match_index;
 }
 
 // The operator does the next of three things: copy, roll back, admit.

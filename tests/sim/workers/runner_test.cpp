@@ -2,12 +2,15 @@
 
 #include <signal.h>
 #include <sys/mman.h>
+#include <sys/time.h>
 
 #include <atomic>
 #include <new>
+#include <thread>
 #include <vector>
 
 #include "core/base/assert.hpp"
+#include "sim/base/step_marks.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {
@@ -40,6 +43,21 @@ TEST_CASE("Each seed has one result, in the order of the seeds, for any number o
       REQUIRE(results[i].text == std::string(seed % 7 * 1000, 'x') + std::to_string(seed * seed));
     }
   }
+}
+
+TEST_CASE("A step that never ends ends only its own run") {
+  const auto results = run_all({1, 2}, 1, [](u64 seed) {
+    const itimerval soon{.it_interval = {.tv_sec = 0, .tv_usec = 20'000},
+                         .it_value = {.tv_sec = 0, .tv_usec = 20'000}};
+    ::setitimer(ITIMER_PROF, &soon, nullptr);
+    step_marks() = seed;  // odd: within a step
+    while (step_marks() % 2 == 1) std::this_thread::yield();
+    return std::string{"done"};
+  });
+  REQUIRE(results.size() == 2);
+  CHECK(results[0].status == RunStatus::assertion);
+  CHECK(results[0].text.starts_with("a step of a node ends"));
+  CHECK(results[1].text == "done");
 }
 
 TEST_CASE("A failed assertion ends only its own run, whose result quotes it") {
