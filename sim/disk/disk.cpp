@@ -301,7 +301,14 @@ void Disk::write_partly(DiskTask& task) {
 
 void Disk::execute_partly(DiskTask& task) {
   switch (task.action) {
-    case DiskActionKind::write: write_partly(task); return;
+    case DiskActionKind::write: {
+      // If the disk had no room to create the file anew, it has none to extend the old one.
+      const Content* content = find(task.file);
+      if (content == nullptr || task.offset + task.bytes.size() <= content->size()) {
+        write_partly(task);
+      }
+      return;
+    }
     case DiskActionKind::sync:
       if (Content* content = find(task.file)) content->sync_partly(crashes_);
       return;
