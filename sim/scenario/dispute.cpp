@@ -16,19 +16,28 @@ bool has_rare_state(const World& world, NodeId node) {
   return equal * 2 <= world.size();
 }
 
-bool any_needs_snapshot(const World& world, NodeId leader) {
+bool needs_snapshot(const World& world, NodeId node, NodeId leader) {
   const LogIndex first = world.node(leader).raft()->log().first_index();
-  return std::ranges::any_of(world.nodes(), [&](NodeId node) {
-    return world.node(node).is_repairing() || world.node(node).applied_index().next() < first;
-  });
+  return world.node(node).is_repairing() || world.node(node).applied_index().next() < first;
+}
+
+bool any_needs_snapshot(const World& world, NodeId leader) {
+  return std::ranges::any_of(world.nodes(),
+                             [&](NodeId node) { return needs_snapshot(world, node, leader); });
 }
 
 /// A minority, so that the others go on serving.
 std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
+  // Nodes that wait for a snapshot may agree with each other, but cannot outvote their leader.
+  const auto serving = std::ranges::count_if(
+      world.nodes(), [&](NodeId node) { return !needs_snapshot(world, node, leader); });
+  const bool may_be_outvoted = (serving - 1) * 2 > world.size();
   std::vector<NodeId> rare;
   for (const NodeId node : world.nodes()) {
     const bool is_wrong = planted_in(world.host(node)) != Planted::right;
-    if (has_rare_state(world, node) && (node == leader || is_wrong)) rare.push_back(node);
+    if (has_rare_state(world, node) && ((node == leader && may_be_outvoted) || is_wrong)) {
+      rare.push_back(node);
+    }
   }
   rare.resize(std::min<std::size_t>(rare.size(), (world.size() - 1) / 2));
   return rare;
