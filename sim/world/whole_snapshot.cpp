@@ -35,8 +35,8 @@ std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
       // A row may come twice in the first hint, if its table was split meanwhile. That of a small
       // record comes again when the node has learned its size.
       using bitcask::RecordLocation;
-      if (before != place || hint == manifest.hints.front() || place == bitcask::kDamageMark.pack())
-        return;
+      if (before != place || place == bitcask::kDamageMark.pack()) return;
+      if (hint == manifest.hints.front()) return;
       if (RecordLocation::unpack(place).length > RecordLocation::kUnsizedLength) repeated_in = file;
     };
     const bool is_whole = decoder.feed(bytes, take, [](Bytes) {}) && decoder.at_end();

@@ -35,8 +35,8 @@ void HintFile::create(const Content& content, Store& store, Output out) {
   ended_ = false;
   retry_at_ = kNever;
   u64 bytes = bytes_for(content);
-  if (content.changed != nullptr && !store.is_quiet())
-    bytes += bytes / 4;  // for keys that are added
+  // Keys may be added meanwhile.
+  if (content.changed != nullptr && !store.is_quiet()) bytes += bytes / 4;
   file_.create({FileKind::hint, number}, align_up(bytes, kBlockBytes), out);
 }
 
