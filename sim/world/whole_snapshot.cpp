@@ -19,6 +19,12 @@ bool lists_data(const bitcask::Manifest& manifest, bitcask::FileId file) {
   });
 }
 
+/// The row of a small record comes again when the node has learned its size.
+bool is_large(u64 slot) {
+  const auto place = bitcask::RecordLocation::unpack(slot);
+  return place != bitcask::kDamageMark && place.length > bitcask::RecordLocation::kUnsizedLength;
+}
+
 /// What is wrong with the snapshot, as a clause; empty: nothing.
 std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
   bitcask::Keydir keys;
@@ -32,12 +38,8 @@ std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
     const auto take = [&](Bytes key, u64 place) {
       const auto before =
           place == bitcask::HintEncoder::kErased ? keys.erase(key) : keys.put(key, place);
-      // A row may come twice in the first hint, if its table was split meanwhile. That of a small
-      // record comes again when the node has learned its size.
-      using bitcask::RecordLocation;
-      if (before != place || place == bitcask::kDamageMark.pack()) return;
-      if (hint == manifest.hints.front()) return;
-      if (RecordLocation::unpack(place).length > RecordLocation::kUnsizedLength) repeated_in = file;
+      // A row may come twice in the first hint, if its table was split meanwhile.
+      if (before == place && is_large(place) && hint != manifest.hints.front()) repeated_in = file;
     };
     const bool is_whole = decoder.feed(bytes, take, [](Bytes) {}) && decoder.at_end();
     if (!is_whole || disk.is_unsynced(file, 0)) {
