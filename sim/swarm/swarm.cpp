@@ -358,6 +358,8 @@ WorldOptions draw_beyond(u64 seed, u32 generator, const machine::Type& type) {
   options.faults.rot_every = octaves(prng, milliseconds(250), seconds(8));
   options.faults.machine_crash_every = octaves(prng, milliseconds(500), seconds(20));
   options.faults.wrong_start_ppm = 0;  // All nodes could be wiped: that is a new cluster.
+  // The crashes would hide a rollback, and then no node can keep its promises.
+  if (generator >= 10) options.faults.roll_back_every = Duration{0};
   options.disk.garbage_ppm = maybe_ppm(prng, 1'000, 500'000);
   if (options.faults.upgrade_every != Duration{0}) options.faults.upgrade_ahead_max = 2;
   return options;
