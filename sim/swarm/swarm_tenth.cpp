@@ -108,14 +108,60 @@ WorldOptions fit_state_bound(WorldOptions options) {
   return options;
 }
 
-/// Applies one of all focuses to `options`.
-void focus(Prng& prng, WorldOptions& options) {
+Focus any_focus(Prng& prng) {
   const std::span<const Focus> eighth = eighth_focuses();
   const std::span<const Focus> ninth = ninth_focuses();
   const u64 number = prng.below(eighth.size() + ninth.size());
-  const Focus chosen = number < eighth.size() ? eighth[number] : ninth[number - eighth.size()];
+  return number < eighth.size() ? eighth[number] : ninth[number - eighth.size()];
+}
+
+/// Applies one of all focuses to `options`.
+void focus(Prng& prng, WorldOptions& options) {
+  Focus chosen = any_focus(prng);
+  // Such a world takes five times the CPU time of the others, so it comes half as often.
+  if (chosen == &weaken_members && prng.chance({1, 2})) chosen = any_focus(prng);
   const Prng own{prng.next(), 0, 0};
   if (options.nodes >= 3) chosen(own, options);
+}
+
+/// A world with one focus and no other fault. Any other fault may depose the leader or excuse a
+/// node, and then the strictest checks are silent.
+WorldOptions with_focus_alone(Prng prng, const WorldOptions& drawn, u32 earlier_minor) {
+  WorldOptions options = calmed(drawn);
+  options.versions.clear();
+  options.node.check_quorum = options.node.leader_stickiness = true;
+  options.workload.readers = 0;
+  focus(prng, options);
+  if (first_version(options) < 0 && prng.chance({1, 2})) {
+    options.node.minor = earlier_minor;
+    options.node.introductions = false;  // Minor 3 has none, and a new cluster needs them from all.
+  }
+  return options;
+}
+
+/// A world in which the faults that were drawn meet `focuses` focuses, and aimed faults.
+WorldOptions with_all_faults(Prng prng, WorldOptions options, u32 focuses, u32 earlier_minor) {
+  draw_newer_faults(prng, options.faults);
+  // A focus shows most where the cluster makes progress, so such worlds have fewer other faults.
+  const auto eighths = static_cast<u32>(focuses == 0 ? u64{2} << prng.below(3) : prng.below(4));
+  thin_faults(prng, {eighths, 8}, options);
+  const bool aims = prng.chance({2, 3}) || eighths == 0;
+  const Duration aimed = octaves(prng, milliseconds(250), seconds(4));
+  if (aims) options.faults.aimed_every = aimed;
+  for (u32 left = focuses; left > 0; --left) {
+    const WorldOptions before = options;
+    const Prng same = prng;
+    focus(prng, options);
+    // Only a leader that stays notices an older copy.
+    if (options.faults.roll_back_every != Duration{0}) {
+      return with_focus_alone(same, before, earlier_minor);
+    }
+  }
+  // Most focuses have clients that wait for each answer.
+  const bool at_once = prng.chance({1, 4});
+  const auto pipeline = static_cast<u32>(octaves(prng, 2, 64));
+  if (at_once && !options.faults.stop_one_by_one) options.workload.pipeline = pipeline;
+  return options;
 }
 
 }  // namespace
@@ -123,6 +169,7 @@ void focus(Prng& prng, WorldOptions& options) {
 WorldOptions draw_tenth(u64 seed, WorldOptions options, bool calm) {
   Prng prng = stream_of(seed, 0, Stream::swarm_tenth);
   NodeTimes& node = options.node;
+  const u32 earlier_minor = node.minor;
   const bool from_third = prng.chance({1, 4}) && first_version(options) < 0;
   if (!from_third) node.minor = wire::kFrameMinor;
   if (prng.chance({7, 8})) node.compacts = node.repairs = node.reserves = node.copies_hints = true;
@@ -132,32 +179,11 @@ WorldOptions draw_tenth(u64 seed, WorldOptions options, bool calm) {
   draw_brief_waits(stream_of(seed, 1, Stream::swarm_tenth), node);
   if (calm) return fit_state_bound(options);
 
-  draw_newer_faults(prng, options.faults);
-  // A focus shows most where the cluster makes progress, so such worlds have fewer other faults.
-  constexpr u32 kFocuses[] = {0, 0, 0, 1, 1, 1, 1, 2};
+  constexpr u32 kFocuses[] = {0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2};
+  const bool is_alone = prng.chance({1, 3}) && options.nodes >= 3 && !from_third;
   const u32 focuses = from_third ? 0 : kFocuses[prng.below(std::size(kFocuses))];
-  const auto eighths = static_cast<u32>(focuses == 0 ? u64{2} << prng.below(3) : prng.below(4));
-  thin_faults(prng, {eighths, 8}, options);
-  const bool aims = prng.chance({2, 3});
-  const Duration aimed = octaves(prng, milliseconds(250), seconds(4));
-  if (aims) options.faults.aimed_every = aimed;
-  for (u32 left = focuses; left > 0; --left) {
-    const WorldOptions before = options;
-    const Prng same = prng;
-    focus(prng, options);
-    if (options.faults.roll_back_every == Duration{0}) continue;
-    // Only a leader that stays notices an older copy, so this focus has no other fault.
-    options = calmed(before);
-    options.versions.clear();
-    options.node.check_quorum = options.node.leader_stickiness = true;
-    prng = same;
-    focus(prng, options);
-    break;
-  }
-  // Most focuses have clients that wait for each answer.
-  const bool at_once = prng.chance({1, 4});
-  const auto pipeline = static_cast<u32>(octaves(prng, 2, 64));
-  if (at_once && !options.faults.stop_one_by_one) options.workload.pipeline = pipeline;
+  options = is_alone ? with_focus_alone(prng, options, earlier_minor)
+                     : with_all_faults(prng, options, focuses, earlier_minor);
   keep_within_bounds(options);
   return fit_state_bound(options);
 }

@@ -25,8 +25,8 @@ class CatchUp {
   };
 
   explicit CatchUp(const raft::Configuration& members) : laggards_(members.voters()) {}
-  /// Forgets the install that was under way, because the store is opened again.
-  void cancel() { sender_ = SnapshotSender{}; }
+  /// Forgets the last install and the log that it needed, because the store is opened again.
+  void cancel();
   /// Ends it while the store stays open.
   void end_install(bitcask::Store& store) { sender_.end(store); }
 

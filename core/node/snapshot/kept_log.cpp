@@ -18,6 +18,11 @@ std::size_t sealed_after(const bitcask::Store& store, LogIndex index) {
 
 }  // namespace
 
+void CatchUp::cancel() {
+  sender_ = SnapshotSender{};
+  helped_segments_ = 0;
+}
+
 /// Entries that are not applied stay in any case, so they do not count. They may wait for just this
 /// follower.
 bool CatchUp::may_keep_log_after(const Context& context, const DiskRoom& room,
