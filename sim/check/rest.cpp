@@ -138,8 +138,8 @@ class Trial {
     const node::Node& node = world_.node(id);
     // An error may have ended a merge or a removal. The next snapshot or start makes up for it.
     const DiskCounters& errors = disk(id);
-    const bool failed =
-        errors.read_errors + errors.bad_sector_reads + errors.no_space + errors.ordered_errors != 0;
+    const u64 failed_reads = errors.read_errors + errors.short_reads + errors.bad_sector_reads;
+    const bool failed = failed_reads + errors.no_space + errors.ordered_errors != 0;
     if (!node.can_compact() || failed || !world_.host(id).disk.damages().empty()) return;
     const bitcask::Manifest& manifest = node.store().counted();
     std::vector<bitcask::FoundFile> files;
@@ -257,6 +257,15 @@ class Trial {
         world_.nodes(), [&](NodeId node) { return world_.node(node).applied_index() >= last; });
   }
 
+  /// With small bounds, merges come several at a time, and most snapshots write all keys.
+  [[nodiscard]] bool compacts_often() const {
+    return std::ranges::any_of(
+        std::array{&NodeBounds::small_files_max, &NodeBounds::merge_records_max,
+                   &NodeBounds::merge_bytes_max, &NodeBounds::hints_max,
+                   &NodeBounds::spare_hint_rows_max},
+        [&](u64 NodeBounds::* bound) { return options().*bound != kShippedBounds.*bound; });
+  }
+
   void writes_once(NodeId asked) {
     std::vector<DiskCounters> before;
     for (const NodeId node : world_.nodes()) before.push_back(disk(node));
@@ -274,12 +283,8 @@ class Trial {
       unless(world_.node(node).store().is_quiet(),
              fmt::format("the last batch of n{} has no witness after {}", node.value,
                          print(kSettling)));
-      // A snapshot writes as much as has changed since the one before. Small merges come several
-      // at a time.
-      const bool merges_little = options().small_files_max != kShippedBounds.small_files_max ||
-                                 options().merge_records_max != kShippedBounds.merge_records_max ||
-                                 options().merge_bytes_max != kShippedBounds.merge_bytes_max;
-      const bool few = options().compacts ? syncs <= kWithSnapshotMax * (merges_little ? 4 : 1)
+      // A snapshot writes as much as has changed since the one before.
+      const bool few = options().compacts ? syncs <= kWithSnapshotMax * (compacts_often() ? 4 : 1)
                                           : std::max(writes, syncs) <= kOperationsPerWriteMax;
       unless(few, fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
                               node.value, writes, syncs));
