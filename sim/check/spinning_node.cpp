@@ -34,6 +34,9 @@ Finding SpinningNode::observe(const StepView& view) {
     return spins(view, "took in " + std::to_string(activity.inputs) + " inputs in 10 ms");
   }
 
+  // One merge may follow another at once, and each goes through all keys.
+  for_each_event(
+      view, Overloaded{[&](const node::FilesMerged&) { activity.wakes = 0; }, [](const auto&) {}});
   if (!view.woken_in_vain) return std::nullopt;
   if (view.at - activity.window > kWindow || activity.applied != view.applied) {
     activity.window = view.at;
