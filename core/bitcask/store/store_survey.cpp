@@ -82,10 +82,14 @@ void Store::end_survey() {
   const bool scanned = std::ranges::any_of(recovery_.scans(), [&](const SegmentScan& scan) {
     return FileId{FileKind::segment, scan.header.segment} == rotten;
   });
+  // The sources of a merged file stay until a manifest lists it, so the snapshot does not need it.
+  const bool is_spare =
+      rotten.kind == FileKind::merged &&
+      std::ranges::count(listed.merged, rotten.number, &ManifestFile::number) == 0;
   survey_ = Survey{.meta = recovery_.meta(),
                    .missing_meta = recovery_.missing_meta(),
                    .log_is_intact = recovery_.step() == RecoveryStep::done,
-                   .rot_is_in_log = scanned || rot_->rule != rules::kReadBack,
+                   .rot_is_in_log = scanned || is_spare || rot_->rule != rules::kReadBack,
                    .batches = extents_of(recovery_)};
   const u64 last_hint = listed.hints.empty() ? 0 : listed.hints.back().number;
   rotation_.start(manifest_of_all(recovery_, options_.members),

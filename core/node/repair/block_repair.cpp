@@ -20,7 +20,8 @@ void BlockRepair::begin(const bitcask::Store& store, Instant start) {
   }
   if (!batches_.empty()) return;
   if (!survey.log_is_intact) return give_up();
-  if (survey.rot_is_in_log) return;  // The disk has returned the right bytes this time.
+  // The disk has returned the right bytes this time, or no start needs the file.
+  if (survey.rot_is_in_log) return;
   if (rot.bytes == 0) return give_up();
   const u64 merged = rot.file.kind == bitcask::FileKind::merged ? bitcask::kMergedBit : 0;
   place_ = {.segment = rot.file.number | merged, .offset = rot.offset, .length = rot.bytes};
