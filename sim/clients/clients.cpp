@@ -150,7 +150,7 @@ std::optional<Invoked> Clients::think(u64 client_id, Schedule& schedule, EventId
   if (client.more > 0) {
     if (!sends_more(client, number)) {
       client.more = 0;
-      go_on(number, schedule, event);
+      go_on(number, schedule, {});  // This is no event, so it is no cause.
       return std::nullopt;
     }
   } else if (left_ > 0) {

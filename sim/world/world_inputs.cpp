@@ -148,7 +148,7 @@ bool World::on_crash(const Pending& pending, StepRecord& record) {
 bool World::on_request(const Pending& pending, StepRecord& record) {
   Host& at = place(record.node);
   if (!at.running) {
-    clients_.refuse(pending.argument, schedule_, current());
+    clients_.refuse(pending.argument, schedule_, pending.cause);  // This is no event.
     return false;
   }
   if (!clients_.arrives(pending.argument)) return false;
