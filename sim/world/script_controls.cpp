@@ -7,7 +7,8 @@ namespace {
 std::optional<bitcask::RecordLocation> place_of(const node::Node& node, LogIndex index, u64 byte) {
   const bitcask::Store& store = node.store();
   const raft::Raft* raft = node.raft();
-  if (raft == nullptr || index.value == 0 || index > store.durable_index()) return std::nullopt;
+  if (raft == nullptr || index < raft->log().first_index()) return std::nullopt;
+  if (index > store.durable_index()) return std::nullopt;
   if (byte >= raft->log().entry(index).size) return std::nullopt;
   bitcask::RecordLocation place = store.record_location(index, 0, 1);
   place.offset += byte;
