@@ -35,6 +35,9 @@ bool has_only_stops(const WorldOptions& options) {
   // must know it too, and what they forwarded must have arrived.
   const Duration slowest = network.delay_min + network.delay_mean * kLongestTail;
   const bool quick = slowest * 2 <= options.node.heartbeat_interval;
+  // A node that has no room to park a request passes its refusal on.
+  const u64 requests = u64{options.workload.clients} * options.workload.pipeline;
+  others |= options.node.parked_requests_max < requests;
   return !others && quick && disk.capacity_bytes == 0 && options.node.request_timeout >= elections;
 }
 

@@ -103,17 +103,20 @@ void fit_sizes(const Value& file, NodeTimes& node) {
   if (!segment && batch) node.segment_bytes = std::max(node.segment_bytes, room);
 }
 
-bool disturbs(const Value& file) {
-  constexpr std::string_view kGroups[] = {"network", "disk", "faults", "script"};
-  return std::ranges::any_of(kGroups,
-                             [&](std::string_view group) { return file.find(group) != nullptr; });
+bool has_any(const Value& file, std::initializer_list<std::string_view> keys) {
+  return std::ranges::any_of(keys, [&](std::string_view key) { return file.find(key) != nullptr; });
 }
 
 /// Changes what the seed drew where it does not fit what the file says.
 void fit_draw(const Scenario& scenario, WorldOptions& options) {
   // With the file's own faults, a rollback may go unnoticed.
-  if (disturbs(scenario.file) && !said(scenario.file, "faults", "roll_back_every")) {
+  const bool disturbs = has_any(scenario.file, {"network", "disk", "faults", "script"});
+  if (disturbs && !said(scenario.file, "faults", "roll_back_every")) {
     options.faults.roll_back_every = Duration{0};
+  }
+  // Only a majority of right states ends a dispute, and the nodes that are left out may be those.
+  if (options.faults.left_out_max != 0 && !said(scenario.file, "faults", "diverge_every")) {
+    options.faults.diverge_every = Duration{0};
   }
   fit_minorities(scenario.file, options);
   fit_times(scenario.file, options.node);
@@ -124,9 +127,7 @@ void fit_draw(const Scenario& scenario, WorldOptions& options) {
 constexpr Duration kChaosDefault = seconds(10);
 
 bool has_chaos(const Value& file) {
-  constexpr std::string_view kGroups[] = {"network", "disk", "clock", "faults", "workload"};
-  return std::ranges::any_of(kGroups,
-                             [&](std::string_view group) { return file.find(group) != nullptr; });
+  return has_any(file, {"network", "disk", "clock", "faults", "workload"});
 }
 
 }  // namespace

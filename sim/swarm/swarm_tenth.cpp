@@ -82,7 +82,11 @@ void keep_within_bounds(WorldOptions& options) {
   // on its connection for as long as it is patient.
   const Duration waits =
       faults.down_mean * 20 + options.workload.timeout * options.workload.clients;
-  options.converge_within = std::max(options.converge_within, seconds(10) + waits);
+  // Then the clients share up to a hundred last reads, each of up to six messages.
+  const Duration way = options.network.delay_min + options.network.delay_mean;
+  const Duration reads =
+      way * (6 * std::min(options.workload.keys, 100U) / options.workload.clients);
+  options.converge_within = std::max(options.converge_within, seconds(10) + waits + reads);
   // Earlier versions notice neither a wipe nor a state that differs.
   if (first_version(options) < 0) faults.wipe_every = faults.diverge_every = Duration{0};
   if (!options.node.repairs || !options.node.compacts) faults.diverge_every = Duration{0};

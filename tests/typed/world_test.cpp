@@ -118,7 +118,8 @@ struct Shared {
 };
 
 TEST_CASE("replicas with different fields are found, with the entry and the field") {
-  const std::string said = violation_of<Shared>(1);
+  // The command is named only while the node has it in memory, as it does in this world.
+  const std::string said = violation_of<Shared>(1, 9);
   INFO(said);
   CHECK(said.starts_with("equal_states: replicas "));
   CHECK(said.find(" differ after entry ") != std::string::npos);

@@ -13,7 +13,7 @@ using Saved = std::vector<std::vector<std::byte>>;
 /// Replaces each node that is up by one that was made from its saved state.
 void reload(World& world, Saved& saved) {
   for (const NodeId id : world.nodes()) {
-    if (!world.is_up(id) || world.node(id).phase() == node::Phase::booting) continue;
+    if (!world.is_up(id) || world.node(id).is_recovering()) continue;
     std::vector<std::byte>& bytes = saved.emplace_back();
     save(world.node(id), bytes);
     node::Node loaded{world.node(id).options()};
