@@ -73,6 +73,7 @@ void PendingDerived::done(u64 handle) {
   SNOWFLK_ASSERT(!at.done);
   bytes_ -= at.bytes.size();
   at.done = true;
+  at.bytes.clear();  // The state must not depend on the capacity, which a copy does not keep.
   release_if_large(at.bytes, kKeptValueBytesMax);
   while (first_ < next_ && slot(first_).done) ++first_;
 }
