@@ -26,6 +26,8 @@ constexpr Duration kAnswerMax = milliseconds(10);  // where nothing takes longer
 constexpr u64 kOperationsPerWriteMax = 6;  // writes, and as many syncs: its batch and a witness,
                                            // or these and a new segment
 constexpr u64 kWithSnapshotMax = 30;       // syncs, if it also leads to a snapshot and a merge
+constexpr u64 kPerSnapshotMax = 20;        // syncs for each of several snapshots in a row,
+constexpr u64 kWithMergesMax = 120;        // and for all of them
 constexpr u64 kFilesMax = 6;               // besides data and hints: two each of metadata, ids,
                                            // manifests
 constexpr i64 kIdleHeartbeats = 20;
@@ -257,18 +259,13 @@ class Trial {
         world_.nodes(), [&](NodeId node) { return world_.node(node).applied_index() >= last; });
   }
 
-  /// With small bounds, merges come several at a time, and most snapshots write all keys.
-  [[nodiscard]] bool compacts_often() const {
-    return std::ranges::any_of(
-        std::array{&NodeBounds::small_files_max, &NodeBounds::merge_records_max,
-                   &NodeBounds::merge_bytes_max, &NodeBounds::hints_max,
-                   &NodeBounds::spare_hint_rows_max},
-        [&](u64 NodeBounds::* bound) { return options().*bound != kShippedBounds.*bound; });
-  }
-
   void writes_once(NodeId asked) {
     std::vector<DiskCounters> before;
-    for (const NodeId node : world_.nodes()) before.push_back(disk(node));
+    std::vector<u64> snapshots;
+    for (const NodeId node : world_.nodes()) {
+      before.push_back(disk(node));
+      snapshots.push_back(world_.node(node).store().snapshots());
+    }
     unless(ask(asked, kWrite),
            fmt::format("n{} did not answer a write within {}", asked.value, print(kAnswerMax)));
     reads(NodeId{1 + asked.value % world_.size()});  // Another node has not applied it yet.
@@ -283,9 +280,12 @@ class Trial {
       unless(world_.node(node).store().is_quiet(),
              fmt::format("the last batch of n{} has no witness after {}", node.value,
                          print(kSettling)));
-      // A snapshot writes as much as has changed since the one before.
-      const bool few = options().compacts ? syncs <= kWithSnapshotMax * (compacts_often() ? 4 : 1)
-                                          : std::max(writes, syncs) <= kOperationsPerWriteMax;
+      // A snapshot writes as much as has changed since the one before. Each may lead to a merge,
+      // and that to the next snapshot.
+      const u64 taken = world_.node(node).store().snapshots() - snapshots[node.value - 1];
+      const u64 allowed = std::clamp(kPerSnapshotMax * taken, kWithSnapshotMax, kWithMergesMax);
+      const bool few =
+          options().compacts ? syncs <= allowed : std::max(writes, syncs) <= kOperationsPerWriteMax;
       unless(few, fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
                               node.value, writes, syncs));
     }
