@@ -83,6 +83,8 @@ bool MemberDirectories::is_vouched_for(std::size_t at) const {
 /// cluster that has begun without this new directory.
 bool MemberDirectories::knows_another(const Heard& heard) const {
   if (!heard.begun || heard.ids[self_] == wanted_.ids[self_]) return false;
+  // It had not yet applied the entry that admits this directory.
+  if (begun() && heard.as_of < wanted_.as_of) return false;
   return heard.ids[self_] != 0 || !begun();
 }
 

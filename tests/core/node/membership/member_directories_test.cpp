@@ -194,6 +194,19 @@ TEST_CASE("a directory that comes back after it was replaced is refused by a maj
   CHECK(members.members.at(3).is_refused());
 }
 
+TEST_CASE("a member that has yet to apply a replacement does not count against the new directory") {
+  Members members = three();
+  members.talk();
+  members.lose_disk(3);
+  members.talk();
+  members.members.at(1).replace(NodeId{3}, members.members.at(3).own(), LogIndex{9});
+  members.store(1);
+  members.tell(1, 3);
+  members.tell(2, 3);
+  REQUIRE(members.members.at(3).begun());
+  CHECK(members.members.at(3).refused_by().nobody());
+}
+
 TEST_CASE("a single member needs nobody") {
   MemberDirectories directories{{.cluster = ClusterId{7}, .node = NodeId{4}}, {NodeId{4}}};
   directories.open(std::nullopt, 1);
