@@ -32,11 +32,13 @@ void draw_newer_faults(Prng& prng, FaultOptions& faults) {
   faults.command_every = maybe_every(prng, milliseconds(250), seconds(4));
 }
 
-/// Short runs with small segments, so that they soon take snapshots and merge files.
-void shorten(Prng& prng, WorldOptions& options) {
+/// Runs with small segments, so that they soon take snapshots and merge files.
+void draw_sizes(Prng& prng, WorldOptions& options) {
   WorkloadOptions& workload = options.workload;
-  options.chaos = options.chaos / 2;
-  workload.operations /= 2;
+  if (prng.chance({1, 2})) {
+    options.chaos = options.chaos / 2;
+    workload.operations /= 2;
+  }
   const bool more_keys = prng.chance({1, 2});
   const auto keys = static_cast<u32>(octaves(prng, 8, 128));
   if (more_keys) workload.keys = std::max(workload.keys, keys);
@@ -147,7 +149,10 @@ WorldOptions with_focus_alone(Prng prng, const WorldOptions& drawn, u32 earlier_
 WorldOptions with_all_faults(Prng prng, WorldOptions options, u32 focuses, u32 earlier_minor) {
   draw_newer_faults(prng, options.faults);
   // A focus shows most where the cluster makes progress, so such worlds have fewer other faults.
-  const auto eighths = static_cast<u32>(focuses == 0 ? u64{2} << prng.below(3) : prng.below(4));
+  // Logs conflict most where leaders change often, so most other worlds keep all of theirs.
+  constexpr u32 kEighths[] = {2, 4, 8, 8, 8, 8};
+  const auto eighths =
+      focuses == 0 ? kEighths[prng.below(std::size(kEighths))] : static_cast<u32>(prng.below(4));
   thin_faults(prng, {eighths, 8}, options);
   const bool aims = prng.chance({2, 3}) || eighths == 0;
   const Duration aimed = octaves(prng, milliseconds(250), seconds(4));
@@ -178,14 +183,14 @@ WorldOptions draw_tenth(u64 seed, WorldOptions options, bool calm) {
   if (!from_third) node.minor = wire::kFrameMinor;
   if (prng.chance({7, 8})) node.compacts = node.repairs = node.reserves = node.copies_hints = true;
   node.introductions = prng.chance({1, 3});
-  shorten(prng, options);
+  draw_sizes(prng, options);
   draw_bounds(prng, node);
   draw_brief_waits(stream_of(seed, 1, Stream::swarm_tenth), node);
   if (calm) return fit_state_bound(options);
 
-  constexpr u32 kFocuses[] = {0, 0, 0, 0, 0, 0, 1, 1, 1, 1, 2};
-  const bool is_alone = prng.chance({1, 3}) && options.nodes >= 3 && !from_third;
-  const u32 focuses = from_third ? 0 : kFocuses[prng.below(std::size(kFocuses))];
+  const bool is_alone = prng.chance({2, 7}) && options.nodes >= 3 && !from_third;
+  const u32 some = prng.chance({1, 5}) ? 2 : 1;
+  const u32 focuses = prng.chance({1, 3}) && !from_third ? some : 0;
   options = is_alone ? with_focus_alone(prng, options, earlier_minor)
                      : with_all_faults(prng, options, focuses, earlier_minor);
   keep_within_bounds(options);
