@@ -154,7 +154,7 @@ foreach(example counter locks profiles)
 endforeach()
 add_test(NAME examples/notes
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/notes.sh $<TARGET_FILE:notes>)
-add_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..3)
+add_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..6)
 set_tests_properties(examples/raffle PROPERTIES WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}
   PASS_REGULAR_EXPRESSION "rebuilt_state does not hold: entry")
 # The compiler names a field that cannot be stored.

@@ -79,7 +79,7 @@ void note_classes(Shares& shares, const World& world) {
 /// These classes come only with a focus, or since generator 10.
 void note_rare_classes(Shares& shares) {
   using enum FaultClass;
-  for (u64 seed = 1; seed <= kSeeds * 5; ++seed) {
+  for (u64 seed = 1; seed <= kSeeds * 10; ++seed) {
     WorldOptions options = swarm_options(seed);
     const FaultOptions& faults = options.faults;
     const bool is_rare =

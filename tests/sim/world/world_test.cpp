@@ -341,7 +341,6 @@ TEST_CASE("Each class of faults is on in a quarter to three quarters of generato
 
 TEST_CASE("Fifty worlds of the swarm run, heal and answer their clients") {
   u64 crashes = 0;
-  u64 refusing_majorities = 0;
   for (u64 seed = 1; seed <= 50; ++seed) {
     INFO("seed " << seed);
     World world{swarm_options(seed)};
@@ -354,20 +353,18 @@ TEST_CASE("Fifty worlds of the swarm run, heal and answer their clients") {
     }
     REQUIRE_FALSE(world.violation());
     crashes += world.counters().crashes;
+    // A single node has no peer to repair its log from.
+    if (world.size() == 1 && world.options().faults.rot_nodes_max != 0) continue;
     u32 out = 0;
     for (u32 id = 1; id <= world.size(); ++id) {
       const bool refuses = world.node(NodeId{id}).phase() == node::Phase::refusing;
       if (refuses || std::as_const(world).host(NodeId{id}).given_up) out += 1;
     }
-    if (out * 2 >= world.size()) {
-      refusing_majorities += 1;
-      continue;
-    }
+    CHECK(out * 2 < world.size());
     CHECK(world.clients().done());
     CHECK_FALSE(world.leader().nobody());
   }
   CHECK(crashes > 50);
-  CHECK(refusing_majorities == 0);
 }
 
 TEST_CASE("A leader with a full disk steps down when it cannot store new entries") {

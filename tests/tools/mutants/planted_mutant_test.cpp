@@ -121,7 +121,7 @@ TEST_CASE("a mutant that only costs time is found in a few random worlds") {
   for (const auto& [mutant, property] : mutants) {
     CAPTURE(mutant);
     const Ran found = run_program(scratch, SNOWFLK_BINARY_DIR "/tests/snowflk_planted_" + mutant,
-                                  "sim swarm --seeds 1..20 --failures none");
+                                  "sim swarm --seeds 1..50 --failures none");
     CHECK(found.exit == 4);
     CHECK(contains(found.out, property + " does not hold: "));
   }
