@@ -47,6 +47,9 @@ struct NodeBounds {
   u64 merge_bytes_max = 0;
   u64 moves_per_step_max = 0;
   u64 small_files_max = 0;
+  u64 sessions_max = 0;
+  u64 session_bytes_max = 0;
+  u64 session_ms_max = 0;
 };
 
 struct BoundRow {
@@ -181,6 +184,19 @@ inline constexpr std::array kBoundRows = [] {
                 "This many small files are joined, however much of them is live"},
                2,
                16},
+      // Sessions. A leader writes these into the entry that opens one, and only the log's count.
+      BoundRow{{"sessions_max", &B::sessions_max,
+                "With more sessions, those that were idle for longest expire"},
+               1,
+               10'000},
+      BoundRow{{"session_bytes_max", &B::session_bytes_max,
+                "They also do if the stored replies have more bytes"},
+               1,
+               8 * kMiB},
+      BoundRow{{"session_ms_max", &B::session_ms_max,
+                "A session expires when it was idle for so many milliseconds of the log's time"},
+               1,
+               3'600'000},
   };
 }();
 static_assert(sizeof(NodeBounds) == kBoundRows.size() * sizeof(u64), "each bound has a row");

@@ -112,6 +112,8 @@ struct Instant {
 
 /// Later than every instant a clock shows: no deadline.
 inline constexpr Instant kNever{INT64_MAX};
+/// Earlier than every instant a clock shows.
+inline constexpr Instant kLongAgo{INT64_MIN};
 
 /// Milliseconds since 1970, from a wall clock that may jump. It only stamps entries; no decision
 /// depends on it.

@@ -104,7 +104,7 @@ std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 versi
   if (payload.size() < kCommandHeaderBytes) return std::unexpected(CommandFault::too_short);
   if (payload.size() > machine::kCommandBytesMax) return std::unexpected(CommandFault::too_long);
   const std::byte* at = payload.data();
-  if (std::to_integer<u8>(at[0]) != kCommandVersion) return std::unexpected(CommandFault::version);
+  if (machine::version_in(at[0]) != kCommandVersion) return std::unexpected(CommandFault::version);
   const OpSpec* const spec = find_op(static_cast<Op>(at[1]));
   if (spec == nullptr || spec->since > version) return std::unexpected(CommandFault::op);
   CommandView view;

@@ -30,6 +30,7 @@ inline constexpr u16 kStale = 32;    // answered while there is no leader
 inline constexpr u16 kLoading = 64;  // answered while the node starts
 inline constexpr u16 kAdmin = 128;
 inline constexpr u16 kNoAuth = 256;  // answered before the client has logged in
+inline constexpr u16 kOfNode = 512;  // no machine carries it out (machine/node_command.hpp)
 
 struct Draft;
 /// Reads the words behind a command's name into `draft`.

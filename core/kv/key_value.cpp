@@ -59,14 +59,16 @@ class KeyValueType final : public Service {
  public:
   [[nodiscard]] std::string_view name() const override { return "the key-value store"; }
   [[nodiscard]] const CommandTable& commands() const override { return command_table(); }
-  std::expected<void, CommandError> encode(std::span<const Bytes> args,
-                                           std::vector<std::byte>& out) const override {
+  [[nodiscard]] std::unique_ptr<machine::Machine> make() const override {
+    return std::make_unique<KeyValue>();
+  }
+
+ private:
+  std::expected<void, CommandError> encode_own(std::span<const Bytes> args,
+                                               std::vector<std::byte>& out) const override {
     const auto encoded = encode_command(args, out);
     if (!encoded) return std::unexpected{encoded.error()};
     return {};
-  }
-  [[nodiscard]] std::unique_ptr<machine::Machine> make() const override {
-    return std::make_unique<KeyValue>();
   }
 };
 

@@ -28,8 +28,8 @@ class Service : public machine::Type {
   /// Encodes the command that a client calls, and appends it to `out`. `args`: its name and its
   /// arguments. After an error `out` is unchanged. REQUIRES: args is not empty, the size of `out`
   /// is a multiple of 8.
-  virtual std::expected<void, CommandError> encode(std::span<const Bytes> args,
-                                                   std::vector<std::byte>& out) const = 0;
+  std::expected<void, CommandError> encode(std::span<const Bytes> args,
+                                           std::vector<std::byte>& out) const;
   /// The type with its commands and their fields, a line each. Directories store it and peers
   /// exchange it. Empty for the key-value store.
   [[nodiscard]] virtual std::string description() const { return {}; }
@@ -37,9 +37,19 @@ class Service : public machine::Type {
   [[nodiscard]] virtual const AnyType* type() const { return nullptr; }
   /// Where the commands of a user's type are noted while they run; null: nowhere.
   [[nodiscard]] virtual typed::Running* running() const { return nullptr; }
+
+ private:
+  /// The same for all commands but those of machine/node_command.hpp.
+  virtual std::expected<void, CommandError> encode_own(std::span<const Bytes> args,
+                                                       std::vector<std::byte>& out) const = 0;
+  std::expected<void, CommandError> encode_call(std::span<const Bytes> args,
+                                                std::vector<std::byte>& out) const;
 };
 
 const Service& key_value_type();
+
+/// The words of the command that SNOWFLK.CALL wraps; `args` itself for any other command.
+std::span<const Bytes> without_session(std::span<const Bytes> args);
 
 /// The service of the type that a node's or a world's options name. Every machine::Type is a
 /// Service.

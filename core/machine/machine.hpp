@@ -20,6 +20,7 @@
 #include "core/base/bounds.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/keys/records.hpp"
+#include "core/machine/node_command.hpp"
 #include "core/machine/reply.hpp"
 
 namespace snowflk {
@@ -158,6 +159,7 @@ struct CommandInfo {
   std::optional<AdminCommand> order = std::nullopt;
   bool frees = false;  // it only deletes, so it may use the reserve of a full disk
   std::optional<Bytes> needs = std::nullopt;  // the key whose value a write needs; in the command
+  std::optional<NodeCommand> of_node = std::nullopt;  // Only Replica::judge() sets it.
 };
 
 /// What came of an attempt to run a command.

@@ -1,16 +1,81 @@
 #include "core/machine/replica.hpp"
 
+#include <algorithm>
+
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
 
 namespace snowflk::machine {
+namespace {
+
+/// Whether the machine must not see `command`: it only knows the bytes before a SessionTag.
+bool is_marked(Bytes command) {
+  return !command.empty() && (command.front() & std::byte{kInSession}) != std::byte{0};
+}
+
+}  // namespace
+
+CommandInfo Replica::judge(Bytes command, u16 version) const {
+  if (version >= kNodeCommandsSince) {
+    if (const auto own = decode_node_command(command)) {
+      return {.access = Access::write, .since = kNodeCommandsSince, .of_node = own};
+    }
+    if (const auto call = decode_session_call(command)) {
+      CommandInfo judged = machine_->judge(call->command, version);
+      judged.since = std::max(judged.since, kNodeCommandsSince);
+      return judged.order ? CommandInfo{} : judged;
+    }
+  }
+  return is_marked(command) ? CommandInfo{} : machine_->judge(command, version);
+}
+
+ApplyStatus Replica::run(const EntryHead& head, Bytes command, u16 version, Change& change) {
+  if (version >= kNodeCommandsSince) {
+    const auto own = decode_node_command(command);
+    if (own && own->op == NodeOp::open_session) {
+      change.reply.integer(static_cast<i64>(sessions_.open(own->bounds, head.index, head.time)));
+      return ApplyStatus::done;
+    }
+    if (own && own->op == NodeOp::close_session) {
+      change.reply.integer(sessions_.close(own->subject, head.time) ? 1 : 0);
+      return ApplyStatus::done;
+    }
+    if (const auto call = decode_session_call(command)) {
+      return run_in_session(head, *call, version, change);
+    }
+  }
+  return is_marked(command) ? ApplyStatus::malformed : machine_->apply(command, version, change);
+}
+
+// Thesis §6.3: "If it receives a command whose serial number has already been executed, it responds
+// immediately without re-executing the request."
+ApplyStatus Replica::run_in_session(const EntryHead& head, const SessionCall& call, u16 version,
+                                    Change& change) {
+  ReplyWriter& reply = change.reply;
+  switch (sessions_.judge(call.tag, head.time)) {
+    case Sessions::Verdict::expired: reply.error(ErrorKind::command, kNoSessionText); break;
+    case Sessions::Verdict::outdated: reply.error(ErrorKind::command, kOutdatedCallText); break;
+    case Sessions::Verdict::repeated: {
+      const Bytes stored = sessions_.reply_of(call.tag.session);
+      reply.buffer().insert(reply.buffer().end(), stored.begin(), stored.end());
+      break;
+    }
+    case Sessions::Verdict::is_new: {
+      const std::size_t reply_from = reply.position();
+      const ApplyStatus ran = machine_->apply(call.command, version, change);
+      if (ran != ApplyStatus::done) return ran;
+      sessions_.record(call.tag, reply.since(reply_from), head.index, head.time);
+    }
+  }
+  return ApplyStatus::done;
+}
 
 ApplyStatus Replica::apply(const EntryHead& head, Bytes command, u16 version,
                            const EntryPlace& place, const LoadedValues& given,
                            const Outcome& outcome) {
   const std::size_t reply_from = outcome.reply.position();
   Change change{records_, given, head, place, outcome, computed_};
-  const ApplyStatus ran = machine_->apply(command, version, change);
+  const ApplyStatus ran = run(head, command, version, change);
   if (ran != ApplyStatus::waits) chain(head, command, outcome.reply.since(reply_from));
   return ran;
 }

@@ -1,4 +1,5 @@
-// A state machine with its records, as one node has them. Applies committed entries in their order.
+// A state machine with its records and sessions, as one node has them. Applies committed entries in
+// their order.
 //
 //   1. Call apply(), or read() for a command that changes nothing.
 //   2. If it waits, read and check the values that `given.wanted` lists. Add each to the operands,
@@ -9,6 +10,7 @@
 
 #include "core/base/state.hpp"
 #include "core/machine/machine.hpp"
+#include "core/machine/sessions.hpp"
 
 namespace snowflk::machine {
 
@@ -18,6 +20,8 @@ class Replica {
   Replica(const Type& type, const bitcask::Records::Options& options)
       : records_(options), machine_(type.make()) {}
 
+  /// As Machine::judge(), and it also knows node_command.hpp.
+  [[nodiscard]] CommandInfo judge(Bytes command, u16 version) const;
   /// Carries out the next entry, or skips it if it is malformed: every replica sees the same bytes.
   /// REQUIRES: head.index == applied().next(), the entry is durable at `place`. `command` and
   /// `given` borrow nothing from this replica.
@@ -36,7 +40,8 @@ class Replica {
   /// Answers a command that changes nothing from the present state. REQUIRES: the machine judges it
   /// as one that reads.
   ApplyStatus read(Bytes command, const LoadedValues& given, ReplyWriter& reply) const {
-    return machine_->read(command, Query{records_, given, reply});
+    const auto call = decode_session_call(command);  // A read may run twice, so it needs none.
+    return machine_->read(call ? call->command : command, Query{records_, given, reply});
   }
 
   /// The last entry applied; zero at first.
@@ -48,18 +53,24 @@ class Replica {
 
   [[nodiscard]] const bitcask::Records& records() const { return records_; }
   [[nodiscard]] bitcask::Records& records() { return records_; }
+  [[nodiscard]] const Sessions& sessions() const { return sessions_; }
+  [[nodiscard]] Sessions& sessions() { return sessions_; }
   [[nodiscard]] const Machine& machine() const { return *machine_; }
   [[nodiscard]] Machine& machine() { return *machine_; }
 
  private:
+  ApplyStatus run(const EntryHead& head, Bytes command, u16 version, Change& change);
+  ApplyStatus run_in_session(const EntryHead& head, const SessionCall& call, u16 version,
+                             Change& change);
   void chain(const EntryHead& head, Bytes payload, Bytes reply);
 
   bitcask::Records records_;
   Held machine_;
+  Sessions sessions_;
   std::vector<std::byte> computed_;  // the value being computed
   LogIndex applied_;
   u64 digest_ = 0;
-  SNOWFLK_STATE(records_, machine_, SNOWFLK_NOT_STATE(computed_), applied_, digest_);
+  SNOWFLK_STATE(records_, machine_, sessions_, SNOWFLK_NOT_STATE(computed_), applied_, digest_);
 };
 
 }  // namespace snowflk::machine

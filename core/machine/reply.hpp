@@ -42,6 +42,8 @@ SNOWFLK_NAMES(ReplyKind, nil, ok, integer, bulk, array, error, simple);
 // What a node answers when it cannot carry out a request. Clients look at the first word, so it
 // must not change. Where RedisRaft has such an error, these are its words.
 inline constexpr std::string_view kNoLeaderText = "CLUSTERDOWN No Raft leader";
+inline constexpr std::string_view kRemovedText =
+    "CLUSTERDOWN this node was removed from its cluster: ask another one";
 inline constexpr std::string_view kBusyText = "BUSY snowflk proposal queue full";
 inline constexpr std::string_view kLoadingText = "LOADING snowflk is loading the dataset in memory";
 inline constexpr std::string_view kDiskErrorText = "MISCONF snowflk disk error: writes disabled";

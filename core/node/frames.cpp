@@ -14,20 +14,36 @@ void Parts::on(const Context& context, const FrameReceived& input) {
   if (frame->from != from || frame->from == options_.self) {
     return context.emit(FrameRejected{.from = from, .fault = wire::FrameFault::sender});
   }
-  if (phase_ == Phase::refusing) return on_message_while_damaged(context, from, frame->body);
   if (only_replies) {
     const auto* reply = std::get_if<wire::ForwardReply>(&frame->body);
     if (reply != nullptr) requests_.on_forward_reply(context, from, *reply);
     return;
   }
-  membership_.note_version(context, from, frame->minor);
-  if (const auto* said = std::get_if<wire::Introduction>(&frame->body)) {
-    if (!membership_.on_introduction(context, from, *said)) return give_up_directory(context, from);
-    if (said->begun) auditor_.hurry(context.now);
-    return update_phase(context);
+  if (phase_ != Phase::refusing) membership_.note_version(context, from, frame->minor);
+  if (const auto said = membership_.introduced_by(context, *frame)) {
+    const auto* directories = std::get_if<wire::Directories>(&frame->body);
+    return on_introduction(context, *said, directories != nullptr && directories->asks);
   }
-  if (phase_ != Phase::running || !membership_.takes_from(context, from, frame->body)) return;
-  on_message(context, from, frame->body);
+  if (phase_ == Phase::refusing) return on_message_while_damaged(context, from, frame->body);
+  if (phase_ != Phase::running || membership_.awaits_introduction(context, *frame)) return;
+  if (membership_.takes_from(context, from, frame->body)) on_message(context, from, frame->body);
+}
+
+void Parts::on_introduction(const Context& context, const Introduced& said, bool asks) {
+  if (!membership_.on_introduction(context, said, asks)) {
+    // Founders that have lost their disks may have begun anew, while later members go on. Then the
+    // two logs have different entries of equal terms, which no node could tell apart.
+    if (said.table.has_changed() && !membership_.directories().table().has_changed()) {
+      return halt(context, HaltKind::refused,
+                  "the cluster of member " + std::to_string(said.from.value) +
+                      " knows another data directory of this node, and has changed its members "
+                      "without this one. Start the node with --join on an empty directory");
+    }
+    return give_up_directory(context, said.from);
+  }
+  if (phase_ == Phase::refusing) return;
+  if (said.begun) auditor_.hurry(context.now);
+  update_phase(context);
 }
 
 void Parts::on_message(const Context& context, NodeId from, const wire::Body& body) {
@@ -36,7 +52,7 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
         requests_.on_leader_heard();
         const bool takes =
             disk_.takes_entries(context, view.message.entry_count, view.payloads().size());
-        replicator_.on_append_entries(context.now, *raft_, from, view, takes);
+        replicator_.on_append_entries(context.now, *raft_, membership_, from, view, takes);
         handle_raft_output(context, &view);
       },
       [&](const wire::Forward& forward) { requests_.on_forward(lend(context), from, forward); },
@@ -77,8 +93,15 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
       [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.
       [](const wire::Ping&) {},
       [](const wire::Introduction&) {},
+      [](const wire::Directories&) {},
+      [](const wire::Report&) {},
       [](const wire::Replicates&) {},
       [&]<class Message>(const Message& message) {
+        if constexpr (std::is_same_v<Message, raft::TimeoutNow>) {
+          if (!is_fit_to_lead(context)) return;
+        } else if constexpr (std::is_same_v<Message, raft::LeaseRequest>) {
+          membership_.want_promise(context, message.duration);
+        }
         raft_->on(context.now, from, message, {}, replicator_.raft_output());
         handle_raft_output(context);
         if constexpr (std::is_same_v<Message, raft::AppendEntriesReply>) {
@@ -89,12 +112,8 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
   std::visit(route, body);
 }
 
-/// The node does not introduce itself meanwhile: it cannot tell a new member the current term.
 void Parts::on_message_while_damaged(const Context& context, NodeId from, const wire::Body& body) {
-  MemberDirectories& directories = membership_.directories();
-  const auto* said = std::get_if<wire::Introduction>(&body);
-  if (said != nullptr && directories.begun()) directories.hear(from, *said);
-  if (directories.refuses(from) || !repairer_.has_begun()) return;
+  if (membership_.directories().refuses(from) || !repairer_.has_begun()) return;
   if (installer_.is_installing() || repairer_.is_dropping()) return;
   const auto take = [&](const wire::InstallSnapshot& part, const std::optional<StatePiece>& piece) {
     if (repairer_.accepts_part(part)) installer_.take_part(context, from, part, piece);

@@ -40,8 +40,7 @@ void Parts::on(const Context& context, const DeadlinePassed&) {
     membership_.wait_for_cluster(context);
   }
   if (phase_ != Phase::running || context.now < raft_->deadline()) return;
-  const bool unfit = stopping_ || disk_.is_unfit(context);
-  if (!context.leads() && (unfit || disk_.yields_election(context))) {
+  if (!context.leads() && (!is_fit_to_lead(context) || disk_.yields_election(context))) {
     return raft_->postpone_election(context.now);
   }
   raft_->on_deadline(context.now, replicator_.raft_output());
@@ -58,6 +57,7 @@ void Parts::on(const Context& context, const PeerUp& input) {
 void Parts::on(const Context& context, const PeerDown& input) {
   outbox_.peers().down(input.peer, input.epoch);
   requests_.on_peer_down(context, input);
+  if (outbox_.peers().epoch(input.peer) == 0) membership_.on_peer_down(input.peer);
 }
 
 void Parts::on(const Context& context, const ClientRequest& input) {
@@ -75,7 +75,7 @@ void Parts::on(const Context& context, const Stop&) {
 }
 
 void Parts::on(const Context& context, const Campaign&) {
-  if (phase_ != Phase::running || stopping_ || disk_.is_unfit(context)) return;
+  if (phase_ != Phase::running || !is_fit_to_lead(context)) return;
   raft_->campaign(context.now, replicator_.raft_output());
   handle_raft_output(context);
 }
@@ -168,6 +168,11 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
   if (repairer_.on_read(context, input).is_mine() || installer_.on_read(context, input).is_mine()) {
     return;
   }
+  if (const ReadResult read = logged_.on_read(context, input); read.is_mine()) {
+    if (read.place) store_.refuse_rotten(*read.place, context.out());
+    if (read.status != bitcask::ReadStatus::failed) return;
+    return halt(context, HaltKind::disk_failed, "the disk could not read an entry of the log");
+  }
   const bitcask::ReadStatus status =
       restore_.on_read(input.id, input.bytes, applier_.replica(), context.out());
   if (status == bitcask::ReadStatus::rot) store_.refuse_rotten(restore_.rotten(), 0, context.out());
@@ -179,7 +184,7 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
 }
 
 void Parts::on_rotten_value(const Context& context, const bitcask::RecordLocation& location) {
-  if (!serves_with_damage(options_)) return store_.refuse_rotten(location, context.out());
+  if (!context.serves_with_damage()) return store_.refuse_rotten(location, context.out());
   store_.report_rotten(location, context.out());
   // Retire the damaged segment, or the next start would refuse the log. Not on a full disk, which
   // may have no room for another segment.

@@ -25,6 +25,8 @@ const bitcask::Store& Node::store() const { return parts_->store_; }
 const machine::Replica& Node::replica() const { return parts_->applier_.replica(); }
 Incarnation Node::incarnation() const { return parts_->incarnation_; }
 const MemberDirectories& Node::directories() const { return parts_->membership_.directories(); }
+const raft::Configuration& Node::members() const { return parts_->membership_.members(); }
+bool Node::is_refused() const { return parts_->membership_.is_refused(); }
 const Versions& Node::versions() const { return parts_->membership_.versions(); }
 const Comparison& Node::comparison() const { return parts_->auditor_.comparison(); }
 const SnapshotSender& Node::snapshot_sender() const { return parts_->catch_up_.sender(); }

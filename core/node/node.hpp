@@ -49,7 +49,11 @@ class Node {
   [[nodiscard]] LogIndex durable_index() const { return store().durable_index(); }
   [[nodiscard]] u64 state_digest() const { return replica().digest(); }
   [[nodiscard]] Incarnation incarnation() const;
+  /// The latest configuration in its log, as of the last time that it ran.
+  [[nodiscard]] const raft::Configuration& members() const;
   [[nodiscard]] const MemberDirectories& directories() const;
+  /// Whether a majority knows another directory for this node.
+  [[nodiscard]] bool is_refused() const;
   [[nodiscard]] const Versions& versions() const;
   [[nodiscard]] const Comparison& comparison() const;
   [[nodiscard]] const SnapshotSender& snapshot_sender() const;

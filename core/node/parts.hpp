@@ -12,6 +12,7 @@
 #include "core/bitcask/io/listing.hpp"
 #include "core/node/apply/applier.hpp"
 #include "core/node/audit/auditor.hpp"
+#include "core/node/membership/logged_configurations.hpp"
 #include "core/node/repair/repairer.hpp"
 #include "core/node/requests/requests.hpp"
 #include "core/node/snapshot/catch_up.hpp"
@@ -49,6 +50,7 @@ class Parts {
 
   // frames.cpp: the same for each frame of a peer.
   void on(const Context& context, const FrameReceived& input);
+  void on_introduction(const Context& context, const Introduced& said, bool asks);
   void on_message(const Context& context, NodeId from, const wire::Body& body);
   void on_message_while_damaged(const Context& context, NodeId from, const wire::Body& body);
   void on_repair(const Context& context, NodeId from, const wire::Repair& request);
@@ -56,6 +58,7 @@ class Parts {
 
   // settle.cpp: what follows each input.
   void settle(const Context& context, bool ran);
+  void hand_over(const Context& context, raft::StepDownReason why, bool waits);
   void apply_committed(const Context& context);
   void compact(const Context& context);
   void receive_snapshot(const Context& context);
@@ -70,6 +73,7 @@ class Parts {
   void cancel_background_work();
   void update_phase(const Context& context);
   void start(const Context& context);
+  void start_raft(const Context& context);
   void refuse(const Context& context);
   void give_up_directory(const Context& context, NodeId told_by);
   void leave_raft(const Context& context);
@@ -90,8 +94,11 @@ class Parts {
             disk_,   incarnation_, stopping_,   refusing_reason_};
   }
   [[nodiscard]] bool is_repairing() const {
-    return phase_ == Phase::refusing &&
-           repairer_.can_repair(options_, membership_.members(), store_);
+    return phase_ == Phase::refusing && repairer_.can_repair(options_, membership_, store_);
+  }
+  /// Whether the node may start an election, as far as other things than Raft decide that.
+  [[nodiscard]] bool is_fit_to_lead(const Context& context) const {
+    return !stopping_ && !disk_.is_unfit(context) && !membership_.directories().is_removed();
   }
   [[nodiscard]] bool disk_is_settled() const { return listing_.is_settled(outbox_.disk()); }
   /// The reserve is taken back only when nothing needs it.
@@ -107,12 +114,14 @@ class Parts {
   std::string refusing_reason_;
   Instant stop_deadline_ = kNever;
   Instant hand_over_deadline_ = kNever;
+  Term handed_over_in_;  // the last term in which it has tried a transfer of its own accord
   Prng random_;
   Incarnation incarnation_;
 
   bitcask::Listing listing_;
   bitcask::Store store_;
   Restore restore_;
+  LoggedConfigurations logged_;
   std::optional<raft::Raft> raft_;
   Applier applier_;
 
@@ -127,9 +136,10 @@ class Parts {
   Requests requests_;
   Repairer repairer_;
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, reopens_, stopping_, more_work_,
-                refusing_reason_, stop_deadline_, hand_over_deadline_, random_, incarnation_,
-                listing_, store_, restore_, raft_, applier_, outbox_, membership_, disk_,
-                replicator_, auditor_, compactor_, catch_up_, installer_, requests_, repairer_);
+                refusing_reason_, stop_deadline_, hand_over_deadline_, handed_over_in_, random_,
+                incarnation_, listing_, store_, restore_, logged_, raft_, applier_, outbox_,
+                membership_, disk_, replicator_, auditor_, compactor_, catch_up_, installer_,
+                requests_, repairer_);
 };
 
 }  // namespace snowflk::node

@@ -30,7 +30,6 @@ Parts::Parts(const Options& options)
       outbox_(options),
       membership_(options),
       auditor_(options),
-      catch_up_(membership_.members()),
       installer_(options) {
   SNOWFLK_ASSERT(!invalid(options));
 }
@@ -58,6 +57,7 @@ void Parts::reopen(const Context& context) {
 /// REQUIRES: the disk has ended all operations.
 void Parts::cancel_background_work() {
   restore_ = {};
+  logged_ = {};
   more_work_ = false;
   compactor_.cancel();
   catch_up_.cancel();
@@ -100,15 +100,13 @@ void Parts::update_phase(const Context& context) {
     if (options_.compacts) context.records().track();
     restore_.begin(store_, listing_.files(), options_, context.replica, context.out());
   }
-  if (restore_.done()) start(context);
+  if (restore_.done() && logged_.go_on(context)) start(context);
 }
 
-void Parts::start(const Context& context) {
+void Parts::start_raft(const Context& context) {
   SNOWFLK_ASSERT(!raft_);
   const bitcask::Recovered& recovered = store_.recovered();
-  MemberDirectories& directories = membership_.directories();
-  Versions& versions = membership_.versions();
-  incarnation_ = recovered.incarnation;
+  const MemberDirectories& directories = membership_.directories();
   raft::HardState hard_state{.current_term = recovered.term, .voted_for = recovered.vote};
   const bool may_have_forgotten = hard_state.current_term.value == 0 || directories.is_reused();
   if (may_have_forgotten && hard_state.current_term < directories.lost_votes()) {
@@ -117,19 +115,37 @@ void Parts::start(const Context& context) {
     // votes.
     hard_state = {.current_term = directories.lost_votes(), .voted_for = options_.self};
   }
-  raft_.emplace(raft_options(options_), hard_state, log_of(recovered, restore_.terms()),
-                recovered.commit, random_, context.now);
+  raft::Log log = log_of(recovered, restore_.terms());
+  const auto configure = [&](const raft::Configured& entry) {
+    log.configure(entry.index, membership_.meant_by(entry.index, entry.configuration));
+  };
+  if (restore_.configured()) configure(*restore_.configured());
+  std::ranges::for_each(logged_.found(), configure);
+  logged_ = {};
+  raft_.emplace(raft_options(options_), hard_state, std::move(log), recovered.commit, random_,
+                context.now);
+  const DirectoryTable& table = directories.table();
+  if (table.has_changed()) raft_->require_entry(table.as_of, table.as_of_term);
+  if (directories.promise() != Duration{}) raft_->keep_promise(context.now + directories.promise());
+  membership_.take_configuration(*raft_);
+}
+
+void Parts::start(const Context& context) {
+  const bitcask::Recovered& recovered = store_.recovered();
+  Versions& versions = membership_.versions();
+  incarnation_ = recovered.incarnation;
+  membership_.directories().restore(restore_.directories());
+  start_raft(context);
   context.emit(Started{.incarnation = incarnation_,
-                       .term = hard_state.current_term,
+                       .term = context.term(),
                        .last_index = raft_->log().last_index(),
                        .commit_index = recovered.commit});
   replicator_.start(context, restore_.stamp());
   if (restore_.index() != LogIndex{}) {
     context.emit(Restored{.index = restore_.index(), .digest = context.replica.digest()});
   }
-  applier_.start(std::vector(recovered.derived), !context.members.is_single());
+  applier_.start(std::vector(recovered.derived));
   versions.restore(restore_.version_since(), restore_.version());
-  directories.restore(restore_.as_of(), restore_.directories());
   for (LogIndex index = store_.floor().next(); index <= store_.last_index(); index = index.next()) {
     versions.appended(index, raft_->log().entry(index).kind);
   }
@@ -154,6 +170,7 @@ void Parts::refuse(const Context& context) {
   phase_ = Phase::refusing;
   leave_raft(context);
   context.emit(Refusing{});
+  membership_.introduce_to_all(context);
 }
 
 /// The node takes part in nothing more. It starts again once its new id is durable.
@@ -184,11 +201,11 @@ void Parts::leave_if_stopping(const Context& context) {
   SNOWFLK_ASSERT(stopping_ && phase_ == Phase::running);
   const Instant now = context.now;
   const auto reaches = [&](NodeId peer) { return context.peers().epoch(peer) != 0; };
-  if (hand_over_deadline_ != kNever && !raft_->leader().nobody()) {
+  if (hand_over_deadline_ != kNever && !raft_->leader().nobody() && !context.leads()) {
     hand_over_deadline_ = std::min(hand_over_deadline_, now + options_.heartbeat_interval);
   }
   const bool handed_over = now >= hand_over_deadline_;
-  if (handed_over || std::ranges::none_of(context.members.voters(), reaches)) {
+  if (handed_over || std::ranges::none_of(context.members.ids(), reaches)) {
     hand_over_deadline_ = kNever;
   }
   if (hand_over_deadline_ != kNever) return;

@@ -1,6 +1,7 @@
 // After each input, the owners do all that it has made possible, as far as the step's budget
 // allows.
 #include <algorithm>
+#include <utility>
 
 #include "core/node/parts.hpp"
 
@@ -18,6 +19,7 @@ void Parts::settle(const Context& context, bool ran) {
   if (installer_.is_installing() && phase_ != Phase::stopped) install(context);
   if (phase_ != Phase::running) return;
   const Requests::Lent lent = lend(context);
+  membership_.allow_leases(context, *raft_);
   do {
     while (replicator_.has_durable_message(store_)) {
       if (replicator_.release_message(context, *raft_, membership_)) handle_raft_output(context);
@@ -29,7 +31,7 @@ void Parts::settle(const Context& context, bool ran) {
     requests_.go_on(lent);
   } while (replicator_.has_durable_message(store_));
   if (disk_.watch_room(context, needs_reserve())) compactor_.compact_all(context, membership_);
-  if (disk_.gives_way(context)) step_down(context, raft::StepDownReason::disk_full);
+  if (disk_.gives_way(context)) hand_over(context, raft::StepDownReason::disk_full, true);
   if (options_.compacts) compact(context);
   repairer_.scrub(context, membership_);
   catch_up_.go_on(context, membership_,
@@ -38,20 +40,33 @@ void Parts::settle(const Context& context, bool ran) {
                    .has_snapshot = compactor_.has_intact_snapshot(store_)});
   receive_snapshot(context);
   if (phase_ != Phase::running) return;
-  if (const auto why = disk_.watch_progress(context)) step_down(context, *why);
-  // A leader that is stopping steps down, also if it has only just won an election. It first
+  if (const auto why = disk_.watch_progress(context)) hand_over(context, *why, false);
+  // A leader that is stopping hands over, also if it has only just won an election. It first
   // finishes its requests, because the next leader could overwrite uncommitted entries. A single
   // voter has no successor, so it keeps leading.
-  if (stopping_ && context.leads() && !context.members.is_single() &&
+  if (stopping_ && context.leads() && !context.is_only_voter() &&
       requests_.proposed() + requests_.reading() == 0) {
     hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
-    step_down(context, raft::StepDownReason::stopping);
+    hand_over(context, raft::StepDownReason::stopping, true);
   }
   auditor_.go_on(context, membership_);
   if (stopping_ && ran) leave_if_stopping(context);
 }
 
+/// A leader that should not lead tries one transfer, and steps down if that fails. Unless it
+/// `waits`, it only tells a successor that has its whole log, and steps down at once.
+void Parts::hand_over(const Context& context, raft::StepDownReason why, bool waits) {
+  SNOWFLK_ASSERT(context.leads());
+  if (std::exchange(handed_over_in_, context.term()) != context.term()) {
+    const NodeId next = membership_.successor(context);
+    if (!next.nobody()) raft_->transfer(context.now, next, replicator_.raft_output());
+    handle_raft_output(context);
+  }
+  if (!waits || raft_->transferee().nobody()) step_down(context, why);
+}
+
 void Parts::apply_committed(const Context& context) {
+  applier_.set_has_peers(!context.is_alone());
   // A majority without this node may commit an entry that is not durable here yet. It is applied
   // only when it is durable, because the state machine keeps the places of values in the log.
   const LogIndex last = std::min(raft_->commit_index(), store_.durable_index());
@@ -76,7 +91,11 @@ void Parts::apply_committed(const Context& context) {
       context.emit(VersionBegun{.version = version});
     }
     if (const auto& replaced = entry->replacement) {
-      membership_.directories().replace(replaced->member, replaced->directory, entry->index);
+      membership_.directories().replace(replaced->member, replaced->directory, entry->index,
+                                        entry->term);
+    }
+    if (kind == raft::EntryKind::configuration) {
+      membership_.on_applied(context, entry->index, entry->term);
     }
     requests_.on_applied(context, *entry);
     auditor_.on_applied(context);

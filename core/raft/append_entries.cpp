@@ -6,10 +6,10 @@
 
 namespace snowflk::raft {
 
-void Raft::on(Instant now, NodeId from, const AppendEntries& m, std::span<const EntryInfo> entries,
+void Raft::on(Instant now, NodeId from, const AppendEntries& m, const Entries& entries,
               Output& out) {
   SNOWFLK_ASSERT(m.term <= hard_state_.current_term);
-  SNOWFLK_ASSERT(m.entry_count == entries.size());
+  SNOWFLK_ASSERT(m.entry_count == entries.infos.size());
   if (from == options_.self) return;
 
   // 1. "Reply false if term < currentTerm (§5.1)"
@@ -28,7 +28,9 @@ void Raft::on(Instant now, NodeId from, const AppendEntries& m, std::span<const 
     return refuse(from, m, out);
   }
 
-  store(m.prev_log_index, entries, out);  // 3. and 4.
+  const LogIndex configured = configuration_index();
+  store(m.prev_log_index, entries.infos, out);  // 3. and 4.
+  adopt_configurations(entries, configured, out);
   const LogIndex match = m.prev_log_index + m.entry_count;
   SNOWFLK_MAYBE(match < log_.last_index());  // A newer message came first, or our tail conflicts.
   SNOWFLK_MAYBE(m.leader_commit > match);

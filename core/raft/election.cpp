@@ -1,6 +1,6 @@
 // §5.2 and §5.4.1: who may lead. Timeouts, votes, pre-votes (thesis §9.6), check-quorum (§6.2).
 #include <algorithm>
-#include <array>
+#include <utility>
 
 #include "core/base/maybe.hpp"
 #include "core/raft/raft.hpp"
@@ -17,7 +17,7 @@ void Raft::on(Instant now, NodeId from, const RequestVote& m, Output& out) {
   //    receiver's log, grant vote (§5.2, §5.4)"
   const bool free_to_vote = hard_state_.voted_for.nobody() || hard_state_.voted_for == from;
   const bool granted = m.term == hard_state_.current_term && free_to_vote &&
-                       log_.up_to_date(m.last_log_term, m.last_log_index);
+                       is_eligible(m.last_log_term, m.last_log_index) && !is_promised(now);
   SNOWFLK_MAYBE(free_to_vote);
   SNOWFLK_MAYBE(log_.up_to_date(m.last_log_term, m.last_log_index));
   if (granted) {
@@ -41,9 +41,29 @@ void Raft::on(Instant now, NodeId from, const RequestVoteReply& m, Output& out) 
   if (role_ != Role::candidate) return;           // The election is over.
   if (m.term < hard_state_.current_term) return;  // An answer to an older election.
   if (!m.vote_granted) return;
-  votes_.add(position(from));
   // "If votes received from majority of servers: become leader"
-  if (votes_.count() >= majority(options_.voters.size())) become_leader(now, out);
+  if (count_vote(from)) become_leader(now, out);
+}
+
+/// Returns whether a majority has granted its votes.
+bool Raft::count_vote(NodeId voter) {
+  const Configuration& members = configuration();
+  if (members.has(voter)) votes_.add(members.position(voter));
+  return members.is_majority(votes_);
+}
+
+/// §5.4.1: whether a candidate whose log ends so can have all committed entries.
+bool Raft::is_eligible(Term last_term, LogIndex last_index) const {
+  const bool has_required =
+      std::pair{last_term, last_index} >= std::pair{required_.term, required_.last};
+  return has_required && log_.up_to_date(last_term, last_index);
+}
+
+void Raft::require_entry(LogIndex index, Term term) { required_ = {.last = index, .term = term}; }
+
+bool Raft::may_stand(Instant now) const {
+  return is_needed_as_candidate() && is_eligible(log_.last_term(), log_.last_index()) &&
+         !is_promised(now);
 }
 
 // Thesis §9.6: "a server only increments its term if it first learns from a majority of the cluster
@@ -51,7 +71,7 @@ void Raft::on(Instant now, NodeId from, const RequestVoteReply& m, Output& out) 
 void Raft::on(Instant now, NodeId from, const PreVote& m, Output& out) {
   if (from == options_.self) return;
   const bool granted = m.term > hard_state_.current_term && !hears_leader(now) &&
-                       log_.up_to_date(m.last_log_term, m.last_log_index);
+                       is_eligible(m.last_log_term, m.last_log_index) && !is_promised(now);
   SNOWFLK_MAYBE(hears_leader(now));
   // A refusal carries our term: a candidate that is behind adopts it, and asks again for a newer
   // one.
@@ -63,8 +83,7 @@ void Raft::on(Instant now, NodeId from, const PreVoteReply& m, Output& out) {
   if (role_ != Role::pre_candidate) return;
   if (!m.vote_granted) return;
   if (m.term != hard_state_.current_term.next()) return;  // Granted for an older request.
-  votes_.add(position(from));
-  if (votes_.count() >= majority(options_.voters.size())) start_election(now, out);
+  if (count_vote(from)) start_election(now, out);
 }
 
 void Raft::start_pre_vote(Instant now, Output& out) {
@@ -73,12 +92,11 @@ void Raft::start_pre_vote(Instant now, Output& out) {
   set_leader(NodeId{}, out);
   reset_election_deadline(now);
   votes_.clear();
-  votes_.add(position(options_.self));
   const Term term = hard_state_.current_term.next();
   out.events.emplace_back(PreVoteStarted{.term = term});
-  if (votes_.count() >= majority(options_.voters.size())) return start_election(now, out);
-  for (const NodeId voter : options_.voters) {
-    if (voter == options_.self) continue;
+  if (count_vote(options_.self)) return start_election(now, out);
+  for (const NodeId voter : configuration().ids()) {
+    if (voter == options_.self || !configuration().votes(voter)) continue;
     // Sent at once: the request does not depend on anything that must be stored first.
     send(voter, Gate::open,
          PreVote{
@@ -88,7 +106,7 @@ void Raft::start_pre_vote(Instant now, Output& out) {
 }
 
 // "On conversion to candidate, start election"
-void Raft::start_election(Instant now, Output& out) {
+void Raft::start_election(Instant now, Output& out, bool is_transfer) {
   SNOWFLK_ASSERT(role_ != Role::leader);
   role_ = Role::candidate;
   set_leader(NodeId{}, out);
@@ -103,18 +121,18 @@ void Raft::start_election(Instant now, Output& out) {
        RequestVoteReply{.term = hard_state_.current_term, .vote_granted = true}, out);
   // "Send RequestVote RPCs to all other servers". Durable first: a candidate that forgot its vote
   // for itself could vote for another in the same term.
-  for (const NodeId voter : options_.voters) {
-    if (voter == options_.self) continue;
-    send(voter, Gate::durable,
-         RequestVote{.term = hard_state_.current_term,
-                     .last_log_index = log_.last_index(),
-                     .last_log_term = log_.last_term()},
-         out);
+  const TransferVote urged{.term = hard_state_.current_term,
+                           .last_log_index = log_.last_index(),
+                           .last_log_term = log_.last_term()};
+  const Message request = is_transfer ? Message{urged} : Message{urged.request()};
+  for (const NodeId voter : configuration().ids()) {
+    if (voter == options_.self || !configuration().votes(voter)) continue;
+    send(voter, Gate::durable, request, out);
   }
 }
 
 void Raft::campaign(Instant now, Output& out) {
-  if (role_ == Role::leader) return;
+  if (role_ == Role::leader || !may_stand(now)) return;
   start_election(now, out);
 }
 
@@ -126,6 +144,7 @@ void Raft::become_leader(Instant now, Output& out) {
   out.events.emplace_back(
       BecameLeader{.term = hard_state_.current_term, .last_log_index = log_.last_index()});
   // "nextIndex[] (initialized to leader last log index + 1)", "matchIndex[] (initialized to 0)"
+  progress_.resize(configuration().ids().size());
   for (Progress& progress : progress_) {
     progress = Progress{};
     progress.next_index = log_.last_index().next();
@@ -152,12 +171,8 @@ void Raft::check_quorum(Instant now, Output& out) {
     quorum_deadline_ = kNever;
     return;
   }
-  std::array<Instant, kVotersMax> contacts{};
-  for (std::size_t i = 0; i < progress_.size(); ++i) {
-    contacts[i] = options_.voters[i] == options_.self ? now : progress_[i].last_contact;
-  }
-  const Instant quorum_contact =
-      reached_by_majority<Instant>(std::span{contacts}.first(progress_.size()));
+  const Instant quorum_contact = configuration().majority_reached(
+      [&](NodeId voter) { return voter == options_.self ? now : progress(voter).last_contact; });
   quorum_deadline_ = quorum_contact + options_.election_timeout_max;
   if (quorum_deadline_ <= now) step_down(now, StepDownReason::lost_quorum, out);
 }

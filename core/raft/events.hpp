@@ -33,7 +33,7 @@ struct BecameLeader {
   LogIndex last_log_index;  // before its no-op
   SNOWFLK_FIELDS(BecameLeader, term, last_log_index);
 };
-SNOWFLK_ENUM(StepDownReason, newer_term, lost_quorum, stopping, disk_full, disk_stalled);
+SNOWFLK_ENUM(StepDownReason, newer_term, lost_quorum, stopping, disk_full, disk_stalled, removed);
 struct SteppedDown {
   static constexpr std::string_view kName = "stepped_down";
   Term term;  // the term that it led
@@ -72,6 +72,27 @@ struct CommitAdvanced {
   SNOWFLK_FIELDS(CommitAdvanced, commit_index, term);
 };
 
+/// The server uses another configuration: that of the entry at `index`, or at 0 the first one.
+struct ConfigurationUsed {
+  static constexpr std::string_view kName = "configuration_used";
+  LogIndex index;
+  u32 voters = 0;    // how many there are
+  u32 outgoing = 0;  // not 0: it is joint
+  u32 learners = 0;
+  SNOWFLK_FIELDS(ConfigurationUsed, index, voters, outgoing, learners);
+};
+/// The leader takes no writes until `to` leads, or until it gives up.
+struct TransferBegun {
+  static constexpr std::string_view kName = "transfer_begun";
+  NodeId to;
+  SNOWFLK_FIELDS(TransferBegun, to);
+};
+struct TransferGivenUp {
+  static constexpr std::string_view kName = "transfer_given_up";
+  NodeId to;
+  SNOWFLK_FIELDS(TransferGivenUp, to);
+};
+
 /// Why no correct server can have sent a message.
 SNOWFLK_ENUM(Contradiction,
              second_leader_of_a_term,     // Election Safety
@@ -88,8 +109,9 @@ struct MessageRefused {
   SNOWFLK_FIELDS(MessageRefused, from, contradiction);
 };
 
-using Event = std::variant<PreVoteStarted, ElectionStarted, VoteGranted, BecameLeader, SteppedDown,
-                           TermAdopted, LeaderFollowed, EntriesAppended, LogTruncated,
-                           CommitAdvanced, MessageRefused>;
+using Event =
+    std::variant<PreVoteStarted, ElectionStarted, VoteGranted, BecameLeader, SteppedDown,
+                 TermAdopted, LeaderFollowed, EntriesAppended, LogTruncated, CommitAdvanced,
+                 MessageRefused, ConfigurationUsed, TransferBegun, TransferGivenUp>;
 
 }  // namespace snowflk::raft

@@ -9,7 +9,8 @@ void Raft::check_options() const {
   SNOWFLK_ASSERT(options_.voters.size() <= kVotersMax);
   SNOWFLK_ASSERT(std::ranges::is_sorted(options_.voters));
   SNOWFLK_ASSERT(std::ranges::adjacent_find(options_.voters) == options_.voters.end());
-  SNOWFLK_ASSERT(is_voter(options_.self));
+  SNOWFLK_ASSERT(!options_.voters.empty());
+  SNOWFLK_ASSERT(!options_.self.nobody());
   SNOWFLK_ASSERT(!options_.voters.front().nobody());
   SNOWFLK_ASSERT(options_.election_timeout_min <= options_.election_timeout_max);
   // §5.6's broadcastTime << electionTimeout: heartbeats must come more often than elections.
@@ -51,6 +52,7 @@ void Raft::check_state() const {
   SNOWFLK_ASSERT(leader_ != options_.self);
   SNOWFLK_ASSERT(pending_reads_.empty());
   SNOWFLK_ASSERT(!read_round_wanted_);
+  SNOWFLK_ASSERT(transferee_.nobody());
 }
 
 void Raft::check_leader() const {
@@ -58,6 +60,8 @@ void Raft::check_leader() const {
   SNOWFLK_ASSERT(leader_ == options_.self);
   // §8: its log holds an entry of its own term, the no-op at least.
   SNOWFLK_ASSERT(log_.last_term() == hard_state_.current_term);
+  SNOWFLK_ASSERT(progress_.size() == configuration().ids().size());
+  if (!transferee_.nobody()) SNOWFLK_ASSERT(configuration().stays_voter(transferee_));
   for (const Progress& progress : progress_) check_progress(progress);
   check_reads();
   // advance_commit_as_leader was called wherever it needs to be.

@@ -42,6 +42,20 @@ void Log::compact(LogIndex upto) {
   }
   entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(count));
   floor_index_ = upto;
+  while (configurations_.size() > 1 && configurations_[1].index <= upto) {
+    configurations_.erase(configurations_.begin());
+  }
+}
+
+void Log::configure(LogIndex index, Configuration configuration) {
+  SNOWFLK_ASSERT(index <= last_index());
+  SNOWFLK_ASSERT(configurations_.empty() || configurations_.back().index < index);
+  configurations_.push_back({.index = index, .configuration = std::move(configuration)});
+}
+
+const Configured* Log::configured_at(LogIndex index) const {
+  const auto after = std::ranges::upper_bound(configurations_, index, {}, &Configured::index);
+  return after == configurations_.begin() ? nullptr : &*std::prev(after);
 }
 
 void Log::append(const EntryInfo& entry) {
@@ -56,6 +70,8 @@ void Log::truncate(LogIndex from) {
   SNOWFLK_ASSERT(from <= last_index());
   changes_ += 1;
   entries_.resize(from - floor_index_ - 1);
+  // Thesis §4.1: "a server must be prepared to fall back to the previous configuration in its log".
+  std::erase_if(configurations_, [&](const Configured& it) { return it.index >= from; });
 }
 
 }  // namespace snowflk::raft

@@ -2,6 +2,8 @@
 //
 // Entries before first_index() were compacted away. Of them, only the terms are known: a run for
 // each term. So the consistency check works for every index.
+//
+// Of an entry of the kind `configuration`, the log also holds the content.
 #pragma once
 
 #include <span>
@@ -9,6 +11,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/state.hpp"
+#include "core/raft/configuration.hpp"
 #include "core/raft/messages.hpp"
 
 namespace snowflk::raft {
@@ -69,6 +72,13 @@ class Log {
   [[nodiscard]] LogIndex agreement_bound(LogIndex index, Term term) const;
 
   void append(const EntryInfo& entry);
+  /// Gives the content of the entry at `index`, which may be compacted. REQUIRES: it comes after
+  /// those given before.
+  void configure(LogIndex index, Configuration configuration);
+  /// Ascending. Of those that are compacted, only the last is left.
+  [[nodiscard]] const std::vector<Configured>& configurations() const { return configurations_; }
+  /// The last one at or before `index`; null: there is none.
+  [[nodiscard]] const Configured* configured_at(LogIndex index) const;
   /// Drops `from` and all after it. REQUIRES: first_index() <= from <= last_index().
   void truncate(LogIndex from);
   /// Drops the entries up to `upto`, except for their terms. No effect if they are gone already.
@@ -86,8 +96,9 @@ class Log {
   LogIndex floor_index_;  // of the last compacted entry; 0: none
   std::vector<TermRun> compacted_;
   std::vector<EntryInfo> entries_;
+  std::vector<Configured> configurations_;
   u64 changes_ = 0;
-  SNOWFLK_STATE(floor_index_, compacted_, entries_, SNOWFLK_NOT_STATE(changes_));
+  SNOWFLK_STATE(floor_index_, compacted_, entries_, configurations_, SNOWFLK_NOT_STATE(changes_));
 };
 
 }  // namespace snowflk::raft

@@ -20,7 +20,11 @@ namespace snowflk::raft {
 /// `none` stands for a missing entry. No log holds it. The kinds above `version` are entries by
 /// which a cluster begins to use a version (core/node/membership/versions.hpp). Each version has a
 /// kind of its own, so that a server of an earlier version refuses the entry as invalid.
-enum class EntryKind : u8 { none = 0, no_op = 1, command = 2, version = 128 };
+enum class EntryKind : u8 { none = 0, no_op = 1, command = 2, configuration = 3, version = 128 };
+
+/// The version that has added entries of the kind `configuration`, and the messages for transfers
+/// and leases.
+inline constexpr u16 kWholeRaftSince = 5;
 
 /// The kind of the entry for `version`. REQUIRES: 0 < version < 128.
 constexpr EntryKind entry_kind_of(u16 version) {
@@ -39,6 +43,7 @@ constexpr std::string_view name_of(EntryKind kind) {
     case EntryKind::none: return "none";
     case EntryKind::no_op: return "no_op";
     case EntryKind::command: return "command";
+    case EntryKind::configuration: return "configuration";
     case EntryKind::version: break;  // There is no version 0.
   }
   return "?";
@@ -191,8 +196,65 @@ struct ReadRoundReply {
   [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
 };
 
-using Message =
-    std::variant<RequestVote, RequestVoteReply, PreVote, PreVoteReply, AppendEntries,
-                 AppendEntriesReply, ReadIndex, ReadIndexReply, ReadRound, ReadRoundReply>;
+/// Thesis §3.10: the receiver has the leader's whole log, and is to start an election at once.
+struct TimeoutNow {
+  static constexpr std::string_view kName = "timeout_now";
+  static constexpr u8 kFrameKind = 15;
+  static constexpr u16 kSince = kWholeRaftSince;
+  Term term;
+  SNOWFLK_FIELDS(TimeoutNow, term);
+  [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
+};
+
+/// The RequestVote of an election that TimeoutNow has started: "I have permission to disrupt the
+/// leader - it told me to!" (thesis §4.2.3).
+struct TransferVote {
+  static constexpr std::string_view kName = "transfer_vote";
+  static constexpr u8 kFrameKind = 33;
+  static constexpr u16 kSince = kWholeRaftSince;
+  Term term;
+  LogIndex last_log_index;
+  Term last_log_term;
+  SNOWFLK_FIELDS(TransferVote, term, last_log_index, last_log_term);
+  [[nodiscard]] constexpr RequestVote request() const {
+    return {.term = term, .last_log_index = last_log_index, .last_log_term = last_log_term};
+  }
+  [[nodiscard]] constexpr bool is_possible() const { return request().is_possible(); }
+};
+
+/// No lease is longer, so no sum of times overflows.
+inline constexpr Duration kLeaseMax = seconds(3600);
+
+/// Thesis §6.4.1: a leader asks a voter neither to vote nor to stand for `duration`.
+struct LeaseRequest {
+  static constexpr std::string_view kName = "lease_request";
+  static constexpr u8 kFrameKind = 34;
+  static constexpr u16 kSince = kWholeRaftSince;
+  Term term;
+  Instant sent_at;  // by the leader's clock
+  Duration duration;
+  SNOWFLK_FIELDS(LeaseRequest, term, sent_at, duration);
+  [[nodiscard]] constexpr bool is_possible() const {
+    return term.value > 0 && duration.value > 0 && duration <= kLeaseMax;
+  }
+};
+
+/// The voter's promise. By its own clock, it lasts for `duration` after the request came.
+struct LeaseGrant {
+  static constexpr std::string_view kName = "lease_grant";
+  static constexpr u8 kFrameKind = 35;
+  static constexpr u16 kSince = kWholeRaftSince;
+  Term term;
+  Instant sent_at;  // that of the request
+  Duration duration;
+  SNOWFLK_FIELDS(LeaseGrant, term, sent_at, duration);
+  [[nodiscard]] constexpr bool is_possible() const {
+    return term.value > 0 && duration.value > 0 && duration <= kLeaseMax;
+  }
+};
+
+using Message = std::variant<RequestVote, RequestVoteReply, PreVote, PreVoteReply, AppendEntries,
+                             AppendEntriesReply, ReadIndex, ReadIndexReply, ReadRound,
+                             ReadRoundReply, TimeoutNow, TransferVote, LeaseRequest, LeaseGrant>;
 
 }  // namespace snowflk::raft

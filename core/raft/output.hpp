@@ -47,6 +47,7 @@ struct Output {
   LogIndex truncated_from;  // zero: nothing was. Truncate before storing.
   Stored stored;            // count zero: nothing was.
   LogIndex no_op;           // zero: none. The index of the no-op that a new leader appended.
+  LogIndex configured;      // zero: none. The index of a configuration that the leader appended.
 
   void clear() {
     messages.clear();
@@ -55,6 +56,7 @@ struct Output {
     truncated_from = LogIndex{};
     stored = Stored{};
     no_op = LogIndex{};
+    configured = LogIndex{};
   }
 };
 

@@ -58,13 +58,14 @@ struct Progress {
   // "for each server, index of highest log entry known to be replicated on server"
   LogIndex match_index;
   ProgressState state = ProgressState::probe;
-  bool probe_sent = false;  // probe: wait for an answer or the next heartbeat
-  LogIndex commit_sent;     // the highest leader_commit sent to it
-  u64 read_round = 0;       // the highest read round it has echoed
-  Instant last_contact;     // when it last answered in this term
+  bool probe_sent = false;            // probe: wait for an answer or the next heartbeat
+  LogIndex commit_sent;               // the highest leader_commit sent to it
+  u64 read_round = 0;                 // the highest read round it has echoed
+  Instant last_contact;               // when it last answered in this term
+  Instant promised_until = kLongAgo;  // it helps no other leader before, by this leader's clock
   Inflight inflight;
   SNOWFLK_STATE(next_index, match_index, state, probe_sent, commit_sent, read_round, last_contact,
-                inflight);
+                promised_until, inflight);
 
   /// The follower acknowledged all entries up to `match`. Returns whether that is new.
   bool advance(LogIndex match);

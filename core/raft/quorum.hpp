@@ -11,8 +11,10 @@
 
 namespace snowflk::raft {
 
-/// The most members a cluster may have. Votes fit in a bit mask, match indexes on the stack.
+/// The most voters a cluster may have. Votes fit in a bit mask, match indexes on the stack.
 inline constexpr std::size_t kVotersMax = 9;
+/// The same with learners, and with the voters that leave: all can be swapped at once.
+inline constexpr std::size_t kMembersMax = 2 * kVotersMax;
 
 /// The smallest size at which any two sets of voters share a member.
 constexpr std::size_t majority(std::size_t voters) { return voters / 2 + 1; }
@@ -47,8 +49,8 @@ class VoteSet {
  public:
   /// `position`: the voter's place in the configuration.
   constexpr void add(std::size_t position) {
-    SNOWFLK_ASSERT(position < kVotersMax);
-    granted_ = static_cast<u16>(granted_ | (1U << position));
+    SNOWFLK_ASSERT(position < kMembersMax);
+    granted_ |= 1U << position;
   }
   [[nodiscard]] constexpr std::size_t count() const {
     return static_cast<std::size_t>(__builtin_popcount(granted_));
@@ -59,7 +61,7 @@ class VoteSet {
   constexpr void clear() { granted_ = 0; }
 
  private:
-  u16 granted_ = 0;
+  u32 granted_ = 0;
   SNOWFLK_STATE(granted_);
 };
 

@@ -25,12 +25,12 @@ Term term_of(const Message& message) {
 Raft::Raft(const Options& options, const HardState& hard_state, Log log, LogIndex commit_index,
            const Prng& random, Instant now)
     : options_(options),
+      first_configuration_(options.voters),
       hard_state_(hard_state),
       log_(std::move(log)),
       commit_index_(commit_index),
       random_(random),
-      leader_heard_at_(now - options.election_timeout_max),
-      progress_(options.voters.size()) {
+      leader_heard_at_(now - options.election_timeout_max) {
   check_options();
   SNOWFLK_ASSERT(commit_index_ <= log_.last_index());
   SNOWFLK_ASSERT(log_.last_term() <= hard_state_.current_term);
@@ -42,13 +42,14 @@ Raft::Raft(const Options& options, const HardState& hard_state, Log log, LogInde
   // A single voter starts an election at once: there is no leader to wait for, and no vote to
   // split. This holds only at the start: after stepping down, perhaps because the disk is full, it
   // must not lead again in the same instant.
-  if (options_.voters.size() == 1) election_deadline_ = now;
+  if (configuration().is_only_voter(options_.self)) election_deadline_ = now;
 }
 
-void Raft::on(Instant now, NodeId from, const Message& message, std::span<const EntryInfo> entries,
+// Thesis §4.1: "servers process incoming RPC requests without consulting their current
+// configurations."
+void Raft::on(Instant now, NodeId from, const Message& message, const Entries& entries,
               Output& out) {
-  if (!is_voter(from)) return;  // Only members of the configuration count.
-  if (const auto contradicts = contradiction(from, message, entries)) {
+  if (const auto contradicts = contradiction(from, message, entries.infos)) {
     out.events.emplace_back(MessageRefused{.from = from, .contradiction = *contradicts});
     return;
   }
@@ -57,6 +58,9 @@ void Raft::on(Instant now, NodeId from, const Message& message, std::span<const 
     // Thesis §4.2.3: "if a server receives a RequestVote request within the minimum election
     // timeout of hearing from a current leader, it does not update its term or grant its vote."
     if (std::holds_alternative<RequestVote>(message) && hears_leader(now)) return;
+    if (std::holds_alternative<RequestVote>(message) && is_promised(now)) return;
+    // The leader of the term before has sent TimeoutNow, so no leader relies on a promise.
+    if (std::holds_alternative<TransferVote>(message)) promised_until_ = kLongAgo;
     adopt_term(now, from, term, out);
   }
   std::visit(Overloaded{[&](const AppendEntries& m) { on(now, from, m, entries, out); },
@@ -66,27 +70,30 @@ void Raft::on(Instant now, NodeId from, const Message& message, std::span<const 
 
 void Raft::on_deadline(Instant now, Output& out) {
   if (role_ == Role::leader) {
-    if (now >= quorum_deadline_) check_quorum(now, out);
+    if (now >= transfer_deadline_) give_up_transfer(now, out);
+    if (role_ == Role::leader && now >= quorum_deadline_) check_quorum(now, out);
     if (role_ == Role::leader && now >= heartbeat_deadline_) broadcast_heartbeat(now, out);
     return;
   }
   // §5.2: "If a follower receives no communication over a period of time called the election
   // timeout, then it assumes there is no viable leader and begins an election".
-  if (now >= election_deadline_) start_pre_vote(now, out);
+  if (now < election_deadline_) return;
+  if (may_stand(now)) return start_pre_vote(now, out);
+  if (!is_promised(now)) set_leader(NodeId{}, out);
+  reset_election_deadline(now);
 }
 
 Instant Raft::deadline() const {
-  if (role_ == Role::leader) return std::min(heartbeat_deadline_, quorum_deadline_);
-  return election_deadline_;
+  if (role_ != Role::leader) return election_deadline_;
+  return std::min({heartbeat_deadline_, quorum_deadline_, transfer_deadline_});
 }
 
 std::optional<LogIndex> Raft::propose(Instant now, EntryKind kind, u32 size, Output& out) {
   SNOWFLK_MAYBE(now >= heartbeat_deadline_);
-  if (role_ != Role::leader) return std::nullopt;
+  SNOWFLK_ASSERT(kind != EntryKind::configuration);
+  if (role_ != Role::leader || !transferee_.nobody()) return std::nullopt;
   append_as_leader(kind, size, out);
-  for (const NodeId voter : options_.voters) {
-    if (voter != options_.self) replicate(voter, out);
-  }
+  replicate_to_all(out);
   return log_.last_index();
 }
 
@@ -120,6 +127,7 @@ void Raft::adopt_term(Instant now, NodeId from, Term term, Output& out) {
 void Raft::become_follower(Instant now, NodeId leader, Output& out) {
   if (role_ == Role::leader) {
     abandon_reads(out);
+    end_transfer();
     reset_election_deadline(now);
   }
   role_ = Role::follower;
@@ -138,18 +146,15 @@ void Raft::send(NodeId to, Gate gate, const Message& message, Output& out) {
   out.messages.push_back(Outgoing{.to = to, .gate = gate, .message = message});
 }
 
-bool Raft::is_voter(NodeId node) const { return std::ranges::binary_search(options_.voters, node); }
-
-std::size_t Raft::position(NodeId voter) const {
-  const auto found = std::ranges::lower_bound(options_.voters, voter);
-  SNOWFLK_ASSERT(found != options_.voters.end());
-  SNOWFLK_ASSERT(*found == voter);
-  return static_cast<std::size_t>(found - options_.voters.begin());
+std::size_t Raft::position(NodeId member) const {
+  const std::size_t at = configuration().position(member);
+  SNOWFLK_ASSERT(at < progress_.size());
+  return at;
 }
 
-const Progress& Raft::progress(NodeId voter) const {
+const Progress& Raft::progress(NodeId member) const {
   SNOWFLK_ASSERT(role_ == Role::leader);
-  return progress_[position(voter)];
+  return progress_[position(member)];
 }
 
 }  // namespace snowflk::raft

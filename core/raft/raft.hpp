@@ -5,6 +5,9 @@
 //   append_entries.cpp AppendEntries RPC, receiver implementation
 //   replication.cpp    §5.3, §5.4.2 Leaders: what to send to whom, and what is committed
 //   read_index.cpp     thesis §6.4: reads without the log
+//   membership.cpp     thesis §4: changes of the configuration
+//   transfer.cpp       thesis §3.10: a leader hands over
+//   lease.cpp          thesis §6.4.1: reads without a round of messages
 //   contradiction.cpp  messages that no correct server sends, and that are refused
 //   invariants.cpp     invariants of a state, and of two successive states
 //   state.cpp          a state as a plain value
@@ -30,7 +33,8 @@ namespace snowflk::raft {
 
 struct Options {
   NodeId self;
-  std::vector<NodeId> voters;  // ascending, `self` among them, 1 to kVotersMax
+  /// The configuration at index 0: ascending, 1 to kVotersMax. A newcomer is not among them.
+  std::vector<NodeId> voters;
   Duration election_timeout_min = milliseconds(150);
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);
@@ -41,7 +45,31 @@ struct Options {
   u64 peer_reads_max = kShippedBounds.peer_reads_max;
   bool check_quorum = true;       // a leader that no majority answers steps down (thesis §6.2)
   bool leader_stickiness = true;  // no vote or pre-vote while a leader is heard (thesis §4.2.3)
+  bool joint_changes = true;      // false: a change of one voter is a single entry (thesis §4.1)
+  /// How much faster or slower than real time any clock may run, in parts per million. Only leases
+  /// depend on it.
+  u32 drift_ppm_max = 0;
   bool check_expensive_invariants = false;
+};
+
+/// The entries of an AppendEntries. They are borrowed for one call.
+struct Entries {
+  std::span<const EntryInfo> infos;
+  /// The content of those of the kind `configuration`, in their order.
+  std::span<const Configuration> configurations = {};
+};
+
+/// Why a leader does not change its configuration now.
+struct ChangeRefusal {
+  enum class Reason : u8 {
+    not_ready,    // it does not lead, hands over, or has committed no entry of its term yet
+    under_way,    // another change is
+    too_many,     // the joint configuration would have too many members
+    behind,       // `node` would become a voter, and has not caught up
+    no_majority,  // among the members that answer
+  };
+  Reason reason = Reason::not_ready;
+  NodeId node{};
 };
 
 class Raft {
@@ -55,11 +83,10 @@ class Raft {
   Raft(const Options& options, const HardState& hard_state, Log log, LogIndex commit_index,
        const Prng& random, Instant now);
 
-  /// `message` came from `from`, a voter or this node itself. `entries` are those of an
-  /// AppendEntries, else empty; they are borrowed for the call. A message that contradicts this
+  /// `message` came from `from`, which may be this node itself, or one that its configuration does
+  /// not list. `entries` are those of an AppendEntries, else empty. A message that contradicts this
   /// server's state is refused, and an event reports it.
-  void on(Instant now, NodeId from, const Message& message, std::span<const EntryInfo> entries,
-          Output& out);
+  void on(Instant now, NodeId from, const Message& message, const Entries& entries, Output& out);
   /// An early call does no harm.
   void on_deadline(Instant now, Output& out);
   /// The latest time for the next on_deadline(). Any call may change it.
@@ -67,14 +94,15 @@ class Raft {
   /// When a leader sends its next heartbeats.
   [[nodiscard]] Instant heartbeat_deadline() const { return heartbeat_deadline_; }
 
-  /// Appends an entry to the leader's log and starts to replicate it. Nothing if not the leader.
+  /// Appends an entry to the leader's log and starts to replicate it. Nothing if the server
+  /// does not lead, or hands over. REQUIRES: `kind` is not `configuration`.
   std::optional<LogIndex> propose(Instant now, EntryKind kind, u32 size, Output& out);
   /// Asks for the index that `read` must wait for to be linearizable. The answer is in this or a
   /// later Output. False: no leader is known. On a leader an answer always comes; it is unconfirmed
   /// if the server stops leading first. On a follower the request or the reply may be lost: then
   /// the caller asks again, with the same ReadId or a new one, and takes the first answer.
   [[nodiscard]] bool read_index(Instant now, ReadId read, Output& out);
-  /// Starts an election now, without a pre-vote.
+  /// Starts an election now, without a pre-vote, if this server may stand.
   void campaign(Instant now, Output& out);
   /// Starts a new election timeout. No effect on a leader.
   void postpone_election(Instant now) { reset_election_deadline(now); }
@@ -85,6 +113,66 @@ class Raft {
   /// A leader becomes a follower and keeps its term. No effect on others.
   void step_down(Instant now, StepDownReason reason, Output& out);
 
+  // ---- Membership ----------------------------------------------------------------------------
+
+  /// The latest one in the log, "regardless of whether the entry is committed" (§6).
+  [[nodiscard]] const Configuration& configuration() const {
+    return log_.configurations().empty() ? first_configuration_
+                                         : log_.configurations().back().configuration;
+  }
+  /// The index of its entry; 0: it is the first one.
+  [[nodiscard]] LogIndex configuration_index() const {
+    return log_.configurations().empty() ? LogIndex{} : log_.configurations().back().index;
+  }
+  /// Whether the latest configuration is joint, or not known to be committed.
+  [[nodiscard]] bool is_changing() const {
+    return configuration().is_joint() || configuration_index() > commit_index_;
+  }
+  /// Begins the change to `next`, or says why not. Output::configured has the index of its entry.
+  /// REQUIRES: `next` is not joint, and keeps no voter as a learner.
+  std::optional<ChangeRefusal> change(Instant now, const Configuration& next, Output& out);
+  /// The entry at `index` is of `term`, and committed. No log that ends before it gets this
+  /// server's vote, not even its own. That is for a server whose log began empty.
+  void require_entry(LogIndex index, Term term);
+
+  // ---- Transfers and leases ------------------------------------------------------------------
+
+  /// Hands over to `target`, or gives up after an election timeout. REQUIRES: this server leads;
+  /// `target` is another node that stays a voter.
+  void transfer(Instant now, NodeId target, Output& out);
+  /// To whom this leader hands over; nobody: it does not.
+  [[nodiscard]] NodeId transferee() const { return transferee_; }
+  /// The best successor among the other voters for which is_fit(id) is true: it answers, and has
+  /// most of the log. Nobody if there is none. REQUIRES: this server leads.
+  template <class IsFit>
+  [[nodiscard]] NodeId successor(Instant now, IsFit is_fit) const {
+    NodeId best;
+    for (const Member& member : configuration().members()) {
+      if (member.id == options_.self || !member.is_voter) continue;
+      if (!answers(now, member.id) || !is_fit(member.id)) continue;
+      if (best.nobody() || progress(member.id).match_index > progress(best).match_index) {
+        best = member.id;
+      }
+    }
+    return best;
+  }
+  /// Whether this leader has lately heard from `node`, and knows that they have entries in common.
+  [[nodiscard]] bool answers(Instant now, NodeId node) const;
+
+  /// From now on this server asks for promises when it leads, and answers reads by them.
+  void use_leases() { uses_leases_ = true; }
+  /// A leader uses no lease for the rest of its term.
+  void end_lease() { lease_ended_in_ = hard_state_.current_term; }
+  [[nodiscard]] bool has_lease(Instant now) const;
+  /// This server makes no longer promises; 0: none. The caller has stored `longest`, and gives it
+  /// to keep_promise() at each start.
+  void allow_promises(Duration longest) { promise_max_ = longest; }
+  /// This server neither votes nor stands before `until`.
+  void keep_promise(Instant until) { promised_until_ = std::max(promised_until_, until); }
+  [[nodiscard]] bool is_promised(Instant now) const { return now < promised_until_; }
+
+  // ---- State ---------------------------------------------------------------------------------
+
   [[nodiscard]] Role role() const { return role_; }
   [[nodiscard]] const HardState& hard_state() const { return hard_state_; }
   [[nodiscard]] NodeId leader() const { return leader_; }  // nobody: not known
@@ -93,8 +181,8 @@ class Raft {
   [[nodiscard]] const Options& options() const { return options_; }
   /// Bytes of entries in the log that are not known to be committed.
   [[nodiscard]] u64 uncommitted_bytes() const { return uncommitted_bytes_; }
-  /// The leader's view of a voter. REQUIRES: role() is leader, `voter` is a voter.
-  [[nodiscard]] const Progress& progress(NodeId voter) const;
+  /// The leader's view of a member. REQUIRES: role() is leader, configuration() has `member`.
+  [[nodiscard]] const Progress& progress(NodeId member) const;
 
   void check_invariants();
 
@@ -133,8 +221,7 @@ class Raft {
   void become_follower(Instant now, NodeId leader, Output& out);
   void set_leader(NodeId leader, Output& out);
   void send(NodeId to, Gate gate, const Message& message, Output& out);
-  [[nodiscard]] std::size_t position(NodeId voter) const;
-  [[nodiscard]] bool is_voter(NodeId node) const;
+  [[nodiscard]] std::size_t position(NodeId member) const;
 
   // contradiction.cpp
   [[nodiscard]] std::optional<Contradiction> contradiction(
@@ -150,15 +237,17 @@ class Raft {
   void on(Instant now, NodeId from, const PreVote& m, Output& out);
   void on(Instant now, NodeId from, const PreVoteReply& m, Output& out);
   void start_pre_vote(Instant now, Output& out);
-  void start_election(Instant now, Output& out);
+  void start_election(Instant now, Output& out, bool is_transfer = false);
+  [[nodiscard]] bool count_vote(NodeId voter);
+  [[nodiscard]] bool may_stand(Instant now) const;
+  [[nodiscard]] bool is_eligible(Term last_term, LogIndex last_index) const;
   void become_leader(Instant now, Output& out);
   void reset_election_deadline(Instant now);
   void check_quorum(Instant now, Output& out);
   [[nodiscard]] bool hears_leader(Instant now) const;
 
   // append_entries.cpp
-  void on(Instant now, NodeId from, const AppendEntries& m, std::span<const EntryInfo> entries,
-          Output& out);
+  void on(Instant now, NodeId from, const AppendEntries& m, const Entries& entries, Output& out);
   void store(LogIndex prev, std::span<const EntryInfo> entries, Output& out);
   void refuse(NodeId from, const AppendEntries& m, Output& out);
 
@@ -167,6 +256,7 @@ class Raft {
   void on_refusal(Progress& progress, const AppendEntriesReply& m);
   void append_as_leader(EntryKind kind, u32 size, Output& out);
   void replicate(NodeId to, Output& out);
+  void replicate_to_all(Output& out);
   void send_entries(NodeId to, Progress& progress, Output& out);
   void send_heartbeat(NodeId to, Output& out);
   void broadcast_heartbeat(Instant now, Output& out);
@@ -179,7 +269,8 @@ class Raft {
   void on(Instant now, NodeId from, const ReadIndexReply& m, Output& out);
   void on(Instant now, NodeId from, const ReadRound& m, Output& out);
   void on(Instant now, NodeId from, const ReadRoundReply& m, Output& out);
-  void register_read(NodeId origin, ReadId read, Output& out);
+  void register_read(Instant now, NodeId origin, ReadId read, Output& out);
+  void answer_read(const PendingRead& pending, Output& out);
   void start_waiting_reads(Output& out);
   void start_read_round(Output& out);
   void ask_for_echoes(Output& out);
@@ -188,6 +279,30 @@ class Raft {
   void abandon_reads(Output& out);
   [[nodiscard]] bool committed_in_current_term() const;
   [[nodiscard]] u64 confirmed_round() const;
+
+  // membership.cpp
+  [[nodiscard]] std::optional<ChangeRefusal> refusal_of(Instant now,
+                                                        const Configuration& next) const;
+  void append_configuration(Instant now, Configuration next, Output& out);
+  void adopt_configurations(const Entries& entries, LogIndex before, Output& out);
+  void report_configuration(Output& out) const;
+  void finish_change(Instant now, Output& out);
+  [[nodiscard]] bool is_needed_as_candidate() const;
+  [[nodiscard]] bool is_removed() const { return !is_changing() && !is_voter(); }
+  [[nodiscard]] bool is_voter() const { return configuration().votes(options_.self); }
+
+  // transfer.cpp
+  void on(Instant now, NodeId from, const TimeoutNow& m, Output& out);
+  void on(Instant now, NodeId from, const TransferVote& m, Output& out);
+  void send_timeout_now(bool again, Output& out);
+  void give_up_transfer(Instant now, Output& out);
+  void end_transfer();
+
+  // lease.cpp
+  void on(Instant now, NodeId from, const LeaseRequest& m, Output& out);
+  void on(Instant now, NodeId from, const LeaseGrant& m, Output& out);
+  void ask_for_promises(Instant now, Output& out);
+  [[nodiscard]] bool wants_lease() const;
 
   // invariants.cpp
   void check_options() const;
@@ -202,6 +317,7 @@ class Raft {
   [[nodiscard]] Seen see() const;
 
   Options options_;
+  Configuration first_configuration_;
 
   // "Persistent state on all servers" and "Volatile state on all servers"
   HardState hard_state_;
@@ -215,20 +331,30 @@ class Raft {
   Instant election_deadline_;
   Instant leader_heard_at_;
   u64 uncommitted_bytes_ = 0;
+  TermRun required_;  // see require_entry()
+  Instant promised_until_ = kLongAgo;
+  Duration promise_max_;
 
-  // "Volatile state on leaders"; one for each voter, in the order of the configuration.
+  // "Volatile state on leaders"; one for each member, in the order of the configuration.
   std::vector<Progress> progress_;
   Instant heartbeat_deadline_;
   Instant quorum_deadline_;
   std::vector<PendingRead> pending_reads_;
   u64 read_round_ = 0;
   bool read_round_wanted_ = false;
+  NodeId transferee_;
+  Instant transfer_deadline_ = kNever;
+  bool timeout_sent_ = false;  // to transferee_
+  bool uses_leases_ = false;
+  Term lease_ended_in_;
 
   Seen seen_;
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), hard_state_, log_, commit_index_, role_, leader_,
-                votes_, random_, election_deadline_, leader_heard_at_, uncommitted_bytes_,
-                progress_, heartbeat_deadline_, quorum_deadline_, pending_reads_, read_round_,
-                read_round_wanted_, seen_);
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_, first_configuration_), hard_state_, log_, commit_index_,
+                role_, leader_, votes_, random_, election_deadline_, leader_heard_at_,
+                uncommitted_bytes_, required_, promised_until_, promise_max_, progress_,
+                heartbeat_deadline_, quorum_deadline_, pending_reads_, read_round_,
+                read_round_wanted_, transferee_, transfer_deadline_, timeout_sent_, uses_leases_,
+                lease_ended_in_, seen_);
 };
 
 }  // namespace snowflk::raft

@@ -3,28 +3,27 @@
 // One round of messages confirms the leadership for all reads that arrived before it. Reads that
 // arrive during a round wait together for the next one.
 #include <algorithm>
-#include <array>
 
 #include "core/base/maybe.hpp"
 #include "core/raft/raft.hpp"
 
 namespace snowflk::raft {
 
-bool Raft::read_index(Instant /*now*/, ReadId read, Output& out) {
+bool Raft::read_index(Instant now, ReadId read, Output& out) {
   if (leader_.nobody()) return false;
   if (role_ == Role::leader) {
-    register_read(options_.self, read, out);
+    register_read(now, options_.self, read, out);
     return true;
   }
   send(leader_, Gate::open, ReadIndex{.term = hard_state_.current_term, .read = read}, out);
   return true;
 }
 
-void Raft::on(Instant /*now*/, NodeId from, const ReadIndex& m, Output& out) {
+void Raft::on(Instant now, NodeId from, const ReadIndex& m, Output& out) {
   if (role_ != Role::leader) return;              // The sender asks again.
   if (m.term < hard_state_.current_term) return;  // The sender follows an earlier leader.
   if (pending_reads_.size() >= options_.peer_reads_max) return;  // The sender asks again.
-  register_read(from, m.read, out);
+  register_read(now, from, m.read, out);
 }
 
 void Raft::on(Instant now, NodeId from, const ReadIndexReply& m, Output& out) {
@@ -34,10 +33,11 @@ void Raft::on(Instant now, NodeId from, const ReadIndexReply& m, Output& out) {
   out.reads.push_back(ReadOutcome{.read = m.read, .index = m.index, .confirmed = true});
 }
 
-void Raft::register_read(NodeId origin, ReadId read, Output& out) {
+void Raft::register_read(Instant now, NodeId origin, ReadId read, Output& out) {
   SNOWFLK_ASSERT(role_ == Role::leader);
-  pending_reads_.push_back(
-      PendingRead{.read = read, .origin = origin, .index = commit_index_, .round = 0});
+  const PendingRead pending{.read = read, .origin = origin, .index = commit_index_, .round = 0};
+  if (has_lease(now)) return answer_read(pending, out);
+  pending_reads_.push_back(pending);
   start_waiting_reads(out);
   answer_confirmed_reads(out);
 }
@@ -74,7 +74,8 @@ void Raft::start_read_round(Output& out) {
 }
 
 void Raft::ask_for_echoes(Output& out) {
-  for (const NodeId voter : options_.voters) {
+  for (const NodeId voter : configuration().ids()) {
+    if (!configuration().votes(voter)) continue;
     if (voter == options_.self || progress_[position(voter)].read_round == read_round_) continue;
     send(voter, Gate::open, ReadRound{.term = hard_state_.current_term, .round = read_round_}, out);
   }
@@ -92,6 +93,7 @@ void Raft::on(Instant /*now*/, NodeId from, const ReadRound& m, Output& out) {
 void Raft::on(Instant now, NodeId from, const ReadRoundReply& m, Output& out) {
   if (role_ != Role::leader) return;
   if (m.term < hard_state_.current_term) return;  // An answer to an earlier leadership.
+  if (!configuration().has(from)) return;
   Progress& progress = progress_[position(from)];
   progress.last_contact = now;
   progress.read_round = std::max(progress.read_round, m.round);
@@ -113,17 +115,23 @@ void Raft::release_reads(u64 confirmed, Output& out) {
     if (pending.round == 0 || pending.round > confirmed) {
       pending_reads_[kept] = pending;
       kept += 1;
-    } else if (pending.origin == options_.self) {
-      out.reads.push_back(
-          ReadOutcome{.read = pending.read, .index = pending.index, .confirmed = true});
     } else {
-      send(pending.origin, Gate::open,
-           ReadIndexReply{
-               .term = hard_state_.current_term, .read = pending.read, .index = pending.index},
-           out);
+      answer_read(pending, out);
     }
   }
   pending_reads_.resize(kept);
+}
+
+void Raft::answer_read(const PendingRead& pending, Output& out) {
+  if (pending.origin == options_.self) {
+    out.reads.push_back(
+        ReadOutcome{.read = pending.read, .index = pending.index, .confirmed = true});
+    return;
+  }
+  send(pending.origin, Gate::open,
+       ReadIndexReply{
+           .term = hard_state_.current_term, .read = pending.read, .index = pending.index},
+       out);
 }
 
 /// After the leadership ends: reads of this node are told to ask again. Other servers ask again by
@@ -141,13 +149,12 @@ bool Raft::committed_in_current_term() const {
   return log_.term_at(commit_index_) == hard_state_.current_term;
 }
 
-/// The last read round that a majority, this server included, has echoed in this term.
+/// The last read round that a majority has echoed in this term. This server needs no echo.
 u64 Raft::confirmed_round() const {
-  std::array<u64, kVotersMax> rounds{};
-  for (std::size_t i = 0; i < progress_.size(); ++i) {
-    rounds[i] = options_.voters[i] == options_.self ? read_round_ : progress_[i].read_round;
-  }
-  return reached_by_majority<u64>(std::span<const u64>{rounds}.first(progress_.size()));
+  const Configuration& members = configuration();
+  return members.majority_at([&](std::size_t at) {
+    return members.ids()[at] == options_.self ? read_round_ : progress_[at].read_round;
+  });
 }
 
 }  // namespace snowflk::raft

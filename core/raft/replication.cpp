@@ -1,6 +1,5 @@
 // §5.3 and §5.4.2, Leaders (Figure 2): what to send to whom, and what is committed.
 #include <algorithm>
-#include <array>
 
 #include "core/base/maybe.hpp"
 #include "core/raft/raft.hpp"
@@ -48,6 +47,12 @@ void Raft::replicate(NodeId to, Output& out) {
   // No entries are left to carry the new commit index: send it alone, so that followers can answer
   // reads without waiting for a heartbeat.
   if (progress.inflight.empty() && progress.commit_sent < commit_index_) send_heartbeat(to, out);
+}
+
+void Raft::replicate_to_all(Output& out) {
+  for (const NodeId member : configuration().ids()) {
+    if (member != options_.self) replicate(member, out);
+  }
 }
 
 /// Sends one AppendEntries with as many entries from next_index on as fit. A probe for a compacted
@@ -101,20 +106,22 @@ void Raft::send_heartbeat(NodeId to, Output& out) {
 // "repeat during idle periods to prevent election timeouts (§5.2)"
 void Raft::broadcast_heartbeat(Instant now, Output& out) {
   heartbeat_deadline_ = now + options_.heartbeat_interval;
-  for (const NodeId voter : options_.voters) {
-    if (voter == options_.self) continue;
-    Progress& progress = progress_[position(voter)];
+  for (const NodeId member : configuration().ids()) {
+    if (member == options_.self) continue;
+    Progress& progress = progress_[position(member)];
     if (progress.state == ProgressState::probe) {
-      send_entries(voter, progress, out);  // The last probe may be lost: send another.
+      send_entries(member, progress, out);  // The last probe may be lost: send another.
     } else {
-      send_heartbeat(voter, out);
+      send_heartbeat(member, out);
     }
   }
   if (confirmed_round() < read_round_) ask_for_echoes(out);  // A request or its echo may be lost.
+  ask_for_promises(now, out);
+  send_timeout_now(true, out);
 }
 
 void Raft::on_snapshot(NodeId from, LogIndex index, Output& out) {
-  if (role_ != Role::leader) return;
+  if (role_ != Role::leader || !configuration().has(from)) return;
   Progress& progress = progress_[position(from)];
   if (progress.state != ProgressState::snapshot || index <= progress.match_index) return;
   progress.probe_from(std::min(index, log_.last_index()).next());
@@ -124,6 +131,9 @@ void Raft::on_snapshot(NodeId from, LogIndex index, Output& out) {
 void Raft::on(Instant now, NodeId from, const AppendEntriesReply& m, Output& out) {
   if (role_ != Role::leader) return;
   if (m.term < hard_state_.current_term) return;  // An answer to an earlier leadership.
+  // Thesis §4.2.2: a leader that has removed itself "replicates log entries but does not count
+  // itself in majorities".
+  if (!configuration().has(from)) return;
   Progress& progress = progress_[position(from)];
   progress.last_contact = now;
 
@@ -138,6 +148,8 @@ void Raft::on(Instant now, NodeId from, const AppendEntriesReply& m, Output& out
   if (from != options_.self) replicate(from, out);
   start_waiting_reads(out);
   answer_confirmed_reads(out);
+  finish_change(now, out);
+  send_timeout_now(false, out);
 }
 
 // "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry (§5.3)", by
@@ -155,9 +167,7 @@ void Raft::on_refusal(Progress& progress, const AppendEntriesReply& m) {
 }
 
 LogIndex Raft::quorum_match() const {
-  std::array<LogIndex, kVotersMax> matches{};
-  for (std::size_t i = 0; i < progress_.size(); ++i) matches[i] = progress_[i].match_index;
-  return reached_by_majority<LogIndex>(std::span{matches}.first(progress_.size()));
+  return configuration().majority_at([&](std::size_t at) { return progress_[at].match_index; });
 }
 
 // "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and
@@ -169,9 +179,7 @@ void Raft::advance_commit_as_leader(Output& out) {
   // §5.4.2: "Raft never commits log entries from previous terms by counting replicas."
   if (log_.term_at(majority_has) != hard_state_.current_term) return;
   commit_to(majority_has, out);
-  for (const NodeId voter : options_.voters) {
-    if (voter != options_.self) replicate(voter, out);
-  }
+  replicate_to_all(out);
 }
 
 void Raft::commit_to(LogIndex index, Output& out) {

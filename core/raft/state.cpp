@@ -25,7 +25,7 @@ void Raft::resume(const State& state, Instant now) {
   leader_ = state.leader;
   votes_ = state.votes;
   progress_ = state.progress;
-  progress_.resize(options_.voters.size());
+  progress_.resize(configuration().ids().size());
   for (Progress& progress : progress_) progress.last_contact = now;
   uncommitted_bytes_ = 0;
   for (LogIndex i = commit_index_.next(); i <= log_.last_index(); i = i.next()) {
@@ -34,6 +34,7 @@ void Raft::resume(const State& state, Instant now) {
   pending_reads_.clear();
   read_round_ = 0;
   read_round_wanted_ = false;
+  end_transfer();
   leader_heard_at_ = now - options_.election_timeout_max;
   election_deadline_ = now + options_.election_timeout_max;
   quorum_deadline_ = now + options_.election_timeout_max;

@@ -13,7 +13,7 @@
 namespace snowflk::typed {
 namespace {
 
-constexpr std::byte kVersion{2};
+constexpr u8 kVersion = 2;
 
 /// Writes an answer as a reply. Commands can give any text, so errors are made one line, and an
 /// answer that is too large becomes an error.
@@ -217,7 +217,7 @@ class TypedService final : public kv::Service {
   }
 
   static bool is_of_server(const kv::CommandSpec& spec) {
-    return (spec.flags & (kv::kConnection | kv::kAdmin)) != 0;
+    return (spec.flags & (kv::kConnection | kv::kAdmin | kv::kOfNode)) != 0;
   }
 
   [[nodiscard]] std::string_view name() const override { return name_; }
@@ -229,8 +229,9 @@ class TypedService final : public kv::Service {
     return std::make_unique<TypedMachine>(type_, running_);
   }
 
-  std::expected<void, kv::CommandError> encode(std::span<const Bytes> args,
-                                               std::vector<std::byte>& out) const override {
+ private:
+  std::expected<void, kv::CommandError> encode_own(std::span<const Bytes> args,
+                                                   std::vector<std::byte>& out) const override {
     const auto called = table_.check(args);
     if (!called) return std::unexpected{called.error()};
     if (is_of_server(**called)) {
@@ -251,7 +252,7 @@ class TypedService final : public kv::Service {
     }
     const std::size_t start = out.size();
     out.resize(start + bitcask::kPayloadPrefixBytes);
-    out[start] = kVersion;
+    out[start] = std::byte{kVersion};
     bitcask::store_le<u16>(out.data() + start + 2, static_cast<u16>(number));
     bitcask::store_le<u32>(out.data() + start + 4, 1);
     const std::size_t key_bytes = type_.key_bytes(number, fields);
@@ -264,7 +265,6 @@ class TypedService final : public kv::Service {
     return {};
   }
 
- private:
   /// "ERR add: 'x' does not fit 'by' (whole number of 64 bits)"
   [[nodiscard]] kv::CommandError misfit(u32 number, std::size_t at, std::string_view word) const {
     const CommandShape& shape = type_.commands()[number];
@@ -289,7 +289,8 @@ class TypedService final : public kv::Service {
 
 std::optional<Call> read_call(const AnyType& type, Bytes payload) {
   constexpr std::size_t kPrefix = bitcask::kPayloadPrefixBytes;
-  if (payload.size() <= kPrefix || payload[0] != kVersion || payload[1] != std::byte{0}) {
+  if (payload.size() <= kPrefix || machine::version_in(payload[0]) != kVersion ||
+      payload[1] != std::byte{0}) {
     return std::nullopt;
   }
   const u16 number = bitcask::load_le<u16>(payload.data() + 2);

@@ -38,8 +38,9 @@ struct Compared {
   static constexpr u16 kSince = 5;
   LogIndex index{};
   u64 slice = 0;
-  Bytes hashes{};  // a u64 for each member, ascending; 0: none
-  SNOWFLK_FIELDS(Compared, index, slice, hashes);
+  Bytes hashes{};         // a u64 for each member, ascending; 0: none
+  LogIndex configured{};  // the entry that lists these members; 0: they are those at index 0
+  SNOWFLK_FIELDS(Compared, index, slice, hashes, configured);
   [[nodiscard]] constexpr bool is_possible() const {
     return index.value > 0 && !hashes.empty() && hashes.size() % sizeof(u64) == 0;
   }

@@ -6,6 +6,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/crc32c.hpp"
 #include "core/base/hash.hpp"
+#include "core/raft/configuration.hpp"
 #include "core/trace/codec.hpp"
 
 namespace snowflk::wire {
@@ -74,7 +75,9 @@ bool possible_row(const raft::EntryInfo& row, Term before, Term leader) {
   if (row.term < before || row.term > leader || row.term.value == 0) return false;
   if (row.size > kEntryBytesMax) return false;
   if (row.kind == raft::EntryKind::none || !is_named(row.kind)) return false;
-  return row.kind == raft::EntryKind::command || row.size == 0;
+  const bool has_payload =
+      row.kind == raft::EntryKind::command || row.kind == raft::EntryKind::configuration;
+  return has_payload || row.size == 0;
 }
 
 }  // namespace
@@ -95,6 +98,12 @@ bool decode_append_entries(Bytes body, AppendEntriesView& into) {
   for (u32 i = 0; i < message.entry_count; ++i) {
     const raft::EntryInfo row = into.info(i);
     if (!possible_row(row, before, message.term)) return false;
+    if (row.kind == raft::EntryKind::configuration) {
+      if (payload_bytes + row.size > into.payloads_.size()) return false;
+      const Bytes payload = into.payloads_.subspan(payload_bytes, row.size);
+      if (!raft::Configuration::decode(payload)) return false;
+      into.version_ = std::max(into.version_, raft::kWholeRaftSince);
+    }
     payload_bytes += row.size;
     into.version_ = std::max(into.version_, raft::version_of(row.kind));
     before = row.term;

@@ -84,14 +84,14 @@ inline constexpr std::size_t kEntryRowTime = 13;
 
 // ---- Bodies --------------------------------------------------------------------------------
 // Raft's messages are in core/raft/messages.hpp, those about disks in storage_messages.hpp, those
-// that check a member's data in audit_messages.hpp. The number 15 is reserved for timeout_now.
+// that check a member's data in audit_messages.hpp.
 
 /// The first frame on a link, in both directions: who sends (the header's `from`), and to whom.
 struct Hello {
   static constexpr std::string_view kName = "hello";
   static constexpr u8 kFrameKind = 1;
   NodeId to;
-  u64 members = 0;  // members_hash() of the members the sender knows; the receiver's must be equal
+  u64 members = 0;  // members_hash() of the members at index 0; the receiver's must be equal
   SNOWFLK_FIELDS(Hello, to, members);
   [[nodiscard]] constexpr bool is_possible() const { return !to.nobody(); }
 };
@@ -140,6 +140,39 @@ struct Introduction {
   [[nodiscard]] constexpr bool is_possible() const {
     return !ids.empty() && ids.size() % sizeof(u64) == 0;
   }
+};
+
+/// The same between nodes of minor 5, whose members may differ. It is the first frame of the core
+/// on each connection: no vote and no acknowledgement counts before it.
+struct Directories {
+  static constexpr std::string_view kName = "directories";
+  static constexpr u8 kFrameKind = 30;
+  static constexpr u16 kSince = 5;
+  Term term{};
+  LogIndex as_of{};     // of the last entry that has replaced or changed members
+  Term as_of_term{};    // of that entry; 0: the members have never changed
+  LogIndex restored{};  // the last entry of the backup from which the cluster was restored
+  u64 own = 0;          // the id of the sender's directory
+  bool begun = false;
+  bool early = false;
+  bool damaged = false;  // The sender does not know the current term, so it admits no directory.
+  bool asks = false;     // It has not got this frame on this connection, and wants it.
+  Bytes members{};       // bitcask::encode_known()
+  SNOWFLK_FIELDS(Directories, term, as_of, as_of_term, restored, own, begun, early, damaged, asks,
+                 members);
+  [[nodiscard]] constexpr bool is_possible() const { return own != 0 && !members.empty(); }
+};
+
+/// What a server says of itself for `snowflk status`. The core ignores it.
+struct Report {
+  static constexpr std::string_view kName = "report";
+  static constexpr u8 kFrameKind = 36;
+  static constexpr u16 kSince = 5;
+  static constexpr std::size_t kTextBytesMax = 8192;
+  bool asks = false;  // The sender wants the receiver's.
+  Bytes text{};
+  SNOWFLK_FIELDS(Report, asks, text);
+  [[nodiscard]] constexpr bool is_possible() const { return text.size() <= kTextBytesMax; }
 };
 
 /// What the sender replicates (core/typed/description.hpp). Follows the hello of a program with a
@@ -200,10 +233,10 @@ struct InstallSnapshotReply {
 };
 
 /// The messages between nodes that are not Raft's.
-using Message =
-    std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates, InstallSnapshot,
-                 InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply, Room, Compare,
-                 CompareReply, Compared, Acknowledged, InstallState, Behind, NoRoom>;
+using Message = std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates,
+                             InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild,
+                             RebuildReply, Room, Compare, CompareReply, Compared, Acknowledged,
+                             InstallState, Behind, NoRoom, Directories, Report>;
 
 /// An entry on the wire: Raft's row, the time at which its leader made it, and its payload.
 struct Entry {
@@ -232,7 +265,8 @@ class AppendEntriesView {
             .kind = static_cast<raft::EntryKind>(at[kEntryRowKind])};
   }
   [[nodiscard]] u64 time_ms(u32 i) const { return trace::loaded<u64>(row(i) + kEntryRowTime); }
-  /// The newest version that its entries are for (raft::version_of); 0: none is for a version.
+  /// The newest version that its entries are for (raft::version_of), or need; 0: any version takes
+  /// them.
   [[nodiscard]] u16 version() const { return version_; }
   /// All payloads, one after another, in the order of the entries.
   [[nodiscard]] Bytes payloads() const { return payloads_; }

@@ -35,6 +35,7 @@ Level level_of(const node::NodeEvent& event) {
                                [](const node::RoomChanged&) { return Level::warn; },
                                [](const node::InstallGivenUp&) { return Level::warn; },
                                [](const node::MemberLacksRoom&) { return Level::warn; },
+                               [](const node::Removed&) { return Level::warn; },
                                [](const node::DataDropped&) { return Level::warn; },
                                [](const node::SnapshotReceived&) { return Level::info; }},
                     event);

@@ -298,7 +298,7 @@ NodeStatus Server::status() const {
   status.phase = name_of(node_.phase());
   status.loading = node_.phase() == node::Phase::booting;
   status.running = node_.phase() == node::Phase::running;
-  status.admitted = !node_.directories().is_refused();
+  status.admitted = !node_.is_refused();
   status.cut_off = links_->is_cut_off();
   status.refusing_reason = node_.refusing_reason();
   status.membership_note = membership_note_;

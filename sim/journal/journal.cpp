@@ -46,6 +46,12 @@ void carry_head(Archive& archive, Head& head) {
     if (archive.ended()) return;
   }
   carry(archive, head.options.trusts_state);
+  if constexpr (Archive::kLoads) {
+    if (archive.ended()) return;
+  }
+  carry(archive, head.options.joins);
+  carry(archive, head.options.leases);
+  carry(archive, head.options.drift_ppm_max);
 }
 
 // Inputs have no lists of members, so this names them. On loading, `files` stores Booted's files.

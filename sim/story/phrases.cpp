@@ -32,6 +32,7 @@ std::string_view why(raft::StepDownReason reason) {
     case raft::StepDownReason::stopping: return "it is told to stop";
     case raft::StepDownReason::disk_full: return "its disk is full";
     case raft::StepDownReason::disk_stalled: return "its disk stalls";
+    case raft::StepDownReason::removed: return "it is no member any more";
   }
   return "?";
 }
@@ -51,6 +52,16 @@ std::string why(wire::FrameFault fault) {
   if (fault == wire::FrameFault::entry) return "it is too old for an entry in it";
   if (fault == wire::FrameFault::version) return "their versions are too far apart";
   return fmt::format("bad {}", name_of(fault));
+}
+
+/// A step may use two configurations, and only the last one can be named.
+std::string phrase_configuration(const Actor& actor, const raft::ConfigurationUsed& used) {
+  const std::string which = used.index == LogIndex{}
+                                ? "its first configuration again"
+                                : fmt::format("the configuration of entry {}", used.index.value);
+  const raft::Raft* raft = actor.state->raft();
+  if (raft == nullptr || raft->configuration_index() != used.index) return "uses " + which;
+  return fmt::format("uses {}: {}", which, text_of(raft->configuration()));
 }
 
 std::string of_raft(const raft::Event& event, const Actor& actor,
@@ -98,6 +109,13 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
                                e.from.value);
           },
           [](const raft::CommitAdvanced&) { return std::string{}; },  // Story::observe_commit()
+          [&](const raft::ConfigurationUsed& e) { return phrase_configuration(actor, e); },
+          [](const raft::TransferBegun& e) {
+            return fmt::format("hands over to {}, and takes no writes meanwhile", n(e.to));
+          },
+          [](const raft::TransferGivenUp& e) {
+            return fmt::format("gives up handing over to {}", n(e.to));
+          },
           [](const raft::MessageRefused& e) {
             return fmt::format("refuses a message from {}: {}", n(e.from), why(e.contradiction));
           },
@@ -133,6 +151,7 @@ auto storage_phrases() {
       [](const node::SnapshotDamaged&) {
         return std::string{"finds its snapshot damaged, and takes a new one"};
       },
+      [](const node::Removed&) { return std::string{"learns that it was removed"}; },
       [](const node::ValueLacked& e) {
         return fmt::format("lacks the damaged value that entry {} needs", e.index.value);
       },

@@ -52,6 +52,7 @@ void draw_bounds(Prng& prng, NodeBounds& bounds) {
   constexpr Ratio kShares[] = {{0, 1}, {1, 8}, {1, 4}, {1, 2}};
   const Ratio share = kShares[prng.below(std::size(kShares))];
   for (const BoundRow& row : kBoundRows) {
+    if (row.field.member == &NodeBounds::sessions_max) break;  // The rest came later.
     const u64 least = std::max<u64>(row.least, 1);
     const u64 root = u64{1} << (std::bit_width(row.shipped) / 2);
     const u64 small = octaves(prng, least, std::min(row.shipped, std::max(4 * least, 4 * root)));

@@ -48,7 +48,8 @@ std::string shared_knowledge(const node::Node& node) {
   show("version", version);
   show("version_begun_at", begun_at);
   show("replaced_at", node.directories().as_of());
-  if (node.directories().as_of() != LogIndex{}) show("directories", node.directories().ids());
+  if (node.directories().as_of() != LogIndex{})
+    show("directories", node.directories().table().rows);
   return list;
 }
 
@@ -65,7 +66,7 @@ std::string own_knowledge(const node::Node& node) {
   }
   show("format", node.store().format());
   show("needed_version", node.versions().needed());
-  show("directories", node.directories().ids());
+  show("directories", node.directories().table().rows);
   show("lost_votes", node.directories().lost_votes());
   show("doubt", node.directories().doubt());
   return list;

@@ -113,7 +113,7 @@ void RaftCluster::step_down(NodeId id) {
 void RaftCluster::receive(NodeId to, NodeId from, const raft::Message& message,
                           const std::vector<raft::EntryInfo>& entries) {
   raft::Output out;
-  at(to).raft->on(now_, from, message, entries, out);
+  at(to).raft->on(now_, from, message, {entries}, out);
   absorb(to, out);
 }
 

@@ -5,6 +5,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
 #include "core/bitcask/format/envelope.hpp"
+#include "core/trace/codec.hpp"
 
 namespace snowflk::bitcask {
 namespace {
@@ -14,18 +15,71 @@ constexpr u32 kIdsMagic = 0x53444946;  // "FIDS"
 // as of 8 | ids, 8 each
 constexpr u64 kHeaderBytes = 64;
 static_assert(kEnvelopeBytes + 4 * 8 + 4 * 4 == kHeaderBytes);
-static_assert(kHeaderBytes + kIdsMax * 8 <= kUnitBytes, "the content is written all or not at all");
 constexpr u32 kBegun = 1;
 constexpr u32 kEarly = 2;
 constexpr u32 kReused = 4;
 constexpr u32 kDiffers = 8;
+constexpr u32 kExtended = 16;
+
+/// What follows the ids.
+struct Extension {
+  static constexpr std::string_view kName = "extension";
+  Term as_of_term;
+  LogIndex restored;
+  Duration promise;
+  Bytes founders;  // a u32 each
+  Bytes members;
+  SNOWFLK_FIELDS(Extension, as_of_term, restored, promise, founders, members);
+};
+constexpr std::size_t kKnownBytes = trace::kEncodedSize<KnownDirectory>;
+static_assert(kHeaderBytes + kIdsMax * (8 + 4) + trace::encoded_size(Extension{}) +
+                      kKnownDirectoriesMax * kKnownBytes <=
+                  kUnitBytes,
+              "the content is written all or not at all");
+
+/// Empty if no field of it is set.
+std::vector<std::byte> encode_extension(const DirectoryIds& ids) {
+  std::vector<std::byte> bytes;
+  if (ids.founders.empty() && ids.restored == LogIndex{} && ids.promise == Duration{}) return bytes;
+  std::vector<std::byte> founders(ids.founders.size() * sizeof(u32));
+  std::byte* at = founders.data();
+  for (const NodeId founder : ids.founders) at = trace::store(at, founder);
+  std::vector<std::byte> members;
+  encode_known(ids.members, members);
+  trace::encode(Extension{.as_of_term = ids.as_of_term,
+                          .restored = ids.restored,
+                          .promise = ids.promise,
+                          .founders = founders,
+                          .members = members},
+                bytes);
+  return bytes;
+}
+
+bool decode_extension(Bytes bytes, DirectoryIds& into) {
+  const auto found = trace::decode<Extension>(bytes);
+  if (!found || !bytes.empty() || found->founders.size() % sizeof(u32) != 0) return false;
+  auto members = decode_known(found->members);
+  if (!members || found->founders.size() > kIdsMax * sizeof(u32)) return false;
+  for (std::size_t at = 0; at < found->founders.size(); at += sizeof(u32)) {
+    const auto founder = trace::loaded<NodeId>(found->founders.data() + at);
+    if (founder <= (into.founders.empty() ? NodeId{} : into.founders.back())) return false;
+    into.founders.push_back(founder);
+  }
+  into.members = *std::move(members);
+  into.as_of_term = found->as_of_term;
+  into.restored = found->restored;
+  into.promise = found->promise;
+  return (into.members.empty() || !into.founders.empty()) && into.promise >= Duration{} &&
+         countable(
+             {into.as_of_term.value, into.restored.value, static_cast<u64>(into.promise.value)});
+}
 
 std::optional<DirectoryIds> decode_file(Bytes file) {
   const auto opened = open_envelope(kIdsMagic, file);
   if (!opened || opened->size() < kHeaderBytes) return std::nullopt;
   const std::byte* at = opened->data();
   const u64 count = load_le<u32>(at + 40);
-  if (count == 0 || count > kIdsMax || opened->size() != kHeaderBytes + count * 8) {
+  if (count == 0 || count > kIdsMax || opened->size() < kHeaderBytes + count * 8) {
     return std::nullopt;
   }
   const u32 flags = load_le<u32>(at + 36);
@@ -43,6 +97,9 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
   for (u64 i = 0; i < count; ++i) {
     found.ids.push_back(load_le<u64>(at + kHeaderBytes + i * 8));
   }
+  const Bytes rest = opened->subspan(kHeaderBytes + count * 8);
+  if ((flags & kExtended) != 0 ? !decode_extension(rest, found) : !rest.empty())
+    return std::nullopt;
   const bool counts = countable({found.generation, found.lost_votes.value, found.as_of.value});
   if (found.generation == 0 || !counts) return std::nullopt;
   return found;
@@ -55,17 +112,35 @@ Bytes content_of(Bytes files, u64 number) {
 
 }  // namespace
 
+void encode_known(const std::vector<KnownDirectory>& known, std::vector<std::byte>& out) {
+  for (const KnownDirectory& row : known) trace::encode(row, out);
+}
+
+std::optional<std::vector<KnownDirectory>> decode_known(Bytes bytes) {
+  if (bytes.size() > kKnownDirectoriesMax * kKnownBytes) return std::nullopt;
+  std::vector<KnownDirectory> known;
+  while (!bytes.empty()) {
+    const auto row = trace::decode<KnownDirectory>(bytes);
+    if (!row || row->member <= (known.empty() ? NodeId{} : known.back().member))
+      return std::nullopt;
+    known.push_back(*row);
+  }
+  return known;
+}
+
 void encode_ids(const DirectoryIds& ids, MutableBytes file) {
   SNOWFLK_ASSERT(file.size() == kIdsFileBytes);
   SNOWFLK_ASSERT(!ids.ids.empty());
   SNOWFLK_ASSERT(ids.ids.size() <= kIdsMax);
   std::ranges::fill(file, std::byte{0});
+  const std::vector<std::byte> extension = encode_extension(ids);
   std::byte* at = file.data();
   store_le<u64>(at + 16, ids.generation);
   store_le<u64>(at + 24, ids.identity.cluster.value);
   store_le<u32>(at + 32, ids.identity.node.value);
   store_le<u32>(at + 36, (ids.begun ? kBegun : 0U) | (ids.early ? kEarly : 0U) |
-                             (ids.reused ? kReused : 0U) | (ids.differs ? kDiffers : 0U));
+                             (ids.reused ? kReused : 0U) | (ids.differs ? kDiffers : 0U) |
+                             (extension.empty() ? 0U : kExtended));
   store_le<u32>(at + 40, static_cast<u32>(ids.ids.size()));
   store_le<u32>(at + 44, ids.doubt);
   store_le<u64>(at + 48, ids.lost_votes.value);
@@ -73,7 +148,9 @@ void encode_ids(const DirectoryIds& ids, MutableBytes file) {
   for (std::size_t i = 0; i < ids.ids.size(); ++i) {
     store_le<u64>(at + kHeaderBytes + i * 8, ids.ids[i]);
   }
-  seal_envelope(kIdsMagic, file.first(kHeaderBytes + ids.ids.size() * 8));
+  const std::size_t end = kHeaderBytes + ids.ids.size() * 8;
+  std::ranges::copy(extension, at + end);
+  seal_envelope(kIdsMagic, file.first(end + extension.size()));
 }
 
 std::optional<DirectoryIds> decode_ids(Bytes files) {

@@ -11,6 +11,7 @@
 #include <span>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/format/segment.hpp"
@@ -21,6 +22,20 @@ namespace snowflk::bitcask {
 inline constexpr u64 kIdsFiles = 2;
 inline constexpr u64 kIdsFileBytes = kBlockBytes;
 inline constexpr std::size_t kIdsMax = 9;
+inline constexpr std::size_t kKnownDirectoriesMax = 2 * kIdsMax;
+
+struct KnownDirectory {
+  static constexpr std::string_view kName = "known_directory";
+  NodeId member;
+  u64 id = 0;             // 0: not known yet
+  bool is_first = false;  // The member has joined with it, so it replaces none.
+  SNOWFLK_FIELDS(KnownDirectory, member, id, is_first);
+  friend bool operator==(const KnownDirectory&, const KnownDirectory&) = default;
+};
+
+void encode_known(const std::vector<KnownDirectory>& known, std::vector<std::byte>& out);
+/// Nothing unless `bytes` are whole rows, ascending, and not too many.
+std::optional<std::vector<KnownDirectory>> decode_known(Bytes bytes);
 
 struct DirectoryIds {
   u64 generation = 0;  // 1, 2, 3 …
@@ -38,9 +53,22 @@ struct DirectoryIds {
   u32 doubt = 0;
   /// The directory replaces one that may have voted in terms up to this one. 0: it replaces none.
   Term lost_votes;
-  LogIndex as_of;        // of the last entry that has replaced a member
-  std::vector<u64> ids;  // by member, ascending; 0: not known yet
-  SNOWFLK_STATE(generation, identity, begun, early, reused, differs, doubt, lost_votes, as_of, ids);
+  LogIndex as_of;  // of the last entry that has replaced or changed members
+  /// By member, ascending; 0: not known yet. With `founders`, only this directory's id.
+  std::vector<u64> ids;
+
+  // Versions before format 2 cannot read a file in which one of the rest is set.
+  /// The members at index 0, if the node joins or the members have changed.
+  std::vector<NodeId> founders{};
+  /// The members as of that entry, ascending; empty: they have never changed.
+  std::vector<KnownDirectory> members{};
+  Term as_of_term{};  // only with `members`
+  /// The last entry of the backup from which the cluster was restored. Configurations up to there
+  /// are void.
+  LogIndex restored{};
+  Duration promise{};  // the longest time for which the node may have promised not to vote
+  SNOWFLK_STATE(generation, identity, begun, early, reused, differs, doubt, lost_votes, as_of, ids,
+                founders, members, as_of_term, restored, promise);
   friend bool operator==(const DirectoryIds&, const DirectoryIds&) = default;
 };
 

@@ -188,12 +188,18 @@ struct ValueLacked {
   SNOWFLK_FIELDS(ValueLacked, index);
 };
 
+/// The node knows that its removal is committed. It starts no election, and serves no client.
+struct Removed {
+  static constexpr std::string_view kName = "removed";
+  static constexpr auto fields() { return field_list(); }
+};
+
 using NodeEvent =
     std::variant<Started, Applied, FrameRejected, Refusing, MemberRefused, Waiting, NotKnown,
                  VersionBegun, MemberTooOld, Restored, SnapshotTaken, SnapshotReceived, FilesMerged,
                  CopyReceived, SnapshotWanted, Repaired, SnapshotDamaged, RoomChanged,
                  InstallGivenUp, MemberLacksRoom, DataDropped, StatesCompared, OlderCopy,
-                 ValueLacked>;
+                 ValueLacked, Removed>;
 using Event = std::variant<NodeEvent, raft::Event, bitcask::Event>;
 
 }  // namespace snowflk::node

@@ -4,25 +4,28 @@
 #include <algorithm>
 
 #include "core/bitcask/io/layout.hpp"
+#include "core/raft/quorum.hpp"
 #include "core/wire/limits.hpp"
 
 namespace snowflk::node {
 namespace {
 
-constexpr std::size_t kVotersMax = 9;
 constexpr u64 kBlockBytes = 4096;
 constexpr u64 kSegmentBytesMin = 64ULL << 10;
 
 std::optional<std::string> invalid_members(const Options& options) {
   if (options.self.nobody()) return "the node's own id is 0; ids start at 1";
   if (options.voters.empty()) return "the cluster has no members";
-  if (options.voters.size() > kVotersMax) return "the cluster has more than 9 members";
+  if (options.voters.size() > raft::kVotersMax) return "the cluster has more than 9 members";
   if (!std::ranges::is_sorted(options.voters)) return "the members are not in ascending order";
   if (std::ranges::adjacent_find(options.voters) != options.voters.end()) {
     return "a member is named twice";
   }
   if (options.voters.front().nobody()) return "a member has the id 0; ids start at 1";
-  if (!std::ranges::binary_search(options.voters, options.self)) {
+  if (options.joins && options.version < raft::kWholeRaftSince) {
+    return "a node of this version cannot join a cluster";
+  }
+  if (!options.joins && !std::ranges::binary_search(options.voters, options.self)) {
     return "the node is not a member of its own cluster";
   }
   return std::nullopt;
@@ -38,6 +41,7 @@ std::optional<std::string> invalid_times(const Options& options) {
   }
   if (options.park_timeout <= Duration{0}) return "the park timeout is not positive";
   if (options.request_timeout <= Duration{0}) return "the request timeout is not positive";
+  if (options.drift_ppm_max > kDriftPpmMax) return "the bound of drift is more than 50 %";
   return std::nullopt;
 }
 

@@ -1,7 +1,7 @@
 // The options of one incarnation of a node: its id, its peers, its timeouts and sizes.
 //
-// Safety depends on no option that a server sets: each may have any value in its range, and
-// invalid() checks the ranges.
+// Safety depends on no option that a server sets, except on the bound of drift if it uses leases.
+// Each may have any value in its range, and invalid() checks the ranges.
 #pragma once
 
 #include <optional>
@@ -21,9 +21,11 @@ struct Options {
   const machine::Type* type = nullptr;  // the state machine that is replicated; never null
   ClusterId cluster;
   NodeId self;
-  std::vector<NodeId> voters;  // all members, ascending, `self` among them; 1 to 9
-  bool bootstrap = false;      // whether an empty directory may be started
-  bool trusts_state = false;   // whether this start ends a doubt about the state (comparison.hpp)
+  /// The founders: the members at index 0, ascending; 1 to 9. `self` is one, unless it joins.
+  std::vector<NodeId> voters;
+  bool joins = false;         // A new directory founds no cluster: it waits until one admits it.
+  bool bootstrap = false;     // whether an empty directory may be started
+  bool trusts_state = false;  // whether this start ends a doubt about the state (comparison.hpp)
   Duration election_timeout_min = milliseconds(150);  // §9.3's range
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);
@@ -36,11 +38,18 @@ struct Options {
   /// bound commands: a larger entry becomes a batch of its own, so nodes may differ in this.
   u64 batch_bytes_max = 4ULL << 20;
   u64 value_cache_bytes = 64ULL << 20;  // memory for values and recent entries
-  NodeBounds bounds;                    // Only simulated nodes have others than the shipped ones.
+  /// Whether a leader answers reads by a lease. Then no member's clock may run faster or slower
+  /// than real time by more than so many parts per million.
+  bool leases = false;
+  u32 drift_ppm_max = 10'000;
+  NodeBounds bounds;  // Only simulated nodes have others than the shipped ones.
   /// Whether a leader that no majority answers steps down, and whether a node that hears a leader
   /// refuses its vote to others. Safety depends on neither. Only simulated nodes do without.
   bool check_quorum = true;
   bool leader_stickiness = true;
+  /// Whether a change of one voter goes through a joint configuration too. Only simulated nodes do
+  /// without.
+  bool joint_changes = true;
   /// Whether a node of a cluster that has begun introduces itself to its peers when it starts. Off
   /// in simulated worlds that begin with known ids.
   bool introduces = true;
@@ -81,14 +90,7 @@ constexpr u16 meta_format_of(u16 version) {
 static_assert(meta_format_of(wire::kFrameMinor) == bitcask::kMetaFormat,
               "a new minor comes with a new format of the metadata");
 
-/// Whether a damaged value fails only the commands that need it. That is so where no peer can
-/// restore it. When a merge leaves such a value behind, its key gets bitcask::kDamageMark. A
-/// cluster has marks only from a backup, the same at all members.
-inline bool serves_with_damage(const Options& options) {
-  constexpr u16 kSinceDamageMarks = 5;
-  static_assert(meta_format_of(kSinceDamageMarks) == bitcask::kSizedFormat);
-  return options.voters.size() == 1 && options.version >= kSinceDamageMarks;
-}
+inline constexpr u32 kDriftPpmMax = 500'000;
 
 /// Says in a sentence why `options` cannot start a node; nothing if they can.
 std::optional<std::string> invalid(const Options& options);

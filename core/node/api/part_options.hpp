@@ -22,6 +22,8 @@ inline raft::Options raft_options(const Options& options) {
   raft.bytes_per_message_max = options.batch_bytes_max;
   raft.check_quorum = options.check_quorum;
   raft.leader_stickiness = options.leader_stickiness;
+  raft.joint_changes = options.joint_changes;
+  raft.drift_ppm_max = options.drift_ppm_max;
   raft.check_expensive_invariants = options.check_expensive_invariants;
   return raft;
 }

@@ -30,8 +30,9 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     const u16 begins = raft::version_of(entry.kind);
     if (begins != 0) replica_.machine().begin_version(begins);
     replica_.skip(head);
+    if (entry.kind == raft::EntryKind::configuration) machine::ReplyWriter{reply_}.ok();
     return AppliedEntry{
-        .index = index, .term = entry.term, .payload_hash = hash64(Bytes{}, 0), .reply = {}};
+        .index = index, .term = entry.term, .payload_hash = hash64(Bytes{}, 0), .reply = reply_};
   }
   const auto payload = ahead_.payload(index, last, store, out);
   if (!payload) return std::nullopt;

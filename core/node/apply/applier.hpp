@@ -29,7 +29,7 @@ struct AppliedEntry {
   LogIndex index;
   Term term;
   u64 payload_hash = 0;  // hash64(payload, 0)
-  Bytes reply;           // only of a command. Borrowed until the next call that is not const.
+  Bytes reply;  // of a command or a configuration. Borrowed until the next call that is not const.
   std::optional<Replacement> replacement = std::nullopt;
   bool lacked_value = false;  // Its command needed a damaged value.
 };
@@ -42,10 +42,11 @@ class Applier {
       : replica_(type, options), version_(version) {}
 
   /// `recovered`: the values that earlier incarnations computed for entries, and wrote to disk.
-  void start(std::vector<bitcask::DerivedDurable>&& recovered, bool has_peers) {
+  void start(std::vector<bitcask::DerivedDurable>&& recovered) {
     recovered_ = std::move(recovered);
-    has_peers_ = has_peers;
   }
+  /// Whether other nodes apply the log too.
+  void set_has_peers(bool has_peers) { has_peers_ = has_peers; }
 
   /// Applies the next entry. Returns nothing if it is beyond `last`, or if the disk has not yet
   /// delivered all that it needs. REQUIRES: last <= store.durable_index(), and all entries up to

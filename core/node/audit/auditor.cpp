@@ -4,9 +4,12 @@ namespace snowflk::node {
 
 void Auditor::go_on(const Context& context, Membership& membership) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
-  if (!audits(context.options) || context.members.is_single()) return;
+  if (!audits(context.options)) return;
+  follow_members(membership);
+  if (context.is_alone()) return;
   const NodeId self = context.options.self;
-  const bool leads = context.leads() && membership.uses(*context.raft, wire::Compare::kSince);
+  const bool leads = context.leads() && context.members.has(self) &&
+                     membership.uses(*context.raft, wire::Compare::kSince);
   const auto takes_part = [&](NodeId peer) {
     return context.peers().epoch(peer) != 0 && !membership.directories().refuses(peer) &&
            !membership.versions().refuses(peer);
@@ -14,7 +17,7 @@ void Auditor::go_on(const Context& context, Membership& membership) {
   const LogIndex last = context.raft->log().last_index();
   if (const auto question = comparison_.lead(context.now, leads ? context.term() : Term{}, last,
                                              context.records().size())) {
-    for (const NodeId peer : context.members.voters()) {
+    for (const NodeId peer : context.members.ids()) {
       if (!takes_part(peer)) continue;
       comparison_.asks(peer);
       context.send(peer, *question);
@@ -27,12 +30,17 @@ void Auditor::go_on(const Context& context, Membership& membership) {
     comparison_.on_reply(context.now, self, *answer);
   }
   if (const auto table = comparison_.conclude(context.now)) {
-    for (const NodeId peer : context.members.voters()) {
+    for (const NodeId peer : context.members.ids()) {
       if (takes_part(peer)) context.send(peer, *table);
     }
     on_table(context, membership, self, *table);
     SNOWFLK_ASSERT(!comparison_.is_outvoted());  // Only a majority with the leader outvotes.
   }
+}
+
+void Auditor::follow_members(const Membership& membership) {
+  if (comparison_.has_members(membership.members(), membership.configured())) return;
+  comparison_.set_members(membership.members(), membership.configured());
 }
 
 // Only the leader may begin a comparison.

@@ -41,6 +41,8 @@ class Auditor {
   }
 
  private:
+  void follow_members(const Membership& membership);
+
   Comparison comparison_;
   SNOWFLK_STATE(comparison_);
 };

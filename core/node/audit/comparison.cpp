@@ -4,8 +4,6 @@
 #include <array>
 #include <utility>
 
-#include "core/raft/quorum.hpp"
-
 namespace snowflk::node {
 namespace {
 
@@ -19,26 +17,25 @@ constexpr i64 kSweepRounds = 64;
 constexpr u64 kBytesPerPause = 1U << 20;
 
 /// `hashes`: by member; 0: no answer.
-bool has_majority(std::span<const u64> hashes, u64 hash) {
-  const auto equal = static_cast<std::size_t>(std::ranges::count(hashes, hash));
-  return hash != 0 && equal >= raft::majority(hashes.size());
+bool has_majority(const raft::Configuration& members, std::span<const u64> hashes, u64 hash) {
+  return hash != 0 && members.majority_at([&](std::size_t at) { return hashes[at] == hash; });
 }
 
-ComparisonResult read_table(std::span<const u64> hashes, std::span<const NodeId> members,
+ComparisonResult read_table(std::span<const u64> hashes, const raft::Configuration& members,
                             std::size_t leader) {
   u64 common = 0;  // the hash of a majority
   u64 any = 0;
   for (const u64 hash : hashes) {
     if (hash == 0) continue;
     any = hash;
-    if (has_majority(hashes, hash)) common = hash;
+    if (has_majority(members, hashes, hash)) common = hash;
   }
   ComparisonResult result;
   if (std::ranges::all_of(hashes, [&](u64 hash) { return hash == 0 || hash == any; })) {
     return result;
   }
-  for (std::size_t at = 0; at < members.size(); ++at) {
-    if (hashes[at] != 0 && hashes[at] != common) result.differing.push_back(members[at]);
+  for (std::size_t at = 0; at < hashes.size(); ++at) {
+    if (hashes[at] != 0 && hashes[at] != common) result.differing.push_back(members.ids()[at]);
   }
   if (common == 0 || hashes[leader] == 0) {
     result.agreement = Agreement::no_majority;
@@ -56,8 +53,26 @@ Comparison::Comparison(const Options& options)
       timeout_(options.election_timeout_max),
       slice_keys_(options.bounds.slice_keys) {}
 
-std::size_t Comparison::place_of(NodeId member) const {
-  return static_cast<std::size_t>(std::ranges::find(members_, member) - members_.begin());
+void Comparison::set_members(const raft::Configuration& members, LogIndex index) {
+  const auto moved = [&](u32 bits) {
+    u32 kept = 0;
+    for (const NodeId member : members.ids()) {
+      if (members_.has(member) && (bits & bit_of(member)) != 0)
+        kept |= 1U << members.position(member);
+    }
+    return kept;
+  };
+  suspects_ = moved(suspects_);
+  swept_ = moved(swept_);
+  members_ = members;
+  configured_ = index;
+  round_ = {};
+  awaited_ = silent_ = 0;
+  term_ = {};  // A leader soon begins the next round.
+  due_at_ = kNever;
+  // A member that is gone does not differ any more.
+  std::erase_if(result_.differing, [&](NodeId member) { return !members.has(member); });
+  if (result_.agreement == Agreement::outvoted && result_.differing.empty()) result_ = {};
 }
 
 Duration Comparison::pause(i64 timeouts) const {
@@ -81,7 +96,7 @@ std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex l
   due_at_ = now + pause(kRoundLength);
   awaited_ = 0;
   hurried_ = false;
-  table_.assign(members_.size() * sizeof(u64), std::byte{0});
+  table_.assign(members_.ids().size() * sizeof(u64), std::byte{0});
   return wire::Compare{.index = round_, .slice = slice_};
 }
 
@@ -100,7 +115,10 @@ std::optional<wire::Compared> Comparison::conclude(Instant now) {
   }
   silent_ = 0;
   due_at_ = now + pause(hurried_ ? kRoundSoon : kRoundInterval);
-  return wire::Compared{.index = std::exchange(round_, {}), .slice = slice_, .hashes = table_};
+  return wire::Compared{.index = std::exchange(round_, {}),
+                        .slice = slice_,
+                        .hashes = table_,
+                        .configured = configured_};
 }
 
 void Comparison::hurry(Instant now) {
@@ -134,9 +152,11 @@ std::optional<wire::CompareReply> Comparison::take_answer() {
 }
 
 bool Comparison::on_table(Instant now, NodeId leader, const wire::Compared& table) {
-  if (table.hashes.size() != members_.size() * sizeof(u64)) return false;
-  std::array<u64, raft::kVotersMax> all{};
-  const std::span<u64> hashes = std::span{all}.first(members_.size());
+  if (table.configured != configured_ || !members_.has(self_) || !members_.has(leader))
+    return false;
+  if (table.hashes.size() != members_.ids().size() * sizeof(u64)) return false;
+  std::array<u64, raft::kMembersMax> all{};
+  const std::span<u64> hashes = std::span{all}.first(members_.ids().size());
   u32 answered = 0;
   for (std::size_t at = 0; at < hashes.size(); ++at) {
     hashes[at] = trace::loaded<u64>(table.hashes.data() + at * sizeof(u64));
@@ -155,11 +175,11 @@ bool Comparison::on_table(Instant now, NodeId leader, const wire::Compared& tabl
   // A node that has missed the round learns nothing about its own state.
   const u64 questioned = is_in_doubt() ? own : hashes[place_of(leader)];
   bool changed = false;
-  if (!follow_dispute(slice, result, has_majority(hashes, questioned))) {
+  if (!follow_dispute(slice, result, has_majority(members_, hashes, questioned))) {
     changed = result.agreement != result_.agreement || result.differing != result_.differing;
     result_ = std::move(result);
   }
-  if (!has_majority(hashes, own)) return changed;
+  if (!has_majority(members_, hashes, own)) return changed;
   if (!is_in_doubt()) confirmed_ = table.index;
   const bool sweeps = is_disputed() || (suspects_ & answered) != 0;
   if (leader == self_ && all_agree && sweeps) {
@@ -197,7 +217,8 @@ bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool
   dispute_.begin(slice);
   // A majority has shown who differs. That a member misses a round does not take this back.
   return result_.agreement == Agreement::leader_differs &&
-         found.agreement == Agreement::no_majority && found.differing.size() < members_.size();
+         found.agreement == Agreement::no_majority &&
+         found.differing.size() < members_.ids().size();
 }
 
 bool Comparison::is_in_doubt() const {

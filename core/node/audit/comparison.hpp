@@ -24,6 +24,7 @@
 #include "core/base/state.hpp"
 #include "core/node/api/options.hpp"
 #include "core/node/audit/state_hash.hpp"
+#include "core/raft/configuration.hpp"
 #include "core/wire/audit_messages.hpp"
 
 namespace snowflk::node {
@@ -51,6 +52,11 @@ struct ComparisonResult {
 class Comparison {
  public:
   explicit Comparison(const Options& options);
+  /// The members are those of the entry at `index` now. A round that is under way is dropped.
+  void set_members(const raft::Configuration& members, LogIndex index);
+  [[nodiscard]] bool has_members(const raft::Configuration& members, LogIndex index) const {
+    return index == configured_ && (index == LogIndex{} || members == members_);
+  }
 
   // ---- The leader ---------------------------------------------------------------------------
 
@@ -118,12 +124,13 @@ class Comparison {
   void move_on(Slice slice, const ComparisonResult& found, u32 answered);
   /// Returns whether the dispute stands as it was, whatever was `found` in `slice`.
   bool follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed);
-  [[nodiscard]] std::size_t place_of(NodeId member) const;
+  [[nodiscard]] std::size_t place_of(NodeId member) const { return members_.position(member); }
   [[nodiscard]] u32 bit_of(NodeId member) const { return 1U << place_of(member); }
   /// So many of the longest election timeouts, and more if a hash takes much work.
   [[nodiscard]] Duration pause(i64 timeouts) const;
 
-  std::vector<NodeId> members_;
+  raft::Configuration members_;
+  LogIndex configured_;
   NodeId self_;
   Duration timeout_;
   u64 slice_keys_;
@@ -147,9 +154,9 @@ class Comparison {
   Sweep dispute_;        // through the keys on which no majority has agreed since
   ComparisonResult result_;
   LogIndex confirmed_;
-  SNOWFLK_STATE(members_, self_, timeout_, SNOWFLK_NOT_STATE(slice_keys_), term_, due_at_, round_,
-                slice_, awaited_, silent_, hurried_, table_, task_, hash_, cursor_, suspects_,
-                swept_, suspicion_, disputed_in_, dispute_, result_, confirmed_);
+  SNOWFLK_STATE(members_, configured_, self_, timeout_, SNOWFLK_NOT_STATE(slice_keys_), term_,
+                due_at_, round_, slice_, awaited_, silent_, hurried_, table_, task_, hash_, cursor_,
+                suspects_, swept_, suspicion_, disputed_in_, dispute_, result_, confirmed_);
 };
 
 }  // namespace snowflk::node

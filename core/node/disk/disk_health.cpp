@@ -67,7 +67,7 @@ bool DiskHealth::watch_room(const Context& context, bool in_use) {
 
 void DiskHealth::announce_room(const Context& context) {
   if (full_) full_->tell_at = context.now + context.options.heartbeat_interval;
-  for (const NodeId peer : context.members.voters()) context.send(peer, wire::Room{is_full()});
+  for (const NodeId peer : context.members.ids()) context.send(peer, wire::Room{is_full()});
 }
 
 /// A node whose disk is full or stalled does not lead, and starts no election: another node can
@@ -82,7 +82,7 @@ std::optional<raft::StepDownReason> DiskHealth::watch_progress(const Context& co
   read_watch_.look(context.now, reads_ended_ < reads_begun_, reads_ended_);
   const bool full = out_of_space(context);
   if (!full) refused_room_ = 0;
-  if (!context.leads() || context.members.is_single() || !is_unfit(context)) return std::nullopt;
+  if (!context.leads() || context.is_only_voter() || !is_unfit(context)) return std::nullopt;
   return full ? raft::StepDownReason::disk_full : raft::StepDownReason::disk_stalled;
 }
 
@@ -129,13 +129,16 @@ bool DiskHealth::out_of_space(const Context& context) const {
 
 bool DiskHealth::majority_has_room(const Context& context) const {
   if (!is_full() && !context.peers().any_is_full(context.now)) return true;
-  return context.members.is_majority(context.peers().with_room(context.now) + (is_full() ? 0 : 1));
+  return context.members.holds_for_majority([&](NodeId voter) {
+    return voter == context.options.self ? !is_full()
+                                         : context.peers().has_room(voter, context.now);
+  });
 }
 
 /// The next leader commits nothing before a majority has its whole log, even on full disks. So the
 /// uncommitted entries must fit into a reserve. At worst, each of them takes a block more.
 bool DiskHealth::strains_reserve(const Context& context) const {
-  if (reserve_.bytes() == 0 || context.members.is_single()) return false;
+  if (reserve_.bytes() == 0 || context.is_only_voter()) return false;
   const u64 entries = context.raft->log().last_index() - context.raft->commit_index();
   const bool pads = is_full() || context.peers().any_is_full(context.now);
   const u64 padding = pads ? entries * bitcask::kBlockBytes : 0;

@@ -1,11 +1,16 @@
 // The members tell each other which directories they know.
 #include "core/node/membership/membership.hpp"
 
+#include <algorithm>
+
 namespace snowflk::node {
 
 Membership::Membership(const Options& options)
-    : members_(options.voters),
-      directories_({.cluster = options.cluster, .node = options.self}, options.voters),
+    : self_(options.self),
+      founders_(options.voters),
+      members_(options.voters),
+      directories_({.cluster = options.cluster, .node = options.self}, options.voters,
+                   options.joins),
       versions_(options.voters, options.self, options.version, options.first_version) {}
 
 void Membership::open(const Options& options, const Booted& input) {
@@ -24,21 +29,31 @@ void Membership::wait_for_cluster(const Context& context) {
 
 /// Tells `to` which directories this node knows. If there is no stream, it is told when there is.
 void Membership::introduce(const Context& context, NodeId to) {
-  if (context.phase != Phase::running && context.phase != Phase::waiting) return;
+  const bool damaged = context.phase == Phase::refusing;
+  if (context.phase != Phase::running && context.phase != Phase::waiting && !damaged) return;
   if (!knows_ids(context.options) || !directories_.has_stored_id()) return;
   if (context.phase == Phase::waiting && directories_.begun()) {
     return;  // It has no term to tell yet.
   }
-  if (to == context.options.self) return;
-  context.send(to,
-               directories_.introduction(context.raft ? context.term() : Term{}, introduction_));
+  const Term term = context.raft ? context.term() : Term{};
+  const bool asks = directories_.shown_by(to) == 0;
+  if (context.options.version >= wire::Directories::kSince) {
+    wire::Directories said = directories_.directories(term, introduction_);
+    said.damaged = damaged;
+    said.asks = asks;
+    context.send(to, said);
+    if (!asks && versions_.of(to) >= wire::Directories::kSince) return;
+  }
+  // An earlier version would take the term of a damaged node for the current one.
+  if (damaged) return;
+  if (const auto said = directories_.introduction(term, introduction_)) context.send(to, *said);
 }
 
 void Membership::introduce_to_all(const Context& context) {
   const bool all = context.phase == Phase::waiting || context.options.introduces;
-  for (const NodeId member : members_.voters()) {
-    if (all || directories_.waits(member)) introduce(context, member);
-  }
+  context.peers().for_each_connected([&](NodeId peer) {
+    if (all || directories_.waits(peer)) introduce(context, peer);
+  });
 }
 
 void Membership::on_peer_up(const Context& context, NodeId peer) {
@@ -46,23 +61,66 @@ void Membership::on_peer_up(const Context& context, NodeId peer) {
   if (context.phase == Phase::waiting || context.options.introduces) introduce(context, peer);
 }
 
-bool Membership::on_introduction(const Context& context, NodeId from,
-                                 const wire::Introduction& said) {
+/// Any node may connect, so nothing is kept of one that is no member.
+void Membership::on_peer_down(NodeId peer) {
+  if (members_.has(peer) || directories_.table().find(peer) != nullptr) return;
+  directories_.forget(peer);
+  versions_.forget_stranger(peer);
+}
+
+std::optional<Introduced> Membership::introduced_by(const Context& context,
+                                                    const wire::Frame& frame) const {
+  if (const auto* said = std::get_if<wire::Directories>(&frame.body)) {
+    return Introduced::of(frame.from, *said);
+  }
+  const auto* said = std::get_if<wire::Introduction>(&frame.body);
+  const bool has_both = std::min(frame.minor, context.options.version) >= wire::Directories::kSince;
+  if (said == nullptr || has_both) return std::nullopt;
+  return Introduced::of(frame.from, *said, founders_.ids());
+}
+
+bool Membership::on_introduction(const Context& context, const Introduced& said, bool asks) {
   if (context.phase == Phase::running && audits(context.options) &&
       directories_.is_replaced(said)) {
     return false;
   }
+  const NodeId from = said.from;
+  if (context.phase == Phase::refusing) {
+    if (directories_.begun()) directories_.hear(said);
+    if (asks && said.begun && !said.damaged) introduce(context, from);
+    return true;
+  }
   const bool refused = directories_.begun() && directories_.refuses(from);
+  const bool removed = directories_.is_removed();
   const NodeId refused_by = directories_.refused_by();
-  const bool answers = directories_.hear(from, said);
+  const bool answers = directories_.hear(said) || (asks && said.begun);
   const bool newly_refused = directories_.begun() && directories_.refuses(from) && !refused;
   if (newly_refused) context.emit(MemberRefused{.member = from});
+  if (directories_.is_removed() && !removed) context.emit(Removed{});
   if (!directories_.refused_by().nobody() && refused_by.nobody()) {
     context.emit(NotKnown{.by = directories_.refused_by()});
   }
   // A member that has missed a replacement may have been starting when this node introduced itself.
-  const bool is_behind = newly_refused || (said.begun && said.as_of < directories_.stored_as_of());
+  const bool is_behind =
+      newly_refused || (said.begun && said.table.as_of < directories_.stored_as_of());
   if (answers || (is_behind && audits(context.options))) introduce(context, from);
+  return true;
+}
+
+/// The introduction may have come while this node was starting. Forwarded commands count nowhere,
+/// so they need not wait.
+bool Membership::awaits_introduction(const Context& context, const wire::Frame& frame) {
+  if (!context.options.introduces || directories_.shown_by(frame.from) != 0) return false;
+  if (std::min(frame.minor, context.options.version) < wire::Directories::kSince) return false;
+  if (std::holds_alternative<wire::Forward>(frame.body) ||
+      std::holds_alternative<wire::ForwardReply>(frame.body) ||
+      std::holds_alternative<wire::Introduction>(frame.body)) {
+    return false;
+  }
+  if (context.now >= ask_at_) {
+    ask_at_ = context.now + context.options.heartbeat_interval;
+    introduce(context, frame.from);
+  }
   return true;
 }
 
@@ -71,6 +129,7 @@ void Membership::doubt_refusal(const Context& context, NodeId from,
                                const raft::AppendEntriesReply& reply) const {
   const Term term = context.term();
   if (reply.success || reply.term != term || !context.leads()) return;
+  if (!members_.has(from)) return;
   if (!audits(context.options) || versions_.of(from) < wire::Acknowledged::kSince) return;
   const LogIndex match = context.raft->progress(from).match_index;
   if (match == LogIndex{} || (reply.conflict_index >= match && reply.match_index > match)) return;
@@ -90,7 +149,7 @@ bool Membership::can_replace(const machine::AdminCommand& command) const {
   const i64 directory = command.operands[1];
   if (number < 1 || number > UINT32_MAX || directory <= 0) return false;
   const NodeId member{static_cast<u32>(number)};
-  return directories_.refuses(member) &&
+  return members_.has(member) && directories_.refuses(member) &&
          directories_.shown_by(member) == static_cast<u64>(directory);
 }
 
@@ -99,8 +158,7 @@ void Membership::store_ids(const Context& context) {
   const bool owes_ids = phase != Phase::stopped && directories_.owes_reason();
   if (phase != Phase::running && phase != Phase::waiting && !owes_ids) return;
   if (!knows_ids(context.options) || ids_writer_.busy()) return;
-  const bitcask::DirectoryIds* ids = directories_.unwritten();
-  if (ids != nullptr) ids_writer_.write(*ids, context.out());
+  if (const auto ids = directories_.unwritten()) ids_writer_.write(*ids, context.out());
 }
 
 bool Membership::on_done(const Context& context, u64 up_to) {

@@ -3,34 +3,97 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
-#include "core/base/hash.hpp"
 
 namespace snowflk::node {
 
-MemberDirectories::MemberDirectories(bitcask::Identity self, const std::vector<NodeId>& members)
-    : members_(members), heard_(members.size()) {
-  self_ = place_of(self.node).value();
-  durable_.identity = self;
-  durable_.ids.resize(members.size());
-  wanted_ = durable_;
+using bitcask::KnownDirectory;
+
+MemberDirectories::MemberDirectories(bitcask::Identity self, const std::vector<NodeId>& founders,
+                                     bool joins)
+    : identity_(self), founders_(founders), joins_(joins) {
+  for (const NodeId founder : founders) durable_.table.rows.push_back({.member = founder});
+  wanted_ = writing_ = durable_;
 }
 
-std::optional<std::size_t> MemberDirectories::place_of(NodeId member) const {
-  const auto found = std::ranges::lower_bound(members_, member);
-  if (found == members_.end() || *found != member) return std::nullopt;
-  return static_cast<std::size_t>(found - members_.begin());
+bool MemberDirectories::is_founder(NodeId node) const {
+  return std::ranges::binary_search(founders_, node);
 }
+
+/// No effect if `member` is none.
+void MemberDirectories::set_id(NodeId member, u64 id) {
+  const auto row = std::ranges::find(wanted_.table.rows, member, &KnownDirectory::member);
+  if (row != wanted_.table.rows.end()) *row = {.member = member, .id = id};
+}
+
+void MemberDirectories::set_own(u64 id) {
+  wanted_.own = id;
+  set_id(identity_.node, id);
+}
+
+// ---- The file ----------------------------------------------------------------------------------
 
 void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 entropy) {
-  const bool ours = found && found->identity == durable_.identity &&
-                    found->ids.size() == members_.size() && found->ids[self_] != 0;
-  if (ours) {
-    durable_ = std::move(*found);
+  if (found && found->identity == identity_) {
+    if (found->founders.empty() && found->ids.size() == founders_.size()) {
+      for (std::size_t at = 0; at < founders_.size(); ++at) set_id(founders_[at], found->ids[at]);
+      wanted_.own = wanted_.table.id_of(identity_.node);
+    } else if (found->founders == founders_) {
+      joins_ = true;
+      set_own(found->ids.front());
+      if (!found->members.empty()) wanted_.table.rows = found->members;
+    }
+  }
+  if (wanted_.own == 0) {
     wanted_ = durable_;
+    set_own(bitcask::directory_id(entropy));
+    wanted_.begun = founders_.size() == 1 && !joins_;  // A single member needs no confirmation.
     return;
   }
-  wanted_.ids[self_] = bitcask::directory_id(entropy);
-  wanted_.begun = members_.size() == 1;  // A single member needs no confirmation.
+  generation_ = found->generation;
+  wanted_.begun = found->begun;
+  wanted_.early = found->early;
+  wanted_.reused = found->reused;
+  wanted_.differs = found->differs;
+  wanted_.doubt = found->doubt;
+  wanted_.lost_votes = found->lost_votes;
+  wanted_.restored = found->restored;
+  wanted_.promise = found->promise;
+  wanted_.table.as_of = found->as_of;
+  wanted_.table.as_of_term = found->as_of_term;
+  durable_ = writing_ = wanted_;
+}
+
+std::optional<bitcask::DirectoryIds> MemberDirectories::unwritten() {
+  if (wanted_ == durable_) return std::nullopt;
+  writing_ = wanted_;
+  const DirectoryTable& table = wanted_.table;
+  bitcask::DirectoryIds ids{.generation = generation_ + 1,
+                            .identity = identity_,
+                            .begun = wanted_.begun,
+                            .early = wanted_.early,
+                            .reused = wanted_.reused,
+                            .differs = wanted_.differs,
+                            .doubt = wanted_.doubt,
+                            .lost_votes = wanted_.lost_votes,
+                            .as_of = table.as_of,
+                            .ids = {},
+                            .as_of_term = table.as_of_term,
+                            .restored = wanted_.restored,
+                            .promise = wanted_.promise};
+  if (table.has_changed() || (joins_ && !wanted_.begun)) {
+    ids.ids = {wanted_.own};
+    ids.founders = founders_;
+    if (table.has_changed()) ids.members = table.rows;
+    return ids;
+  }
+  for (const KnownDirectory& row : table.rows) ids.ids.push_back(row.id);
+  return ids;
+}
+
+void MemberDirectories::written() {
+  durable_ = writing_;
+  generation_ += 1;
+  if (!wanted_.begun) begin_if_all_agree();
 }
 
 void MemberDirectories::is_early() {
@@ -40,175 +103,195 @@ void MemberDirectories::is_early() {
 }
 
 void MemberDirectories::has_lost_ids() {
-  if (durable_.generation == 0 && !wanted_.begun) wanted_.reused = true;
+  if (generation_ == 0 && !wanted_.begun) wanted_.reused = true;
 }
 
 void MemberDirectories::give_up(u64 entropy) {
-  wanted_.ids.assign(members_.size(), 0);
-  wanted_.ids[self_] = bitcask::directory_id(entropy);
+  for (KnownDirectory& row : wanted_.table.rows) row = {.member = row.member};
+  set_own(bitcask::directory_id(entropy));
   wanted_.begun = wanted_.early = false;
   wanted_.reused = true;
 }
 
+// ---- The log -----------------------------------------------------------------------------------
+
+void MemberDirectories::replace(NodeId member, u64 directory, LogIndex index, Term term) {
+  DirectoryTable& table = wanted_.table;
+  // A restarted node applies its log again.
+  if (table.find(member) == nullptr || index <= table.as_of) return;
+  table.as_of = index;
+  if (table.has_changed()) table.as_of_term = term;
+  if (member != identity_.node) set_id(member, directory);
+}
+
+void MemberDirectories::follow(const raft::Configuration& members, LogIndex index, Term term) {
+  if (index <= as_of()) return;
+  DirectoryTable next{.as_of = index, .as_of_term = term};
+  for (const raft::Member& member : members.members()) {
+    const KnownDirectory* known = wanted_.table.find(member.id);
+    next.rows.push_back(known != nullptr ? *known
+                                         : KnownDirectory{member.id, member.directory, true});
+  }
+  wanted_.table = std::move(next);
+}
+
+void MemberDirectories::restore(const DirectoryTable& table) {
+  if (table.as_of <= as_of()) return;
+  wanted_.table = table;
+  if (table.id_of(identity_.node) != own()) set_own(own());
+}
+
+// ---- What the others say -----------------------------------------------------------------------
+
+const Introduced* MemberDirectories::heard_of(NodeId member) const {
+  const auto found = std::ranges::find(heard_, member, &Introduced::from);
+  return found == heard_.end() ? nullptr : &*found;
+}
+
 /// A member that has applied all replacements that this node knows of has the right id for it.
-bool MemberDirectories::is_replaced(const wire::Introduction& said) const {
-  if (!begun() || !said.begun || said.ids.size() != members_.size() * sizeof(u64)) return false;
-  if (said.as_of == LogIndex{} || said.as_of < wanted_.as_of) return false;
-  const u64 known = trace::loaded<u64>(said.ids.data() + self_ * sizeof(u64));
+bool MemberDirectories::is_replaced(const Introduced& said) const {
+  if (!begun() || !said.begun || said.restored != restored()) return false;
+  if (said.table.as_of == LogIndex{} || said.table.as_of < as_of()) return false;
+  const u64 known = said.table.id_of(identity_.node);
   return known != 0 && known != own();
 }
 
 bool MemberDirectories::refuses(NodeId member) const {
   if (!begun()) return true;
-  const auto at = place_of(member);
-  // A member that has not introduced itself is accepted: earlier versions never do, and later ones
-  // will do so soon.
-  if (!at || heard_[*at].ids.empty()) return false;
-  return heard_[*at].ids[*at] != wanted_.ids[*at] && !is_vouched_for(*at);
+  // A member that has not introduced itself is accepted: earlier versions never do, and Membership
+  // lets later ones wait.
+  const Introduced* heard = heard_of(member);
+  if (heard == nullptr) return false;
+  if (heard->begun && heard->restored != restored()) return true;  // It has another history.
+  // A node that is not listed has been admitted by an entry that this node has not applied yet.
+  const KnownDirectory* known = wanted_.table.find(member);
+  return known != nullptr && heard->own != known->id && !is_vouched_for(*heard);
 }
 
 /// Whether a member with a known directory has applied a replacement that this node has not, and
-/// knows the directory that the member at `at` shows. The replaced member may be the leader, and
-/// then only it can send that entry.
-bool MemberDirectories::is_vouched_for(std::size_t at) const {
-  for (std::size_t other = 0; other < members_.size(); ++other) {
-    const Heard& heard = heard_[other];
-    if (!heard.begun || heard.as_of <= wanted_.as_of) continue;
-    if (heard.ids[other] == wanted_.ids[other] && heard.ids[at] == heard_[at].ids[at]) return true;
-  }
-  return false;
+/// knows the directory that is shown. The replaced member may be the leader, and then only it can
+/// send that entry. Or all members that this node knows are gone: then no listed one can vouch.
+bool MemberDirectories::is_vouched_for(const Introduced& shown) const {
+  return std::ranges::any_of(heard_, [&](const Introduced& other) {
+    if (!other.begun || other.table.as_of <= as_of()) return false;
+    const KnownDirectory* known = wanted_.table.find(other.from);
+    const bool is_trusted = known == nullptr || other.own == known->id;
+    return is_trusted && other.table.id_of(shown.from) == shown.own;
+  });
 }
 
 /// A member that has begun knows another directory for this node. If it knows none, it belongs to a
 /// cluster that has begun without this new directory.
-bool MemberDirectories::knows_another(const Heard& heard) const {
-  if (!heard.begun || heard.ids[self_] == wanted_.ids[self_]) return false;
+bool MemberDirectories::knows_another(const Introduced& said) const {
+  const u64 known = said.table.id_of(identity_.node);
+  if (!said.begun || known == own()) return false;
   // It had not yet applied the entry that admits this directory.
-  if (begun() && heard.as_of < wanted_.as_of) return false;
-  return heard.ids[self_] != 0 || !begun();
+  if (begun() && (said.table.as_of < as_of() || said.restored != restored())) return false;
+  return known != 0 || !begun();
 }
 
 NodeId MemberDirectories::refused_by() const {
-  for (std::size_t at = 0; at < members_.size(); ++at) {
-    if (knows_another(heard_[at])) return members_[at];
-  }
-  return {};
+  const auto found =
+      std::ranges::find_if(heard_, [&](const Introduced& said) { return knows_another(said); });
+  return found == heard_.end() ? NodeId{} : found->from;
 }
 
-bool MemberDirectories::is_refused() const {
-  const auto count =
-      std::ranges::count_if(heard_, [&](const Heard& heard) { return knows_another(heard); });
-  return static_cast<std::size_t>(count) * 2 > members_.size();
+bool MemberDirectories::is_refused_by(NodeId member) const {
+  const Introduced* heard = heard_of(member);
+  return heard != nullptr && knows_another(*heard);
 }
 
 std::vector<NodeId> MemberDirectories::missing() const {
   std::vector<NodeId> missing;
-  for (std::size_t at = 0; at < members_.size(); ++at) {
-    if (at != self_ && heard_[at].ids != durable_.ids) missing.push_back(members_[at]);
+  for (const NodeId founder : founders_) {
+    const Introduced* heard = heard_of(founder);
+    const bool confirms = heard != nullptr && heard->table.rows == durable_.table.rows;
+    if (founder != identity_.node && !confirms) missing.push_back(founder);
   }
   return missing;
 }
 
 u64 MemberDirectories::shown_by(NodeId member) const {
-  const auto at = place_of(member);
-  return !at || heard_[*at].ids.empty() ? 0 : heard_[*at].ids[*at];
+  const Introduced* heard = heard_of(member);
+  return heard == nullptr ? 0 : heard->own;
 }
 
 bool MemberDirectories::waits(NodeId member) const {
-  const auto at = place_of(member);
-  return at && !heard_[*at].ids.empty() && !heard_[*at].begun;
+  const Introduced* heard = heard_of(member);
+  return heard != nullptr && !heard->begun;
 }
 
-void MemberDirectories::replace(NodeId member, u64 directory, LogIndex index) {
-  const auto at = place_of(member);
-  // A restarted node applies its log again.
-  if (!at || index <= wanted_.as_of) return;
-  wanted_.as_of = index;
-  if (*at != self_) wanted_.ids[*at] = directory;
-}
-
-void MemberDirectories::restore(LogIndex as_of, const std::vector<u64>& directories) {
-  if (as_of <= wanted_.as_of || directories.size() != members_.size()) return;
-  wanted_.as_of = as_of;
-  for (std::size_t at = 0; at < members_.size(); ++at) {
-    if (at != self_) wanted_.ids[at] = directories[at];
-  }
-}
-
-wire::Introduction MemberDirectories::introduction(Term term,
-                                                   std::vector<std::byte>& scratch) const {
-  scratch.resize(durable_.ids.size() * sizeof(u64));
-  std::byte* at = scratch.data();
-  for (const u64 id : durable_.ids) at = trace::store(at, id);
+wire::Directories MemberDirectories::directories(Term term, std::vector<std::byte>& scratch) const {
+  scratch.clear();
+  bitcask::encode_known(durable_.table.rows, scratch);
   return {.term = term,
-          .as_of = durable_.as_of,
+          .as_of = durable_.table.as_of,
+          .as_of_term = durable_.table.as_of_term,
+          .restored = durable_.restored,
+          .own = durable_.own,
           .begun = durable_.begun,
           .early = durable_.early,
-          .ids = scratch};
+          .members = scratch};
 }
 
-bool MemberDirectories::hear(NodeId from, const wire::Introduction& said) {
-  const auto place = place_of(from);
-  if (!place || *place == self_ || said.ids.size() != members_.size() * sizeof(u64)) return false;
-  const std::size_t at = *place;
-  Heard& heard = heard_[at];
-  heard.begun = said.begun;
-  heard.as_of = said.as_of;
-  heard.ids.resize(members_.size());
-  for (std::size_t i = 0; i < members_.size(); ++i) {
-    heard.ids[i] = trace::loaded<u64>(said.ids.data() + i * sizeof(u64));
-  }
-  const u64 shown = heard.ids[at];
-  if (shown == 0) return false;
+std::optional<wire::Introduction> MemberDirectories::introduction(
+    Term term, std::vector<std::byte>& scratch) const {
+  if (durable_.table.has_changed() || !is_founder(identity_.node)) return std::nullopt;
+  durable_.table.encode_ids(scratch);
+  return wire::Introduction{.term = term,
+                            .as_of = durable_.table.as_of,
+                            .begun = durable_.begun,
+                            .early = durable_.early,
+                            .ids = scratch};
+}
+
+bool MemberDirectories::hear(const Introduced& said) {
+  if (said.from == identity_.node) return false;
+  forget(said.from);
+  heard_.insert(std::ranges::lower_bound(heard_, said.from, {}, &Introduced::from), said);
+  if (said.own == 0) return false;
+  const KnownDirectory* own_row = said.table.find(identity_.node);
   if (wanted_.begun) {
-    if (wanted_.ids[at] == 0 && said.early) wanted_.ids[at] = shown;
+    if (wanted_.table.id_of(said.from) == 0 && said.early) set_id(said.from, said.own);
+    const bool is_later = said.begun && said.restored == restored() && said.table.as_of > as_of();
+    if (is_later && said.table.has_changed() && own_row == nullptr) wanted_.table = said.table;
     return !said.begun;
   }
-  // All directories of a new cluster are empty, or all are restored from one backup.
-  const bool same_log = said.as_of == wanted_.as_of && !wanted_.reused &&
-                        !bitcask::are_of_different_backups(shown, own());
-  if (!said.begun && !same_log) {
-    heard = {};
-  } else if (!said.begun) {
-    wanted_.ids[at] = shown;  // It may have lost its disk again before the cluster has begun.
-    begin_if_all_agree();
-  } else if (heard.ids[self_] == wanted_.ids[self_]) {
-    wanted_.ids = heard.ids;
-    wanted_.as_of = said.as_of;
+  if (!said.begun) {
+    hear_of_new_cluster(said);
+  } else if (own_row != nullptr && own_row->id == own() && !said.damaged) {
+    wanted_.table = said.table;
+    wanted_.restored = said.restored;
     wanted_.begun = true;
     // The lost directory may have voted up to the term in which it was replaced. In later terms no
     // candidate can win with its vote: a majority of the others has the entry that replaced it.
-    // Adding one term deposes a leader that still relies on the lost log.
-    if (said.as_of.value != 0) wanted_.lost_votes = said.term.next();
+    // Adding one term deposes a leader that still relies on the lost log. A newcomer has no past.
+    // It only takes the term, so that it can tell that to others.
+    if (as_of() != LogIndex{})
+      wanted_.lost_votes = own_row->is_first ? said.term : said.term.next();
   }
   return false;
 }
 
+void MemberDirectories::hear_of_new_cluster(const Introduced& said) {
+  // All directories of a new cluster are empty, or all are restored from one backup.
+  const bool same_log = said.table.as_of == as_of() && !wanted_.reused &&
+                        !bitcask::are_of_different_backups(said.own, own());
+  if (!same_log || joins_ || !is_founder(said.from)) return forget(said.from);
+  set_id(said.from, said.own);  // It may have lost its disk again before the cluster has begun.
+  begin_if_all_agree();
+}
+
 void MemberDirectories::forget(NodeId member) {
-  if (const auto at = place_of(member)) heard_[*at] = {};
+  std::erase_if(heard_, [&](const Introduced& said) { return said.from == member; });
 }
 
-/// Every member has told that it has stored the ids that are durable here.
+/// Every founder has told that it has stored the ids that are durable here.
 void MemberDirectories::begin_if_all_agree() {
-  if (wanted_.ids != durable_.ids || std::ranges::find(durable_.ids, 0U) != durable_.ids.end()) {
-    return;
-  }
+  const auto& rows = durable_.table.rows;
+  if (joins_ || wanted_.table.rows != rows) return;
+  if (std::ranges::find(rows, 0U, &KnownDirectory::id) != rows.end()) return;
   if (missing().empty()) wanted_.begun = true;
-}
-
-const bitcask::DirectoryIds* MemberDirectories::unwritten() {
-  const bool same = wanted_.ids == durable_.ids && wanted_.begun == durable_.begun &&
-                    wanted_.as_of == durable_.as_of && wanted_.differs == durable_.differs &&
-                    wanted_.doubt == durable_.doubt;
-  if (same) return nullptr;
-  wanted_.generation = durable_.generation + 1;
-  writing_ = wanted_;
-  return &writing_;
-}
-
-void MemberDirectories::written() {
-  durable_ = writing_;
-  if (!wanted_.begun) begin_if_all_agree();
 }
 
 }  // namespace snowflk::node

@@ -1,7 +1,8 @@
-// Who takes part in the cluster: with which directory (member_directories.hpp), and in which
-// version (versions.hpp).
+// Who takes part in the cluster: by which configuration, with which directory
+// (member_directories.hpp), and in which version (versions.hpp).
 #pragma once
 
+#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,6 +24,27 @@ class Membership {
   [[nodiscard]] const Versions& versions() const { return versions_; }
   [[nodiscard]] Versions& versions() { return versions_; }
 
+  // ---- Configurations (changes.cpp) ----------------------------------------------------------
+
+  /// The index of the entry that members() come from; 0: they are the founders.
+  [[nodiscard]] LogIndex configured() const { return configured_; }
+  /// Takes the latest configuration of `raft`.
+  void take_configuration(const raft::Raft& raft);
+  /// What the entry at `index` means, if its payload is `named`.
+  [[nodiscard]] raft::Configuration meant_by(LogIndex index, raft::Configuration named) const;
+  /// To be called when an entry with a configuration is applied.
+  void on_applied(const Context& context, LogIndex index, Term term);
+  /// The other nodes that may have copies of this node's data. It is also known while the log
+  /// cannot be read.
+  [[nodiscard]] std::vector<NodeId> others() const;
+  /// The configuration that an operator wants; or why it cannot be, as an error for the client.
+  /// REQUIRES: members() are not joint.
+  [[nodiscard]] std::expected<raft::Configuration, std::string> plan(Bytes changes) const;
+  /// Whether `member` can take over from this leader.
+  [[nodiscard]] bool can_take_over(const Context& context, NodeId member) const;
+  /// The best of those; nobody if there is none.
+  [[nodiscard]] NodeId successor(const Context& context) const;
+
   // ---- Directories (introductions.cpp) -------------------------------------------------------
 
   void open(const Options& options, const Booted& input);
@@ -34,9 +56,20 @@ class Membership {
   [[nodiscard]] Instant deadline() const { return introduce_at_; }
   void introduce_to_all(const Context& context);
   void on_peer_up(const Context& context, NodeId peer);
-  /// False: another directory has replaced this node's, and the caller must give it up.
-  [[nodiscard]] bool on_introduction(const Context& context, NodeId from,
-                                     const wire::Introduction& said);
+  void on_peer_down(NodeId peer);
+  /// What `frame` says of the directories; nothing if it is no such frame, or one that this node
+  /// does not need.
+  [[nodiscard]] std::optional<Introduced> introduced_by(const Context& context,
+                                                        const wire::Frame& frame) const;
+  /// False: another directory has replaced this node's, and the caller must give it up. `asks`: the
+  /// sender wants an answer.
+  [[nodiscard]] bool on_introduction(const Context& context, const Introduced& said, bool asks);
+  /// Whether the sender of `frame` has to name its directory first. If so, it is asked for that.
+  [[nodiscard]] bool awaits_introduction(const Context& context, const wire::Frame& frame);
+  /// Whether a majority knows another directory for this node.
+  [[nodiscard]] bool is_refused() const {
+    return members_.holds_for_majority([&](NodeId it) { return directories_.is_refused_by(it); });
+  }
   /// Reminds a follower of what it has acknowledged, if `reply` suggests that it lacks that.
   void doubt_refusal(const Context& context, NodeId from,
                      const raft::AppendEntriesReply& reply) const;
@@ -51,6 +84,13 @@ class Membership {
   bool on_done(const Context& context, u64 up_to);
   /// Whether this operation of the background lane writes the ids.
   [[nodiscard]] bool owns(u64 sequence) const { return ids_writer_.owns(sequence); }
+
+  // ---- Leases (promises.cpp) -----------------------------------------------------------------
+
+  /// A leader wants a promise for so long.
+  void want_promise(const Context& context, Duration asked);
+  /// Tells `raft` whether it may use leases, and which promises are stored.
+  void allow_leases(const Context& context, raft::Raft& raft);
 
   // ---- Versions (upgrades.cpp) ---------------------------------------------------------------
 
@@ -81,20 +121,24 @@ class Membership {
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(directories_.begun());
     SNOWFLK_ASSERT(!directories_.differs());
-    SNOWFLK_ASSERT(members_.has(context.options.self));
+    SNOWFLK_ASSERT(configured_ == context.raft->configuration_index());
   }
 
  private:
   void introduce(const Context& context, NodeId to);
 
+  NodeId self_;
+  raft::Configuration founders_;
   raft::Configuration members_;
+  LogIndex configured_;
   MemberDirectories directories_;
   Versions versions_;
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;
+  Instant ask_at_ = kLongAgo;  // the earliest time to ask a peer again for its introduction
   std::vector<std::byte> introduction_;  // reused
-  SNOWFLK_STATE(members_, directories_, versions_, ids_writer_, introduce_at_,
-                SNOWFLK_NOT_STATE(introduction_));
+  SNOWFLK_STATE(self_, founders_, members_, configured_, directories_, versions_, ids_writer_,
+                introduce_at_, ask_at_, SNOWFLK_NOT_STATE(introduction_));
 };
 
 }  // namespace snowflk::node

@@ -22,6 +22,7 @@ void Membership::note_version(const Context& context, NodeId member, u16 version
 
 u16 Membership::version_to_begin(const Context& context) const {
   if (versions_.needed() >= context.options.version || !context.leads()) return 0;
+  if (!context.raft->transferee().nobody()) return 0;
   const u16 common = versions_.common();
   return common > versions_.needed() ? common : u16{0};
 }
@@ -45,7 +46,7 @@ std::optional<std::string> Membership::why_not_given_up(u16 own,
   SNOWFLK_ASSERT(order.kind == machine::AdminCommand::Kind::give_up);
   if (versions_.needed() >= own) return "ERR the cluster uses its newest version";
   std::vector<NodeId> behind = versions_.behind(own);
-  std::size_t given_up = 0;
+  const auto is_left = [&](NodeId member) { return versions_.of(member) >= own; };
   for (const i64 number : order.operands) {
     if (number == 0) continue;
     const auto found = std::ranges::find(behind, number, [](NodeId id) { return i64{id.value}; });
@@ -53,10 +54,9 @@ std::optional<std::string> Membership::why_not_given_up(u16 own,
       return "ERR " + std::to_string(number) + " is no member of an earlier version";
     }
     behind.erase(found);
-    given_up += 1;
   }
   if (!behind.empty()) return "ERR upgrade or give up " + text_of(behind) + " as well";
-  if (!members_.can_spare(given_up)) return "ERR a majority of the members must be left";
+  if (!members_.holds_for_majority(is_left)) return "ERR a majority of the members must be left";
   return std::nullopt;
 }
 

@@ -14,32 +14,34 @@ std::string text_of(const std::vector<NodeId>& members) {
 }
 
 Versions::Versions(const std::vector<NodeId>& members, NodeId self, u16 own, u16 first)
-    : first_(first) {
-  for (const NodeId member : members) {
-    members_.push_back({.id = member, .version = member == self ? own : u16{0}});
-  }
-}
+    : members_(members), heard_{{.id = self, .version = own}}, first_(first) {}
 
 void Versions::heard(NodeId member, u16 version) {
-  const auto found = std::ranges::find(members_, member, &Member::id);
-  if (found != members_.end()) found->version = version;
+  auto at = std::ranges::lower_bound(heard_, member, {}, &Heard::id);
+  if (at == heard_.end() || at->id != member) at = heard_.insert(at, {.id = member});
+  at->version = version;
+}
+
+void Versions::forget_stranger(NodeId node) {
+  if (std::ranges::binary_search(members_, node)) return;
+  std::erase_if(heard_, [&](const Heard& heard) { return heard.id == node; });
 }
 
 u16 Versions::of(NodeId member) const {
-  const auto found = std::ranges::find(members_, member, &Member::id);
-  return found == members_.end() ? u16{0} : found->version;
+  const auto found = std::ranges::find(heard_, member, &Heard::id);
+  return found == heard_.end() ? u16{0} : found->version;
 }
 
 u16 Versions::common() const {
   u16 common = UINT16_MAX;
-  for (const Member& member : members_) common = std::min(common, member.version);
+  for (const NodeId member : members_) common = std::min(common, of(member));
   return common;
 }
 
 std::vector<NodeId> Versions::behind(u16 version) const {
   std::vector<NodeId> behind;
-  for (const Member& member : members_) {
-    if (member.version < version) behind.push_back(member.id);
+  for (const NodeId member : members_) {
+    if (of(member) < version) behind.push_back(member);
   }
   return behind;
 }

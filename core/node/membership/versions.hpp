@@ -30,12 +30,16 @@ std::string text_of(const std::vector<NodeId>& members);
 /// A copyable value.
 class Versions {
  public:
-  /// `members`: all, `self` among them. `own`: the version of this node. `first`: the version that
+  /// `members`: all, ascending. `own`: the version of this node. `first`: the version that
   /// the cluster uses before its log names one.
   Versions(const std::vector<NodeId>& members, NodeId self, u16 own, u16 first);
 
-  /// Each frame tells the version of its sender.
+  /// The configuration has these members now.
+  void set_members(const std::vector<NodeId>& members) { members_ = members; }
+  /// Each frame tells the version of its sender, which may be no member.
   void heard(NodeId member, u16 version);
+  /// `node` has no connection any more. No effect if it is a member.
+  void forget_stranger(NodeId node);
   /// The version in which `member` was last heard; 0: it was not.
   [[nodiscard]] u16 of(NodeId member) const;
   /// The newest version in which all members have been heard; 0: some were not heard at all.
@@ -66,7 +70,7 @@ class Versions {
   [[nodiscard]] bool refuses(NodeId member) const;
 
  private:
-  struct Member {
+  struct Heard {
     NodeId id;
     u16 version = 0;
     SNOWFLK_STATE(id, version);
@@ -76,10 +80,11 @@ class Versions {
     u16 version = 0;
     SNOWFLK_STATE(index, version);
   };
-  std::vector<Member> members_;
+  std::vector<NodeId> members_;
+  std::vector<Heard> heard_;  // ascending
   u16 first_;
   std::vector<Begun> begun_;  // the entries of the log that begin a version
-  SNOWFLK_STATE(members_, first_, begun_);
+  SNOWFLK_STATE(members_, heard_, first_, begun_);
 };
 
 }  // namespace snowflk::node

@@ -18,7 +18,7 @@ struct Context {
   Instant now;
   WallTime wall;
   const Options& options;
-  const raft::Configuration& members;
+  const raft::Configuration& members;  // the latest in the log, as of the last time that Raft ran
   const Phase& phase;
   bitcask::Store& store;
   const std::optional<raft::Raft>& raft;  // nothing unless the node is running
@@ -46,6 +46,17 @@ struct Context {
 
   // REQUIRES of these: the node is running.
   [[nodiscard]] bool leads() const { return raft->role() == raft::Role::leader; }
+  [[nodiscard]] bool is_only_voter() const { return members.is_only_voter(options.self); }
+  /// Whether no other node has the log, or gets it.
+  [[nodiscard]] bool is_alone() const { return members.ids().size() == 1 && is_only_voter(); }
+  /// Whether a damaged value fails only the commands that need it. That is so where no other voter
+  /// can restore it. When a merge leaves such a value behind, its key gets bitcask::kDamageMark.
+  /// Several voters have marks only from a backup or from such a time, the same at all of them.
+  [[nodiscard]] bool serves_with_damage() const {
+    constexpr u16 kSinceDamageMarks = 5;
+    static_assert(meta_format_of(kSinceDamageMarks) == bitcask::kSizedFormat);
+    return is_only_voter() && options.version >= kSinceDamageMarks;
+  }
   [[nodiscard]] Term term() const { return raft->hard_state().current_term; }
   /// "If existing log entry has same index and term as snapshot's last included entry, retain log
   /// entries following it and reply" (Figure 13). They may be committed, also by this node's

@@ -3,8 +3,7 @@
 namespace snowflk::node {
 
 Outbox::Outbox(const Options& options)
-    : peers_(options.voters),
-      sender_{.cluster = options.cluster, .self = options.self, .minor = options.version},
+    : sender_{.cluster = options.cluster, .self = options.self, .minor = options.version},
       budget_(options.bounds.applies_per_step_max, options.bounds.reply_bytes_per_step_max) {}
 
 void Outbox::begin_step(const Options& options, Effects& effects) {

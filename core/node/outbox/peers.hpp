@@ -12,22 +12,25 @@ namespace snowflk::node {
 
 class Peers {
  public:
-  explicit Peers(const std::vector<NodeId>& voters) {
-    for (const NodeId voter : voters) streams_.push_back(Stream{.peer = voter});
-  }
-
   /// Ignores an epoch that is older than the present one: the news came late.
   void up(NodeId peer, u64 epoch) {
-    Stream* stream = find(peer);
-    if (stream == nullptr || epoch <= stream->newest) return;
-    stream->newest = epoch;
-    stream->stands = true;
+    Stream& stream = find_or_add(peer);
+    if (epoch <= stream.newest) return;
+    stream.newest = epoch;
+    stream.stands = true;
   }
   void down(NodeId peer, u64 epoch) {
-    Stream* stream = find(peer);
-    if (stream == nullptr || epoch < stream->newest) return;
-    stream->newest = epoch;
-    stream->stands = false;
+    Stream& stream = find_or_add(peer);
+    if (epoch < stream.newest) return;
+    stream.newest = epoch;
+    stream.stands = false;
+  }
+  /// Calls visit(peer) for each peer with a stream, ascending. It may be no member.
+  template <class Visit>
+  void for_each_connected(Visit visit) const {
+    for (const Stream& stream : streams_) {
+      if (stream.stands) visit(stream.peer);
+    }
   }
   /// The epoch of the stream to `peer`; zero if there is none.
   [[nodiscard]] u64 epoch(NodeId peer) const {
@@ -37,9 +40,7 @@ class Peers {
   }
 
   /// The disk of `peer` counts as full until then.
-  void set_full_until(NodeId peer, Instant until) {
-    if (Stream* stream = find(peer)) stream->full_until = until;
-  }
+  void set_full_until(NodeId peer, Instant until) { find_or_add(peer).full_until = until; }
   [[nodiscard]] bool is_full(NodeId peer, Instant now) const {
     const auto found = std::ranges::find(streams_, peer, &Stream::peer);
     return found != streams_.end() && now < found->full_until;
@@ -48,14 +49,12 @@ class Peers {
     return std::ranges::any_of(streams_, [&](const Stream& one) { return now < one.full_until; });
   }
   /// `peer` waits to be rebuilt, and takes no entries until then.
-  void set_out_until(NodeId peer, Instant until) {
-    if (Stream* stream = find(peer)) stream->out_until = until;
-  }
-  /// How many peers are connected, and neither full nor out.
-  [[nodiscard]] std::size_t with_room(Instant now) const {
-    return static_cast<std::size_t>(std::ranges::count_if(streams_, [&](const Stream& one) {
-      return one.stands && now >= std::max(one.full_until, one.out_until);
-    }));
+  void set_out_until(NodeId peer, Instant until) { find_or_add(peer).out_until = until; }
+  /// Whether `peer` is connected, and neither full nor out.
+  [[nodiscard]] bool has_room(NodeId peer, Instant now) const {
+    const auto found = std::ranges::find(streams_, peer, &Stream::peer);
+    return found != streams_.end() && found->stands &&
+           now >= std::max(found->full_until, found->out_until);
   }
 
  private:
@@ -68,9 +67,17 @@ class Peers {
     SNOWFLK_STATE(peer, newest, stands, full_until, out_until);
   };
 
-  Stream* find(NodeId peer) {
+  /// Any node may connect. So with this many, those without a stream are forgotten.
+  static constexpr std::size_t kRememberedMax = 64;
+
+  Stream& find_or_add(NodeId peer) {
     const auto found = std::ranges::find(streams_, peer, &Stream::peer);
-    return found == streams_.end() ? nullptr : &*found;
+    if (found != streams_.end()) return *found;
+    if (streams_.size() >= kRememberedMax) {
+      std::erase_if(streams_, [](const Stream& one) { return !one.stands; });
+    }
+    return *streams_.insert(std::ranges::lower_bound(streams_, peer, {}, &Stream::peer),
+                            Stream{.peer = peer});
   }
 
   std::vector<Stream> streams_;

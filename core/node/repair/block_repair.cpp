@@ -47,12 +47,13 @@ void BlockRepair::find_key(const bitcask::Keydir& keys) {
 }
 
 std::optional<BlockRepair::Question> BlockRepair::go_on(Instant now, const Options& options,
+                                                        const std::vector<NodeId>& peers,
                                                         const Peers& streams,
                                                         const bitcask::Keydir& keys,
                                                         bitcask::Output out) {
   if (step_ == Step::finding_key) find_key(keys);
   if (step_ == Step::pausing && now >= again_at_) {
-    poll_ = PeerPoll{options};
+    poll_ = PeerPoll{peers, options.election_timeout_max};
     read_next(out);
   }
   while (step_ == Step::asking) {

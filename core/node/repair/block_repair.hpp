@@ -10,6 +10,7 @@
 #include "core/bitcask/io/range_reader.hpp"
 #include "core/bitcask/keys/keydir.hpp"
 #include "core/bitcask/store/store.hpp"
+#include "core/node/api/options.hpp"
 #include "core/node/repair/peer_poll.hpp"
 #include "core/wire/storage_messages.hpp"
 
@@ -26,7 +27,8 @@ class BlockRepair {
   /// Its first round begins at `start`. REQUIRES: the store has a survey.
   void begin(const bitcask::Store& store, Instant start);
   /// Does a bounded piece of the work. `keys`: those that the node had when it found the damage.
-  std::optional<Question> go_on(Instant now, const Options& options, const Peers& streams,
+  std::optional<Question> go_on(Instant now, const Options& options,
+                                const std::vector<NodeId>& peers, const Peers& streams,
                                 const bitcask::Keydir& keys, bitcask::Output out);
   /// False: the read belongs to another part.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,

@@ -3,9 +3,9 @@
 // The peer that has answered last is asked first. One that was silent is not asked again.
 #pragma once
 
+#include <utility>
 #include <vector>
 
-#include "core/node/api/options.hpp"
 #include "core/node/outbox/peers.hpp"
 
 namespace snowflk::node {
@@ -14,10 +14,8 @@ namespace snowflk::node {
 class PeerPoll {
  public:
   PeerPoll() = default;
-  explicit PeerPoll(const Options& options)
-      : peers_(options.voters), timeout_(options.election_timeout_max) {
-    std::erase(peers_, options.self);
-  }
+  PeerPoll(std::vector<NodeId> peers, Duration timeout)
+      : peers_(std::move(peers)), timeout_(timeout) {}
 
   [[nodiscard]] std::size_t size() const { return peers_.size(); }
   /// There is a new question.

@@ -11,24 +11,25 @@ void Repairer::cancel() {
 
 // ---- The damaged node --------------------------------------------------------------------------
 
-bool Repairer::can_repair(const Options& options, const raft::Configuration& members,
+bool Repairer::can_repair(const Options& options, const Membership& membership,
                           const bitcask::Store& store) const {
   if (!options.repairs) return false;
   // No peer can tell the node how it has voted.
   const bitcask::Rot* rot = store.rot();
   if (rot == nullptr || rot->rule == bitcask::rules::kTwoVotes) return false;
-  return !members.is_single() || !block_repair_.is_stuck();
+  return !block_repair_.is_stuck() || !membership.others().empty();
 }
 
 bool Repairer::go_on(const Context& context, const Membership& membership, Prng& random) {
   SNOWFLK_ASSERT(context.phase == Phase::refusing && !context.raft);
   if (!has_begun()) begin(context, random);
-  if (const auto question = block_repair_.go_on(context.now, context.options, context.peers(),
-                                                context.records().keydir(), context.out())) {
+  if (const auto question =
+          block_repair_.go_on(context.now, context.options, membership.others(), context.peers(),
+                              context.records().keydir(), context.out())) {
     context.send(question->to, question->message);
   }
   if (block_repair_.done()) return true;
-  ask_for_rebuild(context, membership.directories());
+  ask_for_rebuild(context, membership);
   return false;
 }
 
@@ -43,8 +44,9 @@ void Repairer::begin(const Context& context, Prng& random) {
   block_repair_.begin(context.store, again ? now + context.options.election_timeout_max * 4 : now);
 }
 
-void Repairer::ask_for_rebuild(const Context& context, const MemberDirectories& directories) {
-  if (context.members.is_single()) {
+void Repairer::ask_for_rebuild(const Context& context, const Membership& membership) {
+  const MemberDirectories& directories = membership.directories();
+  if (membership.others().empty()) {
     rebuild_.ask_at = kNever;
   } else if (rebuild_.ask_at == kNever && block_repair_.is_stuck()) {
     context.emit(SnapshotWanted{});
@@ -60,8 +62,9 @@ void Repairer::ask_for_rebuild(const Context& context, const MemberDirectories& 
   const Term term = unstored ? directories.lost_votes().next() : survey->meta.term;
   const wire::Rebuild request{.token = rebuild_.token,
                               .last_term = term,
-                              .members = wire::members_hash(context.members.voters())};
-  for (const NodeId peer : context.members.voters()) context.send(peer, request);
+                              .members = wire::members_hash(context.options.voters)};
+  // The leader may be a node that this one does not know as a member.
+  context.peers().for_each_connected([&](NodeId peer) { context.send(peer, request); });
 }
 
 void Repairer::on_reply(const Context& context, NodeId from, const wire::RepairReply& reply) {
@@ -77,7 +80,7 @@ bool Repairer::accepts_part(const wire::InstallSnapshot& part) {
 }
 
 void Repairer::begin_drop(const Context& context) {
-  SNOWFLK_ASSERT(!is_dropping() && !context.members.is_single());
+  SNOWFLK_ASSERT(!is_dropping());
   context.emit(DataDropped{});
   data_drop_.begin();
   context.store.refuse_dropped();
@@ -99,15 +102,18 @@ void Repairer::on_request(const Context& context, NodeId from, const wire::Repai
 void Repairer::pause_scrub(const Context& context) {
   const Options& options = context.options;
   if (!options.repairs || options.scrub_interval == Duration{0}) return;
-  if (!context.members.can_spare(1)) return;
+  // Only members of minor 5 can become more.
+  if (!audits(options) && !context.members.can_spare(options.self)) return;
   scrub_.pause(context.now + std::max(options.scrub_interval, options.election_timeout_max * 2));
 }
 
 void Repairer::scrub(const Context& context, const Membership& membership) {
   if (context.now < scrub_.deadline()) return;
-  SNOWFLK_ASSERT(context.members.can_spare(1));
-  const bool all_are_there = std::ranges::all_of(context.members.voters(), [&](NodeId voter) {
-    return voter == context.options.self ||
+  if (!context.members.can_spare(context.options.self) || membership.directories().is_removed()) {
+    return scrub_.pause(context.now + context.options.scrub_interval);
+  }
+  const bool all_are_there = std::ranges::all_of(context.members.ids(), [&](NodeId voter) {
+    return voter == context.options.self || !context.members.votes(voter) ||
            (context.peers().epoch(voter) != 0 && !membership.directories().refuses(voter));
   });
   if (!all_are_there || context.raft->leader().nobody()) {

@@ -28,7 +28,7 @@ class Repairer {
   // ---- The damaged node ----------------------------------------------------------------------
 
   /// Whether the damage for which the store refuses can be repaired.
-  [[nodiscard]] bool can_repair(const Options& options, const raft::Configuration& members,
+  [[nodiscard]] bool can_repair(const Options& options, const Membership& membership,
                                 const bitcask::Store& store) const;
   /// Asks the peers for what is damaged. Returns whether all is restored. REQUIRES: the store has a
   /// survey.
@@ -71,7 +71,7 @@ class Repairer {
 
  private:
   void begin(const Context& context, Prng& random);
-  void ask_for_rebuild(const Context& context, const MemberDirectories& directories);
+  void ask_for_rebuild(const Context& context, const Membership& membership);
 
   BlockRepair block_repair_;
   Rebuild rebuild_;

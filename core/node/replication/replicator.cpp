@@ -40,8 +40,19 @@ std::span<const raft::ReadOutcome> Replicator::carry_out(const Context& context,
     store.append(raft_output_.no_op, context.term(), static_cast<u8>(raft::EntryKind::no_op),
                  stamp(context.wall), Bytes{});
   }
+  if (raft_output_.configured != LogIndex{}) {
+    std::vector<std::byte> payload;
+    context.raft->configuration().encode(payload);
+    store.append(raft_output_.configured, context.term(),
+                 static_cast<u8>(raft::EntryKind::configuration), stamp(context.wall), payload);
+  }
 
-  for (const raft::Event& event : raft_output_.events) context.effects.events.emplace_back(event);
+  for (const raft::Event& event : raft_output_.events) {
+    if (std::holds_alternative<raft::ConfigurationUsed>(event)) {
+      membership.take_configuration(*context.raft);
+    }
+    context.effects.events.emplace_back(event);
+  }
   for (const raft::Outgoing& message : raft_output_.messages) {
     if (message.gate == raft::Gate::durable) {
       gate_.hold(store.ticket(), message);
@@ -54,15 +65,27 @@ std::span<const raft::ReadOutcome> Replicator::carry_out(const Context& context,
   return reads_;
 }
 
-void Replicator::on_append_entries(Instant now, raft::Raft& raft, NodeId from,
-                                   const wire::AppendEntriesView& view, bool takes_entries) {
+void Replicator::on_append_entries(Instant now, raft::Raft& raft, const Membership& membership,
+                                   NodeId from, const wire::AppendEntriesView& view,
+                                   bool takes_entries) {
   raft::AppendEntries message = view.message;
   view.copy_infos(entry_infos_);
   if (!takes_entries) {
     message.entry_count = 0;
     entry_infos_.clear();
   }
-  raft.on(now, from, raft::Message{message}, entry_infos_, raft_output_);
+  std::vector<raft::Configuration> configurations;
+  if (takes_entries && view.version() >= raft::kWholeRaftSince) {
+    LogIndex index = message.prev_log_index;
+    view.for_each([&](const wire::Entry& entry) {
+      index = index.next();
+      if (entry.info.kind != raft::EntryKind::configuration) return;
+      auto named = raft::Configuration::decode(entry.payload);
+      SNOWFLK_ASSERT(named.has_value());  // wire::decode() has checked it.
+      configurations.push_back(membership.meant_by(index, *std::move(named)));
+    });
+  }
+  raft.on(now, from, raft::Message{message}, {entry_infos_, configurations}, raft_output_);
 }
 
 LogIndex Replicator::propose(const Context& context, raft::Raft& raft, Membership& membership,

@@ -31,7 +31,7 @@ class Replicator {
 
   /// Gives the message to Raft. If not `takes_entries`, it still counts as a heartbeat with a
   /// consistency check, and the leader sends the entries again.
-  void on_append_entries(Instant now, raft::Raft& raft, NodeId from,
+  void on_append_entries(Instant now, raft::Raft& raft, const Membership& membership, NodeId from,
                          const wire::AppendEntriesView& view, bool takes_entries);
   /// Appends an entry, and returns its index. REQUIRES: the node leads.
   LogIndex propose(const Context& context, raft::Raft& raft, Membership& membership,

@@ -22,15 +22,20 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
     return refuse("MISCONF " + std::string{lent.refusing_reason});
   }
   if (lent.stopping) return fail(NodeError::no_leader);
-  if (lent.membership.directories().is_refused()) {
+  if (lent.membership.directories().is_removed()) {
+    // A peer asks the next leader instead.
+    return origin.kind == Origin::Kind::peer ? fail(NodeError::no_leader)
+                                             : refuse(machine::kRemovedText);
+  }
+  if (lent.membership.is_refused()) {
     return refuse("CLUSTERDOWN this node does not count: see INFO raft");
   }
   SNOWFLK_ASSERT(context.phase == Phase::running);
 
-  const machine::Machine& machine = context.replica.machine();
-  const machine::CommandInfo judged = machine.judge(command, context.options.version);
+  const machine::Replica& replica = context.replica;
+  const machine::CommandInfo judged = replica.judge(command, context.options.version);
   if (judged.access == machine::Access::malformed) {
-    const bool is_new = machine.judge(command, UINT16_MAX).access != machine::Access::malformed;
+    const bool is_new = replica.judge(command, UINT16_MAX).access != machine::Access::malformed;
     return is_new ? refuse("ERR unknown command") : fail(NodeError::malformed);
   }
   if (judged.access == machine::Access::read) return admit_read(context, origin, command);
@@ -58,7 +63,11 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
     context.refuse(origin, text);
     return Admitted::done;
   };
-  if (!judged.frees && !judged.order) {
+  // Thesis §3.10: "The prior leader stops accepting new client requests."
+  if (!context.raft->transferee().nobody()) return Admitted::wait;
+  // Other members may be the way out of a full disk.
+  const bool opens = judged.of_node && judged.of_node->op == machine::NodeOp::open_session;
+  if (!judged.frees && !judged.order && (!judged.of_node || opens)) {
     if (!lent.disk.majority_has_room(context)) return refuse(machine::kDiskFullText);
     if (lent.disk.is_full() && lent.disk.expects_other_leader(context)) return Admitted::wait;
     if (lent.disk.is_full()) return refuse(machine::kDiskFullText);
@@ -80,6 +89,9 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   if (replaces && !membership.can_replace(*judged.order)) {
     return refuse("ERR no refused member shows this directory");
   }
+  // The lost directory may have promised not to vote, and the new one does not know of that.
+  if (replaces) lent.raft->end_lease();
+  if (judged.of_node) return admit_of_node(lent, origin, command, *judged.of_node);
   if (judged.needs) {
     if (const auto held = check_value(context, origin, *judged.needs)) return *held;
   }
@@ -91,7 +103,7 @@ std::optional<Requests::Admitted> Requests::check_value(const Context& context,
                                                         const Origin& origin, Bytes key) {
   const bitcask::Found found = context.records().find(key);
   if (found.where != bitcask::Found::Where::file) return std::nullopt;
-  if (found.location != bitcask::kDamageMark && !serves_with_damage(context.options)) {
+  if (found.location != bitcask::kDamageMark && !context.serves_with_damage()) {
     return std::nullopt;
   }
   const WriteCheck::Verdict verdict = write_check_.of(found.location, context.store, context.out());
@@ -127,9 +139,13 @@ void Requests::propose_version(const Lent& lent, u16 version) {
 
 void Requests::propose(const Lent& lent, const Origin& origin, raft::EntryKind kind,
                        Bytes payload) {
+  await_entry(lent, origin,
+              lent.replicator.propose(lent.context, *lent.raft, lent.membership, kind, payload));
+}
+
+/// Raft has just appended the entry at `index` for `origin`.
+void Requests::await_entry(const Lent& lent, const Origin& origin, LogIndex index) {
   const Context& context = lent.context;
-  const LogIndex index =
-      lent.replicator.propose(context, *lent.raft, lent.membership, kind, payload);
   if (origin.kind != Origin::Kind::nobody) {
     proposals_.add(Proposal{.index = index,
                             .term = context.term(),

@@ -58,6 +58,10 @@ ReadResult Requests::on_read(const Context& context, const ReadDone& input) {
 void Requests::go_on(const Lent& lent) {
   const Context& context = lent.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
+  if (lent.membership.directories().is_removed() && !context.leads()) {
+    // No leader sends it entries any more.
+    reads_.expire(kNever, [&](const Origin& it) { context.refuse(it, machine::kRemovedText); });
+  }
   if (reads_.round_due() || reads_.round_overdue(context.now)) ask_for_round(lent);
   while (!context.outbox.budget().spent()) {
     const auto answered = reads_.next_answer(context.replica, context.store, context.out());

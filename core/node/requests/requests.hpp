@@ -70,7 +70,6 @@ class Requests {
 
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(reads_.size() <= context.options.bounds.pending_reads_max);
-    SNOWFLK_ASSERT(forwards_.empty() || !context.members.is_single());
   }
 
  private:
@@ -83,7 +82,13 @@ class Requests {
                            const machine::CommandInfo& judged);
   std::optional<Admitted> check_value(const Context& context, const Origin& origin, Bytes key);
   Admitted admit_write(const Lent& lent, const Origin& origin, Bytes command);
+  void await_entry(const Lent& lent, const Origin& origin, LogIndex index);
   void propose(const Lent& lent, const Origin& origin, raft::EntryKind kind, Bytes payload);
+  // node_commands.cpp
+  Admitted admit_of_node(const Lent& lent, const Origin& origin, Bytes command,
+                         const machine::NodeCommand& own);
+  Admitted change_members(const Lent& lent, const Origin& origin, Bytes changes);
+  Admitted transfer(const Lent& lent, const Origin& origin, u64 target);
   // forwarding.cpp
   Admitted forward(const Lent& lent, const Origin& origin, Bytes command,
                    const machine::CommandInfo& judged);

@@ -14,7 +14,7 @@ constexpr u64 kPieceBytesMin = 48;
 /// Whether this node leads, and `voter` waits for a snapshot such as that up to `snapshot`.
 bool CatchUp::is_served_by(const Context& context, const Facts& facts, NodeId voter,
                            LogIndex snapshot) const {
-  if (!context.leads() || facts.is_in_doubt) return false;
+  if (!context.leads() || facts.is_in_doubt || !context.members.has(voter)) return false;
   const LogIndex needed = rebuilds_.needed_by(voter);
   if (needed != LogIndex{}) return snapshot >= needed;
   return context.raft->progress(voter).state == raft::ProgressState::snapshot;
@@ -55,7 +55,7 @@ void CatchUp::begin_install(const Context& context, const Membership& membership
                          silence < context.options.election_timeout_max * 2;
     return answers && laggards_.may_begin(voter, context.now, context.store.is_quiet());
   };
-  const auto& voters = context.members.voters();
+  const auto& voters = context.members.ids();
   const auto after = std::ranges::upper_bound(voters, last_helped_);
   auto next = std::find_if(after, voters.end(), waits);
   if (next == voters.end()) next = std::find_if(voters.begin(), after, waits);
@@ -120,7 +120,7 @@ void CatchUp::watch_followers(const Context& context, const Membership& membersh
   const LogIndex commit = raft.commit_index();
   const bool can_rebuild =
       membership.can_compact(context.options, raft) && !facts.is_full && !facts.is_in_doubt;
-  for (const NodeId voter : context.members.voters()) {
+  for (const NodeId voter : context.members.ids()) {
     if (voter == context.options.self) continue;
     const raft::Progress& progress = raft.progress(voter);
     std::optional<WallTime>& since = laggards_.of(voter).lacks_since;
@@ -147,7 +147,7 @@ void CatchUp::watch_followers(const Context& context, const Membership& membersh
 /// The last committed entry that is held by a majority of healthy members without `follower`; 0:
 /// there is none.
 LogIndex CatchUp::held_without(const Context& context, NodeId follower) const {
-  const LogIndex held = context.members.majority_index([&](NodeId voter) {
+  const LogIndex held = context.members.majority_reached([&](NodeId voter) {
     const raft::Progress& progress = context.raft->progress(voter);
     const bool is_fit =
         context.now - progress.last_contact < context.options.election_timeout_min &&
@@ -186,7 +186,8 @@ bool CatchUp::on_rebuild(const Context& context, const Membership& membership, N
                          const wire::Rebuild& request) {
   context.peers().set_out_until(from, context.now + context.options.election_timeout_max);
   if (!context.leads() || !membership.can_compact(context.options, *context.raft)) return false;
-  if (request.members != wire::members_hash(context.members.voters())) return false;
+  if (request.members != wire::members_hash(context.options.voters)) return false;
+  if (!context.members.has(from)) return false;
   const LogEnd end{context.raft->log().last_term(), context.raft->log().last_index()};
   // The node may have acknowledged entries of a later leader, so this leader steps down. Even if it
   // has not, the next election brings a term that is late enough.

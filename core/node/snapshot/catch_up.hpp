@@ -24,7 +24,6 @@ class CatchUp {
     bool has_snapshot = false;  // and it is intact
   };
 
-  explicit CatchUp(const raft::Configuration& members) : laggards_(members.voters()) {}
   /// Forgets the last install and the log that it needed, because the store is opened again.
   void cancel();
   /// Ends it while the store stays open.

@@ -24,7 +24,8 @@ std::vector<std::byte> snapshot_state(const Context& context, const Membership& 
   std::vector<std::byte> terms;
   std::vector<std::byte> machine;
   std::vector<std::byte> directories;
-  encode_directories(membership.directories().ids(), directories);
+  const DirectoryTable& table = membership.directories().table();
+  if (!table.has_changed()) table.encode_ids(directories);
   encode_terms(terms_until(context.raft->log(), applied), terms);
   save_machine(context.replica.machine(), membership.versions().in_use(applied), machine);
   const auto [since, version] = membership.versions().begun_by(applied);
@@ -39,6 +40,8 @@ std::vector<std::byte> snapshot_state(const Context& context, const Membership& 
                               .terms = terms,
                               .machine = machine},
                 encoded);
+  append_rest(context.raft->log().configured_at(applied), table, context.replica.sessions(),
+              encoded);
   return encoded;
 }
 
@@ -101,7 +104,7 @@ Compactor::Outcome Compactor::go_on(const Context& context, const Membership& me
 /// What stays of the log, so that followers need no snapshot.
 bitcask::Snapshots::Kept Compactor::kept_of_log(const Context& context, const Facts& facts) const {
   SNOWFLK_ASSERT(facts.kept_after <= context.replica.applied());
-  if (context.members.is_single()) return {.after = context.replica.applied()};
+  if (context.is_alone()) return {.after = context.replica.applied()};
   if (facts.room.is_full) return {.after = facts.kept_after};
   const bool for_repairs = context.now < expects_repairs_until_ && !compacts_all();
   const bitcask::Snapshots::Kept kept{
@@ -189,7 +192,7 @@ ReadResult Compactor::on_read(const Context& context, const ReadDone& input) {
   const ReadResult merged = ReadResult::of(
       merges_.on_read(input.id, input.bytes, context.records(), context.store, context.out()),
       merges_);
-  if (merged.place && serves_with_damage(context.options)) merges_.skip_rotten();
+  if (merged.place && context.serves_with_damage()) merges_.skip_rotten();
   return merged;
 }
 

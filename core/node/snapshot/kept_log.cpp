@@ -39,7 +39,7 @@ LogIndex CatchUp::kept_after(const Context& context, const DiskRoom& room) const
   LogIndex after = context.replica.applied();
   if (sender_.active()) after = std::min(after, sender_.index());
   if (!context.leads()) return after;
-  for (const NodeId voter : context.members.voters()) {
+  for (const NodeId voter : context.members.ids()) {
     const raft::Progress& progress = context.raft->progress(voter);
     if (progress.match_index >= after || progress.state == raft::ProgressState::snapshot) continue;
     const bool answers =

@@ -6,7 +6,6 @@
 #include <optional>
 #include <vector>
 
-#include "core/base/assert.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 
@@ -24,18 +23,19 @@ class Laggards {
     SNOWFLK_STATE(id, lacks_since, no_log_until, no_snapshot_until, paused_until);
   };
 
-  explicit Laggards(const std::vector<NodeId>& voters) {
-    for (const NodeId voter : voters) followers_.push_back({.id = voter});
+  Follower& of(NodeId member) {
+    const auto found = std::ranges::find(followers_, member, &Follower::id);
+    return found != followers_.end() ? *found : followers_.emplace_back(Follower{.id = member});
   }
-
-  /// REQUIRES of both: `voter` is a voter.
-  Follower& of(NodeId voter) { return followers_[place_of(voter)]; }
-  [[nodiscard]] const Follower& of(NodeId voter) const { return followers_[place_of(voter)]; }
+  [[nodiscard]] Follower of(NodeId member) const {
+    const auto found = std::ranges::find(followers_, member, &Follower::id);
+    return found != followers_.end() ? *found : Follower{.id = member};
+  }
 
   /// Whether it is time to look at the followers again. What was known in other terms is forgotten.
   bool is_due(Instant now, Duration every, Term term) {
     if (term != term_) {
-      for (Follower& follower : followers_) follower = {.id = follower.id};
+      followers_.clear();
     } else if (now < look_at_) {
       return false;
     }
@@ -54,18 +54,12 @@ class Laggards {
   void merged() { awaits_merges_ = false; }
   /// Whether an install may begin. `quiet`: the leader is idle, so an install holds back no files.
   [[nodiscard]] bool may_begin(NodeId voter, Instant now, bool quiet) const {
-    const Follower& follower = of(voter);
+    const Follower follower = of(voter);
     if (awaits_merges_ || now < follower.no_snapshot_until) return false;
     return quiet || now >= follower.paused_until;
   }
 
  private:
-  [[nodiscard]] std::size_t place_of(NodeId voter) const {
-    const auto found = std::ranges::find(followers_, voter, &Follower::id);
-    SNOWFLK_ASSERT(found != followers_.end());
-    return static_cast<std::size_t>(found - followers_.begin());
-  }
-
   std::vector<Follower> followers_;
   Term term_;
   Instant look_at_;

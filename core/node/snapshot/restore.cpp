@@ -12,6 +12,7 @@ void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundF
   SNOWFLK_ASSERT(!begun_);
   begun_ = true;
   first_version_ = options.first_version;
+  founders_ = options.voters;
   prepare(replica.machine(), options);
   const bitcask::Manifest& manifest = store.counted();
   snapshot_ = manifest.snapshot;
@@ -108,7 +109,8 @@ bool Restore::take(Bytes bytes, machine::Replica& replica) {
 
 bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
   const auto state = trace::decode<SnapshotState>(bytes);
-  if (!state || !bytes.empty()) return false;
+  auto rest = state ? decode_rest(*state, bytes) : std::nullopt;
+  if (!rest) return false;
   auto terms = decode_terms(state->terms);
   if (!terms || terms->empty() || terms->back().last != state->index) return false;
   index_ = state->index;
@@ -116,8 +118,13 @@ bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
   version_since_ = state->version_since;
   version_ = state->version;
   terms_ = std::move(*terms);
-  as_of_ = state->as_of;
-  directories_ = decode_directories(state->directories);
+  // The snapshot of a backup may have other founders.
+  directories_ = rest->table.has_changed()
+                     ? std::move(rest->table)
+                     : DirectoryTable::of(state->as_of, founders_, state->directories)
+                           .value_or(DirectoryTable{});
+  configured_ = std::move(rest->configured);
+  replica.sessions() = std::move(rest->sessions);
   replica.restore(state->index, state->digest);
   // An earlier hint holds an earlier state, whose fields may have had other places.
   if (index_ != snapshot_) return true;

@@ -42,8 +42,8 @@ class Restore {
   [[nodiscard]] LogIndex version_since() const { return version_since_; }
   [[nodiscard]] u16 version() const { return version_; }
   [[nodiscard]] const std::vector<raft::TermRun>& terms() const { return terms_; }
-  [[nodiscard]] LogIndex as_of() const { return as_of_; }
-  [[nodiscard]] const std::vector<u64>& directories() const { return directories_; }
+  [[nodiscard]] const DirectoryTable& directories() const { return directories_; }
+  [[nodiscard]] const std::optional<raft::Configured>& configured() const { return configured_; }
 
  private:
   struct Hint {
@@ -65,6 +65,7 @@ class Restore {
   bool begun_ = false;
   bool used_copy_ = false;
   u16 first_version_ = 0;
+  std::vector<NodeId> founders_;
   std::string refusal_;
   u32 keys_ = 0;       // that the manifest counts
   LogIndex snapshot_;  // that the manifest names
@@ -78,11 +79,11 @@ class Restore {
   LogIndex version_since_;
   u16 version_ = 0;
   std::vector<raft::TermRun> terms_;
-  LogIndex as_of_;
-  std::vector<u64> directories_;
-  SNOWFLK_STATE(begun_, used_copy_, first_version_, refusal_, keys_, snapshot_, hints_, next_,
-                read_, tries_, decoder_, index_, stamp_, version_since_, version_, terms_, as_of_,
-                directories_);
+  DirectoryTable directories_;
+  std::optional<raft::Configured> configured_;
+  SNOWFLK_STATE(begun_, used_copy_, first_version_, founders_, refusal_, keys_, snapshot_, hints_,
+                next_, read_, tries_, decoder_, index_, stamp_, version_since_, version_, terms_,
+                directories_, configured_);
 };
 
 }  // namespace snowflk::node

@@ -9,7 +9,51 @@ namespace {
 
 constexpr std::size_t kTermBytes = 2 * sizeof(u64);
 
+struct EncodedRest {
+  static constexpr std::string_view kName = "snapshot_rest";
+  LogIndex configured;
+  Bytes configuration;
+  Term as_of_term;
+  Bytes members;
+  Bytes sessions;
+  SNOWFLK_FIELDS(EncodedRest, configured, configuration, as_of_term, members, sessions);
+};
+
 }  // namespace
+
+void append_rest(const raft::Configured* configured, const DirectoryTable& table,
+                 const machine::Sessions& sessions, std::vector<std::byte>& out) {
+  if (configured == nullptr && !table.has_changed() && sessions.size() == 0) return;
+  std::vector<std::byte> configuration;
+  std::vector<std::byte> members;
+  std::vector<std::byte> saved;
+  if (configured != nullptr) configured->configuration.encode(configuration);
+  if (table.has_changed()) bitcask::encode_known(table.rows, members);
+  sessions.save(saved);
+  trace::encode(EncodedRest{.configured = configured != nullptr ? configured->index : LogIndex{},
+                            .configuration = configuration,
+                            .as_of_term = table.as_of_term,
+                            .members = members,
+                            .sessions = saved},
+                out);
+}
+
+std::optional<SnapshotRest> decode_rest(const SnapshotState& state, Bytes bytes) {
+  if (bytes.empty()) return SnapshotRest{};
+  const auto encoded = trace::decode<EncodedRest>(bytes);
+  if (!encoded || !bytes.empty() || encoded->configured > state.index) return std::nullopt;
+  auto rows = bitcask::decode_known(encoded->members);
+  auto sessions = machine::Sessions::load(encoded->sessions);
+  if (!rows || !sessions || rows->empty() != (encoded->as_of_term == Term{})) return std::nullopt;
+  SnapshotRest rest{
+      .table = {.as_of = state.as_of, .as_of_term = encoded->as_of_term, .rows = *std::move(rows)},
+      .sessions = *std::move(sessions)};
+  if (encoded->configured == LogIndex{}) return rest;
+  auto configuration = raft::Configuration::decode(encoded->configuration);
+  if (!configuration) return std::nullopt;
+  rest.configured = {.index = encoded->configured, .configuration = *std::move(configuration)};
+  return rest;
+}
 
 void prepare(machine::Machine& machine, const Options& options) {
   machine.set_bound(options.bounds.state_bytes_max);
@@ -51,20 +95,6 @@ std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto) {
     terms.back().last = index;
   }
   return terms;
-}
-
-void encode_directories(const std::vector<u64>& directories, std::vector<std::byte>& out) {
-  out.resize(directories.size() * sizeof(u64));
-  std::byte* at = out.data();
-  for (const u64 directory : directories) at = trace::store(at, directory);
-}
-
-std::vector<u64> decode_directories(Bytes bytes) {
-  std::vector<u64> directories(bytes.size() / sizeof(u64));
-  for (std::size_t i = 0; i < directories.size(); ++i) {
-    directories[i] = trace::loaded<u64>(bytes.data() + i * sizeof(u64));
-  }
-  return directories;
 }
 
 void encode_terms(const std::vector<raft::TermRun>& terms, std::vector<std::byte>& out) {

@@ -9,7 +9,9 @@
 #include "core/base/describe.hpp"
 #include "core/base/types.hpp"
 #include "core/machine/machine.hpp"
+#include "core/machine/sessions.hpp"
 #include "core/node/api/options.hpp"
+#include "core/node/membership/directory_table.hpp"
 #include "core/raft/log.hpp"
 
 namespace snowflk::node {
@@ -21,13 +23,25 @@ struct SnapshotState {
   WallTime stamp;          // the latest of an entry up to there
   LogIndex version_since;  // the entry that began the cluster's version; 0: no entry did
   u16 version = 0;
-  LogIndex as_of;     // of the last entry that has replaced a member's directory
-  Bytes directories;  // a u64 for each member (member_directories.hpp)
+  LogIndex as_of;     // of the last entry that has replaced or changed members
+  Bytes directories;  // a u64 for each founder (member_directories.hpp), unless they have changed
   Bytes terms;        // of all entries up to `index`: {last u64, term u64} for each term
   Bytes machine;      // what the state machine keeps besides its records
   SNOWFLK_FIELDS(SnapshotState, index, digest, stamp, version_since, version, as_of, directories,
                  terms, machine);
 };
+
+/// What minor 5 has added. It follows a SnapshotState if the cluster has used any of it.
+struct SnapshotRest {
+  std::optional<raft::Configured> configured{};  // the last configuration up to the snapshot
+  DirectoryTable table{};                        // without rows unless the members have changed
+  machine::Sessions sessions{};
+};
+/// `configured` may be null.
+void append_rest(const raft::Configured* configured, const DirectoryTable& table,
+                 const machine::Sessions& sessions, std::vector<std::byte>& out);
+/// `bytes`: those after `state`. Nothing if append_rest() cannot have written them.
+std::optional<SnapshotRest> decode_rest(const SnapshotState& state, Bytes bytes);
 
 /// Gives a new machine the rules that hold before the first entry.
 void prepare(machine::Machine& machine, const Options& options);
@@ -45,8 +59,6 @@ std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto);
 /// The same of the terms that a snapshot holds.
 std::vector<raft::TermRun> terms_until(std::vector<raft::TermRun> terms, LogIndex upto);
 
-void encode_directories(const std::vector<u64>& directories, std::vector<std::byte>& out);
-std::vector<u64> decode_directories(Bytes bytes);
 void encode_terms(const std::vector<raft::TermRun>& terms, std::vector<std::byte>& out);
 /// Nothing if these are no terms that a log can have.
 std::optional<std::vector<raft::TermRun>> decode_terms(Bytes bytes);

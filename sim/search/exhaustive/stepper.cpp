@@ -151,7 +151,7 @@ void Stepper::receive(SmallWorld& world, const Action& action) {
   }
   entries_.clear();
   for (const u8 entry : message.entries) entries_.push_back(entry_info(entry));
-  raft.on(now, node_id(action.other), message_of(message), entries_, output_);
+  raft.on(now, node_id(action.other), message_of(message), {entries_}, output_);
   finish(world, action.node);
 }
 

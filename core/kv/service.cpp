@@ -1,0 +1,127 @@
+// From a client's words to the commands of machine/node_command.hpp.
+#include "core/kv/service.hpp"
+
+#include <algorithm>
+
+#include "core/machine/limits.hpp"
+#include "core/trace/codec.hpp"
+#include "core/wire/number.hpp"
+
+namespace snowflk::kv {
+namespace {
+
+using machine::MemberChange;
+using machine::MemberVerb;
+using machine::NodeCommand;
+using machine::NodeOp;
+using Words = std::span<const Bytes>;
+using Encoded = std::expected<void, CommandError>;
+
+constexpr std::size_t kCallWords = 3;  // before the command
+
+/// The error is that of Redis.
+std::expected<u64, CommandError> number_in(Bytes word, i64 most = INT64_MAX) {
+  const auto number = wire::parse_integer(as_text(word));
+  if (number && *number >= 1 && *number <= most) return static_cast<u64>(*number);
+  return std::unexpected{CommandError{std::string{kNotAnIntegerText}}};
+}
+
+/// Takes one change off the front of `words`: ADD member directory address, PROMOTE member,
+/// REMOVE member, or ADDRESS member address.
+std::expected<MemberChange, CommandError> take_change(Words& words) {
+  constexpr std::array kVerbs{MemberVerb::add, MemberVerb::promote, MemberVerb::remove,
+                              MemberVerb::address};
+  const auto* verb =
+      std::ranges::find_if(kVerbs, [&](MemberVerb it) { return is_word(words[0], name_of(it)); });
+  if (verb == kVerbs.end()) return std::unexpected{syntax_error()};
+  const bool adds = *verb == MemberVerb::add;
+  const bool has_address = adds || *verb == MemberVerb::address;
+  const std::size_t count = 2 + (adds ? 1U : 0U) + (has_address ? 1U : 0U);
+  if (words.size() < count) return std::unexpected{syntax_error()};
+  const auto member = number_in(words[1], UINT32_MAX);
+  const auto directory = adds ? number_in(words[2]) : std::expected<u64, CommandError>{0};
+  if (!member || !directory) return std::unexpected{member ? directory.error() : member.error()};
+  const MemberChange change{.verb = *verb,
+                            .member = {static_cast<u32>(*member)},
+                            .directory = *directory,
+                            .address = has_address ? words[count - 1] : Bytes{}};
+  words = words.subspan(count);
+  return change;
+}
+
+Encoded encode_changes(Words words, std::vector<std::byte>& out) {
+  std::vector<std::byte> changes;
+  for (std::size_t count = 0; !words.empty(); ++count) {
+    const auto change = take_change(words);
+    if (!change) return std::unexpected{change.error()};
+    if (count == MemberChange::kAtOnceMax || change->address.size() > machine::kKeyBytesMax / 64) {
+      return std::unexpected{CommandError{"ERR the change is too large"}};
+    }
+    trace::encode(*change, changes);
+  }
+  trace::encode(NodeCommand{.op = NodeOp::change_members, .changes = changes}, out);
+  return {};
+}
+
+/// `words`: none, or the number that the command is about.
+Encoded encode_about(NodeOp op, Words words, i64 most, std::vector<std::byte>& out) {
+  const auto subject =
+      words.empty() ? std::expected<u64, CommandError>{0} : number_in(words[0], most);
+  if (!subject) return std::unexpected{subject.error()};
+  trace::encode(NodeCommand{.op = op, .subject = *subject}, out);
+  return {};
+}
+
+Encoded encode_session(Words words, std::vector<std::byte>& out) {
+  const bool opens = is_word(words[0], "open") && words.size() == 1;
+  const bool closes = is_word(words[0], "close") && words.size() == 2;
+  if (!opens && !closes) {
+    return std::unexpected{CommandError{"ERR SNOWFLK.SESSION takes OPEN, or CLOSE and a session"}};
+  }
+  return encode_about(opens ? NodeOp::open_session : NodeOp::close_session, words.subspan(1),
+                      INT64_MAX, out);
+}
+
+}  // namespace
+
+std::span<const Bytes> without_session(std::span<const Bytes> args) {
+  const bool is_call = args.size() > kCallWords && is_word(args[0], "snowflk.call");
+  return is_call ? args.subspan(kCallWords) : args;
+}
+
+Encoded Service::encode(Words args, std::vector<std::byte>& out) const {
+  // All these names have a dot, and most others need no second search.
+  const bool has_dot = std::ranges::find(args[0], std::byte{'.'}) != args[0].end();
+  const CommandSpec* const spec = has_dot ? commands().find(args[0]) : nullptr;
+  if (spec == nullptr || (spec->flags & kOfNode) == 0) return encode_own(args, out);
+  if (const auto called = commands().check(args); !called) return std::unexpected{called.error()};
+  const Words words = args.subspan(1);
+  if (spec->name == "snowflk.call") return encode_call(args, out);
+  if (spec->name == "snowflk.session") return encode_session(words, out);
+  if (spec->name == "raft.change") return encode_changes(words, out);
+  if (words.size() > 1) return std::unexpected{wrong_arity(spec->name)};
+  return encode_about(NodeOp::transfer, words, UINT32_MAX, out);
+}
+
+Encoded Service::encode_call(Words args, std::vector<std::byte>& out) const {
+  const auto session = number_in(args[1]);
+  const auto sequence = number_in(args[2]);
+  if (!session || !sequence) return std::unexpected{session ? sequence.error() : session.error()};
+  const Words words = args.subspan(kCallWords);
+  const auto called = commands().check(words);
+  if (!called) return std::unexpected{called.error()};
+  if (((*called)->flags & (kConnection | kAdmin | kOfNode)) != 0) {
+    return std::unexpected{
+        CommandError{"ERR '" + std::string{(*called)->name} + "' cannot be called in a session"}};
+  }
+  const std::size_t start = out.size();
+  if (auto encoded = encode_own(words, out); !encoded) return encoded;
+  if (out.size() - start + machine::SessionTag::kBytes > machine::kCommandBytesMax) {
+    out.resize(start);
+    return std::unexpected{CommandError{"ERR command is too large for a session"}};
+  }
+  machine::put_in_session({.session = *session, .sequence = *sequence}, start, out);
+  return {};
+}
+
+}  // namespace snowflk::kv

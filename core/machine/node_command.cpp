@@ -1,0 +1,45 @@
+#include "core/machine/node_command.hpp"
+
+#include "core/machine/limits.hpp"
+#include "core/trace/codec.hpp"
+
+namespace snowflk::machine {
+
+static_assert(trace::kEncodedSize<SessionTag> == SessionTag::kBytes);
+
+std::optional<NodeCommand> decode_node_command(Bytes command) {
+  if (command.empty() || command.front() != std::byte{kNodeCommandVersion}) return std::nullopt;
+  const auto decoded = trace::decode<NodeCommand>(command);
+  if (!decoded || !command.empty()) return std::nullopt;
+  const bool is_whole = decoded->op == NodeOp::change_members
+                            ? decode_changes(decoded->changes).has_value()
+                            : decoded->changes.empty();
+  return is_whole ? std::optional{*decoded} : std::nullopt;
+}
+
+std::optional<std::vector<MemberChange>> decode_changes(Bytes changes) {
+  std::vector<MemberChange> all;
+  do {
+    const auto change = trace::decode<MemberChange>(changes);
+    if (!change || change->member.nobody() || all.size() == MemberChange::kAtOnceMax) return {};
+    all.push_back(*change);
+  } while (!changes.empty());
+  return all;
+}
+
+void put_in_session(const SessionTag& tag, std::size_t start, std::vector<std::byte>& out) {
+  SNOWFLK_ASSERT(start < out.size());
+  out[start] |= std::byte{kInSession};
+  trace::encode(tag, out);
+}
+
+std::optional<SessionCall> decode_session_call(Bytes command) {
+  if (command.size() <= SessionTag::kBytes || command.size() > kCommandBytesMax) return {};
+  if ((command.front() & std::byte{kInSession}) == std::byte{0}) return {};
+  Bytes tail = command.last(SessionTag::kBytes);
+  const auto tag = trace::decode<SessionTag>(tail);
+  if (!tag || tag->sequence == 0) return {};
+  return SessionCall{.tag = *tag, .command = command.first(command.size() - SessionTag::kBytes)};
+}
+
+}  // namespace snowflk::machine

@@ -1,0 +1,79 @@
+// Commands that are the same for every state machine, because no machine carries them out: changes
+// of the members, transfers, and sessions. They came with minor 5.
+//
+// A command of a machine becomes a call in a session by the highest bit of its first byte, and by a
+// SessionTag behind it. So its records stay where they are.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/base/describe.hpp"
+#include "core/base/types.hpp"
+
+namespace snowflk::machine {
+
+inline constexpr u16 kNodeCommandsSince = 5;
+/// Commands of machines begin with a lower number.
+inline constexpr u8 kNodeCommandVersion = 3;
+inline constexpr u8 kInSession = 0x80;
+
+/// The number with which a command of a machine begins.
+constexpr u8 version_in(std::byte first) {
+  return static_cast<u8>(std::to_integer<u8>(first) & ~kInSession);
+}
+
+/// The bounds of all sessions from an entry on.
+struct SessionBounds {
+  static constexpr std::string_view kName = "session_bounds";
+  u64 sessions = 0;
+  u64 bytes = 0;  // of all stored replies
+  u64 idle_ms = 0;
+  SNOWFLK_FIELDS(SessionBounds, sessions, bytes, idle_ms);
+};
+
+SNOWFLK_ENUM(NodeOp, change_members, transfer, open_session, close_session);
+
+struct NodeCommand {
+  static constexpr std::string_view kName = "node_command";
+  u8 version = kNodeCommandVersion;
+  NodeOp op = NodeOp::change_members;
+  u64 subject = 0;         // the session to close; or the member that is to lead, 0: any
+  SessionBounds bounds{};  // of open_session; the leader fills them in
+  Bytes changes{};         // of change_members: a MemberChange for each
+  SNOWFLK_FIELDS(NodeCommand, version, op, subject, bounds, changes);
+};
+/// Nothing if `command` is none. Borrows it.
+std::optional<NodeCommand> decode_node_command(Bytes command);
+
+SNOWFLK_ENUM(MemberVerb, add, promote, remove, address);
+
+struct MemberChange {
+  static constexpr std::string_view kName = "member_change";
+  static constexpr std::size_t kAtOnceMax = 64;
+  MemberVerb verb = MemberVerb::add;
+  NodeId member{};
+  u64 directory = 0;  // of add
+  Bytes address{};    // of add and address
+  SNOWFLK_FIELDS(MemberChange, verb, member, directory, address);
+};
+/// Nothing unless `changes` are 1 to kAtOnceMax of them. Borrows the bytes.
+std::optional<std::vector<MemberChange>> decode_changes(Bytes changes);
+
+struct SessionTag {
+  static constexpr std::string_view kName = "session_tag";
+  static constexpr std::size_t kBytes = 16;
+  u64 session = 0;
+  u64 sequence = 0;  // from 1 on
+  SNOWFLK_FIELDS(SessionTag, session, sequence);
+};
+struct SessionCall {
+  SessionTag tag;
+  Bytes command;  // for the machine
+};
+/// Makes the command from `start` to the end of `out` a call in a session.
+void put_in_session(const SessionTag& tag, std::size_t start, std::vector<std::byte>& out);
+/// Nothing if `command` is no call in a session. Borrows it.
+std::optional<SessionCall> decode_session_call(Bytes command);
+
+}  // namespace snowflk::machine

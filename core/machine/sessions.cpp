@@ -1,0 +1,134 @@
+#include "core/machine/sessions.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/trace/codec.hpp"
+
+namespace snowflk::machine {
+namespace {
+
+/// An id is the index of its entry, and so many bits of the entry's time. So a client of a cluster
+/// that was restored from a backup hardly meets another session with its id.
+constexpr u64 kTimeBits = 16;
+/// A reply keeps the memory of the one before it only up to this size.
+constexpr std::size_t kSpareBytesMax = 256;
+
+struct SavedSession {
+  static constexpr std::string_view kName = "session";
+  u64 id = 0;
+  u64 sequence = 0;
+  LogIndex used_in;
+  WallTime used_at;
+  Bytes reply;
+  SNOWFLK_FIELDS(SavedSession, id, sequence, used_in, used_at, reply);
+};
+
+}  // namespace
+
+std::size_t Sessions::place_of(u64 session) const {
+  const auto found = std::ranges::lower_bound(sessions_, session, {}, &Session::id);
+  if (found == sessions_.end() || found->id != session) return sessions_.size();
+  return static_cast<std::size_t>(found - sessions_.begin());
+}
+
+/// The stamps of a log never fall, so the difference is not negative.
+bool Sessions::has_expired(const Session& session, WallTime time) const {
+  return static_cast<u64>(time.value) - static_cast<u64>(session.used_at.value) > bounds_.idle_ms;
+}
+
+template <class Is>
+void Sessions::drop_if(Is is) {
+  std::erase_if(sessions_, is);
+  bytes_ = 0;
+  for (const Session& session : sessions_) bytes_ += session.reply.size();
+}
+
+u64 Sessions::open(const SessionBounds& bounds, LogIndex index, WallTime time) {
+  // This comes first: a longer time in the new bounds must not revive a session.
+  drop_if([&](const Session& session) { return has_expired(session, time); });
+  bounds_ = bounds;
+  const u64 id =
+      index.value << kTimeBits | (static_cast<u64>(time.value) & ((1U << kTimeBits) - 1));
+  sessions_.push_back({.id = id, .used_in = index, .used_at = time});
+  keep_bounds();
+  return id;
+}
+
+bool Sessions::close(u64 session, WallTime time) {
+  const std::size_t at = place_of(session);
+  if (at == sessions_.size()) return false;
+  const bool was_open = !has_expired(sessions_[at], time);
+  bytes_ -= sessions_[at].reply.size();
+  sessions_.erase(sessions_.begin() + static_cast<std::ptrdiff_t>(at));
+  if (sessions_.empty()) bounds_ = {};  // save() would not keep them.
+  return was_open;
+}
+
+Sessions::Verdict Sessions::judge(const SessionTag& call, WallTime time) const {
+  const std::size_t at = place_of(call.session);
+  if (at == sessions_.size() || has_expired(sessions_[at], time)) return Verdict::expired;
+  if (call.sequence == sessions_[at].sequence) return Verdict::repeated;
+  return call.sequence < sessions_[at].sequence ? Verdict::outdated : Verdict::is_new;
+}
+
+void Sessions::record(const SessionTag& call, Bytes reply, LogIndex index, WallTime time) {
+  SNOWFLK_ASSERT(judge(call, time) == Verdict::is_new);
+  Session& session = sessions_[place_of(call.session)];
+  bytes_ = bytes_ - session.reply.size() + reply.size();
+  if (session.reply.capacity() > kSpareBytesMax) session.reply = std::vector<std::byte>{};
+  session.reply.assign(reply.begin(), reply.end());
+  session.sequence = call.sequence;
+  session.used_in = index;
+  session.used_at = time;
+  keep_bounds();
+}
+
+/// Past a bound, the sessions that were idle for longest expire until an eighth of it is free, so
+/// that this work is rare. The one that was used last always stays.
+void Sessions::keep_bounds() {
+  const bool too_many = sessions_.size() > bounds_.sessions;
+  const bool too_large = bytes_ > bounds_.bytes;
+  if (!too_many && !too_large) return;
+  std::vector<std::pair<LogIndex, u64>> uses;
+  uses.reserve(sessions_.size());
+  for (const Session& session : sessions_) uses.emplace_back(session.used_in, session.reply.size());
+  std::ranges::sort(uses);
+  const u64 sessions_max = bounds_.sessions - (too_many ? bounds_.sessions / 8 : 0);
+  const u64 bytes_max = bounds_.bytes - (too_large ? bounds_.bytes / 8 : 0);
+  std::size_t first = 0;
+  for (u64 bytes = bytes_; first + 1 < uses.size(); ++first) {
+    if (uses.size() - first <= sessions_max && bytes <= bytes_max) break;
+    bytes -= uses[first].second;
+  }
+  drop_if([&](const Session& session) { return session.used_in < uses[first].first; });
+}
+
+void Sessions::save(std::vector<std::byte>& out) const {
+  if (sessions_.empty()) return;
+  trace::encode(bounds_, out);
+  for (const Session& it : sessions_) {
+    trace::encode(SavedSession{it.id, it.sequence, it.used_in, it.used_at, it.reply}, out);
+  }
+}
+
+std::optional<Sessions> Sessions::load(Bytes saved) {
+  Sessions loaded;
+  if (saved.empty()) return loaded;
+  const auto bounds = trace::decode<SessionBounds>(saved);
+  if (!bounds) return std::nullopt;
+  loaded.bounds_ = *bounds;
+  while (!saved.empty()) {
+    const auto row = trace::decode<SavedSession>(saved);
+    if (!row || (loaded.size() != 0 && row->id <= loaded.sessions_.back().id)) return std::nullopt;
+    loaded.sessions_.push_back({.id = row->id,
+                                .sequence = row->sequence,
+                                .used_in = row->used_in,
+                                .used_at = row->used_at,
+                                .reply = {row->reply.begin(), row->reply.end()}});
+    loaded.bytes_ += row->reply.size();
+  }
+  return loaded;
+}
+
+}  // namespace snowflk::machine

@@ -1,0 +1,129 @@
+// Which configuration holds, which one an operator wants, and who can lead next.
+#include <algorithm>
+
+#include "core/node/membership/membership.hpp"
+
+namespace snowflk::node {
+namespace {
+
+using machine::MemberChange;
+using machine::MemberVerb;
+
+/// The configuration that is being planned. A change that is made already is no error, so that an
+/// operator can repeat a command whose outcome is unknown.
+class Plan {
+ public:
+  Plan(const raft::Configuration& from, const DirectoryTable& table)
+      : members_(from.members()), highest_(from.highest()), table_(table) {}
+
+  /// Returns the error, if there is one.
+  std::optional<std::string> take(const MemberChange& change) {
+    const std::string name = text_of(std::vector{change.member});
+    const auto found = std::ranges::find(members_, change.member, &raft::Member::id);
+    const bool is_member = found != members_.end();
+    if (!is_plain(change.address)) return "ERR that is no address";
+    if (change.verb == MemberVerb::add) return is_member ? add_again(change, *found) : add(change);
+    if (!is_member && change.verb == MemberVerb::remove && change.member <= highest_) return {};
+    if (!is_member) return "ERR there is no " + name;
+    if (change.verb == MemberVerb::promote) found->is_voter = true;
+    if (change.verb == MemberVerb::address) found->address = as_text(change.address);
+    if (change.verb == MemberVerb::remove) members_.erase(found);
+    return {};
+  }
+
+  [[nodiscard]] std::expected<raft::Configuration, std::string> result() const {
+    if (auto next = raft::Configuration::of(members_, highest_)) return *std::move(next);
+    const auto voters = std::ranges::count_if(members_, &raft::Member::is_voter);
+    if (voters == 0) return std::unexpected{"ERR a cluster needs a voter"};
+    return std::unexpected{"ERR a cluster has at most " + std::to_string(raft::kVotersMax) +
+                           " voters, and " + std::to_string(raft::kMembersMax) + " members"};
+  }
+
+ private:
+  /// An address is one word of a line.
+  static bool is_plain(Bytes address) {
+    return address.size() <= raft::kAddressBytesMax &&
+           std::ranges::all_of(as_text(address), [](char c) { return c > ' ' && c <= '~'; });
+  }
+
+  /// A number is never used twice: a removed node may still be running.
+  std::optional<std::string> add(const MemberChange& change) {
+    if (change.directory == 0) return "ERR a newcomer needs a directory";
+    if (change.member <= highest_) {
+      return "ERR the number of a newcomer must be higher than " + std::to_string(highest_.value);
+    }
+    highest_ = change.member;
+    members_.push_back({.id = change.member,
+                        .directory = change.directory,
+                        .address = std::string{as_text(change.address)}});
+    return {};
+  }
+
+  [[nodiscard]] std::optional<std::string> add_again(const MemberChange& change,
+                                                     const raft::Member& member) const {
+    const bool is_same =
+        change.directory == member.directory || change.directory == table_.id_of(member.id);
+    if (is_same && change.directory != 0) return {};
+    return "ERR " + text_of(std::vector{member.id}) + " exists, with another data directory";
+  }
+
+  std::vector<raft::Member> members_;
+  NodeId highest_;
+  const DirectoryTable& table_;
+};
+
+}  // namespace
+
+void Membership::take_configuration(const raft::Raft& raft) {
+  members_ = raft.configuration();
+  configured_ = raft.configuration_index();
+  versions_.set_members(members_.ids());
+}
+
+raft::Configuration Membership::meant_by(LogIndex index, raft::Configuration named) const {
+  if (index <= directories_.restored()) return founders_;
+  return named;
+}
+
+void Membership::on_applied(const Context& context, LogIndex index, Term term) {
+  const raft::Configured* entry = context.raft->log().configured_at(index);
+  SNOWFLK_ASSERT(entry != nullptr && entry->index == index);
+  const bool removed = directories_.is_removed();
+  directories_.follow(entry->configuration, index, term);
+  if (directories_.is_removed() && !removed) context.emit(Removed{});
+}
+
+std::vector<NodeId> Membership::others() const {
+  std::vector<NodeId> others;
+  for (const bitcask::KnownDirectory& row : directories_.table().rows) others.push_back(row.member);
+  if (configured_ > directories_.as_of()) others = members_.ids();
+  std::erase(others, self_);
+  return others;
+}
+
+std::expected<raft::Configuration, std::string> Membership::plan(Bytes changes) const {
+  SNOWFLK_ASSERT(!members_.is_joint());
+  const auto wanted = machine::decode_changes(changes);
+  SNOWFLK_ASSERT(wanted.has_value());
+  Plan plan{members_, directories_.table()};
+  for (const MemberChange& change : *wanted) {
+    if (auto error = plan.take(change)) return std::unexpected{*std::move(error)};
+  }
+  return plan.result();
+}
+
+/// Voters of earlier versions would ignore the request for their votes.
+bool Membership::can_take_over(const Context& context, NodeId member) const {
+  const auto knows_transfers = [&](NodeId it) { return versions_.of(it) >= raft::kWholeRaftSince; };
+  return knows_transfers(self_) && knows_transfers(member) &&
+         members_.holds_for_majority(knows_transfers) && !directories_.refuses(member) &&
+         context.raft->answers(context.now, member) &&
+         context.peers().has_room(member, context.now);
+}
+
+NodeId Membership::successor(const Context& context) const {
+  return context.raft->successor(context.now,
+                                 [&](NodeId member) { return can_take_over(context, member); });
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,49 @@
+#include "core/node/membership/logged_configurations.hpp"
+
+#include <algorithm>
+
+namespace snowflk::node {
+namespace {
+
+const bitcask::RecoveredEntry& entry_at(const bitcask::Store& store, LogIndex index) {
+  return store.recovered().entries[index - store.recovered().floor - 1];
+}
+
+}  // namespace
+
+bool LoggedConfigurations::go_on(const Context& context) {
+  const bitcask::Store& store = context.store;
+  looked_at_ = std::max(looked_at_, store.snapshot());
+  while (!read_ && looked_at_ < store.last_index()) {
+    looked_at_ = looked_at_.next();
+    if (entry_at(store, looked_at_).kind != static_cast<u8>(raft::EntryKind::configuration))
+      continue;
+    tries_ = {};
+    read_ = store.read_payload(looked_at_, context.out());
+  }
+  return !read_;
+}
+
+ReadResult LoggedConfigurations::on_read(const Context& context, const ReadDone& input) {
+  if (read_ != input.id) return {};
+  const bitcask::Store& store = context.store;
+  if (store.state() != bitcask::StoreState::ready) return {bitcask::ReadStatus::taken};
+  std::vector<std::byte> payload(entry_at(store, looked_at_).size);
+  const auto intact = input.bytes ? store.check_payload(looked_at_, *input.bytes, payload)
+                                  : std::unexpected{bitcask::ReadFault::too_short};
+  if (auto decoded = intact ? raft::Configuration::decode(payload) : std::nullopt) {
+    found_.push_back({.index = looked_at_, .configuration = *std::move(decoded)});
+    read_.reset();
+    return {bitcask::ReadStatus::taken};
+  }
+  switch (tries_.missed(intact ? bitcask::ReadFault::checksum : intact.error())) {
+    case bitcask::ReadVerdict::again: break;
+    case bitcask::ReadVerdict::rot:
+      return {bitcask::ReadStatus::rot, store.payload_location(looked_at_)};
+    case bitcask::ReadVerdict::failed: return {bitcask::ReadStatus::failed};
+  }
+  read_ = store.read_payload(looked_at_, context.out());
+  return {bitcask::ReadStatus::taken};
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,91 @@
+// What a leader does with the commands of machine/node_command.hpp.
+#include "core/node/requests/requests.hpp"
+
+namespace snowflk::node {
+namespace {
+
+/// BUSY tells the operator that the same command may succeed later.
+std::string error_for(const raft::ChangeRefusal& refusal) {
+  using Reason = raft::ChangeRefusal::Reason;
+  switch (refusal.reason) {
+    case Reason::not_ready: break;
+    case Reason::under_way: return "BUSY another change of the members is under way";
+    case Reason::too_many:
+      return "ERR the old and the new members are more than " + std::to_string(raft::kMembersMax);
+    case Reason::behind:
+      return "BUSY " + text_of(std::vector{refusal.node}) +
+             " has not caught up, or does not answer";
+    case Reason::no_majority:
+      return "ERR the members that answer would be no majority after this change";
+  }
+  return std::string{machine::kNoLeaderText};
+}
+
+}  // namespace
+
+Requests::Admitted Requests::admit_of_node(const Lent& lent, const Origin& origin, Bytes command,
+                                           const machine::NodeCommand& own) {
+  switch (own.op) {
+    case machine::NodeOp::change_members: return change_members(lent, origin, own.changes);
+    case machine::NodeOp::transfer: return transfer(lent, origin, own.subject);
+    case machine::NodeOp::close_session: return admit_write(lent, origin, command);
+    case machine::NodeOp::open_session: break;
+  }
+  const NodeBounds& bounds = lent.context.options.bounds;
+  std::vector<std::byte> bounded;
+  trace::encode(machine::NodeCommand{.op = own.op,
+                                     .bounds = {.sessions = bounds.sessions_max,
+                                                .bytes = bounds.session_bytes_max,
+                                                .idle_ms = bounds.session_ms_max}},
+                bounded);
+  return admit_write(lent, origin, bounded);
+}
+
+/// The answer comes when the first entry of the change is applied. From then on it is certain.
+Requests::Admitted Requests::change_members(const Lent& lent, const Origin& origin, Bytes changes) {
+  using Reason = raft::ChangeRefusal::Reason;
+  const Context& context = lent.context;
+  const auto refuse = [&](std::string_view text) {
+    context.refuse(origin, text);
+    return Admitted::done;
+  };
+  if (context.members.is_joint()) return refuse(error_for({.reason = Reason::under_way}));
+  const auto next = lent.membership.plan(changes);
+  if (!next) return refuse(next.error());
+  if (!lent.disk.has_room(context, next->encoded_bytes())) return Admitted::wait;
+  raft::Output& output = lent.replicator.raft_output();
+  const auto refusal = lent.raft->change(context.now, *next, output);
+  if (refusal)
+    return refusal->reason == Reason::not_ready ? Admitted::wait : refuse(error_for(*refusal));
+  await_entry(lent, origin, output.configured);
+  return Admitted::done;
+}
+
+/// The answer is the member that is to lead. It only says that the transfer has begun.
+Requests::Admitted Requests::transfer(const Lent& lent, const Origin& origin, u64 target) {
+  const Context& context = lent.context;
+  const auto refuse = [&](const std::string& text) {
+    context.refuse(origin, text);
+    return Admitted::done;
+  };
+  const NodeId to = target == 0 ? lent.membership.successor(context)
+                                : NodeId{static_cast<u32>(std::min<u64>(target, UINT32_MAX))};
+  const std::string name = text_of(std::vector{to});
+  if (to.nobody() && context.is_only_voter()) return refuse("ERR there is no other voter");
+  if (to.nobody()) return refuse("BUSY no other voter answers and has room on its disk");
+  if (!context.members.has(to)) return refuse("ERR there is no " + name);
+  if (!context.members.stays_voter(to)) return refuse("ERR " + name + " is no voter");
+  if (to != context.options.self) {
+    if (!lent.membership.can_take_over(context, to)) {
+      return refuse("BUSY " + name + " does not answer, or has no room on its disk");
+    }
+    lent.raft->transfer(context.now, to, lent.replicator.raft_output());
+    on_raft_output(context, lent.replicator.carry_out(context, lent.membership));
+  }
+  std::vector<std::byte> reply;
+  machine::ReplyWriter{reply}.integer(to.value);
+  context.answer(origin, reply);
+  return Admitted::done;
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,129 @@
+// Thesis §4: changes of the configuration, one at a time.
+//
+// A change of the voters is two entries: the joint configuration, and the new one once that is
+// committed (§6 of the paper). Any other change is one entry, because it leaves the majorities as
+// they are.
+#include <algorithm>
+#include <utility>
+
+#include "core/raft/raft.hpp"
+
+namespace snowflk::raft {
+
+std::optional<ChangeRefusal> Raft::change(Instant now, const Configuration& next, Output& out) {
+  SNOWFLK_ASSERT(!next.is_joint());
+  if (const auto refusal = refusal_of(now, next)) return refusal;
+  const std::size_t changed = configuration().voters_changed_by(next);
+  const bool is_direct = changed == 0 || (changed == 1 && !options_.joint_changes);
+  auto first = is_direct ? std::optional{next} : configuration().joint_with(next);
+  if (!first) return ChangeRefusal{.reason = ChangeRefusal::Reason::too_many};
+  append_configuration(now, *std::move(first), out);
+  return std::nullopt;
+}
+
+std::optional<ChangeRefusal> Raft::refusal_of(Instant now, const Configuration& next) const {
+  using Reason = ChangeRefusal::Reason;
+  if (role_ != Role::leader || !transferee_.nobody()) return ChangeRefusal{Reason::not_ready};
+  // Another server may hold an uncommitted change of an earlier leader. It can win no election once
+  // an entry of this term is committed (the bug of 2015, in the errata of the thesis).
+  if (!committed_in_current_term()) return ChangeRefusal{Reason::not_ready};
+  if (is_changing()) return ChangeRefusal{Reason::under_way};
+  for (const Member& member : next.members()) {
+    if (!member.is_voter || configuration().votes(member.id)) continue;
+    // Thesis §4.2.1: a new server joins "as a non-voting member", and votes once it has caught up.
+    // Here that means: what it lacks of the committed log is on its way.
+    const bool has_caught_up = answers(now, member.id) &&
+                               progress(member.id).state == ProgressState::replicate &&
+                               progress(member.id).next_index > commit_index_;
+    if (!has_caught_up) return ChangeRefusal{Reason::behind, member.id};
+  }
+  if (!next.holds_for_majority([&](NodeId voter) { return answers(now, voter); })) {
+    return ChangeRefusal{Reason::no_majority};
+  }
+  return std::nullopt;
+}
+
+bool Raft::answers(Instant now, NodeId node) const {
+  if (node == options_.self) return true;
+  return configuration().has(node) && progress(node).match_index != LogIndex{} &&
+         now - progress(node).last_contact < options_.election_timeout_min;
+}
+
+// Thesis §4.1: "The new configuration takes effect on each server as soon as it is added to that
+// server's log".
+void Raft::append_configuration(Instant now, Configuration next, Output& out) {
+  SNOWFLK_ASSERT(out.configured == LogIndex{});
+  append_as_leader(EntryKind::configuration, next.encoded_bytes(), out);
+  out.configured = log_.last_index();
+  Progress unknown;
+  unknown.next_index = log_.last_index();
+  unknown.last_contact = now;
+  std::vector<Progress> kept;
+  kept.reserve(next.ids().size());
+  for (const NodeId member : next.ids()) {
+    kept.push_back(configuration().has(member) ? progress(member) : unknown);
+  }
+  progress_ = std::move(kept);
+  log_.configure(log_.last_index(), std::move(next));
+  report_configuration(out);
+  if (!configuration().stays_voter(transferee_)) end_transfer();
+  replicate_to_all(out);
+  // Other majorities count now, and they may have reached more, or less.
+  advance_commit_as_leader(out);
+  answer_confirmed_reads(out);
+  if (confirmed_round() < read_round_) ask_for_echoes(out);
+}
+
+/// A follower has stored some of `entries`. `before`: the index of its configuration until then.
+void Raft::adopt_configurations(const Entries& entries, LogIndex before, Output& out) {
+  if (out.stored.count == 0) return;
+  bool is_other = configuration_index() != before;
+  std::size_t given = 0;
+  for (u32 at = 0; at < entries.infos.size(); ++at) {
+    if (entries.infos[at].kind != EntryKind::configuration) continue;
+    SNOWFLK_ASSERT(given < entries.configurations.size());
+    given += 1;
+    if (at < out.stored.skipped) continue;
+    log_.configure(out.stored.first + (at - out.stored.skipped), entries.configurations[given - 1]);
+    is_other = true;
+  }
+  if (is_other) report_configuration(out);
+}
+
+void Raft::report_configuration(Output& out) const {
+  const auto count = [&](auto is) {
+    return static_cast<u32>(std::ranges::count_if(configuration().members(), is));
+  };
+  out.events.emplace_back(
+      ConfigurationUsed{.index = configuration_index(),
+                        .voters = count(&Member::is_voter),
+                        .outgoing = count(&Member::is_outgoing),
+                        .learners = count([](const Member& it) { return !it.votes(); })});
+}
+
+/// To be called when the commit index of a leader may have risen. The change may be that of an
+/// earlier leader.
+void Raft::finish_change(Instant now, Output& out) {
+  if (configuration_index() == LogIndex{} || configuration_index() > commit_index_) return;
+  if (!committed_in_current_term()) return;
+  if (configuration().is_joint()) {
+    return append_configuration(now, configuration().after_joint(), out);
+  }
+  if (is_voter() || !transferee_.nobody()) return;
+  // Thesis §4.2.2: "a leader that is removed from the configuration steps down once the Cnew entry
+  // is committed". It hands over first, so that the cluster need not wait for a timeout.
+  const NodeId next = successor(now, [](NodeId) { return true; });
+  if (next.nobody()) return step_down(now, StepDownReason::removed, out);
+  transfer(now, next, out);
+}
+
+/// Thesis §4.2.2: "a server that is not part of its own latest configuration should still start new
+/// elections, as it might still be needed until the Cnew entry is committed". A learner never is.
+bool Raft::is_needed_as_candidate() const {
+  if (is_voter()) return true;
+  if (configuration_index() <= commit_index_) return false;
+  const Configured* before = log_.configured_at(configuration_index().previous());
+  return (before != nullptr ? before->configuration : first_configuration_).votes(options_.self);
+}
+
+}  // namespace snowflk::raft
