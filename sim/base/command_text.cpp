@@ -58,6 +58,14 @@ std::string phrase_command_of(const kv::CommandView& command) {
   return text;
 }
 
+std::string phrase_command_in(const machine::Type* of, Bytes payload) {
+  if (const auto command = kv::decode_command(payload)) return phrase_command_of(*command);
+  const AnyType* const type = kv::service_of(of).type();
+  if (type == nullptr) return "command";
+  const auto call = typed::read_call(*type, payload);
+  return call ? typed::phrase(*type, *call) : "command";
+}
+
 }  // namespace
 
 void append_value(std::string& text, std::string_view value) {
@@ -71,11 +79,15 @@ void append_value(std::string& text, std::string_view value) {
 }
 
 std::string phrase_payload(const machine::Type* of, Bytes payload) {
-  if (const auto command = kv::decode_command(payload)) return phrase_command_of(*command);
-  const AnyType* const type = kv::service_of(of).type();
-  if (type == nullptr) return "command";
-  const auto call = typed::read_call(*type, payload);
-  return call ? typed::phrase(*type, *call) : "command";
+  if (const auto own = machine::decode_node_command(payload)) {
+    return own->subject == 0 ? std::string{name_of(own->op)}
+                             : fmt::format("{} {}", name_of(own->op), own->subject);
+  }
+  if (const auto call = machine::decode_session_call(payload)) {
+    return fmt::format("{} (call {} of session {})", phrase_command_in(of, call->command),
+                       call->tag.sequence, call->tag.session);
+  }
+  return phrase_command_in(of, payload);
 }
 
 }  // namespace snowflk::sim

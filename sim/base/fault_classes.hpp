@@ -85,6 +85,9 @@ struct FaultOptions {
   Duration io_error_every;
   Duration command_every;
   Duration aimed_every;
+  // Since version 11.
+  Duration change_every;
+  Duration transfer_every;
   // NOLINTNEXTLINE(readability-function-size): one row an option.
   static constexpr auto fields() {
     return field_list(
@@ -224,7 +227,11 @@ struct FaultOptions {
             "a rare event of a node, so a quiet cluster gets few"},
         Field{"spares_new_cluster", &FaultOptions::spares_new_cluster,
               "No disk is damaged, and no node is left out, until the cluster has begun and uses "
-              "its version: it needs all nodes for that"});
+              "its version: it needs all nodes for that"},
+        Field{"change_every_ns", &FaultOptions::change_every,
+              "Mean time between two commands that add, promote or remove members"},
+        Field{"transfer_every_ns", &FaultOptions::transfer_every,
+              "Mean time between two commands that let the leader hand over"});
   }
 };
 
@@ -266,6 +273,8 @@ enum class FaultClass : u8 {
   io_error,
   command,
   aimed,
+  change,
+  transfer,
 };
 
 /// Whom the faults of a class hit. Half of those with `one_node` or `each_node` are aimed at the
@@ -328,6 +337,8 @@ inline constexpr std::array kFaultRows = [] {
       FaultRow{io_error, &O::io_error_every, Hits::each_node, nullptr, 3},
       FaultRow{command, &O::command_every, Hits::one_node, nullptr, 2},
       FaultRow{aimed, &O::aimed_every, Hits::cluster},
+      FaultRow{change, &O::change_every, Hits::one_node},
+      FaultRow{transfer, &O::transfer_every, Hits::one_node},
   };
 }();
 inline constexpr unsigned kFaultClassCount = kFaultRows.size();

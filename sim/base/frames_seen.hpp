@@ -37,6 +37,15 @@ std::optional<T> fields_in(Bytes frame) {
   return reader.ok() ? std::optional<T>{message} : std::nullopt;
 }
 
+/// The request in a RequestVote or a TransferVote, without validation; nothing for other frames.
+inline std::optional<raft::RequestVote> vote_request_in(Bytes frame) {
+  const auto kind = peek_kind(frame);
+  if (kind == wire::kKindOf<raft::RequestVote>) return fields_in<raft::RequestVote>(frame);
+  if (kind != wire::kKindOf<raft::TransferVote>) return std::nullopt;
+  const auto urged = fields_in<raft::TransferVote>(frame);
+  return urged ? std::optional{urged->request()} : std::nullopt;
+}
+
 /// The terms of the entries in an AppendEntries frame, also without validation.
 class EntryTerms {
  public:

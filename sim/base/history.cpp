@@ -53,6 +53,21 @@ void History::complete(OperationId id, Instant at, Outcome outcome, std::string_
   append(arena_, reply);
 }
 
+void History::rewrite(OperationId id, u32 words, const Operation& end) {
+  const Operation ending = end;  // It may be the operation itself.
+  Operation& operation = operations_[id.value];
+  SNOWFLK_ASSERT(words < operation.word_count);
+  for (; words > 0; --words) {
+    operation.words_offset += sizeof(u32) + load_size(arena_.data() + operation.words_offset);
+    operation.word_count -= 1;
+  }
+  operation.outcome = ending.outcome;
+  operation.returned_at = ending.returned_at;
+  operation.returned_event = ending.returned_event;
+  operation.reply_offset = ending.reply_offset;
+  operation.reply_size = ending.reply_size;
+}
+
 std::string_view History::word(const Operation& operation, u32 at) const {
   SNOWFLK_ASSERT(at < operation.word_count);
   const char* cursor = arena_.data() + operation.words_offset;

@@ -58,6 +58,9 @@ class History {
   /// `reply` in RESP2; empty unless `outcome` is ok. REQUIRES: `id` is pending; `outcome` is not.
   void complete(OperationId id, Instant at, Outcome outcome, std::string_view reply);
 
+  /// Lets an operation lose its first `words`, and end as `end` does.
+  void rewrite(OperationId id, u32 words, const Operation& end);
+
   /// In the order of invocation. What is still pending counts as unknown.
   [[nodiscard]] std::span<const Operation> operations() const { return operations_; }
   [[nodiscard]] const Operation& operation(OperationId id) const { return operations_[id.value]; }

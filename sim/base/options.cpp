@@ -111,6 +111,16 @@ std::optional<std::string> invalid_versions(const WorldOptions& options) {
   if (options.node.minor < kOldestMinor || options.node.minor > wire::kFrameMinor) {
     return "the minor of the nodes is not 4 or 5";
   }
+  if (options.node.founders > options.nodes) return "there are more founders than nodes";
+  for (u32 at = founders_of(options); at < options.nodes; ++at) {
+    const i64 version = at < options.versions.size() ? options.versions[at] : 0;
+    if (i64{options.node.minor} + version < raft::kWholeRaftSince) {
+      return "a node that is no founder needs minor 5";
+    }
+    if (at < options.start.size() && options.start[at].term != Term{}) {
+      return "a node that is no founder has no starting log";
+    }
+  }
   if (options.versions.size() > options.nodes) return "there are more versions than nodes";
   for (const i64 version : options.versions) {
     if (version < -kVersionsAway || version > kVersionsAway) {
@@ -187,7 +197,8 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.type = options.type;
   made.cluster = ClusterId{kClusterIdOfWorlds};
   made.self = self;
-  for (u32 id = 1; id <= options.nodes; ++id) made.voters.push_back(NodeId{id});
+  for (u32 id = 1; id <= founders_of(options); ++id) made.voters.push_back(NodeId{id});
+  made.joins = self.value > founders_of(options);
   made.bootstrap = true;
   made.election_timeout_min = options.node.election_timeout_min;
   made.election_timeout_max = options.node.election_timeout_max;
@@ -200,11 +211,14 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.bounds = static_cast<const NodeBounds&>(options.node);
   // A cluster that was made by an earlier version learns the ids of its directories.
   const u16 first = minor_of(options.node.minor, first_version(options));
-  made.introduces = options.node.introductions || !has_ids(first);
+  made.introduces = options.node.introductions || !has_ids(first) || members_may_change(options);
   made.version = minor_of(options.node.minor, 0);
   if (!options.node.introductions) made.first_version = first;
   made.check_quorum = options.node.check_quorum;
   made.leader_stickiness = options.node.leader_stickiness;
+  made.joint_changes = options.node.joint_changes;
+  made.leases = options.node.leases;
+  made.drift_ppm_max = options.node.lease_drift_ppm;
   made.compacts = options.node.compacts;
   made.repairs = options.node.repairs;
   made.reserves = options.node.reserves;

@@ -154,6 +154,7 @@ struct WorkloadOptions {
   u32 long_value_bytes = 0;  // 0 to 1,000,000
   u32 pipeline = 1;          // 1 to 1000
   u32 readers = 0;           // of the clients
+  u32 session_ppm = 0;       // since version 11
   static constexpr auto fields() {
     return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
@@ -176,7 +177,9 @@ struct WorkloadOptions {
               "How long a few values of such commands may be; 0: like the others"},
         Field{"pipeline", &WorkloadOptions::pipeline,
               "How many commands a client may send before it has an answer"},
-        Field{"readers", &WorkloadOptions::readers, "How many of the clients only read"});
+        Field{"readers", &WorkloadOptions::readers, "How many of the clients only read"},
+        Field{"session_ppm", &WorkloadOptions::session_ppm,
+              "Share of clients that write in a session, and repeat a write until it is answered"});
   }
 };
 
@@ -200,6 +203,11 @@ struct NodeTimes : NodeBounds {
   bool copies_hints = false;
   Duration scrub_interval{};
   u32 minor = kOldestMinor;  // to wire::kFrameMinor
+  // Since generator version 11. They need minor 5.
+  u32 founders = 0;
+  bool joint_changes = true;
+  bool leases = false;
+  u32 lease_drift_ppm = 50'000;
   static constexpr auto fields_with(auto... bounds) {
     return field_list(
         Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
@@ -234,6 +242,15 @@ struct NodeTimes : NodeBounds {
         Field{"minor", &NodeTimes::minor,
               "The minor version of the wire format that the nodes run, 4 or 5; the versions of "
               "single nodes count from it"},
+        Field{"founders", &NodeTimes::founders,
+              "How many nodes, the first ones, are members at the start; the others wait until "
+              "they are added. 0: all"},
+        Field{"joint_changes", &NodeTimes::joint_changes,
+              "A change of one voter goes through a joint configuration too, and is not a single "
+              "entry"},
+        Field{"leases", &NodeTimes::leases, "A leader answers reads by a lease"},
+        Field{"lease_drift_ppm", &NodeTimes::lease_drift_ppm,
+              "The largest error of a clock's rate that leases allow for"},
         bounds...);
   }
   static constexpr auto fields() {
@@ -294,6 +311,15 @@ inline constexpr u64 kClusterIdOfWorlds = 0x736e6f77666c6bULL;
 
 /// The options of node `self` in such a world. REQUIRES: 1 <= self <= nodes.
 node::Options node_options(const WorldOptions& options, NodeId self);
+
+/// How many nodes are members at the start.
+inline u32 founders_of(const WorldOptions& options) {
+  return options.node.founders == 0 ? options.nodes : options.node.founders;
+}
+
+inline bool members_may_change(const WorldOptions& options) {
+  return options.node.founders != 0 || options.faults.change_every != Duration{0};
+}
 
 /// The options of its disk, until the healing.
 DiskOptions disk_options(const WorldOptions& options, NodeId self);

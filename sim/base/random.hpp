@@ -12,7 +12,7 @@ namespace snowflk::sim {
 
 /// The newest generator version. What a seed draws in a version never changes; new draws need a new
 /// version.
-inline constexpr u32 kGeneratorVersion = 10;
+inline constexpr u32 kGeneratorVersion = 11;
 
 enum class Stream : u8 {
   schedule = 1,  // the order of events at one instant
@@ -57,6 +57,7 @@ enum class Stream : u8 {
   swarm_kind = 62,
   swarm_ninth = 63,
   swarm_tenth = 64,
+  swarm_eleventh = 65,
   aim = 35,           // per run: which events get an aimed fault
   priorities = 60,    // per run
   crash_points = 61,  // per event

@@ -1,6 +1,7 @@
 #include "sim/check/certificate.hpp"
 
 #include <algorithm>
+#include <bit>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -126,10 +127,12 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
     }
   }
   // "no majority": the remaining nodes must not form one.
-  const std::size_t others =
-      certificate.nodes - certificate.refusals.size() - certificate.left_out.size();
-  if (others * 2 > certificate.nodes) {
-    return fmt::format("the other {} of {} nodes are a majority", others, certificate.nodes);
+  u32 others = (1U << certificate.nodes) - 1;
+  for (const auto& refusal : certificate.refusals) others &= ~(1U << (refusal.node.value - 1));
+  for (const auto& left_out : certificate.left_out) others &= ~(1U << (left_out.node.value - 1));
+  if (world.is_majority(others)) {
+    return fmt::format("the other {} of {} nodes are a majority", std::popcount(others),
+                       certificate.nodes);
   }
   if (auto why = why_entries_invalid(certificate, world, committed.entries())) return why;
   for (u32 id = 1; id <= world.size(); ++id) {

@@ -8,6 +8,8 @@
 #include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/log_order.hpp"
 #include "sim/check/log_replay.hpp"
+#include "sim/check/member_rules.hpp"
+#include "sim/check/plain_run.hpp"
 #include "sim/check/refusals.hpp"
 #include "sim/check/true_alarms.hpp"
 #include "sim/world/tampering.hpp"
@@ -26,7 +28,7 @@ Checks::Checks(const WorldOptions& options)
       election_patience_(options.node.election_timeout_min),
       undisturbed_leader_(options.node.election_timeout_min),
       clean_stops_(options),
-      refinement_(options.nodes) {
+      refinement_(options.nodes, founders_of(options)) {
   for (const StartingLog& log : options.start) {
     starting_entries_ = std::max<u64>(starting_entries_, log.entry_terms.size());
   }
@@ -49,6 +51,8 @@ void Checks::observe(const StepView& view) {
     keep(fresh_read_ids_.observe(view));
     keep(acknowledged_entries_.observe(view));
     keep(election_restriction_.observe(view));
+    keep(orderly_transfers(view));
+    keep(removed_stays_out(view));
   }
   keep(leader_append_only_.observe(view));
   keep(match_index_rises_.observe(view));
@@ -83,25 +87,28 @@ void Checks::look(const World& world) {
   keep(unexcused_refusal(world));
   if (violation_) return;
   const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
-  keep(is_typed ? compare_typed_states(world, committed_log_) : compare_keydirs(world));
+  const PlainRun plain{world.history(), committed_log_, world.options()};
+  keep(is_typed ? compare_typed_states(world, plain) : compare_keydirs(world, plain));
 }
 
 void Checks::finish(const World& world) {
   if (violation_) return;
+  const PlainRun plain{world.history(), committed_log_, world.options()};
+  keep(Finding{plain.finding()});
   if (const kv::Service& service = kv::service_of(world.options().type);
       service.type() != nullptr) {
-    keep(judge_by_type(world.history(), committed_log_, service));
+    keep(judge_by_type(plain.history(), plain.log(), service));
     return look(world);
   }
   HistoryVerdict verdict =
-      judge_history(world.history(), committed_log_, starting_entries_, kSearchLimits);
+      judge_history(plain.history(), plain.log(), starting_entries_, kSearchLimits);
   search_was_cut_ = verdict.search_was_cut;
   keep(std::move(verdict.finding));
   if (!violation_) look(world);
 }
 
 /// Replays the log once: the nodes are visited in the order of their applied index.
-Finding Checks::compare_keydirs(const World& world) const {
+Finding Checks::compare_keydirs(const World& world, const PlainRun& plain) const {
   std::vector<NodeId> nodes;
   for (u32 id = 1; id <= world.size(); ++id) {
     const bool runs = world.is_up(NodeId{id}) && world.node(NodeId{id}).raft() != nullptr;
@@ -109,11 +116,11 @@ Finding Checks::compare_keydirs(const World& world) const {
   }
   std::ranges::sort(nodes, {},
                     [&](NodeId id) { return std::pair{world.node(id).applied_index(), id}; });
-  LogReplay replay{world.history(), starting_entries_};
+  LogReplay replay{plain.history(), starting_entries_};
   for (const NodeId id : nodes) {
     const u64 applied = world.node(id).applied_index().value;
     SNOWFLK_ASSERT(applied <= committed_log_.entries().size());
-    if (!replay.advance_to(committed_log_, applied)) return std::nullopt;  // the witness reports it
+    if (!replay.advance_to(plain.log(), applied)) return std::nullopt;  // the witness reports it
     const Instant now{world.now().value};
     // If the world has tampered with a key, the check of convergence judges that key.
     const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};

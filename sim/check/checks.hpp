@@ -32,6 +32,7 @@
 
 namespace snowflk::sim {
 
+class PlainRun;
 class World;
 
 class Checks {
@@ -57,7 +58,7 @@ class Checks {
  private:
   void keep(Finding&& finding);
   void observe_events(const StepView& view);
-  Finding compare_keydirs(const World& world) const;
+  Finding compare_keydirs(const World& world, const PlainRun& plain) const;
 
   ElectionSafety election_safety_;
   LeaderAppendOnly leader_append_only_;

@@ -28,6 +28,8 @@ class CommittedLog {
   }
   /// Entry i has index i + 1.
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }
+  /// The entry at this place counts as one with another payload.
+  void set_payload_hash(std::size_t at, u64 hash) { entries_[at].payload_hash = hash; }
   /// Returns the size limit of a replicated type's state, as the nodes' options set it.
   [[nodiscard]] u64 state_bytes_max() const { return state_bytes_max_; }
 

@@ -14,19 +14,22 @@ bool majority_has(const StepView& view, LogIndex index) {
   if (view.state == nullptr) return true;  // only in tests
   const raft::Raft* raft = view.state->raft();
   if (raft == nullptr || raft->role() != raft::Role::leader) return true;  // it has stepped down
-  std::size_t holders = 0;
-  for (const NodeId voter : raft->options().voters) {
-    if (raft->progress(voter).match_index >= index) holders += 1;
+  // Another configuration may have followed the commit. Then `refinement` judges it.
+  if (raft->configuration_index() > index) {
+    bool changed = false;
+    for_each_event(view, Overloaded{[&](const raft::ConfigurationUsed&) { changed = true; },
+                                    [](const auto&) {}});
+    if (changed) return true;
   }
-  return holders * 2 > raft->options().voters.size();
+  return raft->configuration().holds_for_majority(
+      [&](NodeId voter) { return raft->progress(voter).match_index >= index; });
 }
 
 }  // namespace
 
 Finding ElectionRestriction::observe(const StepView& view) {
   for (const node::Send& send : view.sends) {
-    if (peek_kind(send.frame) != wire::kKindOf<raft::RequestVote>) continue;
-    const auto request = message_in<raft::RequestVote>(send.frame);
+    const auto request = vote_request_in(send.frame);
     if (!request) continue;
     candidacies_[Candidacy{.term = request->term, .candidate = view.node}] =
         LogEnd{.last_term = request->last_log_term, .last_index = request->last_log_index};
@@ -90,6 +93,7 @@ Finding WholeTermsSkipped::observe(const StepView& view) {
   Finding finding = judge(view);
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntries>) continue;
+    if (!raft->configuration().has(send.to)) continue;
     if (raft->progress(send.to).state != raft::ProgressState::probe) continue;
     const auto append = fields_in<raft::AppendEntries>(send.frame);
     if (!append) continue;
@@ -108,6 +112,7 @@ Finding WholeTermsSkipped::judge(const StepView& view) const {
   if (reply->term != view.term || probe->second.term != view.term) return std::nullopt;
   if (view.state->versions().refuses(view.heard_from)) return std::nullopt;  // It does not count.
   const raft::Raft& raft = *view.state->raft();
+  if (!raft.configuration().has(view.heard_from)) return std::nullopt;
   const raft::Progress& progress = raft.progress(view.heard_from);
   const LogIndex refused = reply->match_index;
   if (refused != probe->second.prev || refused <= progress.match_index) return std::nullopt;

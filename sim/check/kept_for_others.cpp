@@ -53,6 +53,10 @@ Finding KeptForOthers::observe(const StepView& view) {
     return judge_drop(view);
   }
   if (node.raft() == nullptr) return std::nullopt;
+  if (view.role == raft::Role::leader && (newest_.configuration.ids().empty() ||
+                                          newest_.index != node.raft()->configuration_index())) {
+    newest_ = {.index = node.raft()->configuration_index(), .configuration = node.members()};
+  }
   member.committed = std::max(member.committed, view.commit);
   member.durable = std::max(member.durable, node.durable_index());
 
@@ -116,11 +120,17 @@ Finding KeptForOthers::judge_files(const StepView& view, Member& member) {
 
 Finding KeptForOthers::judge_drop(const StepView& view) const {
   const LogIndex committed = members_[view.node.value - 1].committed;
-  const auto holders =
-      static_cast<std::size_t>(std::ranges::count_if(members_, [&](const Member& other) {
-        return !other.has_dropped && other.durable >= committed;
-      }));
-  if (holders >= raft::majority(view.state->options().voters.size())) return std::nullopt;
+  const auto holds = [&](const Member& other) {
+    return !other.has_dropped && other.durable >= committed;
+  };
+  const auto holders = std::ranges::count_if(members_, holds);
+  // The node is behind, so the leader has counted by a configuration that it may not know.
+  if (newest_.configuration.ids().empty() ||
+      newest_.configuration.holds_for_majority([&](NodeId id) {
+        return id.value <= members_.size() && holds(members_[id.value - 1]);
+      })) {
+    return std::nullopt;
+  }
   return Violation{.property = "drop_leaves_majority",
                    .kind = ViolationKind::safety,
                    .sentence = fmt::format(

@@ -29,10 +29,10 @@ class RoomTrial {
  public:
   /// Each disk has room for so many halves of its reserve.
   RoomTrial(const WatchedWorld& trial, u64 halves) : trial_(trial) {
-    for (const NodeId id : world_.nodes()) {
+    for (const NodeId id : world_.member_ids()) {
       reserve_ = std::min(reserve_, reserve_of(world_.node(id)));
     }
-    for (const NodeId id : world_.nodes()) {
+    for (const NodeId id : world_.member_ids()) {
       trial_.controls().leave_room(id, reserve_ * halves / 2);
     }
   }
@@ -40,7 +40,7 @@ class RoomTrial {
   /// One follower's disk gets full first, so it falls behind. Then most of the data is deleted, but
   /// the rest is still larger than the follower's reserve.
   Finding strands() {
-    const NodeId behind{1 + world_.leader().value % world_.size()};
+    const NodeId behind = world_.member_after(world_.leader());
     const std::string value(50'000, 'v');
     std::vector<std::string> deletion{"DEL"};
     const auto write = [&](u64 bytes) {
@@ -62,7 +62,7 @@ class RoomTrial {
     const LogIndex deleted = world_.node(world_.leader()).applied_index();
     for (int waited = 0; waited < 30; ++waited) {
       if (world_.node(behind).applied_index() >= deleted) return trial_.violation();
-      for (const NodeId id : world_.nodes()) {
+      for (const NodeId id : world_.member_ids()) {
         trial_.controls().give(id, ScriptedInput::compact);
       }
       run_for(world_.options().node.election_timeout_max * 3);
@@ -78,13 +78,13 @@ class RoomTrial {
       if (seen % 4 == 0 && seen <= 1024) call.emplace_back(as_text(key));
     });
     ask(call, seconds(1));
-    for (const NodeId id : world_.nodes()) trial_.controls().give(id, ScriptedInput::compact);
+    for (const NodeId id : world_.member_ids()) trial_.controls().give(id, ScriptedInput::compact);
     run_for(seconds(2));
     trial_.wait(seconds(20), [&] {  // Small bounds make many merges of one.
-      return std::ranges::none_of(world_.nodes(),
+      return std::ranges::none_of(world_.member_ids(),
                                   [&](NodeId id) { return world_.node(id).is_compacting(); });
     });
-    for (const NodeId id : world_.nodes()) {
+    for (const NodeId id : world_.member_ids()) {
       if (has_cheap_merge(world_.node(id))) {
         return broken(fmt::format("n{} left out a merge for which it had room", id.value));
       }
@@ -130,7 +130,7 @@ class RoomTrial {
   /// Whether the command has succeeded after `span`.
   bool ask(const std::vector<std::string>& call, Duration span) {
     const std::vector<std::string_view> words{call.begin(), call.end()};
-    const NodeId to = world_.leader().nobody() ? world_.nodes().front() : world_.leader();
+    const NodeId to = world_.leader().nobody() ? world_.member_ids().front() : world_.leader();
     const OperationId asked =
         trial_.controls().propose(to, words, world_.options().node.request_timeout);
     run_for(span);
@@ -149,7 +149,7 @@ Finding judge_little_room(const WatchedWorld& trial) {
   const DiskOptions& disk = world.options().disk;
   const bool were_small = disk.capacity_bytes != 0 || disk.weak_capacity_bytes != 0;
   if (!were_small || world.leader().nobody()) return std::nullopt;
-  const bool all_are_fit = std::ranges::all_of(world.nodes(), [&](NodeId id) {
+  const bool all_are_fit = std::ranges::all_of(world.member_ids(), [&](NodeId id) {
     return world.node(id).can_compact() && reserve_of(world.node(id)) != 0 &&
            world.host(id).disk.damages().empty();
   });
@@ -158,7 +158,8 @@ Finding judge_little_room(const WatchedWorld& trial) {
   if (Finding finding = RoomTrial{trial, 0}.deletes()) return finding;
   const node::Node& leader = world.node(world.leader());
   const bool can_drop =
-      world.size() >= 3 && world.options().node.repairs &&
+      world.members().can_spare(world.member_after(world.leader())) &&
+      world.member_ids().size() >= 3 && world.options().node.repairs &&
       leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::Behind>;
   // The trial does not wait for its writes, so a small bound would refuse most of them.
   const bool takes_all =

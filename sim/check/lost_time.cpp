@@ -1,6 +1,5 @@
 #include "sim/check/lost_time.hpp"
 
-#include <bit>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -57,10 +56,13 @@ Finding PreVoteRules::observe(const StepView& view) {
                 },
                 [&](const raft::ElectionStarted& election) {
                   if (view.told_to_campaign) return;
-                  const auto promises = static_cast<std::size_t>(std::popcount(state.promised));
+                  if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) return;
+                  const auto promised = [&](NodeId id) {
+                    return (state.promised >> (id.value - 1) & 1) != 0;
+                  };
                   const raft::Raft* raft = raft_of(view);
                   const bool enough =
-                      raft == nullptr || promises >= raft::majority(raft->options().voters.size());
+                      raft == nullptr || raft->configuration().holds_for_majority(promised);
                   if (election.term == state.asked && enough) return;
                   finding = costs_time(view, "pre_vote_first",
                                        "started an election without the promises of a majority");
@@ -103,12 +105,12 @@ Finding MatchIndexRises::observe(const StepView& view) {
   if (!leads(raft)) return std::nullopt;
   Leadership& seen = of_node(leaderships_, view.node);
   if (seen.term != view.term) seen = Leadership{.term = view.term};
-  const auto& voters = raft->options().voters;
-  for (std::size_t i = 0; i < voters.size(); ++i) {
-    const LogIndex before = std::exchange(seen.match[i], raft->progress(voters[i]).match_index);
-    if (seen.match[i] >= before) continue;
+  for (const NodeId member : raft->configuration().ids()) {
+    const LogIndex match = raft->progress(member).match_index;
+    const LogIndex before = std::exchange(of_node(seen.match, member), match);
+    if (match >= before) continue;
     return costs_time(view, "match_index_rises",
-                      "knew that node " + text_of(voters[i]) + " has entry " +
+                      "knew that node " + text_of(member) + " has entry " +
                           std::to_string(before.value) + ", but forgot it");
   }
   return std::nullopt;
@@ -120,7 +122,7 @@ Finding MatchIndexRises::observe(const StepView& view) {
 // more step to react.
 Finding LeaderHasRoom::observe(const StepView& view) {
   const raft::Raft* raft = raft_of(view);
-  const bool has_others = raft != nullptr && raft->options().voters.size() > 1;
+  const bool has_others = raft != nullptr && !raft->configuration().is_only_voter(view.node);
   const bool full = has_others && leads(raft) && view.state->store().out_of_space(kLeastRoom);
   const bool before = std::exchange(of_node(without_room_, view.node), full);
   if (!full || !before) return std::nullopt;

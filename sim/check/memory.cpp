@@ -57,7 +57,7 @@ Size allowance(std::string_view path, const Size& has, const World& world, NodeI
 }  // namespace
 
 Finding judge_memory(const World& world) {
-  for (const NodeId id : world.nodes()) {
+  for (const NodeId id : world.member_ids()) {
     if (world.node(id).raft() == nullptr) continue;
     for (const auto& [path, size] : state::sizes_of(world.node(id))) {
       const Size most = allowance(path, size, world, id);

@@ -17,10 +17,9 @@ Finding VoteOnce::observe(const StepView& view) {
   for (const node::Send& send : view.sends) {
     const auto kind = peek_kind(send.frame);
     Finding finding;
-    if (kind == wire::kKindOf<raft::RequestVote>) {
+    if (const auto request = vote_request_in(send.frame)) {
       // "On conversion to candidate: vote for self"
-      const auto request = message_in<raft::RequestVote>(send.frame);
-      if (request) finding = voted(view, request->term, view.node);
+      finding = voted(view, request->term, view.node);
     } else if (kind == wire::kKindOf<raft::RequestVoteReply>) {
       const auto reply = message_in<raft::RequestVoteReply>(send.frame);
       if (reply && reply->vote_granted) finding = voted(view, reply->term, send.to);

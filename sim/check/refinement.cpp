@@ -53,11 +53,23 @@ inline bool has_run(const raft::Log& log, const TermRuns::Run& run) {
   return log.contains(run.first, run.term) && log.contains(run.last, run.term);
 }
 
+spec::Config config_of(const raft::Configuration& members) {
+  spec::Config config;
+  for (const raft::Member& member : members.members()) {
+    const u32 bit = 1U << (member.id.value - 1);
+    if (member.is_voter) config.voters |= bit;
+    if (member.is_outgoing) config.outgoing |= bit;
+    if (!member.votes()) config.learners |= bit;
+  }
+  return config;
+}
+
 /// Reads one step of one server as actions.
 class Reading {
  public:
-  Reading(const StepView& view, Server& server, std::vector<Term>& terms, ActionListener* listener)
-      : view_(view), server_(server), terms_(terms), listener_(listener) {}
+  Reading(const StepView& view, Server& server, spec::Configs& configs, std::vector<Term>& terms,
+          ActionListener* listener)
+      : view_(view), server_(server), configs_(configs), terms_(terms), listener_(listener) {}
 
   /// `installed`: the node starts from a leader's snapshot, not from its own log.
   void start(bool first, bool installed);
@@ -85,7 +97,8 @@ class Reading {
   /// The received message. If its term is newer, the server first updates its own.
   template <class T>
   std::optional<T> heard();
-  void hear_request_vote();
+  void hear_request_vote(const std::optional<raft::RequestVote>& request);
+  void reconfigure(const raft::Configured& entry);
   void hear_request_vote_reply();
   void hear_append_entries();
   void hear_append_entries_reply();
@@ -103,6 +116,7 @@ class Reading {
 
   const StepView& view_;
   Server& server_;
+  spec::Configs& configs_;
   std::vector<Term>& terms_;
   ActionListener* listener_;
   Objection objection_;
@@ -147,20 +161,25 @@ void Reading::hear() {
   const auto kind = wire::frame_kind(view_.heard);
   if (!kind) return;
   wire::visit_kind(
-      *kind, Overloaded{
-                 [&](std::type_identity<raft::RequestVote>) { hear_request_vote(); },
-                 [&](std::type_identity<raft::RequestVoteReply>) { hear_request_vote_reply(); },
-                 [&](std::type_identity<wire::AppendEntriesView>) { hear_append_entries(); },
-                 [&](std::type_identity<raft::AppendEntriesReply>) { hear_append_entries_reply(); },
-                 [](std::type_identity<raft::PreVote>) {},  // Its term is not yet its sender's.
-                 [&]<class T>(std::type_identity<T>) {
-                   if constexpr (requires(T message) { message.term; }) heard<T>();
-                 },
-             });
+      *kind,
+      Overloaded{
+          [&](std::type_identity<raft::RequestVote>) {
+            hear_request_vote(heard<raft::RequestVote>());
+          },
+          [&](std::type_identity<raft::TransferVote>) {
+            hear_request_vote(heard<raft::TransferVote>().transform(&raft::TransferVote::request));
+          },
+          [&](std::type_identity<raft::RequestVoteReply>) { hear_request_vote_reply(); },
+          [&](std::type_identity<wire::AppendEntriesView>) { hear_append_entries(); },
+          [&](std::type_identity<raft::AppendEntriesReply>) { hear_append_entries_reply(); },
+          [](std::type_identity<raft::PreVote>) {},  // Its term is not yet its sender's.
+          [&]<class T>(std::type_identity<T>) {
+            if constexpr (requires(T message) { message.term; }) heard<T>();
+          },
+      });
 }
 
-void Reading::hear_request_vote() {
-  const auto request = heard<raft::RequestVote>();
+void Reading::hear_request_vote(const std::optional<raft::RequestVote>& request) {
   if (!request) return;
   const NodeId candidate = view_.heard_from;
   const LogEnd end{.term = request->last_log_term, .index = request->last_log_index};
@@ -231,7 +250,21 @@ bool Reading::was_elected() const {
   return elected;
 }
 
+/// The leader has first committed what it could by the configuration before.
+void Reading::reconfigure(const raft::Configured& entry) {
+  const LogIndex commit = std::min(view_.commit, server_.quorum_index());
+  if (commit > server_.commit_index() && server_.term_at(commit) == server_.current_term()) {
+    take(Action::advance_commit_index, NodeId{}, server_.advance_commit_index(commit));
+  }
+  const Term term = view_.log->term_at(entry.index);
+  const spec::Config next = config_of(entry.configuration);
+  const bool singly = view_.state != nullptr && !view_.state->options().joint_changes;
+  take(Action::reconfigure, NodeId{}, server_.reconfigure(term, next, singly));
+  configs_[{.term = term, .index = entry.index}] = next;
+}
+
 void Reading::act() {
+  if (!configs_.empty()) server_.use_latest(configs_);
   if (view_.term > server_.current_term()) {
     const bool stands =
         view_.term == server_.current_term().next() && view_.voted_for == view_.node;
@@ -249,8 +282,13 @@ void Reading::act() {
            number(server_.last_term()) + " without a message from a newer leader");
   }
   while (!objection_ && server_.last_index() < view_.log->last_index()) {
-    const Term term = view_.log->term_at(server_.last_index().next());
-    take(Action::client_request, NodeId{}, server_.client_request(term));
+    const LogIndex index = server_.last_index().next();
+    if (const auto* entry = view_.log->configured_at(index);
+        entry != nullptr && entry->index == index) {
+      reconfigure(*entry);
+    } else {
+      take(Action::client_request, NodeId{}, server_.client_request(view_.log->term_at(index)));
+    }
   }
   if (view_.commit > server_.commit_index()) {
     take(Action::advance_commit_index, NodeId{}, server_.advance_commit_index(view_.commit));
@@ -294,6 +332,11 @@ void Reading::compare() {
                     number(run.term));
     }
   }
+  if (!configs_.empty() && view_.state != nullptr &&
+      config_of(view_.state->raft()->configuration()) != server_.config()) {
+    return object("uses the " + text_of(view_.state->raft()->configuration()) +
+                  ", which are not those of the latest configuration in its log");
+  }
   if (view_.commit != server_.commit_index()) {
     object("lowered its commitIndex from " + number(server_.commit_index()) + " to " +
            number(view_.commit));
@@ -318,9 +361,7 @@ void Reading::say(const node::Send& send) {
     if (!reply) return;
     check(reply->success ? server_.sends_match(reply->term, reply->match_index)
                          : server_.sends_term(reply->term));
-  } else if (kind == wire::kKindOf<raft::RequestVote>) {
-    const auto request = fields_in<raft::RequestVote>(send.frame);
-    if (!request) return;
+  } else if (const auto request = vote_request_in(send.frame)) {
     check(server_.sends_candidacy(
         request->term, LogEnd{.term = request->last_log_term, .index = request->last_log_index}));
   } else if (kind == wire::kKindOf<raft::RequestVoteReply>) {
@@ -354,9 +395,9 @@ bool is_quiet(const StepView& view, const Server& server, std::size_t& next_run)
 
 }  // namespace
 
-Refinement::Refinement(u32 servers) {
+Refinement::Refinement(u32 servers, u32 founders) : founders_(founders) {
   for (u32 id = 1; id <= servers; ++id) {
-    nodes_.push_back(NodeState{.server = Server{NodeId{id}, servers}});
+    nodes_.push_back(NodeState{.server = Server{NodeId{id}, servers, founders}});
   }
 }
 
@@ -372,10 +413,10 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   if (!events.started && is_quiet(view, node.server, node.next_run)) return std::nullopt;
 
   if (events.started && view.began_anew) {
-    node.server = Server{view.node, static_cast<u32>(nodes_.size())};
+    node.server = Server{view.node, static_cast<u32>(nodes_.size()), founders_};
     node.has_started = false;
   }
-  Reading reading{view, node.server, terms_, listener};
+  Reading reading{view, node.server, configs_, terms_, listener};
   if (events.started) {
     const bool installed = node.received != LogIndex{} && events.restored >= node.received;
     reading.start(!node.has_started, installed && node.has_started);

@@ -5,7 +5,8 @@
 // its own. It also checks that the messages which the node sends are true. It trusts only four
 // kinds of events: that the node has started, perhaps from a snapshot, has refused a message, or
 // has become leader. All else comes from the node's variables after the step and from the frames
-// that it receives and sends. The cost depends on what has changed.
+// that it receives and sends. The content of a configuration is taken from the leader that appends
+// it, so every other node must come to the same. The cost depends on what has changed.
 #pragma once
 
 #include <vector>
@@ -29,8 +30,9 @@ class ActionListener {
 
 class Refinement {
  public:
-  /// `servers`: the size of the cluster. REQUIRES: 1 <= servers <= spec::kServersMax.
-  explicit Refinement(u32 servers = 3);
+  /// `servers`: how many there are. `founders`: as for spec::Server. REQUIRES: 1 <= servers <=
+  /// spec::kServersMax.
+  explicit Refinement(u32 servers = 3, u32 founders = 0);
 
   /// `listener` may be null.
   Finding observe(const StepView& view, ActionListener* listener = nullptr);
@@ -45,7 +47,9 @@ class Refinement {
     LogIndex received{};  // the last entry of a leader's snapshot, from which it may start next
     std::size_t next_run = 0;  // the run of its log to compare first in a quiet step
   };
+  u32 founders_;
   std::vector<NodeState> nodes_;
+  spec::Configs configs_;
   std::vector<Term> terms_;  // the terms of a message's entries; reused
 };
 

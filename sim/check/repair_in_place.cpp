@@ -26,7 +26,7 @@ std::optional<Target> in_entry(const World& world, NodeId id, Prng& prng) {
   const u64 last = store.last_index().value;
   const LogIndex index{last - prng.below(std::min<u64>(last, 32))};
   const auto has_it = [&](NodeId any) { return index > world.node(any).store().floor(); };
-  if (!std::ranges::all_of(world.nodes(), has_it)) return std::nullopt;
+  if (!std::ranges::all_of(world.member_ids(), has_it)) return std::nullopt;
   const u64 size = world.node(id).raft()->log().entry(index).size;
   if (size == 0) return std::nullopt;
   const bitcask::RecordLocation place = store.record_location(index, 0, 1);
@@ -96,14 +96,15 @@ Finding judge(WatchedWorld trial, NodeId id, const Target& target) {
 
 Finding judge_repair_in_place(const WatchedWorld& trial) {
   const World& world = trial.world();
-  const bool all_are_fit = std::ranges::all_of(world.nodes(), [&](NodeId id) {
+  const bool all_are_fit = std::ranges::all_of(world.member_ids(), [&](NodeId id) {
     const node::Node& node = world.node(id);
     return node.options().repairs && !node.is_full() && world.host(id).disk.damages().empty();
   });
-  if (!all_are_fit || world.size() < 3 || any_has_diverged(world)) return std::nullopt;
+  if (!all_are_fit || world.member_ids().size() < 3 || any_has_diverged(world)) return std::nullopt;
   // The seed chooses one byte of a follower, because a repair costs two starts.
   Prng prng{world.options().seed, 0, 0};
-  const NodeId id{1 + world.leader().value % world.size()};
+  const NodeId id = world.member_after(world.leader());
+  if (!world.members().can_spare(id)) return std::nullopt;
   auto target = prng.chance({1, 2}) ? in_value(world, id, prng) : std::nullopt;
   if (!target) target = in_entry(world, id, prng);
   return target ? judge(trial, id, *target) : std::nullopt;

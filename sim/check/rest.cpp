@@ -38,7 +38,12 @@ class Trial {
   Trial(const World& world, const Checks& checks) : trial_(world, checks) { trial_.hasten(); }
 
   Finding judge() {
+    // Nodes that wait to be added introduce themselves all the time.
     for (const NodeId node : world_.nodes()) {
+      if (world_.members().has(node) || world_.node(node).phase() == node::Phase::running) continue;
+      trial_.controls().leave_out(node, LastingFault::down);
+    }
+    for (const NodeId node : world_.member_ids()) {
       unless(serves_again(node), fmt::format("n{} takes no write", node.value));
     }
     // By then each request was answered or refused, and the last batch has its witness.
@@ -48,14 +53,14 @@ class Trial {
     // A node stores the end of a doubt, which takes a comparison of all keys.
     const auto is_in_doubt = [&](NodeId id) { return world_.node(id).directories().doubt() != 0; };
     unless(trial_.wait(world_.options().converge_within,
-                       [&] { return std::ranges::none_of(world_.nodes(), is_in_doubt); }),
+                       [&] { return std::ranges::none_of(world_.member_ids(), is_in_doubt); }),
            "the state of a node stays in doubt");
     run_for(kSettling);
     keeps_nothing();
     keeps_older_programs_out();
-    for (const NodeId node : world_.nodes()) stays_small(node);
+    for (const NodeId node : world_.member_ids()) stays_small(node);
     if (!idles(true)) idles(false);
-    for (const NodeId node : world_.nodes()) {
+    for (const NodeId node : world_.member_ids()) {
       writes_once(node);
       reads(node);
     }
@@ -106,7 +111,7 @@ class Trial {
   }
 
   void keeps_nothing() {
-    for (const NodeId node : world_.nodes()) {
+    for (const NodeId node : world_.member_ids()) {
       const std::size_t held = world_.node(node).unanswered();
       unless(held == 0, fmt::format("n{} still keeps {} requests", node.value, held));
       std::vector<bitcask::FoundFile> files;
@@ -124,7 +129,7 @@ class Trial {
 
   void gives_space_back() {
     constexpr std::size_t kDeletedMax = 256;
-    const NodeId asked = world_.nodes().front();
+    const NodeId asked = world_.member_ids().front();
     std::vector<std::string> call{"DEL"};
     world_.node(asked).replica().records().keydir().for_each([&](Bytes key, u64) {
       if (call.size() <= kDeletedMax) call.emplace_back(as_text(key));
@@ -133,7 +138,7 @@ class Trial {
       return;
     }
     run_for(heartbeat_ * 2 + kSettling);
-    for (const NodeId node : world_.nodes()) stays_small(node);
+    for (const NodeId node : world_.member_ids()) stays_small(node);
   }
 
   void stays_small(NodeId id) {
@@ -186,6 +191,7 @@ class Trial {
     for (const auto& hint : manifest.hints) old += 2 * hint.bytes;
     std::vector<std::byte> state;
     node.replica().machine().save(state);
+    node.replica().sessions().save(state);
     live += keys + state.size();
     unless(old <= 3 * live + options().segment_bytes + kSmallHintsBytes,
            fmt::format("n{} keeps {} bytes with its hints and their copies for {} live bytes",
@@ -211,7 +217,7 @@ class Trial {
 
   /// Older versions must refuse each directory: they would skip the newer commands in its log.
   void keeps_older_programs_out() {
-    for (const NodeId node : world_.nodes()) {
+    for (const NodeId node : world_.member_ids()) {
       const Host& host = world_.host(node);
       const u16 version = host.node.versions().begun_by(host.node.applied_index()).second;
       if (version == 0 || !host.disk.damages().empty()) continue;
@@ -224,23 +230,24 @@ class Trial {
   /// trial must be repeated.
   bool idles(bool expects_write) {
     const NodeId leader = world_.leader();
-    const LogIndex last = world_.node(world_.nodes().front()).store().last_index();
+    const LogIndex last = world_.node(world_.member_ids().front()).store().last_index();
     const u64 sent = world_.network().counters().sent;
     std::vector<u64> work;
-    for (const NodeId node : world_.nodes()) work.push_back(disk_work(node));
+    for (const NodeId node : world_.member_ids()) work.push_back(disk_work(node));
     run_for(heartbeat_ * kIdleHeartbeats);
     unless(world_.leader() == leader,
            fmt::format("n{} lost its leadership to n{}", leader.value, world_.leader().value));
-    if (expects_write && world_.node(world_.nodes().front()).store().last_index() != last) {
+    if (expects_write && world_.node(world_.member_ids().front()).store().last_index() != last) {
       run_for(heartbeat_ * 2 + kSettling);
       return false;
     }
-    for (const NodeId node : world_.nodes()) {
-      const u64 done = disk_work(node) - work[node.value - 1];
+    for (const NodeId node : world_.member_ids()) {
+      const u64 done = disk_work(node) - work[world_.members().position(node)];
       unless(done == 0, fmt::format("the disk of n{} did {} operations", node.value, done));
     }
     const u64 messages = world_.network().counters().sent - sent;
-    const u64 needed = static_cast<u64>(kIdleHeartbeats) * 2 * (world_.size() - 1);
+    const u64 each = options().leases ? 4 : 2;
+    const u64 needed = static_cast<u64>(kIdleHeartbeats) * each * (world_.member_ids().size() - 1);
     unless(messages <= needed * 2,
            fmt::format("the nodes sent {} messages, and heartbeats need {}", messages, needed));
     return true;
@@ -254,27 +261,28 @@ class Trial {
   }
 
   [[nodiscard]] bool all_have_applied() const {
-    const LogIndex last = world_.node(world_.nodes().front()).store().last_index();
-    return std::ranges::all_of(
-        world_.nodes(), [&](NodeId node) { return world_.node(node).applied_index() >= last; });
+    const LogIndex last = world_.node(world_.member_ids().front()).store().last_index();
+    return std::ranges::all_of(world_.member_ids(), [&](NodeId node) {
+      return world_.node(node).applied_index() >= last;
+    });
   }
 
   void writes_once(NodeId asked) {
     std::vector<DiskCounters> before;
     std::vector<u64> snapshots;
-    for (const NodeId node : world_.nodes()) {
+    for (const NodeId node : world_.member_ids()) {
       before.push_back(disk(node));
       snapshots.push_back(world_.node(node).store().snapshots());
     }
     unless(ask(asked, kWrite),
            fmt::format("n{} did not answer a write within {}", asked.value, print(kAnswerMax)));
-    reads(NodeId{1 + asked.value % world_.size()});  // Another node has not applied it yet.
+    reads(world_.member_after(asked));  // Another node has not applied it yet.
     const Duration timeout = heartbeat_ * 2 + kAnswerMax;
     unless(trial_.wait(timeout, [&] { return all_have_applied(); }),
            fmt::format("not all nodes applied a write within {}", print(timeout)));
     run_for(kSettling);
-    for (const NodeId node : world_.nodes()) {
-      const DiskCounters& old = before[node.value - 1];
+    for (const NodeId node : world_.member_ids()) {
+      const DiskCounters& old = before[world_.members().position(node)];
       const u64 writes = disk(node).writes - old.writes;
       const u64 syncs = disk(node).syncs - old.syncs;
       unless(world_.node(node).store().is_quiet(),
@@ -282,7 +290,8 @@ class Trial {
                          print(kSettling)));
       // A snapshot writes as much as has changed since the one before. Each may lead to a merge,
       // and that to the next snapshot.
-      const u64 taken = world_.node(node).store().snapshots() - snapshots[node.value - 1];
+      const u64 taken =
+          world_.node(node).store().snapshots() - snapshots[world_.members().position(node)];
       const u64 allowed = std::clamp(kPerSnapshotMax * taken, kWithSnapshotMax, kWithMergesMax);
       const bool few =
           options().compacts ? syncs <= allowed : std::max(writes, syncs) <= kOperationsPerWriteMax;

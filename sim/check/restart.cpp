@@ -14,7 +14,8 @@ Violation knows_otherwise(std::string sentence) {
 }
 
 Finding compare_with_first(const World& world, NodeId id) {
-  const node::Node& first = world.node(NodeId{1});
+  const NodeId first_id = world.members().ids().front();
+  const node::Node& first = world.node(first_id);
   const node::Node& other = world.node(id);
   if (first.applied_index() != other.applied_index() || any_has_diverged(world)) {
     return std::nullopt;
@@ -22,19 +23,19 @@ Finding compare_with_first(const World& world, NodeId id) {
   const auto difference =
       state::first_difference(state::shared_knowledge(first), state::shared_knowledge(other));
   if (!difference) return std::nullopt;
-  return knows_otherwise(fmt::format("at rest, {} is {} on n1, but {} on n{}", difference->part,
-                                     difference->a, difference->b, id.value));
+  return knows_otherwise(fmt::format("at rest, {} is {} on n{}, but {} on n{}", difference->part,
+                                     difference->a, first_id.value, difference->b, id.value));
 }
 
 }  // namespace
 
 Finding judge_restart(const WatchedWorld& trial) {
   const World& world = trial.world();
-  for (const NodeId id : world.nodes()) {
+  for (const NodeId id : world.member_ids()) {
     if (Finding finding = compare_with_first(world, id)) return finding;
   }
   // The seed chooses the node, because a start costs as much as the node has stored.
-  const NodeId id{static_cast<u32>(1 + world.options().seed % world.size())};
+  const NodeId id = world.members().ids()[world.options().seed % world.members().ids().size()];
   if (!world.host(id).disk.damages().empty() || any_has_diverged(world)) return std::nullopt;
   const std::string before = state::own_knowledge(world.node(id));
   const std::string shared_before = state::shared_knowledge(world.node(id));

@@ -98,7 +98,8 @@ Finding SnapshotRules::after_events(const StepView& view, SinceStart& since) {
     return broken_rule(view, "log_as_listed", ViolationKind::liveness,
                        "counts more segments in its log than its manifest lists");
   }
-  const bool must_keep = options.repairs && options.voters.size() > 1 && !since.may_drop;
+  const bool must_keep =
+      options.repairs && view.state->members().ids().size() > 1 && !since.may_drop;
   if (must_keep && store.floor() > since.floor && store.sealed_segments() < kSealedForRepairs) {
     return broken_rule(view, "log_kept_for_repairs", ViolationKind::liveness,
                        "has dropped entries before it knew a leader");
@@ -125,7 +126,7 @@ Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart&
   const bool is_long = sealed >= kSealedForFollower + since.sealed_for_install;
   if (floor == before || is_long || view.role != raft::Role::leader) return std::nullopt;
   if (node.is_short_of_room()) return std::nullopt;
-  for (const NodeId voter : node.options().voters) {
+  for (const NodeId voter : node.members().ids()) {
     const auto said = since.no_room_at.find(voter);
     if (said != since.no_room_at.end() &&
         view.clock - said->second < node.options().election_timeout_max) {

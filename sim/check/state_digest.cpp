@@ -20,21 +20,21 @@ Finding StateDigest::observe(const StepView& view) {
   const auto keep_first = [&](Finding found) {
     if (!finding) finding = std::move(found);
   };
-  for_each_event(view,
-                 Overloaded{
-                     [&](const node::Applied& applied) {
-                       keep_first(compare(view, applied.index, applied.digest));
-                     },
-                     [&](const node::Restored& restored) {
-                       keep_first(compare(view, restored.index, restored.digest));
-                     },
-                     [&](const node::ValueLacked&) {
-                       if (view.state != nullptr && view.state->options().voters.size() == 1) {
-                         lacked_value_ = true;
-                       }
-                     },
-                     [](const auto&) {},
-                 });
+  for_each_event(
+      view, Overloaded{
+                [&](const node::Applied& applied) {
+                  keep_first(compare(view, applied.index, applied.digest));
+                },
+                [&](const node::Restored& restored) {
+                  keep_first(compare(view, restored.index, restored.digest));
+                },
+                [&](const node::ValueLacked&) {
+                  if (view.state != nullptr && view.state->members().is_only_voter(view.node)) {
+                    lacked_value_ = true;
+                  }
+                },
+                [](const auto&) {},
+            });
   return finding;
 }
 

@@ -65,8 +65,9 @@ Finding TypedStates::observe(const StepView& view) {
                    (loaded ? difference(*there, *machine) : std::string{}));
 }
 
-Finding compare_typed_states(const World& world, const CommittedLog& log) {
-  TypedReplay replay{world.history(), kv::service_of(world.options().type),
+Finding compare_typed_states(const World& world, const PlainRun& plain) {
+  const CommittedLog& log = plain.log();
+  TypedReplay replay{plain.history(), kv::service_of(world.options().type),
                      TypedReplay::States::kept};
   for (u32 id = 1; id <= world.size(); ++id) {
     const node::Node& node = world.node(NodeId{id});

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/base/step_view.hpp"
-#include "sim/check/committed_log.hpp"
+#include "sim/check/plain_run.hpp"
 #include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim {
@@ -28,6 +28,6 @@ class TypedStates {
 };
 
 /// Compares each node with a replay of the log.
-Finding compare_typed_states(const World& world, const CommittedLog& log);
+Finding compare_typed_states(const World& world, const PlainRun& plain);
 
 }  // namespace snowflk::sim

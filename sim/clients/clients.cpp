@@ -33,6 +33,12 @@ bool is_read(const kv::Service& service, std::string_view name) {
   return (service.commands().find(as_bytes(name))->flags & kv::kReadOnly) != 0;
 }
 
+bool can_be_sent(const kv::Service& service, const std::vector<std::string>& words) {
+  std::vector<std::byte> command;
+  return encode(service, std::vector<std::string_view>(words.begin(), words.end()), command)
+      .has_value();
+}
+
 }  // namespace
 
 Clients::Clients(const WorldOptions& world)
@@ -156,7 +162,10 @@ std::optional<Invoked> Clients::think(u64 client_id, Schedule& schedule, EventId
   } else if (left_ > 0) {
     left_ -= 1;
     workload_.draw(number, client.commands, client.values, words_);
-    if (options_.pipeline > 1) {
+    if (uses_session(number)) {
+      if (!is_read(*service_, words_[0]) && can_be_sent(*service_, words_))
+        client.session.wrap(words_);
+    } else if (options_.pipeline > 1) {
       client.more = static_cast<u32>(client.values.below(options_.pipeline));
       client.reads = is_read(*service_, words_[0]);
     }
@@ -197,6 +206,12 @@ void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventI
 // yet what it has missed.
 bool Clients::is_loyal(u32 client) const {
   return u64{client} * kMillion <= u64{options_.clients} * options_.loyal_ppm;
+}
+
+/// They are the last ones, because the first ones are loyal.
+bool Clients::uses_session(u32 client) const {
+  return client <= options_.clients &&
+         u64{options_.clients - client} * kMillion < u64{options_.clients} * options_.session_ppm;
 }
 
 NodeId Clients::choose_node(Client& client, u32 number) const {
@@ -270,6 +285,7 @@ Returned Clients::finish(u32 client_id, OperationId operation, Outcome outcome,
   SNOWFLK_ASSERT(ended == 1);
   history_.complete(operation, world_instant(schedule.now()), outcome, reply);
   if (outcome == Outcome::ok) answered_ += 1;
+  client.session.ended(outcome, reply, client.values);
   go_on(client_id, schedule, event);
   return Returned{.client = client_id, .operation = operation, .outcome = outcome};
 }

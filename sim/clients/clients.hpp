@@ -2,8 +2,8 @@
 // sends several commands at once. As on a server's connection, these are all reads or all writes.
 //
 // Owns the connections and the history. A connection is a stream: it keeps the order of requests
-// and duplicates none. When it breaks, the outcome of a pending request is unknown. A client never
-// repeats such a request: it goes on with another operation.
+// and duplicates none. When it breaks, the outcome of a pending request is unknown. A client
+// repeats such a request only if it writes in a session. Each attempt is an operation of its own.
 #pragma once
 
 #include <map>
@@ -19,6 +19,7 @@
 #include "sim/base/record.hpp"
 #include "sim/base/schedule.hpp"
 #include "sim/base/slots.hpp"
+#include "sim/clients/session.hpp"
 #include "sim/clients/workload.hpp"
 
 namespace snowflk::sim {
@@ -130,8 +131,9 @@ class Clients {
     bool scripted = false;     // asks once, for a script
     Duration timeout;
     Prng think, choice, commands, values, delay;
+    Session session;
     SNOWFLK_STATE(connection, asked, more, reads, scripted, timeout, think, choice, commands,
-                  values, delay);
+                  values, delay, session);
   };
   struct Connection {
     u32 client = 0;
@@ -150,6 +152,7 @@ class Clients {
   u32 add_client(u64 seed, Duration timeout, bool scripted);
   void think_later(u32 client_id, Schedule& schedule, EventId cause);
   [[nodiscard]] bool is_loyal(u32 client) const;
+  [[nodiscard]] bool uses_session(u32 client) const;
   [[nodiscard]] bool is_avoided(NodeId node) const {
     return (avoided_ >> (node.value - 1) & 1) != 0;
   }

@@ -4,8 +4,10 @@
 #include <bit>
 #include <numeric>
 
+#include "core/kv/command_table.hpp"
 #include "sim/history/linear_explain.hpp"
 #include "sim/history/linear_zones.hpp"
+#include "sim/history/sessions.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -102,7 +104,13 @@ class KeySearch {
 
 }  // namespace
 
-LinearVerdict judge_linearizable(const History& history, const LinearLimits& limits) {
+LinearVerdict judge_linearizable(const History& recorded, const LinearLimits& limits) {
+  const auto reads = [](std::string_view name) {
+    const kv::CommandSpec* spec = kv::command_table().find(as_bytes(name));
+    return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
+  };
+  const std::optional<MergedCalls> merged = merge_calls(recorded, reads);
+  const History& history = merged ? merged->history : recorded;
   LinearProblem problem = make_linear_problem(history);
   LinearSearch search{problem, memo_slots(problem, limits)};
   LinearVerdict verdict;

@@ -8,6 +8,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/bitcask/format/record.hpp"
+#include "core/node/membership/member_directories.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -106,6 +107,8 @@ Mistake broken_of_raft(const Claim& claim, const raft::Raft& raft, const std::st
     case Subject::role:
     case Subject::role_not:
     case Subject::applied:
+    case Subject::members:
+    case Subject::leases:
     case Subject::value:
     case Subject::value_at:
     case Subject::reply:
@@ -168,9 +171,30 @@ void for_each_up(const World& world, Visit visit) {
 Mistake broken_values(const Claim& claim, const World& world, const Bindings& bindings) {
   Mistake wrong;
   for_each_up(world, [&](NodeId node) {
-    if (!wrong) wrong = broken_value(claim, world, node, bindings);
+    if (!wrong && world.members().has(node)) wrong = broken_value(claim, world, node, bindings);
   });
   return wrong;
+}
+
+Mistake broken_members(const Claim& claim, const World& world, const Bindings& bindings) {
+  const NodeId id = bindings.node(claim.node);
+  const node::Node& node = world.node(id);
+  if (!world.is_up(id) || node.raft() == nullptr)
+    return fmt::format("{} does not run", bindings.print(id));
+  const std::string found = node.directories().is_removed() ? "removed" : text_of(node.members());
+  if (found == claim.text) return std::nullopt;
+  return fmt::format("{} has \"{}\", expected \"{}\"", bindings.print(id), found, claim.text);
+}
+
+Mistake broken_leases(const Claim& claim, const World& world) {
+  u64 leases = 0;
+  for_each_up(world, [&](NodeId node) {
+    const raft::Raft* raft = world.node(node).raft();
+    if (raft != nullptr && raft->has_lease(world.host(node).clock.monotonic(world.now())))
+      leases += 1;
+  });
+  if (leases == claim.number) return std::nullopt;
+  return fmt::format("{} nodes have a lease, expected {}", leases, claim.number);
 }
 
 Mistake broken_reply(const Claim& claim, const World& world, const Bindings& bindings) {
@@ -215,6 +239,7 @@ Mistake broken_logs_equal(const Claim& claim, const World& world, const Bindings
   Mistake difference;
   for_each_up(world, [&](NodeId node) {
     const raft::Raft* raft = world.node(node).raft();
+    if (!world.members().has(node)) return;
     if (raft == nullptr) {
       difference = fmt::format("{} has not recovered its log", bindings.print(node));
     } else if (first.nobody()) {
@@ -326,6 +351,8 @@ std::optional<std::string> broken(const Claim& claim, const World& world, const 
     case Subject::applied:
     case Subject::value_at: return broken_at_node(claim, world, bindings);
     case Subject::value: return broken_values(claim, world, bindings);
+    case Subject::members: return broken_members(claim, world, bindings);
+    case Subject::leases: return broken_leases(claim, world);
     case Subject::reply:
     case Subject::outcome: return broken_reply(claim, world, bindings);
     case Subject::leader: return broken_leader(claim, world, bindings);

@@ -34,8 +34,12 @@ constexpr u32 kOperationsAfterHealing = 5;
 /// An answer takes a fraction of this: a client that waits this long gets it if there is one.
 constexpr Duration kAnswerTimeout = seconds(3);
 
-bool is_in_core(const World& world, NodeId node) {
+bool is_able(const World& world, NodeId node) {
   return !refuses(world, node) && !world.is_left_out(node);
+}
+
+bool is_in_core(const World& world, NodeId node) {
+  return world.members().has(node) && is_able(world, node);
 }
 
 /// How many nodes take part now. A node may still find that it cannot.
@@ -45,8 +49,20 @@ u32 core_size(const World& world) {
   return core;
 }
 
-/// Fewer than half refuse or are left out.
-bool majority_is_possible(const World& world) { return core_size(world) * 2 > world.size(); }
+/// Fewer than half of the voters refuse or are left out.
+bool majority_is_possible(const World& world) {
+  u32 able = 0;
+  for (const NodeId node : world.nodes()) able |= is_able(world, node) ? 1U << (node.value - 1) : 0;
+  return world.is_majority(able);
+}
+
+/// Whether the node was removed, runs, and can be told so, but does not know it.
+bool misses_its_removal(const World& world, NodeId node) {
+  if (world.members().has(node) || !is_able(world, node) || !world.is_up(node)) return false;
+  const node::Node& former = world.node(node);
+  return former.phase() == node::Phase::running && !former.directories().is_removed() &&
+         former.options().version >= raft::kWholeRaftSince;
+}
 
 /// Every node that takes part is up and has read its directory. Before that it may still find rot.
 bool all_have_started(const World& world) {
@@ -92,6 +108,7 @@ bool can_lead(const World& world, NodeId leader) {
 /// Whether nothing keeps `leader` from repairing the node.
 bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
   const Host& host = world.host(node);
+  if (!world.members().has(node)) return false;
   if (!host.node.is_repairing() || host.misled || world.is_left_out(node)) return false;
   if (world.is_left_out(leader) || !world.node(leader).can_compact()) return false;
   return !host.node.directories().refuses(leader) &&
@@ -106,10 +123,17 @@ std::string unrest(const RunState& run) {
   if (!can_lead(world, leader)) {
     return fmt::format("the leader, n{}, {}", leader.value, phrase_of(world.host(leader).lasting));
   }
+  if (!world.members().votes(leader))
+    return fmt::format("n{} leads, and is no voter", leader.value);
+  const raft::Raft& leading = *world.node(leader).raft();
+  if (leading.is_changing()) return "a change of the members is under way";
+  if (!leading.transferee().nobody()) return "the leader hands over";
   for (u32 id = 1; id <= world.size(); ++id) {
+    if (misses_its_removal(world, NodeId{id}))
+      return fmt::format("n{} does not know of its removal", id);
     if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
     if (!is_in_core(world, NodeId{id})) continue;
-    if (auto why = behind(world, NodeId{id}, *world.node(leader).raft()); !why.empty()) return why;
+    if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;
     if (is_split(world)) {
       if (world.node(NodeId{id}).comparison().is_in_doubt()) continue;
       return fmt::format("no state has a majority, but n{} does not say so", id);
@@ -145,7 +169,8 @@ void say_rest(RunState& run) {
   const NodeId leader = run.world.leader();
   const raft::Raft& raft = *run.world.node(leader).raft();
   const u32 core = core_size(run.world);
-  const std::string whose = core == run.world.size() ? "all" : fmt::format("the other {}", core);
+  const std::string whose =
+      core == run.world.member_ids().size() ? "all" : fmt::format("the other {}", core);
   run.say(fmt::format("all is at rest: {} leads term {}, {} logs end at {} and are committed",
                       run.bindings.print(leader), raft.hard_state().current_term.value, whose,
                       raft.log().last_index().value));
@@ -180,7 +205,7 @@ bool starts_anew(const World& world, NodeId node) {
 bool admit_new_directories(RunState& run, VirtualTime limit) {
   constexpr Duration kPause = milliseconds(500);
   for (const NodeId node : run.world.nodes()) {
-    if (run.world.is_left_out(node)) continue;
+    if (run.world.is_left_out(node) || !run.world.members().has(node)) continue;
     while (starts_anew(run.world, node) && run.world.now() < limit) {
       if (!run.run_for(kPause)) return false;
     }
@@ -266,7 +291,7 @@ bool serves_writes(RunState& run, VirtualTime limit) {
 
 /// Whether the read names a key whose value the only node has lost.
 bool reads_a_lost_value(const World& world, const Clients::FinalRead& read) {
-  if (world.size() > 1) return false;
+  if (!world.members().is_only_voter(world.leader())) return false;
   std::vector<std::string_view> words;
   world.history().words(world.history().operation(read.operation), words);
   return std::any_of(words.begin() + 1, words.end(), [&](std::string_view key) {
@@ -350,7 +375,7 @@ bool final_reads(RunState& run, VirtualTime limit) {
 /// A healthy cluster wastes nothing. Damaged disks, left-out nodes and a dispute may cost more.
 bool rests_well(RunState& run) {
   const World& world = run.world;
-  if (world.options().safety_only || core_size(world) != world.size()) return true;
+  if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
   if (!unrest(run).empty() || is_split(world)) return true;
   run.violation = judge_rest(world, run.checks);
   return !run.violation;
@@ -371,9 +396,11 @@ bool converge(RunState& run) {
   if (!admit_new_directories(run, limit)) return false;
   if (!find_rest(run, limit)) return false;
   const auto waits_as_copy = [&](NodeId node) {
-    return run.world.host(node).rolled_back && waits_for_replacement(run.world, node);
+    const bool is_new =
+        run.world.host(node).rolled_back || node.value > founders_of(run.world.options());
+    return is_new && waits_for_replacement(run.world, node);
   };
-  // An older copy may have learned only now what it is.
+  // An older copy may have learned only now what it is, and a node may have been added only now.
   if (std::ranges::any_of(run.world.nodes(), waits_as_copy)) {
     if (!admit_new_directories(run, limit) || !find_rest(run, limit)) return false;
   }

@@ -11,6 +11,8 @@ std::string_view name_of(Subject subject) {
     case Subject::term_min: return "term_min";
     case Subject::vote: return "vote";
     case Subject::follows: return "follows";
+    case Subject::members: return "members";
+    case Subject::leases: return "leases";
     case Subject::log: return "log";
     case Subject::last_index: return "last_index";
     case Subject::commit: return "commit";

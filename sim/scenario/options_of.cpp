@@ -107,6 +107,16 @@ bool has_any(const Value& file, std::initializer_list<std::string_view> keys) {
   return std::ranges::any_of(keys, [&](std::string_view key) { return file.find(key) != nullptr; });
 }
 
+/// A file that sets the nodes, or names some, expects them to be the members.
+void fit_members(const Scenario& scenario, WorldOptions& options) {
+  const Value& file = scenario.file;
+  const bool is_fixed = file.find("nodes") != nullptr || names_nodes(scenario) ||
+                        options.node.minor < raft::kWholeRaftSince;
+  if (!is_fixed || said(file, "node", "founders")) return;
+  options.node.founders = 0;
+  if (!said(file, "faults", "change_every")) options.faults.change_every = Duration{0};
+}
+
 /// Changes what the seed drew where it does not fit what the file says.
 void fit_draw(const Scenario& scenario, WorldOptions& options) {
   // With the file's own faults, a rollback may go unnoticed.
@@ -118,6 +128,7 @@ void fit_draw(const Scenario& scenario, WorldOptions& options) {
   if (options.faults.left_out_max != 0 && !said(scenario.file, "faults", "diverge_every")) {
     options.faults.diverge_every = Duration{0};
   }
+  fit_members(scenario, options);
   fit_minorities(scenario.file, options);
   fit_times(scenario.file, options.node);
   fit_sizes(scenario.file, options.node);

@@ -17,6 +17,8 @@ constexpr std::array kSubjects{Subject::role,
                                Subject::term_min,
                                Subject::vote,
                                Subject::follows,
+                               Subject::members,
+                               Subject::leases,
                                Subject::log,
                                Subject::last_index,
                                Subject::commit,
@@ -96,6 +98,12 @@ void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claim
         claim.other = node_ref(item);
       });
       return;
+    case Subject::members:
+      add_each(value, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
+        claim.node = node_ref(key);
+        claim.text = item.text;
+      });
+      return;
     case Subject::log:
       add_each(value, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
         claim.node = node_ref(key);
@@ -141,6 +149,7 @@ void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claim
       }
       [[fallthrough]];
     case Subject::leaders:
+    case Subject::leases:
     case Subject::logs_equal:
     case Subject::leaders_per_term_max:
     case Subject::elections_max:

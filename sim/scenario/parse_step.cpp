@@ -78,9 +78,13 @@ std::expected<Step, ParseError> parse_step(const Value& value, const std::string
   if (auto wrong = wrong_use({.value = value, .step = step, .names = names})) {
     return std::unexpected(*wrong);
   }
-  if (!step.as.empty()) {
-    (step.verb == Verb::propose ? names.of_replies : names.of_nodes).push_back(step.as);
+  if (step.as.empty()) return step;
+  const bool names_node = step.verb == Verb::until;
+  if (!names_node && is_proposal(names, step.as)) {
+    return std::unexpected(StepText{value, step, names}.error(
+        "as", fmt::format("an earlier proposal is named \"{}\" already", step.as)));
   }
+  (names_node ? names.of_nodes : names.of_replies).push_back(step.as);
   return step;
 }
 

@@ -45,6 +45,8 @@ enum class Subject : u8 {
   term_min,              // the current term of `node` is `number` or more
   vote,                  // `node` voted for `other` in its current term; number 0: for nobody
   follows,               // `node` takes `other` for its leader; number 0: nobody
+  members,               // the configuration of `node` is `text`, or `text` is "removed"
+  leases,                // `number` nodes have a lease now
   log,                   // the entries of `node` have these `terms`
   last_index,            // the last index of `node` is `number`
   commit,                // the commit index of `node` is `number`
@@ -118,6 +120,9 @@ enum class Verb : u8 {
   roll_back,
   diverge,
   replace,
+  change,
+  transfer,
+  call,
   leave_out,
   upgrade,
   campaign,

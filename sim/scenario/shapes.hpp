@@ -46,6 +46,7 @@ inline constexpr ValueShape kRolesOfNode{.kind = Kind::by_node, .element = &kRol
 inline constexpr ValueShape kNumberOfNode{.kind = Kind::by_node, .element = &kNumber};
 inline constexpr ValueShape kNumberOfAll{.kind = Kind::of_all, .element = &kNumber};
 inline constexpr ValueShape kVoteOfNode{.kind = Kind::by_node, .element = &kVoter};
+inline constexpr ValueShape kTextOfNode{.kind = Kind::by_node, .element = &kText};
 inline constexpr ValueShape kLogOfNode{.kind = Kind::by_node, .element = &kTerms};
 inline constexpr ValueShape kValues{.kind = Kind::by_name, .element = &kScalar};
 inline constexpr ValueShape kValuesOfNode{.kind = Kind::by_node, .element = &kValues};

@@ -31,7 +31,7 @@ const std::vector<VerbRow>& verb_rows() {
     const auto timely = verbs_of_time();
     std::vector<VerbRow> rows{timely.begin(), timely.end()};
     for (const auto topic : {verbs_of_messages(), verbs_of_links(), verbs_of_nodes(),
-                             verbs_of_disks(), verbs_of_pages()}) {
+                             verbs_of_members(), verbs_of_disks(), verbs_of_pages()}) {
       for (VerbRow row : topic) {
         row.may_have.add("optional");
         rows.push_back(row);

@@ -34,6 +34,11 @@ struct StepText {
   [[nodiscard]] ParseError lacks(std::string_view key, std::string_view instead = {}) const;
 };
 
+/// Whether an earlier step has given this name to a proposal.
+inline bool is_proposal(const Names& names, std::string_view name) {
+  return std::ranges::find(names.of_replies, name) != names.of_replies.end();
+}
+
 /// The names of a few keys.
 class KeyNames {
  public:
@@ -98,6 +103,7 @@ std::span<const VerbRow> verbs_of_time();
 std::span<const VerbRow> verbs_of_messages();
 std::span<const VerbRow> verbs_of_links();
 std::span<const VerbRow> verbs_of_nodes();
+std::span<const VerbRow> verbs_of_members();
 std::span<const VerbRow> verbs_of_disks();
 std::span<const VerbRow> verbs_of_pages();
 

@@ -18,15 +18,8 @@ namespace {
 
 constexpr Duration kScriptTimeout = seconds(10);
 
-bool is_proposal(const Names& names, std::string_view name) {
-  return std::ranges::find(names.of_replies, name) != names.of_replies.end();
-}
-
 std::optional<ParseError> wrong_proposal(const StepText& text) {
   const Step& step = text.step;
-  if (is_proposal(text.names, step.as)) {
-    return text.error("as", fmt::format("an earlier proposal is named \"{}\" already", step.as));
-  }
   if (step.words.empty()) {
     return text.error("propose", "expected a command such as [\"SET\", \"x\", 1], found nothing");
   }

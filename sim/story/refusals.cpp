@@ -133,6 +133,7 @@ std::string Refusals::on_append(NodeId from, const raft::AppendEntries& m, const
 std::string Refusals::on_reply(NodeId from, const raft::AppendEntriesReply& m,
                                const raft::Raft& raft) {
   if (raft.role() != raft::Role::leader || m.success) return {};
+  if (!raft.configuration().has(from)) return {};
   const Term term = raft.hard_state().current_term;
   const LogIndex next = raft.progress(from).next_index;
   if (m.term < term || next > m.match_index) return {};

@@ -345,7 +345,8 @@ WorldOptions draw_of(u64 seed, u32 generator, const machine::Type& type) {
   }
   WorldOptions options = generator == 9 ? draw_eighth(seed) : draw_unfocused(seed);
   options.type = &type;  // Some kinds of worlds need the key-value store.
-  return (generator == 9 ? draw_ninth : draw_tenth)(seed, options, is_calm(seed));
+  options = (generator == 9 ? draw_ninth : draw_tenth)(seed, options, is_calm(seed));
+  return generator <= 10 || is_calm(seed) ? options : draw_eleventh(seed, options);
 }
 
 WorldOptions draw_beyond(u64 seed, u32 generator, const machine::Type& type) {

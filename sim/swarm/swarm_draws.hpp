@@ -70,6 +70,9 @@ std::span<const Focus> ninth_focuses();
 /// What generator version 10 makes of the world `options` of version 8 before it has a kind.
 WorldOptions draw_tenth(u64 seed, WorldOptions options, bool calm);
 
+/// What generator version 11 makes of the world `options` of version 10.
+WorldOptions draw_eleventh(u64 seed, WorldOptions options);
+
 /// Few and mild faults in a small world that is soon over.
 WorldOptions draw_lite(u64 seed, u32 generator);
 

@@ -65,7 +65,8 @@ bool write_as(Bytes frame, JsonWriter& json) {
 /// Returns false if the specification has no such kind of message.
 bool write_message(Bytes frame, JsonWriter& json) {
   const auto kind = peek_kind(frame);
-  if (kind == wire::kKindOf<raft::RequestVote>) return write_as<raft::RequestVote>(frame, json);
+  // A TransferVote has the fields of a RequestVote, and the specification knows no difference.
+  if (vote_request_in(frame)) return write_as<raft::RequestVote>(frame, json);
   if (kind == wire::kKindOf<raft::RequestVoteReply>) {
     return write_as<raft::RequestVoteReply>(frame, json);
   }

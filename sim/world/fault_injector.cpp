@@ -61,6 +61,8 @@ bool FaultInjector::begin(const Fault& fault, StepRecord& record) {
     case FaultClass::lane_stall: return stall_lane(fault, record);
     case FaultClass::io_error: order_error(fault); return false;
     case FaultClass::command: Operator{world_}.give_command(fault.node); return false;
+    case FaultClass::change: Operator{world_}.change_members(fault.node); return false;
+    case FaultClass::transfer: Operator{world_}.transfer(fault.node); return false;
     case FaultClass::aimed: world_.aim_.load(); return false;
   }
   return false;
@@ -289,6 +291,11 @@ bool FaultInjector::upgrade(const Fault& fault, StepRecord& record) {
   const bool among_them = at.version >= 0 && at.version < versions;
   const i64 version = among_them ? (at.version + fault.nth) % versions : fault.nth - 1;
   if (!may_run(at, version)) return false;
+  // If the members change, a few of the nodes can be all members, and begin a version.
+  if (members_may_change(world_.options())) {
+    if (version < at.newest_version) return false;
+    world_.gave_up_ = true;
+  }
   at.set_next_version(version);
   record.what = NodeUpgraded{.version = version};
   end_incarnation(at, CrashKind::process, record);

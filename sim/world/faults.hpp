@@ -81,6 +81,10 @@ class Faults {
   void count(FaultClass kind) { counts_[static_cast<unsigned>(kind)] += 1; }
   [[nodiscard]] bool enabled(FaultClass kind) const { return interval(kind) != Duration{0}; }
   [[nodiscard]] u64 counted(FaultClass kind) const { return counts_[static_cast<unsigned>(kind)]; }
+  /// Whether rot, and other damage, may hit the disk of `node`.
+  [[nodiscard]] bool may_damage(NodeId node) const {
+    return std::ranges::count(rotten_, node) != 0;
+  }
   [[nodiscard]] const FaultOptions& options() const { return options_; }
 
  private:

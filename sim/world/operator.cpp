@@ -6,9 +6,84 @@
 #include "sim/world/replacement.hpp"
 
 namespace snowflk::sim {
+namespace {
+
+constexpr Duration kTimeout = seconds(3);
+
+/// The words of a RAFT.CHANGE, and the voters after it.
+class Change {
+ public:
+  Change(const World& world, const raft::Configuration& members) : world_(world) {
+    for (const raft::Member& member : members.members()) {
+      if (member.is_voter) voters_.push_back(member.id);
+    }
+  }
+
+  void say(std::string_view verb, NodeId member) {
+    append_change(world_, verb, member, words_);
+    if (verb == "remove" || verb == "promote") std::erase(voters_, member);
+    if (verb == "promote") voters_.push_back(member);
+  }
+  [[nodiscard]] const std::vector<std::string>& words() const { return words_; }
+  [[nodiscard]] bool is_empty() const { return words_.size() == 1; }
+  /// Whether the disks that may be damaged stay a minority. Without voters, the leader refuses.
+  [[nodiscard]] bool is_within_bounds() const {
+    const auto damaged =
+        std::ranges::count_if(voters_, [&](NodeId id) { return world_.faults().may_damage(id); });
+    return damaged == 0 || static_cast<std::size_t>(damaged) * 2 < voters_.size();
+  }
+
+ private:
+  const World& world_;
+  std::vector<NodeId> voters_;
+  std::vector<std::string> words_{"RAFT.CHANGE"};
+};
+
+}  // namespace
+
+void Operator::ask(Prng& prng, const std::vector<std::string>& words) {
+  const std::vector<NodeId>& members = world_.members().ids();
+  const NodeId any = members[prng.below(members.size())];
+  const NodeId asked = prng.chance({1, 2}) || world_.leader().nobody() ? any : world_.leader();
+  ScriptControls{world_}.propose(asked, std::vector<std::string_view>(words.begin(), words.end()),
+                                 kTimeout);
+}
+
+void Operator::change_members(NodeId member) {
+  Prng& prng = world_.faults_.place_stream(FaultClass::change);
+  const raft::Configuration members = world_.members().after_joint();
+  Change change{world_, members};
+  for (const raft::Member& learner : members.members()) {
+    if (!learner.is_voter && prng.chance({2, 3})) change.say("promote", learner.id);
+  }
+  const bool promotes = !change.is_empty();
+  for (u32 id = members.highest().value + 1; id <= world_.size(); ++id) {
+    if (!can_be_added(world_, NodeId{id}) || !prng.chance({promotes ? 1U : 4U, 6})) break;
+    change.say("add", NodeId{id});
+  }
+  // A cluster that has shrunk cannot grow again once all nodes have been members.
+  const bool is_small = members.ids().size() <= 3;
+  if (prng.chance({promotes ? 4U : !change.is_empty() ? 0U : is_small ? 1U : 4U, 8})) {
+    change.say("remove", member);
+    for (const NodeId other : members.ids()) {
+      if (other != member && prng.chance({1, 5})) change.say("remove", other);
+    }
+  }
+  if (change.is_empty()) change.say("address", member);
+  if (!change.is_within_bounds()) return;
+  world_.faults_.count(FaultClass::change);
+  ask(prng, change.words());
+}
+
+void Operator::transfer(NodeId member) {
+  Prng& prng = world_.faults_.place_stream(FaultClass::transfer);
+  world_.faults_.count(FaultClass::transfer);
+  std::vector<std::string> words{"RAFT.TRANSFER"};
+  if (member != world_.leader()) words.push_back(std::to_string(member.value));
+  ask(prng, words);
+}
 
 void Operator::give_command(NodeId member) {
-  constexpr Duration kTimeout = seconds(3);
   Prng& prng = world_.faults_.place_stream(FaultClass::command);
   world_.faults_.count(FaultClass::command);
   // BGREWRITEAOF is the only one that reaches the core as an input of its own.

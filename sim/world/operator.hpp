@@ -11,8 +11,15 @@ class Operator {
   explicit Operator(World& world) : world_(world) {}
   /// The command is mostly about `member`, and mostly has the right arguments.
   void give_command(NodeId member);
+  /// Mostly the next step of a change that makes sense. If a member leaves, it is mostly `member`.
+  void change_members(NodeId member);
+  /// To `member`, or to any.
+  void transfer(NodeId member);
 
  private:
+  /// Sends `words` to a member.
+  void ask(Prng& prng, const std::vector<std::string>& words);
+
   World& world_;
 };
 

@@ -1,4 +1,4 @@
-// What an operator does about a lost disk: `snowflk member replace`.
+// What an operator does with `snowflk member`, about a lost disk or a newcomer.
 #pragma once
 
 #include "sim/world/script_controls.hpp"
@@ -14,5 +14,12 @@ u64 directory_of(const World& world, NodeId node);
 
 /// Asks another node to admit `directory` as that of `node`. False: no other node serves.
 bool ask_to_replace(const World& world, ScriptControls controls, NodeId node, u64 directory);
+
+/// Whether `node` shows a directory that an entry can name.
+bool can_be_added(const World& world, NodeId node);
+
+/// Appends the words of one change of RAFT.CHANGE. `verb`: add, promote, remove or address.
+void append_change(const World& world, std::string_view verb, NodeId node,
+                   std::vector<std::string>& words);
 
 }  // namespace snowflk::sim

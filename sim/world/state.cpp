@@ -47,6 +47,12 @@ std::string shared_knowledge(const node::Node& node) {
   show("key_bytes", node.replica().records().keydir().key_bytes_bound());
   show("version", version);
   show("version_begun_at", begun_at);
+  std::vector<std::byte> sessions;
+  node.replica().sessions().save(sessions);
+  show("sessions", sessions);
+  if (const raft::Configured* entry = node.raft()->log().configured_at(node.applied_index())) {
+    show("configuration", *entry);
+  }
   show("replaced_at", node.directories().as_of());
   if (node.directories().as_of() != LogIndex{})
     show("directories", node.directories().table().rows);
@@ -59,7 +65,8 @@ std::string own_knowledge(const node::Node& node) {
   const auto show = [&](std::string_view name, const auto& part) {
     walk_member<true>(visitor, name, part);
   };
-  if (node.options().voters.size() > 1) {  // A single voter begins a term at once.
+  if (!node.members().is_only_voter(
+          node.options().self)) {  // A single voter begins a term at once.
     show("hard_state", node.raft()->hard_state());
     show("last_index", node.raft()->log().last_index());
     show("last_term", node.raft()->log().last_term());
@@ -67,6 +74,8 @@ std::string own_knowledge(const node::Node& node) {
   show("format", node.store().format());
   show("needed_version", node.versions().needed());
   show("directories", node.directories().table().rows);
+  show("members", node.members());
+  show("promise", node.directories().promise());
   show("lost_votes", node.directories().lost_votes());
   show("doubt", node.directories().doubt());
   return list;

@@ -9,6 +9,17 @@
 #include "sim/world/lost_vote.hpp"
 
 namespace snowflk::sim {
+namespace {
+
+/// From minor 5 on, a sender first has to name its directory.
+bool takes_frames(const node::Node& node, NodeId from, Bytes frame) {
+  const u16 minor = std::min(wire::frame_minor(frame).value_or(0), node.options().version);
+  const bool must_introduce = node.options().introduces && minor >= wire::Directories::kSince;
+  if (must_introduce && node.directories().shown_by(from) == 0) return false;
+  return !node.directories().refuses(from);
+}
+
+}  // namespace
 
 World::World(const WorldOptions& options)
     : options_(options),
@@ -37,10 +48,14 @@ World::World(const WorldOptions& options)
                           .client_backlog = {}});
     const i64 version = id <= options.versions.size() ? options.versions[id - 1] : 0;
     hosts_.back().next_version = hosts_.back().newest_version = version;
-    if (id <= options.start.size()) put_starting_log(hosts_.back(), options.start[id - 1]);
+    if (id <= options.start.size() && id <= founders_of(options)) {
+      put_starting_log(hosts_.back(), options.start[id - 1]);
+    }
     schedule_.push(Pending{
         .at = schedule_.now(), .cause = {}, .node = id, .incarnation = 0, .kind = EventKind::boot});
   }
+  members_.configuration = raft::Configuration{hosts_.front().node.options().voters};
+  clients_.avoid(outsiders());
   clients_.begin(schedule_);
   faults_.begin(schedule_);
 }
@@ -227,8 +242,9 @@ StepView World::view(const StepRecord& record) const {
   }
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     view.heard_from = frame->from;
-    // A node ignores frames from a member whose directory it refuses, so the checks do too.
-    const bool counts = view.log == nullptr || !node.directories().refuses(frame->from);
+    // A node ignores frames from a member whose directory it refuses or lacks, so the checks do
+    // too.
+    const bool counts = view.log == nullptr || takes_frames(node, frame->from, record.bytes);
     view.impossible = frame->impossible;
     if (counts && frame->impossible == Impossible::none) view.heard = record.bytes;
     view.heard_wrong = frame->damaged || frame->foreign;

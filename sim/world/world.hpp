@@ -10,6 +10,7 @@
 //   world_nodes.cpp    a node's life: boot, input, effects, halt, crash
 //   world_faults.cpp   what faults, scripts and the healing share
 //   world_healing.cpp  the healing, and the nodes that are left out of it
+//   world_members.cpp  who the members are, and whether enough of them are left
 //   world_copies.cpp   copies, moves and the destructor
 //   world_journal.cpp  a real node whose inputs were recorded
 //
@@ -118,6 +119,15 @@ class World {
   [[nodiscard]] const Host& host(NodeId id) const;
   /// The leader of the latest term among the nodes that are up; nobody: there is none.
   [[nodiscard]] NodeId leader() const;
+  /// The latest configuration that a node has known to be committed.
+  [[nodiscard]] const raft::Configuration& members() const { return members_.configuration; }
+  /// A copy, so that the world may go on while a loop runs over it.
+  [[nodiscard]] std::vector<NodeId> member_ids() const { return members().ids(); }
+  /// The member with the next higher id, or else the first.
+  [[nodiscard]] NodeId member_after(NodeId id) const;
+  /// Whether these nodes (bit id - 1) are a majority of members(), and of each later configuration
+  /// that one of them has in its log.
+  [[nodiscard]] bool is_majority(u32 nodes) const;
   [[nodiscard]] const History& history() const { return clients_.history(); }
   [[nodiscard]] const Clients& clients() const { return clients_; }
   [[nodiscard]] const Network& network() const { return network_; }
@@ -139,7 +149,7 @@ class World {
   [[nodiscard]] const Streams& streams() const { return streams_; }
   /// A violation that the world itself saw: a node accepted a frame that it had to refuse, refused
   /// one that it had to accept, or closed a stream because of one that it had to ignore; or it
-  /// wrote its metadata too early.
+  /// wrote its metadata too early; or it was elected during the lease of another node.
   [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
 
   // ---- The workload --------------------------------------------------------------------------
@@ -221,6 +231,12 @@ class World {
   void boot_after(Host& at, Duration down);
   void put_starting_log(Host& at, const StartingLog& start);
 
+  // world_members.cpp
+  void watch_members(const Host& at);
+  void judge_leases(const Host& at);
+  /// The nodes that are no members, as bits.
+  [[nodiscard]] u32 outsiders() const;
+
   // world_faults.cpp
   /// The fault ends, or goes on, after `wait`.
   void go_on_later(const OngoingFault& ongoing, Duration wait);
@@ -257,6 +273,7 @@ class World {
   WorldOptions options_;
   Schedule schedule_;
   std::vector<Host> hosts_;  // by id - 1
+  raft::Configured members_;
   Network network_;
   Streams streams_;
   Clients clients_;
@@ -269,7 +286,7 @@ class World {
   Traps traps_;
   bool healed_ = false;
   bool restarts_ = true;  // a supervisor restarts crashed nodes
-  bool gave_up_ = false;  // an operator has sent RAFT.GIVEUP
+  bool gave_up_ = false;  // see may_have_given_up()
   WorldCounters counters_;
   Digest digest_;
   std::optional<Violation> violation_;
@@ -284,9 +301,9 @@ class World {
   EventId sprung_by_;                                  // the event whose effect it waited for
   std::shared_ptr<const journal::Recording> journal_;  // null: this is a simulated cluster
   Digest repeated_;                                    // of all effects since its beginning
-  SNOWFLK_STATE(options_, schedule_, hosts_, network_, streams_, clients_, faults_, aim_, cuts_,
-                lasting_cuts_, ongoing_, holds_, traps_, healed_, restarts_, gave_up_, counters_,
-                SNOWFLK_NOT_STATE(digest_), violation_,
+  SNOWFLK_STATE(options_, schedule_, hosts_, members_, network_, streams_, clients_, faults_, aim_,
+                cuts_, lasting_cuts_, ongoing_, holds_, traps_, healed_, restarts_, gave_up_,
+                counters_, SNOWFLK_NOT_STATE(digest_), violation_,
                 SNOWFLK_NOT_STATE(effects_, notes_, files_, ids_, forged_), fired_, sprung_by_,
                 SNOWFLK_NOT_STATE(journal_, repeated_));
 };

@@ -23,7 +23,9 @@ bool World::is_spared() const {
   const auto uses_it = [&](const Host& at) {
     return at.node.versions().in_use(at.node.applied_index()) >= first;
   };
-  return !std::ranges::all_of(hosts_, &Host::has_started) || std::ranges::none_of(hosts_, uses_it);
+  const auto founders = std::span{hosts_}.first(founders_of(options_));
+  return !std::ranges::all_of(founders, &Host::has_started) ||
+         std::ranges::none_of(hosts_, uses_it);
 }
 
 bool World::keeps_clients_off(const Host& at) { return cuts_links(at.lasting); }
@@ -41,14 +43,16 @@ std::vector<LeftOut> World::draw_left_out() {
   // Half of the draws begin with the leader: the others have to notice that it is gone.
   const auto found = std::ranges::find(order, leader());
   if (prng.chance({1, 2}) && found != order.end()) std::swap(*found, order.front());
-  auto sound = static_cast<std::size_t>(std::ranges::count_if(
-      hosts_, [](const Host& at) { return is_sound(at) && at.lasting == LastingFault::none; }));
+  u32 sound = 0;
+  for (const Host& at : hosts_) {
+    if (is_sound(at) && at.lasting == LastingFault::none) sound |= 1U << (at.id.value - 1);
+  }
   for (const NodeId id : order) {
     LastingFault fault{static_cast<u8>(1 + prng.below(kLastingFaultCount))};
     if (happens(prng, options_.faults.left_out_stalled_ppm)) fault = LastingFault::disk_stalled;
     if (drawn.size() == wanted || is_left_out(id)) continue;
-    const std::size_t stays = sound - (is_sound(host(id)) ? 1 : 0);
-    if (stays * 2 <= hosts_.size()) continue;
+    const u32 stays = sound & ~(1U << (id.value - 1));
+    if (!is_majority(stays)) continue;
     sound = stays;
     drawn.push_back({.node = id, .fault = fault});
   }
@@ -125,7 +129,7 @@ void World::heal() {
   for (const Host& at : hosts_) {
     if (at.lasting != LastingFault::none) left_out |= 1U << (at.id.value - 1);
   }
-  clients_.avoid(left_out);
+  clients_.avoid(left_out | outsiders());
 }
 
 void World::calm_network() {

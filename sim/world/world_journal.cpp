@@ -15,7 +15,7 @@ namespace {
 WorldOptions options_like(const node::Options& node) {
   WorldOptions options;
   options.type = node.type;
-  options.nodes = node.voters.back().value;
+  options.nodes = std::max(node.voters.back(), node.self).value;
   options.chaos = Duration{0};
   options.workload.clients = options.workload.operations = 0;
   options.node.election_timeout_min = node.election_timeout_min;
@@ -86,9 +86,10 @@ std::expected<World, std::string> World::repeating(
     std::shared_ptr<const journal::Recording> journal) {
   const node::Options& options = journal->head().options;
   if (auto why = node::invalid(options)) return std::unexpected{"its node's options: " + *why};
-  if (options.voters.back().value > kNodesMax) {
+  if (const NodeId highest = std::max(options.voters.back(), options.self);
+      highest.value > kNodesMax) {
     return std::unexpected{fmt::format("the simulator shows members 1 to {}, and one has number {}",
-                                       kNodesMax, options.voters.back().value)};
+                                       kNodesMax, highest.value)};
   }
   World world{options_like(options)};
   world.schedule_ = Schedule{world.options_.seed};

@@ -60,6 +60,7 @@ std::optional<Violation> misread(NodeId node, const FrameDelivered& frame,
 /// Gives the node a wrong list of members, which still includes the node itself.
 void mislead(node::Options& options) {
   const NodeId other{options.self.value == 1 ? 2U : 1U};
+  if (options.voters.size() == 1) return options.voters.push_back(NodeId{2});
   if (std::erase(options.voters, other) == 0) options.voters.push_back(other);
 }
 
@@ -70,8 +71,11 @@ void World::boot(Host& at, StepRecord& record) {
   node::Options options = node_options(options_, at.id);
   // If the node has taken part before, an empty directory means lost data.
   options.bootstrap = !at.has_started || at.bootstraps;
+  // After a change of the members, the operator lets a node with a new disk join.
+  if (at.wiped && members_.index != LogIndex{}) options.joins = true;
   options.trusts_state = std::exchange(at.trusted, false);
   options.version = minor_of(options_.node.minor, at.next_version);
+  if (options.version < raft::kWholeRaftSince) options.joins = false;
   if (!has_ids(options.version)) options.repairs = options.reserves = false;
   // The directory of a node that has not taken part yet may not name its members.
   if (at.has_started && !at.wiped && faults_.misleads(at.id)) at.misled = at.comes_back = true;
@@ -117,6 +121,7 @@ void World::read_ids(const Host& at) {
     at.disk.peek(name, 0, MutableBytes{ids_}.subspan(before));
   }
   if (bitcask::decode_ids(ids_) || at.wiped || options_.node.introductions) return;
+  if (at.id.value > founders_of(options_)) return;
   const std::size_t place = at.id.value - 1;
   const i64 version = place < options_.versions.size() ? options_.versions[place] : 0;
   if (!has_ids(minor_of(options_.node.minor, version))) return;
@@ -184,6 +189,8 @@ void World::input(Host& at, const node::Input& what, StepRecord& record) {
   step_marks() = step_marks() + 1;
   WorldDriver driver{*this, at};
   node::perform(effects_, driver);
+  watch_members(at);
+  if (options_.node.leases) judge_leases(at);
   const bool aims = options_.faults.aimed_every != Duration{0} && !healed_;
   if (aims && aim_.observe(at.id, at.node.phase(), effects_, schedule_.now())) {
     schedule_.push_first(Pending{.at = schedule_.now(),

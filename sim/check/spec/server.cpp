@@ -17,6 +17,16 @@ std::string end_text(const LogEnd& end) {
 
 u32 bit(NodeId node) { return 1U << (node.value - 1); }
 
+/// "2 of 5"; while joint, "2 of 3 new and 1 of 3 old".
+std::string share_text(u32 servers, const Config& config) {
+  const auto of = [&](u32 set) {
+    return std::to_string(std::popcount(servers & set)) + " of " +
+           std::to_string(std::popcount(set));
+  };
+  return config.outgoing == 0 ? of(config.voters)
+                              : of(config.voters) + " new and " + of(config.outgoing) + " old";
+}
+
 /// Whether `log` is a prefix of `of`.
 bool is_prefix(std::span<const Term> log, std::span<const Term> of) {
   return log.size() <= of.size() && std::ranges::equal(log, of.first(log.size()));
@@ -24,7 +34,18 @@ bool is_prefix(std::span<const Term> log, std::span<const Term> of) {
 
 }  // namespace
 
-Server::Server(NodeId self, u32 servers) : self_(self), servers_(servers) {
+bool Config::is_quorum(u32 servers) const {
+  const auto is_majority_of = [&](u32 set) {
+    return std::popcount(set & servers) * 2 > std::popcount(set);
+  };
+  return is_majority_of(voters) && (outgoing == 0 || is_majority_of(outgoing));
+}
+
+Server::Server(NodeId self, u32 servers, u32 founders)
+    : self_(self),
+      servers_(servers),
+      first_config_{.voters = (1U << (founders == 0 ? servers : founders)) - 1},
+      config_(first_config_) {
   SNOWFLK_ASSERT(self.value >= 1);
   SNOWFLK_ASSERT(self.value <= servers);
   SNOWFLK_ASSERT(servers <= kServersMax);
@@ -33,6 +54,47 @@ Server::Server(NodeId self, u32 servers) : self_(self), servers_(servers) {
 Term Server::term_at(LogIndex index) const {
   SNOWFLK_ASSERT(index <= last_index());
   return index == LogIndex{} ? Term{} : log_[index.value - 1];
+}
+
+// ---- Configurations ---------------------------------------------------------------------------
+
+// "a server always uses the latest configuration in its log, regardless of whether the entry is
+// committed"
+void Server::use_latest(const Configs& configs) {
+  const auto latest = std::find_if(configs.rbegin(), configs.rend(), [&](const auto& entry) {
+    return has_entry(entry.first.index, entry.first.term);
+  });
+  config_ = latest == configs.rend() ? first_config_ : latest->second;
+  config_index_ = latest == configs.rend() ? LogIndex{} : latest->first.index;
+}
+
+Objection Server::reconfigure(Term term, const Config& next, bool singly) {
+  if (auto why = client_request(term)) return why;
+  if (config_index_ > commit_index_) {
+    return "appended a configuration before that of entry " + number(config_index_) +
+           " was committed";
+  }
+  if (term_at(commit_index_) != current_term_) {
+    return "appended a configuration before it had committed an entry of term " + number(term);
+  }
+  if (auto why = wrong_successor(next, singly)) return why;
+  config_ = next;
+  config_index_ = last_index();
+  return std::nullopt;
+}
+
+/// Each quorum of `next` must overlap each quorum of the present configuration.
+Objection Server::wrong_successor(const Config& next, bool singly) const {
+  if (config_.outgoing != 0) {
+    if (next.voters == config_.voters && next.outgoing == 0) return std::nullopt;
+    return "left a joint configuration for another than its new one";
+  }
+  if ((next.voters & ~(config_.voters | config_.learners)) != 0) {
+    return "made a server a voter that was no learner";
+  }
+  const bool is_direct = std::popcount(next.voters ^ config_.voters) <= (singly ? 1 : 0);
+  if (next.outgoing == config_.voters || (next.outgoing == 0 && is_direct)) return std::nullopt;
+  return "changed the voters without a joint configuration";
 }
 
 // ---- Start and restart ------------------------------------------------------------------------
@@ -173,10 +235,9 @@ Objection Server::become_leader() {
   if (role_ != Role::candidate) {
     return "became leader of term " + number(current_term_) + " without being a candidate";
   }
-  const auto votes = static_cast<std::size_t>(std::popcount(votes_granted_));
-  if (votes < majority()) {
-    return "became leader of term " + number(current_term_) + " with " + std::to_string(votes) +
-           " of " + std::to_string(servers_) + " votes";
+  if (!config_.is_quorum(votes_granted_)) {
+    return "became leader of term " + number(current_term_) + " with " +
+           share_text(votes_granted_, config_) + " votes";
   }
   role_ = Role::leader;
   match_index_.fill(LogIndex{});
@@ -265,6 +326,20 @@ Objection Server::advance_match(NodeId follower, LogIndex match) {
   return std::nullopt;
 }
 
+u32 Server::holders_of(LogIndex index) const {
+  u32 holders = bit(self_);
+  for (std::size_t i = 0; i < servers_; ++i) {
+    if (match_index_[i] >= index) holders |= 1U << i;
+  }
+  return holders;
+}
+
+LogIndex Server::quorum_index() const {
+  LogIndex index = last_index();
+  while (index > commit_index_ && !config_.is_quorum(holders_of(index))) index = index.previous();
+  return index;
+}
+
 // "The maximum indexes for which a quorum agrees", and log[i][index].term = currentTerm[i]
 Objection Server::advance_commit_index(LogIndex index) {
   if (role_ != Role::leader) {
@@ -273,14 +348,9 @@ Objection Server::advance_commit_index(LogIndex index) {
   if (index > last_index()) {
     return "set commitIndex to " + number(index) + ", but its log ends at " + number(last_index());
   }
-  std::size_t holders = 1;  // itself
-  for (std::size_t i = 0; i < servers_; ++i) {
-    const bool other = i + 1 != self_.value;
-    if (other && match_index_[i] >= index) holders += 1;
-  }
-  if (holders < majority()) {
+  if (!config_.is_quorum(holders_of(index))) {
     return "set commitIndex to " + number(index) + ", but knew that entry on only " +
-           std::to_string(holders) + " of " + std::to_string(servers_) + " servers";
+           share_text(holders_of(index), config_) + " servers";
   }
   if (term_at(index) != current_term_) {
     return "set commitIndex to " + number(index) + " by counting replicas as leader of term " +

@@ -12,6 +12,9 @@
 // - StepDown: a leader or a candidate may stop at any time. That does not weaken safety.
 // - HandleAppendEntries takes as many entries as there is room for, beginning with the first.
 //
+// Reconfigure is from chapter 4 of the thesis, and from §6 of the paper: a leader appends an entry
+// with a configuration, and each server uses the latest one in its log.
+//
 // A pre-vote changes no variable, so it is not an action. `messages` is not kept: a server may
 // repeat any message that it has sent. That covers a network that loses, duplicates and delays
 // messages.
@@ -53,6 +56,7 @@ enum class Action : u8 {
   handle_append_entries_response,
   advance_commit_index,
   step_down,
+  reconfigure,
 };
 constexpr std::string_view name_of(Action action) {
   switch (action) {
@@ -68,6 +72,7 @@ constexpr std::string_view name_of(Action action) {
     case Action::handle_append_entries_response: return "HandleAppendEntriesResponse";
     case Action::advance_commit_index: return "AdvanceCommitIndex";
     case Action::step_down: return "StepDown";
+    case Action::reconfigure: return "Reconfigure";
   }
   return "?";
 }
@@ -83,6 +88,19 @@ struct LogEnd {
   LogIndex index;
   friend auto operator<=>(const LogEnd&, const LogEnd&) = default;
 };
+
+/// Sets of servers, as bits: id - 1.
+struct Config {
+  u32 voters = 0;
+  u32 outgoing = 0;  // not 0: the configuration is joint
+  u32 learners = 0;
+
+  /// Whether `servers` are a majority of the voters, and of the outgoing ones.
+  [[nodiscard]] bool is_quorum(u32 servers) const;
+  friend bool operator==(const Config&, const Config&) = default;
+};
+/// All that leaders have appended. An entry is named by its term and its index.
+using Configs = std::map<LogEnd, Config>;
 
 /// An AppendEntries message, with the terms of those entries that the server took.
 struct Append {
@@ -103,8 +121,9 @@ struct Stable {
 
 class Server {
  public:
-  /// Begins in the state of Init. REQUIRES: 1 <= self <= servers <= kServersMax.
-  Server(NodeId self, u32 servers);
+  /// Begins in the state of Init. REQUIRES: 1 <= self <= servers <= kServersMax. The first
+  /// `founders` servers are the voters; 0: all.
+  Server(NodeId self, u32 servers, u32 founders = 0);
 
   // ---- Variables -----------------------------------------------------------------------------
 
@@ -126,6 +145,12 @@ class Server {
     return index <= last_index() && term_at(index) == term;
   }
 
+  [[nodiscard]] const Config& config() const { return config_; }
+  /// Finds the latest of `configs` in the log. To be called after each change of the log.
+  void use_latest(const Configs& configs);
+  /// The highest index that a leader knows on a quorum.
+  [[nodiscard]] LogIndex quorum_index() const;
+
   // ---- Actions -------------------------------------------------------------------------------
 
   /// Init, but with the given state.
@@ -142,6 +167,8 @@ class Server {
   Objection count_vote(NodeId voter);
   Objection become_leader();
   Objection client_request(Term term);
+  /// The leader appends an entry with `next`. `singly`: one voter may change without a joint step.
+  Objection reconfigure(Term term, const Config& next, bool singly);
   /// Handles an AppendEntries of the current term. `commit` is the server's commitIndex afterwards.
   Objection append(const Append& append, LogIndex commit);
   /// Handles a successful reply of the current term.
@@ -174,7 +201,8 @@ class Server {
     LogIndex commit_index;  // likewise
   };
 
-  [[nodiscard]] std::size_t majority() const { return servers_ / 2 + 1; }
+  [[nodiscard]] u32 holders_of(LogIndex index) const;
+  [[nodiscard]] Objection wrong_successor(const Config& next, bool singly) const;
   [[nodiscard]] Objection restart_hard_state(const Stable& stable) const;
   [[nodiscard]] Objection restart_log(const Stable& stable) const;
   void start_as_follower(const Stable& stable);
@@ -186,6 +214,9 @@ class Server {
 
   NodeId self_;
   std::size_t servers_;
+  Config first_config_;
+  Config config_;
+  LogIndex config_index_;
 
   Term current_term_;
   NodeId voted_for_;

@@ -147,6 +147,16 @@ bool run_watched(const Loaded& loaded, u64 seed, const SimRunArguments& argument
 }
 
 Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
+  const auto changes = [](const sim::scenario::Step& step) {
+    return step.verb == sim::scenario::Verb::change;
+  };
+  if (!arguments.tla.empty() &&
+      (sim::members_may_change(sim::scenario::run_options(loaded.scenario, seed)) ||
+       std::ranges::any_of(loaded.scenario.script, changes))) {
+    return refuse(
+        "--tla: the members of this world may change, and the TLA+ specification has a fixed set "
+        "of servers");
+  }
   // In a process of its own, so that a crash becomes a JSON object too.
   if (arguments.json && !wants_files(arguments)) {
     return run_many(loaded, sim::SeedRange{.first = seed, .last = seed}, arguments);

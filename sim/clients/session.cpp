@@ -1,0 +1,48 @@
+#include "sim/clients/session.hpp"
+
+#include <utility>
+
+namespace snowflk::sim {
+namespace {
+
+/// Then the client gives up a call, or sends one write without a session.
+constexpr u32 kFailuresMax = 4;
+
+}  // namespace
+
+void Session::wrap(std::vector<std::string>& words) {
+  if (failures_ == kFailuresMax) {
+    failures_ = 0;
+    call_.clear();
+    if (id_.empty()) return;
+  }
+  if (id_.empty()) {
+    words = {"SNOWFLK.SESSION", "OPEN"};
+    sent_ = Sent::open;
+    return;
+  }
+  if (call_.empty()) {
+    sequence_ += 1;
+    call_ = {"SNOWFLK.CALL", id_, std::to_string(sequence_)};
+    call_.insert(call_.end(), words.begin(), words.end());
+  }
+  words = call_;
+  sent_ = Sent::call;
+}
+
+void Session::ended(Outcome outcome, std::string_view reply, Prng& prng) {
+  const Sent sent = std::exchange(sent_, Sent::other);
+  if (sent == Sent::other) return;
+  failures_ = outcome == Outcome::ok ? 0 : failures_ + 1;
+  if (outcome != Outcome::ok) return;
+  if (sent == Sent::open && reply.starts_with(':')) {
+    id_ = reply.substr(1, reply.size() - 3);
+    sequence_ = 0;
+  } else if (reply.starts_with("-NOSESSION")) {
+    *this = {};
+  } else if (!prng.chance({1, 4})) {  // Otherwise it acts as if the reply were lost.
+    call_.clear();
+  }
+}
+
+}  // namespace snowflk::sim
