@@ -1,6 +1,7 @@
 #include "core/machine/replica.hpp"
 
 #include <algorithm>
+#include <string>
 
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
@@ -11,6 +12,22 @@ namespace {
 /// Whether the machine must not see `command`: it only knows the bytes before a SessionTag.
 bool is_marked(Bytes command) {
   return !command.empty() && (command.front() & std::byte{kInSession}) != std::byte{0};
+}
+
+/// The error of a user's type can have any text. If it began like a verdict on the session, a
+/// client would send the call again in a new one.
+void keep_verdicts_apart(ReplyWriter& reply, std::size_t from) {
+  const Bytes made = reply.since(from);
+  if (made.empty() || made.front() != static_cast<std::byte>(ReplyKind::error)) return;
+  const auto decoded = decode_reply(made);
+  const std::string_view text = decoded ? as_text(decoded->head().bytes) : "";
+  const auto has_code_of = [&](std::string_view verdict) {
+    return text.starts_with(verdict.substr(0, verdict.find(' ')));
+  };
+  if (!has_code_of(kNoSessionText) && !has_code_of(kOutdatedCallText)) return;
+  const std::string marked = std::string{"ERR "}.append(text);
+  reply.buffer().resize(from);
+  reply.error(ErrorKind::command, marked);
 }
 
 }  // namespace
@@ -64,6 +81,7 @@ ApplyStatus Replica::run_in_session(const EntryHead& head, const SessionCall& ca
       const std::size_t reply_from = reply.position();
       const ApplyStatus ran = machine_->apply(call.command, version, change);
       if (ran != ApplyStatus::done) return ran;
+      keep_verdicts_apart(reply, reply_from);
       sessions_.record(call.tag, reply.since(reply_from), head.index, head.time);
     }
   }

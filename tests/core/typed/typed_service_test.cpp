@@ -5,6 +5,7 @@
 
 #include "core/bitcask/format/record.hpp"
 #include "core/machine/replica.hpp"
+#include "core/trace/codec.hpp"
 #include "core/typed/description.hpp"
 #include "core/wire/resp_reply.hpp"
 #include "snowflk/map.hpp"
@@ -59,7 +60,7 @@ class Desk {
   }
 
   std::string run(Bytes payload) {
-    const machine::CommandInfo judged = replica_.machine().judge(payload, UINT16_MAX);
+    const machine::CommandInfo judged = replica_.judge(payload, UINT16_MAX);
     std::vector<std::byte> out;
     machine::ReplyWriter reply{out};
     const machine::LoadedValues given{operands_, wanted_};
@@ -78,6 +79,15 @@ class Desk {
     wire::ReplyParser parser;
     REQUIRE(parser.parse(resp) == wire::ReplyParser::Status::reply);
     return wire::to_text(parser.reply());
+  }
+
+  /// Opens a session as a leader does, and returns its id.
+  std::string open_session() {
+    std::vector<std::byte> open;
+    trace::encode(machine::NodeCommand{.op = machine::NodeOp::open_session,
+                                       .bounds = {.sessions = 9, .bytes = 999, .idle_ms = 9}},
+                  open);
+    return run(open).substr(std::string_view{"(integer) "}.size());
   }
 
   [[nodiscard]] const kv::Service& service() const { return *service_; }
@@ -109,6 +119,27 @@ TEST_CASE("a command that throws is answered with its text") {
   CHECK(desk.call({"fail", "no luck\r\n+OK"}) == "(error) ERR no luck  +OK");
   CHECK(desk.call({"fail", "WRONG it is"}) == "(error) WRONG it is");
   CHECK(desk.call({"get"}) == "(integer) 2");  // what it has changed stays changed
+}
+
+TEST_CASE("a call in a session runs once, also if it throws") {
+  Desk desk{type_of<Counter>()};
+  const std::string id = desk.open_session();
+  for (int i = 0; i < 2; ++i)
+    CHECK(desk.call({"snowflk.call", id, "1", "add", "5"}) == "(integer) 5");
+  for (int i = 0; i < 2; ++i) {
+    CHECK(desk.call({"snowflk.call", id, "2", "fail", "no luck"}) == "(error) ERR no luck");
+  }
+  CHECK(desk.call({"snowflk.call", id, "3", "get"}) == "(integer) 6");
+}
+
+TEST_CASE("in a session, no error of a type looks like the end of the session") {
+  Desk desk{type_of<Counter>()};
+  const std::string id = desk.open_session();
+  const std::string text{GENERATE(machine::kNoSessionText, machine::kOutdatedCallText)};
+  for (int i = 0; i < 2; ++i) {
+    CHECK(desk.call({"snowflk.call", id, "1", "fail", text}) == "(error) ERR " + text);
+  }
+  CHECK(desk.call({"fail", text}) == "(error) " + text);
 }
 
 TEST_CASE("a reply that is too large is an error") {
