@@ -1,11 +1,41 @@
 // Commands: the encoded form, which comes from a peer or a file, and the words of a client.
 #include "core/kv/command.hpp"
 
+#include <algorithm>
+
+#include "core/kv/service.hpp"
+#include "core/raft/configuration.hpp"
+#include "core/trace/codec.hpp"
 #include "tests/fuzz/targets.hpp"
 
 namespace snowflk::fuzz {
+namespace {
+
+/// The payloads that no machine reads. Each has one encoding.
+void decode_for_node(Bytes input) {
+  std::vector<std::byte> again;
+  if (const auto own = machine::decode_node_command(input)) {
+    trace::encode(*own, again);
+    SNOWFLK_ASSERT(std::ranges::equal(again, input));
+  }
+  if (const auto call = machine::decode_session_call(input)) {
+    static_cast<void>(kv::decode_command(call->command));
+    again.assign(call->command.begin(), call->command.end());
+    machine::put_in_session(call->tag, 0, again);
+    SNOWFLK_ASSERT(std::ranges::equal(again, input));
+  }
+  if (const auto members = raft::Configuration::decode(input)) {
+    again.clear();
+    members->encode(again);
+    SNOWFLK_ASSERT(std::ranges::equal(again, input));
+    SNOWFLK_ASSERT(members->holds_for_majority([](NodeId) { return true; }));
+  }
+}
+
+}  // namespace
 
 void kv_commands(Bytes input) {
+  decode_for_node(input);
   const auto command = kv::decode_command(input);
   if (command) {
     static_cast<void>(kv::is_read_only(*command));
@@ -30,13 +60,15 @@ void kv_commands(Bytes input) {
   }
   if (words.empty()) return;
   std::vector<std::byte> encoded;
-  if (!kv::encode_command(words, encoded)) {
+  if (!kv::key_value_type().encode(words, encoded)) {
     SNOWFLK_ASSERT(encoded.empty());
     return;
   }
   // The log can hold every command that a client may send.
   SNOWFLK_ASSERT(encoded.size() <= machine::kCommandBytesMax);
-  SNOWFLK_ASSERT(kv::decode_command(encoded).has_value());
+  const auto call = machine::decode_session_call(encoded);
+  SNOWFLK_ASSERT(machine::decode_node_command(encoded).has_value() ||
+                 kv::decode_command(call ? call->command : encoded).has_value());
 }
 
 }  // namespace snowflk::fuzz

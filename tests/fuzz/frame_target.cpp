@@ -3,6 +3,7 @@
 
 #include "core/base/crc32c.hpp"
 #include "core/kv/command.hpp"
+#include "core/node/membership/directory_table.hpp"
 #include "core/trace/codec.hpp"
 #include "tests/fuzz/targets.hpp"
 
@@ -19,6 +20,10 @@ void decode_one(Bytes bytes) {
     return;
   }
   std::vector<std::byte> again;
+  if (const auto* said = std::get_if<wire::Directories>(&frame->body)) {
+    const auto introduced = node::Introduced::of(frame->from, *said);
+    SNOWFLK_ASSERT(!introduced || introduced->table.rows.size() <= bitcask::kKnownDirectoriesMax);
+  }
   const wire::Sender sender{.cluster = kCluster, .self = frame->from};
   if (const auto* append = std::get_if<wire::AppendEntriesView>(&frame->body)) {
     std::vector<wire::Entry> entries;

@@ -8,7 +8,7 @@ namespace {
 
 template <class Check>
 bool all_up(const RaftCluster& cluster, Check check) {
-  return std::ranges::all_of(cluster.voters(), [&](NodeId id) {
+  return std::ranges::all_of(cluster.ids(), [&](NodeId id) {
     return !cluster.is_up(id) || check(id, cluster.server(id));
   });
 }
@@ -91,7 +91,7 @@ bool Figure3::state_machine_safety(const RaftCluster& cluster) {
       const raft::EntryInfo& entry = server.log().entry(i);
       if (i.value > committed_.size()) {
         committed_.push_back({.entry = entry, .in_term = server.hard_state().current_term});
-        durable_ = durable_ && stored_on_majority(cluster, i, entry);
+        durable_ = durable_ && stored_on_majority(cluster, server.log(), i);
       } else if (!(committed_[i.value - 1].entry == entry)) {
         return false;
       }
@@ -100,13 +100,29 @@ bool Figure3::state_machine_safety(const RaftCluster& cluster) {
   });
 }
 
-bool Figure3::stored_on_majority(const RaftCluster& cluster, LogIndex index,
-                                 const raft::EntryInfo& entry) {
-  const auto holders = std::ranges::count_if(cluster.voters(), [&](NodeId id) {
-    const auto& entries = cluster.stored(id).entries;
-    return index.value <= entries.size() && entries[index.value - 1] == entry;
+/// The leader has counted by its latest configuration, which may come after the entry. In the same
+/// step it may have appended the next one.
+bool Figure3::stored_on_majority(const RaftCluster& cluster, const raft::Log& log, LogIndex index) {
+  const auto holds = [&](const raft::Member& member) {
+    const auto& entries = cluster.stored(member.id).entries;
+    return index.value <= entries.size() && entries[index.value - 1] == log.entry(index);
+  };
+  const auto most_hold = [&](const raft::Configuration& members, bool raft::Member::* part) {
+    const auto voters = std::ranges::count_if(members.members(), part);
+    const auto holders = std::ranges::count_if(members.members(), [&](const raft::Member& member) {
+      return member.*part && holds(member);
+    });
+    return voters == 0 || holders * 2 > voters;
+  };
+  const auto suffices = [&](const raft::Configuration& members) {
+    return most_hold(members, &raft::Member::is_voter) &&
+           most_hold(members, &raft::Member::is_outgoing);
+  };
+  const raft::Configured* first = log.configured_at(index);
+  if (first == nullptr && suffices(raft::Configuration{cluster.voters()})) return true;
+  return std::ranges::any_of(log.configurations(), [&](const raft::Configured& entry) {
+    return (first == nullptr || entry.index >= first->index) && suffices(entry.configuration);
   });
-  return static_cast<std::size_t>(holders) * 2 > cluster.voters().size();
 }
 
 }  // namespace snowflk::testing

@@ -35,8 +35,8 @@ class Figure3 {
   [[nodiscard]] static bool log_matching(const RaftCluster& cluster);
   [[nodiscard]] bool leader_completeness(const RaftCluster& cluster) const;
   [[nodiscard]] bool state_machine_safety(const RaftCluster& cluster);
-  [[nodiscard]] static bool stored_on_majority(const RaftCluster& cluster, LogIndex index,
-                                               const raft::EntryInfo& entry);
+  [[nodiscard]] static bool stored_on_majority(const RaftCluster& cluster, const raft::Log& log,
+                                               LogIndex index);
 
   std::map<Term, NodeId> leader_of_;
   std::map<Term, std::vector<raft::EntryInfo>> log_of_leader_;

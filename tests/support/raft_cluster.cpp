@@ -23,17 +23,29 @@ std::vector<u64> terms_of(const raft::Log& log) {
   return terms;
 }
 
-RaftCluster::RaftCluster(u32 count, const raft::Options& options) : options_(options) {
+raft::Configuration configuration_of(const std::vector<u32>& voters,
+                                     const std::vector<u32>& learners) {
+  std::vector<raft::Member> members;
+  for (const u32 id : voters) members.push_back({.id = NodeId{id}, .is_voter = true});
+  for (const u32 id : learners) members.push_back({.id = NodeId{id}});
+  std::ranges::sort(members, {}, &raft::Member::id);
+  const auto made = raft::Configuration::of(members, NodeId{99});
+  SNOWFLK_ASSERT(made.has_value());
+  return *made;
+}
+
+RaftCluster::RaftCluster(u32 count, const raft::Options& options, u32 newcomers)
+    : options_(options) {
   options_.check_expensive_invariants = true;
-  options_.voters.clear();
-  for (u32 id = 1; id <= count; ++id) options_.voters.push_back(NodeId{id});
+  for (u32 id = 1; id <= count; ++id) ids_.push_back(NodeId{id});
+  options_.voters.assign(ids_.begin(), ids_.end() - newcomers);
   servers_.resize(count);
-  for (const NodeId id : options_.voters) start(id, Stored{});
+  for (const NodeId id : ids_) start(id, Stored{});
 }
 
 NodeId RaftCluster::leader() const {
   NodeId found;
-  for (const NodeId id : voters()) {
+  for (const NodeId id : ids_) {
     if (!is_up(id) || server(id).role() != raft::Role::leader) continue;
     if (found.nobody() ||
         server(id).hard_state().current_term > server(found).hard_state().current_term) {
@@ -51,8 +63,12 @@ void RaftCluster::start(NodeId id, Stored stored, LogIndex commit_index) {
   server.stored = std::move(stored);
   raft::Options options = options_;
   options.self = id;
-  server.raft.emplace(options, server.stored.hard_state, raft::Log{server.stored.entries},
-                      commit_index, Prng{7, id.value, starts}, now_);
+  raft::Log log{server.stored.entries};
+  for (const raft::Configured& entry : server.stored.configurations) {
+    log.configure(entry.index, entry.configuration);
+  }
+  server.raft.emplace(options, server.stored.hard_state, std::move(log), commit_index,
+                      Prng{7, id.value, starts}, now_);
 }
 
 void RaftCluster::time_out(NodeId id) {
@@ -67,7 +83,7 @@ void RaftCluster::run(Duration span) {
   settle();
   while (true) {
     NodeId next;
-    for (const NodeId id : voters()) {
+    for (const NodeId id : ids_) {
       if (!is_up(id)) continue;
       if (next.nobody() || server(id).deadline() < server(next).deadline()) next = id;
     }
@@ -110,10 +126,24 @@ void RaftCluster::step_down(NodeId id) {
   absorb(id, out);
 }
 
-void RaftCluster::receive(NodeId to, NodeId from, const raft::Message& message,
-                          const std::vector<raft::EntryInfo>& entries) {
+std::optional<raft::ChangeRefusal> RaftCluster::change(NodeId id, const raft::Configuration& next) {
   raft::Output out;
-  at(to).raft->on(now_, from, message, {entries}, out);
+  const auto refusal = at(id).raft->change(now_, next, out);
+  absorb(id, out);
+  return refusal;
+}
+
+void RaftCluster::transfer(NodeId id, NodeId target) {
+  raft::Output out;
+  at(id).raft->transfer(now_, target, out);
+  absorb(id, out);
+}
+
+void RaftCluster::receive(NodeId to, NodeId from, const raft::Message& message,
+                          const std::vector<raft::EntryInfo>& entries,
+                          const std::vector<raft::Configuration>& configurations) {
+  raft::Output out;
+  at(to).raft->on(now_, from, message, {entries, configurations}, out);
   absorb(to, out);
 }
 
@@ -122,7 +152,7 @@ void RaftCluster::deliver(std::size_t position) {
   drop(position);
   if (!is_up(envelope.to)) return;
   if (std::ranges::count(cuts_, Link{envelope.from, envelope.to}) > 0) return;
-  receive(envelope.to, envelope.from, envelope.message, envelope.entries);
+  receive(envelope.to, envelope.from, envelope.message, envelope.entries, envelope.configurations);
 }
 
 void RaftCluster::drop(std::size_t position) {
@@ -135,14 +165,14 @@ void RaftCluster::deliver_round() {
 
 void RaftCluster::settle() {
   while (true) {
-    for (const NodeId id : voters()) finish_writes(id);
+    for (const NodeId id : ids_) finish_writes(id);
     if (wire.empty()) return;
     deliver(0);
   }
 }
 
 void RaftCluster::isolate(NodeId id) {
-  for (const NodeId other : voters()) {
+  for (const NodeId other : ids_) {
     if (other == id) continue;
     cut(id, other);
     cut(other, id);
@@ -193,6 +223,7 @@ void RaftCluster::write_changes(Server& server) {
   for (LogIndex i = log.first_index(); i <= log.last_index(); i = i.next()) {
     now.entries.push_back(log.entry(i));
   }
+  now.configurations = log.configurations();
   const Stored& before = server.writes.empty() ? server.stored : server.writes.back();
   if (now.hard_state == before.hard_state && now.entries == before.entries) return;
   server.writes.push_back(std::move(now));
@@ -217,7 +248,11 @@ void RaftCluster::send(NodeId from, const raft::Outgoing& outgoing) {
   Envelope envelope{.from = from, .to = outgoing.to, .message = outgoing.message, .entries = {}};
   if (const auto* append = as<raft::AppendEntries>(envelope)) {
     for (u32 i = 1; i <= append->entry_count; ++i) {
-      envelope.entries.push_back(server(from).log().entry(append->prev_log_index + i));
+      const raft::Log& log = server(from).log();
+      envelope.entries.push_back(log.entry(append->prev_log_index + i));
+      if (envelope.entries.back().kind != raft::EntryKind::configuration) continue;
+      envelope.configurations.push_back(
+          log.configured_at(append->prev_log_index + i)->configuration);
     }
   }
   wire.push_back(std::move(envelope));

@@ -17,6 +17,8 @@ namespace snowflk::testing {
 inline constexpr NodeId n1{1};
 inline constexpr NodeId n2{2};
 inline constexpr NodeId n3{3};
+inline constexpr NodeId n4{4};
+inline constexpr NodeId n5{5};
 
 /// A message on the wire. An AppendEntries carries its entries.
 struct Envelope {
@@ -24,6 +26,7 @@ struct Envelope {
   NodeId to;
   raft::Message message;
   std::vector<raft::EntryInfo> entries;
+  std::vector<raft::Configuration> configurations{};
 };
 
 /// The message by its arguments in Figure 2.
@@ -40,12 +43,17 @@ inline raft::AppendEntries append_entries(u64 term, u64 prev_log_index, u64 prev
 struct Stored {
   raft::HardState hard_state;
   std::vector<raft::EntryInfo> entries;
+  std::vector<raft::Configured> configurations{};
 };
 
 /// A log from the terms of its entries, as the paper draws it: {1, 1, 4}.
 std::vector<raft::EntryInfo> log_of(const std::vector<u64>& terms);
 /// The terms of a log, in the same form.
 std::vector<u64> terms_of(const raft::Log& log);
+
+/// A configuration that is not joint, from the numbers of its members.
+raft::Configuration configuration_of(const std::vector<u32>& voters,
+                                     const std::vector<u32>& learners = {});
 
 template <class M>
 const M* as(const Envelope& envelope) {
@@ -54,14 +62,19 @@ const M* as(const Envelope& envelope) {
 
 class RaftCluster {
  public:
-  /// Starts servers 1 to `count` with nothing stored. Sets self and voters in `options`.
-  explicit RaftCluster(u32 count, const raft::Options& options = {});
+  /// Starts servers 1 to `count` with nothing stored. Sets self and voters in `options`. The last
+  /// `newcomers` of them are no members at first.
+  explicit RaftCluster(u32 count, const raft::Options& options = {}, u32 newcomers = 0);
 
   // The servers.
+  [[nodiscard]] const std::vector<NodeId>& ids() const { return ids_; }
+  /// Those of the configuration at index 0.
   [[nodiscard]] const std::vector<NodeId>& voters() const { return options_.voters; }
   [[nodiscard]] bool is_up(NodeId id) const { return at(id).raft.has_value(); }
   /// REQUIRES: is_up(id).
   [[nodiscard]] const raft::Raft& server(NodeId id) const { return *at(id).raft; }
+  /// The same, for calls that have no output.
+  [[nodiscard]] raft::Raft& settings(NodeId id) { return *at(id).raft; }
   [[nodiscard]] const Stored& stored(NodeId id) const { return at(id).stored; }
   /// The leader of the highest term; nobody: there is none.
   [[nodiscard]] NodeId leader() const;
@@ -83,8 +96,11 @@ class RaftCluster {
   std::optional<LogIndex> propose(NodeId id, u32 size = 1);
   bool read(NodeId id, raft::ReadId read);
   void step_down(NodeId id);
+  std::optional<raft::ChangeRefusal> change(NodeId id, const raft::Configuration& next);
+  void transfer(NodeId id, NodeId target);
   void receive(NodeId to, NodeId from, const raft::Message& message,
-               const std::vector<raft::EntryInfo>& entries = {});
+               const std::vector<raft::EntryInfo>& entries = {},
+               const std::vector<raft::Configuration>& configurations = {});
 
   // The wire. Positions are in the order of sending.
   std::vector<Envelope> wire;
@@ -161,6 +177,7 @@ class RaftCluster {
   void send(NodeId from, const raft::Outgoing& outgoing);
 
   raft::Options options_;
+  std::vector<NodeId> ids_;
   std::vector<Server> servers_;
   std::vector<Link> cuts_;
   Instant now_{1'000'000'000};

@@ -21,7 +21,8 @@ constexpr u64 kCut = 99;  // else: all links are healed
 
 }  // namespace
 
-RaftWalk::RaftWalk(u32 servers, const raft::Options& options) : cluster_(servers, options) {
+RaftWalk::RaftWalk(u32 servers, const raft::Options& options, u32 newcomers)
+    : cluster_(servers, options, newcomers) {
   cluster_.slow_disks = true;
 }
 
@@ -32,12 +33,60 @@ void RaftWalk::step(u64 choice) {
   if (action < kDrop) {
     on_wire(action, draw);
   } else {
-    on_server(action, pick(draw), draw / cluster_.voters().size());
+    on_server(action, pick(draw), draw / cluster_.ids().size());
   }
   observe();
 }
 
-NodeId RaftWalk::pick(u64 draw) const { return cluster_.voters()[draw % cluster_.voters().size()]; }
+void RaftWalk::operate(u64 choice) {
+  if (broken_) return;
+  const u64 action = choice % 8;
+  const u64 draw = choice / 8;
+  if (action < 3) return calm(draw % 40);
+  // A leader that is deposed, and does not know it yet, also gets its turn.
+  const auto leads = [&](NodeId id) {
+    return cluster_.is_up(id) && cluster_.server(id).role() == raft::Role::leader;
+  };
+  const NodeId leader = leads(pick(draw)) ? pick(draw) : cluster_.leader();
+  if (leader.nobody()) return calm(draw % 40);
+  const NodeId target = pick(draw / 16);
+  if (action < 7) {
+    change(leader, draw / 16);
+  } else if (target != leader && cluster_.server(leader).configuration().stays_voter(target)) {
+    cluster_.transfer(leader, target);
+  }
+  observe();
+}
+
+/// Each server that `draw` names goes one step on its way: newcomer, learner, voter, removed.
+void RaftWalk::change(NodeId leader, u64 draw) {
+  const raft::Configuration now = cluster_.server(leader).configuration();
+  std::vector<raft::Member> members;
+  NodeId highest = now.highest();
+  for (const NodeId id : cluster_.ids()) {
+    const bool moves = draw % 3 == 0;
+    draw /= 3;
+    if (!now.has(id) && moves && id > highest) {
+      highest = id;
+      members.push_back({.id = id});
+    } else if (now.has(id) && !(moves && now.votes(id))) {
+      members.push_back({.id = id, .is_voter = moves || now.votes(id)});
+    }
+  }
+  if (const auto next = raft::Configuration::of(members, highest)) cluster_.change(leader, *next);
+}
+
+void RaftWalk::calm(u64 steps) {
+  for (u64 step = 0; step < steps; ++step) {
+    const NodeId id = pick(step);
+    if (cluster_.writes_under_way(id) > 0) cluster_.finish_write(id);
+    observe();
+    if (!cluster_.wire.empty()) cluster_.deliver(0);
+    observe();
+  }
+}
+
+NodeId RaftWalk::pick(u64 draw) const { return cluster_.ids()[draw % cluster_.ids().size()]; }
 
 void RaftWalk::on_wire(u64 action, u64 draw) {
   if (cluster_.wire.empty()) return;
@@ -96,7 +145,7 @@ void RaftWalk::read(NodeId id) {
 
 void RaftWalk::observe() {
   if (!broken_) broken_ = figure3_.observe(cluster_);
-  for (const NodeId id : cluster_.voters()) check_reads(id);
+  for (const NodeId id : cluster_.ids()) check_reads(id);
 }
 
 // §8: a read sees everything that was committed before it was requested.
@@ -113,7 +162,7 @@ void RaftWalk::check_reads(NodeId id) {
 void RaftWalk::heal() {
   cluster_.heal();
   cluster_.slow_disks = false;
-  for (const NodeId id : cluster_.voters()) {
+  for (const NodeId id : cluster_.ids()) {
     if (!cluster_.is_up(id)) restart(id);
   }
   cluster_.run(seconds(5));
@@ -122,11 +171,12 @@ void RaftWalk::heal() {
   expect(!leader.nobody(), "a healed cluster has a leader within five seconds");
   if (broken_) return;
   cluster_.propose(leader);
-  for (const NodeId id : cluster_.voters()) read(id);
+  const std::vector<NodeId> members = cluster_.server(leader).configuration().ids();
+  for (const NodeId id : members) read(id);
   const u64 reads = reads_;
   cluster_.run(milliseconds(500));
   observe();
-  for (u64 id = reads + 1 - cluster_.voters().size(); id <= reads; ++id) {
+  for (u64 id = reads + 1 - members.size(); id <= reads; ++id) {
     expect(answered_[id], "in a healed cluster every read is answered");
   }
   check_healed();
@@ -135,11 +185,15 @@ void RaftWalk::heal() {
 void RaftWalk::check_healed() {
   const raft::Raft& leader = cluster_.server(cluster_.leader());
   expect(leader.commit_index() == leader.log().last_index(), "in the end everything is committed");
-  for (const NodeId id : cluster_.voters()) {
+  expect(!leader.is_changing(), "in the end no change is under way");
+  expect(leader.configuration().votes(cluster_.leader()), "in the end the leader is a voter");
+  for (const NodeId id : leader.configuration().ids()) {
     const raft::Raft& server = cluster_.server(id);
     expect(server.leader() == cluster_.leader(), "in the end everybody follows one leader");
     expect(server.log().last_index() == leader.log().last_index(), "in the end all logs are equal");
     expect(server.commit_index() == leader.commit_index(), "in the end all know the commit");
+    expect(server.configuration() == leader.configuration(),
+           "in the end all have one configuration");
   }
 }
 

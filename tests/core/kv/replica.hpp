@@ -116,6 +116,7 @@ class Replica {
   u64 append(Bytes bytes) {
     const u64 offset = log_.size();
     log_.insert(log_.end(), bytes.begin(), bytes.end());
+    log_.resize((log_.size() + 7) / 8 * 8);  // as in a batch
     return offset;
   }
   /// Tries again until nothing is missing, because remember() may evict a value that is needed too.

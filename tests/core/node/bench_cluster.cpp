@@ -4,7 +4,6 @@
 #include <stdexcept>
 
 #include "core/bitcask/format/directory_ids.hpp"
-#include "core/kv/command.hpp"
 #include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
 
@@ -144,7 +143,7 @@ void BenchCluster::boot(u32 node) {
       stored.insert(stored.end(), bytes.begin(), bytes.end());
     }
   }
-  if (!stored.empty()) ids = stored;
+  if (!stored.empty() || booting.options.joins) ids = stored;
   step(node, node::Booted{.entropy = boots_ * 977, .files = files, .ids = ids});
 }
 
@@ -258,7 +257,9 @@ u32 BenchCluster::elect() {
 
 node::RequestId BenchCluster::request(u32 node, std::vector<std::string_view> words) {
   std::vector<std::byte> command;
-  const auto encoded = kv::encode_command(words, command);
+  std::vector<Bytes> args;
+  for (const std::string_view word : words) args.push_back(as_bytes(word));
+  const auto encoded = kv::key_value_type().encode(args, command);
   if (!encoded) throw std::runtime_error(encoded.error().text);
   requests_ += 1;
   const node::RequestId id{requests_};

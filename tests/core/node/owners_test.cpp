@@ -136,10 +136,10 @@ TEST_CASE(
 
 TEST_CASE("catch-up counts a damaged member as out, and only a leader answers it") {
   OwnerRig rig;
-  CatchUp catch_up{rig.membership.members()};
-  REQUIRE(rig.outbox.peers().with_room(rig.context.now) == 1);
+  CatchUp catch_up;
+  REQUIRE(rig.outbox.peers().has_room(kOwnerPeer, rig.context.now));
   CHECK(!catch_up.on_rebuild(rig.context, rig.membership, kOwnerPeer, {}));
-  CHECK(rig.outbox.peers().with_room(rig.context.now) == 0);
+  CHECK(!rig.outbox.peers().has_room(kOwnerPeer, rig.context.now));
   CHECK(rig.effects.sends.empty());
 }
 

@@ -199,11 +199,13 @@ TEST_CASE("a voter sends its vote, and also a refusal, only when the vote is dur
   CHECK(!cluster.last<RequestVoteReply>(n2, n3)->vote_granted);
 }
 
-TEST_CASE("messages from outside the configuration are ignored") {
+TEST_CASE("a server outside the configuration does not disturb those that hear their leader") {
   RaftCluster cluster{3};
-  cluster.receive(n1, NodeId{9}, ask(8));
-  cluster.receive(n1, NodeId{}, ask(8));
-  CHECK(cluster.server(n1).hard_state() == raft::HardState{});
+  cluster.elect(n1);
+  for (const NodeId id : cluster.ids()) {
+    cluster.receive(id, NodeId{9}, ask(8));
+    CHECK(cluster.server(id).hard_state() == raft::HardState{Term{1}, n1});
+  }
   CHECK(cluster.wire.empty());
 }
 

@@ -256,7 +256,7 @@ TEST_CASE("a follower stores only the entries that it lacks") {
   raft::Raft server = cluster.server(n2);
   raft::Output out;
   const raft::Message message = append_entries(3, 0, 0, 3);
-  server.on(cluster.now(), n1, message, log_of({1, 3, 3}), out);
+  server.on(cluster.now(), n1, message, {log_of({1, 3, 3})}, out);
   CHECK(out.truncated_from == LogIndex{2});
   CHECK(out.stored.first == LogIndex{2});
   CHECK(out.stored.skipped == 1);

@@ -65,5 +65,36 @@ TEST_CASE("long walks meet elections, truncations and commits, and Figure 3 hold
   CHECK(committed > walks * 2);
 }
 
+TEST_CASE("Figure 3 holds while members change and leaders hand over") {
+  std::size_t joint = 0;
+  std::size_t transfers = 0;
+  std::size_t truncations = 0;
+  const u64 walks = cases_of(100, 500, 2000);
+  for (u64 seed = 1; seed <= walks; ++seed) {
+    CAPTURE(seed);
+    Prng random{seed, 0, 0};
+    raft::Options options = small_windows();
+    options.joint_changes = seed % 2 == 0;
+    const auto newcomers = static_cast<u32>(1 + random.below(4));
+    RaftWalk walk{static_cast<u32>(1 + random.below(4)) + newcomers, options, newcomers};
+    for (int i = 0; i < 2000; ++i) {
+      walk.step(random.next());
+      if (random.below(20) == 0) walk.operate(random.next());
+    }
+    walk.heal();
+    REQUIRE(outcome(walk) == "holds");
+    for (const raft::Event& event : walk.cluster().events) {
+      const auto* used = std::get_if<raft::ConfigurationUsed>(&event);
+      joint += used != nullptr && used->outgoing > 0 ? 1U : 0U;
+    }
+    transfers += count<raft::TransferBegun>(walk.cluster());
+    truncations += count<raft::LogTruncated>(walk.cluster());
+  }
+  CAPTURE(joint, transfers, truncations);
+  CHECK(joint > walks);
+  CHECK(transfers > walks / 2);
+  CHECK(truncations > walks / 10);
+}
+
 }  // namespace
 }  // namespace snowflk::testing

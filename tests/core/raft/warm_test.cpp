@@ -68,7 +68,7 @@ class Pair {
     }
     out_.clear();
     Raft& to = letter.outgoing.to == kFirst ? leader_ : follower_;
-    to.on(now_, letter.from, letter.outgoing.message, entries_, out_);
+    to.on(now_, letter.from, letter.outgoing.message, {entries_}, out_);
     take(letter.outgoing.to);
   }
 

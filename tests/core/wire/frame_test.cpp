@@ -5,6 +5,7 @@
 
 #include "core/base/crc32c.hpp"
 #include "core/base/prng.hpp"
+#include "core/raft/configuration.hpp"
 #include "core/trace/codec.hpp"
 #include "core/trace/text.hpp"
 #include "tests/catch.hpp"
@@ -97,6 +98,10 @@ TEST_CASE("every Raft message is decoded as it was encoded") {
   check_round_trip(raft::ReadIndexReply{Term{3}, raft::ReadId{1}, LogIndex{8}});
   check_round_trip(raft::ReadRound{Term{3}, 41});
   check_round_trip(raft::ReadRoundReply{Term{3}, 41});
+  check_round_trip(raft::TimeoutNow{Term{3}});
+  check_round_trip(raft::TransferVote{Term{3}, LogIndex{7}, Term{2}});
+  check_round_trip(raft::LeaseRequest{Term{3}, Instant{7}, milliseconds(150)});
+  check_round_trip(raft::LeaseGrant{Term{3}, Instant{7}, milliseconds(150)});
 }
 
 std::string hex(Bytes bytes) {
@@ -114,6 +119,29 @@ std::string kind_and_body(Bytes frame) {
          hex(frame.subspan(kFrameHeaderBytes));
 }
 std::string sent(const raft::Message& message) { return kind_and_body(frame_of(message)); }
+
+/// The frames for changes of the members, transfers and leases, each with its encoding.
+std::vector<std::pair<std::string, std::string>> frames_of_whole_raft() {
+  const Directories directories{.term = Term{3},
+                                .as_of = LogIndex{7},
+                                .as_of_term = Term{2},
+                                .restored = LogIndex{4},
+                                .own = 9,
+                                .begun = true,
+                                .asks = true,
+                                .members = as_bytes("a")};
+  return {{sent(raft::TimeoutNow{Term{3}}), "15 0300000000000000"},
+          {kind_and_body(frame_of(directories)),
+           "30 0300000000000000070000000000000002000000000000000400000000000000"
+           "0900000000000000010000010100000061"},
+          {sent(raft::TransferVote{Term{3}, LogIndex{7}, Term{2}}),
+           "33 030000000000000007000000000000000200000000000000"},
+          {sent(raft::LeaseRequest{Term{3}, Instant{7}, Duration{9}}),
+           "34 030000000000000007000000000000000900000000000000"},
+          {sent(raft::LeaseGrant{Term{3}, Instant{7}, Duration{9}}),
+           "35 030000000000000007000000000000000900000000000000"},
+          {kind_and_body(frame_of(Report{true, as_bytes("abc")})), "36 0103000000616263"}};
+}
 
 // A change here is a new version of the protocol: see "Versions" in docs/build-on/FORMAT.md.
 TEST_CASE("each kind of frame has the number and the encoding that other versions know") {
@@ -174,8 +202,8 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
   check(kind_and_body(frame_of(Compare{LogIndex{7}, 9})), "25 07000000000000000900000000000000");
   check(kind_and_body(frame_of(CompareReply{LogIndex{7}, 9, 5})),
         "26 070000000000000009000000000000000500000000000000");
-  check(kind_and_body(frame_of(Compared{LogIndex{7}, 9, ids})),
-        "27 07000000000000000900000000000000080000000505050505050505");
+  check(kind_and_body(frame_of(Compared{LogIndex{7}, 9, ids, LogIndex{4}})),
+        "27 070000000000000009000000000000000800000005050505050505050400000000000000");
   check(kind_and_body(frame_of(Acknowledged{Term{3}, LogIndex{7}, Term{2}})),
         "28 030000000000000007000000000000000200000000000000");
   check(kind_and_body(frame_of(Behind{LogIndex{7}, Term{3}, 9})),
@@ -185,6 +213,7 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
   check(kind_and_body(frame_of(InstallState{.part = piece, .offset = 4, .hash = 9})),
         "29 03000000000000000700000000000000020000000000000001000000000000000001000000"
         "6104000000000000000900000000000000");
+  for (const auto& [was, expected] : frames_of_whole_raft()) check(was, expected);
   CHECK(kinds.size() == kFrameKinds.size());
 }
 
@@ -306,6 +335,29 @@ TEST_CASE("a reader of an earlier minor refuses the entry that begins a later on
   CHECK_FALSE(ends_stream(FrameFault::entry));
 }
 
+TEST_CASE("an entry with a configuration needs minor 5, and a payload that is one") {
+  std::vector<std::byte> payload;
+  raft::Configuration{{NodeId{1}, NodeId{2}}}.encode(payload);
+  const auto frame_with = [](Bytes configuration) {
+    const std::vector<std::string> texts{"abc", std::string{as_text(configuration)}, "de"};
+    std::vector<Entry> entries = entries_of(texts, Term{5});
+    entries[1].info.kind = raft::EntryKind::configuration;
+    std::vector<std::byte> frame;
+    encode(kSender, message_of(3), entries, frame);
+    return frame;
+  };
+  const auto frame = frame_with(payload);
+  CHECK(body_of<AppendEntriesView>(decode(kCluster, frame)).version() == 5);
+  CHECK_FALSE(decode(kCluster, frame, 4).has_value());
+  for (std::size_t size = 0; size < payload.size(); ++size) {
+    CHECK(fault(frame_with(Bytes{payload}.first(size))) == "body");
+  }
+  auto beyond = frame;  // Its size reaches past the end of the frame.
+  const std::size_t row = kFrameHeaderBytes + trace::kEncodedSize<raft::AppendEntries>;
+  trace::store(beyond.data() + row + kEntryRowBytes + sizeof(u64), u32{4096});
+  CHECK(fault(resealed(beyond)) == "body");
+}
+
 TEST_CASE("an invalid header is refused, and the fault is named") {
   const auto frame = frame_of(Ping{.token = 1});
   const auto with = [&](std::size_t at, u32 number) {
@@ -316,7 +368,7 @@ TEST_CASE("an invalid header is refused, and the fault is named") {
   CHECK(fault(with(0, 0x44332211)) == "magic");
   CHECK(fault(frame, ClusterId{78}) == "cluster");
   CHECK(fault(resealed(with(16, 0))) == "kind");
-  CHECK(fault(resealed(with(16, 15))) == "kind");       // Reserved.
+  CHECK(fault(resealed(with(16, 200))) == "kind");
   CHECK(fault(resealed(with(16, 256 + 2))) == "kind");  // Only its low byte is a ping's.
   CHECK(fault(resealed(with(16, UINT32_MAX))) == "kind");
   CHECK(fault(resealed(with(20, 0))) == "sender");
@@ -344,6 +396,11 @@ TEST_CASE("a message with impossible values is refused") {
   CHECK(fault_of_body(raft::PreVote{Term{0}, LogIndex{0}, Term{0}}) == "body");
   CHECK(fault_of_body(raft::ReadIndex{Term{0}, {}}) == "body");
   CHECK(fault_of_body(raft::ReadIndexReply{Term{1}, {}, LogIndex{UINT64_MAX}}) == "body");
+  CHECK(fault_of_body(raft::TimeoutNow{Term{0}}) == "body");
+  CHECK(fault_of_body(raft::TransferVote{Term{2}, LogIndex{1}, Term{2}}) == "body");
+  CHECK(fault_of_body(raft::LeaseRequest{Term{1}, {}, Duration{0}}) == "body");
+  CHECK(fault_of_body(raft::LeaseGrant{Term{1}, {}, Duration{INT64_MAX}}) == "body");
+  CHECK(fault_of_body(Directories{.own = 0, .members = as_bytes("a")}) == "body");
   auto message = message_of(0);
   CHECK(fault_of_body(message) == "none");
   message.prev_log_term = Term{6};  // Newer than the leader's term.

@@ -15,6 +15,43 @@ FileBytes file_with_ids(u64 generation) {
   return bytes;
 }
 
+/// The largest ids that a file can have.
+DirectoryIds extended_ids() {
+  DirectoryIds ids = agreed_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}});
+  for (u32 id = 1; id <= kIdsMax; ++id) ids.founders.push_back(NodeId{id});
+  for (u32 id = 1; id <= kKnownDirectoriesMax; ++id) {
+    ids.members.push_back({.member = NodeId{id * 2}, .id = id, .is_first = id % 2 == 0});
+  }
+  ids.as_of_term = Term{3};
+  ids.restored = LogIndex{8};
+  ids.promise = milliseconds(150);
+  return ids;
+}
+
+std::optional<DirectoryIds> through_file(const DirectoryIds& ids) {
+  FileBytes bytes(kIdsFileBytes);
+  encode_ids(ids, bytes);
+  CHECK(std::ranges::all_of(Bytes{bytes}.subspan(kUnitBytes),
+                            [](std::byte it) { return it == std::byte{0}; }));
+  return decode_ids(bytes);
+}
+
+TEST_CASE("members, a restore and a promise survive in the first unit of a file with ids") {
+  CHECK(through_file(extended_ids()) == extended_ids());
+  DirectoryIds promised = agreed_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}, NodeId{2}});
+  promised.promise = milliseconds(1);
+  CHECK(through_file(promised) == promised);
+}
+
+TEST_CASE("a file with ids does not count if its extension makes no sense") {
+  DirectoryIds ids = extended_ids();
+  SECTION("founders out of order") { std::swap(ids.founders[0], ids.founders[1]); }
+  SECTION("a member twice") { ids.members[1] = ids.members[0]; }
+  SECTION("members without founders") { ids.founders.clear(); }
+  SECTION("a negative promise") { ids.promise = Duration{-1}; }
+  CHECK_FALSE(through_file(ids));
+}
+
 TEST_CASE("a start mends a file with ids, and no power cut meanwhile loses them") {
   const u64 number = GENERATE(0U, 1U);
   const std::string_view harm = GENERATE("none", "older", "missing", "short", "flipped");

@@ -30,14 +30,16 @@ struct Members {
     store(id);
   }
   void store(u32 id) {
-    while (const bitcask::DirectoryIds* ids = members.at(id).unwritten()) {
+    while (const auto ids = members.at(id).unwritten()) {
       disks[id] = *ids;
       members.at(id).written();
     }
   }
   void tell(u32 from, u32 to) {
     std::vector<std::byte> scratch;
-    members.at(to).hear(NodeId{from}, members.at(from).introduction(Term{5}, scratch));
+    const auto said = Introduced::of(NodeId{from}, members.at(from).directories(Term{5}, scratch));
+    REQUIRE(said.has_value());
+    members.at(to).hear(*said);
     store(to);
   }
   /// Everybody tells everybody, a few times.
@@ -73,7 +75,7 @@ TEST_CASE("a node that has missed a replacement takes the word of a known member
   Members members = three();
   members.talk();
   members.lose_disk(2);
-  members.members.at(1).replace(NodeId{2}, members.members.at(2).own(), LogIndex{9});
+  members.members.at(1).replace(NodeId{2}, members.members.at(2).own(), LogIndex{9}, Term{4});
   members.store(1);
   members.talk({1, 2});
   const MemberDirectories& behind = members.members.at(3);
@@ -182,16 +184,17 @@ TEST_CASE("a directory that comes back after it was replaced is refused by a maj
   members.talk();
   const u64 directory = members.members.at(3).own();
   for (const u32 id : {1U, 2U}) {
-    members.members.at(id).replace(NodeId{3}, directory, LogIndex{9});
+    members.members.at(id).replace(NodeId{3}, directory, LogIndex{9}, Term{4});
     members.store(id);
   }
   members.disks[3] = old;
   members.start(3);
   members.tell(1, 3);
   CHECK(members.members.at(3).refused_by() == NodeId{1});
-  CHECK_FALSE(members.members.at(3).is_refused());
+  CHECK(members.members.at(3).is_refused_by(NodeId{1}));
+  CHECK_FALSE(members.members.at(3).is_refused_by(NodeId{2}));
   members.tell(2, 3);
-  CHECK(members.members.at(3).is_refused());
+  CHECK(members.members.at(3).is_refused_by(NodeId{2}));
 }
 
 TEST_CASE("a member that has yet to apply a replacement does not count against the new directory") {
@@ -199,7 +202,7 @@ TEST_CASE("a member that has yet to apply a replacement does not count against t
   members.talk();
   members.lose_disk(3);
   members.talk();
-  members.members.at(1).replace(NodeId{3}, members.members.at(3).own(), LogIndex{9});
+  members.members.at(1).replace(NodeId{3}, members.members.at(3).own(), LogIndex{9}, Term{4});
   members.store(1);
   members.tell(1, 3);
   members.tell(2, 3);
@@ -211,7 +214,7 @@ TEST_CASE("a single member needs nobody") {
   MemberDirectories directories{{.cluster = ClusterId{7}, .node = NodeId{4}}, {NodeId{4}}};
   directories.open(std::nullopt, 1);
   CHECK(!directories.begun());
-  REQUIRE(directories.unwritten() != nullptr);
+  REQUIRE(directories.unwritten().has_value());
   directories.written();
   CHECK(directories.begun());
 }

@@ -214,7 +214,7 @@ TEST_CASE("after a change of leader, commands that were sent to the old one time
 }
 
 TEST_CASE("the end of an older stream does not end a newer one") {
-  Peers peers({NodeId{1}, NodeId{2}});
+  Peers peers;
   CHECK(peers.epoch(NodeId{2}) == 0);
   peers.up(NodeId{2}, 4);
   peers.down(NodeId{2}, 3);
@@ -223,8 +223,9 @@ TEST_CASE("the end of an older stream does not end a newer one") {
   CHECK(peers.epoch(NodeId{2}) == 0);
   peers.up(NodeId{2}, 4);  // An epoch that has ended does not come back.
   CHECK(peers.epoch(NodeId{2}) == 0);
-  peers.up(NodeId{9}, 1);  // It is no member.
-  CHECK(peers.epoch(NodeId{9}) == 0);
+  peers.up(NodeId{9}, 1);  // Any node may connect: it may be a newcomer.
+  CHECK(peers.epoch(NodeId{9}) == 1);
+  CHECK(peers.epoch(NodeId{2}) == 0);
 }
 
 TEST_CASE("parked requests are admitted in their order until one must wait") {

@@ -1,0 +1,115 @@
+// The table of sessions: verdicts, expiry, bounds, and its form in a snapshot.
+#include "core/machine/sessions.hpp"
+
+#include "tests/catch.hpp"
+
+namespace snowflk::machine {
+namespace {
+
+using Verdict = Sessions::Verdict;
+
+/// Sessions, and the entries that reach them.
+struct SessionLog {
+  SessionBounds bounds{.sessions = 100, .bytes = 1000, .idle_ms = 50};
+  Sessions sessions{};
+  LogIndex index{};
+  WallTime time{1000};
+
+  u64 open() {
+    index = index.next();
+    return sessions.open(bounds, index, time);
+  }
+  void record(u64 session, u64 sequence, std::string_view reply) {
+    index = index.next();
+    sessions.record({.session = session, .sequence = sequence}, as_bytes(reply), index, time);
+  }
+  [[nodiscard]] Verdict judge(u64 session, u64 sequence = 9) const {
+    return sessions.judge({.session = session, .sequence = sequence}, time);
+  }
+};
+
+TEST_CASE("a session knows its last call, and no call before it runs") {
+  SessionLog log;
+  const u64 id = log.open();
+  const u64 other = log.open();
+  CHECK(log.judge(id, 1) == Verdict::is_new);
+  log.record(id, 2, "two");
+  CHECK(log.judge(id, 1) == Verdict::outdated);
+  CHECK(log.judge(id, 2) == Verdict::repeated);
+  CHECK(as_text(log.sessions.reply_of(id)) == "two");
+  CHECK(log.judge(id, 3) == Verdict::is_new);
+  CHECK(log.judge(other, 2) == Verdict::is_new);
+  CHECK(log.judge(id + 1) == Verdict::expired);
+  CHECK(log.sessions.close(id, log.time));
+  CHECK_FALSE(log.sessions.close(id, log.time));
+  CHECK(log.judge(id, 2) == Verdict::expired);
+  CHECK(log.sessions.bytes() == 0);
+}
+
+TEST_CASE("an idle session expires by the time of the log, and no later bound revives it") {
+  SessionLog log;
+  const u64 idle = log.open();
+  const u64 busy = log.open();
+  log.time.value += 50;
+  CHECK(log.judge(idle) == Verdict::is_new);
+  log.record(busy, 1, "one");
+  log.time.value += 1;
+  CHECK(log.judge(idle) == Verdict::expired);
+  log.bounds.idle_ms = 1'000'000;
+  log.open();
+  CHECK(log.judge(idle) == Verdict::expired);
+  CHECK(log.judge(busy, 1) == Verdict::repeated);
+  CHECK(log.sessions.size() == 2);
+}
+
+TEST_CASE("past the bound of their number, the sessions that were idle for longest expire") {
+  SessionLog log{.bounds = {.sessions = 3, .bytes = 1000, .idle_ms = 50}};
+  const u64 first = log.open();
+  const u64 second = log.open();
+  log.open();
+  log.record(first, 1, "one");
+  log.open();
+  CHECK(log.judge(second) == Verdict::expired);
+  CHECK(log.judge(first, 1) == Verdict::repeated);
+  for (int i = 0; i < 100; ++i) log.open();
+  CHECK(log.sessions.size() == 3);
+}
+
+TEST_CASE("past the bound of bytes, only the session that was used last is sure to stay") {
+  SessionLog log{.bounds = {.sessions = 100, .bytes = 8, .idle_ms = 50}};
+  const u64 first = log.open();
+  const u64 second = log.open();
+  log.record(first, 1, "1234");
+  log.record(second, 1, "5678");
+  CHECK(log.judge(first, 1) == Verdict::repeated);
+  log.record(second, 2, "more than the bound");
+  CHECK(log.judge(first, 1) == Verdict::expired);
+  CHECK(log.judge(second, 2) == Verdict::repeated);
+  CHECK(log.sessions.bytes() == 19);
+}
+
+TEST_CASE("sessions that are saved and loaded go on like the original") {
+  SessionLog log{.bounds = {.sessions = 2, .bytes = 1000, .idle_ms = 50}};
+  std::vector<std::byte> saved;
+  log.sessions.save(saved);
+  CHECK(saved.empty());
+  const u64 first = log.open();
+  const u64 second = log.open();
+  log.time.value += 10;
+  log.record(first, 4, "four");
+  log.sessions.save(saved);
+  const auto loaded = Sessions::load(saved);
+  REQUIRE(loaded.has_value());
+  log.sessions = *loaded;
+  CHECK(log.sessions.bytes() == 4);
+  CHECK(as_text(log.sessions.reply_of(first)) == "four");
+  SECTION("in time") { log.time.value += 45; }
+  SECTION("in the order of their use") { log.open(); }
+  CHECK(log.judge(first, 4) == Verdict::repeated);
+  CHECK(log.judge(second) == Verdict::expired);
+  CHECK_FALSE(Sessions::load(Bytes{saved}.first(saved.size() - 1)));
+  CHECK_FALSE(Sessions::load(Bytes{saved}.first(1)));
+}
+
+}  // namespace
+}  // namespace snowflk::machine

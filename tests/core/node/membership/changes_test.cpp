@@ -1,0 +1,186 @@
+// Whole nodes while members come and go, with leases and sessions: what outlasts a start.
+#include "tests/catch.hpp"
+#include "tests/core/node/bench_cluster.hpp"
+
+namespace snowflk::test {
+namespace {
+
+/// Nodes 1 to 3 are a cluster. Nodes 4 and 5 wait to join it.
+struct Growing {
+  explicit Growing(bool leases = false)
+      : cluster(5, 64ULL << 10, [&](Host& host) {
+          host.options.voters.resize(3);
+          host.options.joins = host.options.self > NodeId{3};
+          host.options.introduces = true;
+          host.options.leases = leases;
+        }) {
+    leader = cluster.elect();
+    follower = leader % 3 + 1;
+    REQUIRE(cluster.ask(leader, {"SET", "n", "0"}) == "+OK");
+  }
+
+  std::string change(std::vector<std::string_view> words) {
+    words.insert(words.begin(), "RAFT.CHANGE");
+    const std::string reply = cluster.ask(leader, words);
+    cluster.run(milliseconds(400));
+    return reply;
+  }
+  std::string add(u32 node) {
+    const std::string directory = std::to_string(cluster.node(node).directories().own());
+    return change({"add", std::to_string(node), directory, "host:1"});
+  }
+  /// The whole log of `node` so far gives way to a snapshot.
+  void compact(u32 node) {
+    const LogIndex applied = cluster.node(node).applied_index();
+    for (int i = 0; i < 200 && cluster.node(node).store().floor() < applied; ++i) {
+      REQUIRE(cluster.ask(leader, {"SET", "filler", std::string(10'000, 'v')}) == "+OK");
+      cluster.step(node, node::Compact{});
+      cluster.run(milliseconds(50));
+    }
+    REQUIRE(cluster.node(node).store().floor() >= applied);
+  }
+  /// Starts `node` again, and lets it hear nobody.
+  void boot_alone(u32 node) {
+    cluster.host(node).cut_off = true;
+    cluster.restart(node);
+    cluster.settle();
+    REQUIRE(cluster.node(node).raft() != nullptr);
+  }
+
+  BenchCluster cluster;
+  u32 leader = 0;
+  u32 follower = 0;
+};
+
+TEST_CASE("a newcomer waits until it is added, serves as a learner, and becomes a voter") {
+  Growing at;
+  CHECK(at.cluster.node(4).phase() == node::Phase::waiting);
+  REQUIRE(at.add(4) == "+OK");
+  CHECK(at.cluster.ask(4, {"INCR", "n"}) == ":1");
+  CHECK(at.cluster.ask(4, {"GET", "n"}) == bulk("1"));
+  CHECK_FALSE(at.cluster.node(4).members().votes(NodeId{4}));
+  CHECK(at.change({"promote", "4"}) == "+OK");
+  CHECK(at.cluster.ask(at.follower, {"RAFT.TRANSFER", "4"}) == ":4");
+  at.cluster.settle();
+  CHECK(at.cluster.elect() == 4);
+  CHECK(at.cluster.node(5).phase() == node::Phase::waiting);
+}
+
+TEST_CASE("a wrong change is refused with its reason, and a repeated one does no harm") {
+  Growing at;
+  REQUIRE(at.add(5) == "+OK");
+  const raft::Configuration members = at.cluster.node(at.leader).members();
+  CHECK(at.add(5) == "+OK");
+  CHECK(at.add(4) == "-ERR the number of a newcomer must be higher than 5");
+  CHECK(at.change({"add", "5", "1", "host:1"}) ==
+        "-ERR member 5 exists, with another data directory");
+  CHECK(at.change({"promote", "7"}) == "-ERR there is no member 7");
+  CHECK(at.change({"address", "5", "two words"}) == "-ERR that is no address");
+  CHECK(at.change({"remove", "1", "remove", "2", "remove", "3"}) == "-ERR a cluster needs a voter");
+  CHECK(at.cluster.ask(at.leader, {"RAFT.TRANSFER", "5"}) == "-ERR member 5 is no voter");
+  CHECK(at.cluster.node(at.leader).members() == members);
+}
+
+TEST_CASE("a start finds the configuration in the log") {
+  Growing at;
+  REQUIRE(at.add(4) == "+OK");
+  at.boot_alone(at.follower);
+  CHECK(at.cluster.node(at.follower).members() == at.cluster.node(at.leader).members());
+}
+
+TEST_CASE("a snapshot carries the configuration, to a newcomer and through a start") {
+  Growing at;
+  at.cluster.host(4).cut_off = true;
+  REQUIRE(at.add(4) == "+OK");
+  at.compact(at.leader);
+  at.cluster.host(4).cut_off = false;
+  at.cluster.run(seconds(3));
+  REQUIRE(at.cluster.node(4).applied_index() == at.cluster.node(at.leader).applied_index());
+  CHECK(events_of<node::SnapshotReceived>(at.cluster.host(4)) > 0);
+  const raft::Configuration members = at.cluster.node(at.follower).members();
+  CHECK(at.cluster.node(4).members() == members);
+  at.boot_alone(at.leader);
+  CHECK(at.cluster.node(at.leader).members() == members);
+}
+
+TEST_CASE("a newcomer is not removed by the configurations from before it came") {
+  Growing at;
+  REQUIRE(at.add(4) == "+OK");
+  REQUIRE(at.add(5) == "+OK");
+  CHECK(at.cluster.ask(5, {"GET", "n"}) == bulk("0"));
+  CHECK(events_of<node::Removed>(at.cluster.host(5)) == 0);
+}
+
+TEST_CASE("a node that has replaced a lost disk does not stand with the founders alone") {
+  BenchCluster cluster(3, 64ULL << 10, [](Host& host) {
+    host.options.voters.resize(1);
+    host.options.joins = host.options.self > NodeId{1};
+    host.options.introduces = true;
+  });
+  const auto directory_of = [&](u32 node) {
+    return std::to_string(cluster.node(node).directories().own());
+  };
+  REQUIRE(cluster.ask(1, {"RAFT.CHANGE", "add", "2", directory_of(2), "host:2", "add", "3",
+                          directory_of(3), "host:3"}) == "+OK");
+  cluster.run(seconds(1));
+  REQUIRE(cluster.ask(1, {"RAFT.CHANGE", "promote", "2", "promote", "3"}) == "+OK");
+  cluster.run(seconds(1));
+  cluster.host(1).disk = MemoryDisk{};
+  cluster.host(1).options.joins = true;
+  cluster.restart(1);
+  const u32 leader = cluster.elect();
+  cluster.host(1).events.clear();
+  REQUIRE(cluster.ask(leader, {"RAFT.REPLACE", "1", directory_of(1)}) == "+OK");
+  cluster.run(seconds(2));
+  CHECK(cluster.ask(1, {"SET", "k", "v"}) == "+OK");
+  // By its empty log, it was the only voter.
+  CHECK(std::ranges::none_of(cluster.host(1).events, [](const node::Event& event) {
+    return std::get_if<raft::PreVoteStarted>(std::get_if<raft::Event>(&event)) != nullptr;
+  }));
+}
+
+TEST_CASE("a removed node learns that, and tells its clients, also after a start") {
+  Growing at;
+  const u32 removed = GENERATE(false, true) ? at.leader : at.follower;
+  REQUIRE(at.change({"remove", std::to_string(removed)}) == "+OK");
+  at.cluster.run(seconds(1));
+  CHECK(events_of<node::Removed>(at.cluster.host(removed)) == 1);
+  const std::string told = "-" + std::string{machine::kRemovedText};
+  CHECK(at.cluster.ask(removed, {"GET", "n"}) == told);
+  at.boot_alone(removed);
+  CHECK(at.cluster.ask(removed, {"GET", "n"}) == told);
+  CHECK(at.cluster.ask(removed % 3 + 1, {"INCR", "n"}) == ":1");
+}
+
+TEST_CASE("a voter keeps its promise through a start") {
+  Growing at{true};
+  at.cluster.run(milliseconds(200));
+  at.cluster.host(at.leader).cut_off = true;
+  const auto read = at.cluster.request(at.leader, {"GET", "n"});
+  at.cluster.settle();
+  REQUIRE(at.cluster.reply(read) == bulk("0"));  // by its lease
+  at.boot_alone(at.follower);
+  at.cluster.step(at.follower, node::Campaign{});
+  CHECK(at.cluster.node(at.follower).raft()->role() == raft::Role::follower);
+  at.cluster.run(milliseconds(150));
+  at.cluster.step(at.follower, node::Campaign{});
+  CHECK(at.cluster.node(at.follower).raft()->role() == raft::Role::candidate);
+}
+
+TEST_CASE("a snapshot carries the sessions, so a call is repeated by no later leader") {
+  Growing at;
+  const std::string session = at.cluster.ask(at.follower, {"SNOWFLK.SESSION", "OPEN"}).substr(1);
+  const std::vector<std::string_view> call{"SNOWFLK.CALL", session, "1", "INCR", "n"};
+  REQUIRE(at.cluster.ask(at.follower, call) == ":1");
+  at.compact(at.leader);
+  REQUIRE(at.add(4) == "+OK");
+  at.cluster.run(seconds(3));
+  REQUIRE(events_of<node::SnapshotReceived>(at.cluster.host(4)) > 0);
+  REQUIRE(at.change({"promote", "4"}) == "+OK");
+  REQUIRE(at.cluster.ask(at.leader, {"RAFT.TRANSFER", "4"}) == ":4");
+  CHECK(at.cluster.ask(4, call) == ":1");
+  CHECK(at.cluster.ask(4, {"GET", "n"}) == bulk("1"));
+}
+
+}  // namespace
+}  // namespace snowflk::test
