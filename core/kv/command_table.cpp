@@ -158,7 +158,7 @@ constexpr std::array kCommands = [] {
       {"raft.replace", "member directory", kAdmin | kFast, "server", "7.0.0",
        "Admits a member whose disk was lost, with the directory that it has instead.",
        Op::replace_member},
-      {"raft.status", "", kServer | kAdmin, "server", "7.0.0",
+      {"raft.status", "[option]", kServer | kAdmin, "server", "7.0.0",
        "Shows the members, and what each of them has last said of itself."},
       {"raft.transfer", "[member]", kAdmin | kOfNode, "server", "7.0.0",
        "Lets the leader hand over to another voter."},

@@ -23,6 +23,13 @@ struct Address {
   std::string host;
   u16 port = 0;
   [[nodiscard]] bool given() const { return !host.empty(); }
+  /// Whether it stands for all addresses of a machine. These two look up no name.
+  [[nodiscard]] bool is_wildcard() const { return host == "0.0.0.0" || host == "::"; }
+  [[nodiscard]] bool is_loopback() const {
+    return host == "localhost" || host == "::1" || host.starts_with("127.");
+  }
+  /// Whether another node can connect to it.
+  [[nodiscard]] bool can_be_dialled() const { return given() && !is_wildcard() && port != 0; }
   friend bool operator==(const Address&, const Address&) = default;
 };
 
@@ -34,6 +41,13 @@ struct Member {
   friend bool operator==(const Member&, const Member&) = default;
 };
 
+/// Reads "host:port".
+Result<Address> parse_address(std::string_view text);
+std::string text_of(const Address& address);
+/// Reads "host:port" or "host:port@host:port", as `peers` and the log have it behind a number.
+Result<Member> parse_addresses(NodeId id, std::string_view text);
+std::string addresses_of(const Member& member);
+
 /// Limits on connections: some for each one, some for all together.
 struct Limits {
   u64 connections_max = 4096;
@@ -44,7 +58,7 @@ struct Limits {
   Duration slow_client_timeout = seconds(10);  // for a client that reads none of its replies
   Duration client_idle_timeout = Duration{0};  // zero: no limit
   Duration peer_timeout = seconds(3);          // of silence; also the time for the first hello
-  u64 strangers_max = 64;  // connections to the peer port that have sent no hello so far
+  u64 strangers_max = 64;                      // connections to the peer port that are of no member
 };
 
 /// The core's own defaults are those of the paper, 150 to 300 ms, for dedicated machines. On a busy
@@ -64,7 +78,12 @@ struct Config {
   [[nodiscard]] const kv::Service& service() const { return kv::service_of(options.type); }
 
   node::Options options = server_options();
-  std::vector<Member> peers;  // all members, this node among them, ascending by id
+  /// Ascending by id. Without `founders`, these are the founders, and this node is one of them.
+  std::vector<Member> peers;
+  Address join;  // of a member, for clients; not given: the node asks nobody
+  /// The members at index 0, if the directory or the node at `join` has told them.
+  std::vector<NodeId> founders;
+  std::vector<Member> told;  // the present members, as the node at `join` has told them
   Address listen_clients{.host = "127.0.0.1", .port = 6379};
   Address listen_peers;  // not given: this node's own address in `peers`
   std::string data_dir;
@@ -73,6 +92,7 @@ struct Config {
   std::string journal;  // empty: none
   u64 journal_bytes = 64ULL << 20;
   bool cut_signals = true;
+  u64 drift_ppm = options.drift_ppm_max;
   Limits limits;
   /// For each given key, the place of its value: "node.yml:3:7", "--node-id".
   std::map<std::string, std::string, std::less<>> origins;
@@ -117,6 +137,9 @@ std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
                                        std::string_view name);
 /// The file at `path`, whole, for read_yaml.
 Result<std::string> read_config_file(const std::string& path);
+
+/// Where others reach this node.
+Member own_addresses(const Config& config);
 
 /// Derives the values that follow from others (the voters, the addresses to listen at, some times
 /// and sizes), and checks all values. A failure names the key, the place where it was read, and

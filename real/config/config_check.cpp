@@ -9,6 +9,7 @@
 
 #include "core/base/nearest.hpp"
 #include "core/bitcask/io/layout.hpp"
+#include "core/raft/quorum.hpp"
 #include "core/wire/limits.hpp"
 #include "real/config/config.hpp"
 
@@ -22,7 +23,6 @@ constexpr u64 kSegmentBytesMin = 64ULL << 10;
 constexpr u64 kBufferBytesMin = 64ULL << 10;
 constexpr u64 kClientBytesMin = 16ULL << 20;
 constexpr u64 kPeerBufferBytesMin = 2ULL * wire::kFrameBytesMax;
-constexpr std::size_t kMembersMax = 9;
 
 using Wrong = std::optional<std::string>;
 
@@ -49,7 +49,9 @@ std::vector<std::string> hosts_of(const Address& address) {
 }
 
 Wrong wrong_peers(const Config& config) {
-  if (config.peers.size() > kMembersMax) return "expected 1 to 9 members";
+  if (config.founders.empty() && config.peers.size() > raft::kVotersMax) {
+    return "expected 1 to 9 members";
+  }
   const auto twice = std::ranges::adjacent_find(config.peers, {}, &Member::id);
   if (twice != config.peers.end()) {
     return "member " + std::to_string(twice->id.value) + " is named twice";
@@ -77,6 +79,7 @@ Wrong wrong_peers(const Config& config) {
 
 Wrong wrong_node_id(const Config& config) {
   if (config.options.self.nobody()) return "expected a number from 1 on";
+  if (!config.founders.empty()) return std::nullopt;
   std::string ids;
   for (const auto& member : config.peers) {
     if (member.id == config.options.self) return std::nullopt;
@@ -140,6 +143,11 @@ constexpr std::array kRules{
          [](const Config& c) { return longer_than_nothing(c.options.park_timeout); }},
     Rule{"request_timeout",
          [](const Config& c) { return longer_than_nothing(c.options.request_timeout); }},
+    Rule{"lease_drift_ppm",
+         [](const Config& c) {
+           return expected_unless(c.drift_ppm <= node::kDriftPpmMax,
+                                  "a number up to " + std::to_string(node::kDriftPpmMax));
+         }},
     Rule{"segment_size",
          [](const Config& c) {
            const u64 bytes = c.options.segment_bytes;
@@ -203,7 +211,9 @@ std::expected<void, Failure> find_missing(const Config& config) {
   if (!cluster) return fail("cluster_id is missing: what is the number of the cluster, from 1 on?");
   const bool self = !config.options.self.nobody() || config.given("node_id");
   if (!self) return fail("node_id is missing: which of the peers is this node?");
-  if (config.peers.empty()) return fail("peers is missing: which nodes make up the cluster?");
+  if (config.peers.empty() && config.founders.empty()) {
+    return fail("peers is missing: which nodes make up the cluster?");
+  }
   if (config.data_dir.empty()) return fail("data_dir is missing: which directory is for the log?");
   return {};
 }
@@ -222,6 +232,7 @@ void give_way(Config& config) {
 
 void fill_in_addresses(Config& config) {
   const auto self = std::ranges::find(config.peers, config.options.self, &Member::id);
+  if (self == config.peers.end()) return;
   if (!config.listen_peers.given()) config.listen_peers = self->address;
   if (!config.given("listen_clients") && self->clients.given()) {
     config.listen_clients = self->clients;
@@ -230,6 +241,20 @@ void fill_in_addresses(Config& config) {
 
 }  // namespace
 
+Member own_addresses(const Config& config) {
+  const auto listed = std::ranges::find(config.peers, config.options.self, &Member::id);
+  Member own{.id = config.options.self, .address = config.listen_peers};
+  if (listed != config.peers.end()) own = *listed;
+  if (own.clients.given()) return own;
+  const Address& clients = config.listen_clients;
+  if (clients.is_wildcard()) {
+    own.clients = {.host = own.address.host, .port = clients.port};
+  } else if (!clients.is_loopback() || own.address.is_loopback()) {
+    own.clients = clients;
+  }
+  return own;
+}
+
 std::expected<void, Failure> settle(Config& config) {
   if (auto missing = find_missing(config); !missing) return missing;
   std::ranges::sort(config.peers, {}, &Member::id);
@@ -237,9 +262,16 @@ std::expected<void, Failure> settle(Config& config) {
   for (const auto& rule : kRules) {
     if (auto judged = judge(config, rule); !judged) return judged;
   }
-  config.options.voters.clear();
-  for (const auto& member : config.peers) config.options.voters.push_back(member.id);
+  config.options.drift_ppm_max = static_cast<u32>(config.drift_ppm);
+  config.options.joins = !config.founders.empty();
+  config.options.voters = config.founders;
+  if (!config.options.joins) {
+    for (const auto& member : config.peers) config.options.voters.push_back(member.id);
+  }
   fill_in_addresses(config);
+  if (!config.listen_peers.given()) {
+    return fail("listen_peers is missing: at which address do the other members reach this node?");
+  }
   // The core checks its own options too.
   if (const auto why = node::invalid(config.options)) return fail(*why);
   return {};

@@ -19,6 +19,7 @@ constexpr std::array<Unit, 4> kSizes{
     {{"GiB", 1ULL << 30}, {"MiB", 1ULL << 20}, {"KiB", 1024}, {"B", 1}}};
 constexpr Duration kLongestTime = seconds(24 * 3600);
 constexpr u64 kLargestSize = 1ULL << 40;
+constexpr std::size_t kHostBytesMax = 255;
 
 std::unexpected<Failure> expected_text(std::string_view what, std::string_view got) {
   constexpr std::size_t kShownMax = 60;
@@ -49,42 +50,13 @@ std::string in_units(u64 value, std::span<const Unit> units) {
   return std::to_string(value / unit->factor) + std::string{unit->name};
 }
 
-Result<Address> parse_address(std::string_view text) {
-  const auto colon = text.rfind(':');
-  if (colon == std::string_view::npos || colon == 0) {
-    return expected_text("host:port such as 127.0.0.1:7001", text);
-  }
-  std::string_view host = text.substr(0, colon);
-  if (host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
-  const auto port = whole_number(text.substr(colon + 1));
-  if (!port || *port > 65535) return expected_text("a port from 0 to 65535", text);
-  if (host.empty()) return expected_text("host:port such as 127.0.0.1:7001", text);
-  return Address{.host = std::string{host}, .port = static_cast<u16>(*port)};
-}
-
-std::string text_of(const Address& address) {
-  if (!address.given()) return "";
-  const bool six = address.host.find(':') != std::string::npos;
-  return (six ? "[" + address.host + "]" : address.host) + ":" + std::to_string(address.port);
-}
-
 Result<Member> parse_member(std::string_view text) {
   const auto sign = text.find('=');
   const auto id = whole_number(text.substr(0, std::min(sign, text.size())));
   if (sign == std::string_view::npos || !id || *id == 0 || *id > UINT32_MAX) {
     return expected_text("id=host:port such as 1=127.0.0.1:7001", text);
   }
-  text.remove_prefix(sign + 1);
-  const auto at = std::min(text.find('@'), text.size());
-  auto address = parse_address(text.substr(0, at));
-  if (!address) return std::unexpected{address.error()};
-  Member member{.id = NodeId{static_cast<u32>(*id)}, .address = std::move(*address)};
-  if (at < text.size()) {
-    auto clients = parse_address(text.substr(at + 1));
-    if (!clients) return std::unexpected{clients.error()};
-    member.clients = std::move(*clients);
-  }
-  return member;
+  return parse_addresses(NodeId{static_cast<u32>(*id)}, text.substr(sign + 1));
 }
 
 Result<std::vector<Member>> parse_members(std::string_view text) {
@@ -121,6 +93,45 @@ std::expected<void, Failure> assign_number(u64& to, std::optional<u64> value, st
 }
 
 }  // namespace
+
+Result<Address> parse_address(std::string_view text) {
+  const auto colon = text.rfind(':');
+  if (colon == std::string_view::npos || colon == 0) {
+    return expected_text("host:port such as 127.0.0.1:7001", text);
+  }
+  std::string_view host = text.substr(0, colon);
+  if (host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
+  const auto port = whole_number(text.substr(colon + 1));
+  if (!port || *port > 65535) return expected_text("a port from 0 to 65535", text);
+  const auto is_plain = [](char c) { return c > ' ' && c <= '~'; };
+  if (host.empty() || host.size() > kHostBytesMax || !std::ranges::all_of(host, is_plain)) {
+    return expected_text("host:port such as 127.0.0.1:7001", text);
+  }
+  return Address{.host = std::string{host}, .port = static_cast<u16>(*port)};
+}
+
+std::string text_of(const Address& address) {
+  if (!address.given()) return "";
+  const bool six = address.host.find(':') != std::string::npos;
+  return (six ? "[" + address.host + "]" : address.host) + ":" + std::to_string(address.port);
+}
+
+Result<Member> parse_addresses(NodeId id, std::string_view text) {
+  const auto at = std::min(text.find('@'), text.size());
+  auto address = parse_address(text.substr(0, at));
+  if (!address) return std::unexpected{address.error()};
+  Member member{.id = id, .address = std::move(*address)};
+  if (at < text.size()) {
+    auto clients = parse_address(text.substr(at + 1));
+    if (!clients) return std::unexpected{clients.error()};
+    member.clients = std::move(*clients);
+  }
+  return member;
+}
+
+std::string addresses_of(const Member& member) {
+  return text_of(member.address) + (member.clients.given() ? "@" + text_of(member.clients) : "");
+}
 
 std::expected<void, Failure> set(Config& config, const Key& key, std::string_view text) {
   return std::visit(
@@ -165,11 +176,8 @@ std::string show(const Config& config, const Key& key) {
                                  std::string text;
                                  for (const auto& member : *members) {
                                    if (!text.empty()) text += ',';
-                                   text += std::to_string(member.id.value) + "=" +
-                                           text_of(member.address);
-                                   if (member.clients.given()) {
-                                     text += "@" + text_of(member.clients);
-                                   }
+                                   text +=
+                                       std::to_string(member.id.value) + "=" + addresses_of(member);
                                  }
                                  return text;
                                },

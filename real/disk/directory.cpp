@@ -10,8 +10,8 @@
 #include <cstdio>
 #include <filesystem>
 #include <thread>
+#include <tuple>
 
-#include "core/bitcask/format/directory_ids.hpp"
 #include "core/bitcask/format/meta.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/disk/type_file.hpp"
@@ -93,6 +93,17 @@ Result<std::vector<std::string>> names_in(const std::string& path) {
   }
   if (error) return std::unexpected{system_failure("list " + path, error.value())};
   return names;
+}
+
+std::optional<bitcask::DirectoryIds> ids_in(const std::string& path) {
+  std::vector<std::byte> bytes(bitcask::kIdsFiles * bitcask::kIdsFileBytes);
+  for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
+    // A start reads them again, and reports a failure then.
+    std::ignore = read_if_there(
+        path_of(path, {bitcask::FileKind::ids, file}),
+        MutableBytes{bytes}.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
+  }
+  return bitcask::decode_ids(bytes);
 }
 
 std::expected<void, Failure> check_type_is_readable(const std::string& path) {

@@ -1,9 +1,11 @@
 // A node's directory: its lock, and the files that a start finds in it.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "core/bitcask/format/directory_ids.hpp"
 #include "core/bitcask/io/disk.hpp"
 #include "real/os/fd.hpp"
 
@@ -55,6 +57,9 @@ class Directory {
 
 /// The names of all entries of the directory `path`.
 Result<std::vector<std::string>> names_in(const std::string& path);
+
+/// The ids in the directory `path`, without its lock. Nothing if none can be read.
+std::optional<bitcask::DirectoryIds> ids_in(const std::string& path);
 
 /// Fails if the directory `path` has a file TYPE that cannot be read.
 std::expected<void, Failure> check_type_is_readable(const std::string& path);

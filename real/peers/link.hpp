@@ -10,6 +10,7 @@
 
 #include "core/base/types.hpp"
 #include "real/net/stream.hpp"
+#include "real/peers/report.hpp"
 
 namespace snowflk::real {
 
@@ -40,11 +41,15 @@ struct Link {
   LinkState state = LinkState::greeting;
   NodeId peer;  // nobody: accepted, and its hello has not come yet
   bool dialled = false;
-  u64 epoch = 0;             // by which the core knows it; 0: it does not
-  Instant heard;             // when bytes last came
-  Instant pinged;            // when we last sent a ping
-  bool passed_over = false;  // it has sent a frame of an unknown kind
-  std::string ending;        // why to close it at the end of the turn; empty: do not
+  u16 minor = 0;              // of its hello
+  u64 epoch = 0;              // by which the core knows it; 0: it does not
+  Instant heard;              // when bytes last came
+  Instant pinged;             // when we last sent a ping
+  bool passed_over = false;   // it has sent a frame of an unknown kind
+  Report report;              // what the peer has last said of itself
+  Instant reported = kNever;  // when that came; never: it has not
+  bool owes_report = false;   // it was asked, and has not answered
+  std::string ending;         // why to close it at the end of the turn; empty: do not
 };
 
 }  // namespace snowflk::real

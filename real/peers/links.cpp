@@ -11,6 +11,8 @@ namespace {
 
 constexpr Duration kBackoffMin = milliseconds(20);
 constexpr Duration kBackoffMax = seconds(1);
+constexpr Duration kSecondDial = milliseconds(250);  // for which the lower id lets the higher dial
+constexpr u64 kOwnLinks = 8;  // Further ones share the descriptors of strangers.
 constexpr std::size_t kInputMax = 2 * std::size_t{wire::kFrameBytesMax};
 
 std::string fault_text(wire::FrameFault fault) {
@@ -37,9 +39,7 @@ Links::Links(const Config& config, Poller& poller, StepTarget& target, Listening
       sender_{.cluster = config.options.cluster, .self = config.options.self},
       port_(std::move(port)),
       resolver_(std::move(resolver)) {
-  for (const auto& member : config.peers) {
-    if (member.id != self_) peers_.push_back({.id = member.id, .address = member.address});
-  }
+  follow(config.peers, Dialling::lower_ids, Instant{0});
   port_.set_open(false);
 }
 
@@ -62,13 +62,54 @@ const Link* Links::link_to(NodeId id) const {
   const auto peer = std::ranges::find(peers_, id, &Peer::id);
   if (peer == peers_.end()) return nullptr;
   const auto link = links_.find(peer->link);
-  if (link == links_.end() || link->second.state != LinkState::up) return nullptr;
-  return &link->second;
+  return link == links_.end() ? nullptr : &link->second;
 }
 
 Links::Peer* Links::find_peer(NodeId id) {
   const auto peer = std::ranges::find(peers_, id, &Peer::id);
   return peer == peers_.end() ? nullptr : &*peer;
+}
+
+Links::Peer& Links::find_or_add(NodeId id) {
+  const auto at = std::ranges::lower_bound(peers_, id, {}, &Peer::id);
+  if (at != peers_.end() && at->id == id) return *at;
+  return *peers_.insert(at, {.id = id, .epochs = forgotten_epochs_});
+}
+
+void Links::follow(std::span<const Member> listed, Dialling dialling, Instant now) {
+  const bool dialled_all = std::exchange(dialling_, dialling) == Dialling::all;
+  for (Peer& peer : peers_) peer.listed = false;
+  for (const Member& member : listed) {
+    if (member.id == self_) continue;
+    Peer& peer = find_or_add(member.id);
+    peer.listed = true;
+    if (peer.address == member.address && (dialled_all || peer.id < self_)) continue;
+    peer.address = member.address;
+    peer.backoff = Duration{0};
+    peer.dial_at = peer.id > self_ && dials(peer) ? now + kSecondDial : now;
+  }
+  forget_unlisted();
+}
+
+void Links::forget_unlisted() {
+  std::erase_if(peers_, [&](const Peer& peer) {
+    if (peer.listed || peer.asked || peer.link != 0 || peer.dialled != 0) return false;
+    forgotten_epochs_ = std::max(forgotten_epochs_, peer.epochs);
+    return true;
+  });
+}
+
+u64 Links::count_unlisted() const {
+  return static_cast<u64>(
+      std::ranges::count_if(peers_, [](const Peer& it) { return !it.listed && it.link != 0; }));
+}
+
+std::vector<NodeId> Links::connected() const {
+  std::vector<NodeId> ids;
+  for (const Peer& peer : peers_) {
+    if (peer.link != 0) ids.push_back(peer.id);
+  }
+  return ids;
 }
 
 void Links::cut_off(bool cut) {
@@ -82,6 +123,7 @@ void Links::end(Link& link, std::string_view why) {
 }
 
 Link* Links::adopt(Fd fd, bool connecting, Instant now) {
+  if (links_.size() >= kOwnLinks + config_.limits.strangers_max) return nullptr;
   const u64 number = ++last_number_;
   keep_unsent_few(fd.get());
   auto stream =
@@ -95,15 +137,17 @@ Link* Links::adopt(Fd fd, bool connecting, Instant now) {
 
 // ---- Dialling and accepting ------------------------------------------------------------------
 
-void Links::dial_later(Peer& peer, Instant now) {
-  peer.backoff = std::clamp(peer.backoff * 2, kBackoffMin, kBackoffMax);
+void Links::dial_later(Peer& peer, Instant now) const {
+  const Duration least = peer.id > self_ && dials(peer) ? kSecondDial : kBackoffMin;
+  peer.backoff = std::clamp(peer.backoff * 2, least, kBackoffMax);
   peer.dial_at = now + peer.backoff;
 }
 
 /// Whether to look up the address of `peer`: to dial it, or to learn whether it is on another
 /// machine.
 bool Links::needs_address(const Peer& peer) const {
-  return peer.link == 0 && (dials(peer) || port_.is_narrow());
+  if (!peer.listed || !peer.address.given() || peer.link != 0 || peer.dialled != 0) return false;
+  return dials(peer) || port_.is_narrow();
 }
 
 /// Names are looked up for each dial, because their addresses may change or come later.
@@ -124,8 +168,9 @@ void Links::on_names(Instant now) {
     }
     const Endpoint& endpoint = (*host.endpoints)[peer.tries % host.endpoints->size()];
     if (port_.is_narrow() && !endpoint.is_loopback()) widen(peer, endpoint);
-    if (dials(peer) && peer.link == 0) dial(peer, endpoint, now);
+    if (dials(peer) && needs_address(peer)) dial(peer, endpoint, now);
   }
+  forget_unlisted();
 }
 
 void Links::widen(const Peer& peer, const Endpoint& endpoint) {
@@ -152,21 +197,23 @@ void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
   link->state = LinkState::connecting;
   link->dialled = true;
   link->peer = peer.id;
-  peer.link = link->number;
+  peer.dialled = link->number;
 }
 
 /// Logs one line for a peer that is away, not one for each try to connect.
 void Links::log_failure(Peer& peer, std::string_view why) {
   peer.failures += 1;
-  if (peer.failures == 1) log(LogLevel::warn, "peer {} is down: {}", peer.id.value, why);
+  if (peer.failures > 1) return;
+  log(peer.listed ? LogLevel::warn : LogLevel::info, "peer {} is down: {}", peer.id.value, why);
 }
 
 void Links::on_listener(Instant now) {
   while (auto fd = port_.accept(now)) {
     if (cut_off_) continue;  // This closes it.
-    const auto strangers =
-        std::ranges::count_if(links_, [](const auto& entry) { return entry.second.peer.nobody(); });
-    if (static_cast<u64>(strangers) >= config_.limits.strangers_max) continue;  // This closes it.
+    const auto greeting = std::ranges::count_if(links_, [](const auto& entry) {
+      return !entry.second.dialled && entry.second.state != LinkState::up;
+    });
+    if (static_cast<u64>(greeting) + count_unlisted() >= config_.limits.strangers_max) continue;
     adopt(std::move(*fd), false, now);
   }
 }
@@ -227,6 +274,7 @@ void Links::on_frame(Link& link, Bytes frame, Instant now) {
   if (link.state != LinkState::up) return end(link, "it sent a frame before its hello");
   if (header->from != link.peer) return end(link, "it sent a frame with the id of another node");
   if (kind == wire::kKindOf<wire::Ping>) return on_ping(link, frame);
+  if (kind == wire::kKindOf<wire::Report>) return on_report(link, frame);
   target_.step(node::FrameReceived{.from = link.peer, .frame = frame});
 }
 
@@ -236,23 +284,20 @@ void Links::on_hello(Link& link, Bytes bytes) {
   if (link.state == LinkState::up || link.state == LinkState::naming) {
     return end(link, "it sent a second hello");
   }
-  Peer* peer = find_peer(frame->from);
-  if (peer == nullptr) return end(link, "it is not a member of the cluster");
+  const NodeId from = frame->from;
+  if (from.nobody() || from == self_) return end(link, "it has no number, or that of this node");
   const auto& hello = std::get<wire::Hello>(frame->body);
   if (hello.to != self_) return end(link, "its hello is for another node");
   if (hello.members != wire::members_hash(config_.options.voters)) {
     return end(link, "its configuration has other members");
   }
-  if (link.dialled != dials(*peer)) {
-    return end(link, "only the node with the higher id may open the connection");
-  }
-  if (link.dialled && link.peer != peer->id) {
-    return end(link, "another node answers at its address");
-  }
-  if (!link.dialled) say_hello(link, peer->id);
-  if (replicates_.empty()) return come_up(link, *peer);
+  if (link.dialled && link.peer != from) return end(link, "another node answers at its address");
+  link.peer = from;
+  link.minor = frame->minor;
+  if (const auto why = why_unwanted(link, from); !why.empty()) return end(link, why);
+  if (!link.dialled) say_hello(link, from);
+  if (replicates_.empty()) return come_up(link);
   link.state = LinkState::naming;
-  link.peer = peer->id;
 }
 
 /// The first frame behind the hello, if this program or the peer's replicates a user's type.
@@ -264,12 +309,27 @@ void Links::on_type(Link& link, Bytes bytes) {
     return end(link, *why);
   }
   if (link.state != LinkState::naming) return end(link, "it said twice what it replicates");
-  come_up(link, *find_peer(link.peer));
+  if (const auto why = why_unwanted(link, link.peer); !why.empty()) return end(link, why);
+  come_up(link);
 }
 
-void Links::come_up(Link& link, Peer& peer) {
-  if (const auto older = links_.find(peer.link);
-      older != links_.end() && older->second.number != link.number) {
+/// Empty: `link` may become the link to `from`.
+std::string_view Links::why_unwanted(const Link& link, NodeId from) const {
+  const auto is_of_higher = [&](const Link& it) { return it.dialled == (from < self_); };
+  if (const Link* older = link_to(from)) {
+    if (!older->ending.empty() || !is_of_higher(*older) || is_of_higher(link)) return {};
+    return "the node with the higher id has opened a connection too";
+  }
+  const auto peer = std::ranges::find(peers_, from, &Peer::id);
+  if (peer != peers_.end() && peer->listed) return {};
+  if (count_unlisted() < config_.limits.strangers_max / 2) return {};
+  return "too many nodes that are no members are connected";
+}
+
+void Links::come_up(Link& link) {
+  Peer& peer = find_or_add(link.peer);
+  if (peer.dialled == link.number) peer.dialled = 0;
+  if (const auto older = links_.find(peer.link); older != links_.end()) {
     // The peer has started again and no longer has the older connection, even if our kernel still
     // does. The core gets PeerDown for the older one before PeerUp for this one.
     end(older->second, "the peer has opened a new connection");
@@ -279,7 +339,6 @@ void Links::come_up(Link& link, Peer& peer) {
     }
   }
   link.state = LinkState::up;
-  link.peer = peer.id;
   link.epoch = ++peer.epochs;
   peer.link = link.number;
   peer.backoff = Duration{0};
@@ -296,10 +355,35 @@ void Links::on_ping(Link& link, Bytes bytes) {
   wire::encode(sender_, wire::Ping{.token = ping.token, .answer = true}, link.stream.output.back());
 }
 
+void Links::on_report(Link& link, Bytes bytes) {
+  const auto frame = wire::decode(sender_.cluster, bytes);
+  if (!frame) return end(link, fault_text(frame.error()));
+  const auto& said = std::get<wire::Report>(frame->body);
+  if (!said.asks) {
+    link.report = Report{as_text(said.text)};
+    link.reported = link.heard;
+    link.owes_report = false;
+    return;
+  }
+  if (!describe_ || link.waiting() > 2 * config_.limits.peer_backlog_bytes_max) return;
+  const Report own = describe_();
+  const std::string_view text = own.lines().substr(0, wire::Report::kTextBytesMax);
+  wire::encode(sender_, wire::Report{.text = as_bytes(text)}, link.stream.output.back());
+}
+
+void Links::ask_for_reports() {
+  for (const Peer& peer : peers_) {
+    Link* link = find_link(peer.id);
+    if (link == nullptr || link->owes_report || link->minor < wire::Report::kSince) continue;
+    link->owes_report = true;
+    wire::encode(sender_, wire::Report{.asks = true}, link->stream.output.back());
+  }
+}
+
 // ---- Frames out ------------------------------------------------------------------------------
 
 void Links::send(const node::Send& send) {
-  Link* link = link_to(send.to);
+  Link* link = find_link(send.to);
   if (link == nullptr) return;  // A datagram is lost. For the stream, the core gets PeerDown.
   const u64 waiting = link->waiting() + send.frame.size();
   const u64 room = config_.limits.peer_backlog_bytes_max;
@@ -323,7 +407,7 @@ void Links::refuse_frame(NodeId peer, wire::FrameFault fault) {
     return refuse(peer, "it sent a wrong frame (" + std::string{name_of(fault)} + ")");
   }
   frames_passed_over_ += 1;
-  Link* link = link_to(peer);
+  Link* link = find_link(peer);
   if (link == nullptr || link->passed_over) return;
   link->passed_over = true;
   log(LogLevel::info, "peer {} has a newer version: frames of unknown kinds are skipped",
@@ -331,7 +415,7 @@ void Links::refuse_frame(NodeId peer, wire::FrameFault fault) {
 }
 
 void Links::refuse(NodeId peer, std::string_view why) {
-  if (Link* link = link_to(peer)) end(*link, why);
+  if (Link* link = find_link(peer)) end(*link, why);
 }
 
 // ---- Time ------------------------------------------------------------------------------------
@@ -386,6 +470,7 @@ bool Links::settle(Instant now) {
   }
   bool stepped = false;
   for (const u64 number : ending_) stepped = close(number, now) || stepped;
+  if (!ending_.empty()) forget_unlisted();
   return stepped;
 }
 
@@ -404,12 +489,12 @@ bool Links::close(u64 number, Instant now) {
     log(LogLevel::warn, "a connection to the peer port, from {}, is closed: {}", from, why);
     return false;
   }
-  if (peer->link == number) {
-    peer->link = 0;
+  if (peer->link == number || peer->dialled == number) {
+    (peer->link == number ? peer->link : peer->dialled) = 0;
     dial_later(*peer, now);
   }
   if (was_up) peer->failures = 0;
-  log_failure(*peer, why);
+  if (peer->link == 0) log_failure(*peer, why);
   if (epoch == 0) return false;
   target_.step(node::PeerDown{.peer = id, .epoch = epoch});
   return true;

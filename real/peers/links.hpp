@@ -1,13 +1,20 @@
 // The links to all peers: opens them, exchanges hellos and frames, and replaces those that break.
 //
-// Two nodes share one connection, which the one with the higher id opens. It carries both channels
-// of the core: datagrams, which are dropped if the peer does not read, and the stream, which breaks
-// when the connection ends. This part only cuts the bytes into frames and checks the sender; the
-// core checks the rest. A link that misbehaves is closed, with the reason in the log.
+// Two nodes share one connection. It carries both channels of the core: datagrams, which are
+// dropped if the peer does not read, and the stream, which breaks when the connection ends. This
+// part only cuts the bytes into frames and checks the sender; the core checks the rest. A link that
+// misbehaves is closed, with the reason in the log.
+//
+// The node with the higher id dials. Where members can change, it may not know the other's address,
+// so the lower one dials too, a little later. If both succeed, the link of the higher one stays. A
+// node that is not listed may connect: it may be a newcomer, or a member that this node does not
+// know yet.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "core/kv/service.hpp"
@@ -21,6 +28,9 @@
 
 namespace snowflk::real {
 
+/// Which of the listed peers a node dials.
+enum class Dialling : u8 { lower_ids, all, none };
+
 class Links {
  public:
   /// Takes the port. No peer is accepted or dialled until open().
@@ -29,6 +39,9 @@ class Links {
                                               StepTarget& target);
 
   void open();
+  /// From now on these are the listed peers, instead of those in `config`. No link is closed: a
+  /// member that was removed learns that on its link.
+  void follow(std::span<const Member> listed, Dialling dialling, Instant now);
   /// As if the network around this node were cut: no peer reaches it, and it reaches none.
   void cut_off(bool cut);
   [[nodiscard]] bool is_cut_off() const { return cut_off_; }
@@ -56,6 +69,15 @@ class Links {
   /// it wait for the next call. True if there is work for another call.
   bool settle(Instant now);
 
+  // ---- Reports -------------------------------------------------------------------------------
+  /// `describe` makes this node's report, whenever a peer asks for it.
+  void answer_with(std::function<Report()> describe) { describe_ = std::move(describe); }
+  void ask_for_reports();
+  /// The peers whose links are up, listed or not, ascending.
+  [[nodiscard]] std::vector<NodeId> connected() const;
+  /// Null unless it is up.
+  [[nodiscard]] const Link* link_to(NodeId id) const;
+
   /// How many frames of unknown kinds were skipped. Newer versions send them.
   [[nodiscard]] u64 frames_passed_over() const { return frames_passed_over_; }
   [[nodiscard]] bool is_up(NodeId peer) const { return link_to(peer) != nullptr; }
@@ -67,11 +89,13 @@ class Links {
  private:
   struct Peer {
     NodeId id;
-    Address address;
+    Address address{};      // not given: it is not known
+    bool listed = false;    // if not, it is forgotten when its link ends
     bool asked = false;     // its address is being looked up
     std::size_t tries = 0;  // how often it was dialled
-    u64 link = 0;           // the number of its link; 0: it has none
-    u64 epochs = 0;         // how many it has had
+    u64 link = 0;           // the number of its link that is up; 0: it has none
+    u64 dialled = 0;        // the same for the link that we have dialled, until that is up
+    u64 epochs = 0;         // that of its last link
     Instant dial_at{0};     // only if we dial it
     Duration backoff{0};    // before the next dial
     u64 failures = 0;       // since it was last up
@@ -79,17 +103,22 @@ class Links {
 
   Links(const Config& config, Poller& poller, StepTarget& target, ListeningPort port,
         Resolver resolver);
-  [[nodiscard]] const Link* link_to(NodeId id) const;
-  Link* link_to(NodeId id) { return const_cast<Link*>(std::as_const(*this).link_to(id)); }
+  Link* find_link(NodeId id) { return const_cast<Link*>(link_to(id)); }
   Peer* find_peer(NodeId id);
-  [[nodiscard]] bool dials(const Peer& peer) const { return peer.id < self_; }
+  Peer& find_or_add(NodeId id);
+  void forget_unlisted();
+  [[nodiscard]] bool dials(const Peer& peer) const {
+    return dialling_ == Dialling::all || (dialling_ == Dialling::lower_ids && peer.id < self_);
+  }
+  [[nodiscard]] u64 count_unlisted() const;
+  [[nodiscard]] std::string_view why_unwanted(const Link& link, NodeId from) const;
 
   [[nodiscard]] bool needs_address(const Peer& peer) const;
   void look_up(Peer& peer, Instant now);
   void dial(Peer& peer, const Endpoint& endpoint, Instant now);
   void log_failure(Peer& peer, std::string_view why);
   void widen(const Peer& peer, const Endpoint& endpoint);
-  void dial_later(Peer& peer, Instant now);
+  void dial_later(Peer& peer, Instant now) const;
   Link* adopt(Fd fd, bool connecting, Instant now);
   void on_connected(Link& link);
   void say_hello(Link& link, NodeId to);
@@ -98,7 +127,8 @@ class Links {
   void on_hello(Link& link, Bytes bytes);
   void on_type(Link& link, Bytes bytes);
   void on_ping(Link& link, Bytes bytes);
-  void come_up(Link& link, Peer& peer);
+  void on_report(Link& link, Bytes bytes);
+  void come_up(Link& link);
   void watch_silence(Link& link, Instant now);
   bool close(u64 number, Instant now);
   static void end(Link& link, std::string_view why);
@@ -116,7 +146,10 @@ class Links {
   bool cut_off_ = false;
   u64 frames_passed_over_ = 0;
   u64 last_number_ = 0;
-  std::vector<Peer> peers_;
+  u64 forgotten_epochs_ = 0;  // the highest of a forgotten peer, because the core may remember it
+  Dialling dialling_ = Dialling::lower_ids;
+  std::function<Report()> describe_;
+  std::vector<Peer> peers_;  // ascending
   std::map<u64, Link> links_;
   std::vector<u64> ending_;  // scratch of settle()
 };

@@ -37,6 +37,15 @@ std::string random_id() {
   return std::string{text.data()}.substr(0, 40);
 }
 
+/// A read in a session is still a read: the core does not order it with writes.
+auto spec_of(const kv::CommandTable& commands, std::span<const Bytes> args) {
+  auto spec = commands.check(args);
+  if (!spec || ((*spec)->flags & kv::kOfNode) == 0) return spec;
+  const kv::CommandSpec* inner = commands.find(kv::without_session(args)[0]);
+  if (inner != nullptr && (inner->flags & kv::kReadOnly) != 0) spec = inner;
+  return spec;
+}
+
 bool takes_reply(Session& session) {
   if (session.replies == ReplyMode::skip_next) {
     session.replies = ReplyMode::on;
@@ -47,8 +56,8 @@ bool takes_reply(Session& session) {
 
 }  // namespace
 
-Clients::Clients(const Config& config, Poller& poller, StepTarget& target,
-                 const StatusSource& status, ListeningPort port, node::Now now)
+Clients::Clients(const Config& config, Poller& poller, StepTarget& target, StatusSource& status,
+                 ListeningPort port, node::Now now)
     : config_(config),
       poller_(poller),
       target_(target),
@@ -60,7 +69,7 @@ Clients::Clients(const Config& config, Poller& poller, StepTarget& target,
 }
 
 Result<std::unique_ptr<Clients>> Clients::start(const Config& config, Poller& poller,
-                                                StepTarget& target, const StatusSource& status,
+                                                StepTarget& target, StatusSource& status,
                                                 node::Now now) {
   auto port = ListeningPort::start(config.listen_clients, Source::client_listener, poller);
   if (!port) return std::unexpected{port.error()};
@@ -205,7 +214,7 @@ void Clients::go_on(Client& client, node::Now now) {
       return;
     }
     const auto refused = refuse_transaction(client.session, args);
-    const auto spec = config_.service().commands().check(args);
+    const auto spec = spec_of(config_.service().commands(), args);
     client.held = !refused && spec && must_wait(client, **spec);
     if (client.held) return;
     client.moved = now.monotonic;
@@ -256,6 +265,7 @@ void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
   const NodeStatus status = status_.status();
   const ServerView view{.config = config_,
                         .node = status,
+                        .source = status_,
                         .sessions = sessions_,
                         .counters = counters_,
                         .now = now,

@@ -20,23 +20,11 @@
 
 namespace snowflk::real {
 
-/// Knows the status of the node.
-class StatusSource {
- public:
-  [[nodiscard]] virtual NodeStatus status() const = 0;
-
- protected:
-  StatusSource() = default;
-  StatusSource(const StatusSource&) = default;
-  StatusSource& operator=(const StatusSource&) = default;
-  ~StatusSource() = default;
-};
-
 class Clients {
  public:
   /// Starts to listen. All arguments outlive the value.
   static Result<std::unique_ptr<Clients>> start(const Config& config, Poller& poller,
-                                                StepTarget& target, const StatusSource& status,
+                                                StepTarget& target, StatusSource& status,
                                                 node::Now now);
 
   // ---- Events of the poller -----------------------------------------------------------------
@@ -62,7 +50,7 @@ class Clients {
   void widen();
 
  private:
-  Clients(const Config& config, Poller& poller, StepTarget& target, const StatusSource& status,
+  Clients(const Config& config, Poller& poller, StepTarget& target, StatusSource& status,
           ListeningPort port, node::Now now);
   void turn_away(Fd fd);
   void adopt(Fd fd, Instant now);
@@ -98,7 +86,7 @@ class Clients {
   const Config& config_;
   Poller& poller_;
   StepTarget& target_;
-  const StatusSource& status_;
+  StatusSource& status_;
   Instant started_;
   std::string run_id_;
   ListeningPort port_;

@@ -7,6 +7,7 @@
 #include "core/base/assert.hpp"
 #include "core/kv/command_docs.hpp"
 #include "core/kv/service.hpp"
+#include "core/machine/reply.hpp"
 #include "core/wire/resp_reply.hpp"
 
 namespace snowflk::real {
@@ -26,6 +27,7 @@ void ping(Call& call) {
   if (call.args.size() > 2) return answer_error(call, kv::wrong_arity("ping").text);
   const NodeStatus& node = call.server.node;
   if (!node.refusing_reason.empty()) return answer_error(call, "MISCONF " + node.refusing_reason);
+  if (node.removed) return answer_error(call, machine::kRemovedText);
   if (!node.running || !node.admitted) {
     return answer_error(call, "CLUSTERDOWN this node does not count: see INFO raft");
   }
@@ -128,18 +130,19 @@ void tell_time(Call& call) {
 /// The reply has the form of Redis' own.
 void role(Call& call) {
   const NodeStatus& node = call.server.node;
-  const Config& config = call.server.config;
+  const auto is_other = [&](const Member& it) { return it.id != call.server.config.options.self; };
   const auto offset = static_cast<i64>(node.applied_index.value);
   auto& out = call.out;
   if (node.role == raft::Role::leader) {
     wire::append_array(out, 3);
     wire::append_bulk(out, "master");
     wire::append_integer(out, offset);
-    wire::append_array(out, config.peers.size() - 1);
-    for (const auto& member : config.peers) {
-      if (member.id == config.options.self) continue;
+    wire::append_array(out,
+                       static_cast<std::size_t>(std::ranges::count_if(node.members, is_other)));
+    for (const auto& member : node.members) {
+      if (!is_other(member)) continue;
       wire::append_array(out, 3);
-      const Address address = clients_reach(config, member.id);
+      const Address address = clients_reach(call.server, member.id);
       wire::append_bulk(out, address.host);
       wire::append_bulk(out, std::to_string(address.port));
       wire::append_bulk(out, std::to_string(offset));
@@ -147,7 +150,7 @@ void role(Call& call) {
     return;
   }
   const bool known = !node.leader.nobody();
-  const Address leader = clients_reach(config, node.leader);
+  const Address leader = clients_reach(call.server, node.leader);
   wire::append_array(out, 5);
   wire::append_bulk(out, "slave");
   wire::append_bulk(out, leader.host);
@@ -179,6 +182,17 @@ void merge(Call& call) {
   wire::append_simple(call.out, "Background append only file rewriting started");
 }
 
+/// RAFT.STATUS [NEWCOMER]: what the node replicates, and then the reports of survey().
+void tell_status(Call& call) {
+  const bool offers = call.args.size() == 2 && is_word(call.args[1], "newcomer");
+  if (call.args.size() > 1 && !offers) return answer_error(call, kv::syntax_error().text);
+  if (call.server.node.loading) return answer_error(call, machine::kLoadingText);
+  const std::vector<Report> reports = call.server.source.survey(offers);
+  wire::append_array(call.out, 1 + reports.size());
+  wire::append_bulk(call.out, call.server.config.service().description());
+  for (const Report& report : reports) wire::append_bulk(call.out, report.lines());
+}
+
 struct Handler {
   std::string_view name;
   void (*carry_out)(Call&);
@@ -196,6 +210,7 @@ constexpr std::array kHandlers{
     Handler{"info", carry_out_info},
     Handler{"ping", ping},
     Handler{"quit", quit},
+    Handler{"raft.status", tell_status},
     Handler{"readonly", answer_ok},
     Handler{"readwrite", answer_ok},
     Handler{"reset", reset},
@@ -213,10 +228,10 @@ void carry_out(const kv::CommandSpec& spec, Call& call) {
   handler->carry_out(call);
 }
 
-Address clients_reach(const Config& config, NodeId id) {
-  if (id == config.options.self) return config.listen_clients;
-  const auto member = std::ranges::find(config.peers, id, &Member::id);
-  if (member == config.peers.end()) return {};
+Address clients_reach(const ServerView& server, NodeId id) {
+  if (id == server.config.options.self) return server.config.listen_clients;
+  const auto member = std::ranges::find(server.node.members, id, &Member::id);
+  if (member == server.node.members.end()) return {};
   if (member->clients.given()) return member->clients;
   return {.host = member->address.host, .port = 0};
 }

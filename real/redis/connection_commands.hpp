@@ -41,8 +41,8 @@ void carry_out_info(Call& call);
 /// The text of INFO: the sections that `wanted` names, in lower case; all if it is empty.
 std::string info_text(const ServerView& server, std::span<const std::string> wanted);
 
-/// The address of member `id` for clients. If the configuration has none: its host, and port 0.
-Address clients_reach(const Config& config, NodeId id);
+/// The address of member `id` for clients. If only that for peers is known: its host, and port 0.
+Address clients_reach(const ServerView& server, NodeId id);
 
 // Replies that all families use.
 void answer_ok(Call& call);

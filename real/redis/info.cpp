@@ -110,7 +110,7 @@ void stats_section(const ServerView& server, std::string& text) {
 }
 
 std::string follower_line(const ServerView& server, const FollowerStatus& follower) {
-  const Address address = clients_reach(server.config, follower.id);
+  const Address address = clients_reach(server, follower.id);
   const i64 silent = (server.now.monotonic - follower.last_heard).value / 1'000'000'000;
   const i64 behind =
       (server.now.wall.value - follower.lacks_since.value_or(server.now.wall).value) / 1'000;
@@ -130,7 +130,7 @@ void replication_section(const ServerView& server, std::string& text) {
     }
   } else {
     const bool known = !node.leader.nobody();
-    const Address leader = clients_reach(server.config, node.leader);
+    const Address leader = clients_reach(server, node.leader);
     add(text, "master_host", leader.host);
     add(text, "master_port", u64{leader.port});
     add(text, "master_link_status", known ? "up" : "down");
@@ -151,7 +151,7 @@ void raft_section(const ServerView& server, std::string& text) {
   const NodeStatus& node = server.node;
   add(text, "raft_cluster_id", server.config.options.cluster.value);
   add(text, "raft_node_id", u64{server.config.options.self.value});
-  add(text, "raft_state", node.running && node.cut_off ? "cut_off" : node.phase);
+  add(text, "raft_state", node.state());
   if (node.cut_off) add(text, "raft_cut_off", "SIGUSR1 has cut this node off; SIGUSR2 joins it");
   if (!node.refusing_reason.empty()) add(text, "raft_refusing_reason", node.refusing_reason);
   if (!node.membership_note.empty()) add(text, "raft_membership", node.membership_note);
@@ -164,7 +164,11 @@ void raft_section(const ServerView& server, std::string& text) {
   add(text, "raft_current_term", node.term.value);
   add(text, "raft_voted_for", u64{node.voted_for.value});
   add(text, "raft_version", u64{node.version});
-  add(text, "raft_num_nodes", u64{server.config.peers.size()});
+  add(text, "raft_num_nodes", u64{node.members.size()});
+  add(text, "raft_num_voters", node.voters);
+  add(text, "raft_configuration_index", node.configuration_index.value);
+  add(text, "raft_sessions", node.sessions);
+  add(text, "raft_has_lease", node.has_lease ? "1" : "0");
   add(text, "raft_peers_up", node.peers_up);
   add(text, "raft_frames_passed_over", node.frames_passed_over);
   add(text, "raft_last_log_index", node.last_index.value);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "core/node/api/boundary.hpp"
 #include "core/raft/events.hpp"
 #include "real/config/config.hpp"
+#include "real/peers/report.hpp"
 #include "real/redis/session.hpp"
 
 namespace snowflk::real {
@@ -46,12 +48,18 @@ struct NodeStatus {
   bool loading = false;    // it reads its directory
   bool running = false;    // if not, most fields below have no meaning
   bool admitted = true;    // if not, the cluster knows another directory of this node
+  bool removed = false;    // it has been a member, and knows that it is none any more
   bool cut_off = false;    // from its peers, by SIGUSR1
   std::string refusing_reason;
   std::string membership_note;                  // who does not take part; empty: all do
   std::string divergence_note;                  // whose state differs; empty: nobody's
   LogIndex compared_index;                      // after which a majority last had this node's state
   std::vector<std::pair<NodeId, u64>> refused;  // members with another directory, and its id
+  std::span<const Member> members;              // borrowed; an address may be unknown
+  LogIndex configuration_index;
+  u64 voters = 0;
+  u64 sessions = 0;
+  bool has_lease = false;
   raft::Role role = raft::Role::follower;
   Term term;
   NodeId voted_for;
@@ -72,12 +80,34 @@ struct NodeStatus {
   u64 peers_up = 0;
   u64 frames_passed_over = 0;             // frames of unknown kinds that were skipped
   std::vector<FollowerStatus> followers;  // only if this node leads
+
+  /// The phase, unless there is more to say of a node that runs.
+  [[nodiscard]] std::string_view state() const {
+    if (running && removed) return "removed";
+    return running && cut_off ? "cut_off" : phase;
+  }
+};
+
+/// Knows the status of the node, and of its cluster.
+class StatusSource {
+ public:
+  [[nodiscard]] virtual NodeStatus status() const = 0;
+  /// A report of the cluster, and then one of each node, as it has last come. Asks for new ones.
+  /// `offers_number`: the first one names a number that is kept for a newcomer for a while.
+  virtual std::vector<Report> survey(bool offers_number) = 0;
+
+ protected:
+  StatusSource() = default;
+  StatusSource(const StatusSource&) = default;
+  StatusSource& operator=(const StatusSource&) = default;
+  ~StatusSource() = default;
 };
 
 /// Borrowed for one command.
 struct ServerView {
   const Config& config;
   const NodeStatus& node;
+  StatusSource& source;
   const Sessions& sessions;
   Counters& counters;
   node::Now now;

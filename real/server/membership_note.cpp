@@ -32,6 +32,11 @@ std::string waiting_note(const node::Node& node) {
     return "this node takes no part: its data directory is an older copy, or has lost its ids. "
            "To admit it, see snowflk member replace";
   }
+  if (node.options().joins) {
+    const std::string self = std::to_string(node.options().self.value);
+    return "this node takes no part: it waits to be admitted. See snowflk member add " + self +
+           ", or snowflk member replace " + self + " if that member has lost its disk";
+  }
   if (const NodeId by = directories.refused_by(); !by.nobody()) {
     return "this node takes no part: its data directory is new, and the cluster of member " +
            std::to_string(by.value) +
@@ -58,12 +63,15 @@ std::string membership_note(const node::Node& node) {
   const node::MemberDirectories& directories = node.directories();
   if (node.phase() == node::Phase::waiting) return waiting_note(node);
   if (node.phase() != node::Phase::running) return {};
+  if (directories.is_removed()) {
+    return "this node was removed from its cluster. It can be stopped, and its data deleted";
+  }
   if (const NodeId by = directories.refused_by(); !by.nobody()) {
     return "this node does not count: member " + std::to_string(by.value) +
            " knows another data directory of it. It may have been replaced";
   }
   std::vector<NodeId> refused;
-  for (const NodeId member : node.options().voters) {
+  for (const NodeId member : node.members().ids()) {
     if (member != node.options().self && directories.refuses(member)) refused.push_back(member);
   }
   if (!refused.empty()) {

@@ -3,10 +3,6 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
-#include "core/node/audit/comparison.hpp"
-#include "core/node/membership/member_directories.hpp"
-#include "core/node/membership/versions.hpp"
-#include "core/node/snapshot/laggards.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
@@ -84,6 +80,7 @@ std::expected<void, Failure> Server::open_ports() {
   auto links = Links::start(config_, poller_, *this);
   if (!links) return std::unexpected{links.error()};
   links_ = std::move(*links);
+  links_->answer_with([this] { return report(); });
   auto clients = Clients::start(config_, poller_, *this, *this, now_);
   if (!clients) return std::unexpected{clients.error()};
   clients_ = std::move(*clients);
@@ -193,6 +190,7 @@ void Server::dispatch(const Ready& ready) {
 /// deadlines.
 void Server::finish_turn() {
   log_damage();
+  if (roster_.follow(node_)) links_->follow(roster_.listed(), roster_.dialling(), now_.monotonic);
   join_once_judged();
   log_membership();
   log_divergence();
@@ -209,6 +207,12 @@ void Server::finish_turn() {
 
 void Server::step(const node::Input& input) {
   if (driver_->halted) return;
+  // A promise not to vote counts from a time after the request for it has come, and a lease must
+  // hold at a time after the read has come. The process may have stood still since the turn began.
+  if (std::holds_alternative<node::FrameReceived>(input) ||
+      (config_.options.leases && std::holds_alternative<node::ClientRequest>(input))) {
+    now_.monotonic = monotonic_now();
+  }
   if (watcher_) watcher_->before(node_, now_, input);
   node_.step(now_, input, effects_);
   if (watcher_) watcher_->after(node_, effects_);
@@ -279,68 +283,6 @@ void Server::look_at_directory() {
 void Server::halt_for_disk(std::string reason) {
   if (driver_->halted) return;
   driver_->halted = node::Halt{.kind = node::HaltKind::disk_failed, .reason = std::move(reason)};
-}
-
-FilesStatus Server::files() const {
-  const bitcask::Manifest& manifest = node_.store().manifest();
-  FilesStatus files{.snapshot = node_.store().snapshot(),
-                    .first = node_.store().floor().next(),
-
-                    .merged = manifest.merged.size(),
-                    .hints = manifest.hints.size(),
-                    .compacting = node_.is_compacting()};
-  for (const auto& segment : manifest.segments) files.segments += segment.doomed ? 0U : 1U;
-  return files;
-}
-
-NodeStatus Server::status() const {
-  NodeStatus status;
-  status.phase = name_of(node_.phase());
-  status.loading = node_.phase() == node::Phase::booting;
-  status.running = node_.phase() == node::Phase::running;
-  status.admitted = !node_.is_refused();
-  status.cut_off = links_->is_cut_off();
-  status.refusing_reason = node_.refusing_reason();
-  status.membership_note = membership_note_;
-  status.divergence_note = divergence_note_;
-  status.compared_index = node_.comparison().confirmed();
-  status.upkeep = driver_->upkeep;
-  status.scrubs = node_.scrubs();
-  status.repairing = node_.is_repairing();
-  status.installing = node_.is_installing();
-  status.disk_full = node_.is_full();
-  status.applied_index = node_.applied_index();
-  status.durable_index = node_.durable_index();
-  status.keys = node_.replica().records().size();
-  status.digest = node_.state_digest();
-  status.frames_passed_over = links_->frames_passed_over();
-  for (const auto& member : config_.peers) status.peers_up += links_->is_up(member.id) ? 1U : 0U;
-  const raft::Raft* raft = node_.raft();
-  if (raft != nullptr) status.files = files();
-  status.files.bytes = node_.file_bytes();
-  if (raft == nullptr) return status;
-  status.role = raft->role();
-  status.term = raft->hard_state().current_term;
-  status.voted_for = raft->hard_state().voted_for;
-  status.leader = raft->leader();
-  for (const NodeId member : config_.options.voters) {
-    if (member != config_.options.self && node_.directories().refuses(member)) {
-      status.refused.emplace_back(member, node_.directories().shown_by(member));
-    }
-  }
-  status.commit_index = raft->commit_index();
-  status.version = node_.versions().in_use(status.commit_index);
-  status.last_index = raft->log().last_index();
-  if (status.role != raft::Role::leader) return status;
-  for (const auto& member : config_.peers) {
-    if (!links_->is_up(member.id)) continue;
-    const auto& progress = raft->progress(member.id);
-    status.followers.push_back({.id = member.id,
-                                .match = progress.match_index,
-                                .last_heard = progress.last_contact,
-                                .lacks_since = node_.laggards().of(member.id).lacks_since});
-  }
-  return status;
 }
 
 }  // namespace snowflk::real

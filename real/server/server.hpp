@@ -16,6 +16,7 @@
 #include "real/server/descriptors.hpp"
 #include "real/server/effects_driver.hpp"
 #include "real/server/refusals.hpp"
+#include "real/server/roster.hpp"
 #include "real/server/step_watcher.hpp"
 
 namespace snowflk::real {
@@ -56,8 +57,13 @@ class Server final : private StepTarget, private StatusSource {
  private:
   explicit Server(Config config, Poller poller);
   void step(const node::Input& input) override;
+
+  // ---- What it says of itself (server_status.cpp) --------------------------------------------
   [[nodiscard]] FilesStatus files() const;
   [[nodiscard]] NodeStatus status() const override;
+  [[nodiscard]] Report report() const;
+  [[nodiscard]] Report report_of(NodeId id) const;
+  std::vector<Report> survey(bool offers_number) override;
 
   std::expected<void, Failure> open_all(int control, u64 files);
   std::expected<void, Failure> open_ports();
@@ -83,6 +89,7 @@ class Server final : private StepTarget, private StatusSource {
   node::Now now_;
   node::Node node_;
   node::Effects effects_;
+  Roster roster_{config_};
   std::optional<Directory> directory_;
   BootFiles boot_files_;  // until the node has taken them
   std::unique_ptr<StepWatcher> watcher_;
@@ -96,6 +103,8 @@ class Server final : private StepTarget, private StatusSource {
   Instant look_at_ = kNever;          // when to look whether the directory is still there
   std::map<int, Refusals> refusals_;  // by errno, so that one cause does not hide another
   TypeRenewal type_renewal_;
+  NodeId offered_;  // the last number that was offered to a newcomer
+  Instant offered_until_ = kLongAgo;
   std::string membership_note_;  // as it was logged last
   std::string divergence_note_;  // likewise
   std::string damage_;           // likewise

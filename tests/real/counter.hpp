@@ -22,6 +22,7 @@ struct Healthy final : StatusSource {
     status.running = !loading;
     return status;
   }
+  std::vector<Report> survey(bool /*offers_number*/) override { return {}; }
 };
 
 struct Counter {

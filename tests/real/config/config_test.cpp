@@ -207,6 +207,20 @@ TEST_CASE("a switch is on or off") {
   CHECK(set(config, key("cut_signals"), "2").error().text == "expected on or off, found '2'");
 }
 
+TEST_CASE("once the founders are known, peers only gives addresses") {
+  Config config;
+  REQUIRE(read_yaml(config, "cluster_id: 1\nnode_id: 4\ndata_dir: d\npeers: 2=b:1\n", "node.yml"));
+  config.founders = {NodeId{1}};
+  CHECK(settle(config).error().text.starts_with("listen_peers is missing"));
+  config.listen_peers = {"d", 1};
+  REQUIRE(settle(config));
+  CHECK(config.options.joins);
+  CHECK(config.options.voters == config.founders);
+  CHECK(addresses_of(own_addresses(config)) == "d:1");
+  config.listen_clients = {"0.0.0.0", 2};
+  CHECK(addresses_of(own_addresses(config)) == "d:1@d:2");
+}
+
 TEST_CASE("a key has a flag and an environment variable") {
   CHECK(flag_of(key("node_id")) == "--node-id");
   CHECK(variable_of(key("node_id")) == "SNOWFLK_NODE_ID");

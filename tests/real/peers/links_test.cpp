@@ -181,7 +181,7 @@ TEST_CASE("a connection without a valid hello is closed, and the core is not tol
       std::string(100'000, '\xff'),
       std::string{as_text(vote(NodeId{2}))},
       std::string{as_text(hello(ClusterId{8}, NodeId{2}, NodeId{1}))},
-      std::string{as_text(hello(kCluster, NodeId{4}, NodeId{1}))},
+      std::string{as_text(hello(kCluster, NodeId{0}, NodeId{1}))},
       std::string{as_text(hello(kCluster, NodeId{1}, NodeId{1}))},
       std::string{as_text(hello(kCluster, NodeId{2}, NodeId{3}))},
   };
@@ -319,6 +319,85 @@ TEST_CASE("datagrams are dropped while a peer does not read, and sent once it do
   REQUIRE(
       turn_until(turn, [&] { return plain.got.find("xxxxxxxx", before) != std::string::npos; }));
   CHECK(plain.got.size() < 40U << 20);
+}
+
+TEST_CASE(
+    "only a few unlisted nodes are connected, and their epochs rise though they are forgotten") {
+  Station one{NodeId{1}, three_ports()};
+  one.config.limits.strangers_max = 4;
+  const auto hears = [&](std::size_t count) {
+    return turn_until([&] { one.turn(); }, [&] { return one.core.told.size() == count; });
+  };
+  const auto connect = [&](u32 id) {
+    auto plain = std::make_unique<Plain>(one.config.listen_peers.port);
+    plain->send(hello(kCluster, NodeId{id}, NodeId{1}));
+    return plain;
+  };
+  auto fourth = connect(4);
+  REQUIRE(hears(1));
+  const auto fifth = connect(5);
+  REQUIRE(hears(2));
+  CHECK(is_closed(one, *connect(6)));
+  const auto member = connect(2);
+  REQUIRE(hears(3));
+  fourth.reset();
+  REQUIRE(hears(4));
+  fourth = connect(4);
+  REQUIRE(hears(5));
+  CHECK(one.core.told ==
+        std::vector<std::string>{"up 4 1", "up 5 1", "up 2 1", "down 4 1", "up 4 2"});
+}
+
+TEST_CASE(
+    "the lower id dials a member that knows no address, and keeps the link after its removal") {
+  const auto ports = three_ports();
+  Station one{NodeId{1}, ports};
+  Station two{NodeId{2}, ports};
+  const auto turn = [&] {
+    one.turn();
+    two.turn();
+  };
+  two.links->follow({}, Dialling::all, monotonic_now());
+  one.links->follow(one.config.peers, Dialling::all, monotonic_now());
+  REQUIRE(turn_until(turn, [&] { return one.links->is_up(NodeId{2}); }));
+  one.links->follow({}, Dialling::all, monotonic_now());
+  const auto frame = vote(NodeId{1});
+  one.links->send({.to = NodeId{2}, .channel = node::Channel::datagram, .frame = frame});
+  CHECK(turn_until(turn, [&] { return !two.core.frames.empty(); }));
+}
+
+TEST_CASE("a connection of the lower id does not replace that of the higher") {
+  const auto ports = three_ports();
+  Station one{NodeId{1}, ports};
+  Station two{NodeId{2}, ports};
+  REQUIRE(turn_until(
+      [&] {
+        one.turn();
+        two.turn();
+      },
+      [&] { return two.links->is_up(NodeId{1}); }));
+  Plain plain{ports[1]};
+  plain.send(hello(kCluster, NodeId{1}, NodeId{2}));
+  CHECK(is_closed(two, plain));
+  CHECK(two.core.told == std::vector<std::string>{"up 1 1"});
+}
+
+TEST_CASE("a peer's report comes when it is asked for, and the core does not see it") {
+  const auto ports = three_ports();
+  Station one{NodeId{1}, ports};
+  Station two{NodeId{2}, ports};
+  two.links->answer_with([] { return Report{"term:7"}; });
+  const auto turn = [&] {
+    one.links->ask_for_reports();
+    one.turn();
+    two.turn();
+  };
+  REQUIRE(turn_until(turn, [&] {
+    const Link* link = one.links->link_to(NodeId{2});
+    return link != nullptr && link->report.number("term") == 7;
+  }));
+  CHECK(one.core.frames.empty());
+  CHECK(two.core.frames.empty());
 }
 
 TEST_CASE("a port in use is an error with a reason") {

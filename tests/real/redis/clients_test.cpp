@@ -47,6 +47,17 @@ TEST_CASE("a read waits for the writes before it on its connection, and a write 
   CHECK(counter.gets(client, ":1\r\n:2\r\n:2\r\n:0\r\n:3\r\n+PONG\r\n"));
 }
 
+TEST_CASE("a read in a session waits for the writes before it") {
+  Counter counter;
+  Plain client{counter.port()};
+  client.send("SNOWFLK.CALL 5 1 INCR a\r\nSNOWFLK.CALL 5 2 GET a\r\n");
+  REQUIRE(counter.hears(1));
+  counter.idle();
+  CHECK(counter.core.requests.size() == 1);
+  counter.answer(0, 1);
+  CHECK(counter.hears(2));
+}
+
 TEST_CASE("two clients do not wait for each other") {
   Counter counter;
   Plain slow{counter.port()};

@@ -8,7 +8,7 @@
 namespace snowflk::real {
 namespace {
 
-struct Desk {
+struct Desk final : StatusSource {
   Config config;
   NodeStatus node;
   Sessions sessions;
@@ -24,11 +24,16 @@ struct Desk {
                               .address = {"127.0.0.1", static_cast<u16>(7000 + i)},
                               .clients = {"127.0.0.1", static_cast<u16>(6000 + i)}});
     }
+    node.members = config.peers;
     node.phase = "running";
     node.running = true;
     node.leader = NodeId{1};
     sessions[5].id = 5;
     sessions[5].address = "127.0.0.1:40000";
+  }
+  [[nodiscard]] NodeStatus status() const override { return node; }
+  std::vector<Report> survey(bool offers_number) override {
+    return {Report{offers_number ? "offered:4" : "asked:2"}};
   }
   Session& session() { return sessions[5]; }
 
@@ -43,6 +48,7 @@ struct Desk {
     std::vector<std::byte> out;
     const ServerView view{.config = config,
                           .node = node,
+                          .source = *this,
                           .sessions = sessions,
                           .counters = counters,
                           .now = {.monotonic = Instant{5'000'000'000}, .wall = WallTime{1500}},

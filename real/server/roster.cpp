@@ -1,0 +1,82 @@
+#include "real/server/roster.hpp"
+
+#include <algorithm>
+
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/versions.hpp"
+
+namespace snowflk::real {
+namespace {
+
+/// An earlier version takes connections only from higher ids.
+Dialling dialling_of(const node::Node& node) {
+  if (node.directories().is_removed()) return Dialling::none;
+  const bool may_change = node.options().joins || node.versions().needed() >= raft::kWholeRaftSince;
+  return may_change ? Dialling::all : Dialling::lower_ids;
+}
+
+/// Fills in the addresses that `member` lacks.
+void complete(Member& member, std::span<const Member> source) {
+  const auto found = std::ranges::find(source, member.id, &Member::id);
+  if (found == source.end()) return;
+  if (!member.address.given()) member.address = found->address;
+  if (!member.clients.given()) member.clients = found->clients;
+}
+
+}  // namespace
+
+bool Roster::follow(const node::Node& node) {
+  const Dialling dialling = dialling_of(node);
+  if (node.phase() == phase_ && dialling == dialling_ && node.members() == configuration_ &&
+      node.directories().table() == table_) {
+    return false;
+  }
+  phase_ = node.phase();
+  dialling_ = dialling;
+  configuration_ = node.members();
+  table_ = node.directories().table();
+  std::vector<NodeId> ids = present_ids(node);
+  members_ = with_addresses(ids);
+  if (node.directories().begun()) {
+    for (const bitcask::KnownDirectory& row : table_.rows) ids.push_back(row.member);
+  }
+  listed_ = with_addresses(std::move(ids));
+  return true;
+}
+
+/// The log does not tell them while it cannot be read, nor while a newcomer replays it.
+std::vector<NodeId> Roster::present_ids(const node::Node& node) const {
+  const raft::Raft* raft = node.raft();
+  if (raft != nullptr && (!table_.has_changed() || raft->configuration_index() >= table_.as_of)) {
+    return configuration_.ids();
+  }
+  std::vector<NodeId> ids;
+  if (!node.directories().begun()) {
+    for (const Member& member : config_.told.empty() ? config_.peers : config_.told) {
+      ids.push_back(member.id);
+    }
+    if (!ids.empty()) return ids;
+  }
+  for (const bitcask::KnownDirectory& row : table_.rows) ids.push_back(row.member);
+  return ids;
+}
+
+std::vector<Member> Roster::with_addresses(std::vector<NodeId> ids) const {
+  std::ranges::sort(ids);
+  ids.erase(std::ranges::unique(ids).begin(), ids.end());
+  std::vector<Member> members;
+  for (const NodeId id : ids) {
+    Member& member = members.emplace_back(Member{.id = id, .address = {}});
+    complete(member, config_.peers);
+    const raft::Member* row = configuration_.find(id);
+    if (const auto logged = parse_addresses(id, row != nullptr ? row->address : "")) {
+      complete(member, std::span{&*logged, 1});
+    } else {
+      complete(member, listed_);  // It may be on its way out.
+      complete(member, config_.told);
+    }
+  }
+  return members;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,196 @@
+// What a server says of itself and of its cluster: in INFO, to its peers, and in RAFT.STATUS.
+#include <algorithm>
+
+#include "core/node/audit/comparison.hpp"
+#include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/versions.hpp"
+#include "core/node/snapshot/laggards.hpp"
+#include "real/os/clock.hpp"
+#include "real/server/server.hpp"
+
+namespace snowflk::real {
+namespace {
+
+/// A newcomer needs so long at most from asking for a number to connecting with it.
+constexpr Duration kOfferTime = seconds(3);
+
+template <class Is>
+std::vector<NodeId> members_that(const raft::Configuration& configuration, Is is) {
+  std::vector<NodeId> ids;
+  for (const raft::Member& member : configuration.members()) {
+    if (is(member)) ids.push_back(member.id);
+  }
+  return ids;
+}
+
+/// What is wrong with the node itself; empty: nothing.
+std::string_view own_problem(const NodeStatus& node) {
+  if (!node.refusing_reason.empty()) return node.refusing_reason;
+  if (node.loading) return "it loads its data";
+  if (!node.running || !node.admitted || node.removed) return node.membership_note;
+  if (node.cut_off) return "SIGUSR1 has cut it off from its peers";
+  return node.disk_full ? "its disk is full" : "";
+}
+
+void add_configuration(const raft::Raft& raft, Report& report) {
+  using raft::Member;
+  const raft::Configuration& members = raft.configuration();
+  report.add("configuration", raft.configuration_index().value);
+  report.add("changing", raft.is_changing() ? 1U : 0U);
+  report.add("members", members.ids());
+  report.add("voters", members_that(members, [](const Member& it) { return it.is_voter; }));
+  report.add("outgoing", members_that(members, [](const Member& it) { return it.is_outgoing; }));
+  report.add("without_address",
+             members_that(members, [](const Member& it) { return it.address.empty(); }));
+  report.add("highest", members.highest().value);
+  report.add("transferee", raft.transferee().value);
+}
+
+}  // namespace
+
+FilesStatus Server::files() const {
+  const bitcask::Manifest& manifest = node_.store().manifest();
+  FilesStatus files{.snapshot = node_.store().snapshot(),
+                    .first = node_.store().floor().next(),
+
+                    .merged = manifest.merged.size(),
+                    .hints = manifest.hints.size(),
+                    .compacting = node_.is_compacting()};
+  for (const auto& segment : manifest.segments) files.segments += segment.doomed ? 0U : 1U;
+  return files;
+}
+
+NodeStatus Server::status() const {
+  NodeStatus status;
+  status.phase = name_of(node_.phase());
+  status.loading = node_.phase() == node::Phase::booting;
+  status.running = node_.phase() == node::Phase::running;
+  status.admitted = !node_.is_refused();
+  status.removed = node_.directories().is_removed();
+  status.members = roster_.members();
+  status.sessions = node_.replica().sessions().size();
+  status.cut_off = links_->is_cut_off();
+  status.refusing_reason = node_.refusing_reason();
+  status.membership_note = membership_note_;
+  status.divergence_note = divergence_note_;
+  status.compared_index = node_.comparison().confirmed();
+  status.upkeep = driver_->upkeep;
+  status.scrubs = node_.scrubs();
+  status.repairing = node_.is_repairing();
+  status.installing = node_.is_installing();
+  status.disk_full = node_.is_full();
+  status.applied_index = node_.applied_index();
+  status.durable_index = node_.durable_index();
+  status.keys = node_.replica().records().size();
+  status.digest = node_.state_digest();
+  status.frames_passed_over = links_->frames_passed_over();
+  for (const auto& member : status.members) status.peers_up += links_->is_up(member.id) ? 1U : 0U;
+  const raft::Raft* raft = node_.raft();
+  if (raft != nullptr) status.files = files();
+  status.files.bytes = node_.file_bytes();
+  if (raft == nullptr) return status;
+  status.role = raft->role();
+  status.term = raft->hard_state().current_term;
+  status.voted_for = raft->hard_state().voted_for;
+  status.leader = raft->leader();
+  status.configuration_index = raft->configuration_index();
+  status.has_lease = raft->has_lease(now_.monotonic);
+  for (const NodeId member : raft->configuration().ids()) {
+    status.voters += raft->configuration().votes(member) ? 1U : 0U;
+    if (member != config_.options.self && node_.directories().refuses(member)) {
+      status.refused.emplace_back(member, node_.directories().shown_by(member));
+    }
+  }
+  status.commit_index = raft->commit_index();
+  status.version = node_.versions().in_use(status.commit_index);
+  status.last_index = raft->log().last_index();
+  if (status.role != raft::Role::leader) return status;
+  for (const auto& member : raft->configuration().members()) {
+    if (!links_->is_up(member.id)) continue;
+    const auto& progress = raft->progress(member.id);
+    status.followers.push_back({.id = member.id,
+                                .match = progress.match_index,
+                                .last_heard = progress.last_contact,
+                                .lacks_since = node_.laggards().of(member.id).lacks_since});
+  }
+  return status;
+}
+
+Report Server::report() const {
+  const NodeStatus node = status();
+  Report report;
+  report.add("state", node.state());
+  report.add("program", SNOWFLK_VERSION);
+  report.add("directory", node_.directories().own());
+  report.add("own_address", addresses_of(own_addresses(config_)));
+  report.add("keys", node.keys);
+  report.add("bytes", node.files.bytes);
+  report.add("problem", own_problem(node));
+  if (node_.raft() == nullptr) return report;
+  report.add("role", name_of(node.role));
+  report.add("term", node.term.value);
+  report.add("leader", node.leader.value);
+  report.add("commit", node.commit_index.value);
+  report.add("applied", node.applied_index.value);
+  report.add("digest", node.digest);
+  report.add("uses", node.version);
+  add_configuration(*node_.raft(), report);
+  std::vector<NodeId> slow;
+  for (const FollowerStatus& follower : node.followers) {
+    const i64 lacks_for = now_.wall.value - follower.lacks_since.value_or(now_.wall).value;
+    if (lacks_for > config_.options.request_timeout.value / 1'000'000) slow.push_back(follower.id);
+  }
+  report.add("slow", slow);
+  report.add("membership", node.membership_note);
+  report.add("divergence", node.divergence_note);
+  return report;
+}
+
+/// What this node knows of `id`, and then what that has said. Only the first line of a name counts.
+Report Server::report_of(NodeId id) const {
+  const bool is_self = id == config_.options.self;
+  const Link* link = links_->link_to(id);
+  const auto members = roster_.members();
+  const auto member = std::ranges::find(members, id, &Member::id);
+  const bool is_member = member != members.end();
+  Report report;
+  report.add("id", id.value);
+  report.add("member", is_member ? 1U : 0U);
+  report.add("address", is_member ? addresses_of(*member) : "");
+  report.add("connected", is_self || link != nullptr ? 1U : 0U);
+  if (is_self) {
+    report.add("minor", wire::kFrameMinor);
+    report.add("age_us", 0U);
+    report.append(this->report());
+  } else if (link != nullptr) {
+    report.add("minor", link->minor);
+    if (link->reported == kNever) return report;
+    report.add("age_us", static_cast<u64>((monotonic_now() - link->reported).value / 1000));
+    report.append(link->report);
+  }
+  return report;
+}
+
+std::vector<Report> Server::survey(bool offers_number) {
+  links_->ask_for_reports();
+  std::vector<NodeId> ids = links_->connected();
+  ids.push_back(config_.options.self);
+  for (const Member& member : roster_.members()) ids.push_back(member.id);
+  std::ranges::sort(ids);
+  ids.erase(std::ranges::unique(ids).begin(), ids.end());
+  std::vector<Report> reports(1);
+  reports[0].add("cluster", config_.options.cluster.value);
+  reports[0].add("asked", config_.options.self.value);
+  reports[0].add("founders", config_.options.voters);
+  if (offers_number) {
+    if (now_.monotonic >= offered_until_) offered_ = NodeId{};
+    const NodeId highest = std::max({offered_, ids.back(), node_.members().highest()});
+    offered_ = NodeId{highest.value + 1};  // After the last number, this is nobody.
+    offered_until_ = now_.monotonic + kOfferTime;
+    reports[0].add("offered", offered_.value);
+  }
+  for (const NodeId id : ids) reports.push_back(report_of(id));
+  return reports;
+}
+
+}  // namespace snowflk::real
