@@ -27,12 +27,13 @@ struct CopyArguments {
 };
 
 std::expected<NewOwner, std::string> owner_of(const CopyArguments& arguments,
-                                              const bitcask::Manifest& old) {
+                                              const CopySource& source) {
+  const bitcask::Manifest& old = source.manifest;
   NewOwner owner{.identity = old.identity, .members = {}};
   if (arguments.cluster != 0) owner.identity.cluster = {arguments.cluster};
   if (arguments.node != 0) owner.identity.node = {arguments.node};
   for (const u32 member : arguments.members) owner.members.push_back({member});
-  if (owner.members.empty()) owner.members = old.members;
+  if (owner.members.empty()) owner.members = source.members();
   std::ranges::sort(owner.members);
   if (owner.members.size() > bitcask::kIdsMax ||
       std::ranges::adjacent_find(owner.members) != owner.members.end()) {
@@ -42,7 +43,9 @@ std::expected<NewOwner, std::string> owner_of(const CopyArguments& arguments,
     return std::unexpected{fmt::format(
         "node {} is none of the members: see --node-id and --members", owner.identity.node.value)};
   }
-  if (owner.members.size() > 1 && owner.identity.cluster == old.identity.cluster) {
+  // Members that have joined the old cluster would dial the new one, whose log differs.
+  const bool has_changed = source.ids && !source.ids->members.empty();
+  if ((owner.members.size() > 1 || has_changed) && owner.identity.cluster == old.identity.cluster) {
     return std::unexpected{fmt::format(
         "a restored cluster needs another --cluster-id than {}, so that old members cannot join it",
         old.identity.cluster.value)};
@@ -58,8 +61,8 @@ bool is_in_use(const std::string& directory) {
 /// A directory does not show whether its node is behind the cluster. So this warns unless the node
 /// may be the leader: it runs, and has voted for itself.
 void warn_unless_it_may_lead(const CopySource& source, LogIndex last) {
-  if (source.manifest.members.size() < 2) return;
   const NodeId node = source.meta.identity.node;
+  if (source.members() == std::vector{node}) return;
   const bool runs = is_in_use(source.directory.path());
   if (runs && source.meta.vote == node) return;
   complain(fmt::format(
@@ -73,14 +76,14 @@ Exit run(const CopyArguments& arguments) {
   if (!source) return refuse(source.error());
   std::optional<NewOwner> owner;
   if (arguments.restores) {
-    const auto wanted = owner_of(arguments, source->manifest);
+    const auto wanted = owner_of(arguments, *source);
     if (!wanted) return refuse(wanted.error());
     owner = *wanted;
   }
   const auto made = copy_directory(*source, arguments.to, owner);
   if (!made) return refuse(made.error());
   if (!owner) warn_unless_it_may_lead(*source, made->last_index);
-  warn_of_state(source->directory.ids());
+  warn_of_state(source->ids);
   const bitcask::Identity whose = owner ? owner->identity : source->meta.identity;
   const std::string_view form =
       arguments.json ? R"({{"cluster":{},"node":{},"entries":{},"files":{},"bytes":{}}})"

@@ -11,6 +11,7 @@
 #include "core/bitcask/format/directory_ids.hpp"
 #include "core/bitcask/format/hint.hpp"
 #include "core/bitcask/format/merged_file.hpp"
+#include "core/node/api/options.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
@@ -50,7 +51,8 @@ std::expected<CopySource, std::string> source_in(DataDirectory& directory) {
   for (const bitcask::FileId file : listed_files(*manifest, directory)) {
     if (!directory.size_of(file)) return std::unexpected{file_name(file)};
   }
-  return CopySource{std::move(directory), choice.meta, std::move(*manifest)};
+  auto ids = directory.ids();
+  return CopySource{std::move(directory), choice.meta, std::move(*manifest), std::move(ids)};
 }
 
 /// Tells logs of equal length apart: by the last entry, whose stamp no other cluster has, or else
@@ -93,6 +95,8 @@ class Copier {
     write_metadata();
     verify(may_mark());
     if (owner_ && !problem_) hand_over();
+    // A restore takes its default members from there.
+    if (!owner_ && source_.ids && !source_.ids->members.empty()) write_ids(*source_.ids);
     if (problem_) return std::unexpected{*problem_};
     return made_;
   }
@@ -201,7 +205,7 @@ class Copier {
   /// Whether damaged values may be marked as lost: only in a cluster of one. Otherwise another
   /// member may have the value, and members that are restored one by one could end up different.
   [[nodiscard]] bool may_mark() const {
-    const auto& members = owner_ ? owner_->members : source_.manifest.members;
+    const std::vector<NodeId> members = owner_ ? owner_->members : source_.members();
     return members.size() == 1 && source_.meta.format >= bitcask::kSizedFormat;
   }
 
@@ -257,22 +261,30 @@ class Copier {
                     to_.path(), snapshot.marked_keys.size()));
   }
 
-  /// The directory gets a new id. What its log says of the old cluster's directories does not
-  /// count.
+  bool write_ids(const bitcask::DirectoryIds& ids) {
+    std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
+    bitcask::encode_ids(ids, bytes);
+    write_file({bitcask::FileKind::ids, 1}, bytes);
+    return perform(bitcask::SyncDirectory{});
+  }
+
+  /// The directory gets a new id. What its log says of the old cluster's members and directories
+  /// does not count.
   void hand_over() {
     bitcask::DirectoryIds ids;
     ids.generation = 1;
     ids.identity = owner_->identity;
     ids.begun = owner_->members.size() == 1;
     ids.as_of = made_.last_index;
+    // An earlier format has no configurations, and its programs could not read this field.
+    if (source_.meta.format >= node::meta_format_of(raft::kWholeRaftSince)) {
+      ids.restored = made_.last_index;
+    }
     for (const NodeId member : owner_->members) {
       const bool own = member == ids.identity.node;
       ids.ids.push_back(own ? bitcask::restored_id(real::entropy(), end_hash_) : 0);
     }
-    std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
-    bitcask::encode_ids(ids, bytes);
-    write_file({bitcask::FileKind::ids, 1}, bytes);
-    if (!perform(bitcask::SyncDirectory{})) return;
+    if (!write_ids(ids)) return;
     if (::unlinkat(to_.fd(), real::kBackupMark, 0) != 0) {
       fail(real::system_failure(std::string{"remove "} + real::kBackupMark).text);
     }
@@ -301,6 +313,13 @@ std::vector<std::filesystem::path> contents_of(const std::string& path) {
 }
 
 }  // namespace
+
+std::vector<NodeId> CopySource::members() const {
+  if (!ids || ids->members.empty()) return manifest.members;
+  std::vector<NodeId> known;
+  for (const bitcask::KnownDirectory& row : ids->members) known.push_back(row.member);
+  return known;
+}
 
 std::expected<CopySource, FileProblem> CopySource::open(const std::string& path) {
   constexpr int kTries = 20;  // The node may change its manifest while the files are opened.

@@ -24,7 +24,10 @@ struct CopySource {
   DataDirectory directory;
   bitcask::Meta meta;
   bitcask::Manifest manifest;
+  std::optional<bitcask::DirectoryIds> ids;  // A backup has them only if the members have changed.
 
+  /// As of the last change that the node has applied; ascending.
+  [[nodiscard]] std::vector<NodeId> members() const;
   static std::expected<CopySource, FileProblem> open(const std::string& path);
 };
 
