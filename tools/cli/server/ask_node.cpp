@@ -1,25 +1,27 @@
 #include "tools/cli/server/ask_node.hpp"
 
-#include <algorithm>
-
 #include "real/config/config.hpp"
 #include "tools/cli/base/output.hpp"
 
 namespace snowflk::tools {
 
+OrExit<real::Address> address_at(const std::string& at) {
+  auto address = real::parse_address(at);
+  if (!address) return std::unexpected{refuse("--at: " + address.error().text)};
+  return std::move(*address);
+}
+
+Exit refuse_for(const real::Failure& failure) {
+  complain(failure.text);
+  return failure.lasting ? Exit::usage : Exit::environment;
+}
+
 OrExit<real::RespClient> connect_to(const std::string& at) {
   constexpr Duration kConnectTimeout = seconds(2);
-  const auto fail = [](Exit exit, const std::string& what) {
-    complain(what);
-    return std::unexpected{exit};
-  };
-  real::Config config;
-  const auto key = std::ranges::find(real::keys(), "listen_clients", &real::Key::name);
-  if (const auto set = real::set(config, *key, at); !set) {
-    return fail(Exit::usage, "--at: " + set.error().text);
-  }
-  auto client = real::RespClient::connect(config.listen_clients, kConnectTimeout);
-  if (!client) return fail(Exit::environment, at + ": " + client.error().text);
+  const auto address = address_at(at);
+  if (!address) return std::unexpected{address.error()};
+  auto client = real::RespClient::connect(*address, kConnectTimeout);
+  if (!client) return std::unexpected{refuse_for({at + ": " + client.error().text})};
   return std::move(*client);
 }
 

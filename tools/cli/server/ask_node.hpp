@@ -9,6 +9,11 @@
 
 namespace snowflk::tools {
 
+/// The address that --at gives. Else prints why it is none.
+OrExit<real::Address> address_at(const std::string& at);
+/// Prints `failure`, and returns its exit code.
+Exit refuse_for(const real::Failure& failure);
+
 /// Connects to the node whose address for clients is `at`, as --at gives it. Else prints why not.
 OrExit<real::RespClient> connect_to(const std::string& at);
 

@@ -1,7 +1,7 @@
 // `snowflk member`: changes who counts in a running cluster.
 //
-//   replace N       admits a member whose disk was lost, with the new directory that it has
-//   give-up N ...   goes on without members that were not upgraded
+// Owns the command lines. member_changes.hpp carries out those that take several steps.
+#include <algorithm>
 #include <climits>
 #include <memory>
 #include <string>
@@ -10,19 +10,28 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "core/base/quantity.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/server/ask_node.hpp"
+#include "tools/cli/server/cluster_status.hpp"
+#include "tools/cli/server/member_changes.hpp"
 
 namespace snowflk::tools {
 namespace {
 
 constexpr Duration kAnswerPatience = seconds(10);
 constexpr int kGivenUpMax = 4;  // of 9 members
+constexpr int kChangedMax = 9;
 
 struct MemberOptions {
   std::vector<unsigned> members;
+  std::vector<unsigned> removed;  // of swap
+  std::string address;
   std::string at = "127.0.0.1:6379";
+  std::string timeout = "30s";
+  bool learner = false;
+  bool json = false;
 };
 
 Exit fail(Exit exit, const std::string& what) {
@@ -40,7 +49,7 @@ Exit replace(const MemberOptions& options) {
   if (!directory) {
     return fail(Exit::usage,
                 fmt::format("the node at {} refuses no member {}. Start that member with "
-                            "--bootstrap on its new disk, and ask one of the others",
+                            "--bootstrap or --join on its new disk, and ask one of the others",
                             options.at, member));
   }
   const auto answer = client->call({"RAFT.REPLACE", member, *directory}, kAnswerPatience);
@@ -79,19 +88,134 @@ Exit give_up(const MemberOptions& options) {
   return out.finish(Exit::pass);
 }
 
-/// Adds `snowflk member NAME`, which takes one member or up to `members_max`.
-CLI::App& add(CLI::App& members, const char* name, const char* help, int members_max,
-              Exit (*run)(const MemberOptions&), Action& action) {
-  auto& command = *members.add_subcommand(name, help);
-  auto options = std::make_shared<MemberOptions>();
-  command.add_option("MEMBER", options->members, "Its number")
-      ->required()
-      ->expected(1, members_max)
-      ->check(CLI::Range(1, INT_MAX));
-  command.add_option("--at", options->at, "The address for clients of another member")
-      ->capture_default_str();
-  command.callback([options, run, &action] { action = [options, run] { return run(*options); }; });
-  return command;
+Exit list_members(const MemberOptions& options) {
+  const auto at = address_at(options.at);
+  if (!at) return at.error();
+  const auto view = ClusterContact{*at}.look();
+  if (!view) return refuse_for(view.error());
+  Output out;
+  out.line(options.json ? members_as_json(*view) : members_as_text(*view));
+  return out.finish(Exit::pass);
+}
+
+std::vector<NodeId> ascending(const std::vector<unsigned>& numbers) {
+  std::vector<NodeId> ids;
+  ids.reserve(numbers.size());
+  for (const unsigned number : numbers) ids.push_back({number});
+  std::ranges::sort(ids);
+  ids.erase(std::ranges::unique(ids).begin(), ids.end());
+  return ids;
+}
+
+/// Calls run(at, timeout, wanted) if the options are right.
+template <class Run, class Wanted>
+Exit wait_for(Run run, const MemberOptions& options, const Wanted& wanted) {
+  const auto at = address_at(options.at);
+  if (!at) return at.error();
+  const auto timeout = parse_duration(options.timeout, seconds(24 * 3600));
+  if (!timeout) return refuse("--timeout: expected a time up to 24h such as 30s or 10m");
+  return run(*at, *timeout, wanted);
+}
+
+Exit add_and_remove(const MemberOptions& options) {
+  WantedMembers wanted{.added = ascending(options.members), .removed = ascending(options.removed)};
+  if (!options.learner) wanted.promoted = wanted.added;
+  const auto both = std::ranges::find_first_of(wanted.added, wanted.removed);
+  if (both != wanted.added.end()) {
+    return refuse(fmt::format("member {} cannot be both added and removed", both->value));
+  }
+  return wait_for(change_members, options, wanted);
+}
+
+Exit promote_members(const MemberOptions& options) {
+  return wait_for(change_members, options, WantedMembers{.promoted = ascending(options.members)});
+}
+
+Exit remove_members(const MemberOptions& options) {
+  return wait_for(change_members, options, WantedMembers{.removed = ascending(options.members)});
+}
+
+Exit move_member(const MemberOptions& options) {
+  const auto moved = real::parse_addresses({options.members.front()}, options.address);
+  if (!moved) return refuse("ADDRESS: " + moved.error().text);
+  if (!moved->address.can_be_dialled()) {
+    return refuse("ADDRESS: the other members cannot connect to " + real::text_of(moved->address));
+  }
+  return wait_for(change_members, options, WantedMembers{.moved = *moved});
+}
+
+Exit hand_over(const MemberOptions& options) {
+  return wait_for(transfer_leadership, options,
+                  NodeId{options.members.empty() ? 0 : options.members.front()});
+}
+
+/// Adds the subcommands of `snowflk member`. Only one is chosen, so they share their options.
+struct MemberCommands {
+  CLI::App& parent;
+  Action& action;
+  std::shared_ptr<MemberOptions> options = std::make_shared<MemberOptions>();
+
+  CLI::App& add(const char* name, const char* help, Exit (*run)(const MemberOptions&)) const {
+    auto& command = *parent.add_subcommand(name, help);
+    command.add_option("--at", options->at, "The address for clients of a member that runs")
+        ->capture_default_str();
+    command.callback([given = options, run, &chosen = action] {
+      chosen = [given, run] { return run(*given); };
+    });
+    return command;
+  }
+
+  /// A command that waits for the end of what it begins.
+  CLI::App& add_waiting(const char* name, const char* help, Exit (*run)(const MemberOptions&),
+                        const std::string& footer) const {
+    auto& command = add(name, help, run);
+    command.add_option("--timeout", options->timeout, "Give up after so long without progress")
+        ->capture_default_str();
+    command.footer(footer +
+                   "\n\nExit codes: 0 done; 1 refused, with the reason; 2 not finished: the same "
+                   "command goes on.");
+    return command;
+  }
+
+  static CLI::Option* take(CLI::App& command, const char* name, std::vector<unsigned>& numbers,
+                           int most) {
+    CLI::Option* option =
+        command.add_option(name, numbers, most == 1 ? "Its number" : "Their numbers");
+    return option->required()->expected(1, most)->check(CLI::Range(1, INT_MAX));
+  }
+  CLI::Option* take_members(CLI::App& command, int most) const {
+    return take(command, "MEMBER", options->members, most);
+  }
+};
+
+void add_changes(const MemberCommands& commands) {
+  MemberOptions& options = *commands.options;
+  auto& adds =
+      commands.add_waiting("add", "Add nodes that were started with --join", add_and_remove,
+                           "Each becomes a learner, and then a voter once it has caught up.");
+  commands.take_members(adds, kChangedMax);
+  adds.add_flag("--learner", options.learner, "Let them stay learners, which do not vote");
+  auto& promotes = commands.add_waiting("promote", "Make learners voters", promote_members,
+                                        "It waits until they have caught up.");
+  commands.take_members(promotes, kChangedMax);
+  auto& removes = commands.add_waiting(
+      "remove", "Remove members for good", remove_members,
+      "They need not run. A leader that is removed hands over. A number is never used again.");
+  commands.take_members(removes, kChangedMax);
+  auto& swaps = commands.add_waiting(
+      "swap", "Add some members and remove others, in one change", add_and_remove,
+      "The newcomers are started with --join. The voters change once all have caught up.");
+  MemberCommands::take(swaps, "--add", options.members, kChangedMax)->delimiter(',');
+  MemberCommands::take(swaps, "--remove", options.removed, kChangedMax)->delimiter(',');
+  auto& moves = commands.add_waiting("address", "Tell all members the new address of one",
+                                     move_member, "An address in a node's own peers still wins.");
+  commands.take_members(moves, 1)->allow_extra_args(false);
+  moves.add_option("ADDRESS", options.address, "HOST:PORT for peers, and @HOST:PORT for clients")
+      ->required();
+  auto& transfers = commands.add_waiting(
+      "transfer", "Let the leader hand over to another voter", hand_over,
+      "Without a number, the leader chooses. Writes wait until the next one leads.");
+  commands.take_members(transfers, 1)->required(false);
 }
 
 }  // namespace
@@ -99,17 +223,21 @@ CLI::App& add(CLI::App& members, const char* name, const char* help, int members
 void add_member(CLI::App& root, Action& action) {
   auto& members = *root.add_subcommand("member", "Change who counts in a running cluster");
   members.require_subcommand(1);
-  auto& replaces =
-      add(members, "replace", "Admit a member whose disk was lost, or set back to an older copy", 1,
-          replace, action);
+  const MemberCommands commands{.parent = members, .action = action};
+  auto& lists = commands.add("list", "Show the members, and the nodes that wait", list_members);
+  lists.add_flag("--json", commands.options->json, "Print one JSON object instead of text");
+  add_changes(commands);
+  auto& replaces = commands.add(
+      "replace", "Admit a member whose disk was lost, or set back to an older copy", replace);
+  commands.take_members(replaces, 1);
   replaces.footer(
-      "Start the member with --bootstrap on its new disk first. A majority of the others must be "
-      "up.\n\n"
+      "Start the member with --join and --node-id on its new disk first. A majority of the others "
+      "must be up.\n\n"
       "Exit codes: 0 it takes part again; 1 the node that was asked refuses no such member;\n"
       "2 no majority has answered.");
-  auto& gives_up =
-      add(members, "give-up", "Use the newest version without members that were not upgraded",
-          kGivenUpMax, give_up, action);
+  auto& gives_up = commands.add(
+      "give-up", "Use the newest version without members that were not upgraded", give_up);
+  commands.take_members(gives_up, kGivenUpMax);
   gives_up.footer(
       "New commands wait until all members run the version that has them. Name all members that "
       "will not be upgraded soon. They count again once they are.\n\n"

@@ -21,6 +21,8 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
+#include "tools/cli/server/ask_node.hpp"
+#include "tools/cli/server/join.hpp"
 #include "tools/cli/server/journal_file.hpp"
 #include "tools/cli/server/server_signals.hpp"
 
@@ -99,7 +101,7 @@ Judged configure(real::Config& config, const ServeOptions& options) {
   if (auto done = read_flags(config, options); !done) return done;
   config.options.bootstrap = options.bootstrap;
   config.options.trusts_state = options.trusts_state;
-  return real::settle(config);
+  return {};
 }
 
 Exit exit_of(node::HaltKind kind) {
@@ -133,6 +135,8 @@ Exit serve(const ServeOptions& options) {
   if (auto configured = configure(config, options); !configured) {
     return refuse(configured.error().text);
   }
+  if (auto learned = learn_of_cluster(config); !learned) return refuse_for(learned.error());
+  if (auto settled = real::settle(config); !settled) return refuse(settled.error().text);
   std::error_code missing;  // if it cannot be reached either, opening it says why
   const auto place = std::filesystem::status(config.data_dir, missing);
   if (std::filesystem::exists(place) && !std::filesystem::is_directory(place)) {
@@ -147,10 +151,7 @@ Exit serve(const ServeOptions& options) {
   const auto signals = take_server_signals();
   const auto server =
       signals ? start_server(std::move(config), signals->get()) : std::unexpected{signals.error()};
-  if (!server) {
-    complain(server.error().text);
-    return server.error().lasting ? Exit::usage : Exit::environment;
-  }
+  if (!server) return refuse_for(server.error());
   time_user_code();
   const real::ServerEnd end = (*server)->run();
   if (end.kind != node::HaltKind::stopped) complain(end.reason);

@@ -1,0 +1,204 @@
+#include "tools/cli/server/cluster_status.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "core/wire/frame.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+using real::Report;
+using StatusJson = nlohmann::ordered_json;
+
+constexpr std::array kStatusColumns{"node", "seat",    "role", "term",  "commit", "applied",
+                                    "lag",  "version", "keys", "bytes", "digest"};
+constexpr std::array kMemberColumns{"node", "seat", "role", "address"};
+
+bool is_among(const std::vector<NodeId>& ids, NodeId id) {
+  return std::ranges::find(ids, id) != ids.end();
+}
+
+/// A leader of an earlier version sends no report, but its followers name it.
+NodeId leader_of(const ClusterView& view) {
+  if (const Report* leader = view.leader()) return leader->id("id");
+  const NodeId named = view.best_informed().id("leader");
+  const u64 minor = view.of(named).number("minor");
+  return minor != 0 && minor < wire::Report::kSince ? named : NodeId{};
+}
+
+std::string_view seat_of(const ClusterView& view, NodeId id) {
+  if (!is_among(view.members(), id)) return is_among(view.newcomers(), id) ? "newcomer" : "none";
+  const Report& known = view.best_informed();
+  if (known.text("voters").empty()) return "member";
+  const bool is_outgoing = known.lists("outgoing", id);
+  if (!known.lists("voters", id)) return is_outgoing ? "leaving" : "learner";
+  return is_outgoing || known.text("outgoing").empty() ? "voter" : "joining";
+}
+
+std::string_view role_of(const ClusterView& view, NodeId id) {
+  const Report& node = view.of(id);
+  if (node.number("connected") == 0) return "down";
+  if (node.text("state") == "running") return node.text("role");
+  if (!node.text("state").empty()) return node.text("state");
+  return id == leader_of(view) ? "leader" : "unknown";
+}
+
+/// Empty: nothing is wrong with member `id`.
+std::string problem_of_member(const ClusterView& view, NodeId id) {
+  const Report& node = view.of(id);
+  if (node.number("connected") == 0) {
+    return fmt::format("it is down, or node {} cannot reach it", view.cluster.number("asked"));
+  }
+  if (!node.text("problem").empty()) return std::string{node.text("problem")};
+  const auto is_newer = [&](const Report& it) { return it.number("minor") > node.number("minor"); };
+  if (std::ranges::any_of(view.nodes, is_newer)) return "it runs an older version";
+  if (node.text("state").empty()) return "it is connected, but does not answer";
+  const NodeId leader = leader_of(view);
+  if (!leader.nobody() && node.id("leader") != leader) return "it does not follow the leader";
+  if (view.of(leader).lists("slow", id)) return "it is far behind the leader";
+  return {};
+}
+
+/// The same for a node that is no member. It does no harm to the cluster.
+std::string note_of_other(const ClusterView& view, NodeId id) {
+  const Report& node = view.of(id);
+  if (node.text("state") == "waiting" && id <= view.best_informed().id("highest")) {
+    return "its number is too low for a newcomer. Start it with --join on an empty directory";
+  }
+  return std::string{node.text("problem")};
+}
+
+std::vector<NodeId> shown_nodes(const ClusterView& view) {
+  std::vector<NodeId> ids = view.members();
+  for (const Report& node : view.nodes) {
+    if (node.number("connected") != 0 && !is_among(ids, node.id("id")))
+      ids.push_back(node.id("id"));
+  }
+  std::ranges::sort(ids);
+  return ids;
+}
+
+/// What is not known is null.
+StatusJson row_of(const ClusterView& view, NodeId id) {
+  const Report& node = view.of(id);
+  const auto number = [&](std::string_view name) {
+    return node.text(name).empty() ? StatusJson{} : StatusJson(node.number(name));
+  };
+  const auto text = [](std::string_view it) { return it.empty() ? StatusJson{} : StatusJson(it); };
+  const bool is_member = is_among(view.members(), id);
+  const bool has_state = !node.text("applied").empty();
+  const u64 commit = std::max(view.best_informed().number("commit"), node.number("applied"));
+  const auto addresses = view.addresses_of(id);
+  StatusJson row;
+  row["node"] = id.value;
+  row["seat"] = seat_of(view, id);
+  row["role"] = role_of(view, id);
+  for (const char* name : {"term", "commit", "applied"}) row[name] = number(name);
+  row["lag"] = has_state && is_member ? StatusJson(commit - node.number("applied")) : StatusJson{};
+  row["version"] = number("minor");
+  row["program"] = text(node.text("program"));
+  for (const char* name : {"keys", "bytes"}) row[name] = number(name);
+  row["digest"] = text(has_state ? fmt::format("{:016x}", node.number("digest")) : "");
+  row["address"] = text(addresses ? real::addresses_of(*addresses) : "");
+  row["problem"] = text(is_member ? problem_of_member(view, id) : note_of_other(view, id));
+  return row;
+}
+
+std::string cell_text(const StatusJson& value) {
+  if (value.is_null()) return "-";
+  return value.is_string() ? value.get<std::string>() : value.dump();
+}
+
+std::string table_of(const ClusterView& view, std::span<const char* const> columns) {
+  std::vector<std::vector<std::string>> rows{{columns.begin(), columns.end()}};
+  for (const NodeId id : shown_nodes(view)) {
+    const StatusJson row = row_of(view, id);
+    rows.emplace_back();
+    for (const char* column : columns) rows.back().push_back(cell_text(row[column]));
+  }
+  std::vector<std::size_t> widths(columns.size());
+  for (const auto& row : rows) {
+    for (std::size_t at = 0; at < row.size(); ++at)
+      widths[at] = std::max(widths[at], row[at].size());
+  }
+  std::string text;
+  for (const auto& row : rows) {
+    if (!text.empty()) text += '\n';
+    for (std::size_t at = 0; at + 1 < row.size(); ++at) {
+      text += fmt::format("{:<{}}  ", row[at], widths[at]);
+    }
+    text += row.back();
+  }
+  return text;
+}
+
+}  // namespace
+
+std::vector<std::string> problems_of(const ClusterView& view) {
+  std::vector<std::string> problems;
+  if (leader_of(view).nobody()) problems.emplace_back("no member leads");
+  if (!view.best_informed().text("outgoing").empty()) {
+    problems.emplace_back("a change of the voters is under way");
+  }
+  for (const NodeId id : view.members()) {
+    const std::string problem = problem_of_member(view, id);
+    if (!problem.empty()) problems.push_back(fmt::format("member {}: {}", id.value, problem));
+  }
+  std::vector<std::string_view> told;  // Most members say the same.
+  for (const NodeId id : view.members()) {
+    const Report& node = view.of(id);
+    for (const std::string_view note : {node.text("membership"), node.text("divergence")}) {
+      if (note.empty() || note == node.text("problem")) continue;
+      if (std::ranges::find(told, note) != told.end()) continue;
+      told.push_back(note);
+      problems.push_back(fmt::format("member {} says: {}", id.value, note));
+    }
+  }
+  return problems;
+}
+
+std::string status_as_text(const ClusterView& view) {
+  std::string text = table_of(view, kStatusColumns) + "\n";
+  for (const NodeId id : shown_nodes(view)) {
+    const std::string note = is_among(view.members(), id) ? "" : note_of_other(view, id);
+    if (!note.empty()) text += fmt::format("\nnode {}: {}", id.value, note);
+  }
+  const std::vector<std::string> problems = problems_of(view);
+  for (const std::string& problem : problems) text += "\n" + problem;
+  return text + fmt::format("\ncluster {} is {}healthy", view.cluster.number("cluster"),
+                            problems.empty() ? "" : "not ");
+}
+
+std::string status_as_json(const ClusterView& view) {
+  const std::vector<std::string> problems = problems_of(view);
+  const NodeId leader = leader_of(view);
+  StatusJson json;
+  json["cluster"] = view.cluster.number("cluster");
+  json["healthy"] = problems.empty();
+  json["asked"] = view.cluster.number("asked");
+  json["leader"] = leader.nobody() ? StatusJson{} : StatusJson(leader.value);
+  json["problems"] = problems;
+  json["nodes"] = StatusJson::array();
+  for (const NodeId id : shown_nodes(view)) json["nodes"].push_back(row_of(view, id));
+  return json.dump();
+}
+
+std::string members_as_text(const ClusterView& view) { return table_of(view, kMemberColumns); }
+
+std::string members_as_json(const ClusterView& view) {
+  StatusJson nodes = StatusJson::array();
+  for (const NodeId id : shown_nodes(view)) {
+    const StatusJson row = row_of(view, id);
+    StatusJson& shown = nodes.emplace_back();
+    for (const char* column : kMemberColumns) shown[column] = row[column];
+  }
+  StatusJson json;
+  json["nodes"] = std::move(nodes);
+  return json.dump();
+}
+
+}  // namespace snowflk::tools

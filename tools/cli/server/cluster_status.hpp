@@ -1,0 +1,20 @@
+// Judges a cluster by the reports of its nodes, and prints it as a table or as JSON.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/cli/server/cluster_view.hpp"
+
+namespace snowflk::tools {
+
+/// What is wrong, a sentence each. Empty: the cluster is healthy.
+std::vector<std::string> problems_of(const ClusterView& view);
+
+// `snowflk status` and `snowflk member list`. None ends with a newline.
+std::string status_as_text(const ClusterView& view);
+std::string status_as_json(const ClusterView& view);
+std::string members_as_text(const ClusterView& view);
+std::string members_as_json(const ClusterView& view);
+
+}  // namespace snowflk::tools

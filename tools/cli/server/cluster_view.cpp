@@ -1,0 +1,171 @@
+#include "tools/cli/server/cluster_view.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <thread>
+#include <tuple>
+
+#include "core/wire/frame.hpp"
+#include "real/os/clock.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr Duration kContactTimeout = seconds(2);
+constexpr Duration kCallTimeout = seconds(10);
+constexpr Duration kReportPatience = milliseconds(500);
+constexpr std::size_t kContactsMax = 64;
+
+bool can_report(const real::Report& node) {
+  return node.number("connected") != 0 && node.number("minor") >= wire::Report::kSince;
+}
+
+/// Drops what nodes have said longer ago than `age`. Returns whether all have said something since.
+bool keep_recent(std::vector<real::Report>& nodes, Duration age) {
+  bool is_whole = true;
+  for (real::Report& node : nodes) {
+    const bool is_old = node.number("age_us") > static_cast<u64>(age.value / 1000);
+    if (is_old) node = real::Report{node.lines().substr(0, node.lines().find("\nage_us:"))};
+    if (can_report(node) && node.text("state").empty()) is_whole = false;
+  }
+  return is_whole;
+}
+
+}  // namespace
+
+void sleep_for(Duration span) { std::this_thread::sleep_for(std::chrono::nanoseconds{span.value}); }
+
+const real::Report& ClusterView::of(NodeId id) const {
+  static const real::Report none;
+  const auto found =
+      std::ranges::find(nodes, id, [](const real::Report& node) { return node.id("id"); });
+  return found == nodes.end() ? none : *found;
+}
+
+const real::Report* ClusterView::leader() const {
+  const real::Report* found = nullptr;
+  for (const real::Report& node : nodes) {
+    if (node.text("role") != "leader") continue;
+    if (found == nullptr || node.number("term") > found->number("term")) found = &node;
+  }
+  return found;
+}
+
+const real::Report& ClusterView::best_informed() const {
+  if (const real::Report* leads = leader()) return *leads;
+  const auto knowledge = [](const real::Report& node) {
+    return std::tuple{node.number("configuration"), node.number("commit"), node.number("highest")};
+  };
+  const real::Report* best = &of(cluster.id("asked"));
+  for (const real::Report& node : nodes) {
+    if (knowledge(node) > knowledge(*best)) best = &node;
+  }
+  return *best;
+}
+
+std::vector<NodeId> ClusterView::members() const {
+  std::vector<NodeId> ids = best_informed().ids("members");
+  if (!ids.empty()) return ids;
+  for (const real::Report& node : nodes) {
+    if (node.number("member") != 0) ids.push_back(node.id("id"));
+  }
+  return ids;
+}
+
+std::vector<NodeId> ClusterView::newcomers() const {
+  const std::vector<NodeId> listed = members();
+  std::vector<NodeId> ids;
+  for (const real::Report& node : nodes) {
+    const bool is_member = std::ranges::find(listed, node.id("id")) != listed.end();
+    if (!is_member && node.text("state") == "waiting") ids.push_back(node.id("id"));
+  }
+  return ids;
+}
+
+/// The node that was asked knows best how to reach another, and that one where it serves clients.
+std::optional<real::Member> ClusterView::addresses_of(NodeId id) const {
+  const auto known = real::parse_addresses(id, of(id).text("address"));
+  const auto own = real::parse_addresses(id, of(id).text("own_address"));
+  if (known && known->address.can_be_dialled()) {
+    return own && own->address == known->address ? *own : *known;
+  }
+  if (own && own->address.can_be_dialled()) return *own;
+  return std::nullopt;
+}
+
+real::Result<wire::RespValue> ClusterContact::call(std::span<const std::string> words) {
+  const auto failed = [&](const real::Failure& failure) {
+    client_.reset();
+    return std::unexpected{real::Failure{real::text_of(addresses_[at_]) + ": " + failure.text}};
+  };
+  if (!client_) {
+    auto connected = real::RespClient::connect(addresses_[at_], kContactTimeout);
+    if (!connected) return failed(connected.error());
+    client_ = std::move(*connected);
+  }
+  const std::vector<std::string_view> views{words.begin(), words.end()};
+  // A node answers this one at once, and the others only when a majority has.
+  auto answer = client_->call(views, words[0] == "RAFT.STATUS" ? kContactTimeout : kCallTimeout);
+  if (!answer) return failed(answer.error());
+  return answer;
+}
+
+void ClusterContact::turn_to_another() {
+  client_.reset();
+  at_ = (at_ + 1) % addresses_.size();
+}
+
+real::Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
+  const auto answer = call(words);
+  if (!answer) return std::unexpected{answer.error()};
+  const auto failed = [&](const std::string& why, bool lasting) {
+    return std::unexpected{real::Failure{real::text_of(addresses_[at_]) + ": " + why, lasting}};
+  };
+  if (answer->is_error() && !answer->text.starts_with("ERR unknown command")) {
+    return failed(answer->text.substr(0, 200), false);
+  }
+  if (answer->items.size() < 3) {
+    return failed("it runs an older version of snowflk, or is no node: upgrade it first", true);
+  }
+  ClusterView view{
+      .type = answer->items[0].text, .cluster = real::Report{answer->items[1].text}, .nodes = {}};
+  for (const wire::RespValue& item : std::span{answer->items}.subspan(2)) {
+    view.nodes.emplace_back(item.text);
+  }
+  // An address on the loopback of another machine may lead anywhere on this one.
+  if (cluster_ == 0) cluster_ = view.cluster.number("cluster");
+  if (cluster_ != view.cluster.number("cluster")) return failed("it is of another cluster", false);
+  return view;
+}
+
+real::Result<ClusterView> ClusterContact::look() {
+  const Instant begun = real::monotonic_now();
+  for (Duration pause = milliseconds(1);; pause = pause * 2) {
+    auto view = ask(std::array<std::string, 1>{"RAFT.STATUS"});
+    if (!view) return view;
+    const Duration passed = real::monotonic_now() - begun;
+    if (keep_recent(view->nodes, passed) || passed >= kReportPatience) {
+      learn_addresses(*view);
+      return view;
+    }
+    sleep_for(pause);
+  }
+}
+
+real::Result<NodeId> ClusterContact::take_number() {
+  const auto view = ask(std::array<std::string, 2>{"RAFT.STATUS", "NEWCOMER"});
+  if (!view) return std::unexpected{view.error()};
+  return view->cluster.id("offered");
+}
+
+void ClusterContact::learn_addresses(const ClusterView& view) {
+  for (const NodeId id : view.members()) {
+    const auto member = view.addresses_of(id);
+    if (!member || !member->clients.can_be_dialled() || addresses_.size() >= kContactsMax) continue;
+    if (std::ranges::find(addresses_, member->clients) != addresses_.end()) continue;
+    addresses_.push_back(member->clients);
+  }
+}
+
+}  // namespace snowflk::tools

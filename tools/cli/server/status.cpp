@@ -1,0 +1,66 @@
+// `snowflk status`: one table for a running cluster, from any of its nodes.
+#include <memory>
+#include <string>
+
+#include <CLI/CLI.hpp>
+
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/base/stop_signals.hpp"
+#include "tools/cli/server/ask_node.hpp"
+#include "tools/cli/server/cluster_status.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct StatusOptions {
+  std::string at = "127.0.0.1:6379";
+  bool json = false;
+  bool watch = false;
+};
+
+Exit show_cluster(ClusterContact& contact, const StatusOptions& options, Output& out) {
+  const auto view = contact.look();
+  if (!view) return refuse_for(view.error());
+  if (options.watch && !options.json) out.write(stdout_is_terminal() ? "\x1b[H\x1b[2J" : "\n");
+  out.line(options.json ? status_as_json(*view) : status_as_text(*view));
+  out.flush();
+  return problems_of(*view).empty() ? Exit::pass : Exit::liveness;
+}
+
+Exit watch_cluster(ClusterContact& contact, const StatusOptions& options, Output& out) {
+  constexpr int kPausesPerLook = 10;
+  const StopSignals signals;
+  for (;;) {
+    const Exit last = show_cluster(contact, options, out);
+    if (last == Exit::environment) contact.turn_to_another();
+    for (int pause = 0; pause < kPausesPerLook; ++pause) {
+      if (StopSignals::asked() || out.reader_left() || out.failed()) return last;
+      sleep_for(seconds(1) / kPausesPerLook);
+    }
+  }
+}
+
+Exit run(const StatusOptions& options) {
+  const auto at = address_at(options.at);
+  if (!at) return at.error();
+  ClusterContact contact{*at};
+  Output out;
+  return out.finish((options.watch ? watch_cluster : show_cluster)(contact, options, out));
+}
+
+}  // namespace
+
+void add_status(CLI::App& root, Action& action) {
+  auto& command = *root.add_subcommand("status", "Show all nodes of a cluster, and what is wrong");
+  const auto options = std::make_shared<StatusOptions>();
+  command.add_option("--at", options->at, "Any node's address for clients")->capture_default_str();
+  command.add_flag("--json", options->json, "Print one JSON object instead of text");
+  command.add_flag("--watch", options->watch, "Show it again each second, until Ctrl-C");
+  command.footer(
+      "Exit codes: 0 the cluster is healthy; 4 it is not; 2 the node does not answer;\n"
+      "1 wrong arguments, or the node runs an older version.");
+  command.callback([options, &action] { action = [options] { return run(*options); }; });
+}
+
+}  // namespace snowflk::tools
