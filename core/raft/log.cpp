@@ -42,8 +42,9 @@ void Log::compact(LogIndex upto) {
   }
   entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(count));
   floor_index_ = upto;
-  while (configurations_.size() > 1 && configurations_[1].index <= upto) {
-    configurations_.erase(configurations_.begin());
+  if (const Configured* last = configured_at(upto)) {
+    configurations_.erase(configurations_.begin(),
+                          configurations_.begin() + (last - configurations_.data()));
   }
 }
 

@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "core/node/api/options.hpp"
+#include "sim/base/configuration_text.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/versions.hpp"
 
@@ -90,7 +91,13 @@ std::optional<std::string> contradiction(const StartingLog& one, const StartingL
     if (one.entry_terms[i] == other.entry_terms[i]) equal = std::max(equal, i + 1);
   }
   for (std::size_t i = 0; i < std::min(equal, common); ++i) {
-    if (one.entry_terms[i] == other.entry_terms[i]) continue;
+    if (one.entry_terms[i] == other.entry_terms[i]) {
+      const auto members_of = [&](const StartingLog& log) {
+        return log.members.contains(i + 1) ? log.members.at(i + 1) : std::string{};
+      };
+      if (members_of(one) == members_of(other)) continue;
+      return "have different members in the same entry, at index " + std::to_string(i + 1);
+    }
     const bool committed = i < one.commit_index.value && i < other.commit_index.value;
     const std::string index = std::to_string(i + 1);
     if (committed) return "have committed different entries at index " + index;
@@ -102,7 +109,11 @@ std::optional<std::string> contradiction(const StartingLog& one, const StartingL
 std::optional<std::string> invalid_starts(const WorldOptions& options) {
   if (options.start.size() > options.nodes) return "there are more starting logs than nodes";
   for (const StartingLog& start : options.start) {
-    if (auto why = invalid_start(start, options.nodes)) return why;
+    if (auto why = invalid_start(start, founders_of(options))) return why;
+    if (!start.members.empty() &&
+        minor_of(options.node.minor, first_version(options)) < raft::kWholeRaftSince) {
+      return "a starting log with members needs minor 5";
+    }
   }
   return contradiction_at_start(options);
 }
@@ -155,6 +166,13 @@ std::optional<std::string> invalid_start(const StartingLog& start, u32 nodes) {
     return "its commit index is beyond its log";
   }
   if (start.voted_for.value > nodes) return "its vote names a node that is not in the cluster";
+  for (const auto& [index, text] : start.members) {
+    if (index < 1 || index > start.entry_terms.size())
+      return "its members name no index of its log";
+    if (!parse_configuration(text, nodes)) {
+      return "its members are not like \"voters n1 n2 (joint with n1 n3), learners n4\"";
+    }
+  }
   return std::nullopt;
 }
 

@@ -6,6 +6,7 @@
 // sim/swarm/swarm.hpp draws them.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -267,6 +268,8 @@ struct StartingLog {
   NodeId voted_for;               // in `term`
   std::vector<Term> entry_terms;  // of entries 1, 2, 3 …; each a SET of key "x" to its index
   LogIndex commit_index;          // as the node knew it
+  /// By index: these entries are configurations of the founders instead (configuration_text.hpp).
+  std::map<u64, std::string> members{};
 };
 
 struct WorldOptions {

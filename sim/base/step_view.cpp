@@ -1,7 +1,5 @@
 #include "sim/base/step_view.hpp"
 
-#include <functional>
-
 #include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
@@ -11,20 +9,6 @@ bool hears_leader(const StepView& view) {
   if (peek_kind(view.heard) != wire::kKindOf<raft::AppendEntries>) return false;
   const auto message = fields_in<raft::AppendEntries>(view.heard);
   return message && !view.heard_wrong && message->term == view.term;
-}
-
-std::string text_of(const raft::Configuration& members) {
-  const auto list = [&](auto is) {
-    std::string text;
-    for (const raft::Member& member : members.members()) {
-      if (std::invoke(is, member)) text += " n" + text_of(member.id);
-    }
-    return text;
-  };
-  const std::string learners = list([](const raft::Member& it) { return !it.votes(); });
-  return "voters" + list(&raft::Member::is_voter) +
-         (members.is_joint() ? " (joint with" + list(&raft::Member::is_outgoing) + ")" : "") +
-         (learners.empty() ? "" : ", learners" + learners);
 }
 
 std::string text_of(Instant at) {

@@ -13,6 +13,7 @@
 #include "core/node/api/boundary.hpp"
 #include "core/raft/events.hpp"
 #include "core/raft/log.hpp"
+#include "sim/base/configuration_text.hpp"
 #include "sim/base/impossible.hpp"
 #include "sim/base/violation.hpp"
 
@@ -74,8 +75,6 @@ inline std::string text_of(NodeId node) { return std::to_string(node.value); }
 inline std::string entry_text(LogIndex index, Term term) {
   return "entry " + std::to_string(index.value) + " of term " + std::to_string(term.value);
 }
-/// "voters n1 n2 n4 (joint with n1 n2 n3), learners n5"
-std::string text_of(const raft::Configuration& members);
 /// "1.234567 s"
 std::string text_of(Instant at);
 

@@ -137,6 +137,10 @@ void Reading::start(bool first, bool installed) {
   if (installed) return take(Action::restart, NodeId{}, server_.install(stable));
   if (!first) return take(Action::restart, NodeId{}, server_.restart(stable));
   server_.init(stable);
+  for (const raft::Configured& entry : view_.log->configurations()) {  // A script may give some.
+    configs_.try_emplace({.term = view_.log->term_at(entry.index), .index = entry.index},
+                         config_of(entry.configuration));
+  }
   take(Action::init, NodeId{}, std::nullopt);
 }
 

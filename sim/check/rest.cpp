@@ -38,9 +38,11 @@ class Trial {
   Trial(const World& world, const Checks& checks) : trial_(world, checks) { trial_.hasten(); }
 
   Finding judge() {
-    // Nodes that wait to be added introduce themselves all the time.
+    // Nodes that wait to be added introduce themselves all the time, and one that is down may not
+    // know of its removal.
     for (const NodeId node : world_.nodes()) {
-      if (world_.members().has(node) || world_.node(node).phase() == node::Phase::running) continue;
+      const bool is_removed = world_.is_up(node) && world_.node(node).directories().is_removed();
+      if (world_.members().has(node) || is_removed) continue;
       trial_.controls().leave_out(node, LastingFault::down);
     }
     for (const NodeId node : world_.member_ids()) {

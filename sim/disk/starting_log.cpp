@@ -6,6 +6,7 @@
 #include "core/bitcask/testing/image.hpp"
 #include "core/kv/command.hpp"
 #include "core/raft/messages.hpp"
+#include "sim/base/configuration_text.hpp"
 
 namespace snowflk::sim {
 
@@ -13,6 +14,14 @@ void put_files(NodeId node, const StartingLog& start, const WorldOptions& option
   std::vector<std::vector<std::byte>> payloads(start.entry_terms.size());
   std::vector<bitcask::ImageEntry> entries;
   for (std::size_t i = 0; i < payloads.size(); ++i) {
+    if (const auto text = start.members.find(i + 1); text != start.members.end()) {
+      parse_configuration(text->second, founders_of(options)).value().encode(payloads[i]);
+      entries.push_back({.term = start.entry_terms[i],
+                         .kind = static_cast<u8>(raft::EntryKind::configuration),
+                         .time = {},
+                         .payload = payloads[i]});
+      continue;
+    }
     const std::string value = std::to_string(i + 1);
     const std::array<std::string_view, 3> words{"SET", "x", value};
     const auto encoded = kv::encode_command(words, payloads[i]);

@@ -61,7 +61,7 @@ bool misses_its_removal(const World& world, NodeId node) {
   if (world.members().has(node) || !is_able(world, node) || !world.is_up(node)) return false;
   const node::Node& former = world.node(node);
   return former.phase() == node::Phase::running && !former.directories().is_removed() &&
-         former.options().version >= raft::kWholeRaftSince;
+         former.options().introduces && former.options().version >= raft::kWholeRaftSince;
 }
 
 /// Every node that takes part is up and has read its directory. Before that it may still find rot.

@@ -10,10 +10,8 @@ namespace snowflk::sim::scenario {
 namespace {
 
 bool has_rare_state(const World& world, NodeId node) {
-  const auto equal = std::ranges::count_if(world.nodes(), [&](NodeId other) {
-    return planted_in(world.host(other)) == planted_in(world.host(node));
-  });
-  return equal * 2 <= world.size();
+  return !world.members().holds_for_majority(
+      [&](NodeId other) { return planted_in(world.host(other)) == planted_in(world.host(node)); });
 }
 
 bool needs_snapshot(const World& world, NodeId node, NodeId leader) {
@@ -22,24 +20,24 @@ bool needs_snapshot(const World& world, NodeId node, NodeId leader) {
 }
 
 bool any_needs_snapshot(const World& world, NodeId leader) {
-  return std::ranges::any_of(world.nodes(),
+  return std::ranges::any_of(world.member_ids(),
                              [&](NodeId node) { return needs_snapshot(world, node, leader); });
 }
 
 /// A minority, so that the others go on serving.
 std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
   // Nodes that wait for a snapshot may agree with each other, but cannot outvote their leader.
-  const auto serving = std::ranges::count_if(
-      world.nodes(), [&](NodeId node) { return !needs_snapshot(world, node, leader); });
-  const bool may_be_outvoted = (serving - 1) * 2 > world.size();
+  const bool may_be_outvoted = world.members().holds_for_majority(
+      [&](NodeId node) { return node != leader && !needs_snapshot(world, node, leader); });
   std::vector<NodeId> rare;
-  for (const NodeId node : world.nodes()) {
+  for (const NodeId node : world.member_ids()) {
     const bool is_wrong = planted_in(world.host(node)) != Planted::right;
     if (has_rare_state(world, node) && ((node == leader && may_be_outvoted) || is_wrong)) {
       rare.push_back(node);
     }
   }
-  rare.resize(std::min<std::size_t>(rare.size(), (world.size() - 1) / 2));
+  const auto stays = [&](NodeId node) { return std::ranges::count(rare, node) == 0; };
+  while (!world.members().holds_for_majority(stays)) rare.pop_back();
   return rare;
 }
 
@@ -47,7 +45,7 @@ std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
 
 bool is_split(const World& world) {
   const auto is_rare = [&](NodeId node) { return has_rare_state(world, node); };
-  return any_has_diverged(world) && std::ranges::all_of(world.nodes(), is_rare);
+  return any_has_diverged(world) && std::ranges::all_of(world.member_ids(), is_rare);
 }
 
 bool end_dispute(RunState& run) {
@@ -58,7 +56,7 @@ bool end_dispute(RunState& run) {
   const auto rare = is_split(world) ? std::vector<NodeId>{} : nodes_to_stop(world, leader);
   for (const NodeId node : rare) run.controls().crash(node, CrashKind::process);
   // Without a majority, only a restart with --trust-state ends the doubt of the others.
-  for (const NodeId node : world.nodes()) {
+  for (const NodeId node : world.member_ids()) {
     if (!world.is_up(node) || !world.node(node).comparison().is_in_doubt()) continue;
     if (std::ranges::find(rare, node) != rare.end()) continue;
     run.controls().crash(node, CrashKind::process);

@@ -79,6 +79,9 @@ const Form& start_form() {
                {"vote", kVoter, "The node that it voted for in that term; 0: none"},
                {"log", kTerms,
                 "The terms of its entries from index 1 on; each entry sets key x to its own index"},
+               {"members", kTextsByName,
+                "The entries that are configurations instead, by index: {\"2\": \"voters n1 n2, "
+                "learners n3\"}"},
                {"commit", kNumber, "Its commit index"}}};
   return kForm;
 }

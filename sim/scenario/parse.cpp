@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/base/hash.hpp"
+#include "core/wire/number.hpp"
 #include "sim/scenario/deviations.hpp"
 #include "sim/scenario/forms.hpp"
 #include "sim/scenario/parse_parts.hpp"
@@ -52,6 +53,12 @@ void add_start(const Value& file, Scenario& scenario) {
     if (!log.entry_terms.empty()) log.term = log.entry_terms.back();
     if (const Value* term = state.find("term")) log.term = Term{static_cast<u64>(term->integer)};
     if (const Value* vote = state.find("vote")) log.voted_for = NodeId{node_ref(*vote).number};
+    if (const Value* members = state.find("members")) {
+      for (std::size_t i = 0; i < members->items.size(); ++i) {
+        const i64 index = wire::parse_integer(members->keys[i]).value_or(0);
+        log.members[static_cast<u64>(index)] = members->items[i].text;
+      }
+    }
     if (const Value* commit = state.find("commit")) {
       log.commit_index = LogIndex{static_cast<u64>(commit->integer)};
     }

@@ -49,6 +49,7 @@ inline constexpr ValueShape kVoteOfNode{.kind = Kind::by_node, .element = &kVote
 inline constexpr ValueShape kTextOfNode{.kind = Kind::by_node, .element = &kText};
 inline constexpr ValueShape kLogOfNode{.kind = Kind::by_node, .element = &kTerms};
 inline constexpr ValueShape kValues{.kind = Kind::by_name, .element = &kScalar};
+inline constexpr ValueShape kTextsByName{.kind = Kind::by_name, .element = &kText};
 inline constexpr ValueShape kValuesOfNode{.kind = Kind::by_node, .element = &kValues};
 inline constexpr ValueShape kReplies{.kind = Kind::by_reply, .element = &kScalar};
 inline constexpr ValueShape kOutcomes{.kind = Kind::by_reply, .element = &kOutcome};

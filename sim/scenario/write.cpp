@@ -91,6 +91,11 @@ std::string start_text(const std::vector<StartingLog>& start) {
     members.add("term", fmt::format("{}", log.term.value));
     members.add("vote", fmt::format("{}", log.voted_for.value));
     members.add("log", fmt::format("[{}]", fmt::join(terms, ", ")));
+    Members configurations;
+    for (const auto& [index, text] : log.members) {
+      configurations.add(fmt::format("{}", index), fmt::format("\"{}\"", text));
+    }
+    if (!log.members.empty()) members.add("members", configurations.object());
     members.add("commit", fmt::format("{}", log.commit_index.value));
     nodes.add(fmt::format("{}", at + 1), members.object());
   }

@@ -49,6 +49,7 @@ Recording without_node(const Recording& recording, u32 node) {
   }
   scenario.nodes -= 1;
   smaller.options.nodes = scenario.nodes;
+  if (u32& founders = smaller.options.node.founders; node <= founders) founders -= 1;
   smaller.options.start = scenario.start;
   smaller.options.versions = scenario.versions;
   return smaller;

@@ -27,6 +27,7 @@ constexpr std::array<Cut, 7> kCuts{
     [](WorldOptions& world) {
       if (world.nodes <= 3) return false;
       world.nodes = 3;
+      world.node.founders = std::min(world.node.founders, 3U);
       if (world.versions.size() > 3) world.versions.resize(3);
       for (u32* minority : {&world.faults.left_out_max, &world.disk.weak_nodes}) {
         *minority = std::min(*minority, 1U);

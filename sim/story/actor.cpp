@@ -1,13 +1,22 @@
 #include "sim/story/actor.hpp"
 
+#include "core/node/membership/member_directories.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim::story {
 namespace {
 
-Standing standing_of(raft::Role role) {
-  switch (role) {
-    case raft::Role::follower: return Standing::follower;
+Standing standing_of(const node::Node& node) {
+  if (node.phase() == node::Phase::waiting) return Standing::waiting;
+  if (node.raft() == nullptr) return Standing::booting;
+  const raft::Member* self = node.members().find(node.options().self);
+  // A newcomer is not listed until it has the entry that added it.
+  const bool learns =
+      self == nullptr ? node.options().self > node.members().highest() : !self->votes();
+  switch (node.raft()->role()) {
+    case raft::Role::follower:
+      if (node.directories().is_removed()) return Standing::removed;
+      return learns ? Standing::learner : Standing::follower;
     case raft::Role::pre_candidate: return Standing::pre_candidate;
     case raft::Role::candidate: return Standing::candidate;
     case raft::Role::leader: return Standing::leader;
@@ -22,6 +31,9 @@ std::string_view name_of(Standing standing) {
     case Standing::down: return "down";
     case Standing::paused: return "paused";
     case Standing::booting: return "booting";
+    case Standing::waiting: return "waiting";
+    case Standing::learner: return "learner";
+    case Standing::removed: return "removed";
     case Standing::refusing: return "refusing";
     case Standing::follower: return "follower";
     case Standing::pre_candidate: return "pre-candidate";
@@ -47,7 +59,7 @@ Actor actor_of(const World& world, NodeId node) {
   } else if (world.is_paused(node)) {
     actor.standing = Standing::paused;
   } else {
-    actor.standing = raft == nullptr ? Standing::booting : standing_of(raft->role());
+    actor.standing = standing_of(state);
   }
   return actor;
 }

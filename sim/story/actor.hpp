@@ -17,8 +17,11 @@ enum class Standing : u8 {
   down,
   paused,
   booting,
+  waiting,
   refusing,
   follower,
+  learner,
+  removed,
   pre_candidate,
   candidate,
   leader

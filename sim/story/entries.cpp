@@ -72,6 +72,7 @@ std::string phrase_entry(const Actor& actor, LogIndex index) {
   SNOWFLK_ASSERT(actor.state->raft() != nullptr);
   const raft::EntryKind kind = actor.state->raft()->log().entry(index).kind;
   if (kind == raft::EntryKind::no_op) return "no-op";
+  if (kind == raft::EntryKind::configuration) return "configuration";
   if (const u16 version = raft::version_of(kind); version != 0) {
     return fmt::format("use version {}", version);
   }

@@ -21,7 +21,6 @@ void draw_members(Prng prng, WorldOptions& options) {
   // Only the founders may run earlier versions.
   if (options.versions.size() > founders) options.versions.resize(founders);
   faults.rot_nodes_max = std::min(faults.rot_nodes_max, (founders - 1) / 2);
-  faults.diverge_every = Duration{0};  // The operator who ends disputes counts all nodes.
 }
 
 void draw_sessions(Prng prng, WorldOptions& options) {

@@ -50,6 +50,7 @@ NodeScene node_scene(const World& world, NodeId id) {
     scene.log_last = raft->log().last_index();
     scene.last_term = raft->log().last_term();
     scene.commit = raft->commit_index();
+    if (raft->configuration_index() != LogIndex{}) scene.members = text_of(raft->configuration());
     scene.durable = host.node.durable_index();
   }
   scene.applied = host.node.applied_index();

@@ -27,6 +27,7 @@ struct NodeScene {
   std::string_view refuses;  // why it refuses to work; empty: it works
   LogIndex snapshot;         // its last entry; 0: there is none
   std::string chores;        // "snapshot, merge"; empty: none is under way
+  std::string members;       // its configuration; empty: it is that of the founders
   // Its clock.
   Instant clock;
   Instant deadline;

@@ -45,6 +45,7 @@ void append_nodes(std::string& out, const Scene& scene) {
     if (node.snapshot != LogIndex{}) {
       out += fmt::format("       snapshot up to entry {}\n", node.snapshot.value);
     }
+    if (!node.members.empty()) out += fmt::format("       members: {}\n", node.members);
     if (!node.chores.empty()) out += fmt::format("       under way: {}\n", node.chores);
   }
 }
@@ -135,6 +136,7 @@ void append_json(trace::JsonWriter& json, const Scene& scene) {
         .member("refuses", node.refuses)
         .member("snapshot", node.snapshot.value)
         .member("chores", std::string_view{node.chores})
+        .member("members", std::string_view{node.members})
         .member("starts", node.starts)
         .member("version", node.version)
         .member("clock_ns", node.clock.value)

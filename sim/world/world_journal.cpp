@@ -11,11 +11,27 @@
 namespace snowflk::sim {
 namespace {
 
+/// The highest number of a node that the journal shows. Members may have come since the founders.
+NodeId highest_in(const journal::Recording& journal) {
+  const node::Options& options = journal.head().options;
+  NodeId highest = std::max(options.voters.back(), options.self);
+  std::vector<bitcask::FoundFile> files;
+  for (u64 number = 0; number < journal.steps(); ++number) {
+    std::visit(
+        Overloaded{[&](const node::FrameReceived& it) { highest = std::max(highest, it.from); },
+                   [&](const node::PeerUp& it) { highest = std::max(highest, it.peer); },
+                   [&](const node::PeerDown& it) { highest = std::max(highest, it.peer); },
+                   [](const auto&) {}},
+        journal.step(number, files).input);
+  }
+  return highest;
+}
+
 /// Options of a world whose nodes are like this one.
-WorldOptions options_like(const node::Options& node) {
+WorldOptions options_like(const node::Options& node, NodeId highest) {
   WorldOptions options;
   options.type = node.type;
-  options.nodes = std::max(node.voters.back(), node.self).value;
+  options.nodes = highest.value;
   options.chaos = Duration{0};
   options.workload.clients = options.workload.operations = 0;
   options.node.election_timeout_min = node.election_timeout_min;
@@ -86,12 +102,12 @@ std::expected<World, std::string> World::repeating(
     std::shared_ptr<const journal::Recording> journal) {
   const node::Options& options = journal->head().options;
   if (auto why = node::invalid(options)) return std::unexpected{"its node's options: " + *why};
-  if (const NodeId highest = std::max(options.voters.back(), options.self);
-      highest.value > kNodesMax) {
+  const NodeId highest = highest_in(*journal);
+  if (highest.value > kNodesMax) {
     return std::unexpected{fmt::format("the simulator shows members 1 to {}, and one has number {}",
                                        kNodesMax, highest.value)};
   }
-  World world{options_like(options)};
+  World world{options_like(options, highest)};
   world.schedule_ = Schedule{world.options_.seed};
   world.journal_ = std::move(journal);
   Host& at = world.place(options.self);

@@ -128,6 +128,19 @@ NodeTimes draw_node(const WorkloadOptions& workload) {
   return node;
 }
 
+/// What minor 5 has added to Raft.
+void draw_whole_raft(WorldOptions& options) {
+  options.node.minor = raft::kWholeRaftSince;
+  options.faults.change_every = maybe_every(seconds(4), milliseconds(100));
+  if (options.faults.change_every != Duration{0}) {
+    options.node.founders = options.nodes;
+    options.nodes += number(0, 3);
+  }
+  options.faults.transfer_every = maybe_every(seconds(4), milliseconds(200));
+  options.node.leases = coin();
+  options.workload.session_ppm = maybe_ppm(250'000, 1'000'000);
+}
+
 WorldOptions draw_world() {
   WorldOptions options;
   // Another seed is a different world, so a smaller seed would not help.
@@ -149,6 +162,7 @@ WorldOptions draw_world() {
   options.clock.wall_offset_max = coin() ? seconds(10) : Duration{0};
   options.workload = draw_workload();
   options.node = draw_node(options.workload);
+  if (coin()) draw_whole_raft(options);
   SNOWFLK_ASSERT(!invalid(options));
   return options;
 }
