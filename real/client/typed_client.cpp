@@ -146,6 +146,26 @@ NodeAnswer without_error(NodeAnswer answer) {
   return answer;
 }
 
+using Request = std::span<const std::string_view>;
+
+/// In a session, the cluster carries a write out once, however often it is sent.
+struct ClientSession {
+  std::string id{};  // empty: there is none
+  u64 sequence = 1;  // of the present call
+  [[nodiscard]] bool is_open() const { return !id.empty(); }
+};
+
+/// No reply of a user's type begins so in a session (core/machine/replica.cpp).
+bool ends_session(std::string_view error) {
+  return error.starts_with("NOSESSION ") || error.starts_with("OUTDATED ");
+}
+
+/// Whether a node has refused SNOWFLK.CALL itself.
+bool knows_no_calls(std::string_view error) {
+  return error.starts_with("ERR unknown command 'SNOWFLK.CALL'") ||
+         error.starts_with("ERR not all members know this command");
+}
+
 }  // namespace
 
 struct AnyClient::State {
@@ -154,6 +174,7 @@ struct AnyClient::State {
   Duration timeout;
   std::optional<real::RespClient> connection;
   bool reserves_codes = false;  // as the node of `connection` has said
+  ClientSession session{};
 
   /// How long to wait for an answer that another node could give as well.
   [[nodiscard]] Duration wait(const CallTime& time) const {
@@ -190,24 +211,98 @@ struct AnyClient::State {
     return info->text.contains(line) ? ErrorKind::refused : ErrorKind::command;
   }
 
-  /// Asks the current node. After a failure, the command may be sent again; else this throws.
-  NodeAnswer ask(const CommandShape& shape, std::span<const std::string_view> request,
-                 const CallTime& time) {
+  NodeAnswer read(Request request, const CallTime& time) {
     if (!connection) {
       if (auto info = connect(time); !info) return info;
-    } else if (!shape.reads) {
-      // A write that was sent cannot go to another node. So this one must first show that it has
-      // not been paused, and has not closed the connection, since the last call.
-      if (auto pong = without_error(connection->call({"PING"}, wait(time))); !pong) return pong;
     }
-    NodeAnswer reply = connection->call(request, shape.reads ? wait(time) : time.left());
+    NodeAnswer reply = connection->call(request, wait(time));
+    if (reply && reply->is_error() && kind_of(reply->text, time) == ErrorKind::command) {
+      throw CommandError{reply->text};
+    }
+    return without_error(std::move(reply));
+  }
+
+  /// Opens a session if there is none. A node answers that, or a PING, before it gets a write: it
+  /// may have been paused, or have closed the connection, since the last call.
+  NodeAnswer prepare_write(const CallTime& time) {
+    if (!connection) {
+      if (auto info = connect(time); !info || session.is_open()) return info;
+    }
+    if (session.is_open()) return without_error(connection->call({"PING"}, wait(time)));
+    NodeAnswer opened = connection->call({"SNOWFLK.SESSION", "OPEN"}, wait(time));
+    if (opened && opened->kind == Kind::integer) session = {.id = std::to_string(opened->integer)};
+    if (!opened || !opened->is_error()) return opened;
+    // The cluster has an older version, or a full disk that still takes deletions.
+    const bool has_none = machine::kind_told_by(opened->text) == ErrorKind::command ||
+                          opened->text.starts_with("MISCONF");
+    return has_none ? opened : without_error(std::move(opened));
+  }
+
+  NodeAnswer write_without_session(Request request, const CallTime& time) {
+    NodeAnswer reply = connection->call(request, time.left());
     if (reply && !reply->is_error()) return reply;
     const std::string why = reply ? reply->text : reply.error().text;
     const ErrorKind kind = reply ? kind_of(why, time) : ErrorKind::unknown;
     if (kind == ErrorKind::command) throw CommandError{why};
-    if (kind == ErrorKind::refused || shape.reads) return std::unexpected{real::Failure{why}};
+    if (kind == ErrorKind::refused) return std::unexpected{real::Failure{why}};
     leave();
-    throw OutcomeUnknown{shape.name + ": " + why};
+    throw OutcomeUnknown{std::string{request.front()} + ": " + why};
+  }
+
+  /// `doubt`: why an earlier attempt of this call may have been carried out; empty: none can.
+  NodeAnswer write_in_session(Request request, const CallTime& time, std::string& doubt) {
+    const std::string sequence = std::to_string(session.sequence);
+    std::vector<std::string_view> call{"SNOWFLK.CALL", session.id, sequence};
+    call.insert(call.end(), request.begin(), request.end());
+    NodeAnswer reply = connection->call(call, wait(time));
+    if (reply && !reply->is_error()) return reply;
+    const std::string why = reply ? reply->text : reply.error().text;
+    const ErrorKind kind = reply ? machine::kind_told_by(why) : ErrorKind::unknown;
+    if (kind == ErrorKind::unknown) doubt = why;
+    if (reply && ends_session(why)) {
+      session = {};
+      if (!doubt.empty()) throw OutcomeUnknown{std::string{request.front()} + ": " + why};
+    } else if (kind == ErrorKind::command && !knows_no_calls(why)) {
+      throw CommandError{why};
+    }
+    return std::unexpected{real::Failure{why}};
+  }
+
+  NodeAnswer write(Request request, const CallTime& time, std::string& doubt) {
+    try {
+      if (auto ready = prepare_write(time); !ready) return ready;
+    } catch (const CommandError& other_type) {
+      if (doubt.empty()) throw;
+      return std::unexpected{real::Failure{other_type.what()}};
+    }
+    return session.is_open() ? write_in_session(request, time, doubt)
+                             : write_without_session(request, time);
+  }
+
+  /// Asks one node after the other. Each failure allows another attempt; all other ends throw.
+  wire::RespValue ask(const CommandShape& shape, Request request) {
+    CallTime time{timeout};
+    std::string why = "no node could be reached";
+    std::string doubt;
+    while (time.left() > Duration{0}) {
+      const Instant begun = real::monotonic_now();
+      NodeAnswer reply = shape.reads ? read(request, time) : write(request, time, doubt);
+      if (reply) return std::move(*reply);
+      if (connection) why = reply.error().text;
+      if (ends_session(reply.error().text)) continue;
+      time.end_turn(begun);
+      leave();
+      std::this_thread::sleep_for(std::chrono::nanoseconds{kPause.value});
+    }
+    if (!doubt.empty()) throw OutcomeUnknown{shape.name + ": " + doubt};
+    if (knows_no_calls(why)) session = {};
+    throw Unavailable{shape.name + ": " + why};
+  }
+
+  /// If this fails, the session expires later.
+  void close_session() {
+    if (!connection || !session.is_open()) return;
+    static_cast<void>(connection->call({"SNOWFLK.SESSION", "CLOSE", session.id}, kPause));
   }
 
   void leave() {
@@ -222,7 +317,9 @@ AnyClient::AnyClient(const AnyType& type, const std::vector<std::string>& addres
                        .nodes = NodeRound{addresses},
                        .timeout = milliseconds(patience.count()),
                        .connection = {}}) {}
-AnyClient::~AnyClient() = default;
+AnyClient::~AnyClient() {
+  if (state_) state_->close_session();
+}
 AnyClient::AnyClient(AnyClient&&) noexcept = default;
 AnyClient& AnyClient::operator=(AnyClient&&) noexcept = default;
 
@@ -230,18 +327,9 @@ Received AnyClient::call(std::size_t command, const std::vector<std::string>& wo
   const CommandShape& shape = state_->type.commands()[command];
   std::vector<std::string_view> request{shape.name};
   request.insert(request.end(), words.begin(), words.end());
-  CallTime time{state_->timeout};
-  std::string why = "no node could be reached";
-  while (time.left() > Duration{0}) {
-    const Instant begun = real::monotonic_now();
-    NodeAnswer reply = state_->ask(shape, request, time);
-    if (reply) return received(std::move(*reply));
-    if (state_->connection) why = reply.error().text;
-    time.end_turn(begun);
-    state_->leave();
-    std::this_thread::sleep_for(std::chrono::nanoseconds{kPause.value});
-  }
-  throw Unavailable{shape.name + ": " + why};
+  // However a call ends, the next one has another number.
+  if (!shape.reads) state_->session.sequence += 1;
+  return received(state_->ask(shape, request));
 }
 
 }  // namespace snowflk

@@ -25,9 +25,22 @@ struct Bell {
 };
 
 constexpr std::chrono::seconds kBellPatience{30};
+using StagedRequests = std::vector<std::string>;
+constexpr const char* kExpired = "NOSESSION the session has expired, or was never opened";
 constexpr std::string_view kReservesCodes = "error_codes:reserved\r\n";
 
+/// The words of a request, without their lengths.
+std::string words_in(std::string_view request) {
+  std::string words;
+  for (std::size_t at = 0; at < request.size(); at = request.find('\n', at) + 1) {
+    if (request[at] == '*' || request[at] == '$') continue;
+    words += std::string{words.empty() ? "" : " "}.append(request, at, request.find('\r', at) - at);
+  }
+  return words;
+}
+
 /// Speaks as a node with a Bell does. It answers each write with the number of writes it has got.
+/// It knows no sessions until it is told to.
 class StagedNode {
  public:
   /// `info`: the lines of INFO besides the type.
@@ -57,6 +70,20 @@ class StagedNode {
   void fail_next_write(std::string error) {
     const std::lock_guard lock{mutex_};
     errors_.push_back(std::move(error));
+  }
+  /// From now on, it opens the sessions 71, 72, 73 and so on.
+  void open_sessions() {
+    const std::lock_guard lock{mutex_};
+    refusal_of_sessions_.clear();
+  }
+  void refuse_sessions(std::string error) {
+    const std::lock_guard lock{mutex_};
+    refusal_of_sessions_ = std::move(error);
+  }
+  /// The writes and the requests about sessions so far, each as its words.
+  std::vector<std::string> requests() {
+    const std::lock_guard lock{mutex_};
+    return requests_;
   }
   void close_connections() {
     const std::lock_guard lock{mutex_};
@@ -89,6 +116,12 @@ class StagedNode {
   }
 
   std::string reply_to(std::string_view request) {
+    if (request.contains("SNOWFLK") || request.contains("ring"))
+      requests_.push_back(words_in(request));
+    if (request.contains("SNOWFLK.SESSION")) {
+      if (!refusal_of_sessions_.empty()) return "-" + refusal_of_sessions_ + "\r\n";
+      return ":" + std::to_string(++last_session_) + "\r\n";
+    }
     if (request.contains("ring")) {
       writes_ += 1;
       if (!errors_.empty()) {
@@ -107,6 +140,9 @@ class StagedNode {
   std::mutex mutex_;
   std::vector<Fd> connections_;
   std::deque<std::string> errors_;
+  std::string refusal_of_sessions_ = "ERR unknown command 'SNOWFLK.SESSION'";
+  std::vector<std::string> requests_;
+  int last_session_ = 70;
   int writes_ = 0;
   bool paused_ = false;
   std::jthread thread_;
@@ -156,7 +192,7 @@ TEST_CASE("a connection that was closed before a write leaves no doubt about it"
   CHECK(bell(Ring{}) == 2);
 }
 
-TEST_CASE("a client never sends a write again whose outcome is unknown") {
+TEST_CASE("without a session, a client never sends a write again whose outcome is unknown") {
   StagedNode node{GENERATE(as<std::string_view>{}, kReservesCodes, "")};
   node.fail_next_write(GENERATE(as<std::string>{}, "", "TIMEOUT outcome unknown"));
   Client<Bell> bell{{node.address()}, kBellPatience};
@@ -194,6 +230,109 @@ TEST_CASE("a client tells the errors of a type from those of an older server") {
     writes += 2;
     CHECK(bell(Ring{}) == writes);
   }
+}
+
+TEST_CASE("a client numbers its writes in one session, and closes it") {
+  StagedNode node;
+  node.open_sessions();
+  {
+    Client<Bell> bell{{node.address()}, kBellPatience};
+    CHECK(bell(Rung{}) == 0);
+    CHECK(node.requests().empty());
+    CHECK(bell(Ring{}) == 1);
+    node.fail_next_write("ERR NOSESSION is what the type says");
+    CHECK_THROWS_AS(bell(Ring{}), CommandError);
+    CHECK(bell(Ring{}) == 3);
+  }
+  node.writes();  // It takes what has come.
+  CHECK(node.requests() == StagedRequests{"SNOWFLK.SESSION OPEN", "SNOWFLK.CALL 71 1 ring",
+                                          "SNOWFLK.CALL 71 2 ring", "SNOWFLK.CALL 71 3 ring",
+                                          "SNOWFLK.SESSION CLOSE 71"});
+}
+
+TEST_CASE("a client sends a call whose outcome is unknown to the next node, with its number") {
+  StagedNode first;
+  StagedNode second;
+  first.open_sessions();
+  first.fail_next_write(GENERATE(as<std::string>{}, "", "TIMEOUT outcome unknown"));
+  Client<Bell> bell{{first.address(), second.address()}, kBellPatience};
+  SECTION("and returns the reply") { CHECK(bell(Ring{}) == 1); }
+  SECTION("and throws the error of the type") {
+    second.fail_next_write("ERR unknown command");
+    CHECK_THROWS_AS(bell(Ring{}), CommandError);
+  }
+  CHECK(second.requests() == StagedRequests{"SNOWFLK.CALL 71 1 ring"});
+}
+
+TEST_CASE("a client renews an expired session in silence") {
+  StagedNode node;
+  node.open_sessions();
+  Client<Bell> bell{{node.address()}, kBellPatience};
+  CHECK(bell(Ring{}) == 1);
+  node.fail_next_write("BUSY snowflk proposal queue full");
+  node.fail_next_write(kExpired);
+  CHECK(bell(Ring{}) == 4);
+  CHECK(node.requests() == StagedRequests{"SNOWFLK.SESSION OPEN", "SNOWFLK.CALL 71 1 ring",
+                                          "SNOWFLK.CALL 71 2 ring", "SNOWFLK.CALL 71 2 ring",
+                                          "SNOWFLK.SESSION OPEN", "SNOWFLK.CALL 72 1 ring"});
+}
+
+TEST_CASE("a call whose outcome is unknown never moves to a new session") {
+  StagedNode node;
+  node.open_sessions();
+  node.fail_next_write("TIMEOUT outcome unknown");
+  node.fail_next_write(GENERATE(as<std::string>{}, kExpired, "OUTDATED it had a later call"));
+  Client<Bell> bell{{node.address()}, kBellPatience};
+  CHECK_THROWS_AS(bell(Ring{}), OutcomeUnknown);
+  CHECK(node.writes() == 2);
+  CHECK(bell(Ring{}) == 3);
+  CHECK(node.requests().back() == "SNOWFLK.CALL 72 1 ring");
+}
+
+TEST_CASE("no refusal ends the doubt about a call") {
+  StagedNode node;
+  node.open_sessions();
+  const std::string refusal = GENERATE(as<std::string>{}, "CLUSTERDOWN No Raft leader",
+                                       "ERR unknown command 'SNOWFLK.CALL'");
+  node.fail_next_write("");
+  for (int i = 0; i < 100; ++i) node.fail_next_write(refusal);
+  Client<Bell> bell{{node.address()}, std::chrono::milliseconds{1000}};
+  CHECK_THROWS_AS(bell(Ring{}), OutcomeUnknown);
+  const StagedRequests requests = node.requests();
+  CHECK(requests.size() > 2);
+  CHECK(std::ranges::count(requests, "SNOWFLK.CALL 71 1 ring") + 1 == std::ssize(requests));
+}
+
+TEST_CASE("a node of another type does not end the doubt about a call") {
+  StagedNode first;
+  const StagedNode other{"type:Gong\r\n"};
+  first.open_sessions();
+  first.fail_next_write("");
+  Client<Bell> bell{{first.address(), other.address()}, kBellPatience};
+  CHECK(bell(Ring{}) == 2);
+  CHECK(first.requests().back() == "SNOWFLK.CALL 71 1 ring");
+}
+
+TEST_CASE("a client writes without a session while none can be opened") {
+  StagedNode node;
+  node.refuse_sessions(GENERATE(as<std::string>{}, "ERR unknown command",
+                                "ERR not all members know this command: upgrade member 3 first",
+                                "MISCONF snowflk disk is full: delete keys, or make room"));
+  Client<Bell> bell{{node.address()}, kBellPatience};
+  CHECK(bell(Ring{}) == 1);
+  CHECK(node.requests().back() == "ring");
+  node.open_sessions();
+  CHECK(bell(Ring{}) == 2);
+  CHECK(node.requests().back() == "SNOWFLK.CALL 71 1 ring");
+}
+
+TEST_CASE("a client waits for its session while there is no leader") {
+  StagedNode node;
+  node.refuse_sessions(
+      GENERATE(as<std::string>{}, "CLUSTERDOWN No Raft leader", "TIMEOUT outcome unknown"));
+  Client<Bell> bell{{node.address()}, std::chrono::milliseconds{200}};
+  CHECK_THROWS_AS(bell(Ring{}), Unavailable);
+  CHECK(node.writes() == 0);
 }
 
 TEST_CASE("the addresses of a host are dialled until one accepts") {

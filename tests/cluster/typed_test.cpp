@@ -1,9 +1,11 @@
 // Real clusters that replicate a type of a user's, and programs of other types that meet them.
 #include <signal.h>
 
+#include <atomic>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <thread>
 
 #include "real/disk/type_file.hpp"
 #include "snowflk/client.hpp"
@@ -60,13 +62,39 @@ TEST_CASE("a counter survives its leader, and its C++ client finds the next one"
   CHECK(counter(Add{5}) == 5);
   cluster.kill(cluster.leader());
   CHECK(counter(Get{}) == 5);
-  std::int64_t total = 0;
-  try {
-    total = counter(Add{2});
-  } catch (const OutcomeUnknown&) {  // It had asked the leader that was killed.
-    total = counter(Get{});
+  CHECK(counter(Add{2}) == 7);
+}
+
+TEST_CASE("each call of C++ clients counts once, although leaders are killed meanwhile") {
+  TestCluster cluster{{}, "counter"};
+  INFO(cluster.logs());
+  const std::vector<std::string> addresses = addresses_of(cluster.nodes());
+  std::atomic<std::int64_t> answered = 0;
+  std::atomic<int> failed = 0;
+  std::vector<std::jthread> clients(4);
+  for (std::jthread& client : clients) {
+    client = std::jthread{[&](const std::stop_token& stop) {
+      Client<Counter> counter{addresses, std::chrono::seconds{60}};
+      try {
+        for (; !stop.stop_requested(); ++answered) counter(Add{1});
+      } catch (const std::exception&) {
+        ++failed;
+      }
+    }};
   }
-  CHECK((total == 5 || total == 7));
+  const auto goes_on = [&] {
+    return wait_until(seconds(60), [&, from = answered.load()] { return answered > from + 50; });
+  };
+  for (int kills = 0; kills < 3; ++kills) {
+    REQUIRE(goes_on());
+    LocalNode& leader = cluster.leader();
+    cluster.kill(leader);
+    REQUIRE(goes_on());
+    cluster.start(leader);
+  }
+  clients.clear();
+  CHECK(failed == 0);
+  CHECK(Client<Counter>{addresses, std::chrono::seconds{20}}(Get{}) == answered);
 }
 
 TEST_CASE("a program of another type is refused by clients, peers and directories, by name") {

@@ -3,8 +3,8 @@
 //   snowflk::Client<Counter> counter{{"127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"}};
 //   std::int64_t total = counter(Add{5});
 //
-// It asks one node at a time, and another if that one is silent or refuses. It never sends a write
-// again that may have been carried out. For one thread.
+// It asks one node at a time, and another if that one is silent or refuses. A write runs at most
+// once: it is sent again only in a session, which gives the first reply. For one thread.
 #pragma once
 
 #include <chrono>
