@@ -1,10 +1,7 @@
 // Which actions are possible in a world. stepper.cpp carries them out.
 #include "sim/search/exhaustive/action.hpp"
 
-#include <bit>
-
 #include "core/raft/events.hpp"
-#include "core/raft/quorum.hpp"
 
 namespace snowflk::sim::exhaustive {
 namespace {
@@ -19,22 +16,21 @@ void add(const SmallNode& node, Action action, std::vector<Action>& into) {
   into.push_back(action);
 }
 
-void actions_of_node(const SmallWorld& world, const Bounds& bounds, u8 at,
-                     std::vector<Action>& into) {
-  const SmallNode& node = world.nodes[at];
-  if (node.crashes > 0) {
-    into.push_back({.kind = ActionKind::crash_losing, .node = at});
-    if (node.doomed != 0) into.push_back({.kind = ActionKind::crash_keeping, .node = at});
+/// A node asks no more voters than it needs to win. One answer is enough to learn of a newer term.
+void campaigns(const SmallNode& node, u8 at, const SmallConfiguration& members,
+               std::vector<Action>& into) {
+  const u32 self = 1U << at;
+  if (members.is_majority(self)) {
+    if (!leads(node)) add(node, {.kind = ActionKind::campaign, .node = at}, into);
+    return;
   }
-  if (leads(node) && world.entries > 0) add(node, {.kind = ActionKind::propose, .node = at}, into);
-  if (leads(node) && world.heartbeats > 0) {
-    into.push_back({.kind = ActionKind::heartbeat, .node = at});
-  }
-  if (node.now.term >= bounds.terms) return;
-  // This many answers are enough to win, and one is enough to learn of a newer term.
-  const int others = static_cast<int>(raft::majority(bounds.nodes)) - 1;
-  for (u32 asked = 1; asked < 1U << bounds.nodes; ++asked) {
-    if ((asked >> at & 1U) != 0 || std::popcount(asked) > others) continue;
+  const u32 others = members.voting() & ~self;
+  for (u32 asked = 1; asked <= others; ++asked) {
+    bool is_needless = (asked & ~others) != 0;
+    for (u32 one = 1; one <= asked && !is_needless; one <<= 1U) {
+      is_needless = (asked & one) != 0 && members.is_majority((asked ^ one) | self);
+    }
+    if (is_needless) continue;
     add(node,
         {.kind = ActionKind::campaign,
          .node = at,
@@ -42,6 +38,41 @@ void actions_of_node(const SmallWorld& world, const Bounds& bounds, u8 at,
          .steps_down = leads(node)},
         into);
   }
+}
+
+/// A node that was removed never comes back. Raft itself refuses the changes that are not safe now.
+void changes(const SmallWorld& world, u8 nodes, u8 at, std::vector<Action>& into) {
+  const SmallNode& node = world.nodes[at];
+  const SmallConfiguration now = configuration_of(world, nodes, at);
+  if (now.outgoing != 0) return;
+  u32 removed = 0;
+  for (u8 index = 0; index < node.now.log.size; ++index) {
+    removed |= configuration_at(world, nodes, node.now.log, index).members & ~u32{now.members};
+  }
+  for (u8 moved = 1; moved < 1U << nodes; ++moved) {
+    if ((moved & removed) != 0 || changed(now, moved).voters == 0) continue;
+    add(node, {.kind = ActionKind::change, .node = at, .asked = moved}, into);
+  }
+}
+
+void actions_of_node(const SmallWorld& world, const Bounds& bounds, u8 at,
+                     std::vector<Action>& into) {
+  const SmallNode& node = world.nodes[at];
+  if (node.crashes > 0) {
+    into.push_back({.kind = ActionKind::crash_losing, .node = at});
+    if (node.doomed != 0) into.push_back({.kind = ActionKind::crash_keeping, .node = at});
+  }
+  // A leader whose removal is committed hands over, and takes nothing new.
+  const SmallConfiguration members = configuration_of(world, bounds.nodes, at);
+  const bool takes =
+      leads(node) && ((members.voting() >> at & 1U) != 0 ||
+                      members != configuration_at(world, bounds.nodes, node.now.log, node.commit));
+  if (takes && world.entries > 0) add(node, {.kind = ActionKind::propose, .node = at}, into);
+  if (takes && world.changes > 0) changes(world, bounds.nodes, at, into);
+  if (leads(node) && world.heartbeats > 0) {
+    into.push_back({.kind = ActionKind::heartbeat, .node = at});
+  }
+  if (node.now.term < bounds.terms) campaigns(node, at, members, into);
 }
 
 void arrivals(const SmallNode& node, const SmallMessage& message, Action action,

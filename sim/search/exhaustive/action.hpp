@@ -19,6 +19,7 @@ enum class ActionKind : u8 {
   drop,           // the network drops the oldest message from `other` to `node`
   duplicate,      // like deliver, but a copy stays on the link
   overtake,       // like deliver, but takes the message at `position`
+  change,         // the leader `node` moves the nodes in the mask `asked`: see changed()
 };
 
 struct Action {

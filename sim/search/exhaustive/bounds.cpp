@@ -26,21 +26,33 @@ std::array<Range, 9> ranges_of(const Bounds& b) {
           Range{"entries_per_message", b.entries_per_message, 1, kEntriesPerMessageMax}};
 }
 
+std::optional<std::string> why_outside(const Range& range) {
+  if (range.value >= range.least && range.value <= range.most) return std::nullopt;
+  return fmt::format("{}: expected {} to {}, found {}", range.name, range.least, range.most,
+                     range.value);
+}
+
 }  // namespace
 
 std::optional<std::string> why_not(const Bounds& bounds) {
   for (const Range& range : ranges_of(bounds)) {
-    if (range.value >= range.least && range.value <= range.most) continue;
-    return fmt::format("{}: expected {} to {}, found {}", range.name, range.least, range.most,
-                       range.value);
+    if (auto why = why_outside(range)) return why;
   }
-  return std::nullopt;
+  if (auto why = why_outside({"changes", bounds.changes, 0, kChangesMax})) return why;
+  if (bounds.changes == 0 && (bounds.newcomers != 0 || !bounds.joint_changes)) {
+    return "changes: newcomers and single changes need at least one";
+  }
+  return why_outside({"newcomers", bounds.newcomers, 0, bounds.nodes - 1U});
 }
 
 std::string print(const Bounds& bounds) {
   std::string text;
   for (const Range& range : ranges_of(bounds)) {
     text += fmt::format("{}={} ", range.name, range.value);
+  }
+  if (bounds.changes > 0) {
+    text += fmt::format("changes={} newcomers={} joint={} ", bounds.changes, u32{bounds.newcomers},
+                        bounds.joint_changes ? "yes" : "no");
   }
   return text + fmt::format("old_messages={} symmetry={}", bounds.old_messages ? "yes" : "no",
                             bounds.symmetry ? "yes" : "no");

@@ -14,8 +14,11 @@ inline constexpr u32 kTermsMax = 8;
 inline constexpr u32 kEntriesMax = 6;
 inline constexpr u32 kFaultsMax = 15;  // of each kind
 inline constexpr u32 kEntriesPerMessageMax = 4;
-/// A log holds the clients' entries and one no-op per term.
-inline constexpr u32 kLogMax = kTermsMax + kEntriesMax;
+inline constexpr u32 kChangesMax = 3;
+/// A change has a joint configuration and a new one.
+inline constexpr u32 kConfigurationsMax = 2 * kChangesMax;
+/// A log holds those, the clients' entries and one no-op per term.
+inline constexpr u32 kLogMax = kTermsMax + kEntriesMax + kConfigurationsMax;
 /// The number of messages that fit on a link. The search does not go on from a state that needs
 /// more. It counts such steps, and is then not complete.
 inline constexpr u32 kLinkMax = 12;
@@ -32,6 +35,9 @@ struct Bounds {
   u32 entries_per_message = 1;
   bool old_messages = false;  // also delivers messages of terms older than the receiver's
   bool symmetry = true;       // states that differ only in the nodes' names count as one
+  u32 changes = 0;            // of the configuration, by all leaders together
+  u8 newcomers = 0;           // the last so many nodes are no members at first
+  bool joint_changes = true;  // as in raft::Options
   friend bool operator==(const Bounds&, const Bounds&) = default;
 };
 

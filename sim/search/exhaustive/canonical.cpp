@@ -45,7 +45,9 @@ u64 signature(const SmallWorld& world, u8 nodes, u8 id) {
   }
   add(in);
   add(out);
-  return sum;
+  if (world.newcomers == 0) return sum;
+  // Founders keep the first places: no renaming makes one a newcomer.
+  return sum >> 1U | u64{id >= nodes - world.newcomers} << 63U;
 }
 
 using Signatures = std::array<u64, kNodesMax>;
@@ -91,6 +93,7 @@ void Canonical::encode_in(const SmallWorld& world, const Order& order) {
   put(both(world.entries, 4, world.drops));
   put(both(world.duplicates, 4, world.overtakes));
   put(world.heartbeats);
+  if (bounds_.changes > 0) put_configurations(world);
   put_log(world.committed);
   for (u8 i = 0; i < world.committed.size; ++i) put(world.committed_in[i]);
   for (u32 term = 1; term <= bounds_.terms; ++term) put(place(world.leader_of[term]));
@@ -105,19 +108,26 @@ void Canonical::encode_in(const SmallWorld& world, const Order& order) {
   }
 }
 
+void Canonical::put_configurations(const SmallWorld& world) {
+  put(both(world.changes, 4, world.configurations.size));
+  for (const SmallConfiguration& each : world.configurations) {
+    for (const u8 part : {each.members, each.voters, each.outgoing}) put_mask(part);
+  }
+}
+
+void Canonical::put_mask(u8 nodes) {
+  u32 places = 0;
+  for (u8 at = 0; at < bounds_.nodes; ++at) places |= both(0, at, u32{nodes} >> order_[at] & 1U);
+  put(places);
+}
+
 void Canonical::put_node(const SmallWorld& world, u8 id) {
   const SmallNode& node = world.nodes[id];
   put(both(both(node.down, 1, node.doomed), 2, both(node.role, 2, node.crashes)));
   put(both(node.now.term, 5, place(node.now.vote)));
   put(both(node.commit, 5, place(node.leader_of_term)));
   put_log(node.now.log);
-  if (role_of(node) == Role::candidate) {
-    u32 votes = 0;
-    for (u8 at = 0; at < bounds_.nodes; ++at) {
-      votes |= both(0, at, u32{node.votes} >> order_[at] & 1U);
-    }
-    put(votes);
-  }
+  if (role_of(node) == Role::candidate) put_mask(node.votes);
   if (role_of(node) == Role::leader) {
     for (u8 at = 0; at < bounds_.nodes; ++at) {
       const Belief& belief = node.beliefs[order_[at]];
@@ -237,6 +247,16 @@ void read_beliefs(Reader& in, u8 nodes, u8 id, SmallNode& node) {
   }
 }
 
+void read_configurations(Reader& in, SmallWorld& world) {
+  const u8 counts = in.next();
+  world.changes = counts & 15U;
+  for (u8 left = counts >> 4U; left > 0; --left) {
+    SmallConfiguration each;
+    for (u8* part : {&each.members, &each.voters, &each.outgoing}) *part = in.next();
+    world.configurations.push(each);
+  }
+}
+
 void read_node(Reader& in, u8 nodes, u8 id, SmallNode& node) {
   const u8 flags = in.next();
   node.down = flags & 1U;
@@ -276,6 +296,8 @@ void Canonical::decode(std::span<const u8> bytes, SmallWorld& world) const {
   world.duplicates = second & 15U;
   world.overtakes = second >> 4U;
   world.heartbeats = in.next();
+  world.newcomers = bounds_.newcomers;
+  if (bounds_.changes > 0) read_configurations(in, world);
   world.committed = read_log(in);
   for (u8 i = 0; i < world.committed.size; ++i) world.committed_in[i] = in.next();
   world.leader_of.fill(kNobody);

@@ -25,6 +25,8 @@ class Canonical {
 
  private:
   void encode_in(const SmallWorld& world, const Order& order);
+  void put_configurations(const SmallWorld& world);
+  void put_mask(u8 nodes);
   void put_node(const SmallWorld& world, u8 id);
   void put_persistent(const Persistent& held);
   void put_log(const SmallLog& log);

@@ -1,21 +1,35 @@
 #include "sim/search/exhaustive/convert.hpp"
 
+#include <algorithm>
+
 #include "core/base/assert.hpp"
 
 namespace snowflk::sim::exhaustive {
 
-u8 small(const raft::EntryInfo& entry) {
-  return static_cast<u8>(entry.term.value * 2 + (entry.kind == raft::EntryKind::no_op ? 1 : 0));
-}
-
 raft::EntryInfo entry_info(u8 entry) {
+  const raft::EntryKind plain =
+      (entry & 1U) != 0 ? raft::EntryKind::no_op : raft::EntryKind::command;
   return raft::EntryInfo{
       .term = Term{term_of_entry(entry)},
       .size = 0,
-      .kind = (entry & 1U) != 0 ? raft::EntryKind::no_op : raft::EntryKind::command};
+      .kind = configuration_of_entry(entry) != 0 ? raft::EntryKind::configuration : plain};
 }
 
-SmallMessage small(const raft::Message& message, const raft::Log& log) {
+raft::Configuration expanded(const SmallConfiguration& configuration) {
+  std::vector<raft::Member> members;
+  for (u8 id = 0; id < kNodesMax; ++id) {
+    const auto is_in = [&](u32 part) { return (part >> id & 1U) != 0; };
+    if (!is_in(configuration.members)) continue;
+    members.push_back({.id = node_id(id),
+                       .is_voter = is_in(configuration.voters),
+                       .is_outgoing = is_in(configuration.outgoing)});
+  }
+  auto made = raft::Configuration::of(std::move(members), NodeId{kNodesMax});
+  SNOWFLK_ASSERT(made.has_value());
+  return *std::move(made);
+}
+
+SmallMessage small(const raft::Message& message, const SmallLog& log) {
   SmallMessage out;
   std::visit(Overloaded{
                  [&](const raft::RequestVote& m) {
@@ -34,7 +48,7 @@ SmallMessage small(const raft::Message& message, const raft::Log& log) {
                    out.commit = small(m.leader_commit);
                    SNOWFLK_ASSERT(m.entry_count <= kEntriesPerMessageMax);
                    for (u32 i = 1; i <= m.entry_count; ++i) {
-                     out.entries.push(small(log.entry(m.prev_log_index + i)));
+                     out.entries.push(log.at[m.prev_log_index.value + i - 1]);
                    }
                  },
                  [&](const raft::AppendEntriesReply& m) {
@@ -103,45 +117,88 @@ Belief belief_of(const raft::Progress& progress) {
   return belief;
 }
 
+/// 1 + the place of `configuration` in the world, which gets it if it is new.
+u32 number_in(SmallWorld& world, const raft::Configuration& configuration) {
+  SmallConfiguration made;
+  for (const raft::Member& member : configuration.members()) {
+    const auto bit = static_cast<u8>(1U << small(member.id));
+    made.members |= bit;
+    if (member.is_voter) made.voters |= bit;
+    if (member.is_outgoing) made.outgoing |= bit;
+  }
+  auto& known = world.configurations;
+  const auto place = static_cast<u32>(std::ranges::find(known, made) - known.begin());
+  SNOWFLK_ASSERT(place < kConfigurationsMax);
+  if (place == known.size) known.push(made);
+  return place + 1;
+}
+
+SmallLog shrunk_log(const raft::Log& log, SmallWorld& world) {
+  SNOWFLK_ASSERT(log.last_index().value <= kLogMax);
+  SmallLog made;
+  for (const raft::EntryInfo& entry : log.entries_from(LogIndex{1})) {
+    made.push(
+        static_cast<u8>(entry.term.value * 2 + (entry.kind == raft::EntryKind::no_op ? 1 : 0)));
+  }
+  for (const raft::Configured& entry : log.configurations()) {
+    made.at[entry.index.value - 1] |= static_cast<u8>(number_in(world, entry.configuration) << 5U);
+  }
+  return made;
+}
+
 }  // namespace
 
-void expand(const SmallNode& node, u8 nodes, raft::State& state) {
+// Raft keeps votes and progress by the places of the members.
+void expand(const SmallWorld& world, u8 nodes, u8 id, raft::State& state) {
+  const SmallNode& node = world.nodes[id];
   state.hard_state = {.current_term = Term{node.now.term}, .voted_for = node_id(node.now.vote)};
   state.log = raft::Log{};
-  for (const u8 entry : node.now.log) state.log.append(entry_info(entry));
+  for (const u8 entry : node.now.log) {
+    state.log.append(entry_info(entry));
+    const u8 number = configuration_of_entry(entry);
+    if (number == 0) continue;
+    state.log.configure(state.log.last_index(), expanded(world.configurations.at[number - 1U]));
+  }
   state.commit_index = LogIndex{node.commit};
   state.role = static_cast<raft::Role>(node.role);
   state.leader = node_id(node.leader);
   state.leader_of_term = node_id(node.leader_of_term);
   state.votes.clear();
-  state.progress.assign(nodes, raft::Progress{});
+  state.progress.clear();
+  const u32 members = configuration_of(world, nodes, id).members;
   for (u32 i = 0; i < nodes; ++i) {
-    if ((node.votes >> i & 1U) != 0) state.votes.add(i);
-    if (state.role == raft::Role::leader) state.progress[i] = progress_of(node.beliefs[i]);
+    if ((members >> i & 1U) == 0) continue;
+    if ((node.votes >> i & 1U) != 0) state.votes.add(state.progress.size());
+    state.progress.push_back(leads(node) ? progress_of(node.beliefs[i]) : raft::Progress{});
   }
 }
 
-bool shrink(const raft::State& state, u8 nodes, SmallNode& node) {
-  Persistent held{.term = small(state.hard_state.current_term),
-                  .vote = small(state.hard_state.voted_for),
-                  .commit = small(state.commit_index),
-                  .log = {}};
-  const raft::Log& log = state.log;
-  SNOWFLK_ASSERT(log.last_index().value <= kLogMax);
-  for (LogIndex i{1}; i <= log.last_index(); i = i.next()) held.log.push(small(log.entry(i)));
-  const bool changed = held.term != node.now.term || held.vote != node.now.vote ||
+bool shrink(const raft::State& state, u8 nodes, u8 id, SmallWorld& world) {
+  SmallNode& node = world.nodes[id];
+  const Persistent held{.term = small(state.hard_state.current_term),
+                        .vote = small(state.hard_state.voted_for),
+                        .commit = small(state.commit_index),
+                        .log = shrunk_log(state.log, world)};
+  const bool differs = held.term != node.now.term || held.vote != node.now.vote ||
                        held.log.size != node.now.log.size || held.log.at != node.now.log.at;
-  if (changed) node.now = held;
+  if (differs) node.now = held;
   node.commit = small(state.commit_index);
   node.role = static_cast<u8>(state.role);
   node.leader = small(state.leader);
   node.leader_of_term = small(state.leader_of_term);
   node.votes = 0;
+  node.beliefs = {};
+  const u32 members = configuration_of(world, nodes, id).members;
+  std::size_t place = 0;
   for (u32 i = 0; i < nodes; ++i) {
-    if (state.votes.contains(i)) node.votes = static_cast<u8>(node.votes | 1U << i);
-    node.beliefs[i] = state.role == raft::Role::leader ? belief_of(state.progress[i]) : Belief{};
+    if ((members >> i & 1U) == 0) continue;
+    // A leader has no use for its votes, and their places change with its configuration.
+    if (!leads(node) && state.votes.contains(place))
+      node.votes = static_cast<u8>(node.votes | 1U << i);
+    if (leads(node)) node.beliefs[i] = belief_of(state.progress[place]);
+    place += 1;
   }
-  return changed;
+  return differs;
 }
 
 }  // namespace snowflk::sim::exhaustive

@@ -21,12 +21,17 @@ bool has(const SmallLog& log, u8 index, u8 entry) {
   return index <= log.size && log.at[index - 1U] == entry;
 }
 
-bool stored_on_majority(const SmallWorld& world, u8 nodes, u8 index, u8 entry) {
+/// The leader has counted by its latest configuration, which may come after the entry. In the same
+/// step it may have appended the next one.
+bool stored_on_majority(const SmallWorld& world, u8 nodes, const SmallLog& log, u8 index) {
   u32 holders = 0;
   for (u32 node = 0; node < nodes; ++node) {
-    if (has(world.nodes[node].stored.log, index, entry)) holders += 1;
+    if (has(world.nodes[node].stored.log, index, log.at[index - 1U])) holders |= 1U << node;
   }
-  return holders * 2 > nodes;
+  for (u8 at = index; at <= log.size; ++at) {
+    if (configuration_at(world, nodes, log, at).is_majority(holders)) return true;
+  }
+  return false;
 }
 
 // "if a server has applied a log entry at a given index to its state machine, no other server will
@@ -38,7 +43,7 @@ std::optional<Broken> note_commits(SmallWorld& world, u8 nodes, u8 at) {
     if (index > world.committed.size) {
       world.committed.push(entry);
       world.committed_in[index - 1U] = node.now.term;
-      if (stored_on_majority(world, nodes, index, entry)) continue;
+      if (stored_on_majority(world, nodes, node.now.log, index)) continue;
       return Broken{.property = "committed_is_stored",
                     .sentence = fmt::format("node {} committed entry {} of term {}, which is not "
                                             "stored on a majority",

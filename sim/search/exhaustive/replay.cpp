@@ -22,10 +22,10 @@ Action named(const Action& action, const Order& order, u8 nodes) {
   return own;
 }
 
-std::string asked_of(const Action& action) {
+std::string names_of(u32 nodes) {
   std::string names;
   for (u32 id = 0; id < kNodesMax; ++id) {
-    if ((u32{action.asked} >> id & 1U) != 0) {
+    if ((nodes >> id & 1U) != 0) {
       names += fmt::format("{}n{}", names.empty() ? "" : ", ", id + 1);
     }
   }
@@ -50,14 +50,35 @@ std::string phrase(const SmallMessage& m) {
                      m.index_term, entries.empty() ? "" : " entries of terms", entries, m.commit);
 }
 
+/// What a node says of its new configuration; empty if it has the same as before.
+std::string other_members(const ReplayStep& step) {
+  const auto number_in = [&](const SmallWorld& world) {
+    u8 number = 0;
+    for (const u8 entry : world.nodes[step.action.node].now.log) {
+      if (configuration_of_entry(entry) != 0) number = configuration_of_entry(entry);
+    }
+    return number;
+  };
+  const u8 number = number_in(step.after);
+  if (number == number_in(step.before)) return {};
+  if (number == 0) return "; its voters are the founders again";
+  const SmallConfiguration& now = step.after.configurations.at[number - 1U];
+  const u32 learners = now.members & ~now.voting();
+  return "; its voters are " + names_of(now.voters) +
+         (now.outgoing == 0 ? "" : " jointly with " + names_of(now.outgoing)) +
+         (learners == 0 ? "" : ", and its learners " + names_of(learners));
+}
+
 std::string deed(const ReplayStep& step) {
   const Action& action = step.action;
   const u32 node = action.node + 1U;
   switch (action.kind) {
     case ActionKind::campaign:
       return fmt::format("n{} {}asks {} whether it can win term {}", node,
-                         action.steps_down ? "steps down, and " : "", asked_of(action),
+                         action.steps_down ? "steps down, and " : "",
+                         action.asked == 0 ? "nobody" : names_of(action.asked),
                          step.before.nodes[action.node].now.term + 1);
+    case ActionKind::change: return fmt::format("n{} changes the members", node);
     case ActionKind::heartbeat: return fmt::format("n{} sends heartbeats", node);
     case ActionKind::propose: return fmt::format("n{} takes a command of a client", node);
     case ActionKind::crash_losing: return fmt::format("n{} crashes", node);
@@ -125,7 +146,7 @@ std::string telling(const ReplayStep& step) {
     text += fmt::format("; it leads term {}", after.now.term);
   }
   if (after.commit > before.commit) text += fmt::format("; it commits up to {}", after.commit);
-  return text;
+  return text + other_members(step);
 }
 
 }  // namespace snowflk::sim::exhaustive

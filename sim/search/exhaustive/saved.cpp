@@ -10,6 +10,7 @@ namespace {
 
 constexpr u64 kMark = 0x65726f6c70786573ULL;  // "sexplore"
 constexpr u64 kVersion = 1;
+constexpr std::size_t kBoundWords = 14;
 constexpr std::size_t kWordsAtOnce = 4096;
 
 u64 little(u64 word) {
@@ -86,7 +87,7 @@ class SavedReader {
   bool ok_ = true;
 };
 
-std::array<u64, 11> words_of(const Bounds& b) {
+std::array<u64, kBoundWords> words_of(const Bounds& b) {
   return {b.nodes,
           b.terms,
           b.entries,
@@ -97,10 +98,13 @@ std::array<u64, 11> words_of(const Bounds& b) {
           b.heartbeats,
           b.entries_per_message,
           b.old_messages ? 1U : 0U,
-          b.symmetry ? 1U : 0U};
+          b.symmetry ? 1U : 0U,
+          b.changes,
+          b.newcomers,
+          b.joint_changes ? 1U : 0U};
 }
 
-Bounds bounds_of(const std::array<u64, 11>& w) {
+Bounds bounds_of(const std::array<u64, kBoundWords>& w) {
   const auto at = [&](std::size_t i) { return static_cast<u32>(w[i]); };
   return Bounds{.nodes = static_cast<u8>(w[0]),
                 .terms = at(1),
@@ -112,7 +116,10 @@ Bounds bounds_of(const std::array<u64, 11>& w) {
                 .heartbeats = at(7),
                 .entries_per_message = at(8),
                 .old_messages = w[9] != 0,
-                .symmetry = w[10] != 0};
+                .symmetry = w[10] != 0,
+                .changes = at(11),
+                .newcomers = static_cast<u8>(w[12]),
+                .joint_changes = w[13] != 0};
 }
 
 void write(const Frontier& frontier, Writer& out) {
@@ -161,7 +168,7 @@ std::expected<Progress, std::string> load(std::string_view build, const Source& 
     return wrong("another build wrote it, and this one may reach other states");
   }
   Progress progress;
-  std::array<u64, 11> words{};
+  std::array<u64, kBoundWords> words{};
   for (u64& word : words) word = in.word();
   progress.bounds = bounds_of(words);
   progress.depth = in.word();

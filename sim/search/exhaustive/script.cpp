@@ -161,6 +161,7 @@ void Script::act(const ReplayStep& step) {
     case ActionKind::crash_losing:
     case ActionKind::crash_keeping:
     case ActionKind::lose:
+    case ActionKind::change:
     case ActionKind::drop: break;
   }
   settle();
@@ -332,6 +333,13 @@ std::string lines_of(const std::vector<Json>& steps) {
 }  // namespace
 
 std::expected<std::string, std::string> scenario_of(const Bounds& bounds, const Replay& replay) {
+  // Real nodes also tell each other who is a member, and a small world has no such messages.
+  const auto is_change = [](const ReplayStep& step) {
+    return step.action.kind == ActionKind::change;
+  };
+  if (bounds.newcomers > 0 || std::ranges::any_of(replay.steps, is_change)) {
+    return std::unexpected("a way with newcomers or a change of the members cannot be replayed");
+  }
   Script script{bounds.nodes};
   for (const ReplayStep& step : replay.steps) {
     if (!script.add(step)) return std::unexpected(script.complaint());

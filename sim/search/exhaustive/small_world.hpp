@@ -5,6 +5,7 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <vector>
 
 #include "core/raft/events.hpp"
@@ -45,14 +46,33 @@ struct Row {
   friend bool operator==(const Row&, const Row&) = default;
 };
 
-/// An entry is encoded as `term * 2 + no_op`. The places after a log's last entry are zero, so logs
-/// can be compared whole.
+/// An entry is encoded as `configuration * 32 + term * 2 + no_op`. `configuration` is 0, or 1 + its
+/// place in SmallWorld::configurations. The places after a log's last entry are zero, so logs can
+/// be compared whole.
 using SmallLog = Row<u8, kLogMax>;
-constexpr u8 term_of_entry(u8 entry) { return static_cast<u8>(entry >> 1U); }
+constexpr u8 term_of_entry(u8 entry) { return static_cast<u8>(entry >> 1U & 15U); }
+constexpr u8 configuration_of_entry(u8 entry) { return static_cast<u8>(entry >> 5U); }
+static_assert(kTermsMax <= 15 && kConfigurationsMax <= 7);
 /// The term of the entry at `index`; 0 for index 0. REQUIRES: index <= log.size.
 inline u8 term_at(const SmallLog& log, u8 index) {
   return index == 0 ? u8{0} : term_of_entry(log.at[index - 1U]);
 }
+
+/// Like raft::Configuration, with a mask of nodes for each part.
+struct SmallConfiguration {
+  u8 members = 0;
+  u8 voters = 0;
+  u8 outgoing = 0;
+
+  [[nodiscard]] u32 voting() const { return u32{voters} | outgoing; }
+  [[nodiscard]] bool is_majority(u32 nodes) const {
+    const auto most_of = [&](u32 part) {
+      return std::popcount(nodes & part) * 2 > std::popcount(part);
+    };
+    return most_of(voters) && (outgoing == 0 || most_of(outgoing));
+  }
+  friend bool operator==(const SmallConfiguration&, const SmallConfiguration&) = default;
+};
 
 /// "Persistent state on all servers", and the commit index that was known when it was written.
 struct Persistent {
@@ -78,7 +98,7 @@ struct SmallMessage {
   friend bool operator==(const SmallMessage&, const SmallMessage&) = default;
 };
 
-/// What a leader believes about one voter, like raft::Progress.
+/// What a leader believes about one member, like raft::Progress.
 struct Belief {
   static constexpr u32 kInflightMax = 4;
   u8 next = 1;
@@ -110,7 +130,12 @@ struct SmallWorld {
   using Link = Row<SmallMessage, kLinkMax>;
   std::array<std::array<Link, kNodesMax>, kNodesMax> links{};  // [from][to], oldest message first
 
+  u8 newcomers = 0;  // as in Bounds
+  /// All that a leader has ever appended, each once.
+  Row<SmallConfiguration, kConfigurationsMax> configurations;
+
   // What may still happen.
+  u8 changes = 0;
   u8 entries = 0;
   u8 drops = 0;
   u8 duplicates = 0;
@@ -123,8 +148,18 @@ struct SmallWorld {
   std::array<u8, kLogMax> committed_in{};  // by index - 1: the leader's term at the first commit
 };
 
+/// The configuration that holds once `log` has the entry at `index`.
+SmallConfiguration configuration_at(const SmallWorld& world, u8 nodes, const SmallLog& log,
+                                    u8 index);
+inline SmallConfiguration configuration_of(const SmallWorld& world, u8 nodes, u8 node) {
+  const SmallLog& log = world.nodes[node].now.log;
+  return configuration_at(world, nodes, log, log.size);
+}
+/// Each node of `moved` goes one step on its way: newcomer, learner, voter, removed.
+SmallConfiguration changed(const SmallConfiguration& from, u8 moved);
+
 /// The worlds in which nothing has happened yet: one for each way to distribute the crashes among
-/// nodes, ignoring their names.
+/// nodes, ignoring the names of founders, and those of newcomers.
 std::vector<SmallWorld> first_worlds(const Bounds& bounds);
 
 }  // namespace snowflk::sim::exhaustive

@@ -15,10 +15,12 @@ constexpr Instant kNow{1'000'000'000'000};
 
 raft::Options options_of(const Bounds& bounds, u32 node) {
   raft::Options options;
-  for (u32 id = 0; id < bounds.nodes; ++id) options.voters.push_back(NodeId{id + 1});
+  for (u32 id = 0; id + bounds.newcomers < bounds.nodes; ++id)
+    options.voters.push_back(NodeId{id + 1});
   options.self = NodeId{node + 1};
   options.entries_per_message_max = bounds.entries_per_message;
   options.inflight_messages_max = Belief::kInflightMax;
+  options.joint_changes = bounds.joint_changes;
   options.check_expensive_invariants = true;
   return options;
 }
@@ -64,15 +66,16 @@ bool Stepper::act(SmallWorld& world, const Action& action) {
   raft::Raft& raft = rafts_[action.node];
   switch (action.kind) {
     case ActionKind::campaign: return campaign(world, action);
+    case ActionKind::change: return change(world, action);
     case ActionKind::heartbeat:
       use_up(world.heartbeats);
-      load(node, action.node);
+      load(world, action.node);
       raft.on_deadline(kNow + raft.options().heartbeat_interval, output_);
       finish(world, action.node);
       return true;
     case ActionKind::propose:
       use_up(world.entries);
-      load(node, action.node);
+      load(world, action.node);
       raft.propose(kNow, raft::EntryKind::command, 0, output_);
       finish(world, action.node);
       return true;
@@ -87,7 +90,15 @@ bool Stepper::act(SmallWorld& world, const Action& action) {
     case ActionKind::overtake: use_up(world.overtakes); break;
     case ActionKind::deliver: break;
   }
-  receive(world, action);
+  return receive(world, action);
+}
+
+bool Stepper::change(SmallWorld& world, const Action& action) {
+  const SmallConfiguration now = configuration_of(world, bounds_.nodes, action.node);
+  load(world, action.node);
+  if (rafts_[action.node].change(kNow, expanded(changed(now, action.asked)), output_)) return false;
+  use_up(world.changes);
+  finish(world, action.node);
   return true;
 }
 
@@ -104,13 +115,14 @@ bool Stepper::campaign(SmallWorld& world, const Action& action) {
     if (role_of(asked) == Role::leader && asked.now.term < term) step_down(world, id);
     asked.down = 0;
   }
-  load(world.nodes[action.node], action.node);
+  load(world, action.node);
   const Duration timeout = raft.options().election_timeout_max;
   if (action.steps_down) raft.on_deadline(kNow + timeout, output_);
   const Instant now = kNow + timeout * 2;
   raft.on_deadline(now, output_);
-  const std::vector<raft::Outgoing> questions = output_.messages;
-  output_.messages.clear();
+  if (raft.role() == Role::follower) return false;  // It may not stand.
+  std::vector<raft::Outgoing> questions;            // An only voter has none.
+  if (raft.role() == Role::pre_candidate) questions.swap(output_.messages);
   for (const raft::Outgoing& question : questions) {
     if ((action.asked >> small(question.to) & 1U) == 0) continue;
     ask(world, action.node, question);
@@ -127,44 +139,51 @@ bool Stepper::campaign(SmallWorld& world, const Action& action) {
 void Stepper::ask(const SmallWorld& world, u8 asker, const raft::Outgoing& question) {
   const u8 asked = small(question.to);
   answer_.clear();
-  expand(world.nodes[asked], bounds_.nodes, state_);
+  expand(world, bounds_.nodes, asked, state_);
   rafts_[asked].resume(state_, kNow);
   rafts_[asked].on(kNow, node_id(asker), question.message, {}, answer_);
 }
 
 void Stepper::step_down(SmallWorld& world, u8 id) {
-  load(world.nodes[id], id);
+  load(world, id);
   rafts_[id].on_deadline(kNow + rafts_[id].options().election_timeout_max, output_);
-  finish(world, id);
+  if (rafts_[id].role() != Role::leader) finish(world, id);  // An only voter stays.
 }
 
-void Stepper::receive(SmallWorld& world, const Action& action) {
+bool Stepper::receive(SmallWorld& world, const Action& action) {
   SmallWorld::Link& link = world.links[action.other][action.node];
   const SmallMessage message = link.at[action.position];
   if (action.kind != ActionKind::duplicate) link.remove(action.position);
   raft::Raft& raft = rafts_[action.node];
-  load(world.nodes[action.node], action.node);
+  load(world, action.node);
   Instant now = kNow;
   if (action.steps_down) {
     now = kNow + raft.options().election_timeout_max;
     raft.on_deadline(now, output_);
+    if (raft.role() == Role::leader) return false;  // It is the only voter.
   }
   entries_.clear();
-  for (const u8 entry : message.entries) entries_.push_back(entry_info(entry));
-  raft.on(now, node_id(action.other), message_of(message), {entries_}, output_);
+  configurations_.clear();
+  for (const u8 entry : message.entries) {
+    entries_.push_back(entry_info(entry));
+    const u8 number = configuration_of_entry(entry);
+    if (number != 0) configurations_.push_back(expanded(world.configurations.at[number - 1U]));
+  }
+  raft.on(now, node_id(action.other), message_of(message), {entries_, configurations_}, output_);
   finish(world, action.node);
+  return true;
 }
 
 // ---- Between Raft, its disk and the links ---------------------------------------------------
 
 /// Ticket 0 is durable. Later ones are durable only if the node is not doomed.
-void Stepper::load(const SmallNode& node, u8 id) {
-  expand(node, bounds_.nodes, state_);
+void Stepper::load(const SmallWorld& world, u8 id) {
+  expand(world, bounds_.nodes, id, state_);
   rafts_[id].resume(state_, kNow);
   output_.clear();
   events_.clear();
   gate_.clear();
-  ticket_ = node.doomed;
+  ticket_ = world.nodes[id].doomed;
   durable_ticket_ = 0;
 }
 
@@ -180,7 +199,7 @@ void Stepper::absorb(SmallWorld& world, u8 id) {
   raft.check_invariants();
   SmallNode& node = world.nodes[id];
   raft.save(state_);
-  if (shrink(state_, bounds_.nodes, node)) {
+  if (shrink(state_, bounds_.nodes, id, world)) {
     changed_ = true;
     ticket_ += 1;
     if (dooms_) node.doomed = 1;
@@ -191,6 +210,8 @@ void Stepper::absorb(SmallWorld& world, u8 id) {
   }
   events_.insert(events_.end(), output_.events.begin(), output_.events.end());
   for (const raft::Outgoing& message : output_.messages) {
+    // It only lets an election timeout pass, and that can happen at any time here.
+    if (std::holds_alternative<raft::TimeoutNow>(message.message)) continue;
     if (message.gate == raft::Gate::durable) {
       gate_.hold(ticket_, message);
     } else {
@@ -217,7 +238,7 @@ void Stepper::open_gate(SmallWorld& world, u8 id) {
     sends_->push_back({.from = id,
                        .to = small(message.to),
                        .waits_for_ever = true,
-                       .message = small(message.message, rafts_[id].log())});
+                       .message = small(message.message, world.nodes[id].now.log)});
   }
 }
 
@@ -228,7 +249,7 @@ void Stepper::send(SmallWorld& world, u8 from, const raft::Outgoing& outgoing) {
     no_room_ = true;
     return;
   }
-  link.push(small(outgoing.message, rafts_[from].log()));
+  link.push(small(outgoing.message, world.nodes[from].now.log));
   if (sends_ == nullptr) return;
   sends_->push_back(
       {.from = from, .to = to, .message = link.at[static_cast<std::size_t>(link.size) - 1]});

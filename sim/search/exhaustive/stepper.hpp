@@ -46,9 +46,10 @@ class Stepper {
   [[nodiscard]] bool campaign(SmallWorld& world, const Action& action);
   void ask(const SmallWorld& world, u8 asker, const raft::Outgoing& question);
   void step_down(SmallWorld& world, u8 id);
-  void receive(SmallWorld& world, const Action& action);
+  [[nodiscard]] bool receive(SmallWorld& world, const Action& action);
+  [[nodiscard]] bool change(SmallWorld& world, const Action& action);
 
-  void load(const SmallNode& node, u8 id);
+  void load(const SmallWorld& world, u8 id);
   void finish(SmallWorld& world, u8 id);
   void absorb(SmallWorld& world, u8 id);
   void open_gate(SmallWorld& world, u8 id);
@@ -66,6 +67,7 @@ class Stepper {
   raft::Output output_;
   raft::Output answer_;
   std::vector<raft::EntryInfo> entries_;
+  std::vector<raft::Configuration> configurations_;  // of entries_
   std::vector<raft::Event> events_;
   node::DurabilityGate gate_;
   u64 ticket_ = 0;

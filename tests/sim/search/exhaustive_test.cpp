@@ -96,6 +96,9 @@ TEST_CASE("small worlds have this many states, and no violation") {
       {{.nodes = 2, .terms = 2, .entries = 1, .crashes = 2, .drops = 1}, 20302, 45884, 21},
       {{.nodes = 5, .terms = 1, .entries = 0}, 550, 2977, 19},
       {{.terms = 2, .entries = 0, .old_messages = true}, 29291, 116119, 28},
+      {{.terms = 2, .entries = 0, .changes = 1}, 32114, 83966, 32},
+      {{.terms = 2, .entries = 0, .changes = 1, .joint_changes = false}, 25243, 66076, 28},
+      {{.terms = 1, .entries = 0, .changes = 2, .newcomers = 1}, 1093, 2223, 29},
   };
   for (const Case& each : all) {
     CAPTURE(print(each.bounds));
@@ -181,6 +184,9 @@ TEST_CASE("bounds beyond what a state can hold are refused") {
   CHECK(why_not(Bounds{.entries = 7}));
   CHECK(why_not(Bounds{.crashes = 16}));
   CHECK(why_not(Bounds{.entries_per_message = 5}));
+  CHECK(why_not(Bounds{.changes = 4}));
+  CHECK(why_not(Bounds{.newcomers = 1}));
+  CHECK(why_not(Bounds{.changes = 1, .newcomers = 3}) == "newcomers: expected 0 to 2, found 3");
 }
 
 }  // namespace snowflk::sim::exhaustive

@@ -22,6 +22,10 @@ constexpr Bounds kRich{.terms = 3,
                        .overtakes = 1,
                        .heartbeats = 1};
 
+/// Three founders and two newcomers.
+constexpr Bounds kChanging{
+    .nodes = 5, .terms = 3, .entries = 1, .crashes = 1, .changes = 3, .newcomers = 2};
+
 /// A random walk through the world, with the nodes' own names.
 class Walk {
  public:
@@ -90,6 +94,10 @@ SmallWorld renamed(const SmallWorld& world, const Order& names) {
     }
   }
   for (u8& leader : result.leader_of) leader = renamed(leader, names);
+  for (SmallConfiguration& each : result.configurations.at) {
+    for (u8* part : {&each.members, &each.voters, &each.outgoing})
+      *part = renamed_mask(*part, names);
+  }
   return result;
 }
 
@@ -159,6 +167,37 @@ TEST_CASE("what a world's encoding leaves out does not affect its next states") 
       REQUIRE(bytes_of(kRich, read) == bytes_of(kRich, step.after));
     }
   }
+}
+
+TEST_CASE("while members change, renaming and encoding do not affect the next states either") {
+  u64 joint = 0;
+  for (u64 seed = 1; seed <= 100; ++seed) {
+    Walk walk{kChanging, seed};
+    Stepper stepper{kChanging};
+    Canonical canonical{kChanging};
+    const Order names{2, 0, 1, 4, 3};
+    for (u32 steps = 0; steps < 80 && walk.step(); ++steps) {
+      const ReplayStep& step = walk.way().back();
+      canonical.encode(renamed(step.before, names));
+      REQUIRE(canonical.bytes() == bytes_of(kChanging, step.before));
+      SmallWorld read;
+      canonical.decode(canonical.bytes(), read);
+      Order places{};
+      for (u8 at = 0; at < kChanging.nodes; ++at) places[canonical.order()[at]] = at;
+      REQUIRE(stepper.apply(read, renamed(renamed(step.action, names), places)) ==
+              StepResult::done);
+      REQUIRE(bytes_of(kChanging, read) == bytes_of(kChanging, step.after));
+    }
+    for (const SmallConfiguration& each : walk.world().configurations)
+      joint += each.outgoing != 0 ? 1U : 0U;
+  }
+  CHECK(joint > 20);
+}
+
+TEST_CASE("crashes are dealt to founders and to newcomers in every way") {
+  // Both to one founder or one newcomer; to two founders, two newcomers, or one of each.
+  CHECK(first_worlds({.nodes = 4, .crashes = 2, .changes = 1, .newcomers = 2}).size() == 5);
+  CHECK(first_worlds({.nodes = 4, .crashes = 2}).size() == 2);
 }
 
 // With --old-messages, no message may be forgotten that could have made a difference.
@@ -262,6 +301,21 @@ TEST_CASE("a committed entry that is not on a majority's disks is found") {
   world.nodes[1].stored.log = {};
   world.nodes[0].commit = 1;
   CHECK(property_of(broken_by(world, 3, 0)) == "committed_is_stored");
+}
+
+TEST_CASE("a committed entry needs both majorities of a joint configuration, and no learner") {
+  for (const u32 holders : {0b00111U, 0b11001U, 0b01011U}) {
+    SmallWorld world = quiet_world();
+    world.configurations.push({.members = 0b11111, .voters = 0b01001, .outgoing = 0b00111});
+    SmallLog log = log_of({1});
+    log.at[0] |= 1U << 5U;
+    for (u32 id = 0; id < 5; ++id) {
+      if ((holders >> id & 1U) != 0) holds(world.nodes[id], 1, log);
+    }
+    world.nodes[0].commit = 1;
+    CHECK(property_of(broken_by(world, 5, 0)) ==
+          (holders == 0b01011U ? "none" : "committed_is_stored"));
+  }
 }
 
 TEST_CASE("two different entries committed at one index are found") {

@@ -91,6 +91,10 @@ void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
   bound("--heartbeats", bounds.heartbeats, "How many rounds of heartbeats leaders send");
   bound("--entries-per-message", bounds.entries_per_message,
         "How many entries one AppendEntries carries at most");
+  bound("--changes", bounds.changes, "How often leaders change the members");
+  bound("--newcomers", bounds.newcomers, "How many of the nodes are no members at first");
+  group.add_flag(kExhaustive, "--single-changes", bounds.joint_changes, false,
+                 "Change one voter without a joint configuration");
   group.add_flag(kExhaustive, "--old-messages", bounds.old_messages, true,
                  "Also deliver messages of terms that the receiver has left");
   group.add_flag(kExhaustive, "--no-symmetry", bounds.symmetry, false,
