@@ -81,11 +81,17 @@ TEST_CASE("a wrong change is refused with its reason, and a repeated one does no
   CHECK(at.cluster.node(at.leader).members() == members);
 }
 
-TEST_CASE("a start finds the configuration in the log") {
+TEST_CASE("a start finds the configuration in the log, committed or not") {
   Growing at;
   REQUIRE(at.add(4) == "+OK");
   at.boot_alone(at.follower);
   CHECK(at.cluster.node(at.follower).members() == at.cluster.node(at.leader).members());
+  at.cluster.host(at.leader).cut_off = true;
+  at.cluster.request(at.leader, {"RAFT.CHANGE", "remove", "4"});
+  at.cluster.settle();
+  at.boot_alone(at.leader);
+  CHECK(at.cluster.node(at.leader).raft()->is_changing());
+  CHECK_FALSE(at.cluster.node(at.leader).members().has(NodeId{4}));
 }
 
 TEST_CASE("a snapshot carries the configuration, to a newcomer and through a start") {
