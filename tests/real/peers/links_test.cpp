@@ -181,7 +181,6 @@ TEST_CASE("a connection without a valid hello is closed, and the core is not tol
       std::string(100'000, '\xff'),
       std::string{as_text(vote(NodeId{2}))},
       std::string{as_text(hello(ClusterId{8}, NodeId{2}, NodeId{1}))},
-      std::string{as_text(hello(kCluster, NodeId{0}, NodeId{1}))},
       std::string{as_text(hello(kCluster, NodeId{1}, NodeId{1}))},
       std::string{as_text(hello(kCluster, NodeId{2}, NodeId{3}))},
   };

@@ -142,9 +142,10 @@ real::Result<ClusterView> ClusterContact::ask(std::span<const std::string> words
 real::Result<ClusterView> ClusterContact::look() {
   const Instant begun = real::monotonic_now();
   for (Duration pause = milliseconds(1);; pause = pause * 2) {
+    // The node measures the ages later than this, so no report from before `begun` passes.
+    const Duration passed = real::monotonic_now() - begun;
     auto view = ask(std::array<std::string, 1>{"RAFT.STATUS"});
     if (!view) return view;
-    const Duration passed = real::monotonic_now() - begun;
     if (keep_recent(view->nodes, passed) || passed >= kReportPatience) {
       learn_addresses(*view);
       return view;
