@@ -6,7 +6,7 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kValueBytesMax = 1000;
+constexpr std::size_t kReportedBytesMax = 1000;
 
 template <class Number>
 Number number_or_zero(std::string_view text) {
@@ -35,7 +35,7 @@ Report::Report(std::string_view lines) {
 }
 
 void Report::add(std::string_view name, std::string_view value) {
-  lines_.append(name).append(":").append(printable(value.substr(0, kValueBytesMax))).append("\n");
+  lines_.append(name).append(":").append(printable(value.substr(0, kReportedBytesMax))).append("\n");
 }
 
 void Report::add(std::string_view name, std::span<const NodeId> ids) {

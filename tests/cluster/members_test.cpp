@@ -1,0 +1,146 @@
+// Members of a real cluster come and go, by the commands that an operator types.
+#include <filesystem>
+
+#include "tests/cluster/growing_cluster.hpp"
+
+namespace snowflk::real::test {
+
+TEST_CASE("a cluster under load grows from one to three, swaps members, and shrinks to one") {
+  GrowingCluster cluster;
+  Load load{cluster.nodes(), 2};
+  cluster.grow_to_three();
+  CHECK(cluster.becomes_healthy(3));
+  CHECK(cluster.ends_with_line(2, "member add 2 3", "voters: 1,2,3"));
+  CHECK(cluster.ends_with_line(2, "member transfer 3", "member 3 leads"));
+  CHECK(cluster.ends_with_line(1, "member transfer 1", "member 1 leads"));
+
+  cluster.join(4, 2);
+  cluster.join(5, 2);
+  CHECK(cluster.ends_with_line(1, "member swap --add 4,5 --remove 1,2", "voters: 3,4,5"));
+  CHECK(answers(cluster.node(1), {"PING"},
+                "CLUSTERDOWN this node was removed from its cluster: ask another one"));
+  CHECK(tells(cluster.node(2), "raft_state:removed"));
+  CHECK(tells(cluster.node(4), "raft_num_nodes:3"));
+  CHECK(cluster.becomes_healthy(4));
+
+  CHECK(cluster.ends_with_line(1, "member remove 3 5", "voters: 4; leader: 4"));
+  const Ledger& ledger = load.stop();
+  // The node that it has asked is gone.
+  for (const u32 id : {1U, 2U, 3U, 4U, 5U}) cluster.kill(id);
+  cluster.start(4, {"--join", cluster.at(2)});
+  std::vector<LocalNode> left;
+  left.push_back(std::move(cluster.node(4)));
+  CHECK(judge(ledger, left).empty());
+}
+
+TEST_CASE("a learner serves reads, and votes only once it is promoted") {
+  GrowingCluster cluster;
+  cluster.join(2, 1);
+  CHECK(ask(cluster.node(2), {"PING"}).starts_with("CLUSTERDOWN"));
+  CHECK(cluster.ends_with_line(1, "member add 2 --learner", "voters: 1; learners: 2"));
+  CHECK(answers(cluster.node(2), {"GET", "first"}, "yes"));
+  CHECK(
+      cluster.run(2, "member list").out.contains("2     learner  follower  " + cluster.peer_at(2)));
+  CHECK(cluster.fails(1, "member transfer 2", 1, "member 2 is no voter"));
+
+  cluster.kill(2);
+  CHECK(ask(cluster.node(1), {"SET", "k", "v"}) == "OK");
+  CHECK(cluster.fails(1, "member promote 2 --timeout 100ms", 2, "member 2 does not answer"));
+  CHECK(cluster.fails(1, "status", 4, "member 2: it is down"));
+  CHECK(cluster.fails(1, "status --json", 4, R"("healthy":false)"));
+  cluster.start(2, {});
+  CHECK(cluster.ends_with_line(1, "member promote 2", "voters: 1,2"));
+}
+
+TEST_CASE("a wrong newcomer or number is refused with the reason") {
+  GrowingCluster cluster;
+  const std::string joins = "serve --data-dir new --join " + cluster.at(1);
+  const std::string listens = " --listen-peers " + cluster.peer_at(2);
+  CHECK(cluster.fails(joins, 1, "listen_peers is missing"));
+  CHECK(cluster.fails(joins + " --listen-peers 0.0.0.0:1", 1, "cannot connect to 0.0.0.0:1"));
+  CHECK(cluster.fails(joins + listens + " --cluster-id 8", 1, "it is a node of cluster 7"));
+  const testing::Scratch scratch;
+  const testing::Ran typed = testing::run_program(scratch, program("counter"), joins + listens);
+  CHECK(typed.exit == 1);
+  CHECK(typed.err.contains("Counter"));
+  CHECK(!std::filesystem::exists(cluster.path("new")));
+
+  CHECK(cluster.fails(1, "member add 2 --timeout 0s", 1, "no newcomer 2"));
+  CHECK(cluster.fails(1, "member remove 2", 1, "there is no member 2"));
+  CHECK(cluster.fails(1, "member promote 2", 1, "there is no member 2"));
+  CHECK(cluster.fails(1, "member address 2 a:1", 1, "there is no member 2"));
+  CHECK(cluster.fails(1, "member address 1 a", 1, "expected host:port"));
+  CHECK(cluster.fails(1, "member remove 1", 1, "a cluster needs a voter"));
+  CHECK(cluster.fails(1, "member transfer", 1, "there is no other voter"));
+  CHECK(cluster.fails(1, "member swap --add 2 --remove 2", 1, "both added and removed"));
+  CHECK(cluster.fails(2, "status", 2, "Connection refused"));
+
+  // Newcomers that start at once get different numbers.
+  cluster.start(2, {"--join", cluster.at(1)});
+  cluster.start(3, {"--join", cluster.at(1)});
+  CHECK(wait_until(
+      kEnough, [&] { return testing::lines_of(cluster.run(1, "member list").out).size() == 4; }));
+  CHECK(cluster.fails(1, "member add 3 --timeout 0s", 1, "newcomer 2 waits too"));
+  CHECK(cluster.becomes_healthy(1));
+}
+
+TEST_CASE("after changes, a member can move, lose its disk, and be removed while it is down") {
+  GrowingCluster cluster;
+  cluster.grow_to_three();
+  cluster.kill(2);
+  cluster.node(2).peer_port = cluster.node(5).peer_port;
+  CHECK(cluster.ends_with_line(3, "member address 2 " + cluster.peer_at(2), "voters: 1,2,3"));
+  cluster.start(2, {});
+  CHECK(cluster.becomes_healthy(3));
+
+  cluster.kill(3);
+  std::filesystem::remove_all(cluster.node(3).data);
+  cluster.start(3, {"--join", cluster.at(2), "--node-id", "3"});
+  CHECK(tells(cluster.node(1), "raft_membership:member 3 does not count"));
+  CHECK(cluster.fails(1, "status", 4, "member 3: this node takes no part"));
+  CHECK(wait_until(kEnough, [&] { return cluster.run(1, "member replace 3").exit == 0; }));
+  CHECK(answers(cluster.node(3), {"GET", "first"}, "yes"));
+
+  cluster.kill(1);
+  CHECK(cluster.ends_with_line(2, "member remove 1", "voters: 2,3"));
+  cluster.start(1, {});
+  CHECK(tells(cluster.node(1), "raft_state:removed"));
+}
+
+TEST_CASE("a restore voids the members and addresses of the backup") {
+  GrowingCluster cluster;
+  cluster.grow_to_three();
+  REQUIRE(answers(cluster.node(3), {"SET", "k", "v"}, "OK"));
+  REQUIRE(answers(cluster.node(3), {"GET", "k"}, "v"));
+  for (const u32 id : {1U, 2U, 3U}) cluster.kill(id);
+  REQUIRE(cluster.run("backup n3 saved").exit == 0);
+  CHECK(cluster.run("inspect saved --verify").exit == 0);
+  CHECK(cluster.fails("restore saved n4 --members 3", 1, "needs another --cluster-id"));
+  CHECK(cluster.run("restore saved three --cluster-id 8").out.starts_with("cluster=8 node=3"));
+  REQUIRE(cluster.run("restore saved n4 --cluster-id 8 --node-id 4 --members 4").exit == 0);
+  cluster.start(4, {"--cluster-id", "8", "--node-id", "4", "--peers", "4=" + cluster.peer_at(4)});
+  CHECK(answers(cluster.node(4), {"GET", "k"}, "v"));
+  cluster.join(5, 4);
+  CHECK(cluster.ends_with_line(4, "member add 5", "voters: 4,5"));
+  CHECK(answers(cluster.node(5), {"GET", "k"}, "v"));
+}
+
+TEST_CASE("a call in a session runs once under two leaders, which read by their leases") {
+  GrowingCluster cluster{{"--lease-reads", "on"}};
+  cluster.grow_to_three();
+  CHECK(tells(cluster.node(1), "raft_has_lease:1"));
+  auto client = RespClient::connect({"127.0.0.1", cluster.node(3).port}, kEnough);
+  REQUIRE(client);
+  const std::string session =
+      std::to_string(client->call({"SNOWFLK.SESSION", "OPEN"}, kEnough).value().integer);
+  const auto call = [&] {
+    return client->call({"SNOWFLK.CALL", session, "1", "INCR", "n"}, kEnough).value().integer;
+  };
+  CHECK(call() == 1);
+  CHECK(cluster.ends_with_line(3, "member transfer 2", "member 2 leads"));
+  CHECK(tells(cluster.node(2), "raft_has_lease:1"));
+  CHECK(call() == 1);
+  CHECK(ask(cluster.node(2), {"GET", "n"}) == "1");
+}
+
+}  // namespace snowflk::real::test
