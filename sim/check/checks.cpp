@@ -87,13 +87,13 @@ void Checks::look(const World& world) {
   keep(unexcused_refusal(world));
   if (violation_) return;
   const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
-  const PlainRun plain{world.history(), committed_log_, world.options()};
+  const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
   keep(is_typed ? compare_typed_states(world, plain) : compare_keydirs(world, plain));
 }
 
 void Checks::finish(const World& world) {
   if (violation_) return;
-  const PlainRun plain{world.history(), committed_log_, world.options()};
+  const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
   keep(Finding{plain.finding()});
   if (const kv::Service& service = kv::service_of(world.options().type);
       service.type() != nullptr) {

@@ -5,6 +5,9 @@
 
 #include "core/base/hash.hpp"
 #include "core/trace/codec.hpp"
+#include "core/wire/number.hpp"
+#include "sim/check/log_replay.hpp"
+#include "sim/check/typed_replay.hpp"
 #include "sim/history/linearizability.hpp"
 #include "sim/history/sessions.hpp"
 
@@ -19,8 +22,7 @@ struct Meaning {
   u64 command_hash = 0;  // of a call, without its session
 };
 
-/// Sessions as docs/build-on/FORMAT.md describes them. It does not know the sizes of replies, so
-/// these must stay within session_bytes_max.
+/// Sessions as docs/build-on/FORMAT.md describes them.
 class SessionModel {
  public:
   explicit SessionModel(const NodeBounds& bounds) : bounds_(bounds) {}
@@ -32,8 +34,7 @@ class SessionModel {
     });
     if (meaning.kind == Meaning::Kind::open) {
       open_[index << 16 | (static_cast<u64>(time.value) & 0xffff)] = {0, index, time};
-      if (open_.size() > bounds_.sessions_max)
-        keep(bounds_.sessions_max - bounds_.sessions_max / 8);
+      keep_bounds();
       return false;
     }
     const auto session = open_.find(meaning.tag.session);
@@ -47,15 +48,31 @@ class SessionModel {
     return true;
   }
 
+  /// The call that take() has let run has a reply of so many bytes.
+  void store_reply(const Meaning& call, u64 bytes) {
+    open_.at(call.tag.session).bytes = bytes;
+    keep_bounds();
+  }
+
  private:
   struct Session {
     u64 sequence = 0;
     u64 used_in = 0;
     WallTime used_at;
+    u64 bytes = 0;
   };
 
-  void keep(u64 sessions) {
-    while (open_.size() > sessions) {
+  [[nodiscard]] u64 bytes() const {
+    u64 sum = 0;
+    for (const auto& [id, session] : open_) sum += session.bytes;
+    return sum;
+  }
+
+  void keep_bounds() {
+    const auto kept = [](u64 has, u64 bound) { return has > bound ? bound - bound / 8 : bound; };
+    const u64 sessions_max = kept(open_.size(), bounds_.sessions_max);
+    const u64 bytes_max = kept(bytes(), bounds_.session_bytes_max);
+    while (open_.size() > 1 && (open_.size() > sessions_max || bytes() > bytes_max)) {
       open_.erase(
           std::ranges::min_element(open_, {}, [](const auto& it) { return it.second.used_in; }));
     }
@@ -64,6 +81,43 @@ class SessionModel {
   const NodeBounds& bounds_;
   std::map<u64, Session> open_;
 };
+
+/// The size of a reply in a node, which stores it as core/machine/reply.hpp says. `resp`: in RESP2.
+u64 stored_bytes(std::string_view resp) {
+  u64 bytes = 0;
+  while (!resp.empty()) {
+    const std::string_view line = resp.substr(0, resp.find("\r\n"));
+    resp.remove_prefix(line.size() + 2);
+    if (line == "+OK" || line == "$-1") {
+      bytes += 1;
+    } else if (line.front() == '$') {
+      const auto size = static_cast<u64>(wire::parse_integer(line.substr(1)).value_or(0));
+      bytes += 5 + size;
+      resp.remove_prefix(size + 2);
+    } else {
+      const u64 of_text = line.size() + (line.front() == '-' ? 5 : 4);
+      bytes += line.front() == ':' ? 9 : line.front() == '*' ? 5 : of_text;
+    }
+  }
+  return bytes;
+}
+
+/// Makes each entry of a session its command, or a no-op. `replay` gives the replies.
+template <class Replay>
+void unwrap(const std::map<u64, Meaning>& meanings, const NodeBounds& bounds, Replay& replay,
+            CommittedLog& log) {
+  SessionModel sessions{bounds};
+  for (u64 at = 0; at < log.entries().size(); ++at) {
+    const auto meaning = meanings.find(log.entries()[at].payload_hash);
+    if (meaning == meanings.end()) continue;
+    const bool runs = sessions.take(meaning->second, at + 1, log.entries()[at].time);
+    log.set_payload_hash(at, runs ? meaning->second.command_hash : hash64(Bytes{}, 0));
+    // If the replay fails, the judge of the history says why.
+    if (runs && replay.advance_to(log, at + 1)) {
+      sessions.store_reply(meaning->second, stored_bytes(replay.reply(at)));
+    }
+  }
+}
 
 u64 hash_of_open(const NodeBounds& bounds) {
   std::vector<std::byte> payload;
@@ -111,7 +165,8 @@ std::map<u64, Meaning> meanings_of(const History& history, std::span<const Opera
 
 }  // namespace
 
-PlainRun::PlainRun(const History& history, const CommittedLog& log, const WorldOptions& options)
+PlainRun::PlainRun(const History& history, const CommittedLog& log, const WorldOptions& options,
+                   u64 starting_entries)
     : recorded_(history), committed_(log) {
   const kv::Service& service = kv::service_of(options.type);
   std::vector<OperationId> of_node;
@@ -137,14 +192,13 @@ PlainRun::PlainRun(const History& history, const CommittedLog& log, const WorldO
     history_->rewrite(id, 0, failed);
   }
   const std::map<u64, Meaning> meanings = meanings_of(history, of_node, options);
-  SessionModel sessions{options.node};
   log_ = log;
-  for (u64 at = 0; at < log.entries().size(); ++at) {
-    const CommittedEntry& entry = log.entries()[at];
-    const auto meaning = meanings.find(entry.payload_hash);
-    if (meaning == meanings.end()) continue;
-    const bool runs = sessions.take(meaning->second, at + 1, entry.time);
-    log_->set_payload_hash(at, runs ? meaning->second.command_hash : hash64(Bytes{}, 0));
+  if (service.type() != nullptr) {
+    TypedReplay replay{*history_, service, TypedReplay::States::kept};
+    unwrap(meanings, options.node, replay, *log_);
+  } else {
+    LogReplay replay{*history_, starting_entries};
+    unwrap(meanings, options.node, replay, *log_);
   }
 }
 

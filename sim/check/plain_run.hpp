@@ -15,7 +15,9 @@ namespace snowflk::sim {
 /// Borrows the history and the log.
 class PlainRun {
  public:
-  PlainRun(const History& history, const CommittedLog& log, const WorldOptions& options);
+  /// `starting_entries`: as for LogReplay.
+  PlainRun(const History& history, const CommittedLog& log, const WorldOptions& options,
+           u64 starting_entries);
 
   [[nodiscard]] const History& history() const { return history_ ? *history_ : recorded_; }
   [[nodiscard]] const CommittedLog& log() const { return log_ ? *log_ : committed_; }

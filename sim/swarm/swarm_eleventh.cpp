@@ -26,7 +26,10 @@ void draw_members(Prng prng, WorldOptions& options) {
 void draw_sessions(Prng prng, WorldOptions& options) {
   options.workload.session_ppm = prng.chance({1, 2}) ? kMillion : kMillion / 2;
   if (prng.chance({1, 3})) options.node.sessions_max = octaves(prng, u64{1}, u64{16});
-  if (prng.chance({1, 3})) options.node.session_ms_max = octaves(prng, u64{50}, u64{4000});
+  if (prng.chance({1, 3})) options.node.session_ms_max = octaves(prng, u64{2}, u64{8000});
+  // A single node with damage answers otherwise than the model, so its replies have other sizes.
+  const u64 bytes = octaves(prng, u64{1}, u64{4096});
+  if (prng.chance({1, 4}) && options.nodes > 1) options.node.session_bytes_max = bytes;
 }
 
 /// A lease is most likely to be too long where clocks are at their bound, and where elections come

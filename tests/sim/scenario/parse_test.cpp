@@ -78,6 +78,18 @@ TEST_CASE("a step that causes a fault must say where, how much, or in which file
         "property");
 }
 
+TEST_CASE("a change names nodes of the scenario, and a call names its session") {
+  const auto step = [](const std::string& text) {
+    return line_for("{\"story\": \"s\", \"script\": [" + text + "]}");
+  };
+  for (const std::string change : {"", "add", "add 4", "demote 2", "remove 1 promote"}) {
+    CHECK(step("{\"change\": \"" + change + "\"}").contains(".change: expected add, promote"));
+  }
+  CHECK(step(R"({"call": ["s", 1, "INCR", "x"]})").contains("that has opened the session"));
+  CHECK(step(R"({"propose": ["SNOWFLK.SESSION", "OPEN"], "as": "s"}, {"call": ["s", 1, "INCR"]})")
+            .contains("$.script[1].call: the store refuses this call"));
+}
+
 TEST_CASE("a mode needs a swarm, and a generator version that has it") {
   CHECK(line_for("{\"story\": \"s\", \"mode\": \"lite\"}") ==
         "x.json:1: $.mode: \"mode\" needs \"swarm\": true");

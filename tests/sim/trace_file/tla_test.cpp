@@ -94,7 +94,7 @@ TEST_CASE("the lines for TLC contain all variables of all servers") {
 }
 
 TEST_CASE("in the lines for TLC no message is received before it was sent") {
-  World world{swarm_options(5)};
+  World world{swarm_options(5, 10)};
   std::set<std::string> sent;
   u64 heard = 0;
   const auto lines = lines_of(written(world, seconds(4)));
@@ -120,7 +120,7 @@ TEST_CASE("the lines for TLC have refused votes, and every term that was receive
   u64 terms = 0;
   // Pre-vote makes a refused vote rare, so this may take more than four worlds.
   for (u64 seed = 1; seed <= 4 || (seed <= 40 && (refused == 0 || terms == 0)); ++seed) {
-    World world{swarm_options(seed)};
+    World world{swarm_options(seed, 10)};
     std::set<std::string> requests;  // that were handled
     const auto lines = lines_of(written(world, seconds(8)));
     for (std::size_t at = 1; at < lines.size(); ++at) {
