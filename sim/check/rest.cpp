@@ -249,7 +249,9 @@ class Trial {
     }
     const u64 messages = world_.network().counters().sent - sent;
     const u64 each = options().leases ? 4 : 2;
-    const u64 needed = static_cast<u64>(kIdleHeartbeats) * each * (world_.member_ids().size() - 1);
+    // Late messages of former members may also reach a cluster of one.
+    const u64 peers = std::max<u64>(world_.member_ids().size(), std::min(world_.size(), 2U)) - 1;
+    const u64 needed = static_cast<u64>(kIdleHeartbeats) * each * peers;
     unless(messages <= needed * 2,
            fmt::format("the nodes sent {} messages, and heartbeats need {}", messages, needed));
     return true;

@@ -68,6 +68,7 @@ Requests::Admitted Requests::transfer(const Lent& lent, const Origin& origin, u6
     context.refuse(origin, text);
     return Admitted::done;
   };
+  if (context.outbox.budget().spent()) return Admitted::wait;
   const NodeId to = target == 0 ? lent.membership.successor(context)
                                 : NodeId{static_cast<u32>(std::min<u64>(target, UINT32_MAX))};
   const std::string name = text_of(std::vector{to});
