@@ -302,7 +302,8 @@ struct AnyClient::State {
   /// If this fails, the session expires later.
   void close_session() {
     if (!connection || !session.is_open()) return;
-    static_cast<void>(connection->call({"SNOWFLK.SESSION", "CLOSE", session.id}, kPause));
+    [[maybe_unused]] const NodeAnswer closed =
+        connection->call({"SNOWFLK.SESSION", "CLOSE", session.id}, kPause);
   }
 
   void leave() {

@@ -116,8 +116,9 @@ class StagedNode {
   }
 
   std::string reply_to(std::string_view request) {
-    if (request.contains("SNOWFLK") || request.contains("ring"))
+    if (request.contains("SNOWFLK") || request.contains("ring")) {
       requests_.push_back(words_in(request));
+    }
     if (request.contains("SNOWFLK.SESSION")) {
       if (!refusal_of_sessions_.empty()) return "-" + refusal_of_sessions_ + "\r\n";
       return ":" + std::to_string(++last_session_) + "\r\n";

@@ -193,8 +193,9 @@ bool shrink(const raft::State& state, u8 nodes, u8 id, SmallWorld& world) {
   for (u32 i = 0; i < nodes; ++i) {
     if ((members >> i & 1U) == 0) continue;
     // A leader has no use for its votes, and their places change with its configuration.
-    if (!leads(node) && state.votes.contains(place))
+    if (!leads(node) && state.votes.contains(place)) {
       node.votes = static_cast<u8>(node.votes | 1U << i);
+    }
     if (leads(node)) node.beliefs[i] = belief_of(state.progress[place]);
     place += 1;
   }

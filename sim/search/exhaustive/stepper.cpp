@@ -15,8 +15,9 @@ constexpr Instant kNow{1'000'000'000'000};
 
 raft::Options options_of(const Bounds& bounds, u32 node) {
   raft::Options options;
-  for (u32 id = 0; id + bounds.newcomers < bounds.nodes; ++id)
+  for (u32 id = 0; id + bounds.newcomers < bounds.nodes; ++id) {
     options.voters.push_back(NodeId{id + 1});
+  }
   options.self = NodeId{node + 1};
   options.entries_per_message_max = bounds.entries_per_message;
   options.inflight_messages_max = Belief::kInflightMax;

@@ -13,8 +13,9 @@ RaftCluster with_learners(u32 voters, u32 learners, const raft::Options& options
   cluster.elect(n1);
   std::vector<u32> voting;
   std::vector<u32> learning;
-  for (const NodeId id : cluster.ids())
+  for (const NodeId id : cluster.ids()) {
     (id.value <= voters ? voting : learning).push_back(id.value);
+  }
   REQUIRE_FALSE(cluster.change(n1, configuration_of(voting, learning)));
   cluster.settle();
   REQUIRE_FALSE(cluster.server(n1).is_changing());

@@ -124,8 +124,9 @@ TEST_CASE("a command that throws is answered with its text") {
 TEST_CASE("a call in a session runs once, also if it throws") {
   Desk desk{type_of<Counter>()};
   const std::string id = desk.open_session();
-  for (int i = 0; i < 2; ++i)
+  for (int i = 0; i < 2; ++i) {
     CHECK(desk.call({"snowflk.call", id, "1", "add", "5"}) == "(integer) 5");
+  }
   for (int i = 0; i < 2; ++i) {
     CHECK(desk.call({"snowflk.call", id, "2", "fail", "no luck"}) == "(error) ERR no luck");
   }

@@ -131,6 +131,8 @@ std::vector<std::pair<std::string, std::string>> frames_of_whole_raft() {
                                 .asks = true,
                                 .members = as_bytes("a")};
   return {{sent(raft::TimeoutNow{Term{3}}), "15 0300000000000000"},
+          {kind_and_body(frame_of(Compared{LogIndex{7}, 9, as_bytes("12345678"), LogIndex{4}})),
+           "27 070000000000000009000000000000000800000031323334353637380400000000000000"},
           {kind_and_body(frame_of(directories)),
            "30 0300000000000000070000000000000002000000000000000400000000000000"
            "0900000000000000010000010100000061"},
@@ -202,8 +204,6 @@ TEST_CASE("each kind of frame has the number and the encoding that other version
   check(kind_and_body(frame_of(Compare{LogIndex{7}, 9})), "25 07000000000000000900000000000000");
   check(kind_and_body(frame_of(CompareReply{LogIndex{7}, 9, 5})),
         "26 070000000000000009000000000000000500000000000000");
-  check(kind_and_body(frame_of(Compared{LogIndex{7}, 9, ids, LogIndex{4}})),
-        "27 070000000000000009000000000000000800000005050505050505050400000000000000");
   check(kind_and_body(frame_of(Acknowledged{Term{3}, LogIndex{7}, Term{2}})),
         "28 030000000000000007000000000000000200000000000000");
   check(kind_and_body(frame_of(Behind{LogIndex{7}, Term{3}, 9})),

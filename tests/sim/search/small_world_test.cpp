@@ -95,8 +95,9 @@ SmallWorld renamed(const SmallWorld& world, const Order& names) {
   }
   for (u8& leader : result.leader_of) leader = renamed(leader, names);
   for (SmallConfiguration& each : result.configurations.at) {
-    for (u8* part : {&each.members, &each.voters, &each.outgoing})
+    for (u8* part : {&each.members, &each.voters, &each.outgoing}) {
       *part = renamed_mask(*part, names);
+    }
   }
   return result;
 }
@@ -188,8 +189,9 @@ TEST_CASE("while members change, renaming and encoding do not affect the next st
               StepResult::done);
       REQUIRE(bytes_of(kChanging, read) == bytes_of(kChanging, step.after));
     }
-    for (const SmallConfiguration& each : walk.world().configurations)
+    for (const SmallConfiguration& each : walk.world().configurations) {
       joint += each.outgoing != 0 ? 1U : 0U;
+    }
   }
   CHECK(joint > 20);
 }

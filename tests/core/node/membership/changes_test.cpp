@@ -1,4 +1,5 @@
 // Whole nodes while members come and go, with leases and sessions: what outlasts a start.
+#include "core/node/membership/member_directories.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
 
