@@ -54,8 +54,10 @@ T possible() {
         member = coin();
       } else if constexpr (std::is_same_v<Member, Term> || std::is_same_v<Member, LogIndex>) {
         member = Member{count()};
+      } else if constexpr (std::is_same_v<Member, Duration>) {
+        member = Duration{static_cast<i64>(number(raft::kLeaseMax.value))};
       } else if constexpr (Scalar<Member>) {
-        member = Member{number()};
+        member = Member{static_cast<decltype(member.value)>(number())};
       } else {
         member = static_cast<Member>(number());
       }

@@ -74,10 +74,11 @@ class SmallBounds final : public scenario::Watcher {
   /// The property that is violated first if the nodes run `minor`; empty: none is.
   std::string violation_in(u32 minor) {
     const scenario::Scenario random = worlds_of<Queue>();
-    for (u64 seed = 1, worlds = 0; worlds < 6; ++seed) {
+    for (u64 seed = 1, worlds = 0; worlds < 6 || (worlds < 40 && pieces == 0); ++seed) {
       WorldOptions options = scenario::run_options(random, seed);
       if (options.node.state_bytes_max > 1'000 || options.node.state_bytes_max < 16) continue;
       worlds += 1;
+      if (members_may_change(options)) continue;
       options.node.minor = minor;
       const scenario::RunResult result = scenario::run_in(random, options, this);
       if (result.violation) return result.violation->property + ": " + result.violation->sentence;

@@ -95,6 +95,7 @@ void Membership::on_applied(const Context& context, LogIndex index, Term term) {
 
 std::vector<NodeId> Membership::others() const {
   std::vector<NodeId> others;
+  if (directories_.is_removed()) return others;  // It asks nobody for a repair.
   for (const bitcask::KnownDirectory& row : directories_.table().rows) others.push_back(row.member);
   if (configured_ > directories_.as_of()) others = members_.ids();
   std::erase(others, self_);
