@@ -3,11 +3,64 @@
 
 #include <fmt/format.h>
 
+#include "core/node/membership/member_directories.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
+namespace {
+
+Violation wrong_at(VirtualTime now, const char* property, const std::string& what) {
+  return {.property = property,
+          .kind = ViolationKind::safety,
+          .sentence = fmt::format("{} (at {})", what, text_of(Instant{now.value}))};
+}
+
+/// Whether the promise of `voter` lasts as long as `leader` counts on it, if both clocks keep their
+/// rates. A lost directory or an older copy has lost its promise too.
+bool keeps_promise(const Host& voter, const Host& leader, VirtualTime now) {
+  const raft::Raft& raft = *leader.node.raft();
+  if (!raft.configuration().votes(voter.id) || voter.rolled_back) return true;
+  if (leader.node.directories().table().id_of(voter.id) != voter.node.directories().own())
+    return true;
+  const VirtualTime end = leader.clock.when(raft.progress(voter.id).promised_until, now);
+  return end == now || voter.node.raft()->is_promised(voter.clock.monotonic({end.value - 1}));
+}
+
+/// What a lease of `holder` needs of `other`, whether or not a client reads now. Both run Raft.
+std::optional<Violation> judge_lease(const Host& holder, const Host& other, VirtualTime now,
+                                     i64 drift_ppm_max) {
+  const raft::Raft& held = *holder.node.raft();
+  const raft::Raft& raft = *other.node.raft();
+  if (!held.has_lease(holder.clock.monotonic(now))) return std::nullopt;
+  const auto wrong = [&](const char* property, const std::string& what) {
+    return wrong_at(now, property,
+                    fmt::format("node {} {}, while node {} has a lease in term {}", other.id.value,
+                                what, holder.id.value, held.hard_state().current_term.value));
+  };
+  const Term term = raft.hard_state().current_term;
+  if (raft.role() == raft::Role::leader && term > held.hard_state().current_term) {
+    return wrong("exclusive_lease", fmt::format("leads term {}", term.value));
+  }
+  if (raft.commit_index() > held.commit_index()) {
+    return wrong("exclusive_lease", "knows of more committed entries");
+  }
+  const i64 drift = std::max(std::abs(holder.clock.drift_ppm()), std::abs(other.clock.drift_ppm()));
+  if (drift > drift_ppm_max || keeps_promise(other, holder, now)) return std::nullopt;
+  return wrong("promised_lease", "will be free to vote too early");
+}
+
+}  // namespace
 
 void World::watch_members(const Host& at) {
+  // A number is never used twice. So a member that is still listed later was not removed.
+  const node::MemberDirectories& directories = at.node.directories();
+  if (directories.is_removed() && directories.as_of() <= members_.index && members().has(at.id) &&
+      !violation_) {
+    violation_ = wrong_at(now(), "true_removal",
+                          fmt::format("node {} takes itself for removed, but the configuration of "
+                                      "entry {} lists it",
+                                      at.id.value, members_.index.value));
+  }
   const raft::Raft* raft = at.node.raft();
   if (raft == nullptr || raft->configuration_index() <= members_.index) return;
   const raft::Configured* committed = raft->log().configured_at(raft->commit_index());
@@ -47,22 +100,13 @@ bool World::is_majority(u32 nodes) const {
   return members().holds_for_majority(is_given) && std::ranges::all_of(hosts_, can_go_on);
 }
 
-/// A lease is only safe while no later term has a leader, whether or not a client reads then.
 void World::judge_leases(const Host& at) {
-  const raft::Raft* raft = at.node.raft();
-  if (raft == nullptr || raft->role() != raft::Role::leader || violation_) return;
-  const Term term = raft->hard_state().current_term;
   for (const Host& other : hosts_) {
-    const raft::Raft* former = other.running ? other.node.raft() : nullptr;
-    if (former == nullptr || former->hard_state().current_term >= term) continue;
-    if (!former->has_lease(other.clock.monotonic(now()))) continue;
-    violation_ =
-        Violation{.property = "exclusive_lease",
-                  .kind = ViolationKind::safety,
-                  .sentence = fmt::format(
-                      "node {} leads term {}, while node {} has a lease in term {} (at {})",
-                      at.id.value, term.value, other.id.value,
-                      former->hard_state().current_term.value, text_of(Instant{now().value}))};
+    if (violation_ || !other.running || other.node.raft() == nullptr) continue;
+    if (at.node.raft() == nullptr || other.id == at.id) continue;
+    const i64 bound = options_.node.lease_drift_ppm;
+    violation_ = judge_lease(other, at, now(), bound);
+    if (!violation_) violation_ = judge_lease(at, other, now(), bound);
   }
 }
 
