@@ -278,6 +278,16 @@ TEST_CASE("a client renews an expired session in silence") {
                                           "SNOWFLK.SESSION OPEN", "SNOWFLK.CALL 72 1 ring"});
 }
 
+TEST_CASE("a command that is too large for a session is sent without one") {
+  StagedNode node;
+  node.open_sessions();
+  node.fail_next_write("ERR command is too large for a session");
+  Client<Bell> bell{{node.address()}, kBellPatience};
+  CHECK(bell(Ring{}) == 2);
+  CHECK(node.requests() ==
+        StagedRequests{"SNOWFLK.SESSION OPEN", "SNOWFLK.CALL 71 1 ring", "ring"});
+}
+
 TEST_CASE("a call whose outcome is unknown never moves to a new session") {
   StagedNode node;
   node.open_sessions();

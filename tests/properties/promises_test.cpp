@@ -3,6 +3,7 @@
 #include "sim/check/committed_log.hpp"
 #include "sim/check/figure2_rules.hpp"
 #include "sim/check/log_order.hpp"
+#include "sim/check/plain_run.hpp"
 #include "sim/check/promises_kept.hpp"
 #include "sim/check/state_digest.hpp"
 #include "sim/history/linearizability.hpp"
@@ -27,6 +28,7 @@ struct Lived {
       if (record->stepped) log.observe(world.view(*record));
     }
   }
+  [[nodiscard]] PlainRun plain() const { return {world.history(), log, world.options(), 0}; }
   World world;
   CommittedLog log;
 };
@@ -39,7 +41,9 @@ TEST_CASE("Acknowledged writes survive, and the log explains every reply") {
   check_worlds("answered writes are in the log, each with the reply that it has there",
                "acknowledged_survives", kWorldCases, [](const WorldOptions& options) {
                  const Lived lived{options};
-                 return sentence_of(judge_by_log(lived.world.history(), lived.log));
+                 const PlainRun plain = lived.plain();
+                 return sentence_of(plain.finding()) +
+                        sentence_of(judge_by_log(plain.history(), plain.log()));
                });
 }
 
@@ -49,7 +53,7 @@ TEST_CASE("One order of all operations explains every reply and respects real ti
   check_worlds("client histories are linearizable", "linearizability", kWorldCases,
                [&](const WorldOptions& options) {
                  const Lived lived{options};
-                 const LinearVerdict verdict = judge_linearizable(lived.world.history(), kLimits);
+                 const LinearVerdict verdict = judge_linearizable(lived.plain().history(), kLimits);
                  const bool broken = verdict.judgement == Judgement::not_linearizable;
                  return broken ? verdict.sentence : std::string();
                });
