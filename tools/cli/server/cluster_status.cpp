@@ -75,8 +75,8 @@ std::string note_of_other(const ClusterView& view, NodeId id) {
 std::vector<NodeId> shown_nodes(const ClusterView& view) {
   std::vector<NodeId> ids = view.members();
   for (const Report& node : view.nodes) {
-    if (node.number("connected") != 0 && !is_among(ids, node.id("id")))
-      ids.push_back(node.id("id"));
+    const NodeId id = node.id("id");
+    if (node.number("connected") != 0 && !is_among(ids, id)) ids.push_back(id);
   }
   std::ranges::sort(ids);
   return ids;
@@ -122,8 +122,9 @@ std::string table_of(const ClusterView& view, std::span<const char* const> colum
   }
   std::vector<std::size_t> widths(columns.size());
   for (const auto& row : rows) {
-    for (std::size_t at = 0; at < row.size(); ++at)
+    for (std::size_t at = 0; at < row.size(); ++at) {
       widths[at] = std::max(widths[at], row[at].size());
+    }
   }
   std::string text;
   for (const auto& row : rows) {

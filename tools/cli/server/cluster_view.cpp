@@ -37,10 +37,10 @@ bool keep_recent(std::vector<real::Report>& nodes, Duration age) {
 void sleep_for(Duration span) { std::this_thread::sleep_for(std::chrono::nanoseconds{span.value}); }
 
 const real::Report& ClusterView::of(NodeId id) const {
-  static const real::Report none;
+  static const real::Report kNone;
   const auto found =
       std::ranges::find(nodes, id, [](const real::Report& node) { return node.id("id"); });
-  return found == nodes.end() ? none : *found;
+  return found == nodes.end() ? kNone : *found;
 }
 
 const real::Report* ClusterView::leader() const {

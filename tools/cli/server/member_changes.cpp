@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <string>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -81,11 +82,38 @@ NextStep plan_step(const real::Result<ClusterView>& view, ClusterContact& contac
   return step.kind == StepKind::send ? send_step(std::move(step), contact) : step;
 }
 
-Exit give_up_waiting(const NextStep& step, Duration timeout) {
-  complain(fmt::format("no progress for {}: {}. The same command goes on from here", print(timeout),
-                       step.text));
-  return Exit::environment;
-}
+/// Decides when a command gives up.
+class StepPatience {
+ public:
+  explicit StepPatience(Duration timeout) : timeout_(timeout) {}
+
+  /// Nothing: the command goes on after `step`. Else it has printed why not.
+  std::optional<Exit> end_after(const NextStep& step) {
+    const Instant now = real::monotonic_now();
+    if (step.kind == StepKind::refuse) return refuse(step.text);
+    if (step.kind == StepKind::fail) return refuse_for({step.text});
+    if (step.kind == StepKind::doubt) {
+      doubted_ = std::min(doubted_, now);
+      if (now - doubted_ < std::min(timeout_, kDoubtPatience)) return std::nullopt;
+      return refuse(step.text);
+    }
+    doubted_ = kNever;
+    if (step.kind == StepKind::send ||
+        (step.progress != 0 && std::exchange(progress_, step.progress) != step.progress)) {
+      moved_ = now;
+      return std::nullopt;
+    }
+    if (now - moved_ < timeout_) return std::nullopt;
+    return refuse_for({fmt::format("no progress for {}: {}. The same command goes on from here",
+                                   print(timeout_), step.text)});
+  }
+
+ private:
+  Duration timeout_;
+  u64 progress_ = 0;
+  Instant moved_ = real::monotonic_now();
+  Instant doubted_ = kNever;  // since when
+};
 
 Exit follow_plan(const real::Address& at, Duration timeout, const Planner& plan) {
   ClusterContact contact{at};
@@ -93,31 +121,24 @@ Exit follow_plan(const real::Address& at, Duration timeout, const Planner& plan)
   if (!view) return refuse_for(view.error());
   Output out;
   StatusLine status;
-  u64 accepted = 0;
-  u64 progress = 0;
-  Instant moved = real::monotonic_now();
-  for (Instant doubted = kNever;; view = contact.look()) {
+  StepPatience patience{timeout};
+  for (u64 accepted = 0;; view = contact.look()) {
     const NextStep step = plan_step(view, contact, plan, accepted);
-    const Instant now = real::monotonic_now();
-    doubted = step.kind == StepKind::doubt ? std::min(doubted, now) : kNever;
-    if (step.kind == StepKind::done || step.kind == StepKind::send) {
+    if (step.kind == StepKind::done) {
+      status.clear();
+      out.line(step.text);
+      return out.finish(Exit::pass);
+    }
+    if (const auto exit = patience.end_after(step)) return *exit;
+    if (step.kind == StepKind::send) {
+      accepted += 1;
       status.clear();
       if (!step.text.empty()) out.line(step.text);
-      if (step.kind == StepKind::done) return out.finish(Exit::pass);
       out.flush();
-      accepted += 1;
-      moved = now;
-      continue;
+    } else {
+      status.show([&] { return real::printable(step.text); });
+      sleep_for(kStepPause);
     }
-    const bool lasts = doubted != kNever && now - doubted >= std::min(timeout, kDoubtPatience);
-    if (step.kind == StepKind::refuse || step.kind == StepKind::fail || lasts) {
-      complain(step.text);
-      return step.kind == StepKind::fail ? Exit::environment : Exit::usage;
-    }
-    if (step.progress != 0 && std::exchange(progress, step.progress) != step.progress) moved = now;
-    if (doubted == kNever && now - moved >= timeout) return give_up_waiting(step, timeout);
-    status.show([&] { return real::printable(step.text); });
-    sleep_for(kStepPause);
   }
 }
 

@@ -46,7 +46,8 @@ Exit run(const StatusOptions& options) {
   if (!at) return at.error();
   ClusterContact contact{*at};
   Output out;
-  return out.finish((options.watch ? watch_cluster : show_cluster)(contact, options, out));
+  if (options.watch) return out.finish(watch_cluster(contact, options, out));
+  return out.finish(show_cluster(contact, options, out));
 }
 
 }  // namespace
