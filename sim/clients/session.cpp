@@ -13,12 +13,16 @@ constexpr u32 kFailuresMax = 4;
 void Session::wrap(std::vector<std::string>& words) {
   if (failures_ == kFailuresMax) {
     failures_ = 0;
-    call_.clear();
+    earlier_ = std::exchange(call_, {});
     if (id_.empty()) return;
   }
   if (id_.empty()) {
     words = {"SNOWFLK.SESSION", "OPEN"};
     sent_ = Sent::open;
+    return;
+  }
+  if (!late_.empty()) {
+    words = std::exchange(late_, {});
     return;
   }
   if (call_.empty()) {
@@ -41,7 +45,8 @@ void Session::ended(Outcome outcome, std::string_view reply, Prng& prng) {
   } else if (reply.starts_with("-NOSESSION")) {
     *this = {};
   } else if (!prng.chance({1, 4})) {  // Otherwise it acts as if the reply were lost.
-    call_.clear();
+    if (prng.chance({1, 8})) late_ = earlier_;
+    earlier_ = std::exchange(call_, {});
   }
 }
 

@@ -24,10 +24,12 @@ class Session {
 
   std::string id_;  // empty: it has none
   u64 sequence_ = 0;
-  std::vector<std::string> call_;  // that it repeats; empty: none
+  std::vector<std::string> call_;     // that it repeats; empty: none
+  std::vector<std::string> earlier_;  // the call before that
+  std::vector<std::string> late_;  // an attempt of an earlier call that comes next, as if delayed
   u32 failures_ = 0;               // of attempts, in a row
   Sent sent_ = Sent::other;
-  SNOWFLK_STATE(id_, sequence_, call_, failures_, sent_);
+  SNOWFLK_STATE(id_, sequence_, call_, earlier_, late_, failures_, sent_);
 };
 
 }  // namespace snowflk::sim
