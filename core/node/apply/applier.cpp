@@ -30,6 +30,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     const u16 begins = raft::version_of(entry.kind);
     if (begins != 0) replica_.machine().begin_version(begins);
     replica_.skip(head);
+    ahead_.applied(index);  // A configuration has a payload, which may have been asked for.
     if (entry.kind == raft::EntryKind::configuration) machine::ReplyWriter{reply_}.ok();
     return AppliedEntry{
         .index = index, .term = entry.term, .payload_hash = hash64(Bytes{}, 0), .reply = reply_};
