@@ -75,16 +75,18 @@ std::optional<Fd> ListeningPort::accept(Instant now) {
           system_failure("accept connections at " + text(), error).text);
     }
     told_ = true;
-    rests_until_ = now + kRest;
-    watch();
+    rest_until(now + kRest);
     return std::nullopt;
   }
   return std::nullopt;
 }
 
 void ListeningPort::on_time(Instant now) {
-  if (now < rests_until_) return;
-  rests_until_ = kNever;
+  if (now >= rests_until_) rest_until(kNever);
+}
+
+void ListeningPort::rest_until(Instant end) {
+  rests_until_ = end;
   watch();
 }
 

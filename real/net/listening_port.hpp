@@ -28,6 +28,8 @@ class ListeningPort {
 
   /// Whether to take connections; true at the start.
   void set_open(bool open);
+  /// Connections wait until `end`.
+  void rest_until(Instant end);
   /// Refuses connections from now on.
   void close();
   /// The next connection; nothing if there is none now.

@@ -140,6 +140,7 @@ Link* Links::adopt(Fd fd, bool connecting, Instant now) {
 void Links::dial_later(Peer& peer, Instant now) const {
   const Duration least = peer.id > self_ && dials(peer) ? kSecondDial : kBackoffMin;
   peer.backoff = std::clamp(peer.backoff * 2, least, kBackoffMax);
+  if (config_.options.voters == std::vector{peer.id}) peer.backoff = kFounderDial;
   peer.dial_at = now + peer.backoff;
 }
 

@@ -28,6 +28,10 @@
 
 namespace snowflk::real {
 
+/// The members of a cluster that began with one node dial that node at least so often. If it has
+/// lost its disk and begins anew, it must hear of them before it serves a client.
+inline constexpr Duration kFounderDial = milliseconds(100);
+
 /// Which of the listed peers a node dials.
 enum class Dialling : u8 { lower_ids, all, none };
 

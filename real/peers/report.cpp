@@ -35,7 +35,8 @@ Report::Report(std::string_view lines) {
 }
 
 void Report::add(std::string_view name, std::string_view value) {
-  lines_.append(name).append(":").append(printable(value.substr(0, kReportedBytesMax))).append("\n");
+  lines_.append(name).append(":");
+  lines_.append(printable(value.substr(0, kReportedBytesMax))).append("\n");
 }
 
 void Report::add(std::string_view name, std::span<const NodeId> ids) {

@@ -48,6 +48,8 @@ class Clients {
   /// Other members are on other machines. If clients use the same name for this node as its peers,
   /// and it leads only to this machine, the port is opened at all addresses.
   void widen();
+  /// New clients wait until `end`.
+  void hold_until(Instant end) { port_.rest_until(end); }
 
  private:
   Clients(const Config& config, Poller& poller, StepTarget& target, StatusSource& status,

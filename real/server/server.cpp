@@ -13,7 +13,13 @@ namespace {
 
 constexpr Duration kTurnMax = milliseconds(5);
 constexpr Duration kDirectoryTimeout = seconds(3);  // for a server that was just killed
+constexpr Duration kBootMax = seconds(3600);
 constexpr Duration kDirectoryLookInterval = milliseconds(500);
+
+/// Whether the node is told to begin a cluster of one. That cluster may exist and have grown.
+bool founds_alone(const node::Options& options) {
+  return options.bootstrap && !options.joins && options.voters.size() == 1;
+}
 
 /// Whether the node has removed `file` itself. A read that was under way then fails, and the node
 /// reads elsewhere.
@@ -115,6 +121,7 @@ void Server::boot() {
         "nodes: without it, a node whose disk is lost says so and stops",
         config_.data_dir);
   }
+  if (founds_alone(config_.options)) clients_->hold_until(now_.monotonic + kBootMax);
   step(node::Booted{.entropy = entropy(), .files = found.files, .ids = found.ids});
   finish_turn();
 }
@@ -128,6 +135,7 @@ void Server::join_once_judged() {
   log(LogLevel::info, "serves clients at {} and peers at {}", clients_->listening_at(),
       links_->listening_at());
   links_->open();
+  if (founds_alone(config_.options)) clients_->hold_until(now_.monotonic + kFounderDial * 4);
 }
 
 /// Logs why the node refuses, when that changes.

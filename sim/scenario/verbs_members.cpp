@@ -39,8 +39,10 @@ bool propose_as(RunState& run, const Step& step, std::vector<std::string> words)
 
 std::optional<ParseError> wrong_change(const StepText& text) {
   if (changes_in(text.step.word, text.names.nodes)) return std::nullopt;
-  return text.error("change",
-                    "expected add, promote, remove or address, each with the number of a node");
+  return text.error(
+      "change",
+      fmt::format("expected add, promote, remove or address, each with a node from 1 to {}",
+                  text.names.nodes));
 }
 
 bool do_change(RunState& run, const Step& step) {

@@ -26,8 +26,11 @@ class GrowingCluster {
       made.data = path("n" + std::to_string(at + 1));
       made.log = made.data + ".log";
     }
-    start(1, {"--cluster-id", "7", "--node-id", "1", "--peers", "1=" + peer_at(1), "--bootstrap"});
+    found();
     REQUIRE(answers(node(1), {"SET", "first", "yes"}, "OK"));
+  }
+  void found() {
+    start(1, {"--cluster-id", "7", "--node-id", "1", "--peers", "1=" + peer_at(1), "--bootstrap"});
   }
 
   std::vector<LocalNode>& nodes() { return nodes_; }

@@ -107,6 +107,37 @@ TEST_CASE("after changes, a member can move, lose its disk, and be removed while
   CHECK(tells(cluster.node(1), "raft_state:removed"));
 }
 
+TEST_CASE("a founder that has lost its disk and begins anew answers no client") {
+  GrowingCluster cluster;
+  cluster.grow_to_three();
+  cluster.kill(1);
+  CHECK(answers(cluster.node(2), {"SET", "k", "v"}, "OK"));
+  std::filesystem::remove_all(cluster.node(1).data);
+  CHECK(cluster.fails(
+      "serve --data-dir new --join " + cluster.at(2) + " --listen-peers " + cluster.peer_at(1), 1,
+      "give --node-id 1"));
+  cluster.found();
+  bool answered = false;
+  CHECK(wait_until(kEnough, [&] {
+    answered = answered || ask(cluster.node(1), {"SET", "k", "lost"}) == "OK";
+    return testing::read_whole(cluster.node(1).log).contains("Start the node with --join");
+  }));
+  CHECK(!answered);
+}
+
+TEST_CASE("a newcomer whose number was given to another one does not start") {
+  GrowingCluster cluster;
+  cluster.join(2, 1);
+  REQUIRE(
+      wait_until(kEnough, [&] { return cluster.run(1, "member list").out.contains("newcomer"); }));
+  cluster.kill(2);
+  cluster.start(3, {"--join", cluster.at(1), "--node-id", "2"});
+  REQUIRE(cluster.ends_with_line(1, "member add 2", "voters: 1,2"));
+  CHECK(cluster.fails(
+      "serve --data-dir n2 --join " + cluster.at(1) + " --listen-peers " + cluster.peer_at(2), 1,
+      "another node runs with number 2"));
+}
+
 TEST_CASE("a restore voids the members and addresses of the backup") {
   GrowingCluster cluster;
   cluster.grow_to_three();

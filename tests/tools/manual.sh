@@ -29,7 +29,8 @@ quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 # The code has no list of properties, so these are the ways in which it names one. A check that
 # finds another way needs a pattern here.
 reported_properties() {
-  local before='property =|ViolationKind::\w+,|(costs_time|disturbs)\(view,|wrong_at\(now\(\),|\bwrong\('
+  local before='property =|ViolationKind::\w+,|(costs_time|disturbs)\(view,'
+  before+='|wrong_at\(now\(\),|\bwrong\('
   {
     grep -rhzoP "($before)\s*\K\"\w+\"|\"\w+\"(?=,\s*ViolationKind::)" sim tools/cli
     grep -rhzoP '(?s)\n\S+ property_of\([^;{]*\{.*?\n\}' sim tools/cli

@@ -59,7 +59,8 @@ std::string problem_of_member(const ClusterView& view, NodeId id) {
   if (node.text("state").empty()) return "it is connected, but does not answer";
   const NodeId leader = leader_of(view);
   if (!leader.nobody() && node.id("leader") != leader) return "it does not follow the leader";
-  if (view.of(leader).lists("slow", id)) return "it is far behind the leader";
+  const bool lags = node.number("applied") < view.of(leader).number("commit");
+  if (lags && view.of(leader).lists("slow", id)) return "it is far behind the leader";
   return {};
 }
 
@@ -141,6 +142,10 @@ std::string table_of(const ClusterView& view, std::span<const char* const> colum
 
 std::vector<std::string> problems_of(const ClusterView& view) {
   std::vector<std::string> problems;
+  const NodeId asked = view.cluster.id("asked");
+  if (leader_of(view).nobody() && view.of(asked).text("state") == "removed") {
+    return {fmt::format("node {} was removed, and its view is old: ask a member", asked.value)};
+  }
   if (leader_of(view).nobody()) problems.emplace_back("no member leads");
   if (!view.best_informed().text("outgoing").empty()) {
     problems.emplace_back("a change of the voters is under way");

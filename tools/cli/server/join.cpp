@@ -79,6 +79,13 @@ Learned take_number(real::Config& config, const ClusterView& view, ClusterContac
   }
   const real::Report& known = view.best_informed();
   if (known.lists("members", self)) return {};
+  const real::Address own = real::own_addresses(config).address;
+  for (const real::Member& member : config.told) {
+    if (member.address != own || config.given("node_id")) continue;
+    return cannot_join(fmt::format(
+        "{0} is the address of member {1}. If this node has lost its disk, give --node-id {1}",
+        real::text_of(own), member.id.value));
+  }
   if (known.number("uses") < raft::kWholeRaftSince) {
     return cannot_join("its cluster takes newcomers only when all members are upgraded", false);
   }
@@ -91,6 +98,16 @@ Learned take_number(real::Config& config, const ClusterView& view, ClusterContac
   if (self > highest) return {};
   return cannot_join(fmt::format("the number of a newcomer must be higher than {}, but it is {}",
                                  highest.value, self.value));
+}
+
+/// While a newcomer is down, another one may get its number.
+Learned check_number(const real::Config& config, u64 directory) {
+  const auto view = ClusterContact{config.join}.look();
+  const u64 shown = view ? view->of(config.options.self).number("directory") : 0;
+  if (shown == 0 || shown == directory) return {};
+  return cannot_join(fmt::format(
+      "another node runs with number {}. A newcomer gets a new number with an empty directory",
+      config.options.self.value));
 }
 
 Learned ask_cluster(real::Config& config, bool is_new) {
@@ -137,6 +154,9 @@ std::expected<void, real::Failure> learn_of_cluster(real::Config& config) {
   if (auto reached = check_own_address(config); !reached) return reached;
   if (!ids) config.options.bootstrap = true;
   if (!ids && config.founders.empty()) return ask_for_new_directory(config);
+  if (ids && !ids->begun && !ids->founders.empty()) {
+    if (auto is_free = check_number(config, ids->ids.front()); !is_free) return is_free;
+  }
   Learned learned = ask_cluster(config, false);
   if (learned || config.founders.empty()) return learned;
   complain(fmt::format("warning: {}. The node starts with what it knows", learned.error().text));

@@ -47,10 +47,12 @@ Exit replace(const MemberOptions& options) {
   const std::string member = std::to_string(options.members.front());
   const auto directory = field_of(info->text, "raft_refused_" + member);
   if (!directory) {
-    return fail(Exit::usage,
-                fmt::format("the node at {} refuses no member {}. Start that member with "
-                            "--bootstrap or --join on its new disk, and ask one of the others",
-                            options.at, member));
+    return fail(
+        Exit::usage,
+        fmt::format(
+            "the node at {} refuses no member {}. Unless that member takes part already, start it "
+            "with --join and --node-id {} on its new disk, and ask one of the others",
+            options.at, member, member));
   }
   const auto answer = client->call({"RAFT.REPLACE", member, *directory}, kAnswerPatience);
   if (!answer) {

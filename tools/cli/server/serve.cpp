@@ -143,8 +143,10 @@ Exit serve(const ServeOptions& options) {
     return refuse(fmt::format("{} is not a directory", config.data_dir));
   }
   if (!config.options.bootstrap && place.type() == std::filesystem::file_type::not_found) {
-    complain(fmt::format("there is no directory {}; a new node is started with --bootstrap, once",
-                         config.data_dir));
+    complain(fmt::format(
+        "there is no directory {}; a node of a new cluster is started with --bootstrap, once. If "
+        "its cluster runs already, or its disk was lost, use --join",
+        config.data_dir));
     return Exit::usage;
   }
   real::start_log(config.log_level, config.options.self);
