@@ -1,5 +1,7 @@
 #include "sim/check/spinning_node.hpp"
 
+#include <utility>
+
 #include "core/node/node.hpp"
 
 namespace snowflk::sim {
@@ -38,6 +40,11 @@ Finding SpinningNode::observe(const StepView& view) {
   for_each_event(
       view, Overloaded{[&](const node::FilesMerged&) { activity.wakes = 0; }, [](const auto&) {}});
   if (!view.woken_in_vain) return std::nullopt;
+  // So does each smaller merge that is tried when the disk has refused the file of a larger one.
+  if (view.state != nullptr && view.state->raft() != nullptr) {
+    const u64 next_file = view.state->store().next_number();
+    if (std::exchange(activity.next_file, next_file) != next_file) activity.wakes = 0;
+  }
   if (view.at - activity.window > kWindow || activity.applied != view.applied) {
     activity.window = view.at;
     activity.applied = view.applied;
