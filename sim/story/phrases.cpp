@@ -10,6 +10,7 @@
 #include "core/node/membership/member_directories.hpp"
 #include "core/trace/text.hpp"
 #include "sim/base/command_text.hpp"
+#include "sim/base/configuration_text.hpp"
 #include "sim/story/entries.hpp"
 
 namespace snowflk::sim::story {
