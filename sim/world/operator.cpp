@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr Duration kTimeout = seconds(3);
+constexpr Duration kOperatorPatience = seconds(3);
 
 /// The words of a RAFT.CHANGE, and the voters after it.
 class Change {
@@ -46,7 +46,7 @@ void Operator::ask(Prng& prng, const std::vector<std::string>& words) {
   const NodeId any = members[prng.below(members.size())];
   const NodeId asked = prng.chance({1, 2}) || world_.leader().nobody() ? any : world_.leader();
   ScriptControls{world_}.propose(asked, std::vector<std::string_view>(words.begin(), words.end()),
-                                 kTimeout);
+                                 kOperatorPatience);
 }
 
 void Operator::change_members(NodeId member) {
@@ -108,7 +108,7 @@ void Operator::give_command(NodeId member) {
   }
   const NodeId asked{static_cast<u32>(1 + prng.below(world_.size()))};
   const std::vector<std::string_view> call{words.begin(), words.end()};
-  ScriptControls{world_}.propose(asked, call, kTimeout);
+  ScriptControls{world_}.propose(asked, call, kOperatorPatience);
 }
 
 }  // namespace snowflk::sim
