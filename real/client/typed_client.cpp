@@ -258,8 +258,9 @@ struct AnyClient::State {
     if (reply && !reply->is_error()) return reply;
     const std::string why = reply ? reply->text : reply.error().text;
     // No node can log such a call, so an earlier attempt has done nothing either.
-    if (why == "ERR command is too large for a session")
+    if (why == "ERR command is too large for a session") {
       return write_without_session(request, time);
+    }
     const ErrorKind kind = reply ? machine::kind_told_by(why) : ErrorKind::unknown;
     if (kind == ErrorKind::unknown) doubt = why;
     if (reply && ends_session(why)) {

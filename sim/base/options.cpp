@@ -167,8 +167,9 @@ std::optional<std::string> invalid_start(const StartingLog& start, u32 nodes) {
   }
   if (start.voted_for.value > nodes) return "its vote names a node that is not in the cluster";
   for (const auto& [index, text] : start.members) {
-    if (index < 1 || index > start.entry_terms.size())
+    if (index < 1 || index > start.entry_terms.size()) {
       return "its members name no index of its log";
+    }
     if (!parse_configuration(text, nodes)) {
       return "its members are not like \"voters n1 n2 (joint with n1 n3), learners n4\"";
     }

@@ -134,7 +134,7 @@ std::vector<std::byte> encoded(const kv::Service& service,
   std::vector<Bytes> args;
   for (const std::string_view word : words) args.push_back(as_bytes(word));
   std::vector<std::byte> payload;
-  static_cast<void>(service.encode(args, payload));
+  if (!service.encode(args, payload)) payload.clear();
   return payload;
 }
 
@@ -175,7 +175,7 @@ PlainRun::PlainRun(const History& history, const CommittedLog& log, const WorldO
     if (name.contains('.') && has_flag(service, name, kv::kOfNode)) of_node.push_back({at});
   }
   if (of_node.empty()) return;
-  auto merged = merge_calls(
+  const auto merged = merge_calls(
       history, [&](std::string_view name) { return has_flag(service, name, kv::kReadOnly); });
   if (merged && merged->differing) {
     finding_ = Violation{.property = "exactly_once",
@@ -184,7 +184,7 @@ PlainRun::PlainRun(const History& history, const CommittedLog& log, const WorldO
                                      " repeats a call that got another reply: " +
                                      describe(history, merged->differing->first)};
   }
-  history_ = merged ? std::move(merged->history) : history;
+  history_ = merged ? merged->history : history;
   for (const OperationId id : of_node) {
     if (tag_of(history, history.operation(id))) continue;
     Operation failed = history.operation(id);

@@ -52,8 +52,9 @@ bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& dis
 
 /// From minor 5 on, a single node serves all other keys if a value outside its log is damaged.
 bool stops_for_a_value(const node::Node& node) {
-  if (!node.members().is_only_voter(node.options().self) || node.options().version < 5)
+  if (!node.members().is_only_voter(node.options().self) || node.options().version < 5) {
     return false;
+  }
   const bitcask::Survey* survey = node.store().survey();
   return survey != nullptr && survey->log_is_intact && !survey->rot_is_in_log &&
          node.store().rot()->bytes != 0;

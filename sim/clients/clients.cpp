@@ -163,8 +163,9 @@ std::optional<Invoked> Clients::think(u64 client_id, Schedule& schedule, EventId
     left_ -= 1;
     workload_.draw(number, client.commands, client.values, words_);
     if (uses_session(number)) {
-      if (!is_read(*service_, words_[0]) && can_be_sent(*service_, words_))
+      if (!is_read(*service_, words_[0]) && can_be_sent(*service_, words_)) {
         client.session.wrap(words_);
+      }
     } else if (options_.pipeline > 1) {
       client.more = static_cast<u32>(client.values.below(options_.pipeline));
       client.reads = is_read(*service_, words_[0]);

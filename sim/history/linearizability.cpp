@@ -104,14 +104,14 @@ class KeySearch {
 
 }  // namespace
 
-LinearVerdict judge_linearizable(const History& recorded, const LinearLimits& limits) {
+LinearVerdict judge_linearizable(const History& history, const LinearLimits& limits) {
   const auto reads = [](std::string_view name) {
     const kv::CommandSpec* spec = kv::command_table().find(as_bytes(name));
     return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
   };
-  const std::optional<MergedCalls> merged = merge_calls(recorded, reads);
-  const History& history = merged ? merged->history : recorded;
-  LinearProblem problem = make_linear_problem(history);
+  const std::optional<MergedCalls> merged = merge_calls(history, reads);
+  const History& plain = merged ? merged->history : history;
+  LinearProblem problem = make_linear_problem(plain);
   LinearSearch search{problem, memo_slots(problem, limits)};
   LinearVerdict verdict;
   verdict.partitions = problem.partition_count();
@@ -119,7 +119,7 @@ LinearVerdict judge_linearizable(const History& recorded, const LinearLimits& li
   verdict.operations = conflicting_zones(problem);
   if (!verdict.operations.empty()) {
     verdict.judgement = Judgement::not_linearizable;
-    verdict.sentence = sentence_of(history, verdict.operations);
+    verdict.sentence = sentence_of(plain, verdict.operations);
     return verdict;
   }
   KeySearch keys{problem, search};
@@ -135,7 +135,7 @@ LinearVerdict judge_linearizable(const History& recorded, const LinearLimits& li
   verdict.judgement = Judgement::not_linearizable;
   verdict.operations = explanation.operations;
   verdict.explain_steps = explanation.steps;
-  verdict.sentence = sentence_of(history, verdict.operations);
+  verdict.sentence = sentence_of(plain, verdict.operations);
   return verdict;
 }
 

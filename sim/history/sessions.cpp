@@ -42,8 +42,9 @@ void merge(const History& history, std::span<const OperationId> attempts, Merged
     into.history.rewrite(id, 0, ending(attempt, Outcome::failed));
     if (told != Outcome::ok) continue;
     const Operation& before = history.operation(answered.value_or(id));
-    if (history.reply(before) != history.reply(attempt))
+    if (history.reply(before) != history.reply(attempt)) {
       into.differing = {answered.value_or(id), id};
+    }
     if (attempt.returned_event <= before.returned_event) answered = id;
   }
   const Outcome outcome = answered ? Outcome::ok : is_unknown ? Outcome::unknown : Outcome::failed;

@@ -179,8 +179,9 @@ Mistake broken_values(const Claim& claim, const World& world, const Bindings& bi
 Mistake broken_members(const Claim& claim, const World& world, const Bindings& bindings) {
   const NodeId id = bindings.node(claim.node);
   const node::Node& node = world.node(id);
-  if (!world.is_up(id) || node.raft() == nullptr)
+  if (!world.is_up(id) || node.raft() == nullptr) {
     return fmt::format("{} does not run", bindings.print(id));
+  }
   const std::string found = node.directories().is_removed() ? "removed" : text_of(node.members());
   if (found == claim.text) return std::nullopt;
   return fmt::format("{} has \"{}\", expected \"{}\"", bindings.print(id), found, claim.text);
@@ -190,8 +191,9 @@ Mistake broken_leases(const Claim& claim, const World& world) {
   u64 leases = 0;
   for_each_up(world, [&](NodeId node) {
     const raft::Raft* raft = world.node(node).raft();
-    if (raft != nullptr && raft->has_lease(world.host(node).clock.monotonic(world.now())))
+    if (raft != nullptr && raft->has_lease(world.host(node).clock.monotonic(world.now()))) {
       leases += 1;
+    }
   });
   if (leases == claim.number) return std::nullopt;
   return fmt::format("{} nodes have a lease, expected {}", leases, claim.number);

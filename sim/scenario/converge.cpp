@@ -123,14 +123,16 @@ std::string unrest(const RunState& run) {
   if (!can_lead(world, leader)) {
     return fmt::format("the leader, n{}, {}", leader.value, phrase_of(world.host(leader).lasting));
   }
-  if (!world.members().votes(leader))
+  if (!world.members().votes(leader)) {
     return fmt::format("n{} leads, and is no voter", leader.value);
+  }
   const raft::Raft& leading = *world.node(leader).raft();
   if (leading.is_changing()) return "a change of the members is under way";
   if (!leading.transferee().nobody()) return "the leader hands over";
   for (u32 id = 1; id <= world.size(); ++id) {
-    if (misses_its_removal(world, NodeId{id}))
+    if (misses_its_removal(world, NodeId{id})) {
       return fmt::format("n{} does not know of its removal", id);
+    }
     if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
     if (!is_in_core(world, NodeId{id})) continue;
     if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;

@@ -82,6 +82,19 @@ void add_numbers(const Value& by_node, const Claim& base, std::vector<Claim>& cl
   });
 }
 
+void add_by_word(const Value& by_word, const Claim& base, std::vector<Claim>& claims) {
+  add_each(by_word, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
+    claim.word = key;
+    if (claim.subject == Subject::value || claim.subject == Subject::reply) {
+      claim.value = scalar(item);
+    } else if (claim.subject == Subject::outcome) {
+      claim.text = item.text;
+    } else {
+      claim.number = number_of(item);
+    }
+  });
+}
+
 void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claims) {
   switch (base.subject) {
     case Subject::role:
@@ -119,24 +132,9 @@ void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claim
     case Subject::applied: add_numbers(value, base, claims); return;
     case Subject::value:
     case Subject::reply:
-      add_each(value, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
-        claim.word = key;
-        claim.value = scalar(item);
-      });
-      return;
     case Subject::outcome:
-      add_each(value, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
-        claim.word = key;
-        claim.text = item.text;
-      });
-      return;
     case Subject::events_min:
-    case Subject::events_max:
-      add_each(value, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
-        claim.word = key;
-        claim.number = number_of(item);
-      });
-      return;
+    case Subject::events_max: add_by_word(value, base, claims); return;
     case Subject::value_at: add_values_at(value, base, claims); return;
     case Subject::leader:
       claims.push_back(base);

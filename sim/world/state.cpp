@@ -54,8 +54,9 @@ std::string shared_knowledge(const node::Node& node) {
     show("configuration", *entry);
   }
   show("replaced_at", node.directories().as_of());
-  if (node.directories().as_of() != LogIndex{})
+  if (node.directories().as_of() != LogIndex{}) {
     show("directories", node.directories().table().rows);
+  }
   return list;
 }
 

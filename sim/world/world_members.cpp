@@ -20,8 +20,9 @@ Violation wrong_at(VirtualTime now, const char* property, const std::string& wha
 bool keeps_promise(const Host& voter, const Host& leader, VirtualTime now) {
   const raft::Raft& raft = *leader.node.raft();
   if (!raft.configuration().votes(voter.id) || voter.rolled_back) return true;
-  if (leader.node.directories().table().id_of(voter.id) != voter.node.directories().own())
+  if (leader.node.directories().table().id_of(voter.id) != voter.node.directories().own()) {
     return true;
+  }
   const VirtualTime end = leader.clock.when(raft.progress(voter.id).promised_until, now);
   return end == now || voter.node.raft()->is_promised(voter.clock.monotonic({end.value - 1}));
 }

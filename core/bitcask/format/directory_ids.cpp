@@ -98,8 +98,9 @@ std::optional<DirectoryIds> decode_file(Bytes file) {
     found.ids.push_back(load_le<u64>(at + kHeaderBytes + i * 8));
   }
   const Bytes rest = opened->subspan(kHeaderBytes + count * 8);
-  if ((flags & kExtended) != 0 ? !decode_extension(rest, found) : !rest.empty())
+  if ((flags & kExtended) != 0 ? !decode_extension(rest, found) : !rest.empty()) {
     return std::nullopt;
+  }
   const bool counts = countable({found.generation, found.lost_votes.value, found.as_of.value});
   if (found.generation == 0 || !counts) return std::nullopt;
   return found;
@@ -121,8 +122,9 @@ std::optional<std::vector<KnownDirectory>> decode_known(Bytes bytes) {
   std::vector<KnownDirectory> known;
   while (!bytes.empty()) {
     const auto row = trace::decode<KnownDirectory>(bytes);
-    if (!row || row->member <= (known.empty() ? NodeId{} : known.back().member))
+    if (!row || row->member <= (known.empty() ? NodeId{} : known.back().member)) {
       return std::nullopt;
+    }
     known.push_back(*row);
   }
   return known;

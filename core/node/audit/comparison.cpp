@@ -57,8 +57,9 @@ void Comparison::set_members(const raft::Configuration& members, LogIndex index)
   const auto moved = [&](u32 bits) {
     u32 kept = 0;
     for (const NodeId member : members.ids()) {
-      if (members_.has(member) && (bits & bit_of(member)) != 0)
+      if (members_.has(member) && (bits & bit_of(member)) != 0) {
         kept |= 1U << members.position(member);
+      }
     }
     return kept;
   };
@@ -152,8 +153,9 @@ std::optional<wire::CompareReply> Comparison::take_answer() {
 }
 
 bool Comparison::on_table(Instant now, NodeId leader, const wire::Compared& table) {
-  if (table.configured != configured_ || !members_.has(self_) || !members_.has(leader))
+  if (table.configured != configured_ || !members_.has(self_) || !members_.has(leader)) {
     return false;
+  }
   if (table.hashes.size() != members_.ids().size() * sizeof(u64)) return false;
   std::array<u64, raft::kMembersMax> all{};
   const std::span<u64> hashes = std::span{all}.first(members_.ids().size());

@@ -16,8 +16,9 @@ bool LoggedConfigurations::go_on(const Context& context) {
   looked_at_ = std::max(looked_at_, store.snapshot());
   while (!read_ && looked_at_ < store.last_index()) {
     looked_at_ = looked_at_.next();
-    if (entry_at(store, looked_at_).kind != static_cast<u8>(raft::EntryKind::configuration))
+    if (entry_at(store, looked_at_).kind != static_cast<u8>(raft::EntryKind::configuration)) {
       continue;
+    }
     tries_ = {};
     read_ = store.read_payload(looked_at_, context.out());
   }

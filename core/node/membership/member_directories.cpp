@@ -267,8 +267,9 @@ bool MemberDirectories::hear(const Introduced& said) {
     // candidate can win with its vote: a majority of the others has the entry that replaced it.
     // Adding one term deposes a leader that still relies on the lost log. A newcomer has no past.
     // It only takes the term, so that it can tell that to others.
-    if (as_of() != LogIndex{})
+    if (as_of() != LogIndex{}) {
       wanted_.lost_votes = own_row->is_first ? said.term : said.term.next();
+    }
   }
   return false;
 }

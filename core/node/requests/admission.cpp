@@ -2,6 +2,15 @@
 #include "core/node/requests/requests.hpp"
 
 namespace snowflk::node {
+namespace {
+
+/// Whether a full disk refuses the command. Deletions and other members may be the way out.
+bool needs_room(const machine::CommandInfo& judged) {
+  if (judged.of_node) return judged.of_node->op == machine::NodeOp::open_session;
+  return !judged.frees && !judged.order;
+}
+
+}  // namespace
 
 using machine::NodeError;
 
@@ -65,12 +74,11 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   };
   // Thesis §3.10: "The prior leader stops accepting new client requests."
   if (!context.raft->transferee().nobody()) return Admitted::wait;
-  // Other members may be the way out of a full disk.
-  const bool opens = judged.of_node && judged.of_node->op == machine::NodeOp::open_session;
-  if (!judged.frees && !judged.order && (!judged.of_node || opens)) {
-    if (!lent.disk.majority_has_room(context)) return refuse(machine::kDiskFullText);
-    if (lent.disk.is_full() && lent.disk.expects_other_leader(context)) return Admitted::wait;
-    if (lent.disk.is_full()) return refuse(machine::kDiskFullText);
+  const bool grows = needs_room(judged);
+  if (grows && !lent.disk.majority_has_room(context)) return refuse(machine::kDiskFullText);
+  if (grows && lent.disk.is_full()) {
+    if (lent.disk.expects_other_leader(context)) return Admitted::wait;
+    return refuse(machine::kDiskFullText);
   }
   using Kind = machine::AdminCommand::Kind;
   if (judged.order && judged.order->kind == Kind::give_up) {

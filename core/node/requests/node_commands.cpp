@@ -55,8 +55,9 @@ Requests::Admitted Requests::change_members(const Lent& lent, const Origin& orig
   if (!lent.disk.has_room(context, next->encoded_bytes())) return Admitted::wait;
   raft::Output& output = lent.replicator.raft_output();
   const auto refusal = lent.raft->change(context.now, *next, output);
-  if (refusal)
+  if (refusal) {
     return refusal->reason == Reason::not_ready ? Admitted::wait : refuse(error_for(*refusal));
+  }
   await_entry(lent, origin, output.configured);
   return Admitted::done;
 }
