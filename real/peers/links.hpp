@@ -9,6 +9,9 @@
 // so the lower one dials too, a little later. If both succeed, the link of the higher one stays. A
 // node that is not listed may connect: it may be a newcomer, or a member that this node does not
 // know yet.
+//
+// links.cpp makes, watches and closes links. links_dialling.cpp, links_greeting.cpp and
+// links_frames.cpp have the rest.
 #pragma once
 
 #include <functional>
@@ -136,6 +139,7 @@ class Links {
   void watch_silence(Link& link, Instant now);
   bool close(u64 number, Instant now);
   static void end(Link& link, std::string_view why);
+  static std::string fault_text(wire::FrameFault fault);
 
   const Config& config_;
   Poller& poller_;

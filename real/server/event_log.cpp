@@ -11,7 +11,7 @@ using Level = LogLevel;
 Level level_of(const node::NodeEvent& event) {
   return std::visit(Overloaded{[](const node::Started&) { return Level::info; },
                                [](const node::Applied&) { return Level::trace; },
-                               // links.cpp logs the first skipped frame of a link.
+                               // Links logs the first skipped frame of a link.
                                [](const node::FrameRejected& e) {
                                  return wire::ends_stream(e.fault) ? Level::warn : Level::debug;
                                },

@@ -1,0 +1,144 @@
+// The table of peers, and when and where each is dialled.
+#include <algorithm>
+#include <utility>
+
+#include "real/os/log.hpp"
+#include "real/peers/links.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr Duration kBackoffMin = milliseconds(20);
+constexpr Duration kBackoffMax = seconds(1);
+constexpr Duration kSecondDial = milliseconds(250);  // for which the lower id lets the higher dial
+
+}  // namespace
+
+const Link* Links::link_to(NodeId id) const {
+  const auto peer = std::ranges::find(peers_, id, &Peer::id);
+  if (peer == peers_.end()) return nullptr;
+  const auto link = links_.find(peer->link);
+  return link == links_.end() ? nullptr : &link->second;
+}
+
+Links::Peer* Links::find_peer(NodeId id) {
+  const auto peer = std::ranges::find(peers_, id, &Peer::id);
+  return peer == peers_.end() ? nullptr : &*peer;
+}
+
+Links::Peer& Links::find_or_add(NodeId id) {
+  const auto at = std::ranges::lower_bound(peers_, id, {}, &Peer::id);
+  if (at != peers_.end() && at->id == id) return *at;
+  return *peers_.insert(at, {.id = id, .epochs = forgotten_epochs_});
+}
+
+void Links::follow(std::span<const Member> listed, Dialling dialling, Instant now) {
+  const bool dialled_all = std::exchange(dialling_, dialling) == Dialling::all;
+  for (Peer& peer : peers_) peer.listed = false;
+  for (const Member& member : listed) {
+    if (member.id == self_) continue;
+    Peer& peer = find_or_add(member.id);
+    peer.listed = true;
+    if (peer.address == member.address && (dialled_all || peer.id < self_)) continue;
+    peer.address = member.address;
+    peer.backoff = Duration{0};
+    peer.dial_at = peer.id > self_ && dials(peer) ? now + kSecondDial : now;
+  }
+  forget_unlisted();
+}
+
+void Links::forget_unlisted() {
+  std::erase_if(peers_, [&](const Peer& peer) {
+    if (peer.listed || peer.asked || peer.link != 0 || peer.dialled != 0) return false;
+    forgotten_epochs_ = std::max(forgotten_epochs_, peer.epochs);
+    return true;
+  });
+}
+
+u64 Links::count_unlisted() const {
+  return static_cast<u64>(
+      std::ranges::count_if(peers_, [](const Peer& it) { return !it.listed && it.link != 0; }));
+}
+
+std::vector<NodeId> Links::connected() const {
+  std::vector<NodeId> ids;
+  for (const Peer& peer : peers_) {
+    if (peer.link != 0) ids.push_back(peer.id);
+  }
+  return ids;
+}
+
+// ---- Dialling ---------------------------------------------------------------------------------
+
+void Links::dial_later(Peer& peer, Instant now) const {
+  const Duration least = peer.id > self_ && dials(peer) ? kSecondDial : kBackoffMin;
+  peer.backoff = std::clamp(peer.backoff * 2, least, kBackoffMax);
+  if (config_.options.voters == std::vector{peer.id}) peer.backoff = kFounderDial;
+  peer.dial_at = now + peer.backoff;
+}
+
+/// Whether to look up the address of `peer`: to dial it, or to learn whether it is on another
+/// machine.
+bool Links::needs_address(const Peer& peer) const {
+  if (!peer.listed || !peer.address.given() || peer.link != 0 || peer.dialled != 0) return false;
+  return dials(peer) || port_.is_narrow();
+}
+
+/// Names are looked up for each dial, because their addresses may change or come later.
+void Links::look_up(Peer& peer, Instant now) {
+  dial_later(peer, now);
+  if (peer.asked) return;
+  peer.asked = true;
+  resolver_.ask(peer.id, peer.address);
+}
+
+void Links::on_names(Instant now) {
+  for (const FoundHost& host : resolver_.collect()) {
+    Peer& peer = *find_peer(host.member);
+    peer.asked = false;
+    if (!host.endpoints) {
+      log_failure(peer, host.endpoints.error().text);
+      continue;
+    }
+    const Endpoint& endpoint = (*host.endpoints)[peer.tries % host.endpoints->size()];
+    if (port_.is_narrow() && !endpoint.is_loopback()) widen(peer, endpoint);
+    if (dials(peer) && needs_address(peer)) dial(peer, endpoint, now);
+  }
+  forget_unlisted();
+}
+
+void Links::widen(const Peer& peer, const Endpoint& endpoint) {
+  const std::string before = port_.text();
+  const auto widened = port_.widen();
+  if (!widened) {
+    return log(LogLevel::error, "the own name {} leads only to this machine ({}), and {}",
+               config_.listen_peers.host, before, widened.error().text);
+  }
+  widened_ = true;
+  log(LogLevel::warn,
+      "the own name {} leads only to this machine ({}), but peer {} is at {}: listens at all "
+      "addresses instead ({}). See /etc/hosts, or set listen_peers",
+      config_.listen_peers.host, before, peer.id.value, endpoint.numbers(), port_.text());
+}
+
+void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
+  if (cut_off_) return dial_later(peer, now);
+  peer.tries += 1;
+  auto fd = endpoint.dial();
+  if (!fd) return log_failure(peer, fd.error().text);  // on_time() tries again.
+  Link* link = adopt(std::move(*fd), true, now);
+  if (link == nullptr) return;
+  link->state = LinkState::connecting;
+  link->dialled = true;
+  link->peer = peer.id;
+  peer.dialled = link->number;
+}
+
+/// Logs one line for a peer that is away, not one for each try to connect.
+void Links::log_failure(Peer& peer, std::string_view why) {
+  peer.failures += 1;
+  if (peer.failures > 1) return;
+  log(peer.listed ? LogLevel::warn : LogLevel::info, "peer {} is down: {}", peer.id.value, why);
+}
+
+}  // namespace snowflk::real

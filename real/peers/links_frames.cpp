@@ -1,0 +1,142 @@
+// The frames of a link: those of the core, pings and reports.
+#include <variant>
+
+#include "core/base/assert.hpp"
+#include "core/trace/codec.hpp"
+#include "real/os/log.hpp"
+#include "real/peers/links.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr std::size_t kInputMax = 2 * std::size_t{wire::kFrameBytesMax};
+
+/// Whether a frame is short, and an election or a reply may wait for it. A heartbeat is not urgent:
+/// if it overtook entries, the follower would refuse it, and the leader would send them all again.
+bool is_urgent(const node::Send& send) {
+  if (send.channel != node::Channel::datagram) return false;
+  const auto kind = wire::frame_kind(send.frame);
+  return kind && kind != wire::kKindOf<raft::AppendEntries> &&
+         kind != wire::kKindOf<wire::Forward> && kind != wire::kKindOf<wire::ForwardReply>;
+}
+
+}  // namespace
+
+// ---- Frames in -------------------------------------------------------------------------------
+
+void Links::on_ready(const Ready& ready, Instant now) {
+  const auto found = links_.find(ready.token.number);
+  if (found == links_.end() || !found->second.ending.empty()) return;
+  Link& link = found->second;
+  if (link.state == LinkState::connecting) {
+    if (ready.writable) on_connected(link);
+    return;
+  }
+  if (!ready.readable) return;  // There is room to write: settle() sends.
+  const auto health = link.stream.receive(kInputMax);
+  read_frames(link, now);
+  if (health == Stream::Health::closed) end(link, link.stream.why_closed());
+}
+
+void Links::read_frames(Link& link, Instant now) {
+  while (link.ending.empty()) {
+    const Bytes unread = link.stream.input.unread();
+    const auto length = wire::frame_length(sender_.cluster, unread);
+    if (!length) return end(link, fault_text(length.error()));
+    if (!*length || unread.size() < **length) return;
+    on_frame(link, unread.first(**length), now);
+    link.stream.input.consume(**length);
+  }
+}
+
+void Links::on_frame(Link& link, Bytes frame, Instant now) {
+  link.heard = now;
+  Bytes rest = frame;
+  const auto header = trace::decode<wire::FrameHeader>(rest);
+  SNOWFLK_ASSERT(header.has_value());  // frame_length() has seen a whole one.
+  const auto kind = wire::frame_kind(frame);
+  if (kind == wire::kKindOf<wire::Hello>) return on_hello(link, frame);
+  if (link.state == LinkState::naming || kind == wire::kKindOf<wire::Replicates>) {
+    return on_type(link, frame);
+  }
+  if (link.state != LinkState::up) return end(link, "it sent a frame before its hello");
+  if (header->from != link.peer) return end(link, "it sent a frame with the id of another node");
+  if (kind == wire::kKindOf<wire::Ping>) return on_ping(link, frame);
+  if (kind == wire::kKindOf<wire::Report>) return on_report(link, frame);
+  target_.step(node::FrameReceived{.from = link.peer, .frame = frame});
+}
+
+void Links::on_ping(Link& link, Bytes bytes) {
+  const auto frame = wire::decode(sender_.cluster, bytes);
+  if (!frame) return end(link, fault_text(frame.error()));
+  const auto& ping = std::get<wire::Ping>(frame->body);
+  if (ping.answer) return;  // It has already counted as a sign of life.
+  wire::encode(sender_, wire::Ping{.token = ping.token, .answer = true}, link.stream.output.back());
+}
+
+// ---- Reports ----------------------------------------------------------------------------------
+
+void Links::on_report(Link& link, Bytes bytes) {
+  const auto frame = wire::decode(sender_.cluster, bytes);
+  if (!frame) return end(link, fault_text(frame.error()));
+  const auto& said = std::get<wire::Report>(frame->body);
+  if (!said.asks) {
+    link.report = Report{as_text(said.text)};
+    link.reported = link.heard;
+    link.owes_report = false;
+    return;
+  }
+  if (!describe_ || link.waiting() > 2 * config_.limits.peer_backlog_bytes_max) return;
+  const Report own = describe_();
+  const std::string_view text = own.lines().substr(0, wire::Report::kTextBytesMax);
+  wire::encode(sender_, wire::Report{.text = as_bytes(text)}, link.stream.output.back());
+}
+
+void Links::ask_for_reports() {
+  for (const Peer& peer : peers_) {
+    Link* link = find_link(peer.id);
+    if (link == nullptr || link->owes_report || link->minor < wire::Report::kSince) continue;
+    link->owes_report = true;
+    wire::encode(sender_, wire::Report{.asks = true}, link->stream.output.back());
+  }
+}
+
+// ---- Frames out ------------------------------------------------------------------------------
+
+void Links::send(const node::Send& send) {
+  Link* link = find_link(send.to);
+  if (link == nullptr) return;  // A datagram is lost. For the stream, the core gets PeerDown.
+  const u64 waiting = link->waiting() + send.frame.size();
+  const u64 room = config_.limits.peer_backlog_bytes_max;
+  if (send.channel == node::Channel::datagram) {
+    if (waiting > room) return;  // Raft sends again what is lost.
+  } else {
+    if (send.epoch != link->epoch) return;
+    // Datagrams never fill more than `room`, so the rest are frames of the stream: it is stuck.
+    if (waiting > 2 * room) return end(*link, "it does not read what we send");
+  }
+  if (is_urgent(send)) {
+    link->send_ahead(send.frame);
+  } else {
+    link->send_in_order(send.frame);
+  }
+}
+
+// Logs only the first skipped frame of a link: a newer version may send many.
+void Links::refuse_frame(NodeId peer, wire::FrameFault fault) {
+  if (wire::ends_stream(fault)) {
+    return refuse(peer, "it sent a wrong frame (" + std::string{name_of(fault)} + ")");
+  }
+  frames_passed_over_ += 1;
+  Link* link = find_link(peer);
+  if (link == nullptr || link->passed_over) return;
+  link->passed_over = true;
+  log(LogLevel::info, "peer {} has a newer version: frames of unknown kinds are skipped",
+      peer.value);
+}
+
+void Links::refuse(NodeId peer, std::string_view why) {
+  if (Link* link = find_link(peer)) end(*link, why);
+}
+
+}  // namespace snowflk::real

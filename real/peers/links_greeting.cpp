@@ -1,0 +1,107 @@
+// How a connection becomes the link to a peer: the hello, the type, and which of two links stays.
+#include <algorithm>
+#include <system_error>
+
+#include "core/typed/description.hpp"
+#include "real/os/log.hpp"
+#include "real/peers/links.hpp"
+
+namespace snowflk::real {
+
+void Links::on_listener(Instant now) {
+  while (auto fd = port_.accept(now)) {
+    if (cut_off_) continue;  // This closes it.
+    const auto greeting = std::ranges::count_if(links_, [](const auto& entry) {
+      return !entry.second.dialled && entry.second.state != LinkState::up;
+    });
+    if (static_cast<u64>(greeting) + count_unlisted() >= config_.limits.strangers_max) continue;
+    adopt(std::move(*fd), false, now);
+  }
+}
+
+void Links::on_connected(Link& link) {
+  if (const int error = link.stream.connect_error(); error != 0) {
+    end(link, std::generic_category().message(error));
+    return;
+  }
+  link.state = LinkState::greeting;
+  say_hello(link, link.peer);
+}
+
+void Links::say_hello(Link& link, NodeId to) {
+  const wire::Hello hello{.to = to, .members = wire::members_hash(config_.options.voters)};
+  wire::encode(sender_, hello, link.stream.output.back());
+  if (replicates_.empty()) return;
+  wire::encode(sender_, wire::Replicates{.type = as_bytes(replicates_)}, link.stream.output.back());
+}
+
+void Links::on_hello(Link& link, Bytes bytes) {
+  const auto frame = wire::decode(sender_.cluster, bytes);
+  if (!frame) return end(link, fault_text(frame.error()));
+  if (link.state == LinkState::up || link.state == LinkState::naming) {
+    return end(link, "it sent a second hello");
+  }
+  const NodeId from = frame->from;
+  if (from.nobody() || from == self_) return end(link, "it has no number, or that of this node");
+  const auto& hello = std::get<wire::Hello>(frame->body);
+  if (hello.to != self_) return end(link, "its hello is for another node");
+  if (hello.members != wire::members_hash(config_.options.voters)) {
+    return end(link, "its configuration has other members");
+  }
+  if (link.dialled && link.peer != from) return end(link, "another node answers at its address");
+  link.peer = from;
+  link.minor = frame->minor;
+  if (const auto why = why_unwanted(link, from); !why.empty()) return end(link, why);
+  if (!link.dialled) say_hello(link, from);
+  if (replicates_.empty()) return come_up(link);
+  link.state = LinkState::naming;
+}
+
+/// The first frame behind the hello, if this program or the peer's replicates a user's type.
+void Links::on_type(Link& link, Bytes bytes) {
+  const auto frame = wire::decode(sender_.cluster, bytes);
+  const auto* said = frame ? std::get_if<wire::Replicates>(&frame->body) : nullptr;
+  const std::string theirs{said != nullptr ? as_text(said->type) : std::string_view{}};
+  if (const auto why = typed::difference(replicates_, theirs, typed::Growth::refused)) {
+    return end(link, *why);
+  }
+  if (link.state != LinkState::naming) return end(link, "it said twice what it replicates");
+  if (const auto why = why_unwanted(link, link.peer); !why.empty()) return end(link, why);
+  come_up(link);
+}
+
+/// Empty: `link` may become the link to `from`.
+std::string_view Links::why_unwanted(const Link& link, NodeId from) const {
+  const auto is_of_higher = [&](const Link& it) { return it.dialled == (from < self_); };
+  if (const Link* older = link_to(from)) {
+    if (!older->ending.empty() || !is_of_higher(*older) || is_of_higher(link)) return {};
+    return "the node with the higher id has opened a connection too";
+  }
+  const auto peer = std::ranges::find(peers_, from, &Peer::id);
+  if (peer != peers_.end() && peer->listed) return {};
+  if (count_unlisted() < config_.limits.strangers_max / 2) return {};
+  return "too many nodes that are no members are connected";
+}
+
+void Links::come_up(Link& link) {
+  Peer& peer = find_or_add(link.peer);
+  if (peer.dialled == link.number) peer.dialled = 0;
+  if (const auto older = links_.find(peer.link); older != links_.end()) {
+    // The peer has started again and no longer has the older connection, even if our kernel still
+    // does. The core gets PeerDown for the older one before PeerUp for this one.
+    end(older->second, "the peer has opened a new connection");
+    if (older->second.epoch != 0) {
+      target_.step(node::PeerDown{.peer = peer.id, .epoch = older->second.epoch});
+      older->second.epoch = 0;
+    }
+  }
+  link.state = LinkState::up;
+  link.epoch = ++peer.epochs;
+  peer.link = link.number;
+  peer.backoff = Duration{0};
+  peer.failures = 0;
+  log(LogLevel::info, "peer {} is up ({})", peer.id.value, remote_name(link.stream.fd()));
+  target_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});
+}
+
+}  // namespace snowflk::real
