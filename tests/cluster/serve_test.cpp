@@ -74,7 +74,9 @@ TEST_CASE("a new directory needs --bootstrap, an old one does not") {
   std::filesystem::create_directory(bench.directory.path() + "/data");
   auto empty = bench.start_with("");
   CHECK(end_of(empty) == "with exit code 1");
-  CHECK(contents(bench.log).find("bootstrap") != std::string::npos);
+  CHECK(contents(bench.log).contains(
+      "not told to bootstrap; a node of a new cluster is started with --bootstrap, once. If its "
+      "cluster runs already, or its disk was lost, use --join"));
   {
     auto first = bench.start_with("--bootstrap");
     CHECK(bench.serves());

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -28,6 +29,10 @@
 
 namespace snowflk::tools {
 namespace {
+
+constexpr std::string_view kFirstStartAdvice =
+    "a node of a new cluster is started with --bootstrap, once. If its cluster runs already, or "
+    "its disk was lost, use --join";
 
 struct ServeOptions {
   std::string file;
@@ -143,10 +148,7 @@ Exit serve(const ServeOptions& options) {
     return refuse(fmt::format("{} is not a directory", config.data_dir));
   }
   if (!config.options.bootstrap && place.type() == std::filesystem::file_type::not_found) {
-    complain(fmt::format(
-        "there is no directory {}; a node of a new cluster is started with --bootstrap, once. If "
-        "its cluster runs already, or its disk was lost, use --join",
-        config.data_dir));
+    complain(fmt::format("there is no directory {}; {}", config.data_dir, kFirstStartAdvice));
     return Exit::usage;
   }
   real::start_log(config.log_level, config.options.self);
@@ -156,7 +158,11 @@ Exit serve(const ServeOptions& options) {
   if (!server) return refuse_for(server.error());
   time_user_code();
   const real::ServerEnd end = (*server)->run();
-  if (end.kind != node::HaltKind::stopped) complain(end.reason);
+  if (end.reason.ends_with("not told to bootstrap")) {
+    complain(fmt::format("{}; {}", end.reason, kFirstStartAdvice));
+  } else if (end.kind != node::HaltKind::stopped) {
+    complain(end.reason);
+  }
   return exit_of(end.kind);
 }
 
