@@ -147,7 +147,13 @@ TEST_CASE("a restore voids the members and addresses of the backup") {
   REQUIRE(cluster.run("backup n3 saved").exit == 0);
   CHECK(cluster.run("inspect saved --verify").exit == 0);
   CHECK(cluster.fails("restore saved n4 --members 3", 1, "needs another --cluster-id"));
-  CHECK(cluster.run("restore saved three --cluster-id 8").out.starts_with("cluster=8 node=3"));
+  const testing::Ran three = cluster.run("restore saved three --cluster-id 8");
+  CHECK(three.out.starts_with("cluster=8 node=3"));
+  CHECK(three.out.ends_with(" members=1,2,3\n"));
+  CHECK(three.err.contains("The restored cluster has the voters 1,2,3"));
+  CHECK(cluster.run("restore saved two --cluster-id 8 --members 3,2 --json")
+            .out.ends_with(",\"members\":[2,3]}\n"));
+  CHECK(cluster.fails("restore saved n4 --node-id 4", 1, "none of the members (1,2,3)"));
   REQUIRE(cluster.run("restore saved n4 --cluster-id 8 --node-id 4 --members 4").exit == 0);
   cluster.start(4, {"--cluster-id", "8", "--node-id", "4", "--peers", "4=" + cluster.peer_at(4)});
   CHECK(answers(cluster.node(4), {"GET", "k"}, "v"));

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <memory>
+#include <string>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -26,6 +28,16 @@ struct CopyArguments {
   std::vector<u32> members;
 };
 
+std::string numbers_of(const std::vector<NodeId>& ids) {
+  std::string text;
+  for (const NodeId id : ids) text += (text.empty() ? "" : ",") + std::to_string(id.value);
+  return text;
+}
+
+bool members_have_changed(const CopySource& source) {
+  return source.ids && !source.ids->members.empty();
+}
+
 std::expected<NewOwner, std::string> owner_of(const CopyArguments& arguments,
                                               const CopySource& source) {
   const bitcask::Manifest& old = source.manifest;
@@ -35,16 +47,21 @@ std::expected<NewOwner, std::string> owner_of(const CopyArguments& arguments,
   for (const u32 member : arguments.members) owner.members.push_back({member});
   if (owner.members.empty()) owner.members = source.members();
   std::ranges::sort(owner.members);
+  if (arguments.members.empty() && owner.members.size() > bitcask::kIdsMax) {
+    return std::unexpected{fmt::format(
+        "the backup has the members {}: choose 1 to 9 with --members", numbers_of(owner.members))};
+  }
   if (owner.members.size() > bitcask::kIdsMax ||
       std::ranges::adjacent_find(owner.members) != owner.members.end()) {
     return std::unexpected{"--members: expected 1 to 9 different numbers"};
   }
   if (!std::ranges::binary_search(owner.members, owner.identity.node)) {
-    return std::unexpected{fmt::format(
-        "node {} is none of the members: see --node-id and --members", owner.identity.node.value)};
+    return std::unexpected{
+        fmt::format("node {} is none of the members ({}): see --node-id and --members",
+                    owner.identity.node.value, numbers_of(owner.members))};
   }
   // Members that have joined the old cluster would dial the new one, whose log differs.
-  const bool has_changed = source.ids && !source.ids->members.empty();
+  const bool has_changed = members_have_changed(source);
   if ((owner.members.size() > 1 || has_changed) && owner.identity.cluster == old.identity.cluster) {
     return std::unexpected{fmt::format(
         "a restored cluster needs another --cluster-id than {}, so that old members cannot join it",
@@ -85,12 +102,23 @@ Exit run(const CopyArguments& arguments) {
   if (!owner) warn_unless_it_may_lead(*source, made->last_index);
   warn_of_state(source->ids);
   const bitcask::Identity whose = owner ? owner->identity : source->meta.identity;
+  std::string members;
+  if (owner) {
+    const std::string numbers = numbers_of(owner->members);
+    members = arguments.json ? R"(,"members":[)" + numbers + "]" : " members=" + numbers;
+    if (arguments.members.empty() && members_have_changed(*source)) {
+      complain(fmt::format(
+          "the members had changed. The restored cluster has the voters {}, also those that were "
+          "learners, joining or leaving. It begins when all of them run; --members chooses others",
+          numbers));
+    }
+  }
   const std::string_view form =
-      arguments.json ? R"({{"cluster":{},"node":{},"entries":{},"files":{},"bytes":{}}})"
-                     : "cluster={} node={} entries={} files={} bytes={}";
+      arguments.json ? R"({{"cluster":{},"node":{},"entries":{},"files":{},"bytes":{}{}}})"
+                     : "cluster={} node={} entries={} files={} bytes={}{}";
   Output out;
   out.line(fmt::format(fmt::runtime(form), whose.cluster.value, whose.node.value,
-                       made->last_index.value, made->files, made->bytes));
+                       made->last_index.value, made->files, made->bytes, members));
   return out.finish(Exit::pass);
 }
 
