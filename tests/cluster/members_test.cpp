@@ -1,5 +1,7 @@
 // Members of a real cluster come and go, by the commands that an operator types.
+#include <chrono>
 #include <filesystem>
+#include <future>
 
 #include "tests/cluster/growing_cluster.hpp"
 
@@ -160,6 +162,30 @@ TEST_CASE("a restore voids the members and addresses of the backup") {
   cluster.join(5, 4);
   CHECK(cluster.ends_with_line(4, "member add 5", "voters: 4,5"));
   CHECK(answers(cluster.node(5), {"GET", "k"}, "v"));
+}
+
+TEST_CASE("a leader that was paused beyond its lease gives no stale read") {
+  GrowingCluster cluster{{"--lease-reads", "on"}};
+  cluster.grow_to_three();
+  REQUIRE(answers(cluster.node(1), {"SET", "k", "old"}, "OK"));
+  auto reader = RespClient::connect({"127.0.0.1", cluster.node(1).port}, kEnough);
+  REQUIRE(reader);
+  REQUIRE(reader->call({"GET", "k"}, kEnough).value().text == "old");
+  REQUIRE(tells(cluster.node(1), "raft_has_lease:1"));
+  Process& paused = *cluster.node(1).process;
+  paused.signal(SIGSTOP);
+  paused.signal(SIGUSR1);  // It wakes up cut off, so only its clock tells it that it has no lease.
+  REQUIRE(answers(cluster.node(2), {"SET", "k", "new"}, "OK"));
+  // The read waits in its socket when it wakes up.
+  auto read = std::async(std::launch::async, [&] { return reader->call({"GET", "k"}, kEnough); });
+  REQUIRE(read.wait_for(std::chrono::milliseconds{100}) == std::future_status::timeout);
+  paused.signal(SIGCONT);
+  CHECK(tells(cluster.node(1), "raft_has_lease:0"));
+  paused.signal(SIGUSR2);
+  const auto answer = read.get();
+  REQUIRE(answer);
+  CHECK((answer->is_error() || answer->text == "new"));
+  CHECK(answers(cluster.node(1), {"GET", "k"}, "new"));
 }
 
 TEST_CASE("a call in a session runs once under two leaders, which read by their leases") {
