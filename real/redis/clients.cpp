@@ -12,6 +12,7 @@
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
 #include "real/redis/connection_commands.hpp"
+#include "real/redis/member_addresses.hpp"
 #include "real/redis/transactions.hpp"
 
 namespace snowflk::real {
@@ -298,6 +299,7 @@ void Clients::ask_core(Client& client, RequestKind kind, std::span<const Bytes> 
   command_.clear();
   const auto encoded = config_.service().encode(args, command_);
   if (!encoded) return fail(client, encoded.error().text);
+  if (const auto error = wrong_address_in(command_)) return fail(client, *error);
   client.waiting += 1;
   client.waiting_kind = kind;
   const auto request = client.enter_line(

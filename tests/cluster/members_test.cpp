@@ -86,6 +86,29 @@ TEST_CASE("a wrong newcomer or number is refused with the reason") {
   CHECK(cluster.becomes_healthy(1));
 }
 
+TEST_CASE("a member gets no address that is wrong, or that of another one") {
+  GrowingCluster cluster;
+  for (const char* wrong : {"word", "a:70000", "a:1@b", "", "a:1\r\n"}) {
+    CHECK(ask(cluster.node(1), {"RAFT.CHANGE", "ADDRESS", "1", wrong})
+              .starts_with("ERR that is no address"));
+  }
+  CHECK(ask(cluster.node(1), {"RAFT.CHANGE", "ADD", "2", "5", "0.0.0.0:1"}) ==
+        "ERR the other members cannot connect to 0.0.0.0:1");
+
+  cluster.grow_to_three();
+  const std::string taken = " is an address of member 3";
+  CHECK(cluster.fails(1, "member address 2 " + cluster.peer_at(3), 1, taken));
+  CHECK(cluster.fails(1, "member address 2 " + cluster.at(3), 1, taken));
+  CHECK(cluster.ends_with_line(1, "member address 3 " + cluster.peer_at(3), "voters: 1,2,3"));
+  cluster.kill(3);
+  cluster.node(4).peer_port = cluster.node(3).peer_port;
+  cluster.start(4, {"--join", cluster.at(1), "--node-id", "4"});
+  REQUIRE(tells(cluster.node(4), "raft_state:waiting"));
+  CHECK(cluster.fails(1, "member add 4", 1, taken));
+  CHECK(cluster.ends_with_line(1, "member swap --add 4 --remove 3", "voters: 1,2,4"));
+  CHECK(cluster.becomes_healthy(2));
+}
+
 TEST_CASE("after changes, a member can move, lose its disk, and be removed while it is down") {
   GrowingCluster cluster;
   cluster.grow_to_three();

@@ -180,6 +180,21 @@ std::optional<NextStep> doubt_newcomers(const std::vector<NodeId>& added, const 
   return std::nullopt;
 }
 
+/// Nothing: none of `others` has the address at which peers are to reach `member`. Its address for
+/// clients may be that of another, such as the loopback of each machine.
+std::optional<NextStep> refuse_taken(const real::Member& member, const std::vector<NodeId>& others,
+                                     const ClusterView& view) {
+  for (const NodeId id : others) {
+    const auto other = view.addresses_of(id);
+    if (id == member.id || !other) continue;
+    if (member.address != other->address && member.address != other->clients) continue;
+    return NextStep{StepKind::refuse,
+                    fmt::format("{} is an address of member {}, so node {} cannot have it",
+                                real::text_of(member.address), id.value, member.id.value)};
+  }
+  return std::nullopt;
+}
+
 /// The founders get their addresses in the same change, so that later members can reach them.
 NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId>& removed,
                       const ClusterView& view, const Report& leader) {
@@ -187,6 +202,9 @@ NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
   NextStep step{StepKind::send, "added as a learner: " + node::text_of(added), {"RAFT.CHANGE"}};
   std::vector<NodeId> ids = leader.ids("without_address");
   ids.insert(ids.end(), added.begin(), added.end());
+  // A newcomer may take over the address of a member that it replaces.
+  std::vector<NodeId> staying = leader.ids("members");
+  std::erase_if(staying, [&](NodeId id) { return std::ranges::binary_search(removed, id); });
   for (const NodeId id : ids) {
     const auto member = view.addresses_of(id);
     if (!member && std::ranges::binary_search(removed, id)) continue;
@@ -197,6 +215,10 @@ NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
                           id.value)};
     }
     const bool is_new = std::ranges::binary_search(added, id);
+    if (is_new) {
+      if (auto taken = refuse_taken(*member, staying, view)) return *std::move(taken);
+      staying.push_back(id);
+    }
     step.words.insert(step.words.end(), {is_new ? "ADD" : "ADDRESS", std::to_string(id.value)});
     if (is_new) step.words.push_back(std::to_string(view.of(id).number("directory")));
     step.words.push_back(real::addresses_of(*member));
@@ -261,6 +283,8 @@ NextStep plan_change(const WantedMembers& wanted, const ClusterView& view, const
     return {StepKind::refuse, "there is no " + node::text_of({id})};
   }
   if (wanted.moved && accepted == 0) {
+    auto taken = refuse_taken(*wanted.moved, leader.ids("members"), view);
+    if (taken) return *std::move(taken);
     const std::string id = std::to_string(wanted.moved->id.value);
     const std::string address = real::addresses_of(*wanted.moved);
     return {StepKind::send,

@@ -1,0 +1,14 @@
+// Checks the addresses in RAFT.CHANGE. To the core they are only words.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "core/base/types.hpp"
+
+namespace snowflk::real {
+
+/// The error, if the encoded `command` gives a member an address that no node can connect to.
+std::optional<std::string> wrong_address_in(Bytes command);
+
+}  // namespace snowflk::real
