@@ -5,12 +5,15 @@
 #include <climits>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "core/raft/messages.hpp"
+#include "core/wire/frame.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/server/ask_node.hpp"
@@ -39,35 +42,13 @@ Exit fail(Exit exit, const std::string& what) {
   return exit;
 }
 
-Exit replace(const MemberOptions& options) {
-  auto client = connect_to(options.at);
-  if (!client) return client.error();
-  const auto info = client->call({"INFO", "raft"}, kAnswerPatience);
-  if (!info) return fail(Exit::environment, options.at + ": " + info.error().text);
-  const std::string member = std::to_string(options.members.front());
-  const auto directory = field_of(info->text, "raft_refused_" + member);
-  if (!directory) {
-    return fail(
-        Exit::usage,
-        fmt::format(
-            "the node at {} refuses no member {}. Unless that member takes part already, start it "
-            "with --join and --node-id {} on its new disk, and ask one of the others",
-            options.at, member, member));
-  }
-  const auto answer = client->call({"RAFT.REPLACE", member, *directory}, kAnswerPatience);
-  if (!answer) {
-    return fail(Exit::environment, "it may or may not be replaced: " + answer.error().text);
-  }
-  if (answer->is_error()) {
-    const bool unknown = answer->text.starts_with("TIMEOUT");
-    return fail(
-        Exit::environment,
-        fmt::format("member {} {}: {}. Is a majority of the others up?", member,
-                    unknown ? "may or may not be replaced" : "is not replaced", answer->text));
-  }
-  Output out;
-  out.line(fmt::format("member {} takes part again, with its new directory", member));
-  return out.finish(Exit::pass);
+/// Whether the cluster has all these members, and uses the version of this program.
+bool is_upgraded(const MemberOptions& options) {
+  const auto view = ClusterContact{real::parse_address(options.at).value()}.look();
+  if (!view || view->best_informed().number("uses") < wire::kFrameMinor) return false;
+  return std::ranges::all_of(options.members, [&](unsigned member) {
+    return view->best_informed().lists("members", NodeId{member});
+  });
 }
 
 Exit give_up(const MemberOptions& options) {
@@ -84,9 +65,15 @@ Exit give_up(const MemberOptions& options) {
   if (answer->is_error() && answer->text.starts_with("TIMEOUT")) {
     return fail(Exit::environment, "they may or may not be given up: " + answer->text);
   }
-  if (answer->is_error()) return fail(Exit::usage, "nobody is given up: " + answer->text);
+  const bool was_done =
+      answer->text == "ERR the cluster uses its newest version" && is_upgraded(options);
+  if (answer->is_error() && !was_done) {
+    return fail(Exit::usage, "nobody is given up: " + answer->text);
+  }
   Output out;
-  out.line("the cluster uses its newest version; who is given up counts again once it is upgraded");
+  out.line(was_done ? "the cluster uses its newest version already: nothing is left to do"
+                    : "the cluster uses its newest version; who is given up counts again once it "
+                      "is upgraded");
   return out.finish(Exit::pass);
 }
 
@@ -144,6 +131,58 @@ Exit move_member(const MemberOptions& options) {
     return refuse("ADDRESS: the other members cannot connect to " + real::text_of(moved->address));
   }
   return wait_for(change_members, options, WantedMembers{.moved = *moved});
+}
+
+/// Whether `id` may have been admitted before. Another node knows that better than itself.
+bool may_take_part(const ClusterView& view, NodeId id) {
+  const std::string_view state = view.of(id).text("state");
+  if (state.empty() || state == "refusing") return false;
+  if (id == view.cluster.id("asked") && !view.of(id).text("problem").empty()) return false;
+  return view.best_informed().lists("members", id);
+}
+
+Exit replace_at(const real::Address& at, Duration timeout, NodeId id) {
+  const std::string where = real::text_of(at);
+  auto client = connect_to(where);
+  if (!client) return client.error();
+  const auto info = client->call({"INFO", "raft"}, kAnswerPatience);
+  if (!info) return fail(Exit::environment, where + ": " + info.error().text);
+  const std::string member = std::to_string(id.value);
+  const auto directory = field_of(info->text, "raft_refused_" + member);
+  const auto view = ClusterContact{at}.look();
+  const bool can_wait = view && view->best_informed().number("uses") >= raft::kWholeRaftSince;
+  if (!directory && can_wait && may_take_part(*view, id)) {
+    return await_member(at, timeout, id,
+                        "member " + member + " takes part already: nothing is left to do");
+  }
+  if (!directory) {
+    return fail(
+        Exit::usage,
+        fmt::format(
+            "the node at {} refuses no member {}. Unless that member takes part already, start it "
+            "with --join and --node-id {} on its new disk, and ask one of the others",
+            where, member, member));
+  }
+  const auto answer = client->call({"RAFT.REPLACE", member, *directory}, kAnswerPatience);
+  if (!answer) {
+    return fail(Exit::environment, "it may or may not be replaced: " + answer.error().text);
+  }
+  if (answer->is_error()) {
+    const bool unknown = answer->text.starts_with("TIMEOUT");
+    return fail(
+        Exit::environment,
+        fmt::format("member {} {}: {}. Is a majority of the others up?", member,
+                    unknown ? "may or may not be replaced" : "is not replaced", answer->text));
+  }
+  const std::string done = "member " + member + " takes part again, with its new directory";
+  if (can_wait) return await_member(at, timeout, id, done);
+  Output out;
+  out.line(done);
+  return out.finish(Exit::pass);
+}
+
+Exit replace(const MemberOptions& options) {
+  return wait_for(replace_at, options, NodeId{options.members.front()});
 }
 
 Exit hand_over(const MemberOptions& options) {
@@ -229,21 +268,18 @@ void add_member(CLI::App& root, Action& action) {
   auto& lists = commands.add("list", "Show the members, and the nodes that wait", list_members);
   lists.add_flag("--json", commands.options->json, "Print one JSON object instead of text");
   add_changes(commands);
-  auto& replaces = commands.add(
-      "replace", "Admit a member whose disk was lost, or set back to an older copy", replace);
-  commands.take_members(replaces, 1);
-  replaces.footer(
+  auto& replaces = commands.add_waiting(
+      "replace", "Admit a member whose disk was lost, or set back to an older copy", replace,
       "Start the member with --join and --node-id on its new disk first. A majority of the others "
-      "must be up.\n\n"
-      "Exit codes: 0 it takes part again; 1 the node that was asked refuses no such member;\n"
-      "2 no majority has answered.");
+      "must be up. It waits until the member has caught up.");
+  commands.take_members(replaces, 1);
   auto& gives_up = commands.add(
       "give-up", "Use the newest version without members that were not upgraded", give_up);
   commands.take_members(gives_up, kGivenUpMax);
   gives_up.footer(
       "New commands wait until all members run the version that has them. Name all members that "
       "will not be upgraded soon. They count again once they are.\n\n"
-      "Exit codes: 0 done; 1 refused, with the reason; 2 no majority has answered.");
+      "Exit codes: 0 done, now or before; 1 refused, with the reason; 2 no majority has answered.");
 }
 
 }  // namespace snowflk::tools

@@ -13,6 +13,7 @@
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/status_line.hpp"
 #include "tools/cli/server/ask_node.hpp"
+#include "tools/cli/server/cluster_status.hpp"
 #include "tools/cli/server/cluster_view.hpp"
 
 namespace snowflk::tools {
@@ -226,12 +227,11 @@ NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
   return step;
 }
 
-/// Nothing: `id` has applied the leader's configuration.
-std::optional<NextStep> wait_for_member(NodeId id, const ClusterView& view, const Report& leader) {
+/// Nothing: `id` has applied the entry `index`.
+std::optional<NextStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
+                                        const Report& leader) {
   const Report& node = view.of(id);
-  if (node.text("state") == "running" && node.number("applied") >= leader.number("configuration")) {
-    return std::nullopt;
-  }
+  if (node.text("state") == "running" && node.number("applied") >= index) return std::nullopt;
   const std::string name = node::text_of({id});
   if (node.text("state").empty()) {
     return NextStep{StepKind::wait, name + " does not answer. Start it, or remove it"};
@@ -294,7 +294,8 @@ NextStep plan_change(const WantedMembers& wanted, const ClusterView& view, const
   const auto added = those_listed(wanted.added, leader, "members", false);
   if (!added.empty()) return add_learners(added, wanted.removed, view, leader);
   for (const NodeId id : wanted.promoted.empty() ? wanted.added : wanted.promoted) {
-    if (auto wait = wait_for_member(id, view, leader)) return *std::move(wait);
+    auto wait = wait_for_member(id, leader.number("configuration"), view, leader);
+    if (wait) return *std::move(wait);
   }
   const auto promoted = those_listed(wanted.promoted, leader, "voters", false);
   const auto removed = those_listed(wanted.removed, leader, "members", true);
@@ -327,6 +328,25 @@ Exit transfer_leadership(const real::Address& at, Duration timeout, NodeId targe
     NextStep step{StepKind::send, "", {"RAFT.TRANSFER"}};
     if (!target.nobody()) step.words.push_back(std::to_string(target.value));
     return step;
+  };
+  return follow_plan(at, timeout, plan);
+}
+
+Exit await_member(const real::Address& at, Duration timeout, NodeId id, const std::string& done) {
+  u64 committed = 0;
+  Instant caught_up = kNever;
+  const auto plan = [&](const ClusterView& view, const Report& leader, u64) -> NextStep {
+    if (committed == 0) committed = leader.number("commit");
+    if (auto wait = wait_for_member(id, committed, view, leader)) return *std::move(wait);
+    const std::vector<std::string> problems = problems_of(view);
+    if (problems.empty()) return {StepKind::done, done};
+    // The others learn of the new leader in a moment. What lasts longer has another cause.
+    const Instant now = real::monotonic_now();
+    caught_up = std::min(caught_up, now);
+    if (now - caught_up < std::min(timeout / 2, kDoubtPatience)) {
+      return {StepKind::wait, problems.front(), {}, view.of(id).number("applied")};
+    }
+    return {StepKind::done, done + "\nthe cluster is not healthy: " + problems.front()};
   };
   return follow_plan(at, timeout, plan);
 }

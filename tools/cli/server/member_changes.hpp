@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "real/config/config.hpp"
@@ -20,9 +21,11 @@ struct WantedMembers {
   std::optional<real::Member> moved{};
 };
 
-// These two print the outcome. `at`: a node's address for clients. `timeout`: without progress.
+// These print the outcome. `at`: a node's address for clients. `timeout`: without progress.
 Exit change_members(const real::Address& at, Duration timeout, const WantedMembers& wanted);
 /// `target`: nobody if any other voter will do.
 Exit transfer_leadership(const real::Address& at, Duration timeout, NodeId target);
+/// Waits until the replaced member `id` has caught up, and prints `done`.
+Exit await_member(const real::Address& at, Duration timeout, NodeId id, const std::string& done);
 
 }  // namespace snowflk::tools
