@@ -13,7 +13,7 @@ TEST_CASE("a cluster under load grows from one to three, swaps members, and shri
   cluster.grow_to_three();
   CHECK(cluster.becomes_healthy(3));
   CHECK(cluster.ends_with_line(2, "member add 2 3", "voters: 1,2,3"));
-  CHECK(cluster.fails(2, "member give-up 3", 0, "nothing is left to do"));
+  CHECK(cluster.fails(2, "member give-up 3", 1, "uses its newest version"));
   CHECK(cluster.fails(2, "member give-up 4", 1, "nobody is given up"));
   CHECK(cluster.ends_with_line(2, "member transfer 3", "member 3 leads"));
   CHECK(cluster.ends_with_line(1, "member transfer 1", "member 1 leads"));
@@ -128,7 +128,7 @@ TEST_CASE("after changes, a member can move, lose its disk, and be removed while
   CHECK(cluster.fails(3, "member replace 3", 1, "ask one of the others"));
   CHECK(wait_until(kEnough, [&] { return cluster.run(1, "member replace 3").exit == 0; }));
   CHECK(cluster.ends_with_line(1, "status", "cluster 7 is healthy"));
-  CHECK(cluster.ends_with_line(2, "member replace 3", "member 3 takes part already"));
+  CHECK(cluster.fails(2, "member replace 3", 1, "refuses no member 3"));
   CHECK(cluster.fails(2, "member replace 4", 1, "refuses no member 4"));
   CHECK(answers(cluster.node(3), {"GET", "first"}, "yes"));
 

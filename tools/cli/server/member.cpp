@@ -13,7 +13,6 @@
 
 #include "core/base/quantity.hpp"
 #include "core/raft/messages.hpp"
-#include "core/wire/frame.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/server/ask_node.hpp"
@@ -42,15 +41,6 @@ Exit fail(Exit exit, const std::string& what) {
   return exit;
 }
 
-/// Whether the cluster has all these members, and uses the version of this program.
-bool is_upgraded(const MemberOptions& options) {
-  const auto view = ClusterContact{real::parse_address(options.at).value()}.look();
-  if (!view || view->best_informed().number("uses") < wire::kFrameMinor) return false;
-  return std::ranges::all_of(options.members, [&](unsigned member) {
-    return view->best_informed().lists("members", NodeId{member});
-  });
-}
-
 Exit give_up(const MemberOptions& options) {
   auto client = connect_to(options.at);
   if (!client) return client.error();
@@ -65,15 +55,9 @@ Exit give_up(const MemberOptions& options) {
   if (answer->is_error() && answer->text.starts_with("TIMEOUT")) {
     return fail(Exit::environment, "they may or may not be given up: " + answer->text);
   }
-  const bool was_done =
-      answer->text == "ERR the cluster uses its newest version" && is_upgraded(options);
-  if (answer->is_error() && !was_done) {
-    return fail(Exit::usage, "nobody is given up: " + answer->text);
-  }
+  if (answer->is_error()) return fail(Exit::usage, "nobody is given up: " + answer->text);
   Output out;
-  out.line(was_done ? "the cluster uses its newest version already: nothing is left to do"
-                    : "the cluster uses its newest version; who is given up counts again once it "
-                      "is upgraded");
+  out.line("the cluster uses its newest version; who is given up counts again once it is upgraded");
   return out.finish(Exit::pass);
 }
 
@@ -133,14 +117,6 @@ Exit move_member(const MemberOptions& options) {
   return wait_for(change_members, options, WantedMembers{.moved = *moved});
 }
 
-/// Whether `id` may have been admitted before. Another node knows that better than itself.
-bool may_take_part(const ClusterView& view, NodeId id) {
-  const std::string_view state = view.of(id).text("state");
-  if (state.empty() || state == "refusing") return false;
-  if (id == view.cluster.id("asked") && !view.of(id).text("problem").empty()) return false;
-  return view.best_informed().lists("members", id);
-}
-
 Exit replace_at(const real::Address& at, Duration timeout, NodeId id) {
   const std::string where = real::text_of(at);
   auto client = connect_to(where);
@@ -151,10 +127,6 @@ Exit replace_at(const real::Address& at, Duration timeout, NodeId id) {
   const auto directory = field_of(info->text, "raft_refused_" + member);
   const auto view = ClusterContact{at}.look();
   const bool can_wait = view && view->best_informed().number("uses") >= raft::kWholeRaftSince;
-  if (!directory && can_wait && may_take_part(*view, id)) {
-    return await_member(at, timeout, id,
-                        "member " + member + " takes part already: nothing is left to do");
-  }
   if (!directory) {
     return fail(
         Exit::usage,
@@ -271,7 +243,8 @@ void add_member(CLI::App& root, Action& action) {
   auto& replaces = commands.add_waiting(
       "replace", "Admit a member whose disk was lost, or set back to an older copy", replace,
       "Start the member with --join and --node-id on its new disk first. A majority of the others "
-      "must be up. It waits until the member has caught up.");
+      "must be up. It waits until the member has caught up. It is refused if the member takes part "
+      "already.");
   commands.take_members(replaces, 1);
   auto& gives_up = commands.add(
       "give-up", "Use the newest version without members that were not upgraded", give_up);
@@ -279,7 +252,7 @@ void add_member(CLI::App& root, Action& action) {
   gives_up.footer(
       "New commands wait until all members run the version that has them. Name all members that "
       "will not be upgraded soon. They count again once they are.\n\n"
-      "Exit codes: 0 done, now or before; 1 refused, with the reason; 2 no majority has answered.");
+      "Exit codes: 0 done; 1 refused, with the reason; 2 no majority has answered.");
 }
 
 }  // namespace snowflk::tools
