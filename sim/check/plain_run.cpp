@@ -129,15 +129,6 @@ u64 hash_of_open(const NodeBounds& bounds) {
 }
 
 /// Empty if the service refuses the words.
-std::vector<std::byte> encoded(const kv::Service& service,
-                               std::span<const std::string_view> words) {
-  std::vector<Bytes> args;
-  for (const std::string_view word : words) args.push_back(as_bytes(word));
-  std::vector<std::byte> payload;
-  if (!service.encode(args, payload)) payload.clear();
-  return payload;
-}
-
 bool has_flag(const kv::Service& service, std::string_view name, u16 flag) {
   const kv::CommandSpec* spec = service.commands().find(as_bytes(name));
   return spec != nullptr && (spec->flags & flag) != 0;
@@ -151,12 +142,12 @@ std::map<u64, Meaning> meanings_of(const History& history, std::span<const Opera
   std::vector<std::string_view> words;
   for (const OperationId id : operations) {
     history.words(history.operation(id), words);
-    const std::vector<std::byte> payload = encoded(service, words);
+    const std::vector<std::byte> payload = payload_of(service, words);
     const auto own = machine::decode_node_command(payload);
     if (own && own->op == machine::NodeOp::close_session) {
       meanings[hash64(payload, 0)] = {.kind = Meaning::Kind::close, .tag = {own->subject, 0}};
     } else if (const auto call = machine::decode_session_call(payload)) {
-      const u64 command = hash64(encoded(service, std::span{words}.subspan(3)), 0);
+      const u64 command = hash64(payload_of(service, std::span{words}.subspan(3)), 0);
       meanings[hash64(payload, 0)] = {Meaning::Kind::call, call->tag, command};
     }
   }

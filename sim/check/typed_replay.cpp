@@ -11,15 +11,6 @@ namespace {
 constexpr u64 kKeptEvery = 32;
 constexpr u64 kRebuiltEvery = 8;
 
-std::vector<std::byte> payload_of(const kv::Service& service,
-                                  std::span<const std::string_view> words) {
-  std::vector<Bytes> args;
-  for (const std::string_view word : words) args.push_back(as_bytes(word));
-  std::vector<std::byte> payload;
-  if (!service.encode(args, payload)) payload.clear();
-  return payload;
-}
-
 bool reads(const kv::Service& service, std::string_view name) {
   const kv::CommandSpec* const spec = service.commands().find(as_bytes(name));
   return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
@@ -33,6 +24,15 @@ std::string as_resp(Bytes reply) {
 }
 
 }  // namespace
+
+std::vector<std::byte> payload_of(const kv::Service& service,
+                                  std::span<const std::string_view> words) {
+  std::vector<Bytes> args;
+  for (const std::string_view word : words) args.push_back(as_bytes(word));
+  std::vector<std::byte> payload;
+  if (!service.encode(args, payload)) payload.clear();
+  return payload;
+}
 
 TypedReplay::TypedReplay(const History& history, const kv::Service& service, States states)
     : service_(service),

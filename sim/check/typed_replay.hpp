@@ -21,6 +21,10 @@
 
 namespace snowflk::sim {
 
+/// The entry that a client's `words` become. Empty if they are no valid command.
+std::vector<std::byte> payload_of(const kv::Service& service,
+                                  std::span<const std::string_view> words);
+
 /// REQUIRES: the service is that of a user's type.
 class TypedReplay {
  public:
