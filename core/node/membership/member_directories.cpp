@@ -267,9 +267,9 @@ bool MemberDirectories::hear(const Introduced& said) {
     // candidate can win with its vote: a majority of the others has the entry that replaced it.
     // Adding one term deposes a leader that still relies on the lost log. A newcomer has no past.
     // It only takes the term, so that it can tell that to others.
-    if (as_of() != LogIndex{}) {
-      wanted_.lost_votes = own_row->is_first ? said.term : said.term.next();
-    }
+    // A removed node passes on the table of others, and its own term may be far behind.
+    const Term term = std::max(said.term, said.table.as_of_term);
+    if (as_of() != LogIndex{}) wanted_.lost_votes = own_row->is_first ? term : term.next();
   }
   return false;
 }
