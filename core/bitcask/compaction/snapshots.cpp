@@ -1,5 +1,6 @@
 #include "core/bitcask/compaction/snapshots.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -32,8 +33,9 @@ void Snapshots::begin(const Records& records, const Store& store, u64 room) {
   file_.begin();
   lacked_room_ = false;
   const u64 bytes = records.size() * kHintRowBytes + records.keydir().key_bytes_bound();
-  // Each hint has a whole state, and only the last one counts.
-  const bool state_is_large = state_.size() > std::max(bytes, kChunkBytes);
+  // Each hint has a whole state, and only the last one counts. On a full disk the earlier ones
+  // would take the room that a merge needs.
+  const bool state_is_large = state_.size() > std::max(bytes, std::min(kChunkBytes, room / 4));
   const NodeBounds& bounds = store.bounds();
   const bool worth_it =
       rows_ + records.changes() > 2 * records.size() + bounds.spare_hint_rows_max ||
