@@ -80,7 +80,8 @@ bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, By
     case Impossible::second_leader_of_a_term: return claim_the_term(*raft, sender, frame);
     case Impossible::lacks_a_committed_entry:
       // A node without room for entries ignores them, so it would not see the contradiction.
-      return hearer.store().can_append(0) && replace_committed(*raft, sender, frame);
+      if (hearer.is_full() || !hearer.store().can_append(0)) return false;
+      return replace_committed(*raft, sender, frame);
     case Impossible::answers_what_was_not_asked: answer_unasked(*raft, sender, frame); return true;
     case Impossible::leaps_in_terms: request.term.value += Raft::kTermLeapMax; break;
     case Impossible::distant_version: sender.minor = minor_of(own, 2); break;
