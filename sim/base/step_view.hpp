@@ -51,6 +51,7 @@ struct StepView {
   bool rolled_back = false;   // its directory was ever set back to an older copy
   bool any_diverged = false;  // the state of some node was ever changed behind its back
   bool disk_harmed = false;   // its disk was ever damaged, or has failed a read
+  bool disk_reads = false;    // a read of its disk is under way
   bool woken_in_vain = false;         // a deadline woke it, and the next has passed too
   const raft::Log* log = nullptr;     // null until the node runs
   const node::Node* state = nullptr;  // null in tests that need no node

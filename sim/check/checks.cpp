@@ -8,7 +8,6 @@
 #include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/log_order.hpp"
 #include "sim/check/log_replay.hpp"
-#include "sim/check/member_rules.hpp"
 #include "sim/check/plain_run.hpp"
 #include "sim/check/refusals.hpp"
 #include "sim/check/true_alarms.hpp"
@@ -54,6 +53,7 @@ void Checks::observe(const StepView& view) {
     keep(orderly_transfers(view));
     keep(removed_stays_out(view));
   }
+  keep(stands_at_timeout_.observe(view));
   keep(leader_append_only_.observe(view));
   keep(match_index_rises_.observe(view));
   keep(whole_terms_skipped_.observe(view));

@@ -20,6 +20,7 @@
 #include "sim/check/leader_completeness.hpp"
 #include "sim/check/log_matching.hpp"
 #include "sim/check/lost_time.hpp"
+#include "sim/check/member_rules.hpp"
 #include "sim/check/promises_kept.hpp"
 #include "sim/check/refinement.hpp"
 #include "sim/check/snapshot_rules.hpp"
@@ -78,6 +79,7 @@ class Checks {
   SpinningNode spinning_node_;
   BoundedSteps bounded_steps_;
   ElectionPatience election_patience_;
+  StandsAtTimeout stands_at_timeout_;
   UndisturbedLeader undisturbed_leader_;
   PreVoteRules pre_vote_rules_;
   MatchIndexRises match_index_rises_;

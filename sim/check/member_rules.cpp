@@ -1,5 +1,7 @@
 #include "sim/check/member_rules.hpp"
 
+#include <utility>
+
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/frames_seen.hpp"
@@ -11,6 +13,22 @@ Violation disturbs(const StepView& view, const char* property, const std::string
   return {.property = property,
           .kind = ViolationKind::liveness,
           .sentence = "node " + text_of(view.node) + " " + what + " (at " + text_of(view.at) + ")"};
+}
+
+bool must_stand(const node::Node& node, Instant now) {
+  const raft::Raft& raft = *node.raft();
+  const node::DirectoryTable& table = node.directories().table();
+  const bool lacks_admission = std::pair{raft.log().last_term(), raft.log().last_index()} <
+                               std::pair{table.as_of_term, table.as_of};
+  if (raft.is_promised(now) || lacks_admission || node.directories().is_removed()) return false;
+  const bitcask::Store& store = node.store();
+  if (node.is_full() || store.out_of_space(node.options().segment_bytes)) return false;
+  if (store.durable_ticket() < store.ticket()) return false;
+  const NodeId self = raft.options().self;
+  if (raft.configuration().votes(self)) return true;
+  if (!raft.is_changing()) return false;
+  const raft::Configured* before = raft.log().configured_at(raft.configuration_index().previous());
+  return before != nullptr && before->configuration.votes(self);
 }
 
 }  // namespace
@@ -50,6 +68,22 @@ Finding removed_stays_out(const StepView& view) {
   const raft::Configuration& members = raft.configuration();
   if (members.votes(view.node) || (!members.has(view.node) && raft.is_changing())) return {};
   return disturbs(view, "removed_stays_out", "asks for votes, though it is no voter");
+}
+
+Finding StandsAtTimeout::observe(const StepView& view) {
+  if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
+  Timer& timer = nodes_[view.node.value - 1];
+  const raft::Raft* raft = view.state == nullptr ? nullptr : view.state->raft();
+  timer.stops = (timer.stops || view.told_to_stop) && view.halt.empty();
+  const bool follows = raft != nullptr && raft->role() == raft::Role::follower;
+  const Instant now = follows ? raft->deadline() : kNever;
+  const Instant before = std::exchange(timer.deadline, now);
+  const bool was_passed_over = follows && before <= view.clock && now != before;
+  if (!was_passed_over || !view.heard.empty() || timer.stops || view.disk_reads) {
+    return std::nullopt;
+  }
+  if (!must_stand(*view.state, view.clock)) return std::nullopt;
+  return disturbs(view, "stands_at_timeout", "lets its election timer end, and does not stand");
 }
 
 }  // namespace snowflk::sim

@@ -1,5 +1,7 @@
-// Rules of transfers and of removed nodes. They need no memory of earlier steps.
+// Rules of transfers, and of who stands for election.
 #pragma once
+
+#include <vector>
 
 #include "sim/base/step_view.hpp"
 
@@ -11,5 +13,20 @@ Finding orderly_transfers(const StepView& view);
 
 /// A node that knows of its removal asks for no votes, and neither does a learner.
 Finding removed_stays_out(const StepView& view);
+
+/// Figure 2 and thesis §4.2.2: a voter stands when its election timer ends, and so does a node
+/// whose removal is not committed. It is excused while it stops, has promised a lease, lacks the
+/// entry that has admitted it, or has a disk that is full or busy.
+class StandsAtTimeout {
+ public:
+  Finding observe(const StepView& view);
+
+ private:
+  struct Timer {
+    Instant deadline = kNever;  // after the previous step
+    bool stops = false;         // the node was told to
+  };
+  std::vector<Timer> nodes_;  // by id - 1
+};
 
 }  // namespace snowflk::sim

@@ -113,6 +113,7 @@ class Disk {
   /// For the next crash: the lanes, as bits, whose held operation counts as in execution. Only with
   /// DiskOptions::waiting_is_under_way.
   void leave_under_way(u8 lanes) { begun_ = lanes; }
+  [[nodiscard]] bool is_reading() const { return reads_.in_use() != 0 || !held_reads_.empty(); }
   /// The lanes, as bits, that had an operation in execution at the last crash.
   [[nodiscard]] u8 under_way_at_crash() const { return under_way_at_crash_; }
   /// How many choices between old and new a power cut has now: one for each unsynced change of a

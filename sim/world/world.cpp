@@ -233,6 +233,7 @@ StepView World::view(const StepRecord& record) const {
   view.rolled_back = host(record.node).rolled_back;
   view.any_diverged = !view.events.empty() && std::ranges::any_of(hosts_, &Host::diverged);
   view.disk_harmed = host(record.node).disk.was_harmed();
+  view.disk_reads = host(record.node).disk.is_reading();
   view.reads = effects_.reads;
   view.woken_in_vain =
       std::holds_alternative<DeadlineReached>(record.what) && view.deadline <= view.clock;
