@@ -9,18 +9,36 @@
 namespace snowflk::sim {
 namespace {
 
-/// Some of the nodes found the cluster, and there are others to add.
+/// Members are often changed because a machine is lost.
+void draw_lost_machines(Prng& prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  if (first_version(options) < 0) return;  // An earlier version does not notice a wipe.
+  faults.rot_nodes_max = (options.nodes - 1) / 2;
+  faults.wipe_every = octaves(prng, milliseconds(500), seconds(4));
+  faults.wrong_start_ppm = kMillion;
+}
+
+/// Some of the nodes found the cluster, and there are others to add. Many clusters begin with one.
 void draw_members(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   const u32 drawn = options.nodes;
-  const u32 founders = prng.chance({1, 4}) ? static_cast<u32>(1 + prng.below(drawn)) : drawn;
+  const u32 fewer = prng.chance({1, 2}) ? 1 : static_cast<u32>(1 + prng.below(drawn));
+  const u32 founders = prng.chance({1, 3}) ? fewer : drawn;
   options.node.founders = founders;
-  options.nodes = std::clamp(founders + static_cast<u32>(1 + prng.below(4)), drawn, kNodesMax);
+  options.nodes = std::clamp(founders + static_cast<u32>(1 + prng.below(8)), drawn, kNodesMax);
   options.node.joint_changes = prng.chance({5, 6});
-  faults.change_every = octaves(prng, milliseconds(40), milliseconds(1500));
+  faults.change_every = options.chaos / static_cast<i64>(octaves(prng, u64{8}, u64{128}));
+  // Each newcomer may need a snapshot of several segments, and they get it one after the other.
+  if (const u64 rate = options.network.bytes_per_second; rate != 0) {
+    const u64 bytes = u64{options.nodes - founders} * 6 * options.node.segment_bytes;
+    options.converge_within = options.converge_within + seconds(static_cast<i64>(bytes / rate));
+  }
   // Only the founders may run earlier versions.
   if (options.versions.size() > founders) options.versions.resize(founders);
-  faults.rot_nodes_max = std::min(faults.rot_nodes_max, (founders - 1) / 2);
+  // A change is over after two round trips, so faults at random times seldom meet one.
+  const Duration aimed = octaves(prng, milliseconds(100), seconds(1));
+  if (prng.chance({1, 2})) faults.aimed_every = aimed;
+  if (prng.chance({1, 4})) draw_lost_machines(prng, options);
 }
 
 void draw_sessions(Prng prng, WorldOptions& options) {

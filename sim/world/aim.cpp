@@ -12,7 +12,7 @@ namespace {
 constexpr Duration kRareAfter = seconds(2);
 
 /// Events have a group for each module, and disk operations one for each action.
-enum class CueGroup : u8 { phase, frame, read, event, operation = event + 8 };
+enum class CueGroup : u8 { phase, change, frame, read, event, operation = event + 8 };
 constexpr std::size_t cue_of(CueGroup group, std::size_t within, std::size_t part = 0) {
   constexpr std::size_t kGroups = 24;
   return within * kGroups + static_cast<std::size_t>(group) + part;
@@ -31,11 +31,22 @@ std::size_t kind_of_file(const bitcask::DiskAction& action) {
       action);
 }
 
+/// Whether the node leads, whether it votes, and which half of the change it is in.
+std::size_t part_in_change(NodeId node, const raft::Raft& raft) {
+  const raft::Configuration& members = raft.configuration();
+  return (raft.role() == raft::Role::leader ? 1U : 0U) + (members.votes(node) ? 2U : 0U) +
+         (members.is_joint() ? 4U : 0U);
+}
+
 }  // namespace
 
-bool Aim::observe(NodeId node, node::Phase phase, const node::Effects& effects, VirtualTime now) {
+bool Aim::observe(NodeId node, node::Phase phase, const raft::Raft* raft,
+                  const node::Effects& effects, VirtualTime now) {
   const auto shows = [&](std::size_t cue) { see(cue, node, now); };
   shows(cue_of(CueGroup::phase, static_cast<std::size_t>(phase)));
+  if (raft != nullptr && raft->is_changing()) {
+    shows(cue_of(CueGroup::change, part_in_change(node, *raft)));
+  }
   for (const node::Event& event : effects.events) {
     const std::size_t kind = std::visit([](const auto& module) { return module.index(); }, event);
     shows(cue_of(CueGroup::event, kind, event.index()));

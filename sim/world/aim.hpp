@@ -1,9 +1,10 @@
 // Aims faults at what is rare: it decides after which step of a node the next aimed fault comes.
 //
-// A cue is anything that a step shows: an event, the node's phase, a kind of frame that it sends,
-// a kind of disk operation on a kind of file. The longer no node has shown a cue, the likelier it
-// gets a fault. So a fault that cuts a sequence short tends to hit a later part of it next time.
-// The cues follow from the core's types, so a new one is a target without a change here.
+// A cue is anything that a step shows: an event, the node's phase, its part in a change of the
+// members, a kind of frame that it sends, a kind of disk operation on a kind of file. The longer no
+// node has shown a cue, the likelier it gets a fault. So a fault that cuts a sequence short tends
+// to hit a later part of it next time. The cues follow from the core's types, so a new one is a
+// target without a change here.
 #pragma once
 
 #include <vector>
@@ -11,6 +12,7 @@
 #include "core/base/state.hpp"
 #include "core/node/api/boundary.hpp"
 #include "core/node/api/phase.hpp"
+#include "core/raft/raft.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/time.hpp"
 
@@ -22,8 +24,9 @@ class Aim {
 
   /// One more fault waits for a cue.
   void load() { loaded_ += 1; }
-  /// After each step of a node. True: a fault is to come now.
-  bool observe(NodeId node, node::Phase phase, const node::Effects& effects, VirtualTime now);
+  /// After each step of a node. `raft` may be null. True: a fault is to come now.
+  bool observe(NodeId node, node::Phase phase, const raft::Raft* raft, const node::Effects& effects,
+               VirtualTime now);
   void fork(u64 number) { random_.fork(number); }
 
  private:

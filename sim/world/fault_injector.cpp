@@ -12,7 +12,7 @@ namespace snowflk::sim {
 bool FaultInjector::begin(const Pending& pending, StepRecord& record) {
   const auto fault = world_.faults_.draw(pending.argument, world_.leader(), world_.schedule_);
   if (!fault) return false;
-  if (row_of(fault->kind).hits == Hits::damaged_node && world_.is_spared()) return false;
+  if (row_of(fault->kind).hits == Hits::damaged_node && !world_.may_be_damaged()) return false;
   record.node = {};
   if (fault->is_aimed) world_.faults_.count(FaultClass::aimed);
   if (!begin(*fault, record)) return false;

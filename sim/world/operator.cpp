@@ -49,28 +49,39 @@ void Operator::ask(Prng& prng, const std::vector<std::string>& words) {
                                  kOperatorPatience);
 }
 
-void Operator::change_members(NodeId member) {
+void Operator::change_members(NodeId drawn) {
   Prng& prng = world_.faults_.place_stream(FaultClass::change);
   const raft::Configuration members = world_.members().after_joint();
+  const bool stays = members.has(drawn) || prng.chance({1, 8});
+  const NodeId member = stays ? drawn : world_.member_after(drawn);
   Change change{world_, members};
+  const bool was_within_bounds = change.is_within_bounds();
   for (const raft::Member& learner : members.members()) {
     if (!learner.is_voter && prng.chance({2, 3})) change.say("promote", learner.id);
   }
   const bool promotes = !change.is_empty();
   for (u32 id = members.highest().value + 1; id <= world_.size(); ++id) {
-    if (!can_be_added(world_, NodeId{id}) || !prng.chance({promotes ? 1U : 4U, 6})) break;
+    if (!can_be_added(world_, NodeId{id}) || !prng.chance({promotes            ? 2U
+                                                           : change.is_empty() ? 4U
+                                                                               : 2U,
+                                                           6})) {
+      break;
+    }
     change.say("add", NodeId{id});
   }
   // A cluster that has shrunk cannot grow again once all nodes have been members.
-  const bool is_small = members.ids().size() <= 3;
-  if (prng.chance({promotes ? 4U : !change.is_empty() ? 0U : is_small ? 1U : 4U, 8})) {
+  const bool is_last = members.ids().size() <= 3 && members.highest().value == world_.size();
+  if (prng.chance({promotes ? 4U : !change.is_empty() ? 0U : is_last ? 1U : 4U, 8})) {
     change.say("remove", member);
+    // Some changes swap most members, or shrink the cluster to very few.
+    const Ratio others = prng.chance({1, 3}) ? Ratio{4, 5} : Ratio{1, 5};
     for (const NodeId other : members.ids()) {
-      if (other != member && prng.chance({1, 5})) change.say("remove", other);
+      if (other != member && prng.chance(others)) change.say("remove", other);
     }
   }
+  if (change.is_empty() && !prng.chance({1, 3})) return;
   if (change.is_empty()) change.say("address", member);
-  if (!change.is_within_bounds()) return;
+  if (was_within_bounds && !change.is_within_bounds()) return;
   world_.faults_.count(FaultClass::change);
   ask(prng, change.words());
 }

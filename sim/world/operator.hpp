@@ -11,8 +11,8 @@ class Operator {
   explicit Operator(World& world) : world_(world) {}
   /// The command is mostly about `member`, and mostly has the right arguments.
   void give_command(NodeId member);
-  /// Mostly the next step of a change that makes sense. If a member leaves, it is mostly `member`.
-  void change_members(NodeId member);
+  /// Mostly the next step of a change that makes sense. If a member leaves, it is mostly `drawn`.
+  void change_members(NodeId drawn);
   /// To `member`, or to any.
   void transfer(NodeId member);
 

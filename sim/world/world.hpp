@@ -253,6 +253,8 @@ class World {
   bool on_leave_out(const Pending& pending, StepRecord& record);
   /// See FaultOptions::spares_new_cluster.
   [[nodiscard]] bool is_spared() const;
+  /// Not while it is spared, or while it is too small to do without the disks that may be damaged.
+  [[nodiscard]] bool may_be_damaged() const;
   static bool keeps_clients_off(const Host& at);
   void set_disk_full(Host& at, bool full);
   void stall_disk(Host& at, VirtualTime until);

@@ -28,6 +28,14 @@ bool World::is_spared() const {
          std::ranges::none_of(hosts_, uses_it);
 }
 
+bool World::may_be_damaged() const {
+  if (is_spared()) return false;
+  if (options_.faults.change_every == Duration{0} || options_.safety_only) return true;
+  u32 sound = 0;
+  for (const Host& at : hosts_) sound |= faults_.may_damage(at.id) ? 0 : set_of(at.id);
+  return is_majority(sound);
+}
+
 bool World::keeps_clients_off(const Host& at) { return cuts_links(at.lasting); }
 
 // A node with a damaged disk may refuse to take part. So a majority of the other nodes must remain.

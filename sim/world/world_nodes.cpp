@@ -192,7 +192,7 @@ void World::input(Host& at, const node::Input& what, StepRecord& record) {
   watch_members(at);
   if (options_.node.leases) judge_leases(at);
   const bool aims = options_.faults.aimed_every != Duration{0} && !healed_;
-  if (aims && aim_.observe(at.id, at.node.phase(), effects_, schedule_.now())) {
+  if (aims && aim_.observe(at.id, at.node.phase(), at.node.raft(), effects_, schedule_.now())) {
     schedule_.push_first(Pending{.at = schedule_.now(),
                                  .cause = current(),
                                  .argument = Faults::aimed_at(at.id),

@@ -22,7 +22,7 @@ AimedHits hits_with(u32 loaded) {
     effects.events.emplace_back(node::NodeEvent{node::Applied{}});
     if (step % kSteps == 0) effects.events.emplace_back(node::NodeEvent{node::SnapshotReceived{}});
     const VirtualTime now{milliseconds(step).value};
-    if (!aim.observe(NodeId{2}, node::Phase::running, effects, now)) continue;
+    if (!aim.observe(NodeId{2}, node::Phase::running, nullptr, effects, now)) continue;
     (step % kSteps < 8 ? hits.after_rare : hits.others) += 1;
   }
   return hits;
