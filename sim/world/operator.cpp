@@ -39,6 +39,22 @@ class Change {
   std::vector<std::string> words_{"RAFT.CHANGE"};
 };
 
+void add_some(const World& world, const raft::Configuration& members, Prng& prng, Change& change) {
+  for (u32 id = members.highest().value + 1; id <= world.size(); ++id) {
+    if (!can_be_added(world, NodeId{id}) || !prng.chance({change.is_empty() ? 4U : 2U, 6})) break;
+    change.say("add", NodeId{id});
+  }
+}
+
+/// Some changes swap most members, or shrink the cluster to very few.
+void remove_some(NodeId first, const raft::Configuration& members, Prng& prng, Change& change) {
+  change.say("remove", first);
+  const Ratio others = prng.chance({1, 3}) ? Ratio{4, 5} : Ratio{1, 5};
+  for (const NodeId other : members.ids()) {
+    if (other != first && prng.chance(others)) change.say("remove", other);
+  }
+}
+
 }  // namespace
 
 void Operator::ask(Prng& prng, const std::vector<std::string>& words) {
@@ -60,24 +76,13 @@ void Operator::change_members(NodeId drawn) {
     if (!learner.is_voter && prng.chance({2, 3})) change.say("promote", learner.id);
   }
   const bool promotes = !change.is_empty();
-  for (u32 id = members.highest().value + 1; id <= world_.size(); ++id) {
-    if (!can_be_added(world_, NodeId{id}) || !prng.chance({promotes            ? 2U
-                                                           : change.is_empty() ? 4U
-                                                                               : 2U,
-                                                           6})) {
-      break;
-    }
-    change.say("add", NodeId{id});
-  }
+  add_some(world_, members, prng, change);
   // A cluster that has shrunk cannot grow again once all nodes have been members.
   const bool is_last = members.ids().size() <= 3 && members.highest().value == world_.size();
-  if (prng.chance({promotes ? 4U : !change.is_empty() ? 0U : is_last ? 1U : 4U, 8})) {
-    change.say("remove", member);
-    // Some changes swap most members, or shrink the cluster to very few.
-    const Ratio others = prng.chance({1, 3}) ? Ratio{4, 5} : Ratio{1, 5};
-    for (const NodeId other : members.ids()) {
-      if (other != member && prng.chance(others)) change.say("remove", other);
-    }
+  const u32 alone = is_last ? 1 : 4;
+  const u32 with_others = promotes ? 4 : 0;
+  if (prng.chance({change.is_empty() ? alone : with_others, 8})) {
+    remove_some(member, members, prng, change);
   }
   if (change.is_empty() && !prng.chance({1, 3})) return;
   if (change.is_empty()) change.say("address", member);
