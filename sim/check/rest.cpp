@@ -228,15 +228,20 @@ class Trial {
     }
   }
 
-  /// Late messages may still arrive, and are answered. False: one of them was a write, and the
-  /// trial must be repeated.
+  /// Late messages may still arrive, and are answered. False: one of them was a write or a
+  /// TimeoutNow, and the trial must be repeated.
   bool idles(bool expects_write) {
     const NodeId leader = world_.leader();
     const LogIndex last = world_.node(world_.member_ids().front()).store().last_index();
     const u64 sent = world_.network().counters().sent;
     std::vector<u64> work;
     for (const NodeId node : world_.member_ids()) work.push_back(disk_work(node));
+    const u64 timeouts_now = trial_.timeouts_now();
     run_for(heartbeat_ * kIdleHeartbeats);
+    if (expects_write && trial_.timeouts_now() != timeouts_now) {
+      run_for(options().election_timeout_max * 2 + kSettling);
+      return false;
+    }
     unless(world_.leader() == leader,
            fmt::format("n{} lost its leadership to n{}", leader.value, world_.leader().value));
     if (expects_write && world_.node(world_.member_ids().front()).store().last_index() != last) {

@@ -1,5 +1,7 @@
 #include "sim/check/watched_world.hpp"
 
+#include "sim/base/frames_seen.hpp"
+
 namespace snowflk::sim {
 
 bool WatchedWorld::step(VirtualTime end) {
@@ -8,6 +10,7 @@ bool WatchedWorld::step(VirtualTime end) {
   if (!record || !record->stepped) return record.has_value();
   const StepView view = world_.view(*record);
   checks_.observe(view);
+  if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) timeouts_now_ += 1;
   const auto note = [&] { found_damage_ |= !world_.host(view.node).disk.damages().empty(); };
   for_each_event(view,
                  Overloaded{[&](const node::Refusing&) { note(); },

@@ -41,11 +41,14 @@ class WatchedWorld {
   }
   /// Whether a node has found damage that the simulator has done.
   [[nodiscard]] bool found_damage() const { return found_damage_; }
+  /// How often a node has heard TimeoutNow.
+  [[nodiscard]] u64 timeouts_now() const { return timeouts_now_; }
 
  private:
   World world_;
   Checks checks_;
   bool found_damage_ = false;
+  u64 timeouts_now_ = 0;
 };
 
 }  // namespace snowflk::sim
