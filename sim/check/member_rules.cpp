@@ -23,7 +23,7 @@ bool must_stand(const node::Node& node, Instant now) {
   if (raft.is_promised(now) || lacks_admission || node.directories().is_removed()) return false;
   const bitcask::Store& store = node.store();
   if (node.is_full() || store.out_of_space(node.options().segment_bytes)) return false;
-  if (store.durable_ticket() < store.ticket()) return false;
+  if (store.durable_ticket() < store.ticket() || !node.disk_is_settled()) return false;
   const NodeId self = raft.options().self;
   if (raft.configuration().votes(self)) return true;
   if (!raft.is_changing()) return false;
