@@ -124,7 +124,10 @@ Finding Checks::compare_keydirs(const World& world, const PlainRun& plain) const
     const Instant now{world.now().value};
     // If the world has tampered with a key, the check of convergence judges that key.
     const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};
-    if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, spared)) {
+    // A single node may have lost a value before it got its first peer.
+    const bool inherits =
+        id.value > 1 && founders_of(world.options()) == 1 && was_blemished(world.host(NodeId{1}));
+    if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, spared, inherits)) {
       return finding;
     }
   }

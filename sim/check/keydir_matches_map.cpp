@@ -7,8 +7,13 @@ namespace {
 
 class Comparison {
  public:
-  Comparison(const Host& host, const Model::Map& map, Instant at, std::string_view spared)
-      : host_(host), map_(map), at_(at), spared_(spared) {}
+  Comparison(const Host& host, const Model::Map& map, Instant at, std::string_view spared,
+             bool inherits_marks)
+      : host_(host),
+        map_(map),
+        at_(at),
+        spared_(spared),
+        may_mark_(inherits_marks || was_blemished(host)) {}
 
   Finding run() {
     const bitcask::Records& records = host_.node.replica().records();
@@ -37,8 +42,7 @@ class Comparison {
     } else if (found.where == bitcask::Found::Where::memory) {
       if (as_text(found.value) != expected->second) finding_ = wrong(key, "has another value");
     } else if (found.location == bitcask::kDamageMark) {
-      const DiskCounters& disk = host_.disk.counters();
-      if (disk.rotted + disk.blemished_reads == 0) finding_ = wrong(key, "is marked as damaged");
+      if (!may_mark_) finding_ = wrong(key, "is marked as damaged");
     } else {
       check_file(key, found.location, expected->second);
     }
@@ -81,6 +85,7 @@ class Comparison {
   const Model::Map& map_;
   Instant at_;
   std::string_view spared_;
+  bool may_mark_;
   Finding finding_;
   std::vector<std::byte> bytes_;
 };
@@ -88,8 +93,12 @@ class Comparison {
 }  // namespace
 
 Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
-                           std::string_view spared) {
-  return Comparison{host, map, at, spared}.run();
+                           std::string_view spared, bool inherits_marks) {
+  return Comparison{host, map, at, spared, inherits_marks}.run();
+}
+
+bool was_blemished(const Host& host) {
+  return host.disk.counters().rotted + host.disk.counters().blemished_reads != 0;
 }
 
 bool has_lost_value(const Host& host, std::string_view key) {
