@@ -28,6 +28,13 @@ std::expected<u64, std::string> parse_seed(std::string_view text) {
 }
 
 std::expected<sim::SeedRange, std::string> parse_seeds(std::string_view text) {
+  if (const auto dash = text.find('-'); dash != std::string_view::npos) {
+    const auto from = parse_seed(text.substr(0, dash));
+    const auto to = parse_seed(text.substr(dash + 1));
+    if (from && to) {
+      return std::unexpected(fmt::format("write a range with two dots: {}..{}", *from, *to));
+    }
+  }
   const auto dots = text.find("..");
   const auto first = parse_seed(text.substr(0, dots));
   if (!first) return std::unexpected(first.error());
