@@ -17,4 +17,4 @@ built=$(mktemp)
 trap 'rm -f "$built"' EXIT
 node build.mjs "$built"
 cmp "$built" page.html || { echo "page.html is not up to date: run npm run build"; exit 1; }
-SNOWFLK=$program node --test test/
+SNOWFLK=$program node --test test/*.test.mjs

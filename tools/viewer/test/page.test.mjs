@@ -1,82 +1,21 @@
-// Opens pages that the program writes in a real browser.
-//
-// SNOWFLK names the program. Without it or a browser the tests are skipped, visibly.
+// Opens pages that the program writes in a real browser, and tries the lanes and the keys.
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { chromium } from 'playwright-core';
+import { before, test } from 'node:test';
+import { axe, folder, open, ready, scenario, skip, snowflk } from './support.mjs';
 
-const program = process.env.SNOWFLK;
-const browserPath = ['chromium', 'chromium-browser', 'google-chrome']
-  .flatMap((name) => (process.env.PATH ?? '').split(':').map((folder) => join(folder, name)))
-  .find(existsSync);
-const skip = !program
-  ? 'SNOWFLK names no program'
-  : !browserPath
-    ? 'no chromium is installed'
-    : false;
-
-// The process is root in many containers, and Chromium does not start as root with its sandbox.
-const isRoot = process.getuid?.() === 0;
-const flags = [
-  '--disable-gpu',
-  '--disable-quic',
-  '--no-first-run',
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-];
-const folder = mkdtempSync(join(tmpdir(), 'snowflk-page-'));
-let browser;
-
-function snowflk(...args) {
-  try {
-    return execFileSync(program, args, { cwd: folder, encoding: 'utf8', maxBuffer: 1 << 28 });
-  } catch (error) {
-    return error.stdout; // A run that fails is a page too.
-  }
-}
-const scenario = (text) => {
-  writeFileSync(join(folder, 'scenario.json'), JSON.stringify(text));
-  return 'scenario.json';
-};
-
-/** Opens a file, and fails on any error of the page and any request besides the file itself. */
-async function open(file, options = {}) {
-  const context = await browser.newContext({ viewport: { width: 1300, height: 850 }, ...options });
-  const page = await context.newPage();
-  page.on('pageerror', (error) => assert.fail(`the page has an error: ${error.message}`));
-  page.on('request', (request) => {
-    const url = request.url();
-    assert(url.startsWith('file:') || url.startsWith('blob:'), `the page asks for ${url}`);
-  });
-  await page.goto(`file://${join(folder, file)}`);
-  return page;
-}
-const ready = (page) => page.waitForFunction(() => window.snowflk !== undefined);
 const selected = (page) => page.evaluate(() => window.snowflk.selected);
 const state = (page) => page.locator('#state').innerText();
 
 before(async () => {
   if (skip) return;
-  browser = await chromium.launch({
-    executablePath: browserPath,
-    args: isRoot ? [...flags, '--no-sandbox'] : flags,
-  });
   const file = scenario({
     story: 'A cluster with faults.',
     swarm: true,
     workload: { operations: 60 },
   });
   snowflk('sim', 'run', file, '--seed', '7', '--page', 'run.html');
-});
-after(async () => {
-  await browser?.close();
-  rmSync(folder, { recursive: true });
 });
 
 test('each key does what the help says', { skip }, async () => {
@@ -278,64 +217,11 @@ test(
 );
 
 test('axe finds nothing to object to, in both themes', { skip }, async () => {
-  const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
   for (const colorScheme of ['light', 'dark']) {
     const page = await open('run.html', { colorScheme });
     await ready(page);
     await page.keyboard.press('e');
-    await page.evaluate(axe);
-    const found = await page.evaluate(async () => (await window.axe.run()).violations);
-    assert.deepEqual(
-      found.map(({ id, nodes }) => [id, nodes.map((node) => node.html)]),
-      [],
-    );
+    await axe(page);
     await page.context().close();
-  }
-});
-
-test('the live page kills a leader and shows the election', { skip }, async () => {
-  const demo = spawn(program, ['demo', '--json'], { stdio: ['pipe', 'pipe', 'inherit'] });
-  const lines = [];
-  const said = (event) => lines.find((line) => line.event === event);
-  let rest = '';
-  demo.stdout.on('data', (data) => {
-    const parts = (rest + data).split('\n');
-    rest = parts.pop();
-    lines.push(...parts.map((line) => JSON.parse(line)));
-  });
-  try {
-    for (let at = 0; at < 300 && !said('help'); ++at)
-      await new Promise((go) => setTimeout(go, 100));
-    const { address } = said('page');
-    const status = async (url, options) => (await fetch(url, options)).status;
-    assert.equal(await status(address), 200);
-    assert.equal(await status(address.split('?')[0]), 403);
-    assert.equal(await status(address, { headers: { Origin: 'http://example.com' } }), 403);
-    const act = `${address.replace('/?', '/do?')}&action=kill&node=1`;
-    assert.equal(await status(act), 400, 'a command needs POST');
-    assert.equal(await status(act.replace('node=1', 'node=4'), { method: 'POST' }), 400);
-
-    const page = await browser.newPage();
-    await page.goto(address);
-    const leader = () =>
-      page.evaluate(() => {
-        const run = window.snowflk?.run;
-        return run ? run.node[run.elections.at(-1)] : undefined;
-      });
-    await page.waitForFunction(() => window.snowflk?.run.elections.length > 0);
-    const first = await leader();
-    await page.locator(`[aria-label="node ${first}"] button`, { hasText: 'kill' }).click();
-    await page.waitForFunction((old) => {
-      const { run } = window.snowflk;
-      return run.node[run.elections.at(-1)] !== old;
-    }, first);
-    assert(said('ended').text.includes(`node ${first} has ended`));
-    await page.locator(`[aria-label="node ${first}"] button`, { hasText: 'restart' }).click();
-    await page.locator(`[aria-label="node ${first}"] button`, { hasText: 'cut off' }).click();
-    await page.locator(`[aria-label="node ${first}"] button`, { hasText: 'join again' }).waitFor();
-    await page.close();
-  } finally {
-    demo.stdin.end('quit\n');
-    await new Promise((go) => demo.once('exit', go));
   }
 });
