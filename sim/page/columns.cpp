@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "sim/base/frames_seen.hpp"
 #include "sim/page/event_text.hpp"
@@ -33,6 +34,57 @@ u8 kind_of(const Happening& what) {
 
 u32 number(u64 value) { return static_cast<u32>(value); }
 
+Answer answer_of(bool granted) { return granted ? Answer::granted : Answer::refused; }
+
+void read_message(Bytes bytes, Event& event) {
+  const wire::FrameKind kind = peek_kind(bytes).value_or(wire::FrameKind{});
+  event.message = place_of(kind);
+  wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
+    if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
+      const auto message = fields_in<raft::AppendEntries>(bytes);
+      if (message) event.entries = static_cast<u8>(std::min<u64>(message->entry_count, UINT8_MAX));
+    } else if constexpr (std::is_same_v<T, raft::AppendEntriesReply>) {
+      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->success);
+    } else if constexpr (requires(T message) { message.vote_granted; }) {
+      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->vote_granted);
+    }
+  });
+}
+
+/// With these, nodes keep each other informed. They belong to no election, write, read or repair.
+bool is_housekeeping(Bytes frame) {
+  constexpr std::array<std::string_view, 9> kNames{"introduction", "directories",  "ping",
+                                                   "room",         "compare",      "compare_reply",
+                                                   "compared",     "acknowledged", "replicates"};
+  return std::ranges::find(kNames, name_of(peek_kind(frame).value_or(wire::FrameKind{}))) !=
+         kNames.end();
+}
+
+Weight weight_of(const StepRecord& record, const Event& event) {
+  if ((event.kind & kFault) != 0) return Weight::notable;
+  if (event.peer == 0) {
+    const bool begins = record.booted || std::holds_alternative<Healed>(record.what);
+    return event.text.empty() && !begins ? Weight::routine : Weight::notable;
+  }
+  if (!record.effects->events.empty() || event.answer == Answer::refused) return Weight::notable;
+  return is_housekeeping(record.bytes) ? Weight::routine : Weight::quiet;
+}
+
+u8 work_of(const node::Node& node) {
+  const auto bit = [](bool does, Work work) { return does ? 1U << static_cast<u8>(work) : 0U; };
+  return static_cast<u8>(bit(node.is_snapshotting(), Work::snapshot) |
+                         bit(node.is_merging(), Work::merge) |
+                         bit(node.is_installing(), Work::install) |
+                         bit(node.is_repairing(), Work::repair) | bit(node.is_full(), Work::full));
+}
+
+bool changes_names(const Happening& what) {
+  const auto* done = std::get_if<DiskOpFinished>(&what);
+  return done != nullptr &&
+         (done->action == DiskActionKind::create || done->action == DiskActionKind::rename ||
+          done->action == DiskActionKind::unlink);
+}
+
 }  // namespace
 
 void Columns::event(const World& world, const StepRecord& record) {
@@ -43,26 +95,73 @@ void Columns::event(const World& world, const StepRecord& record) {
   if (record.cause.value != 0) event.before = number(record.event.value - record.cause.value);
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     event.peer = static_cast<u8>(frame->from.value);
-    event.message = place_of(peek_kind(record.bytes).value_or(wire::FrameKind{}));
+    read_message(record.bytes, event);
   }
+  event.weight = weight_of(record, event);
   data_.add(event);
   note_messages(record, event);
   note_call(record);
-  if (record.node.nobody()) {
-    note_links(world);
-    for (u32 id = 1; id <= world.size(); ++id) note_node(world, NodeId{id});
-  } else {
-    note_log(world, record);
-    note_node(world, record.node);
-  }
+  if (!record.node.nobody()) note_log(world, record);
+  const bool heals = std::holds_alternative<Healed>(record.what);
+  if ((event.kind & kFault) != 0 || heals || record.booted || record.stopped)
+    return note_world(world);
+  if (record.node.nobody()) return;
+  note_node(world, record.node);
+  if (changes_names(record.what) || seen_[record.node.value].damaged)
+    note_files(world, record.node);
 }
 
 void Columns::say(const World& world, std::string_view text) {
-  data_.add_note(text, std::ranges::any_of(scenario_.script, [&](const scenario::Step& step) {
-                   return step.note == text;
-                 }));
+  touched(world);
+  const auto& script = scenario_.script;
+  while (next_step_ < script.size() && script[next_step_].note.empty()) next_step_ += 1;
+  NoteKind kind = NoteKind::remark;
+  if (next_step_ < script.size() && script[next_step_].note == text) {
+    kind = script[next_step_].verb == scenario::Verb::expect ? NoteKind::claim : NoteKind::passage;
+    next_step_ += 1;
+  }
+  data_.add_note(text, kind);
+}
+
+void Columns::touched(const World& world) {
+  data_.end_event();
+  note_world(world);
+}
+
+void Columns::note_world(const World& world) {
   note_links(world);
-  for (u32 id = 1; id <= world.size(); ++id) note_node(world, NodeId{id});
+  for (const NodeId node : world.nodes()) {
+    if (world.host(node).starts == 0) continue;
+    note_node(world, node);
+    note_files(world, node);
+  }
+}
+
+void Columns::note_timer(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  const raft::Raft* raft = host.node.raft();
+  const bool waits = host.running && raft != nullptr && raft->role() != raft::Role::leader;
+  const Instant election = waits ? raft->deadline() : kNever;
+  if (std::exchange(seen_[node.value].election, election) == election) return;
+  const Duration left = host.clock.when(election, world.now()) - world.now();
+  data_.set_timer(node.value, election == kNever ? 0 : static_cast<u64>(left.value) / 1000);
+}
+
+void Columns::note_files(const World& world, NodeId node) {
+  const Disk& disk = world.host(node).disk;
+  const std::vector<DiskDamage> damages = disk.damages();
+  std::vector<bitcask::FoundFile> found;
+  disk.list(found);
+  std::vector<FileSeen> files;
+  for (const bitcask::FoundFile& each : found) {
+    const auto hits = [&](const DiskDamage& damage) {
+      return damage.file == each.file && damage.bytes != 0;
+    };
+    files.push_back(
+        {.name = bitcask::file_name(each.file), .damaged = std::ranges::any_of(damages, hits)});
+  }
+  seen_[node.value].damaged = std::ranges::any_of(files, &FileSeen::damaged);
+  data_.set_files(node.value, files);
 }
 
 void Columns::note_node(const World& world, NodeId node) {
@@ -75,12 +174,16 @@ void Columns::note_node(const World& world, NodeId node) {
     row.vote = static_cast<u8>(raft->hard_state().voted_for.value);
     row.leader = static_cast<u8>(raft->leader().value);
     row.commit = number(raft->commit_index().value);
+    row.first = number(raft->log().first_index().value);
+    row.snapshot = number(state.store().snapshot().value);
     row.last = number(raft->log().last_index().value);
     row.applied = number(state.applied_index().value);
     row.durable = number(state.durable_index().value);
     row.keys = number(state.replica().records().size());
   }
+  if (world.is_up(node)) row.work = work_of(state);
   data_.set_node(node.value, row);
+  note_timer(world, node);
 }
 
 void Columns::note_log(const World& world, const StepRecord& record) {

@@ -14,10 +14,12 @@ namespace snowflk::sim::page {
 class Columns final : public scenario::Watcher {
  public:
   /// `scenario` must outlive it. The notes of its steps are captions of the story.
-  Columns(const scenario::Scenario& scenario, u32 nodes) : scenario_(scenario), data_(nodes) {}
+  Columns(const scenario::Scenario& scenario, u32 nodes)
+      : scenario_(scenario), data_(nodes), seen_(nodes + 1) {}
 
   void event(const World& world, const StepRecord& record) override;
   void say(const World& world, std::string_view text) override;
+  void touched(const World& world) override;
 
   /// PageData::pack() of the run.
   [[nodiscard]] std::string finish(std::string_view about);
@@ -27,6 +29,15 @@ class Columns final : public scenario::Watcher {
     bool arrived = false;
   };
 
+  /// What the page has of a node so far.
+  struct Seen {
+    Instant election = kNever;
+    bool damaged = false;  // one of its files
+  };
+
+  void note_world(const World& world);
+  void note_timer(const World& world, NodeId node);
+  void note_files(const World& world, NodeId node);
   void note_node(const World& world, NodeId node);
   void note_log(const World& world, const StepRecord& record);
   void note_messages(const StepRecord& record, const Event& event);
@@ -35,6 +46,8 @@ class Columns final : public scenario::Watcher {
 
   const scenario::Scenario& scenario_;
   PageData data_;
+  std::vector<Seen> seen_;     // by node id
+  std::size_t next_step_ = 0;  // No step before it has a note that is still to come.
   std::vector<Sent> sent_;
   std::vector<std::size_t> first_sent_{0};  // by event: where its messages begin in sent_
   std::vector<CallRow> calls_;              // by operation

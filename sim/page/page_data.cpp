@@ -89,7 +89,32 @@ void write_sizes(trace::JsonWriter& json, std::string_view key,
   json.end_array();
 }
 
+void pack_rows(Packer& packer, const std::vector<std::vector<NodeRow>>& rows) {
+  packer.add("row_event", rows, &NodeRow::event);
+  packer.add("row_note", rows, &NodeRow::note);
+  packer.add("row_term", rows, &NodeRow::term);
+  packer.add("row_commit", rows, &NodeRow::commit);
+  packer.add("row_applied", rows, &NodeRow::applied);
+  packer.add("row_durable", rows, &NodeRow::durable);
+  packer.add("row_first", rows, &NodeRow::first);
+  packer.add("row_last", rows, &NodeRow::last);
+  packer.add("row_snapshot", rows, &NodeRow::snapshot);
+  packer.add("row_keys", rows, &NodeRow::keys);
+  packer.add("row_standing", rows, &NodeRow::standing);
+  packer.add("row_vote", rows, &NodeRow::vote);
+  packer.add("row_leader", rows, &NodeRow::leader);
+  packer.add("row_work", rows, &NodeRow::work);
+}
+
 }  // namespace
+
+PageData::PageData(u32 nodes)
+    : rows_(nodes + 1),
+      logs_(nodes + 1),
+      timers_(nodes + 1),
+      files_(nodes + 1),
+      files_now_(nodes + 1),
+      cut_from_(nodes + 1) {}
 
 u32 PageData::id_of(const std::string& text) {
   if (text.empty()) return 0;
@@ -110,18 +135,24 @@ u32 PageData::add(const Event& event) {
   kinds_.push_back(event.kind);
   peers_.push_back(event.peer);
   messages_.push_back(event.message);
+  answers_.push_back(event.answer);
+  entries_.push_back(event.entries);
+  weights_.push_back(event.weight);
+  note_ = 0;
   texts_.push_back(id_of(event.text));
   return events();
 }
 
 void PageData::set_node(u32 node, NodeRow row) {
   row.event = events();
+  row.note = note_;
   std::vector<NodeRow>& rows = rows_[node];
   if (!rows.empty()) {
     NodeRow same = rows.back();
     same.event = row.event;
+    same.note = row.note;
     if (same == row) return;
-    if (rows.back().event == row.event) rows.pop_back();
+    if (rows.back().event == row.event && rows.back().note == row.note) rows.pop_back();
   }
   rows.push_back(row);
 }
@@ -137,19 +168,43 @@ void PageData::set_entry(u32 node, u32 index, u32 term) {
   }
 }
 
+void PageData::set_timer(u32 node, u64 microseconds_left) {
+  const auto left = static_cast<u32>(std::min<u64>(microseconds_left, UINT32_MAX));
+  timers_[node].push_back({.event = events(), .microseconds = left});
+}
+
+void PageData::set_files(u32 node, std::span<const FileSeen> files) {
+  std::map<u32, FileState> now;
+  for (const FileSeen& file : files) {
+    now[id_of(file.name)] = file.damaged ? FileState::damaged : FileState::whole;
+  }
+  const auto change = [&](u32 name, FileState state) {
+    files_[node].push_back({.event = events(), .note = note_, .name = name, .state = state});
+  };
+  std::map<u32, FileState>& before = files_now_[node];
+  for (const auto& [name, state] : before) {
+    if (!now.contains(name)) change(name, FileState::gone);
+  }
+  for (const auto& [name, state] : now) {
+    if (before[name] != state) change(name, state);
+  }
+  before = std::move(now);
+}
+
 void PageData::set_cut(u32 from, u16 to) {
   if (to == cut_from_[from]) return;
   cut_from_[from] = to;
-  cuts_.push_back({.event = events(), .from = static_cast<u8>(from), .to = to});
+  cuts_.push_back({.event = events(), .note = note_, .from = static_cast<u8>(from), .to = to});
 }
 
-void PageData::add_note(std::string_view text, bool is_caption) {
+void PageData::add_note(std::string_view text, NoteKind kind) {
+  note_count_ += 1;
   if (!notes_.empty()) notes_ += ',';
   trace::JsonWriter{notes_}
       .begin_object()
       .member("event", events())
       .member("text", text)
-      .member("caption", is_caption)
+      .member("kind", name_of(kind))
       .end_object();
 }
 
@@ -164,6 +219,9 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   write_names(json, "standings", story::Standing::leader);
   write_names(json, "fates", Fate::held);
   write_names(json, "outcomes", Outcome::unknown);
+  write_names(json, "works", Work::full);
+  write_sizes(json, "timers", timers_);
+  write_sizes(json, "files", files_);
   write_sizes(json, "rows", rows_);
   write_sizes(json, "logs", logs_);
   json.key("notes").raw("[" + notes_ + "]");
@@ -177,25 +235,26 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   packer.add("kind", kinds_);
   packer.add("peer", peers_);
   packer.add("message", messages_);
-  packer.add("row_event", rows_, &NodeRow::event);
-  packer.add("row_term", rows_, &NodeRow::term);
-  packer.add("row_commit", rows_, &NodeRow::commit);
-  packer.add("row_applied", rows_, &NodeRow::applied);
-  packer.add("row_durable", rows_, &NodeRow::durable);
-  packer.add("row_last", rows_, &NodeRow::last);
-  packer.add("row_keys", rows_, &NodeRow::keys);
-  packer.add("row_standing", rows_, &NodeRow::standing);
-  packer.add("row_vote", rows_, &NodeRow::vote);
-  packer.add("row_leader", rows_, &NodeRow::leader);
+  packer.add("answer", answers_);
+  packer.add("entries", entries_);
+  packer.add("weight", weights_);
+  pack_rows(packer, rows_);
   packer.add("log_event", logs_, &LogRow::event);
   packer.add("log_first", logs_, &LogRow::first);
   packer.add("log_count", logs_, &LogRow::count);
   packer.add("log_term", logs_, &LogRow::term);
+  packer.add("timer_event", timers_, &TimerRow::event);
+  packer.add("timer_us", timers_, &TimerRow::microseconds);
+  packer.add("file_event", files_, &FileRow::event);
+  packer.add("file_note", files_, &FileRow::note);
+  packer.add("file_name", files_, &FileRow::name);
+  packer.add("file_state", files_, &FileRow::state);
   packer.add("lost_event", lost_, &LostRow::event);
   packer.add("lost_to", lost_, &LostRow::to);
   packer.add("lost_message", lost_, &LostRow::message);
   packer.add("lost_fate", lost_, &LostRow::fate);
   packer.add("cut_event", cuts_, &CutRow::event);
+  packer.add("cut_note", cuts_, &CutRow::note);
   packer.add("cut_from", cuts_, &CutRow::from);
   packer.add("cut_to", cuts_, &CutRow::to);
   packer.add("call_invoked", calls_, &CallRow::invoked);

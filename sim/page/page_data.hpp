@@ -12,12 +12,19 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/types.hpp"
 
 namespace snowflk::sim::page {
 
 /// Added to the kind of an event that is a fault.
 inline constexpr u8 kFault = 0x80;
+
+/// What a message answers.
+enum class Answer : u8 { none, granted, refused };
+
+/// How much an event tells. The stage hides routine, and plays quiet events quickly.
+enum class Weight : u8 { notable, quiet, routine };
 
 struct Event {
   u64 microseconds = 0;  // since the run began; never less than that of the event before
@@ -26,21 +33,34 @@ struct Event {
   u8 kind = 0;           // a place in PageNames::kinds
   u8 peer = 0;           // of a message: who sent it
   u8 message = 0;        // a place in PageNames::messages
+  Answer answer = Answer::none;
+  u8 entries = 0;  // that the message carries; 255 stands for more too
+  Weight weight = Weight::notable;
   std::string text = {};
 };
+
+// A script changes a world between two events. A row of such a change has the earlier event, and in
+// `note` the place of the next note, counted from 1. A row of the event itself has 0 there.
+
+/// What a node does in the background. NodeRow::work has a bit for each.
+SNOWFLK_ENUM(Work, snapshot, merge, install, repair, full);
 
 /// The state of a node from `event` on.
 struct NodeRow {
   u32 event = 0;
+  u32 note = 0;
   u32 term = 0;
   u32 commit = 0;
   u32 applied = 0;
   u32 durable = 0;
+  u32 first = 0;  // index in its log; 0: the node has not opened its log
   u32 last = 0;
+  u32 snapshot = 0;  // the last index in it
   u32 keys = 0;
   u8 standing = 0;  // story::Standing
   u8 vote = 0;
   u8 leader = 0;
+  u8 work = 0;
   friend bool operator==(const NodeRow&, const NodeRow&) = default;
 };
 /// From `event` on, the entries from `first` on have this term.
@@ -49,6 +69,24 @@ struct LogRow {
   u32 first = 0;
   u32 count = 0;
   u32 term = 0;
+};
+/// At `event`, the election timer begins to run for so long; 0: it stops.
+struct TimerRow {
+  u32 event = 0;
+  u32 microseconds = 0;
+};
+/// A file of a node's directory.
+struct FileSeen {
+  std::string name;
+  bool damaged = false;
+};
+enum class FileState : u8 { gone, whole, damaged };
+/// From `event` on, the file has this state.
+struct FileRow {
+  u32 event = 0;
+  u32 note = 0;
+  u32 name = 0;  // a text
+  FileState state = FileState::gone;
 };
 /// A message that never arrived.
 struct LostRow {
@@ -60,6 +98,7 @@ struct LostRow {
 /// From `event` on, `from` does not reach the nodes of this set (bit id - 1).
 struct CutRow {
   u32 event = 0;
+  u32 note = 0;
   u8 from = 0;
   u16 to = 0;
 };
@@ -71,6 +110,12 @@ struct CallRow {
   u8 outcome = 0;  // sim::Outcome
 };
 
+SNOWFLK_ENUM(NoteKind,
+             remark,   // of the simulator, on what a script does
+             passage,  // of a scenario, on what happens from here to its next note
+             claim     // of a scenario, on this moment
+);
+
 struct PageNames {
   std::span<const std::string_view> kinds;
   std::span<const std::string_view> messages;  // the first is empty: no message
@@ -79,7 +124,7 @@ struct PageNames {
 class PageData {
  public:
   /// `nodes`: how many the cluster has.
-  explicit PageData(u32 nodes) : rows_(nodes + 1), logs_(nodes + 1), cut_from_(nodes + 1) {}
+  explicit PageData(u32 nodes);
 
   /// Returns the number of the event. The first has number 1.
   u32 add(const Event& event);
@@ -89,10 +134,15 @@ class PageData {
   void set_node(u32 node, NodeRow row);
   /// The entry at `index` of this node's log has this term from the newest event on.
   void set_entry(u32 node, u32 index, u32 term);
+  void set_timer(u32 node, u64 microseconds_left);
+  /// `files`: all that the node has now.
+  void set_files(u32 node, std::span<const FileSeen> files);
   void set_cut(u32 from, u16 to);
   void add_lost(const LostRow& lost) { lost_.push_back(lost); }
   void set_calls(std::vector<CallRow> calls) { calls_ = std::move(calls); }
-  void add_note(std::string_view text, bool is_caption);
+  void add_note(std::string_view text, NoteKind kind);
+  /// What is set from now on, up to the next event, has changed after the newest event.
+  void end_event() { note_ = note_count_ + 1; }
 
   /// All columns as bytes: a length u32, a JSON object of that length, and then the numbers of each
   /// column, aligned to 8 bytes. The object has the members of `about` (JSON without its braces), a
@@ -110,15 +160,23 @@ class PageData {
   std::vector<u8> kinds_{0};
   std::vector<u8> peers_{0};
   std::vector<u8> messages_{0};
+  std::vector<Answer> answers_{Answer::none};
+  std::vector<u8> entries_{0};
+  std::vector<Weight> weights_{Weight::routine};
   u64 now_ = 0;
 
   std::vector<std::vector<NodeRow>> rows_;  // by node id
   std::vector<std::vector<LogRow>> logs_;
+  std::vector<std::vector<TimerRow>> timers_;
+  std::vector<std::vector<FileRow>> files_;
+  std::vector<std::map<u32, FileState>> files_now_;  // by name
   std::vector<LostRow> lost_;
   std::vector<CutRow> cuts_;
   std::vector<u16> cut_from_;
   std::vector<CallRow> calls_;
   std::string notes_;  // JSON objects
+  u32 note_count_ = 0;
+  u32 note_ = 0;  // of new rows
 
   std::string all_texts_;
   std::vector<u32> text_ends_{0};

@@ -1,21 +1,14 @@
-// The elements of the page: its head, the buttons, the help, and the places that a viewer fills.
+// The elements of the page: its head, the caption, both views, the transport bar and the help.
 import { button, element } from './dom.ts';
 import { KEYS, keyNamed } from './keys.ts';
+import { lanesFrame } from './lanes_view.ts';
 import type { Run } from './run.ts';
+import { stageFrame } from './stage/stage.ts';
 
-export function frame(run: Run, press: (key: string) => void, second?: Run): HTMLElement[] {
-  const { head } = run;
-  const { run: outcome } = head;
-  const passed = outcome.verdict === 'pass';
-  const verdict = passed ? 'Passed' : `Failed: ${outcome.property || outcome.verdict}`;
-  const keys = (...names: string[]) =>
-    names.map((name) => {
-      const key = keyNamed(name);
-      return button(key.button ?? key.means, () => press(name), {
-        title: `${key.means} (key: ${key.shown ?? name})`,
-      });
-    });
-  const help = element('dialog', { id: 'help', 'aria-label': 'Keys' }, element('h2', {}, 'Keys'));
+/** Makes the button of a key. `attributes` are added to it. */
+type Buttons = (key: string, attributes?: Record<string, string>) => HTMLElement;
+
+function help(): HTMLElement {
   const rows = KEYS.filter((key) => key.means !== '').map((key) =>
     element(
       'tr',
@@ -24,79 +17,84 @@ export function frame(run: Run, press: (key: string) => void, second?: Run): HTM
       element('td', {}, key.means),
     ),
   );
-  help.append(
+  const dialog = element('dialog', { id: 'help', 'aria-label': 'Keys' });
+  dialog.append(
+    element('h2', {}, 'Keys'),
+    button('Close', () => dialog.close()),
     element('table', {}, ...rows),
-    button('Close', () => help.close()),
   );
+  return dialog;
+}
+
+function header(run: Run, key: Buttons, hasSecond: boolean): HTMLElement {
+  const { lesson, live } = run.head;
+  const title = element('div', { class: 'row' });
+  if (lesson) title.append(element('a', { href: lesson.index }, '‹ All lessons'));
+  title.append(element('h1', {}, live ? 'Live cluster' : (lesson?.title ?? run.title)));
+  if (lesson?.place) title.append(element('span', { class: 'soft' }, `Lesson ${lesson.place}`));
+  if (run.failed) title.append(element('span', { class: 'verdict failed' }, 'Failed'));
+  else if (!lesson && !live) title.append(element('span', { class: 'verdict passed' }, 'Passed'));
+  const tools = element(
+    'div',
+    { class: 'row' },
+    element('span', { id: 'said', role: 'status' }),
+    ...(hasSecond ? [key('b')] : []),
+    element(
+      'span',
+      { class: 'joined' },
+      key('S', { id: 'to-stage' }),
+      key('L', { id: 'to-lanes' }),
+    ),
+    key('t'),
+    key('?', { class: 'wide-only' }),
+  );
+  const { next } = lesson ?? {};
+  if (next) tools.append(element('a', { id: 'next', href: next.page }, `Next: ${next.title} ›`));
+  return element('header', {}, title, tools);
+}
+
+function transport(run: Run, key: Buttons): HTMLElement {
+  const scrub = element('input', { id: 'scrub', type: 'range', min: '0', 'aria-label': 'Time' });
+  const named = (press: string) => key(press, { 'aria-label': keyNamed(press).means });
+  const steps = [named('ArrowLeft'), key(' ', { id: 'play' }), named('ArrowRight')];
+  const speed = [named(','), element('span', { id: 'speed' }), named('.')];
+  const following = element('span', { id: 'following', role: 'status' });
+  return element(
+    'footer',
+    { id: 'transport' },
+    element(
+      'span',
+      { class: 'row' },
+      ...(run.head.live
+        ? [following, key('l', { id: 'follow' }), ...steps]
+        : [key('['), ...steps, key(']')]),
+    ),
+    element('span', { id: 'track' }, scrub, element('span', { id: 'ticks' })),
+    element('span', { id: 'clock' }),
+    element('span', { class: 'row' }, ...speed),
+    key('r', { id: 'routine', 'aria-pressed': 'false' }),
+  );
+}
+
+export function frame(run: Run, press: (key: string) => void, second?: Run): HTMLElement[] {
+  const key: Buttons = (name, attributes) => {
+    const { button: text, means, shown } = keyNamed(name);
+    const title = `${means} (key: ${shown ?? name})`;
+    return button(text ?? means, () => press(name), { title, ...attributes });
+  };
   return [
-    element(
-      'header',
-      {},
-      element('h1', {}, head.live ? 'Live cluster' : run.title),
-      element(
-        'div',
-        { class: `verdict ${passed ? 'passed' : 'failed'}` },
-        head.live ? '' : verdict,
-      ),
-      element('div', {}, outcome.sentence),
-      element('p', { id: 'story' }, head.story),
-      element('div', { id: 'note', role: 'status' }),
-      element(
-        'div',
-        { class: 'row' },
-        ...keys('[', ']', 'e', 'f', 'v', 'c', 's', '0', 'x', 'y', 't', '?'),
-        ...(second ? keys('b') : []),
-        element('span', { id: 'said', role: 'status' }),
-      ),
-    ),
-    element('canvas', {
-      id: 'overview',
-      role: 'img',
-      'aria-label': 'The whole run: leaders, events and faults',
-    }),
-    element(
-      'div',
-      { id: 'middle' },
-      element(
-        'div',
-        { id: 'drawing' },
-        element('canvas', {
-          id: 'lanes',
-          role: 'img',
-          tabindex: '0',
-          'aria-label':
-            'Messages between nodes, over time. The list below has the same events as text.',
-        }),
-      ),
-      element('aside', {
-        id: 'state',
-        tabindex: '0',
-        'aria-label': 'The cluster at the selected event',
-      }),
-    ),
+    header(run, key, second !== undefined),
     element(
       'section',
-      { id: 'bottom', 'aria-label': 'Events' },
-      element(
-        'div',
-        { class: 'row' },
-        element('label', { for: 'query' }, 'Search'),
-        element('input', {
-          id: 'query',
-          type: 'search',
-          placeholder: 'n2 request_vote',
-          autocomplete: 'off',
-        }),
-        element('span', { id: 'count', role: 'status' }),
-      ),
-      element('ul', {
-        id: 'list',
-        role: 'listbox',
-        'aria-label': 'Events around the selected one',
-      }),
-      element('p', { id: 'live', class: 'hidden', 'aria-live': 'polite' }),
+      { id: 'caption', 'aria-label': 'Caption', tabindex: '0' },
+      element('p', { id: 'label' }),
+      element('p', { id: 'note', role: 'status' }),
+      element('p', { id: 'now' }),
     ),
+    stageFrame(),
+    lanesFrame(['e', 'f', 'v', 'c', 's', '0', 'x', 'y'].map((name) => key(name))),
+    transport(run, key),
     element('input', { id: 'other', type: 'file', accept: '.html', hidden: '' }),
-    help,
+    help(),
   ];
 }

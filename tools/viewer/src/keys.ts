@@ -1,4 +1,5 @@
 // The keys, and what the help says of them. A new key is a row here.
+import { byId } from './dom.ts';
 import type { Viewer } from './viewer.ts';
 
 export interface Key {
@@ -10,8 +11,30 @@ export interface Key {
 }
 
 export const KEYS: Key[] = [
-  { press: 'ArrowRight', shown: '→', means: 'next event', act: (v) => v.step(1) },
-  { press: 'ArrowLeft', shown: '←', means: 'event before', act: (v) => v.step(-1) },
+  {
+    press: ' ',
+    shown: 'Space',
+    button: 'Play',
+    means: 'play, or pause',
+    act: (v) => v.togglePlay(),
+  },
+  { press: '.', button: '+', means: 'play faster', act: (v) => v.changeSpeed(2) },
+  { press: ',', button: '−', means: 'play slower', act: (v) => v.changeSpeed(0.5) },
+  { press: ']', button: 'Note ›', means: 'next note', act: (v) => v.stepCaption(1) },
+  { press: '[', button: '‹ Note', means: 'note before', act: (v) => v.stepCaption(-1) },
+  { press: 'PageDown', means: 'next note, for a presenter', act: (v) => v.stepCaption(1) },
+  { press: 'PageUp', means: 'note before', act: (v) => v.stepCaption(-1) },
+  { press: 'S', button: 'Stage', means: 'show the stage', act: (v) => v.setView('stage') },
+  { press: 'L', button: 'Lanes', means: 'show the lanes', act: (v) => v.setView('lanes') },
+  {
+    press: 'r',
+    button: 'Routine events',
+    means: 'stop at routine disk and timer events too',
+    act: (v) => v.toggleRoutine(),
+  },
+  { press: 'l', button: 'Go live', means: 'follow a real cluster again', act: (v) => v.follow() },
+  { press: 'ArrowRight', shown: '→', button: '→', means: 'next event', act: (v) => v.step(1) },
+  { press: 'ArrowLeft', shown: '←', button: '←', means: 'event before', act: (v) => v.step(-1) },
   {
     press: 'Shift+ArrowRight',
     shown: 'Shift →',
@@ -34,12 +57,12 @@ export const KEYS: Key[] = [
   { press: 'j', means: 'ten events on', act: (v) => v.step(10) },
   { press: 'k', means: 'ten events back', act: (v) => v.step(-10) },
   { press: 'Home', means: 'first event', act: (v) => v.select(1) },
-  { press: 'End', means: 'last event', act: (v) => v.select(v.run.events) },
+  { press: 'End', means: 'last event', act: (v) => v.follow() },
   {
     press: 'v',
     button: 'end',
-    means: 'the end, where a failed run breaks its promise',
-    act: (v) => v.select(v.run.events),
+    means: 'the end, where a failed run breaks a rule',
+    act: (v) => v.follow(),
   },
   {
     press: 'e',
@@ -52,15 +75,8 @@ export const KEYS: Key[] = [
   { press: 'F', means: 'fault before', act: (v) => v.toNext(v.run.faults, -1) },
   { press: 'n', means: 'next event found', act: (v) => v.toNext(v.hits, 1) },
   { press: 'p', means: 'event found before', act: (v) => v.toNext(v.hits, -1) },
-  {
-    press: ']',
-    button: 'note ›',
-    means: 'next note of the story',
-    act: (v) => v.toNext(v.notes, 1),
-  },
-  { press: '[', button: '‹ note', means: 'note before', act: (v) => v.toNext(v.notes, -1) },
   { press: 'd', means: 'first difference from the other run', act: (v) => v.toDifference() },
-  { press: 'o', means: 'open another run, to compare', act: (v) => v.openOther() },
+  { press: 'o', means: 'open another run, to compare', act: () => byId('other').click() },
   {
     press: 'b',
     button: 'the other run',
@@ -71,21 +87,26 @@ export const KEYS: Key[] = [
     press: 'c',
     button: 'causes',
     means: 'draw what led to the event',
-    act: (v) => v.toggleCauses(),
+    act: (v) =>
+      v.onLanes((lanes) => {
+        lanes.showsCauses = !lanes.showsCauses;
+      }),
   },
-  { press: ' ', shown: 'Space', means: 'play, or stop', act: (v) => v.togglePlay() },
-  { press: '.', means: 'play faster', act: (v) => v.changeSpeed(2) },
-  { press: ',', means: 'play slower', act: (v) => v.changeSpeed(0.5) },
   { press: '+', means: 'zoom in', act: (v) => v.zoom(0.5) },
   { press: '-', means: 'zoom out', act: (v) => v.zoom(2) },
-  { press: '0', button: 'whole run', means: 'the whole run', act: (v) => v.showAll() },
+  {
+    press: '0',
+    button: 'whole run',
+    means: 'the whole run',
+    act: (v) => v.onLanes((lanes) => lanes.move(0, lanes.axis.end)),
+  },
   {
     press: 's',
     button: 'time scale',
     means: 'events by time, or one after another',
-    act: (v) => v.toggleAxis(),
+    act: (v) => v.onLanes((lanes) => lanes.toggleAxis()),
   },
-  { press: '/', means: 'search', act: (v) => v.focusSearch() },
+  { press: '/', means: 'search', act: (v) => v.onLanes(() => byId('query').focus()) },
   { press: 'g', means: 'go to an event or a time: 4711, 1.2s', act: (v) => v.askWhere() },
   {
     press: 'y',
@@ -99,8 +120,8 @@ export const KEYS: Key[] = [
     means: 'copy the command that repeats the run',
     act: (v) => v.copyCommand(),
   },
-  { press: 't', button: 'theme', means: 'light or dark', act: (v) => v.toggleTheme() },
-  { press: '?', button: 'keys', means: 'this list', act: (v) => v.toggleHelp() },
+  { press: 't', button: 'Theme', means: 'light or dark', act: (v) => v.toggleTheme() },
+  { press: '?', button: 'Keys', means: 'this list', act: (v) => v.toggleHelp() },
   { press: 'Escape', shown: 'Esc', means: 'clear search and causes', act: (v) => v.clear() },
   ...[1, 2, 3, 4, 5, 6, 7, 8, 9].map((node) => ({
     press: String(node),

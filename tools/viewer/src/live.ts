@@ -43,7 +43,7 @@ const MEANINGS: Record<string, string> = {
 
 /** The buttons for each node. They are made anew only when they change, so that focus stays. */
 export class Controls {
-  readonly place = element('div', { class: 'row', id: 'controls' });
+  readonly place = element('div', { id: 'controls' });
   private shown = '';
 
   constructor(private readonly say: (text: string) => void) {}

@@ -43,7 +43,7 @@ async function take(file: File | undefined): Promise<void> {
 function show(run: Run, second?: Run): void {
   const press = (name: string) => viewer && keyNamed(name).act(viewer);
   byId('page').replaceChildren(...frame(run, press, second));
-  document.title = run.head.live ? 'snowflk demo' : run.title;
+  document.title = run.head.live ? 'snowflk demo' : (run.head.lesson?.title ?? run.title);
   const other = byId<HTMLInputElement>('other');
   other.addEventListener('change', () => take(other.files?.[0]));
   const changeTo = (next: Run) => {
@@ -51,7 +51,7 @@ function show(run: Run, second?: Run): void {
     history.replaceState(null, '', '#'); // It leads to an event of the other run.
     show(next, run);
   };
-  setViewer(new Viewer(run, undefined, second && (() => changeTo(second))));
+  setViewer(new Viewer(run, second && (() => changeTo(second))));
 }
 
 function setViewer(next: Viewer): void {
@@ -65,11 +65,11 @@ async function showLive(): Promise<void> {
   for (; run.events === 0; run = await fetchRun()) await new Promise((go) => setTimeout(go, 100));
   show(run);
   const controls = new Controls((text) => viewer?.say(text));
-  byId('note').after(controls.place);
+  byId('side').append(controls.place);
   controls.update(run);
   const update = (next: Run) => {
-    if (viewer?.dragging || next.events === viewer?.run.events) return;
-    setViewer(new Viewer(next, viewer));
+    if (next.events === viewer?.run.events) return;
+    viewer?.replaceRun(next);
     controls.update(next);
   };
   await follow(update, () => viewer?.say('The demo has ended.'));

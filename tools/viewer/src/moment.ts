@@ -1,8 +1,15 @@
 // The cluster at one event: the state of each node, its log, and whom it reaches.
 import { after, type Run } from './run.ts';
 
+/** After `event`, and after what the script changed before the note at the place `notes`. */
+export interface Moment {
+  event: number;
+  notes: number;
+}
+
 export interface NodeState {
   node: number;
+  /** A role, or a state like "down". "absent": the run knows nothing of the node yet. */
   standing: string;
   term: number;
   vote: number;
@@ -10,25 +17,41 @@ export interface NodeState {
   commit: number;
   applied: number;
   durable: number;
+  first: number; // 0: its log is not open
   last: number;
+  snapshot: number;
   keys: number;
+  work: string[];
   /** It changed with this very event. */
   changed: boolean;
   cutOffFrom: number[];
 }
 
-/** The row of `node` that holds at `event`; -1: none does yet. */
-export function rowAt(run: Run, node: number, event: number): number {
+export interface FileState {
+  name: string;
+  damaged: boolean;
+}
+
+/** The end of those rows of `table`, between `from` and `to`, that hold at `moment`. */
+function rowsUntil(run: Run, table: string, moment: Moment, from = 0, to?: number): number {
+  const [events, notes] = [run.column(`${table}_event`), run.column(`${table}_note`)];
+  let end = after(events, moment.event, from, to);
+  while (end > from && events[end - 1] === moment.event && notes[end - 1] > moment.notes) end -= 1;
+  return end;
+}
+
+/** The row of `node` that holds at `moment`; -1: none does yet. */
+function rowAt(run: Run, node: number, moment: Moment): number {
   const from = run.rowStart[node];
-  const row = after(run.column('row_event'), event, from, run.rowStart[node + 1]) - 1;
+  const row = rowsUntil(run, 'row', moment, from, run.rowStart[node + 1]) - 1;
   return row < from ? -1 : row;
 }
 
-export function cutsAt(run: Run, event: number): number[] {
+function cutsAt(run: Run, moment: Moment): number[] {
   const cuts = new Array<number>(run.nodes + 1).fill(0);
   const from = run.column('cut_from');
   const to = run.column('cut_to');
-  const until = after(run.column('cut_event'), event);
+  const until = rowsUntil(run, 'cut', moment);
   for (let at = 0; at < until; ++at) cuts[from[at]] = to[at];
   return cuts;
 }
@@ -41,28 +64,69 @@ function membersOf(set: number): number[] {
   return members;
 }
 
-export function nodesAt(run: Run, event: number): NodeState[] {
-  const cuts = cutsAt(run, event);
+/** A number stands for the moment right after that event. */
+export function nodesAt(run: Run, at: Moment | number): NodeState[] {
+  const moment = typeof at === 'number' ? { event: at, notes: 0 } : at;
+  const cuts = cutsAt(run, moment);
   const states: NodeState[] = [];
   for (let node = 1; node <= run.nodes; ++node) {
-    const row = rowAt(run, node, event);
+    const row = rowAt(run, node, moment);
     const number = (name: string) => (row < 0 ? 0 : run.column(`row_${name}`)[row]);
     states.push({
       node,
-      standing: row < 0 ? 'down' : run.head.standings[number('standing')],
+      standing: row < 0 ? 'absent' : run.head.standings[number('standing')],
       term: number('term'),
       vote: number('vote'),
       leader: number('leader'),
       commit: number('commit'),
       applied: number('applied'),
       durable: number('durable'),
+      first: number('first'),
       last: number('last'),
+      snapshot: number('snapshot'),
       keys: number('keys'),
-      changed: row >= 0 && number('event') === event,
+      work: run.head.works.filter((_, bit) => (number('work') >> bit) & 1),
+      changed: row >= 0 && number('event') === moment.event,
       cutOffFrom: membersOf(cuts[node]),
     });
   }
   return states;
+}
+
+/** A node that starts or repairs has not opened its log. This gives it the one that it had last. */
+export function lastOpenLog(run: Run, moment: Moment, state: NodeState): NodeState {
+  const waiting = run.head.standings.indexOf('waiting'); // with a new directory
+  for (let row = rowAt(run, state.node, moment); row >= run.rowStart[state.node]; --row) {
+    const number = (name: string) => run.column(`row_${name}`)[row];
+    if (number('standing') === waiting) break;
+    if (number('first') === 0) continue;
+    const [first, last, commit, snapshot] = ['first', 'last', 'commit', 'snapshot'].map(number);
+    return { ...state, first, last, commit, snapshot };
+  }
+  return state;
+}
+
+/** The share of its election timeout that is left to `node` at `time`; 0: no timer runs. */
+export function timerAt(run: Run, node: number, time: number): number {
+  const [events, from] = [run.column('timer_event'), run.timerStart[node]];
+  const row = after(events, run.eventAfter(time) - 1, from, run.timerStart[node + 1]) - 1;
+  const length = row < from ? 0 : run.column('timer_us')[row];
+  return length === 0 ? 0 : Math.max(0, 1 - (time - run.time[events[row]]) / length);
+}
+
+/** By name. */
+export function filesAt(run: Run, node: number, moment: Moment): FileState[] {
+  const [GONE, DAMAGED] = [0, 2];
+  const [names, states] = [run.column('file_name'), run.column('file_state')];
+  const files = new Map<number, number>();
+  const until = rowsUntil(run, 'file', moment, run.fileStart[node], run.fileStart[node + 1]);
+  for (let row = run.fileStart[node]; row < until; ++row) {
+    if (states[row] === GONE) files.delete(names[row]);
+    else files.set(names[row], states[row]);
+  }
+  return [...files]
+    .map(([name, state]) => ({ name: run.textOfId(name), damaged: state === DAMAGED }))
+    .sort((one, other) => one.name.localeCompare(other.name));
 }
 
 /** The terms of the entries from `first` to `last` in the log of `node`, as it is at `event`. */

@@ -117,7 +117,7 @@ export class Panel {
     const title = element(
       'p',
       {},
-      `Entries ${first} to ${end}, with their terms. Dashed: not committed.`,
+      `Entries ${first} to ${end}, with their terms. Dashed: not committed. Grey: in the snapshot.`,
     );
     const rows = states.map((state) => {
       const row = element(
@@ -127,11 +127,12 @@ export class Panel {
       );
       const terms = termsAt(this.run, state.node, event, first, Math.min(end, state.last));
       for (let index = first; index <= end; ++index) {
-        const term = terms[index - first] ?? 0;
+        const term = index < state.first ? 0 : (terms[index - first] ?? 0);
         const cell = element('span', { class: 'cell' }, term === 0 ? '' : String(term));
         if (term !== 0) cell.style.background = colourOfTerm(term);
         if (term !== 0 && index > state.commit) cell.classList.add('open');
         cell.title = term === 0 ? '' : `entry ${index} of term ${term}`;
+        if (index < state.first) cell.classList.add('compacted');
         row.append(cell);
       }
       return row;

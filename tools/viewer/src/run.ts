@@ -4,7 +4,7 @@
 export interface Note {
   event: number;
   text: string;
-  caption: boolean; // a sentence of the story; others tell what a script does
+  kind: 'remark' | 'passage' | 'claim';
 }
 
 /** What `sim run --json` prints. */
@@ -18,18 +18,30 @@ export interface Outcome {
   repro: string;
 }
 
+/** A page of the gallery. */
+export interface Lesson {
+  title: string;
+  place?: string; // "6 of 11"
+  index: string;
+  next?: { title: string; page: string };
+}
+
 interface Head {
   format: string;
   events: number;
   nodes: number;
   live?: boolean; // of a real cluster, which goes on
   story: string;
+  lesson?: Lesson;
   run: Outcome;
   kinds: string[];
   messages: string[];
   standings: string[];
   fates: string[];
   outcomes: string[];
+  works: string[];
+  timers: number[];
+  files: number[];
   rows: number[];
   logs: number[];
   notes: Note[];
@@ -40,6 +52,8 @@ export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float64Array;
 
 const FORMAT = 'snowflk.page/1';
 export const FAULT = 0x80; // a bit of `kind`
+export const [GRANTED, REFUSED] = [1, 2]; // in the column `answer`
+export const [NOTABLE, ROUTINE] = [0, 2]; // in the column `weight`
 
 /** The first place in `sorted`, between `from` and `to`, whose number is above `limit`. */
 export function after(sorted: Numbers, limit: number, from = 0, to = sorted.length): number {
@@ -66,6 +80,8 @@ export class Run {
   readonly message: Uint8Array;
   readonly rowStart: number[]; // by node
   readonly logStart: number[];
+  readonly timerStart: number[];
+  readonly fileStart: number[];
   /** By node: the rows in which its role or term changes. */
   readonly turns: Uint32Array[] = [];
   /** Events at which a node begins to lead, and those that are faults. */
@@ -94,6 +110,8 @@ export class Run {
     this.message = columns.message as Uint8Array;
     this.rowStart = starts(head.rows);
     this.logStart = starts(head.logs);
+    this.timerStart = starts(head.timers ?? []);
+    this.fileStart = starts(head.files ?? []);
     const elections: number[] = [];
     for (let node = 0; node <= head.nodes; ++node) this.turns.push(this.turnsOf(node, elections));
     this.elections = Uint32Array.from(elections).sort();
@@ -121,6 +139,9 @@ export class Run {
   get title(): string {
     const { scenario, seed } = this.head.run;
     return Number(seed) === 0 ? scenario : `${scenario}, seed ${seed}`;
+  }
+  get failed(): boolean {
+    return this.head.run.verdict !== 'pass';
   }
   get events(): number {
     return this.head.events;

@@ -1,18 +1,19 @@
-// What one does with a run: select an event, move the window, search, play, compare.
-import { byOrder, byTime, type Axis } from './axis.ts';
-import { isDark, palette, type Palette } from './colours.ts';
-import { byId, secondsOf } from './dom.ts';
+// What one does with a run: move the cursor, play, change the view, search, compare.
+import { showCaption } from './caption.ts';
+import { isDark } from './colours.ts';
+import { Cursor } from './cursor.ts';
+import { byId } from './dom.ts';
 import { keyOf } from './keys.ts';
-import { Lanes, type Range } from './lanes.ts';
-import { List } from './list.ts';
-import { causesOf, effectsOf } from './moment.ts';
-import { Overview } from './overview.ts';
-import { Panel } from './panel.ts';
-import { after, type Note, type Run } from './run.ts';
+import { LanesView } from './lanes_view.ts';
+import { effectsOf } from './moment.ts';
+import { Player } from './player.ts';
+import { after, type Run } from './run.ts';
 import { search } from './search.ts';
+import { LiveFlights } from './stage/flights.ts';
+import { Stage } from './stage/stage.ts';
+import { Transport } from './transport.ts';
 
-/** Shorter runs are shown one event after another at first. */
-const READABLE = 20_000;
+export type View = 'stage' | 'lanes';
 
 /** The first event in which two runs differ; 0: none does. */
 export function firstDifference(one: Run, other: Run): number {
@@ -29,92 +30,87 @@ export function firstDifference(one: Run, other: Run): number {
 }
 
 export class Viewer {
-  selected = 1;
+  cursor: Cursor;
+  view: View = 'stage';
+  /** The cursor stays at the newest event of a real cluster. */
+  follows = false;
   hits: Uint32Array = new Uint32Array();
-  readonly notes: Uint32Array; // the last event of what each tells
-  private readonly told: Note[];
-  window: Range;
-  axis: Axis;
-  private other: Run | undefined;
-  private showsCauses = false;
-  dragging = false;
-  private speed = 8; // events a second
-  private playing = 0;
-  private pending = 0;
-  private colours: Palette;
-  private readonly lanes: Lanes;
-  private readonly overview: Overview;
-  private readonly panel: Panel;
-  private readonly list: List;
   frames: number[] = []; // how long the last ones took, in milliseconds
-
+  readonly stage = new Stage();
+  readonly lanes: LanesView;
+  readonly player = new Player();
+  private readonly transport = new Transport();
+  private readonly liveFlights = new LiveFlights();
   private readonly ends = new AbortController(); // of the listeners
+  private other: Run | undefined;
+  private showsRoutine = false;
+  private banner = '';
+  private pending = 0;
 
-  /**
-   * `before`: a viewer of the same run when it was shorter, whose place this one takes.
-   * `change`: shows the second run of the page.
-   */
+  /** `change`: shows the second run of the page. */
   constructor(
-    readonly run: Run,
-    before?: Viewer,
+    run: Run,
     private readonly change?: () => void,
   ) {
-    const { notes } = run.head;
-    this.told = notes.some((note) => note.caption) ? notes.filter((note) => note.caption) : notes;
-    this.notes = Uint32Array.from(this.told.map((_, at) => this.lastEventOf(at)));
-    this.axis = run.events <= READABLE ? byOrder(run) : byTime(run);
-    this.window = {
-      from: 0,
-      to: Math.min(this.axis.end, this.axis.name === 'order' ? 150 : Infinity),
-    };
-    this.colours = palette();
-    const select = (event: number) => this.select(event);
-    this.lanes = new Lanes(run, byId('lanes'), this.colours, this.axis);
-    this.overview = new Overview(run, byId('overview'), this.axis);
-    this.panel = new Panel(run, byId('state'), select);
-    this.list = new List(run, byId('list'));
+    this.cursor = new Cursor(run, false);
+    this.lanes = new LanesView(run, this, this.ends.signal);
     this.listen();
-    if (before) this.takeOver(before);
-    else this.readLink();
-    this.resize();
+    this.readLink();
   }
 
   /** Another viewer takes its place. */
   end(): void {
     this.ends.abort();
-    clearInterval(this.playing);
+    cancelAnimationFrame(this.pending);
   }
 
-  /** Goes on where the other viewer was. If it showed the newest event, this one does too. */
-  private takeOver(before: Viewer): void {
-    before.end();
-    this.other = before.other;
-    this.showsCauses = before.showsCauses;
-    if (this.axis.name !== before.axis.name) this.setAxis(before.axis.name);
-    const { from, to } = before.window;
-    const follows = before.selected === before.run.events;
-    const by = follows ? this.axis.at(this.run.events) - before.axis.at(before.run.events) : 0;
-    this.move(from + by, to + by);
-    this.hits = search(this.run, byId<HTMLInputElement>('query').value);
-    this.select(follows ? this.run.events : before.selected);
+  get run(): Run {
+    return this.cursor.run;
+  }
+  get selected(): number {
+    return this.cursor.event;
+  }
+  private get withRoutine(): boolean {
+    return this.showsRoutine || this.view === 'lanes';
   }
 
-  /** A note tells what follows it, up to the next note or the healing. */
-  private lastEventOf(at: number): number {
-    const begin = Math.max(1, this.told[at].event);
-    const next = this.told[at + 1]?.event ?? this.run.events;
-    for (let event = begin + 1; event <= next; ++event) {
-      if (this.run.kindOf(event) === 'healed') return event - 1;
+  // ---- A real cluster --------------------------------------------------------------------------
+
+  /** Takes the same run when it has gone on. It may have lost its oldest events. */
+  replaceRun(run: Run): void {
+    const before = this.run;
+    const time = before.time[this.selected];
+    const { from, to } = this.lanes.window;
+    const end = this.lanes.axis.end;
+    const kept = run.time[this.selected] === time;
+    const event = kept ? this.selected : run.eventAfter(time) - 1;
+    this.cursor = new Cursor(run, this.withRoutine);
+    this.cursor.toEvent(this.follows ? run.events : event);
+    this.lanes.setRun(run);
+    this.hits = search(run, byId<HTMLInputElement>('query').value);
+    if (this.follows) {
+      const by = this.lanes.axis.end - end;
+      this.lanes.move(to - from < 150 ? 0 : from + by, to + by);
+      this.liveFlights.add(run, before.end);
     }
-    return Math.max(begin, next);
+    this.redraw();
+  }
+  /** Takes the place of the caption while the page follows the cluster. */
+  setBanner(text: string): void {
+    this.banner = text;
+    this.redraw();
+  }
+  /** Goes to the end. If the run is that of a real cluster, it stays there. */
+  follow(): void {
+    this.go(() => this.cursor.toEnd());
+    this.follows = this.run.head.live === true;
   }
 
   // ---- Drawing ---------------------------------------------------------------------------------
 
   private resize(): void {
-    this.colours = palette();
-    this.lanes.fit(this.colours);
-    this.overview.fit(this.colours);
+    this.stage.resize();
+    this.lanes.resize();
     this.redraw();
   }
 
@@ -126,40 +122,63 @@ export class Viewer {
   private draw(): void {
     this.pending = 0;
     const begin = performance.now();
-    const causes = this.showsCauses ? causesOf(this.run, this.selected) : [];
-    this.lanes.draw({ window: this.window, selected: this.selected, causes });
-    this.overview.draw(this.window, this.selected, this.colours);
-    this.panel.show(this.selected, this.other);
-    this.list.show(this.selected, this.hits);
+    const { cursor, player, follows } = this;
+    if (player.advance(cursor)) this.tell();
+    this.transport.show(cursor, player, this.run.head.live ? follows : undefined);
+    showCaption(cursor, follows ? this.banner : '');
+    const live = follows ? this.liveFlights.now(player.still.matches) : undefined;
+    if (this.view === 'stage') this.stage.draw(cursor, player.ahead, this.showsRoutine, live);
+    else this.lanes.draw(this.selected, this.hits, this.other);
+    if (player.moves || (live && this.liveFlights.any && this.view === 'stage')) this.redraw();
+    void document.body.offsetHeight; // The time of a frame includes its layout.
     this.frames.push(performance.now() - begin);
     if (this.frames.length > 500) this.frames.shift();
   }
 
-  // ---- Selecting -------------------------------------------------------------------------------
-
-  select(event: number): void {
-    this.selected = Math.max(1, Math.min(this.run.events, event));
-    const place = this.axis.at(this.selected);
-    const size = this.window.to - this.window.from;
-    const margin = size / 20;
-    const seen = place >= this.window.from + margin && place <= this.window.to - margin;
-    if (!seen) this.move(place - size / 2, place + size / 2);
+  setView(view: View): void {
+    this.view = byId('page').dataset.view = view;
+    for (const name of ['stage', 'lanes']) {
+      byId(`to-${name}`).setAttribute('aria-pressed', String(name === view));
+    }
+    this.cursor.showRoutine(this.withRoutine);
+    this.resize();
     this.tell();
+  }
+  toggleRoutine(): void {
+    this.showsRoutine = !this.showsRoutine;
+    byId('routine').setAttribute('aria-pressed', String(this.showsRoutine));
+    this.setView(this.view);
+  }
+
+  // ---- Moving the cursor -----------------------------------------------------------------------
+
+  /** The reader moves the cursor. That stops the play, and the following of a real cluster. */
+  go(move: () => void): void {
+    this.follows = false;
+    this.player.pause();
+    move();
+    this.tell();
+  }
+  private tell(): void {
+    this.lanes.reveal(this.selected);
+    showCaption(this.cursor, this.follows ? this.banner : '');
+    // Browsers limit how often a page may change its address.
+    if (!this.player.playing) history.replaceState(null, '', this.link());
     this.redraw();
   }
 
-  private tell(): void {
-    const { run, selected } = this;
-    const at = after(this.notes, selected - 1);
-    const note = this.told[at];
-    byId('note').textContent =
-      note && note.event <= selected ? `${at + 1} of ${this.told.length}: ${note.text}` : '';
-    byId('live').textContent = `Event ${selected}: ${run.lineOf(selected)}`;
-    history.replaceState(null, '', this.link());
+  select(event: number): void {
+    this.go(() => this.cursor.toEvent(event));
   }
-
   step(by: number): void {
-    this.select(this.selected + by);
+    const before = this.selected;
+    this.go(() => {
+      for (let step = 0; step < Math.abs(by); ++step) this.cursor.step(by < 0 ? -1 : 1);
+    });
+    if (by === 1 && this.selected !== before) this.player.glide();
+  }
+  stepCaption(by: 1 | -1): void {
+    this.go(() => this.cursor.stepCaption(by));
   }
   stepOnNode(by: number): void {
     this.toNode(this.run.node[this.selected], by);
@@ -183,49 +202,6 @@ export class Viewer {
     const at = by === 1 ? after(events, this.selected) : after(events, this.selected - 1) - 1;
     if (at >= 0 && at < events.length) this.select(events[at]);
   }
-
-  // ---- The window ------------------------------------------------------------------------------
-
-  private move(from: number, to: number): void {
-    const most = this.axis.end;
-    const size = Math.min(Math.max(to - from, this.axis.least), most);
-    const begin = Math.max(0, Math.min(from, most - size));
-    this.window = { from: begin, to: begin + size };
-    this.redraw();
-  }
-  zoom(factor: number, at = this.axis.at(this.selected)): void {
-    const { from, to } = this.window;
-    this.move(at - (at - from) * factor, at + (to - at) * factor);
-  }
-  showAll(): void {
-    this.move(0, this.axis.end);
-  }
-  /** Keeps the same events in view. */
-  toggleAxis(): void {
-    const first = this.axis.after(this.window.from);
-    const last = Math.max(first, this.axis.after(this.window.to) - 1);
-    this.setAxis(this.axis.name === 'time' ? 'order' : 'time');
-    this.move(this.axis.at(first), this.axis.at(last));
-    this.tell();
-  }
-  private setAxis(name: string): void {
-    this.axis = name === 'time' ? byTime(this.run) : byOrder(this.run);
-    this.lanes.axis = this.overview.axis = this.axis;
-    this.resize();
-  }
-
-  // ---- Searching -------------------------------------------------------------------------------
-
-  find(query: string): void {
-    this.hits = search(this.run, query);
-    const count = this.hits.length;
-    byId('count').textContent =
-      query.trim() === '' ? '' : count === 1 ? '1 event' : `${count} events`;
-    this.redraw();
-  }
-  focusSearch(): void {
-    byId('query').focus();
-  }
   askWhere(): void {
     const said = prompt('Which event or time? 4711, 1.2s')?.trim() ?? '';
     if (/^\d+$/.test(said)) this.select(Number(said));
@@ -233,35 +209,59 @@ export class Viewer {
     if (time) this.select(this.run.eventAfter(Number(time[1]) * 1e6) - 1);
   }
 
-  // ---- Playing ---------------------------------------------------------------------------------
-
+  /** At the end of a file's run, the play begins again. At that of a real cluster, it follows. */
   togglePlay(): void {
-    clearInterval(this.playing);
-    if (this.playing !== 0) {
-      this.playing = 0;
-      return;
+    const { cursor, player } = this;
+    if (player.playing || this.follows) {
+      this.go(() => {});
+    } else if (cursor.atEnd && this.run.head.live) {
+      this.follow();
+    } else {
+      if (cursor.atEnd) this.toBeginning();
+      player.play();
+      this.redraw();
     }
-    const step = () => {
-      if (this.selected === this.run.events) this.togglePlay();
-      else this.step(Math.max(1, Math.round(this.speed / 30)));
-    };
-    this.playing = setInterval(step, 1000 / Math.min(this.speed, 30));
   }
   changeSpeed(by: number): void {
-    this.speed = Math.max(1, Math.min(100_000, this.speed * by));
-    if (this.playing === 0) return;
-    this.togglePlay();
-    this.togglePlay();
+    this.player.changeSpeed(by);
+    this.redraw();
+  }
+  private toBeginning(): void {
+    this.select(1);
+    if (this.cursor.captions[0]?.kind === 'story') this.go(() => this.cursor.toCaption(0));
+  }
+
+  // ---- The lanes -------------------------------------------------------------------------------
+
+  /** Shows the lanes, and does something with them. */
+  onLanes(act: (lanes: LanesView) => void): void {
+    if (this.view !== 'lanes') this.setView('lanes');
+    act(this.lanes);
+    history.replaceState(null, '', this.link());
+    this.redraw();
+  }
+  zoom(factor: number): void {
+    this.onLanes((lanes) => lanes.zoom(factor, lanes.axis.at(this.selected)));
+  }
+  find(query: string): void {
+    this.hits = search(this.run, query);
+    const count = this.hits.length;
+    byId('count').textContent =
+      query.trim() === '' ? '' : count === 1 ? '1 event' : `${count} events`;
+    this.redraw();
+  }
+  clear(): void {
+    byId<HTMLInputElement>('query').value = '';
+    byId('query').blur();
+    this.lanes.showsCauses = false;
+    this.find('');
   }
 
   // ---- Comparing -------------------------------------------------------------------------------
 
-  openOther(): void {
-    byId('other').click();
-  }
   compareWith(other: Run): void {
     this.other = other;
-    this.panel.forget();
+    this.setView('lanes');
     this.toDifference();
   }
   toSecond(): void {
@@ -280,10 +280,6 @@ export class Viewer {
 
   // ---- The rest --------------------------------------------------------------------------------
 
-  toggleCauses(): void {
-    this.showsCauses = !this.showsCauses;
-    this.redraw();
-  }
   toggleTheme(): void {
     document.documentElement.dataset.theme = isDark() ? 'light' : 'dark';
     this.resize();
@@ -293,31 +289,29 @@ export class Viewer {
     if (help.open) help.close();
     else help.showModal();
   }
-  clear(): void {
-    byId<HTMLInputElement>('query').value = '';
-    byId('query').blur();
-    this.showsCauses = false;
-    this.find('');
-  }
   say(text: string): void {
     byId('said').textContent = text;
   }
 
   /** The part of the address that leads back to this moment. */
   link(): string {
-    const { from, to } = this.window;
-    return `#e=${this.selected}&by=${this.axis.name}&from=${Math.round(from)}&to=${Math.round(to)}`;
+    const { axis, window } = this.lanes;
+    const stop = this.cursor.stop < 0 ? '' : `&caption=${this.cursor.stop}`;
+    const moment = this.follows ? '' : `&e=${this.selected}${stop}`;
+    const lanes = `&by=${axis.name}&from=${Math.round(window.from)}&to=${Math.round(window.to)}`;
+    return `#view=${this.view}${moment}${this.view === 'lanes' ? lanes : ''}`;
   }
-  readLink(): void {
+  private readLink(): void {
     const said = new URLSearchParams(location.hash.slice(1));
     const number = (name: string) => Number(said.get(name) ?? NaN);
-    const axis = said.get('by') ?? this.axis.name;
-    if (axis !== this.axis.name) this.setAxis(axis);
-    if (number('to') > number('from')) this.move(number('from'), number('to'));
-    const failed = this.run.head.run.verdict !== 'pass';
-    const newest = failed || this.run.head.live === true;
-    const first = newest ? this.run.events : (this.notes[0] ?? 1);
-    this.select(Number.isInteger(number('e')) ? number('e') : first);
+    this.lanes.setAxis(said.get('by') ?? this.lanes.axis.name);
+    if (number('to') > number('from')) this.lanes.move(number('from'), number('to'));
+    if (Number.isInteger(number('e'))) this.select(number('e'));
+    else if (this.run.failed || this.run.head.live) this.follow();
+    else this.toBeginning();
+    const caption = this.cursor.captions[number('caption')];
+    if (caption?.event === this.selected) this.cursor.toCaption(number('caption'));
+    this.setView(said.get('view') === 'lanes' ? 'lanes' : 'stage');
   }
   copyLink(): void {
     this.copy(location.href.split('#')[0] + this.link(), 'the link');
@@ -332,85 +326,33 @@ export class Viewer {
     );
   }
 
-  /** Listens until another viewer takes over. */
-  private on<K extends keyof HTMLElementEventMap>(
-    target: HTMLElement | Window,
-    type: K,
-    act: (event: HTMLElementEventMap[K]) => void,
-    passive = true,
-  ): void {
-    const { signal } = this.ends;
-    target.addEventListener(type, act as EventListener, { signal, passive });
-  }
-
   private listen(): void {
-    this.on(window, 'resize', () => this.resize());
-    this.on(window, 'keydown', (event) => this.onKey(event), false);
     const { signal } = this.ends;
+    const sizes = new ResizeObserver(() => this.resize());
+    for (const id of ['ring', 'drawing']) sizes.observe(byId(id));
+    signal.addEventListener('abort', () => sizes.disconnect());
+    addEventListener('keydown', (event) => this.onKey(event), { signal });
     addEventListener('hashchange', () => this.readLink(), { signal });
     const dark = matchMedia('(prefers-color-scheme: dark)');
     dark.addEventListener('change', () => this.resize(), { signal });
     const query = byId<HTMLInputElement>('query');
-    this.on(query, 'input', () => this.find(query.value));
-    this.on(byId('list'), 'wheel', (event) => this.step(Math.sign(event.deltaY) * 3));
-    this.on(byId('list'), 'click', (event) => {
-      const line = (event.target as HTMLElement).closest('li');
-      if (line) this.select(Number(line.dataset.event));
-    });
-    this.on(this.overview.canvas, 'pointerdown', (event) => {
-      const at = (event.offsetX / this.overview.canvas.clientWidth) * this.axis.end;
-      const half = Math.min(this.window.to - this.window.from, this.axis.end / 10) / 2;
-      this.move(at - half, at + half);
-    });
-    this.listenToLanes(this.lanes.canvas);
-  }
-
-  private listenToLanes(canvas: HTMLCanvasElement): void {
-    let begin: { x: number; window: Range } | undefined;
-    this.on(canvas, 'pointerdown', (event) => {
-      begin = { x: event.offsetX, window: this.window };
-      this.dragging = true;
-      canvas.setPointerCapture(event.pointerId);
-    });
-    let moved = false;
-    this.on(canvas, 'pointermove', (event) => {
-      if (!begin) return this.hover(event);
-      moved ||= Math.abs(event.offsetX - begin.x) > 3;
-      const { from, to } = begin.window;
-      const by = ((event.offsetX - begin.x) / this.lanes.share) * (to - from);
-      if (moved) this.move(from - by, to - by);
-    });
-    this.on(canvas, 'pointerup', (event) => {
-      const at = this.lanes.eventAt(event.offsetX, event.offsetY, this.window);
-      if (begin && !moved) this.select(at);
-      begin = undefined;
-      this.dragging = moved = false;
-    });
-    const turn = (event: WheelEvent) => {
-      event.preventDefault();
-      this.zoom(event.deltaY > 0 ? 1.25 : 0.8, this.lanes.placeAt(event.offsetX, this.window));
-    };
-    this.on(canvas, 'wheel', turn, false);
-  }
-
-  private hover(event: PointerEvent): void {
-    const at = this.lanes.eventAt(event.offsetX, event.offsetY, this.window);
-    this.lanes.canvas.title = `${secondsOf(this.run.time[at])}  ${this.run.lineOf(at)}`;
+    query.addEventListener('input', () => this.find(query.value), { signal });
+    const { scrub } = this.transport;
+    const scrubbed = () => this.select(this.cursor.steps[scrub.valueAsNumber]);
+    scrub.addEventListener('input', scrubbed, { signal });
   }
 
   private onKey(event: KeyboardEvent): void {
+    const target = event.target as HTMLElement;
     if (event.ctrlKey || event.metaKey) return;
     if (byId<HTMLDialogElement>('help').open && event.key !== '?') return;
-    const typing = event.target instanceof HTMLInputElement;
-    if (typing && event.key === 'Enter') {
-      this.toNext(this.hits, 1);
-      return;
-    }
-    if (typing && event.key !== 'Escape') return;
-    const onButton = event.target instanceof HTMLButtonElement && event.key === ' ';
+    const searching = target.id === 'query';
+    if (searching && event.key === 'Enter') this.toNext(this.hits, 1);
+    const typing = target.matches('input:not(#scrub), select, textarea');
+    if (typing && !(searching && event.key === 'Escape')) return;
     const key = keyOf(event);
-    if (!key || onButton) return;
-    event.preventDefault();
+    if (!key || (event.key === ' ' && target.matches('button'))) return;
+    if (event.key !== 'Escape') event.preventDefault(); // It also closes a popover.
     key.act(this);
   }
 }

@@ -1,0 +1,38 @@
+// The one large caption, and the line under it that tells the selected event.
+import type { Cursor } from './cursor.ts';
+import { byId, setText } from './dom.ts';
+import { NOTABLE, type Run } from './run.ts';
+
+/** "n2 gets request vote from n1: term 3; votes for n1 in term 3" */
+function sentenceOf(run: Run, event: number): string {
+  const node = run.node[event] === 0 ? '' : `n${run.node[event]}`;
+  const [title, text] = [run.titleOf(event).replaceAll('_', ' '), run.textOf(event)];
+  if (run.peer[event] !== 0) return `${node} gets ${title}${text && `: ${text}`}`;
+  const client = { invoked: 'A client asks', returned: 'A client has its answer to' };
+  const begin = client[title as keyof typeof client];
+  if (begin) return `${begin} ${text}`;
+  if (title === 'request arrived') return `${node} gets ${text} from a client`;
+  return `${node && `${node}: `}${text || title}`;
+}
+
+/** The newest event up to `event` that tells something. */
+function lastNotable(run: Run, event: number): number {
+  const weights = run.column('weight');
+  for (let at = event; at > Math.max(0, event - 5000); --at) {
+    if (weights[at] === NOTABLE) return at;
+  }
+  return event;
+}
+
+/** `banner` takes the place of the caption, unless it is empty. */
+export function showCaption({ run, event, caption }: Cursor, banner: string): void {
+  const notable = lastNotable(run, event);
+  const text = banner || (caption?.text ?? sentenceOf(run, notable));
+  const tellsEvent = !banner && !caption && notable === event;
+  const place = byId('caption');
+  place.dataset.kind = caption?.kind ?? 'event';
+  place.dataset.size = text.length > 260 ? 'long' : text.length > 150 ? 'medium' : 'short';
+  setText(byId('label'), caption?.label ?? '');
+  setText(byId('note'), text);
+  setText(byId('now'), tellsEvent || caption?.kind === 'story' ? '' : sentenceOf(run, event));
+}

@@ -1,0 +1,89 @@
+// Where the reader is in a run: an event, and one of the captions that show at it.
+// The stage and the lanes share it.
+import type { Moment } from './moment.ts';
+import { captionAt, captionsOf, type Caption } from './notes.ts';
+import { after, ROUTINE, type Run } from './run.ts';
+
+export class Cursor {
+  event = 1;
+  /** A place in `captions`; -1: none shows. */
+  private shown = -1;
+  readonly captions: Caption[];
+  private readonly ends: Uint32Array; // the event of each caption
+  /** The events that stepping and playing stop at. */
+  steps: Uint32Array = new Uint32Array();
+
+  constructor(
+    readonly run: Run,
+    withRoutine: boolean,
+  ) {
+    this.captions = captionsOf(run);
+    this.ends = Uint32Array.from(this.captions, (caption) => caption.event);
+    this.showRoutine(withRoutine);
+  }
+
+  showRoutine(shows: boolean): void {
+    const { run } = this;
+    const weights = run.column('weight');
+    const needed = new Set([1, run.events, ...this.ends]);
+    const steps = new Uint32Array(run.events);
+    let count = 0;
+    for (let event = 1; event <= run.events; ++event) {
+      if (shows || weights[event] !== ROUTINE || needed.has(event)) steps[count++] = event;
+    }
+    this.steps = steps.slice(0, count);
+  }
+
+  get caption(): Caption | undefined {
+    return this.captions[this.shown];
+  }
+  /** The place of the caption, if the cursor is where that caption is true; else -1. */
+  get stop(): number {
+    return this.caption?.event === this.event ? this.shown : -1;
+  }
+  get moment(): Moment {
+    return { event: this.event, notes: this.captions[this.stop]?.notes ?? 0 };
+  }
+  /** The place of `event` among the steps. A hidden event lies just behind the step before it. */
+  placeOf(event: number): number {
+    const at = after(this.steps, event) - 1;
+    return this.steps[at] === event ? at : at + 0.01;
+  }
+  /** The next step; nothing at the last event. */
+  get next(): number | undefined {
+    return this.steps[after(this.steps, this.event)];
+  }
+  get atEnd(): boolean {
+    return this.next === undefined && this.ends[this.shown + 1] === undefined;
+  }
+
+  toEvent(event: number): void {
+    this.event = Math.max(1, Math.min(this.run.events, event));
+    this.shown = captionAt(this.captions, this.ends, this.event);
+  }
+  toCaption(place: number): void {
+    if (this.captions[place] === undefined) return;
+    this.event = this.ends[place];
+    this.shown = place;
+  }
+  /** The last event, with the last caption that shows there. */
+  toEnd(): void {
+    this.toEvent(this.run.events);
+    if (this.stop >= 0) this.toCaption(this.captions.length - 1);
+  }
+  stepCaption(by: 1 | -1): void {
+    if (this.stop >= 0) this.toCaption(this.stop + by);
+    else this.toCaption(after(this.ends, this.event) - (by === 1 ? 0 : 1));
+  }
+  /** Goes to the next step or the one before. Each further caption at an event is a step too. */
+  step(by: 1 | -1): void {
+    if (this.stop >= 0 && this.ends[this.stop + by] === this.event) {
+      this.shown += by;
+    } else if (by === 1) {
+      if (this.next !== undefined) this.toEvent(this.next);
+    } else if (this.event > 1) {
+      this.toEvent(this.steps[after(this.steps, this.event - 1) - 1]);
+      if (this.stop >= 0) this.shown = after(this.ends, this.event) - 1;
+    }
+  }
+}

@@ -1,0 +1,188 @@
+// The second view of a run: the overview, the lanes, the panel and the list, and the window of them.
+import { byOrder, byTime, type Axis } from './axis.ts';
+import { palette, type Palette } from './colours.ts';
+import { byId, element, secondsOf } from './dom.ts';
+import { Lanes, type Range } from './lanes.ts';
+import { List } from './list.ts';
+import { causesOf } from './moment.ts';
+import { Overview } from './overview.ts';
+import { Panel } from './panel.ts';
+import type { Run } from './run.ts';
+
+/** Shorter runs are shown one event after another at first. */
+const READABLE = 20_000;
+
+/** The elements that a LanesView fills. */
+export function lanesFrame(buttons: HTMLElement[]): HTMLElement {
+  const picture = (id: string, label: string) =>
+    element('canvas', { id, role: 'img', 'aria-label': label });
+  const lanes = picture('lanes', 'Messages between nodes. The list below has them as text.');
+  lanes.tabIndex = 0;
+  const query = element('input', { id: 'query', type: 'search', autocomplete: 'off' });
+  query.placeholder = 'n2 request_vote';
+  return element(
+    'section',
+    { id: 'debugger', 'aria-label': 'Events' },
+    picture('overview', 'The whole run: leaders, events and faults'),
+    element(
+      'div',
+      { id: 'middle' },
+      element('div', { id: 'drawing' }, lanes),
+      element('div', { id: 'state', role: 'region', tabindex: '0', 'aria-label': 'The state' }),
+    ),
+    element(
+      'div',
+      { id: 'bottom' },
+      element(
+        'div',
+        { class: 'row' },
+        element('label', { for: 'query' }, 'Search'),
+        query,
+        element('span', { id: 'count', role: 'status' }),
+        ...buttons,
+      ),
+      element('ul', { id: 'list', role: 'listbox', 'aria-label': 'Events around this one' }),
+    ),
+  );
+}
+
+export interface Reader {
+  select(event: number): void;
+  step(events: number): void;
+  redraw(): void;
+}
+
+export class LanesView {
+  window: Range;
+  axis: Axis;
+  showsCauses = false;
+  private colours: Palette | undefined; // nothing: the canvases must be measured again
+  private lanes!: Lanes;
+  private overview!: Overview;
+  private panel!: Panel;
+  private list!: List;
+
+  /** It listens until `signal` is aborted. */
+  constructor(
+    private run: Run,
+    private readonly reader: Reader,
+    signal: AbortSignal,
+  ) {
+    this.axis = run.events <= READABLE ? byOrder(run) : byTime(run);
+    const to = this.axis.name === 'order' ? 150 : Infinity;
+    this.window = { from: 0, to: Math.min(this.axis.end, to) };
+    this.setRun(run);
+    this.listen(signal);
+  }
+
+  setRun(run: Run): void {
+    this.run = run;
+    this.lanes = new Lanes(run, byId('lanes'), palette(), this.axis);
+    this.overview = new Overview(run, byId('overview'), this.axis);
+    this.panel = new Panel(run, byId('state'), (event) => this.reader.select(event));
+    this.list = new List(run, byId('list'));
+    this.setAxis(this.axis.name);
+  }
+  /** The next draw() measures the canvases, reads the colours, and fills the panel again. */
+  resize(): void {
+    this.colours = undefined;
+    this.panel.forget();
+  }
+
+  draw(selected: number, hits: Uint32Array, other: Run | undefined): void {
+    if (!this.colours) {
+      this.colours = palette();
+      this.lanes.fit(this.colours);
+      this.overview.fit(this.colours);
+    }
+    const causes = this.showsCauses ? causesOf(this.run, selected) : [];
+    this.lanes.draw({ window: this.window, selected, causes });
+    this.overview.draw(this.window, selected, this.colours);
+    this.panel.show(selected, other);
+    this.list.show(selected, hits);
+  }
+
+  move(from: number, to: number): void {
+    const most = this.axis.end;
+    const size = Math.min(Math.max(to - from, this.axis.least), most);
+    const begin = Math.max(0, Math.min(from, most - size));
+    this.window = { from: begin, to: begin + size };
+    this.reader.redraw();
+  }
+  /** Moves the window if `event` is not well inside it. */
+  reveal(event: number): void {
+    const place = this.axis.at(event);
+    const size = this.window.to - this.window.from;
+    const margin = size / 20;
+    const seen = place >= this.window.from + margin && place <= this.window.to - margin;
+    if (!seen) this.move(place - size / 2, place + size / 2);
+  }
+  zoom(factor: number, at: number): void {
+    const { from, to } = this.window;
+    this.move(at - (at - from) * factor, at + (to - at) * factor);
+  }
+  /** Keeps the same events in view. */
+  toggleAxis(): void {
+    const first = this.axis.after(this.window.from);
+    const last = Math.max(first, this.axis.after(this.window.to) - 1);
+    this.setAxis(this.axis.name === 'time' ? 'order' : 'time');
+    this.move(this.axis.at(first), this.axis.at(last));
+  }
+  setAxis(name: string): void {
+    this.axis = name === 'time' ? byTime(this.run) : byOrder(this.run);
+    this.lanes.axis = this.overview.axis = this.axis;
+    this.resize();
+  }
+
+  private listen(signal: AbortSignal): void {
+    const passive = { signal, passive: true };
+    const [list, overview] = [byId('list'), byId('overview')];
+    list.addEventListener('wheel', (turn) => this.reader.step(Math.sign(turn.deltaY) * 3), passive);
+    const choose = (click: MouseEvent) => {
+      const line = (click.target as HTMLElement).closest('li');
+      if (line) this.reader.select(Number(line.dataset.event));
+    };
+    list.addEventListener('click', choose, passive);
+    const jump = (press: PointerEvent) => {
+      const at = (press.offsetX / overview.clientWidth) * this.axis.end;
+      const half = Math.min(this.window.to - this.window.from, this.axis.end / 10) / 2;
+      this.move(at - half, at + half);
+    };
+    overview.addEventListener('pointerdown', jump, passive);
+    this.listenToLanes(this.lanes.canvas, signal);
+  }
+
+  private listenToLanes(canvas: HTMLCanvasElement, signal: AbortSignal): void {
+    let begin: { x: number; window: Range } | undefined;
+    let moved = false;
+    const eventAt = (at: PointerEvent) => this.lanes.eventAt(at.offsetX, at.offsetY, this.window);
+    const press = (pointer: PointerEvent) => {
+      begin = { x: pointer.offsetX, window: this.window };
+      canvas.setPointerCapture(pointer.pointerId);
+    };
+    const drag = (pointer: PointerEvent) => {
+      if (!begin) {
+        const at = eventAt(pointer);
+        canvas.title = `${secondsOf(this.run.time[at])}  ${this.run.lineOf(at)}`;
+        return;
+      }
+      moved ||= Math.abs(pointer.offsetX - begin.x) > 3;
+      const { from, to } = begin.window;
+      const by = ((pointer.offsetX - begin.x) / this.lanes.share) * (to - from);
+      if (moved) this.move(from - by, to - by);
+    };
+    const release = (pointer: PointerEvent) => {
+      if (begin && !moved) this.reader.select(eventAt(pointer));
+      begin = undefined;
+      moved = false;
+    };
+    const turn = (wheel: WheelEvent) => {
+      wheel.preventDefault();
+      this.zoom(wheel.deltaY > 0 ? 1.25 : 0.8, this.lanes.placeAt(wheel.offsetX, this.window));
+    };
+    canvas.addEventListener('pointerdown', press, { signal });
+    canvas.addEventListener('pointermove', drag, { signal });
+    canvas.addEventListener('pointerup', release, { signal });
+    canvas.addEventListener('wheel', turn, { signal, passive: false });
+  }
+}

@@ -1,0 +1,83 @@
+// Plays a run: moves the cursor from step to step, and rests at each caption long enough to read it.
+import type { Cursor } from './cursor.ts';
+import { NOTABLE } from './run.ts';
+
+// In milliseconds, at normal speed.
+const NOTABLE_STEP = 650;
+const QUIET_STEP = 110;
+const GLIDE = 220;
+const READING = 1200;
+const READING_A_LETTER = 45;
+
+const SLOWEST = 1 / 4;
+const FASTEST = 4096;
+
+export class Player {
+  playing = false;
+  speed = 1;
+  /** How far the picture is from the cursor, in steps: behind it after a key, ahead in play. */
+  private offset = 0;
+  private rest = 0; // milliseconds
+  private drawnAt = 0;
+  readonly still = matchMedia('(prefers-reduced-motion: reduce)');
+
+  get ahead(): number {
+    return this.still.matches ? 0 : this.offset;
+  }
+  get moves(): boolean {
+    return this.playing || this.offset < 0;
+  }
+
+  play(): void {
+    this.playing = true;
+    this.rest = 0;
+    this.drawnAt = performance.now();
+  }
+  pause(): void {
+    this.playing = false;
+    this.offset = 0;
+  }
+  /** The cursor has made one step, and the picture follows. */
+  glide(): void {
+    this.offset = -1;
+    this.drawnAt = performance.now();
+  }
+  changeSpeed(by: number): void {
+    this.speed = Math.max(SLOWEST, Math.min(FASTEST, this.speed * by));
+  }
+
+  /** Lets the time since the last frame pass. Returns whether the cursor has moved. */
+  advance(cursor: Cursor): boolean {
+    const now = performance.now();
+    const passed = Math.min(100, now - this.drawnAt); // A hidden tab gets no frames.
+    this.drawnAt = now;
+    if (this.offset < 0) this.offset = Math.min(0, this.offset + passed / GLIDE);
+    else if (this.playing) return this.spend(cursor, passed * this.speed);
+    return false;
+  }
+
+  private spend(cursor: Cursor, time: number): boolean {
+    const weights = cursor.run.column('weight');
+    let moved = false;
+    while (!cursor.atEnd) {
+      const rested = Math.min(time, this.rest);
+      this.rest -= rested;
+      time -= rested;
+      if (time === 0) return moved;
+      const { next, stop, captions, event } = cursor;
+      if (next !== undefined && (stop < 0 || captions[stop + 1]?.event !== event)) {
+        const length = weights[next] === NOTABLE ? NOTABLE_STEP : QUIET_STEP;
+        this.offset += time / length;
+        if (this.offset < 1) return moved;
+        time = (this.offset - 1) * length;
+      }
+      this.offset = 0;
+      cursor.step(1);
+      moved = true;
+      const text = captions[cursor.stop]?.text;
+      if (text !== undefined) this.rest = READING + READING_A_LETTER * text.length;
+    }
+    this.pause();
+    return true;
+  }
+}

@@ -1,0 +1,42 @@
+// The files of a node and its work on them, as a few short labels.
+import { element } from '../dom.ts';
+import type { FileState, NodeState } from '../moment.ts';
+
+/** The beginning of a file's name, and what the stage calls such files. */
+const KINDS: Record<string, string> = { seg: 'log', merged: 'merged', hint: 'hint' };
+const NAMED_MAX = 3; // files of one kind; more are only counted
+
+const WORK: Record<string, string> = {
+  snapshot: 'takes a snapshot',
+  merge: 'merges',
+  install: 'installs a snapshot',
+  repair: 'repairs',
+  full: 'disk full',
+};
+
+function chip(text: string, kind: string, files: FileState[] = []): HTMLElement {
+  const title = files.slice(0, 20).map((file) => file.name);
+  return element('span', { class: `chip ${kind}`, title: title.join('\n') }, text);
+}
+
+/** "seg-000000000000001a.log" is "log 26". */
+function shortName({ name }: FileState): string {
+  const [, kind, number] = /^(\w+)-([0-9a-f]+)\./.exec(name) ?? [];
+  return KINDS[kind] ? `${KINDS[kind]} ${Number.parseInt(number, 16)}` : name;
+}
+
+export function fileChips(files: FileState[], state: NodeState): HTMLElement[] {
+  const chips = state.work.map((work) => chip(WORK[work], work === 'full' ? 'damaged' : 'work'));
+  const damaged = files.filter((file) => file.damaged);
+  if (damaged.length > 0) {
+    const name = damaged.length === 1 ? shortName(damaged[0]) : `${damaged.length} files`;
+    chips.push(chip(`${name} damaged`, 'damaged', damaged));
+  }
+  if (state.snapshot > 0) chips.push(chip(`snapshot up to ${state.snapshot}`, 'snapshot'));
+  for (const [begin, kind] of Object.entries(KINDS)) {
+    const some = files.filter(({ name, damaged }) => !damaged && name.startsWith(`${begin}-`));
+    if (some.length > NAMED_MAX) chips.push(chip(`${some.length} ${kind} files`, kind, some));
+    else chips.push(...some.map((file) => chip(shortName(file), kind, [file])));
+  }
+  return chips;
+}

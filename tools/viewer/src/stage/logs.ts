@@ -1,0 +1,112 @@
+// The logs of all nodes, entry under entry, and the files of each.
+import { colourOfTerm } from '../colours.ts';
+import { element } from '../dom.ts';
+import { filesAt, lastOpenLog, termsAt, type Moment, type NodeState } from '../moment.ts';
+import type { Marks } from '../notes.ts';
+import type { Run } from '../run.ts';
+import { fileChips } from './files.ts';
+
+/** The indexes that show. */
+interface Span {
+  first: number;
+  last: number;
+}
+
+/** The newest entries, unless a caption names an older one. */
+function spanOf(logs: NodeState[], marks: Marks, cells: number): Span {
+  const newest = Math.max(0, ...logs.map((log) => log.last));
+  const named = Math.min(...marks.entries.map((entry) => entry.first));
+  const first = Math.max(1, Math.min(newest + 2 - cells, named - (cells >> 2)));
+  return { first, last: first + cells - 1 };
+}
+
+function isMarked(marks: Marks, node: number, index: number): boolean {
+  return marks.entries.some(
+    ({ first, last, nodes }) =>
+      index >= first && index <= last && (nodes.length === 0 || nodes.includes(node)),
+  );
+}
+
+/** One block for the part of `span` that only the snapshot has. */
+function snapshotBlock(log: NodeState, span: Span, marks: Marks): HTMLElement[] {
+  const last = Math.min(log.first - 1, span.last);
+  const cells = last - span.first + 1;
+  if (cells <= 0) return [];
+  const text = cells > 4 ? `snapshot up to ${log.snapshot}` : cells > 1 ? 'snapshot' : 'S';
+  const block = element('span', { class: 'compacted', style: `grid-column:span ${cells}` }, text);
+  for (let index = span.first; index <= last; ++index) {
+    if (isMarked(marks, log.node, index)) block.classList.add('marked');
+  }
+  block.classList.toggle('commit', log.commit === last);
+  return [block];
+}
+
+function entriesOf(run: Run, event: number, log: NodeState, span: Span, marks: Marks) {
+  if (log.last > 0 && log.last < span.first) {
+    const text = `◂ its log ends at ${log.last}`;
+    return [element('span', { class: 'behind' }, text)];
+  }
+  const first = Math.max(span.first, log.first);
+  const terms = termsAt(run, log.node, event, first, Math.min(span.last, log.last));
+  const cells = snapshotBlock(log, span, marks);
+  for (let index = first; index <= span.last; ++index) {
+    const cell = element('span', { class: 'entry', 'data-index': `${index}` });
+    const term = terms[index - first];
+    if (term) {
+      cell.append(`${term}`);
+      cell.style.setProperty('--term', colourOfTerm(term));
+      cell.classList.add(index <= log.commit ? 'committed' : 'open');
+      cell.classList.toggle('commit', index === log.commit);
+    }
+    cell.classList.toggle('marked', isMarked(marks, log.node, index));
+    cells.push(cell);
+  }
+  return cells;
+}
+
+export class Logs {
+  private cells = 8;
+
+  constructor(private readonly place: HTMLElement) {}
+
+  fit(nodes: number): void {
+    const { place } = this;
+    const font = Number.parseFloat(getComputedStyle(place).fontSize);
+    const narrow = place.clientWidth < font * 45;
+    const room = narrow ? place.clientWidth - font * 4 : place.clientWidth * 0.56;
+    this.cells = Math.max(6, Math.floor(room / (font * (narrow ? 2.3 : 2.9))));
+    place.style.setProperty('--cells', `${this.cells}`);
+    place.style.setProperty('--rows', `${Math.max(5, nodes)}`);
+  }
+
+  show(run: Run, moment: Moment, states: NodeState[], marks: Marks): void {
+    const logs = states.map((state) => lastOpenLog(run, moment, state));
+    const span = spanOf(logs, marks, this.cells);
+    // Long numbers need the room of two cells.
+    const every = span.last > 9999 ? 2 : 1;
+    const indexes = Array.from({ length: this.cells }, (_, at) =>
+      element('span', {}, (span.first + at) % every === 0 ? `${span.first + at}` : ''),
+    );
+    const rows = states.map((state, at) => {
+      const { node, standing } = state;
+      const cells = entriesOf(run, moment.event, logs[at], span, marks);
+      const row = element(
+        'div',
+        { class: 'log-row', 'data-node': `${node}`, 'data-role': standing },
+        element('b', { class: marks.nodes.has(node) ? 'marked' : '' }, `n${node}`),
+        element('div', { class: 'cells' }, ...cells),
+        element('div', { class: 'files' }, ...fileChips(filesAt(run, node, moment), state)),
+      );
+      row.hidden = standing === 'absent' && run.rowStart[node] === run.rowStart[node + 1];
+      return row;
+    });
+    const head = element(
+      'div',
+      { class: 'log-row indexes' },
+      element('span', {}, 'index'),
+      element('div', { class: 'cells' }, ...indexes),
+      element('span', { class: 'files' }, 'files'),
+    );
+    this.place.replaceChildren(head, ...rows);
+  }
+}

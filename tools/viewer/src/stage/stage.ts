@@ -1,0 +1,99 @@
+// The stage: a picture of the cluster at the cursor, for a room.
+import type { Cursor } from '../cursor.ts';
+import { byId, element } from '../dom.ts';
+import { nodesAt, timerAt } from '../moment.ts';
+import { marksOf } from '../notes.ts';
+import type { Run } from '../run.ts';
+import { flightsAt, type Flight } from './flights.ts';
+import { Logs } from './logs.ts';
+import { Ring } from './ring.ts';
+
+const LEGEND: [sign: string, text: string, meaning: string][] = [
+  ['timer', '', 'election timer'],
+  ['arrow vote', '', 'asks for a vote'],
+  ['arrow entries', '', 'entries'],
+  ['arrow heartbeat', '', 'heartbeat'],
+  ['arrow granted', '', 'granted'],
+  ['arrow refused', '', 'refused'],
+  ['cut', '✕', 'cut or lost'],
+  ['entry open', '2', 'entry of term 2'],
+  ['entry committed commit', '2', 'committed'],
+  ['entry marked', '', 'named in the caption'],
+];
+
+/** The elements that a Stage fills. */
+export function stageFrame(): HTMLElement {
+  const legend = LEGEND.map(([sign, text, meaning]) =>
+    element('li', {}, element('span', { class: sign }, text), meaning),
+  );
+  return element(
+    'section',
+    { id: 'stage', 'aria-label': 'The cluster' },
+    element('div', { id: 'scene' }, element('div', { id: 'ring' }), element('div', { id: 'side' })),
+    element('div', { id: 'logs' }),
+    element('ul', { id: 'legend', 'aria-label': 'Legend' }, ...legend),
+  );
+}
+
+/** The highest node that has a state or sends a message. */
+function highestNode(run: Run): number {
+  let highest = run.nodes;
+  const isUnknown = (node: number) =>
+    run.rowStart[node] === run.rowStart[node + 1] && !run.peer.includes(node);
+  while (highest > 1 && isUnknown(highest)) highest -= 1;
+  return highest;
+}
+
+export class Stage {
+  private readonly place = byId('stage');
+  private readonly ring = new Ring(byId('ring'));
+  private readonly logs = new Logs(byId('logs'));
+  private nodes = 0;
+  private shown: { run?: Run; moment?: string } = {};
+
+  /** A lasting element under a node, for a short text. */
+  slotOf(node: number): HTMLElement {
+    return this.ring.figureOf(node).slot;
+  }
+  /** Makes each node a button. */
+  set onChoose(choose: (node: number, place: HTMLElement) => void) {
+    this.ring.onChoose = choose;
+  }
+  /** The next draw() measures its room again. */
+  resize(): void {
+    this.shown = {};
+  }
+
+  /**
+   * `ahead`: how many steps the picture is ahead of the cursor.
+   * `flights`: these messages show instead of those of the run.
+   */
+  draw(cursor: Cursor, ahead: number, withRoutine: boolean, flights?: Flight[]): void {
+    const { run, steps } = cursor;
+    this.showMoment(cursor);
+    const place = Math.max(0, cursor.placeOf(cursor.event) + ahead);
+    const now = run.time[cursor.event];
+    const next = run.time[steps[Math.min(steps.length - 1, Math.ceil(place))]];
+    const time = ahead > 0 ? now + (next - now) * ahead : now;
+    const timers = Array.from({ length: this.nodes }, (_, at) => timerAt(run, at + 1, time));
+    this.ring.move(flights ?? flightsAt(cursor, place, withRoutine), timers);
+  }
+
+  private showMoment({ run, moment, caption, stop }: Cursor): void {
+    const key = `${moment.event} ${stop}`;
+    if (this.shown.run === run && this.shown.moment === key) return;
+    const isNew = this.shown.run !== run;
+    if (isNew) {
+      this.nodes = highestNode(run);
+      this.logs.fit(this.nodes);
+    }
+    this.shown = { run, moment: key };
+    const states = nodesAt(run, moment).slice(0, this.nodes);
+    const marks = marksOf(run, caption);
+    this.place.classList.toggle('broken', marks.broken);
+    this.logs.show(run, moment, states, marks);
+    // The ring gets the room that the logs leave.
+    if (isNew) this.ring.fit(this.nodes, run.column('call_invoked').some(Boolean));
+    this.ring.show(states, marks);
+  }
+}

@@ -1,0 +1,122 @@
+// Draws what lies between the nodes: links, cuts, and messages with their labels.
+import { contextOf, shape } from '../dom.ts';
+import type { NodeState } from '../moment.ts';
+import type { Flight } from './flights.ts';
+import { overlap, touchesCircle, Way, type Box, type Layout, type Point } from './geometry.ts';
+
+const ARROW = 'M0.75 0 L-0.6 0.62 L-0.28 0 L-0.6 -0.62 Z';
+const CROSS = 'M-0.5 -0.5 L0.5 0.5 M0.5 -0.5 L-0.5 0.5';
+
+function line(from: Point, to: Point, kind: string): SVGElement {
+  return shape('line', { class: kind, x1: from.x, y1: from.y, x2: to.x, y2: to.y });
+}
+function sign(path: string, at: Point, degrees: number, size: number, kind: string): SVGElement {
+  const transform = `translate(${at.x} ${at.y}) rotate(${degrees}) scale(${size})`;
+  return shape('path', { class: kind, d: path, transform });
+}
+
+export class Wires {
+  readonly place = shape('svg', { 'aria-hidden': 'true' });
+  private readonly links = shape('g', {});
+  private readonly messages = shape('g', {});
+  private readonly ruler = contextOf(document.createElement('canvas'));
+  private crosses: Box[] = [];
+
+  constructor() {
+    this.place.append(this.links, this.messages);
+  }
+
+  /** A cut in one direction has an arrow that ends at the cross. */
+  drawLinks({ places, size }: Layout, states: NodeState[]): void {
+    const shapes: SVGElement[] = [];
+    const cuts: SVGElement[] = [];
+    this.crosses = [];
+    const cross = Math.max(11, size * 0.14);
+    for (const one of states) {
+      for (const other of states.slice(one.node)) {
+        const forth = one.cutOffFrom.includes(other.node);
+        const back = other.cutOffFrom.includes(one.node);
+        const [from, to] = back && !forth ? [other, one] : [one, other];
+        const way = new Way(places[from.node], places[to.node], size / 2, 0);
+        const absent = [one, other].some(({ standing }) => standing === 'absent');
+        if (absent) continue;
+        shapes.push(line(way.at(0), way.at(1), forth || back ? 'link cut' : 'link'));
+        if (!forth && !back) continue;
+        const at = way.at(0.5);
+        cuts.push(sign(CROSS, at, 0, cross, 'cross'));
+        this.crosses.push({ ...at, width: cross * 1.3, height: cross * 1.3 });
+        if (forth && back) continue;
+        const before = { x: at.x - way.along.x * cross * 1.5, y: at.y - way.along.y * cross * 1.5 };
+        cuts.push(sign(ARROW, before, way.degrees, cross * 0.8, 'one-way'));
+      }
+    }
+    this.links.replaceChildren(...shapes, ...cuts);
+  }
+
+  /** A message gets a label if there is room for one. `taken`: other labels. */
+  drawFlights(layout: Layout, flights: Flight[], room: Box, taken: Box[]): void {
+    const { places, size } = layout;
+    const arrow = Math.max(10, size * 0.115);
+    const font = Math.max(11, size * 0.115);
+    const placed = flights.flatMap((flight) => {
+      if (!places[flight.from] || !places[flight.to]) return [];
+      const way = new Way(places[flight.from], places[flight.to], size / 2 + arrow, arrow * 0.6);
+      return [{ flight, way, at: way.at(flight.share) }];
+    });
+    const boxes = [...taken, ...this.crosses];
+    for (const { at } of placed) boxes.push({ ...at, width: arrow * 1.3, height: arrow * 1.3 });
+    const isFree = (box: Box) =>
+      Math.abs(box.x - room.x) < (room.width - box.width) / 2 &&
+      Math.abs(box.y - room.y) < (room.height - box.height) / 2 &&
+      !boxes.some((other) => overlap(box, other)) &&
+      !places.slice(1).some((place) => touchesCircle(box, place, size / 2));
+    this.ruler.font = `600 ${font}px system-ui, sans-serif`;
+    const trails: SVGElement[] = [];
+    const heads = placed.map(({ flight, way, at }) => {
+      const kind = `flight ${flight.kind}`;
+      trails.push(line(way.at(Math.max(0, flight.share - 0.3)), at, `${kind} trail`));
+      const group = shape('g', { class: kind });
+      const lost = flight.kind === 'lost';
+      group.append(sign(lost ? CROSS : ARROW, at, lost ? 0 : way.degrees, arrow, 'head'));
+      const width = this.ruler.measureText(flight.label).width + font;
+      const box = besides(at, way, { width, height: font * 1.5 }, arrow).find(isFree);
+      if (box) {
+        boxes.push(box);
+        group.append(...label(box, flight.label, font));
+      }
+      return group;
+    });
+    this.messages.replaceChildren(...trails, ...heads.reverse());
+  }
+}
+
+/** The places that a label may have around its message, the best first. */
+function besides(at: Point, way: Way, size: Omit<Box, keyof Point>, gap: number): Box[] {
+  const { right, along } = way;
+  const sides = [
+    [1, 0],
+    [1, -1],
+    [1, 1],
+    [0, -1],
+    [-1, -1],
+    [-1, 0],
+    [-1, 1],
+    [0, 1],
+  ];
+  return sides.map(([aside, ahead]) => {
+    const x = right.x * aside + along.x * ahead;
+    const y = right.y * aside + along.y * ahead;
+    const far = Math.min(
+      (size.width / 2 + gap * 0.75) / Math.abs(x),
+      (size.height / 2 + gap * 0.75) / Math.abs(y),
+    );
+    return { ...size, x: at.x + x * far, y: at.y + y * far };
+  });
+}
+
+function label({ x, y, width, height }: Box, text: string, font: number): SVGElement[] {
+  const words = shape('text', { x, y, 'font-size': font });
+  words.textContent = text;
+  const corner = { x: x - width / 2, y: y - height / 2 };
+  return [shape('rect', { ...corner, width, height, rx: height / 2 }), words];
+}

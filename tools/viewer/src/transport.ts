@@ -1,0 +1,36 @@
+// The bar that moves the cursor: play, step, scrub and speed.
+import type { Cursor } from './cursor.ts';
+import { byId, element, setText } from './dom.ts';
+import type { Player } from './player.ts';
+
+export class Transport {
+  readonly scrub = byId<HTMLInputElement>('scrub');
+  private ticked: Uint32Array | undefined;
+
+  /** `live`: whether the page follows a real cluster; nothing: the run is a file. */
+  show(cursor: Cursor, player: Player, live: boolean | undefined): void {
+    const { run, event, steps } = cursor;
+    const time = `${(run.time[event] / 1e6).toFixed(3)} s`;
+    this.scrub.max = String(steps.length - 1);
+    this.scrub.value = String(Math.floor(cursor.placeOf(event)));
+    this.scrub.setAttribute('aria-valuetext', `event ${event} of ${run.events}, ${time}`);
+    setText(byId('clock'), time);
+    setText(byId('play'), player.playing || live ? 'Pause' : 'Play');
+    setText(byId('speed'), player.speed < 1 ? `1/${1 / player.speed}×` : `${player.speed}×`);
+    if (live !== undefined) {
+      setText(byId('following'), live ? 'Live' : 'Paused');
+      byId('following').dataset.live = String(live);
+      byId('follow').setAttribute('aria-disabled', String(live));
+    }
+    if (this.ticked !== steps) this.tick(cursor);
+  }
+
+  /** Marks the captions on the scrub bar. */
+  private tick(cursor: Cursor): void {
+    const last = Math.max(1, cursor.steps.length - 1);
+    const places = cursor.captions.map(({ event }) => (100 * cursor.placeOf(event)) / last);
+    const ticks = [...new Set(places.map((place) => place.toFixed(1)))];
+    byId('ticks').replaceChildren(...ticks.map((at) => element('i', { style: `left:${at}%` })));
+    this.ticked = cursor.steps;
+  }
+}
