@@ -78,13 +78,6 @@ u8 work_of(const node::Node& node) {
                          bit(node.is_repairing(), Work::repair) | bit(node.is_full(), Work::full));
 }
 
-bool changes_names(const Happening& what) {
-  const auto* done = std::get_if<DiskOpFinished>(&what);
-  return done != nullptr &&
-         (done->action == DiskActionKind::create || done->action == DiskActionKind::rename ||
-          done->action == DiskActionKind::unlink);
-}
-
 }  // namespace
 
 void Columns::event(const World& world, const StepRecord& record) {
@@ -101,14 +94,14 @@ void Columns::event(const World& world, const StepRecord& record) {
   data_.add(event);
   note_messages(record, event);
   note_call(record);
-  if (!record.node.nobody()) note_log(world, record);
+  if (!record.node.nobody()) {
+    note_log(world, record);
+    note_node(world, record.node);
+    DirectoryView& directory = seen_[record.node.value].directory;
+    if (directory.observe(world.host(record.node), record)) note_files(world, record.node);
+  }
   const bool heals = std::holds_alternative<Healed>(record.what);
-  if ((event.kind & kFault) != 0 || heals || record.booted || record.stopped)
-    return note_world(world);
-  if (record.node.nobody()) return;
-  note_node(world, record.node);
-  if (changes_names(record.what) || seen_[record.node.value].damaged)
-    note_files(world, record.node);
+  if ((event.kind & kFault) != 0 || heals || record.booted || record.stopped) note_world(world);
 }
 
 void Columns::say(const World& world, std::string_view text) {
@@ -129,6 +122,7 @@ void Columns::touched(const World& world) {
 }
 
 void Columns::note_world(const World& world) {
+  if (world.healed()) data_.set_healing();
   note_links(world);
   for (const NodeId node : world.nodes()) {
     if (world.host(node).starts == 0) continue;
@@ -148,20 +142,7 @@ void Columns::note_timer(const World& world, NodeId node) {
 }
 
 void Columns::note_files(const World& world, NodeId node) {
-  const Disk& disk = world.host(node).disk;
-  const std::vector<DiskDamage> damages = disk.damages();
-  std::vector<bitcask::FoundFile> found;
-  disk.list(found);
-  std::vector<FileSeen> files;
-  for (const bitcask::FoundFile& each : found) {
-    const auto hits = [&](const DiskDamage& damage) {
-      return damage.file == each.file && damage.bytes != 0;
-    };
-    files.push_back(
-        {.name = bitcask::file_name(each.file), .damaged = std::ranges::any_of(damages, hits)});
-  }
-  seen_[node.value].damaged = std::ranges::any_of(files, &FileSeen::damaged);
-  data_.set_files(node.value, files);
+  data_.set_files(node.value, seen_[node.value].directory.files(world.host(node)));
 }
 
 void Columns::note_node(const World& world, NodeId node) {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/page/directory_view.hpp"
 #include "sim/page/page_data.hpp"
 #include "sim/scenario/run.hpp"
 
@@ -32,7 +33,7 @@ class Columns final : public scenario::Watcher {
   /// What the page has of a node so far.
   struct Seen {
     Instant election = kNever;
-    bool damaged = false;  // one of its files
+    DirectoryView directory;
   };
 
   void note_world(const World& world);

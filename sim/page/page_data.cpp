@@ -174,21 +174,29 @@ void PageData::set_timer(u32 node, u64 microseconds_left) {
 }
 
 void PageData::set_files(u32 node, std::span<const FileSeen> files) {
-  std::map<u32, FileState> now;
+  std::map<u32, FileRow> now;
   for (const FileSeen& file : files) {
-    now[id_of(file.name)] = file.damaged ? FileState::damaged : FileState::whole;
+    const u32 name = id_of(file.name);
+    const FileState state = file.damaged ? FileState::damaged : FileState::whole;
+    now[name] = {
+        .event = events(), .note = note_, .name = name, .entry = file.entry, .state = state};
   }
-  const auto change = [&](u32 name, FileState state) {
-    files_[node].push_back({.event = events(), .note = note_, .name = name, .state = state});
-  };
-  std::map<u32, FileState>& before = files_now_[node];
-  for (const auto& [name, state] : before) {
-    if (!now.contains(name)) change(name, FileState::gone);
+  std::map<u32, FileRow>& before = files_now_[node];
+  for (const auto& [name, row] : before) {
+    if (!now.contains(name))
+      files_[node].push_back({.event = events(), .note = note_, .name = name});
   }
-  for (const auto& [name, state] : now) {
-    if (before[name] != state) change(name, state);
+  for (const auto& [name, row] : now) {
+    if (before[name].state != row.state || before[name].entry != row.entry)
+      files_[node].push_back(row);
   }
   before = std::move(now);
+}
+
+void PageData::set_healing() {
+  if (healing_event_ != 0) return;
+  healing_event_ = events();
+  healing_notes_ = note_count_;
 }
 
 void PageData::set_cut(u32 from, u16 to) {
@@ -224,6 +232,8 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   write_sizes(json, "files", files_);
   write_sizes(json, "rows", rows_);
   write_sizes(json, "logs", logs_);
+  json.key("healing").begin_object().member("event", healing_event_);
+  json.member("notes", healing_notes_).end_object();
   json.key("notes").raw("[" + notes_ + "]");
 
   json.key("columns").begin_object();
@@ -248,6 +258,7 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   packer.add("file_event", files_, &FileRow::event);
   packer.add("file_note", files_, &FileRow::note);
   packer.add("file_name", files_, &FileRow::name);
+  packer.add("file_entry", files_, &FileRow::entry);
   packer.add("file_state", files_, &FileRow::state);
   packer.add("lost_event", lost_, &LostRow::event);
   packer.add("lost_to", lost_, &LostRow::to);

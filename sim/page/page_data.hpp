@@ -79,6 +79,7 @@ struct TimerRow {
 struct FileSeen {
   std::string name;
   bool damaged = false;
+  u32 entry = 0;  // the index of a damaged entry in it; 0: none is known
 };
 enum class FileState : u8 { gone, whole, damaged };
 /// From `event` on, the file has this state.
@@ -86,6 +87,7 @@ struct FileRow {
   u32 event = 0;
   u32 note = 0;
   u32 name = 0;  // a text
+  u32 entry = 0;
   FileState state = FileState::gone;
 };
 /// A message that never arrived.
@@ -141,6 +143,8 @@ class PageData {
   void add_lost(const LostRow& lost) { lost_.push_back(lost); }
   void set_calls(std::vector<CallRow> calls) { calls_ = std::move(calls); }
   void add_note(std::string_view text, NoteKind kind);
+  /// The faults stop here, so the last passage ends here. Only the first call counts.
+  void set_healing();
   /// What is set from now on, up to the next event, has changed after the newest event.
   void end_event() { note_ = note_count_ + 1; }
 
@@ -169,12 +173,14 @@ class PageData {
   std::vector<std::vector<LogRow>> logs_;
   std::vector<std::vector<TimerRow>> timers_;
   std::vector<std::vector<FileRow>> files_;
-  std::vector<std::map<u32, FileState>> files_now_;  // by name
+  std::vector<std::map<u32, FileRow>> files_now_;  // by name
   std::vector<LostRow> lost_;
   std::vector<CutRow> cuts_;
   std::vector<u16> cut_from_;
   std::vector<CallRow> calls_;
   std::string notes_;  // JSON objects
+  u32 healing_event_ = 0;
+  u32 healing_notes_ = 0;
   u32 note_count_ = 0;
   u32 note_ = 0;  // of new rows
 

@@ -20,6 +20,7 @@ class PageFile final : public RunFile {
     columns_->event(world, record);
   }
   void say(const sim::World& world, std::string_view text) override { columns_->say(world, text); }
+  void touched(const sim::World& world) override { columns_->touched(world); }
   void finish(const Finished& run) override {
     // Equal runs have equal pages, wherever and however fast they ran.
     Finished told = outcome_ == nullptr ? run : *outcome_;

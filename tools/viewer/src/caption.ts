@@ -12,7 +12,9 @@ function sentenceOf(run: Run, event: number): string {
   const begin = client[title as keyof typeof client];
   if (begin) return `${begin} ${text}`;
   if (title === 'request arrived') return `${node} gets ${text} from a client`;
-  return `${node && `${node}: `}${text || title}`;
+  // The text of a node's event begins with a verb, or is a sentence about the node.
+  const verb = text !== '' && !/^(its|a|the|all|reads of) /.test(text);
+  return `${node && (verb ? `${node} ` : `${node}: `)}${text || title}`;
 }
 
 /** The newest event up to `event` that tells something. */

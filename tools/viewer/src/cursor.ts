@@ -71,6 +71,11 @@ export class Cursor {
     this.toEvent(this.run.events);
     if (this.stop >= 0) this.toCaption(this.captions.length - 1);
   }
+  /** The broken rule; the end, if the run has passed. */
+  toVerdict(): void {
+    this.toEnd();
+    this.toCaption(this.captions.findIndex((caption) => caption.kind === 'broken'));
+  }
   stepCaption(by: 1 | -1): void {
     if (this.stop >= 0) this.toCaption(this.stop + by);
     else this.toCaption(after(this.ends, this.event) - (by === 1 ? 0 : 1));

@@ -60,9 +60,9 @@ export const KEYS: Key[] = [
   { press: 'End', means: 'last event', act: (v) => v.follow() },
   {
     press: 'v',
-    button: 'end',
-    means: 'the end, where a failed run breaks a rule',
-    act: (v) => v.follow(),
+    button: 'verdict',
+    means: 'where a failed run breaks a rule',
+    act: (v) => v.go(() => v.cursor.toVerdict()),
   },
   {
     press: 'e',

@@ -30,6 +30,7 @@ export interface NodeState {
 export interface FileState {
   name: string;
   damaged: boolean;
+  entry: number; // the index of a damaged entry in it; 0: none is known
 }
 
 /** The end of those rows of `table`, between `from` and `to`, that hold at `moment`. */
@@ -122,10 +123,14 @@ export function filesAt(run: Run, node: number, moment: Moment): FileState[] {
   const until = rowsUntil(run, 'file', moment, run.fileStart[node], run.fileStart[node + 1]);
   for (let row = run.fileStart[node]; row < until; ++row) {
     if (states[row] === GONE) files.delete(names[row]);
-    else files.set(names[row], states[row]);
+    else files.set(names[row], row);
   }
   return [...files]
-    .map(([name, state]) => ({ name: run.textOfId(name), damaged: state === DAMAGED }))
+    .map(([name, row]) => ({
+      name: run.textOfId(name),
+      damaged: states[row] === DAMAGED,
+      entry: run.column('file_entry')[row],
+    }))
     .sort((one, other) => one.name.localeCompare(other.name));
 }
 

@@ -19,13 +19,17 @@ function withShortNames(sentence: string): string {
   return sentence.replace(names, (all, ids?: string) => ids?.replace(/\d+/g, 'n$&') ?? all);
 }
 
-/** A passage ends before the next note, or before the healing. */
-function endOf(run: Run, from: number, next: number): number {
-  const healed = run.head.kinds.indexOf('healed');
-  for (let event = from + 1; event <= next; ++event) {
-    if (run.kind[event] === healed) return event - 1;
+/** A check of the history fails at the end, and names the operation with its times. */
+function culpritOf(run: Run): number {
+  const { sentence } = run.head.run;
+  const ofLog = sentence.split('The log agrees').at(-1) ?? '';
+  const returned = /\([\d.]+ s to ([\d.]+) s\)/.exec(ofLog)?.[1];
+  if (returned === undefined) return run.events;
+  const time = Math.round(Number(returned) * 1e6);
+  for (let event = run.eventAfter(time - 1); run.time[event] === time; ++event) {
+    if (run.kindOf(event) === 'returned') return event;
   }
-  return next;
+  return run.events;
 }
 
 /** The notes of the scenario. If it has none, the simulator's remarks take their place. */
@@ -33,17 +37,15 @@ function notesOf(run: Run): Caption[] {
   const all = run.head.notes.map((note, at) => ({ ...note, place: at + 1 }));
   const own = all.filter((note) => note.kind !== 'remark');
   const told = own.length > 0 ? own : all;
+  const { healing } = run.head;
+  const last = healing.event > 0 ? healing : { event: run.events, notes: Infinity };
   return told.map((note, at) => {
     const next = told[at + 1];
-    const end = note.kind === 'passage' && endOf(run, note.event, next?.event ?? run.events);
-    return {
-      kind: 'note',
-      label: `${at + 1} of ${told.length}`,
-      text: note.text,
-      from: note.event,
-      event: Math.max(1, end || note.event),
-      notes: note.kind === 'claim' ? note.place : (next?.place ?? Infinity),
-    };
+    let end = { event: note.event, notes: note.place + (note.kind === 'claim' ? 0 : 1) };
+    if (note.kind === 'passage') end = next ? { event: next.event, notes: next.place } : last;
+    const label = `${at + 1} of ${told.length}`;
+    const event = Math.max(1, note.event, end.event);
+    return { kind: 'note', label, text: note.text, from: note.event, event, notes: end.notes };
   });
 }
 
@@ -59,16 +61,17 @@ export function captionsOf(run: Run): Caption[] {
     captions.unshift({ kind: 'story', label, text: story, from: event, event, notes: first + 1 });
   }
   if (run.failed) {
+    const culprit = culpritOf(run);
     captions.push({
       kind: 'broken',
       label: `Broken rule: ${(outcome.property || outcome.verdict).replaceAll('_', ' ')}`,
       text: withShortNames(outcome.sentence),
-      from: run.events,
-      event: run.events,
+      from: culprit,
+      event: culprit,
       notes: Infinity,
     });
   }
-  return captions;
+  return captions.sort((one, other) => one.event - other.event);
 }
 
 /** The place of the first caption that shows at `event`; -1: none does. */
@@ -80,7 +83,7 @@ export function captionAt(captions: Caption[], ends: Uint32Array, event: number)
 /** The nodes and entries that a caption names. */
 export interface Marks {
   nodes: Set<number>;
-  /** Each is marked in the logs of `nodes`, or in all logs if it has none. */
+  /** Each is marked in the logs of `nodes`, or in all logs if it has none or a rule is broken. */
   entries: { first: number; last: number; nodes: number[] }[];
   broken: boolean;
 }
@@ -91,7 +94,8 @@ export function marksOf(run: Run, caption: Caption | undefined): Marks {
   const marks: Marks = { nodes: new Set(), entries: [], broken: caption?.kind === 'broken' };
   if (!caption || caption.kind === 'story') return marks;
   // A check compares the logs of all nodes that it names. A note may speak of each in turn.
-  const text = caption.text.replace(/"(?:[^"\\]|\\.)*"/g, '');
+  // Neither a value in quotes nor the key of an operation is a name.
+  const text = caption.text.replace(/process \d+: .*? \(/g, '').replace(/"(?:[^"\\]|\\.)*"/g, '');
   for (const sentence of marks.broken ? [text] : text.split(/[.;] /)) {
     const nodes = [...sentence.matchAll(/\bn(\d+)\b/g)].map((found) => Number(found[1]));
     for (const node of nodes) marks.nodes.add(node);
@@ -100,9 +104,8 @@ export function marksOf(run: Run, caption: Caption | undefined): Marks {
       if (word === 'and') marks.entries.push({ first: +other, last: +other, nodes });
     }
   }
-  if (!marks.broken) return marks;
-  // Whoever else has the entry is a witness of the violation.
-  for (const entry of marks.entries) entry.nodes = [];
-  if (marks.nodes.size === 0) marks.nodes.add(run.node[caption.event]);
+  if (marks.broken && marks.nodes.size === 0) {
+    marks.nodes.add(run.node[caption.event] || run.node[run.cause[caption.event]]);
+  }
   return marks;
 }

@@ -45,6 +45,7 @@ interface Head {
   rows: number[];
   logs: number[];
   notes: Note[];
+  healing: { event: number; notes: number }; // where faults stop; event 0: they never do
   columns: Record<string, [size: number, count: number]>;
 }
 

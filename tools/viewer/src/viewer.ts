@@ -307,7 +307,8 @@ export class Viewer {
     this.lanes.setAxis(said.get('by') ?? this.lanes.axis.name);
     if (number('to') > number('from')) this.lanes.move(number('from'), number('to'));
     if (Number.isInteger(number('e'))) this.select(number('e'));
-    else if (this.run.failed || this.run.head.live) this.follow();
+    else if (this.run.head.live) this.follow();
+    else if (this.run.failed) this.cursor.toVerdict();
     else this.toBeginning();
     const caption = this.cursor.captions[number('caption')];
     if (caption?.event === this.selected) this.cursor.toCaption(number('caption'));
@@ -343,7 +344,7 @@ export class Viewer {
   }
 
   private onKey(event: KeyboardEvent): void {
-    const target = event.target as HTMLElement;
+    const target = event.target instanceof HTMLElement ? event.target : document.body;
     if (event.ctrlKey || event.metaKey) return;
     if (byId<HTMLDialogElement>('help').open && event.key !== '?') return;
     const searching = target.id === 'query';

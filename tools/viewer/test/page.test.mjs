@@ -3,10 +3,14 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { axe, folder, open, ready, scenario, skip, snowflk } from './support.mjs';
+import { axe, folder, open as openFile, ready, scenario, skip, snowflk } from './support.mjs';
 
 const selected = (page) => page.evaluate(() => window.snowflk.selected);
-const state = (page) => page.locator('#state').innerText();
+const open = (file, options) => openFile(`${file}#view=lanes`, options);
+async function state(page) {
+  await page.evaluate(() => new Promise(requestAnimationFrame));
+  return page.locator('#state').innerText();
+}
 
 before(async () => {
   if (skip) return;
@@ -171,7 +175,11 @@ test('the text of users stays text', { skip }, async () => {
   await page.keyboard.press('Enter');
   await page.evaluate(() => new Promise(requestAnimationFrame));
   assert((await state(page)).includes('<b onclick'));
-  assert((await page.locator('#story').innerText()).startsWith('<img src=x'));
+  await page.keyboard.press('Escape');
+  await page.keyboard.press('S');
+  await page.keyboard.press('Home');
+  await page.keyboard.press(']');
+  assert((await page.locator('#note').innerText()).startsWith('<img src=x'));
   assert.equal(await page.locator('main img, main b[onclick], main script').count(), 0);
   await page.context().close();
 });

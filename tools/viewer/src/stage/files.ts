@@ -3,8 +3,8 @@ import { element } from '../dom.ts';
 import type { FileState, NodeState } from '../moment.ts';
 
 /** The beginning of a file's name, and what the stage calls such files. */
-const KINDS: Record<string, string> = { seg: 'log', merged: 'merged', hint: 'hint' };
-const NAMED_MAX = 3; // files of one kind; more are only counted
+const KINDS: Record<string, string> = { merged: 'merged', seg: 'log', hint: 'hint' };
+const NAMED_MAX = 2; // files of one kind; more are only counted
 
 const WORK: Record<string, string> = {
   snapshot: 'takes a snapshot',

@@ -20,10 +20,13 @@ function spanOf(logs: NodeState[], marks: Marks, cells: number): Span {
   return { first, last: first + cells - 1 };
 }
 
-function isMarked(marks: Marks, node: number, index: number): boolean {
+/** A place without an entry is marked only if the caption names its node. */
+function isMarked(marks: Marks, log: NodeState, index: number): boolean {
   return marks.entries.some(
     ({ first, last, nodes }) =>
-      index >= first && index <= last && (nodes.length === 0 || nodes.includes(node)),
+      index >= first &&
+      index <= last &&
+      (nodes.includes(log.node) || (index <= log.last && (nodes.length === 0 || marks.broken))),
   );
 }
 
@@ -35,7 +38,7 @@ function snapshotBlock(log: NodeState, span: Span, marks: Marks): HTMLElement[] 
   const text = cells > 4 ? `snapshot up to ${log.snapshot}` : cells > 1 ? 'snapshot' : 'S';
   const block = element('span', { class: 'compacted', style: `grid-column:span ${cells}` }, text);
   for (let index = span.first; index <= last; ++index) {
-    if (isMarked(marks, log.node, index)) block.classList.add('marked');
+    if (isMarked(marks, log, index)) block.classList.add('marked');
   }
   block.classList.toggle('commit', log.commit === last);
   return [block];
@@ -58,7 +61,7 @@ function entriesOf(run: Run, event: number, log: NodeState, span: Span, marks: M
       cell.classList.add(index <= log.commit ? 'committed' : 'open');
       cell.classList.toggle('commit', index === log.commit);
     }
-    cell.classList.toggle('marked', isMarked(marks, log.node, index));
+    cell.classList.toggle('marked', isMarked(marks, log, index));
     cells.push(cell);
   }
   return cells;
@@ -69,12 +72,15 @@ export class Logs {
 
   constructor(private readonly place: HTMLElement) {}
 
-  fit(nodes: number): void {
+  /** A run with short logs gets fewer cells, and wider ones. */
+  fit(run: Run, nodes: number): void {
     const { place } = this;
     const font = Number.parseFloat(getComputedStyle(place).fontSize);
     const narrow = place.clientWidth < font * 45;
-    const room = narrow ? place.clientWidth - font * 4 : place.clientWidth * 0.56;
-    this.cells = Math.max(6, Math.floor(room / (font * (narrow ? 2.3 : 2.9))));
+    const room = narrow ? place.clientWidth - font * 4 : place.clientWidth * 0.54;
+    const longest = (run.column('row_last') as Uint32Array).reduce((a, b) => Math.max(a, b), 0);
+    const most = Math.floor(room / (font * (narrow ? 2.3 : 2.9)));
+    this.cells = Math.max(6, run.head.live ? most : Math.min(most, longest + 1));
     place.style.setProperty('--cells', `${this.cells}`);
     place.style.setProperty('--rows', `${Math.max(5, nodes)}`);
   }
@@ -90,12 +96,17 @@ export class Logs {
     const rows = states.map((state, at) => {
       const { node, standing } = state;
       const cells = entriesOf(run, moment.event, logs[at], span, marks);
+      const files = filesAt(run, node, moment);
+      for (const cell of cells) {
+        const isDamaged = files.some((file) => `${file.entry}` === cell.dataset.index);
+        cell.classList.toggle('damaged', isDamaged);
+      }
       const row = element(
         'div',
         { class: 'log-row', 'data-node': `${node}`, 'data-role': standing },
         element('b', { class: marks.nodes.has(node) ? 'marked' : '' }, `n${node}`),
         element('div', { class: 'cells' }, ...cells),
-        element('div', { class: 'files' }, ...fileChips(filesAt(run, node, moment), state)),
+        element('div', { class: 'files' }, ...fileChips(files, state)),
       );
       row.hidden = standing === 'absent' && run.rowStart[node] === run.rowStart[node + 1];
       return row;

@@ -18,7 +18,8 @@ const LEGEND: [sign: string, text: string, meaning: string][] = [
   ['cut', '✕', 'cut or lost'],
   ['entry open', '2', 'entry of term 2'],
   ['entry committed commit', '2', 'committed'],
-  ['entry marked', '', 'named in the caption'],
+  ['entry damaged', '', 'damaged'],
+  ['entry marked', '', 'in the caption'],
 ];
 
 /** The elements that a Stage fills. */
@@ -85,7 +86,7 @@ export class Stage {
     const isNew = this.shown.run !== run;
     if (isNew) {
       this.nodes = highestNode(run);
-      this.logs.fit(this.nodes);
+      this.logs.fit(run, this.nodes);
     }
     this.shown = { run, moment: key };
     const states = nodesAt(run, moment).slice(0, this.nodes);

@@ -1,0 +1,85 @@
+#include "sim/page/directory_view.hpp"
+
+#include <algorithm>
+
+#include "sim/world/host.hpp"
+
+namespace snowflk::sim::page {
+namespace {
+
+/// The last entry with a damaged byte in its payload; 0: there is none, or the log is not open.
+u32 entry_hit_by(const DiskDamage& damage, const node::Node& node) {
+  const raft::Raft* raft = node.raft();
+  if (raft == nullptr || damage.file.kind != bitcask::FileKind::segment) return 0;
+  const raft::Log& log = raft->log();
+  u64 hit = 0;
+  const LogIndex last = std::min(log.last_index(), node.durable_index());
+  for (LogIndex index = log.first_index(); index <= last; index = index.next()) {
+    const u32 size = log.entry(index).size;
+    if (size == 0) continue;
+    const bitcask::RecordLocation place = node.store().record_location(index, 0, 1);
+    const bool overlaps =
+        place.offset < damage.offset + damage.bytes && damage.offset < place.offset + size;
+    if (place.segment == damage.file.number && overlaps) hit = index.value;
+  }
+  return static_cast<u32>(hit);
+}
+
+}  // namespace
+
+bool DirectoryView::mend(bitcask::FileId file) {
+  bool any = false;
+  for (Known& known : known_) {
+    if (known.damage.file != file || known.mended) continue;
+    known.mended = any = true;
+  }
+  return any;
+}
+
+bool DirectoryView::observe(const Host& host, const StepRecord& record) {
+  bool changed = false;
+  for (const node::Event& event : record.effects->events) {
+    const auto* of_store = std::get_if<bitcask::Event>(&event);
+    if (of_store == nullptr) continue;
+    if (const auto* mended = std::get_if<bitcask::FileMended>(of_store)) {
+      changed |= mend({mended->kind, mended->number});
+    } else if (const auto* torn = std::get_if<bitcask::TornTailDropped>(of_store)) {
+      changed |= mend(bitcask::data_file(torn->segment));
+    }
+  }
+  const auto* done = std::get_if<DiskOpFinished>(&record.what);
+  if (done == nullptr || done->refused) return changed;
+  if (done->action != DiskActionKind::write) {
+    return changed ||
+           (done->action != DiskActionKind::sync && done->action != DiskActionKind::sync_directory);
+  }
+  // Only a repair writes over the bytes of a numbered file.
+  const bool overwrites = host.node.is_repairing() || !bitcask::is_numbered(done->file.kind);
+  return (overwrites && mend(done->file)) || changed;
+}
+
+std::vector<FileSeen> DirectoryView::files(const Host& host) {
+  for (const DiskDamage& damage : host.disk.damages()) {
+    if (damage.bytes == 0 || std::ranges::find(known_, damage, &Known::damage) != known_.end())
+      continue;
+    known_.push_back({.damage = damage, .entry = entry_hit_by(damage, host.node)});
+  }
+  std::vector<bitcask::FoundFile> found;
+  host.disk.list(found);
+  std::vector<FileSeen> files;
+  for (const bitcask::FoundFile& each : found) {
+    FileSeen& file = files.emplace_back(FileSeen{.name = bitcask::file_name(each.file)});
+    for (const Known& known : known_) {
+      if (known.mended || known.damage.file != each.file) continue;
+      file.damaged = true;
+      file.entry = std::max(file.entry, known.entry);
+    }
+  }
+  // A new directory uses the names of the lost one again.
+  std::erase_if(known_, [&](const Known& known) {
+    return std::ranges::find(found, known.damage.file, &bitcask::FoundFile::file) == found.end();
+  });
+  return files;
+}
+
+}  // namespace snowflk::sim::page
