@@ -152,6 +152,8 @@ foreach(example counter locks profiles)
   add_test(NAME examples/${example}/long CONFIGURATIONS long
     COMMAND ${example} sim swarm --seeds 1..20000 --jobs 2)
 endforeach()
+add_test(NAME examples/gallery
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/gallery.sh $<TARGET_FILE:counter>)
 add_test(NAME examples/notes
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/notes.sh $<TARGET_FILE:notes>)
 add_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..6)

@@ -44,22 +44,22 @@ std::string_view snowflk::tools::viewer_page() {
 }
 ")
 
-# `sim gallery` has these scenarios, wherever the command is installed.
-set(gallery_source ${CMAKE_CURRENT_BINARY_DIR}/generated/gallery_scenarios.cpp)
-file(GLOB gallery RELATIVE ${PROJECT_SOURCE_DIR}/scenarios CONFIGURE_DEPENDS
-  ${PROJECT_SOURCE_DIR}/scenarios/election/*.json ${PROJECT_SOURCE_DIR}/scenarios/replication/*.json
-  ${PROJECT_SOURCE_DIR}/scenarios/reads/*.json ${PROJECT_SOURCE_DIR}/scenarios/storage/*.json)
-set(gallery_text "#pragma GCC diagnostic ignored \"-Woverlength-strings\"
-#include \"tools/cli/run/gallery_scenarios.hpp\"
-std::span<const snowflk::tools::GalleryScenario> snowflk::tools::gallery_scenarios() {
-  static constexpr GalleryScenario kAll[] = {\n")
-foreach(name IN LISTS gallery)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
-    ${PROJECT_SOURCE_DIR}/scenarios/${name})
-  file(READ ${PROJECT_SOURCE_DIR}/scenarios/${name} text)
-  string(APPEND gallery_text "{\"${name}\", R\"json(${text})json\"},\n")
+# The command has these scenarios, wherever it is installed. `sim list` keeps the order of topics.
+set(bundled_source ${CMAKE_CURRENT_BINARY_DIR}/generated/bundled_texts.cpp)
+set(bundled_text "#pragma GCC diagnostic ignored \"-Woverlength-strings\"
+#include \"tools/cli/run/bundled_scenarios.hpp\"
+std::span<const snowflk::tools::BundledScenario> snowflk::tools::bundled_scenarios() {
+  static const BundledScenario kAll[] = {\n")
+foreach(topic election replication reads leases sessions snapshot members storage controls swarm)
+  file(GLOB files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/${topic}/*.json)
+  foreach(file IN LISTS files)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+    cmake_path(GET file STEM name)
+    file(READ ${file} text)
+    string(APPEND bundled_text "{\"${topic}\", \"${name}\", R\"json(${text})json\"},\n")
+  endforeach()
 endforeach()
-file(GENERATE OUTPUT ${gallery_source} CONTENT "${gallery_text}};\n  return kAll;\n}\n")
+file(GENERATE OUTPUT ${bundled_source} CONTENT "${bundled_text}};\n  return kAll;\n}\n")
 
 # CLI11's header takes seconds to read, and defines objects in every file that includes it. So it is
 # precompiled, and only for the files that include it.
@@ -84,7 +84,7 @@ foreach(target snowflk_tools snowflk_commands)
   target_compile_options(${target} PRIVATE ${SNOWFLK_COLD_OPTIONS})
 endforeach()
 snowflk_join(snowflk_tools 16 ALONE cli/base/build_id.cpp)
-target_sources(snowflk_tools PRIVATE ${tlc_source} ${viewer_source} ${gallery_source})
+target_sources(snowflk_tools PRIVATE ${tlc_source} ${viewer_source} ${bundled_source})
 target_link_libraries(snowflk_tools PUBLIC snowflk::dep::zlib)
 snowflk_join(snowflk_commands 12)
 target_link_libraries(snowflk_commands PRIVATE snowflk::dep::cli11)

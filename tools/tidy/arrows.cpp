@@ -51,8 +51,8 @@ const std::array kLayers{
             "world", "check", "story", "trace_file", "scenario", "chain", "search", "timeline",
             "page"}},
     Layers{"tools/cli",
-           {"base", "run", "campaign", "explore", "replay", "shrink", "tlc", "data", "server",
-            "demo"}},
+           {"base", "run", "gallery", "campaign", "explore", "replay", "shrink", "tlc", "data",
+            "server", "demo"}},
 };
 
 /// The only headers with a dot in their names that core may include. They are for the processor's

@@ -44,7 +44,7 @@ TEST_CASE("files that cannot be compared are refused, and the message says why")
   refused("sim bisect a text", "text: neither a chain file nor a trace");
   refused("sim bisect a missing", "missing: No such file");
   refused("sim bisect a --with missing", "missing");
-  refused("sim bisect missing", "snowflk: missing: No such file or directory\n");
+  refused("sim bisect missing.trace", "snowflk: missing.trace: No such file or directory\n");
   refused("sim bisect text", "snowflk: text: neither a scenario, nor a trace, nor a chain file\n");
   refused("sim bisect " + kScenario + " --with /bin/true",
           "snowflk: /bin/true: it wrote no chain file, so it is no build of snowflk");

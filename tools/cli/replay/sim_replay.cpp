@@ -16,6 +16,7 @@
 #include "tools/cli/replay/event_finder.hpp"
 #include "tools/cli/replay/replay_at.hpp"
 #include "tools/cli/replay/replay_journal.hpp"
+#include "tools/cli/run/bundled_scenarios.hpp"
 #include "tools/cli/run/judge_seeds.hpp"
 #include "tools/cli/run/run_files.hpp"
 
@@ -180,7 +181,7 @@ Exit replay_chain(const std::string& file, std::string_view text, bool json) {
 }
 
 Exit replay(const std::string& file, bool json) {
-  const auto text = read_file(file);
+  const auto text = read_file_or_bundled(file);
   if (!text) return refuse(text.error());
   std::string_view rest = *text;
   const std::string_view header = take_line(rest);

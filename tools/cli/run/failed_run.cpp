@@ -8,6 +8,7 @@
 #include "sim/swarm/swarm.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/run/bundled_scenarios.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -43,7 +44,7 @@ OrExit<Loaded> load_recorded(const std::string& file, const sim::trace_file::Ide
 }
 
 OrExit<FailedRun> load_failed_run(const std::string& file, const std::string& seed) {
-  auto text = read_file(file);
+  auto text = read_file_or_bundled(file);
   if (!text) return std::unexpected(refuse(text.error()));
   const std::string_view first = std::string_view{*text}.substr(0, text->find('\n'));
   auto identity = sim::trace_file::parse_header(first);

@@ -9,6 +9,7 @@
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
+#include "tools/cli/run/bundled_scenarios.hpp"
 #include "tools/cli/run/run_report.hpp"
 
 namespace snowflk::tools {
@@ -57,7 +58,7 @@ OrExit<Loaded> load_text(const std::string& name, std::string text) {
 }
 
 OrExit<Loaded> load_scenario(const std::string& file) {
-  auto text = read_file(file);
+  auto text = read_file_or_bundled(file);
   if (!text) return std::unexpected(refuse(text.error()));
   const std::string_view first = std::string_view{*text}.substr(0, text->find('\n'));
   std::string_view what;

@@ -4,14 +4,15 @@
 #include "core/trace/json.hpp"
 #include "sim/page/columns.hpp"
 #include "tools/cli/base/viewer_page.hpp"
-#include "tools/cli/run/run_files.hpp"
+#include "tools/cli/run/lesson_page.hpp"
 
 namespace snowflk::tools {
 namespace {
 
 class PageFile final : public RunFile {
  public:
-  PageFile(const std::string& path, const Finished* outcome) : RunFile(path), outcome_(outcome) {}
+  PageFile(const std::string& path, const Finished* outcome, std::string lesson)
+      : RunFile(path), outcome_(outcome), lesson_(std::move(lesson)) {}
   void begin(const Loaded& loaded, u64 seed) override {
     loaded_ = &loaded;
     columns_.emplace(loaded.scenario, sim::scenario::run_options(loaded.scenario, seed).nodes);
@@ -31,14 +32,16 @@ class PageFile final : public RunFile {
     json.begin_object()
         .member("story", loaded_->scenario.story)
         .key("run")
-        .raw(json_object(*loaded_, told))
-        .end_object();
+        .raw(json_object(*loaded_, told));
+    if (!lesson_.empty()) json.key("lesson").raw(lesson_);
+    json.end_object();
     const auto members = std::string_view{about}.substr(1, about.size() - 2);
     sink().buffer() += page_with(columns_->finish(members));
   }
 
  private:
   const Finished* outcome_;
+  std::string lesson_;
   const Loaded* loaded_ = nullptr;
   std::optional<sim::page::Columns> columns_;
 };
@@ -46,7 +49,11 @@ class PageFile final : public RunFile {
 }  // namespace
 
 std::unique_ptr<RunFile> page_file(const std::string& path, const Finished* outcome) {
-  return std::make_unique<PageFile>(path, outcome);
+  return std::make_unique<PageFile>(path, outcome, "");
+}
+
+std::unique_ptr<RunFile> lesson_page_file(const std::string& path, std::string lesson) {
+  return std::make_unique<PageFile>(path, nullptr, std::move(lesson));
 }
 
 }  // namespace snowflk::tools

@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# A program with a type of its own lists and shows the scenarios that pass with that type, and names
+# the others.
+#
+# usage: gallery.sh COUNTER
+#
+# Exit: 0 all holds, 1 something does not.
+set -eux
+counter=$(readlink -f "${1:?usage: gallery.sh COUNTER}")
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+
+"$counter" sim list --json >listed 2>left_out
+grep -q '^{"name":"election",' listed
+grep -q 'left out, because they need the key-value store.*[:,] write,' left_out
+cut -d '"' -f 4 listed | while read -r name; do
+  "$counter" sim run "$name" --failures none >story
+done
+
+"$counter" sim gallery pages >out
+grep -q "^$(wc -l <listed) pages" out
+grep -q 'href="election-election.html"' pages/index.html
+grep -q 'left out.*[:,] write,' pages/index.html

@@ -1,0 +1,115 @@
+#include "tools/cli/gallery/catalogue.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "tools/cli/base/user_code.hpp"
+#include "tools/cli/run/bundled_scenarios.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct Lesson {
+  std::string_view name;
+  std::string_view title;
+  Motif motif;
+};
+constexpr Lesson kCourse[] = {
+    {"election", "An election", {.note = 4, .ring = true}},
+    {"write", "A write", {.note = 4, .ring = true, .logs = true}},
+    {"split_vote", "A split vote", {.note = 3, .ring = true}},
+    {"partition", "A partition", {.note = 6, .ring = true, .logs = true}},
+    {"figure7", "Figure 7", {.note = 1, .logs = true}},
+    {"figure8", "Figure 8", {.note = 5, .ring = true, .logs = true}},
+    {"pre_vote", "Pre-vote", {.note = 2, .ring = true}},
+    {"snapshot", "Snapshots", {.note = 4, .logs = true}},
+    {"change_of_members", "A change of members", {.note = 4, .ring = true, .logs = true}},
+    {"torn_tail", "A torn write", {.note = 2, .ring = true, .logs = true}},
+    {"repair_from_peers", "A repair", {.note = 6, .ring = true, .logs = true}}};
+
+/// "figure8_e" becomes "Figure 8 e".
+std::string as_title(std::string_view name) {
+  const auto is_small = [](char c) { return c >= 'a' && c <= 'z'; };
+  std::string title;
+  for (const char c : name) {
+    if (c >= '0' && c <= '9' && !title.empty() && is_small(title.back())) title += ' ';
+    title += c == '_' ? ' ' : c;
+  }
+  if (!title.empty() && is_small(title[0])) title[0] = static_cast<char>(title[0] - 'a' + 'A');
+  return title;
+}
+
+/// Whether the scenario depends on keys and values in a way that its parser does not see.
+bool needs_keys(const sim::scenario::Scenario& scenario) {
+  using sim::scenario::Subject;
+  const auto of_values = [](const sim::scenario::Claim& claim) {
+    return claim.subject == Subject::value || claim.subject == Subject::value_at;
+  };
+  return !scenario.start.empty() || std::ranges::any_of(scenario.expect, of_values) ||
+         std::ranges::any_of(scenario.script, [&](const sim::scenario::Step& step) {
+           return std::ranges::any_of(step.claims, of_values);
+         });
+}
+
+}  // namespace
+
+Catalogue bundled_catalogue() {
+  std::vector<BundledScenario> bundled{bundled_scenarios().begin(), bundled_scenarios().end()};
+  const auto lesson_of = [](const BundledScenario& scenario) {
+    return std::ranges::find(kCourse, scenario.name, &Lesson::name);
+  };
+  std::ranges::stable_sort(bundled, {}, lesson_of);
+
+  Catalogue all;
+  for (const BundledScenario& each : bundled) {
+    auto scenario = sim::scenario::parse(each.text, served());
+    if (!scenario || (served().type() != nullptr && needs_keys(*scenario))) {
+      all.left_out.push_back(each.name);
+      continue;
+    }
+    Listed listed{.loaded = {.name = std::string{each.name},
+                             .text = std::string{each.text},
+                             .scenario = *std::move(scenario)},
+                  .topic = std::string{each.topic},
+                  .title = as_title(each.name)};
+    if (const Lesson* lesson = lesson_of(each); lesson != std::end(kCourse)) {
+      listed.title = lesson->title;
+      listed.lesson = static_cast<u32>(all.listed.size() + 1);
+      listed.motif = lesson->motif;
+    }
+    all.listed.push_back(std::move(listed));
+  }
+  return all;
+}
+
+OrExit<Catalogue> catalogue_of(const std::vector<std::string>& files) {
+  Catalogue all;
+  for (const std::string& file : files) {
+    auto loaded = load_scenario(file);
+    if (!loaded) return std::unexpected(loaded.error());
+    const std::filesystem::path path{file};
+    all.listed.push_back({.loaded = *std::move(loaded),
+                          .topic = path.parent_path().filename().string(),
+                          .title = as_title(path.stem().string())});
+  }
+  return all;
+}
+
+std::string heading_of(const Listed& listed) {
+  if (listed.lesson != 0) return "The course";
+  return listed.topic.find_first_not_of('.') == std::string::npos ? "Scenarios"
+                                                                  : as_title(listed.topic);
+}
+
+std::string left_out_sentence(const Catalogue& catalogue) {
+  if (catalogue.left_out.empty()) return {};
+  return fmt::format(
+      "{} scenarios are left out, because they need the key-value store, and this program "
+      "replicates {}: {}.",
+      catalogue.left_out.size(), served().name(), fmt::join(catalogue.left_out, ", "));
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,36 @@
+// The scenarios that `sim list` and `sim gallery` show, in their order: the course comes first.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/cli/gallery/thumbnail.hpp"
+#include "tools/cli/run/load_scenario.hpp"
+
+namespace snowflk::tools {
+
+struct Listed {
+  Loaded loaded;
+  std::string topic;  // its folder: "replication"; may be empty
+  std::string title;  // "Figure 8"
+  u32 lesson = 0;     // its number in the course, from 1; 0: it is no lesson
+  Motif motif = {};   // of a lesson
+};
+
+struct Catalogue {
+  std::vector<Listed> listed;
+  /// The bundled scenarios that cannot run with the program's type.
+  std::vector<std::string_view> left_out;
+};
+
+Catalogue bundled_catalogue();
+/// The scenarios that a user has named. None of them is a lesson.
+OrExit<Catalogue> catalogue_of(const std::vector<std::string>& files);
+
+/// The heading of the scenario's group: "The course", "Replication".
+std::string heading_of(const Listed& listed);
+/// Says which scenarios are left out, and why. Empty if none is.
+std::string left_out_sentence(const Catalogue& catalogue);
+
+}  // namespace snowflk::tools

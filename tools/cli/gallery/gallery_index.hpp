@@ -1,0 +1,24 @@
+// The index of a gallery: the course with its thumbnails, and the other pages by topic.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/cli/gallery/catalogue.hpp"
+
+namespace snowflk::tools {
+
+struct GalleryPage {
+  const Listed* listed = nullptr;
+  std::string file;            // its name in the directory
+  std::string thumbnail = {};  // an <svg> element, if it is a lesson
+};
+
+/// Percent-encodes a file name, so that it is a relative URL whatever it contains.
+std::string file_url(std::string_view file);
+
+/// `left_out` is a sentence for the end of the index, or empty.
+std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view left_out);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,112 @@
+// `snowflk sim gallery`: a page for each bundled scenario, and an index of them.
+#include <algorithm>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "core/trace/json.hpp"
+#include "sim/story/phrases.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/gallery/gallery_index.hpp"
+#include "tools/cli/run/lesson_page.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr std::string_view kIndexFile = "index.html";
+
+struct GalleryArguments {
+  std::string directory;
+  std::vector<std::string> scenarios;
+};
+
+/// Names the file of each page: "replication-figure8.html". A name that is taken gets a number.
+std::vector<GalleryPage> pages_of(const Catalogue& catalogue) {
+  std::vector<GalleryPage> pages;
+  std::set<std::string> taken{std::string{kIndexFile}};
+  for (const Listed& listed : catalogue.listed) {
+    const std::string stem = (listed.topic.empty() ? "" : listed.topic + "-") +
+                             std::filesystem::path{listed.loaded.name}.stem().string();
+    std::string file = stem + ".html";
+    for (int count = 2; !taken.insert(file).second; ++count) {
+      file = fmt::format("{}-{}.html", stem, count);
+    }
+    pages.push_back({.listed = &listed, .file = file});
+  }
+  return pages;
+}
+
+/// What a page says of its place in the gallery.
+std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at) {
+  const Listed& listed = *pages[at].listed;
+  std::string text;
+  trace::JsonWriter json{text};
+  json.begin_object().member("title", listed.title);
+  if (listed.lesson != 0) {
+    const auto is_lesson = [](const GalleryPage& page) { return page.listed->lesson != 0; };
+    json.member("place",
+                fmt::format("{} of {}", listed.lesson, std::ranges::count_if(pages, is_lesson)));
+  }
+  json.member("index", kIndexFile);
+  if (at + 1 < pages.size()) {
+    const GalleryPage& next = pages[at + 1];
+    json.key("next").begin_object();
+    json.member("title", next.listed->title).member("page", file_url(next.file)).end_object();
+  }
+  json.end_object();
+  return text;
+}
+
+Exit run(const GalleryArguments& arguments) {
+  const OrExit<Catalogue> catalogue =
+      arguments.scenarios.empty() ? bundled_catalogue() : catalogue_of(arguments.scenarios);
+  if (!catalogue) return catalogue.error();
+  const std::filesystem::path directory{arguments.directory};
+  std::error_code created;  // if it fails, writing a page says why
+  std::filesystem::create_directories(directory, created);
+  std::vector<GalleryPage> pages = pages_of(*catalogue);
+  for (std::size_t at = 0; at < pages.size(); ++at) {
+    const Listed& listed = *pages[at].listed;
+    RunFiles files;
+    files.push_back(
+        lesson_page_file((directory / pages[at].file).string(), lesson_json(pages, at)));
+    std::optional<Thumbnail> thumbnail;
+    if (listed.lesson != 0) thumbnail.emplace(listed.loaded.scenario, listed.motif);
+    Finished done;
+    if (!run_into_files(listed.loaded, listed.loaded.scenario.seed, files,
+                        thumbnail ? &*thumbnail : nullptr, done)) {
+      return Exit::environment;
+    }
+    if (thumbnail) pages[at].thumbnail = thumbnail->svg();
+  }
+  const std::string index = (directory / kIndexFile).string();
+  const std::string left_out = left_out_sentence(*catalogue);
+  if (const auto problem = write_file(index, gallery_index(pages, left_out))) {
+    return refuse(*problem);
+  }
+  Output out;
+  if (!left_out.empty()) out.write(sim::story::wrapped(left_out));
+  out.line(fmt::format("{} pages; begin with {}", pages.size(), index));
+  return out.finish(Exit::pass);
+}
+
+}  // namespace
+
+void add_sim_gallery(CLI::App& sim, Action& action) {
+  auto* command = sim.add_subcommand("gallery", "Write pages that show how Raft works");
+  const auto arguments = std::make_shared<GalleryArguments>();
+  command->add_option("DIR", arguments->directory, "The directory for the pages")->required();
+  command->add_option("SCENARIO", arguments->scenarios,
+                      "Show only these scenario files, or bundled scenarios");
+  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,74 @@
+// `snowflk sim list`: the bundled scenarios, each with the beginning of its story.
+#include <algorithm>
+#include <memory>
+#include <string>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "core/trace/json.hpp"
+#include "sim/story/phrases.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/gallery/catalogue.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// As many whole sentences as fit into `columns`, or else as many words.
+std::string beginning_of(const std::string& story, std::size_t columns) {
+  if (story.size() <= columns) return story;
+  const std::size_t stop = story.rfind(". ", columns - 1);
+  if (stop != std::string::npos) return story.substr(0, stop + 1);
+  return story.substr(0, story.rfind(' ', columns - 4)) + " ...";
+}
+
+void print_list(const Catalogue& catalogue, Output& out) {
+  constexpr std::size_t kColumns = 100;
+  std::string heading;
+  for (const Listed& listed : catalogue.listed) {
+    if (heading_of(listed) != heading) {
+      if (!heading.empty()) out.line("");
+      heading = heading_of(listed);
+      out.line(heading + ":");
+    }
+    const std::string name = fmt::format("  {:<24}  ", listed.loaded.name);
+    out.line(name + beginning_of(listed.loaded.scenario.story, kColumns - name.size()));
+  }
+  out.line("");
+  if (!catalogue.left_out.empty()) out.line(sim::story::wrapped(left_out_sentence(catalogue)));
+  out.line(fmt::format("To run one: {} sim run NAME", program_name()));
+}
+
+void print_list_as_json(const Catalogue& catalogue, Output& out) {
+  for (const Listed& listed : catalogue.listed) {
+    std::string line;
+    trace::JsonWriter{line}
+        .begin_object()
+        .member("name", listed.loaded.name)
+        .member("topic", listed.topic)
+        .member("title", listed.title)
+        .member("lesson", listed.lesson)
+        .member("story", listed.loaded.scenario.story)
+        .end_object();
+    out.line(line);
+  }
+  if (!catalogue.left_out.empty()) complain(left_out_sentence(catalogue));
+}
+
+}  // namespace
+
+void add_sim_list(CLI::App& sim, Action& action) {
+  auto* command = sim.add_subcommand("list", "List the scenarios that come with the program");
+  const auto json = std::make_shared<bool>(false);
+  command->add_flag("--json", *json, "Print one JSON object for each scenario");
+  command->callback([json, &action] {
+    action = [json] {
+      Output out;
+      (*json ? print_list_as_json : print_list)(bundled_catalogue(), out);
+      return out.finish(Exit::pass);
+    };
+  });
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,178 @@
+#include "tools/cli/gallery/thumbnail.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <numbers>
+
+#include <fmt/format.h>
+
+#include "sim/story/actor.hpp"
+#include "tools/cli/base/html.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+using sim::story::Standing;
+
+constexpr long kWidth = 320;
+constexpr long kHeight = 180;
+constexpr long kMargin = 18;
+
+struct Point {
+  long x = 0;
+  long y = 0;
+};
+
+/// The colour that the page of a run gives a term (tools/viewer/src/colours.ts).
+std::string fill_of_term(u64 term) {
+  return term == 0 ? "#b4b9c1" : fmt::format("hsl({},62%,66%)", term * 275 / 2 % 360);
+}
+
+std::string label(Point at, std::string_view style, std::string_view text) {
+  return fmt::format(R"(<text class="{}" x="{}" y="{}">{}</text>)", style, at.x, at.y, text);
+}
+
+/// An open link is a thin line, or a thick one if one end has voted for the other.
+std::string draw_link(const sim::World& world, NodeId a, NodeId b, Point from, Point to) {
+  const auto is_open = [&](NodeId one, NodeId other) {
+    return world.network().link(one, other) == sim::LinkState::open;
+  };
+  const auto backs = [&](NodeId voter, NodeId other) {
+    const raft::Raft* raft = world.node(voter).raft();
+    return raft != nullptr && raft->hard_state().voted_for == other;
+  };
+  const bool is_cut = !is_open(a, b) || !is_open(b, a);
+  const std::string_view open = backs(a, b) || backs(b, a) ? "vote" : "link";
+  return fmt::format(R"(<path class="{}" d="M{} {}L{} {}"/>)", is_cut ? "cut" : open, from.x,
+                     from.y, to.x, to.y);
+}
+
+std::string draw_node(const sim::story::Actor& actor, Point at, long radius) {
+  const auto circle = [&](std::string_view style, long r, std::string_view fill) {
+    return fmt::format(R"(<circle class="{}" cx="{}" cy="{}" r="{}" fill="{}"/>)", style, at.x,
+                       at.y, r, fill);
+  };
+  const std::string name = fmt::format("n{}", actor.node.value);
+  if (actor.standing == Standing::down || actor.standing == Standing::refusing) {
+    const bool is_down = actor.standing == Standing::down;
+    return circle(is_down ? "down" : "damaged", radius, "none") +
+           label(at, is_down ? "gone" : "bad", name);
+  }
+  std::string svg;
+  if (actor.standing == Standing::leader) {
+    svg += circle("leader", radius + 4, "none");
+    svg += fmt::format(R"(<path class="crown" d="M{} {}l-2-9 6 4 4-7 4 7 6-4-2 9z"/>)", at.x - 8,
+                       at.y - radius - 6);
+  } else if (actor.standing == Standing::candidate || actor.standing == Standing::pre_candidate) {
+    svg += circle("candidate", radius + 4, "none");
+  }
+  return svg + circle("up", radius, fill_of_term(actor.term.value)) + label(at, "name", name);
+}
+
+/// n1 is at the top, and the others follow clockwise.
+std::string draw_ring(const sim::World& world, long middle, bool is_alone) {
+  const long reach = is_alone ? 58 : 52;
+  const auto place = [&](NodeId node) {
+    const double angle = 2 * std::numbers::pi * (node.value - 1) / world.size();
+    const long centre = kHeight / 2 + (world.size() == 3 ? 18 : 8);
+    return Point{.x = middle + std::lround(static_cast<double>(reach) * std::sin(angle)),
+                 .y = centre - std::lround(static_cast<double>(reach) * std::cos(angle))};
+  };
+  std::string links;
+  std::string nodes;
+  for (u32 id = 1; id <= world.size(); ++id) {
+    const NodeId node{id};
+    for (u32 other = 1; other < id; ++other) {
+      links += draw_link(world, node, NodeId{other}, place(node), place(NodeId{other}));
+    }
+    nodes += draw_node(sim::story::actor_of(world, node), place(node), is_alone ? 18 : 16);
+  }
+  return links + nodes;
+}
+
+/// A box is an entry, with its term. It is pale until the node knows that it is committed.
+std::string draw_log(const Thumbnail::Log& log, Point start, long pitch) {
+  const auto box = [&](u64 first, u64 count, std::string_view style, std::string_view fill) {
+    return fmt::format(R"(<rect class="{}" x="{}" y="{}" width="{}" height="{}" rx="3" )"
+                       R"(fill="{}"/>)",
+                       style, start.x + static_cast<long>(first) * pitch, start.y - pitch / 2 + 1,
+                       static_cast<long>(count) * pitch - 3, pitch - 3, fill);
+  };
+  const auto middle = [&](u64 first, u64 count) {
+    return Point{.x = start.x + static_cast<long>(2 * first + count) * pitch / 2 - 1, .y = start.y};
+  };
+  std::string svg;
+  if (log.compacted > 0) {
+    svg += box(0, log.compacted, "snapshot", "none");
+    svg += label(middle(0, log.compacted), "row", "snapshot");
+  }
+  for (u64 at = log.compacted; at < log.terms.size(); ++at) {
+    const bool is_committed = at < log.commit;
+    svg += box(at, 1, is_committed ? "entry" : "open", fill_of_term(log.terms[at]));
+    svg += label(middle(at, 1), is_committed ? "term" : "term open", std::to_string(log.terms[at]));
+  }
+  if (log.rotten != 0)
+    svg += box(log.rotten - 1, 1, "rot", "none") + label(middle(log.rotten - 1, 1), "bad", "!");
+  return svg;
+}
+
+/// The logs stand in the middle of the space from `left` on.
+std::string draw_logs(const std::vector<Thumbnail::Log>& logs, long left) {
+  constexpr long kNames = 24;
+  constexpr long kPitchMax = 28;
+  long longest = 1;
+  for (const auto& log : logs) longest = std::max(longest, static_cast<long>(log.terms.size()));
+  const long rows = static_cast<long>(logs.size());
+  const long room = kWidth - kMargin - left - kNames;
+  const long pitch = std::min({kPitchMax, room / longest, (kHeight - 2 * kMargin) / rows});
+  Point start{.x = left + kNames + (room - longest * pitch) / 2,
+              .y = (kHeight - (rows - 1) * pitch) / 2};
+  std::string svg;
+  for (std::size_t at = 0; at < logs.size(); ++at, start.y += pitch) {
+    svg += label({.x = start.x - kNames / 2 - 2, .y = start.y}, "row", fmt::format("n{}", at + 1));
+    svg += draw_log(logs[at], start, pitch);
+  }
+  return svg;
+}
+
+}  // namespace
+
+Thumbnail::Thumbnail(const sim::scenario::Scenario& scenario, const Motif& motif)
+    : motif_(motif), logs_(scenario.nodes) {
+  std::vector<const sim::scenario::Step*> noted;
+  for (const sim::scenario::Step& step : scenario.script) {
+    if (!step.note.empty()) noted.push_back(&step);
+    if (step.verb == sim::scenario::Verb::rot && noted.size() <= motif.note) {
+      logs_.at(step.nodes.front().number - 1).rotten = step.entry;
+    }
+  }
+  SNOWFLK_ASSERT(motif.note >= 1 && motif.note < noted.size());
+  const sim::scenario::Step& step = *noted[motif.note - 1];
+  note_ = step.note;
+  drawn_at_ = step.verb == sim::scenario::Verb::expect ? note_ : noted[motif.note]->note;
+}
+
+void Thumbnail::event(const sim::World& world, const sim::StepRecord& record) {
+  if (!svg_.empty() || record.node.nobody()) return;
+  const raft::Raft* raft = world.node(record.node).raft();
+  if (raft == nullptr) return;
+  Log& log = logs_[record.node.value - 1];
+  log.compacted = raft->log().first_index().value - 1;
+  log.commit = raft->commit_index().value;
+  log.terms.clear();
+  for (LogIndex index{1}; index <= raft->log().last_index(); index = index.next()) {
+    log.terms.push_back(raft->log().term_at(index).value);
+  }
+}
+
+void Thumbnail::say(const sim::World& world, std::string_view text) {
+  if (text != drawn_at_) return;
+  constexpr long kRingWidth = 176;
+  svg_ = fmt::format(R"(<svg viewBox="0 0 {} {}" role="img" aria-label="{}">)", kWidth, kHeight,
+                     escape_html(note_));
+  if (motif_.ring) svg_ += draw_ring(world, (motif_.logs ? kRingWidth : kWidth) / 2, !motif_.logs);
+  if (motif_.logs) svg_ += draw_logs(logs_, motif_.ring ? kRingWidth : kMargin);
+  svg_ += "</svg>";
+}
+
+}  // namespace snowflk::tools
