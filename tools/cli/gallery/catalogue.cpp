@@ -48,6 +48,8 @@ bool needs_keys(const sim::scenario::Scenario& scenario) {
   const auto of_values = [](const sim::scenario::Claim& claim) {
     return claim.subject == Subject::value || claim.subject == Subject::value_at;
   };
+  const auto* workload = scenario.file.find("workload");
+  if (workload != nullptr && workload->find("value_bytes") != nullptr) return true;
   return !scenario.start.empty() || std::ranges::any_of(scenario.expect, of_values) ||
          std::ranges::any_of(scenario.script, [&](const sim::scenario::Step& step) {
            return std::ranges::any_of(step.claims, of_values);

@@ -43,19 +43,21 @@ header .start {
 }
 section, footer { margin-top: 3rem; }
 ol, ul {
-  display: grid; gap: 1.5rem; grid-template-columns: repeat(auto-fill, minmax(min(17rem, 100%), 1fr));
-  list-style: none; margin: 0; padding: 0;
+  display: grid; grid-template-columns: repeat(auto-fill, minmax(min(17rem, 100%), 1fr));
+  gap: 1.5rem; list-style: none; margin: 0; padding: 0;
 }
 li p { font-size: .92rem; }
 .topic, footer { border-top: 1px solid var(--line); padding-top: 1.5rem; }
-.course li { border: 1px solid var(--line); border-radius: .75rem; overflow: hidden; position: relative; }
-.course li:hover, .course li:focus-within { outline: 2px solid var(--accent); outline-offset: -1px; }
+.course li {
+  border: 1px solid var(--line); border-radius: .75rem; overflow: hidden; position: relative;
+}
+.course li:has(a:hover), .course li:focus-within { outline: 2px solid var(--accent); }
 .course h3 { font-size: 1.15rem; margin: .9rem 1rem 0; }
 .course h3 span { color: var(--accent); margin-right: .35rem; }
 .course p { margin: .25rem 1rem 1.1rem; }
 .course a { color: inherit; outline: 0; text-decoration: none; }
 .course a::after { content: ''; inset: 0; position: absolute; }
-.course .key { background: var(--panel); border: 0; outline: 0 !important; padding-bottom: .25rem; }
+.course .key { background: var(--panel); border: 0; padding-bottom: .25rem; }
 .key p { margin: .6rem 1rem; } .key b { color: var(--text); }
 svg { background: var(--panel); display: block; width: 100%; }
 text { dominant-baseline: central; font-size: 12px; font-weight: 600; text-anchor: middle; }
@@ -74,8 +76,8 @@ text.open { fill: var(--text); }
 <header>
 <h1>Raft in pictures</h1>
 <p>Raft lets a few servers agree on one log of commands, while machines crash and the network fails.
-Each page here shows a run of snowflk's real code in its simulator. Play it, or go from note to note.
-</p>
+Each page here shows a run of snowflk's real code in its simulator. Play it, or go from note to
+note.</p>
 )";
 
 constexpr std::string_view kKeyOfThumbnails = R"(<li class="key"><h3>How to read the pictures</h3>
