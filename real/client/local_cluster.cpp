@@ -3,9 +3,13 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/file.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 
+#include <algorithm>
 #include <charconv>
+#include <cstddef>
 #include <filesystem>
 #include <fstream>
 
@@ -26,6 +30,8 @@ std::string yaml_quoted(const std::string& text) {
 }
 
 constexpr std::string_view kClusterId = "cluster_id: ";
+constexpr std::string_view kJoin = "join: ";
+constexpr const char* kRemovedMark = ".removed";
 
 /// The id that an earlier demo gave the cluster in this directory, which may have been moved since.
 /// A new one is derived from the directory: it differs from that of another cluster that later gets
@@ -40,21 +46,40 @@ u64 cluster_id(const LocalOptions& options, const LocalNode& node) {
   return found != 0 ? found : hash64(as_bytes(options.directory), 0) | 1;
 }
 
-std::expected<void, Failure> write_config(const LocalOptions& options, u64 cluster,
-                                          const std::vector<LocalNode>& nodes,
-                                          const LocalNode& node) {
-  std::ofstream file{node.config, std::ios::trunc};
-  file << kClusterId << cluster << "\nnode_id: " << node.id.value << "\npeers:\n";
-  for (const auto& peer : nodes) {
-    file << "  - { id: " << peer.id.value << ", address: 127.0.0.1:" << peer.peer_port
-         << ", clients: 127.0.0.1:" << peer.port << " }\n";
+LocalNode node_in(const std::string& directory, std::size_t id) {
+  const std::string base = directory + "/node" + std::to_string(id);
+  LocalNode node;
+  node.id = NodeId{static_cast<u32>(id)};
+  node.config = base + ".yml";
+  node.log = base + ".log";
+  node.data = base;
+  node.journal = base + ".journal";
+  std::error_code ignored;
+  node.removed = std::filesystem::exists(base + kRemovedMark, ignored);
+  return node;
+}
+
+/// Whether an earlier cluster in the directory has started this node as a newcomer.
+bool has_joined(const LocalNode& node) {
+  std::ifstream file{node.config};
+  for (std::string line; std::getline(file, line);) {
+    if (line.starts_with(kJoin)) return true;
   }
-  file << "data_dir: " << yaml_quoted(node.data) << "\n";
-  if (options.journals) file << "journal: " << yaml_quoted(node.journal) << "\n";
-  for (const auto& line : options.extra_lines) file << line << "\n";
-  file.close();
-  if (!file) return std::unexpected{system_failure("write " + node.config)};
-  return {};
+  return false;
+}
+
+/// Binds a name for the port in the abstract namespace, which leaves no file behind. The socket
+/// takes no connections.
+Result<Fd> claim_port(u16 port) {
+  Fd fd{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  const std::string name = "snowflk-port-" + std::to_string(port);
+  name.copy(address.sun_path + 1, name.size());
+  const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
+  if (!fd.open() || ::bind(fd.get(), reinterpret_cast<const sockaddr*>(&address), size) != 0) {
+    return std::unexpected{system_failure("reserve port " + std::to_string(port))};
+  }
+  return fd;
 }
 
 /// Locks the directory itself, so that no lock file stays behind.
@@ -98,36 +123,104 @@ Result<std::vector<u16>> free_ports(u16 first, std::size_t count) {
   return ports;
 }
 
+Result<HeldPort> hold_port(u16 first) {
+  for (unsigned port = first; port <= UINT16_MAX; ++port) {
+    const auto unused = free_ports(static_cast<u16>(port), 1);
+    if (!unused) return std::unexpected{unused.error()};
+    port = unused->front();
+    auto claim = claim_port(unused->front());
+    if (claim) return HeldPort{.port = unused->front(), .claim = std::move(*claim)};
+    if (claim.error().error != EADDRINUSE) return std::unexpected{claim.error()};
+  }
+  return std::unexpected{Failure{"no port from " + std::to_string(first) + " on is free"}};
+}
+
 Result<LocalCluster> LocalCluster::make(const LocalOptions& options) {
   auto lock = take_directory(options.directory);
   if (!lock) return std::unexpected{lock.error()};
-  const auto ports = free_ports(options.first_port, std::size_t{2} * options.nodes);
-  if (!ports) return std::unexpected{ports.error()};
-  std::vector<LocalNode> nodes;
-  for (u32 i = 0; i < options.nodes; ++i) {
-    const std::string base = options.directory + "/node" + std::to_string(i + 1);
-    LocalNode node;
-    node.id = NodeId{i + 1};
-    node.port = (*ports)[i];
-    node.peer_port = (*ports)[options.nodes + i];
-    node.config = base + ".yml";
-    node.log = base + ".log";
-    node.data = base;
-    node.journal = base + ".journal";
+  LocalCluster cluster{options, std::move(*lock)};
+  std::vector<LocalNode>& nodes = cluster.nodes_;
+  for (;;) {
+    LocalNode node = node_in(options.directory, nodes.size() + 1);
+    if (nodes.size() >= options.nodes && !has_joined(node)) break;
     nodes.push_back(std::move(node));
   }
-  const u64 cluster = cluster_id(options, nodes.front());
-  for (const auto& node : nodes) {
-    if (auto written = write_config(options, cluster, nodes, node); !written) {
-      return std::unexpected{written.error()};
+  if (auto taken = cluster.take_ports(); !taken) return std::unexpected{taken.error()};
+  cluster.cluster_id_ = cluster_id(options, nodes.front());
+  // Once the members have changed, `peers` no longer names the founders.
+  const bool changed = std::ranges::any_of(
+      nodes, [](const LocalNode& node) { return node.removed || has_joined(node); });
+  const auto member = std::ranges::find(nodes, false, &LocalNode::removed);
+  for (LocalNode& node : nodes) {
+    node.joins = changed && member != nodes.end();
+    auto written = cluster.write_config(node, node.joins ? member->port : u16{0});
+    if (!written) return std::unexpected{written.error()};
+  }
+  return cluster;
+}
+
+std::expected<void, Failure> LocalCluster::take_port(u16& port) {
+  auto held = hold_port(ports_.empty() ? options_.first_port : ports_.back().port);
+  if (!held) return std::unexpected{held.error()};
+  port = held->port;
+  ports_.push_back(std::move(*held));
+  return {};
+}
+
+std::expected<void, Failure> LocalCluster::take_ports() {
+  for (LocalNode& node : nodes_) {
+    if (auto taken = take_port(node.port); !taken) return taken;
+    const u32 wanted = options_.first_port + node.id.value - 1;
+    if (options_.exact_ports && node.port != wanted) {
+      return std::unexpected{Failure{"port " + std::to_string(wanted) + " is in use"}};
     }
   }
-  return LocalCluster{options, std::move(*lock), std::move(nodes)};
+  for (LocalNode& node : nodes_) {
+    if (auto taken = take_port(node.peer_port); !taken) return taken;
+  }
+  return {};
+}
+
+std::expected<void, Failure> LocalCluster::write_config(const LocalNode& node, u16 join_at) const {
+  std::ofstream file{node.config, std::ios::trunc};
+  file << kClusterId << cluster_id_ << "\nnode_id: " << node.id.value << "\npeers:\n";
+  for (const auto& peer : nodes_) {
+    if (peer.removed) continue;
+    file << "  - { id: " << peer.id.value << ", address: 127.0.0.1:" << peer.peer_port
+         << ", clients: 127.0.0.1:" << peer.port << " }\n";
+  }
+  if (node.joins) file << kJoin << "127.0.0.1:" << join_at << "\n";
+  file << "data_dir: " << yaml_quoted(node.data) << "\n";
+  if (options_.journals) file << "journal: " << yaml_quoted(node.journal) << "\n";
+  for (const auto& line : options_.extra_lines) file << line << "\n";
+  file.close();
+  if (!file) return std::unexpected{system_failure("write " + node.config)};
+  return {};
+}
+
+Result<LocalNode*> LocalCluster::add() {
+  LocalNode node = node_in(options_.directory, nodes_.size() + 1);
+  node.joins = true;
+  if (auto taken = take_port(node.port); !taken) return std::unexpected{taken.error()};
+  if (auto taken = take_port(node.peer_port); !taken) return std::unexpected{taken.error()};
+  return &nodes_.emplace_back(std::move(node));
+}
+
+std::expected<void, Failure> LocalCluster::join(LocalNode& node, u16 at) {
+  if (auto written = write_config(node, at); !written) return written;
+  return start(node);
+}
+
+void LocalCluster::retire(LocalNode& node) {
+  node.process.reset();
+  node.removed = true;
+  std::ofstream{node.data + kRemovedMark} << "node " << node.id.value << " was removed\n";
 }
 
 std::expected<void, Failure> LocalCluster::start(LocalNode& node) {
   std::vector<std::string> words{options_.program, "serve", "--config", node.config};
-  if (!std::filesystem::exists(node.data)) words.emplace_back("--bootstrap");
+  if (!node.joins && !std::filesystem::exists(node.data)) words.emplace_back("--bootstrap");
+  words.insert(words.end(), options_.extra_words.begin(), options_.extra_words.end());
   auto process = Process::start(words, node.log);
   if (!process) return std::unexpected{process.error()};
   node.process = std::move(*process);
@@ -136,6 +229,7 @@ std::expected<void, Failure> LocalCluster::start(LocalNode& node) {
 
 std::expected<void, Failure> LocalCluster::start_all() {
   for (auto& node : nodes_) {
+    if (node.removed) continue;
     if (auto started = start(node); !started) return started;
   }
   return {};
@@ -161,6 +255,7 @@ void LocalCluster::remove_files() {
   for (const auto& node : nodes_) {
     std::filesystem::remove(node.config, ignored);
     std::filesystem::remove(node.log, ignored);
+    std::filesystem::remove(node.data + kRemovedMark, ignored);
     for (const char* const end : {"", ".new", ".old", ".1", ".1.old", ".2", ".3"}) {
       std::filesystem::remove(node.journal + end, ignored);
     }
@@ -173,6 +268,10 @@ LocalNode* LocalCluster::find(u64 id) {
     if (node.id.value == id) return &node;
   }
   return nullptr;
+}
+
+std::size_t LocalCluster::majority() const {
+  return static_cast<std::size_t>(std::ranges::count(nodes_, false, &LocalNode::removed)) / 2 + 1;
 }
 
 std::optional<LocalStatus> LocalCluster::status(LocalNode& node, Duration timeout) {
@@ -208,7 +307,7 @@ LocalNode* LocalCluster::wait_for_leader(Duration timeout, const std::function<b
     for (const auto& said : all) {
       if (leader != nullptr && said.leader_id == leader->id.value && said.term == term) ++follow;
     }
-    if (leader != nullptr && follow > nodes_.size() / 2) return leader;
+    if (leader != nullptr && follow >= majority()) return leader;
     ::usleep(20'000);
   }
   return nullptr;

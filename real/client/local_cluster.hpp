@@ -21,6 +21,8 @@ struct LocalOptions {
   u16 first_port = 7001;                 // uses free ports from here on
   std::vector<std::string> extra_lines;  // for every node's configuration
   bool journals = false;                 // whether each node keeps one
+  bool exact_ports = false;              // the first nodes' ports for clients follow first_port
+  std::vector<std::string> extra_words = {};  // for every node's command line
 };
 
 /// The status that a node reports.
@@ -31,14 +33,25 @@ struct LocalStatus {
   u64 applied = 0;
 };
 
+/// A port that was free, and that no other local cluster takes while this object lives. So a node
+/// gets its ports back after a restart, and clusters can start at the same moment.
+struct HeldPort {
+  u16 port = 0;
+  Fd claim;
+};
+/// The first such port from `first` on.
+Result<HeldPort> hold_port(u16 first);
+
 struct LocalNode {
   NodeId id;
   u16 port = 0;
   u16 peer_port = 0;
-  std::string config;   // path
-  std::string log;      // path
-  std::string data;     // path
-  std::string journal;  // path
+  std::string config;    // path
+  std::string log;       // path
+  std::string data;      // path
+  std::string journal;   // path
+  bool joins = false;    // It asks a member for its cluster, and never founds one.
+  bool removed = false;  // from the members
   std::optional<Process> process;
 
   [[nodiscard]] bool running() { return process && process->running(); }
@@ -47,11 +60,18 @@ struct LocalNode {
 class LocalCluster {
  public:
   /// Locks the directory against other clusters and writes the configurations. Starts no node.
+  /// Nodes that were added or removed in this directory before stay so.
   static Result<LocalCluster> make(const LocalOptions& options);
 
   /// Starts a node that is not running. Bootstraps it if it has no data directory yet.
   std::expected<void, Failure> start(LocalNode& node);
   std::expected<void, Failure> start_all();
+  /// A further node, which does not run yet. Earlier references to nodes become invalid.
+  Result<LocalNode*> add();
+  /// Starts a node from add() as a newcomer, which asks the member with the client port `at`.
+  std::expected<void, Failure> join(LocalNode& node, u16 at);
+  /// Kills a node that is no member any more. It never starts again.
+  void retire(LocalNode& node);
   /// Asks all nodes to stop, and kills those that still run after `milliseconds`.
   void stop_all(int milliseconds);
   /// Removes the configurations, the logs and the data.
@@ -65,12 +85,20 @@ class LocalCluster {
 
   std::vector<LocalNode>& nodes() { return nodes_; }
   LocalNode* find(u64 id);
+  /// More than half of the nodes that were not removed.
+  [[nodiscard]] std::size_t majority() const;
 
  private:
-  LocalCluster(LocalOptions options, Fd lock, std::vector<LocalNode> nodes)
-      : options_(std::move(options)), lock_(std::move(lock)), nodes_(std::move(nodes)) {}
+  LocalCluster(LocalOptions options, Fd lock)
+      : options_(std::move(options)), lock_(std::move(lock)) {}
+  std::expected<void, Failure> take_port(u16& port);
+  std::expected<void, Failure> take_ports();
+  [[nodiscard]] std::expected<void, Failure> write_config(const LocalNode& node, u16 join_at) const;
+
   LocalOptions options_;
   Fd lock_;  // on the directory; the kernel releases it when we exit
+  u64 cluster_id_ = 0;
+  std::vector<HeldPort> ports_;
   std::vector<LocalNode> nodes_;
 };
 

@@ -36,30 +36,6 @@ u32 number(u64 value) { return static_cast<u32>(value); }
 
 Answer answer_of(bool granted) { return granted ? Answer::granted : Answer::refused; }
 
-void read_message(Bytes bytes, Event& event) {
-  const wire::FrameKind kind = peek_kind(bytes).value_or(wire::FrameKind{});
-  event.message = place_of(kind);
-  wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
-    if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
-      const auto message = fields_in<raft::AppendEntries>(bytes);
-      if (message) event.entries = static_cast<u8>(std::min<u64>(message->entry_count, UINT8_MAX));
-    } else if constexpr (std::is_same_v<T, raft::AppendEntriesReply>) {
-      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->success);
-    } else if constexpr (requires(T message) { message.vote_granted; }) {
-      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->vote_granted);
-    }
-  });
-}
-
-/// With these, nodes keep each other informed. They belong to no election, write, read or repair.
-bool is_housekeeping(Bytes frame) {
-  constexpr std::array<std::string_view, 9> kNames{"introduction", "directories",  "ping",
-                                                   "room",         "compare",      "compare_reply",
-                                                   "compared",     "acknowledged", "replicates"};
-  return std::ranges::find(kNames, name_of(peek_kind(frame).value_or(wire::FrameKind{}))) !=
-         kNames.end();
-}
-
 Weight weight_of(const StepRecord& record, const Event& event) {
   if ((event.kind & kFault) != 0) return Weight::notable;
   if (event.peer == 0) {
@@ -79,6 +55,54 @@ u8 work_of(const node::Node& node) {
 }
 
 }  // namespace
+
+void read_message(Bytes bytes, Event& event) {
+  const wire::FrameKind kind = peek_kind(bytes).value_or(wire::FrameKind{});
+  event.message = place_of(kind);
+  wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
+    if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
+      const auto message = fields_in<raft::AppendEntries>(bytes);
+      if (message) event.entries = static_cast<u8>(std::min<u64>(message->entry_count, UINT8_MAX));
+    } else if constexpr (std::is_same_v<T, raft::AppendEntriesReply>) {
+      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->success);
+    } else if constexpr (requires(T message) { message.vote_granted; }) {
+      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->vote_granted);
+    }
+  });
+}
+
+bool is_housekeeping(Bytes frame) {
+  constexpr std::array<std::string_view, 9> kNames{"introduction", "directories",  "ping",
+                                                   "room",         "compare",      "compare_reply",
+                                                   "compared",     "acknowledged", "replicates"};
+  return std::ranges::find(kNames, name_of(peek_kind(frame).value_or(wire::FrameKind{}))) !=
+         kNames.end();
+}
+
+std::vector<std::string_view> message_names() {
+  std::vector<std::string_view> names{""};
+  for (const wire::FrameKind kind : wire::kFrameKinds) names.push_back(name_of(kind));
+  return names;
+}
+
+NodeRow row_of(const node::Node& state, story::Standing standing) {
+  NodeRow row;
+  row.standing = static_cast<u8>(standing);
+  row.work = work_of(state);
+  if (const raft::Raft* raft = state.raft()) {
+    row.term = number(raft->hard_state().current_term.value);
+    row.vote = static_cast<u8>(raft->hard_state().voted_for.value);
+    row.leader = static_cast<u8>(raft->leader().value);
+    row.commit = number(raft->commit_index().value);
+    row.first = number(raft->log().first_index().value);
+    row.snapshot = number(state.store().snapshot().value);
+    row.last = number(raft->log().last_index().value);
+    row.applied = number(state.applied_index().value);
+    row.durable = number(state.durable_index().value);
+    row.keys = number(state.replica().records().size());
+  }
+  return row;
+}
 
 void Columns::event(const World& world, const StepRecord& record) {
   Event event{.microseconds = static_cast<u64>(record.at.value) / 1000,
@@ -147,22 +171,8 @@ void Columns::note_files(const World& world, NodeId node) {
 
 void Columns::note_node(const World& world, NodeId node) {
   const story::Actor actor = story::actor_of(world, node);
-  NodeRow row;
-  row.term = number(actor.term.value);
-  row.standing = static_cast<u8>(actor.standing);
-  const node::Node& state = world.node(node);
-  if (const raft::Raft* raft = state.raft()) {
-    row.vote = static_cast<u8>(raft->hard_state().voted_for.value);
-    row.leader = static_cast<u8>(raft->leader().value);
-    row.commit = number(raft->commit_index().value);
-    row.first = number(raft->log().first_index().value);
-    row.snapshot = number(state.store().snapshot().value);
-    row.last = number(raft->log().last_index().value);
-    row.applied = number(state.applied_index().value);
-    row.durable = number(state.durable_index().value);
-    row.keys = number(state.replica().records().size());
-  }
-  if (world.is_up(node)) row.work = work_of(state);
+  NodeRow row = row_of(world.node(node), actor.standing);
+  if (!world.is_up(node)) row.work = 0;
   data_.set_node(node.value, row);
   note_timer(world, node);
 }
@@ -246,9 +256,7 @@ std::string Columns::finish(std::string_view about) {
   }
   data_.set_calls(std::move(calls_));
   static constexpr auto kKinds = names_of(std::type_identity<Happening>{});
-  std::vector<std::string_view> messages{""};
-  for (const wire::FrameKind kind : wire::kFrameKinds) messages.push_back(name_of(kind));
-  return data_.pack(about, {.kinds = kKinds, .messages = messages});
+  return data_.pack(about, {.kinds = kKinds, .messages = message_names()});
 }
 
 }  // namespace snowflk::sim::page

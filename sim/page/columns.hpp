@@ -9,8 +9,18 @@
 #include "sim/page/directory_view.hpp"
 #include "sim/page/page_data.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/story/actor.hpp"
 
 namespace snowflk::sim::page {
+
+// The page of a real cluster uses these four too.
+/// Sets the message, the answer and the entries of `event` from a frame.
+void read_message(Bytes bytes, Event& event);
+/// With these, nodes keep each other informed. They belong to no election, write, read or repair.
+bool is_housekeeping(Bytes frame);
+/// For PageNames::messages.
+std::vector<std::string_view> message_names();
+NodeRow row_of(const node::Node& state, story::Standing standing);
 
 class Columns final : public scenario::Watcher {
  public:

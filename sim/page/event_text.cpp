@@ -81,6 +81,12 @@ std::string text_of_call(const World& world, const StepRecord& record) {
 
 }  // namespace
 
+std::string frame_text(NodeId from, Bytes bytes) {
+  FrameDelivered frame;
+  frame.from = from;
+  return text_of_frame(frame, bytes);
+}
+
 std::string event_title(const StepRecord& record) {
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     const auto kind = peek_kind(record.bytes);

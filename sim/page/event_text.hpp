@@ -11,6 +11,9 @@ class World;
 
 namespace snowflk::sim::page {
 
+/// What a whole message says. May be empty.
+std::string frame_text(NodeId from, Bytes bytes);
+
 /// "append_entries from n1", "disk op finished"
 std::string event_title(const StepRecord& record);
 

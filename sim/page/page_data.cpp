@@ -157,14 +157,14 @@ void PageData::set_node(u32 node, NodeRow row) {
   rows.push_back(row);
 }
 
-void PageData::set_entry(u32 node, u32 index, u32 term) {
+void PageData::set_entry(u32 node, u32 index, u32 term, u32 count) {
   std::vector<LogRow>& rows = logs_[node];
   const bool goes_on = !rows.empty() && rows.back().event == events() && rows.back().term == term &&
                        rows.back().first + rows.back().count == index;
   if (goes_on) {
-    rows.back().count += 1;
+    rows.back().count += count;
   } else {
-    rows.push_back({.event = events(), .first = index, .count = 1, .term = term});
+    rows.push_back({.event = events(), .first = index, .count = count, .term = term});
   }
 }
 

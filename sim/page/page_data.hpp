@@ -134,8 +134,8 @@ class PageData {
 
   /// Adds a row if the state has changed. `row.event` is set to the newest event.
   void set_node(u32 node, NodeRow row);
-  /// The entry at `index` of this node's log has this term from the newest event on.
-  void set_entry(u32 node, u32 index, u32 term);
+  /// `count` entries from `index` on in this node's log have this term from the newest event on.
+  void set_entry(u32 node, u32 index, u32 term, u32 count = 1);
   void set_timer(u32 node, u64 microseconds_left);
   /// `files`: all that the node has now.
   void set_files(u32 node, std::span<const FileSeen> files);

@@ -4,7 +4,6 @@
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim::story {
-namespace {
 
 Standing standing_of(const node::Node& node) {
   if (node.phase() == node::Phase::waiting) return Standing::waiting;
@@ -23,8 +22,6 @@ Standing standing_of(const node::Node& node) {
   }
   return Standing::down;
 }
-
-}  // namespace
 
 std::string_view name_of(Standing standing) {
   switch (standing) {

@@ -28,6 +28,9 @@ enum class Standing : u8 {
 };
 std::string_view name_of(Standing standing);
 
+/// Of a node whose process runs, and which does not refuse.
+Standing standing_of(const node::Node& node);
+
 struct Actor {
   NodeId node;  // nobody: the world, a client or the script
   Standing standing = Standing::down;

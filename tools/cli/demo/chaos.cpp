@@ -2,18 +2,18 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <fstream>
 
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
-#include "core/machine/reply.hpp"
-#include "real/client/resp_client.hpp"
 #include "real/os/clock.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/viewer_page.hpp"
+#include "tools/cli/demo/node_call.hpp"
+#include "tools/cli/server/cluster_view.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -24,8 +24,6 @@ constexpr Duration kAnswerMax = seconds(8);  // longer than a server waits for a
 constexpr Duration kCalmAtEnd = seconds(3);  // in which the clients go on after the last harm
 constexpr std::array<std::string_view, 4> kBreaks{"", "kill", "pause", "cut"};
 constexpr std::array<std::string_view, 4> kMends{"", "restart", "resume", "join"};
-
-void sleep_for(Duration time) { std::this_thread::sleep_for(std::chrono::nanoseconds{time.value}); }
 
 /// As RESP2 writes it.
 std::string text_of(const wire::RespValue& value) {
@@ -43,29 +41,23 @@ std::string text_of(const wire::RespValue& value) {
   return std::string{as_text(bytes)};
 }
 
-/// All errors but one mean that the command had no effect and will have none (docs/run/SERVER.md).
-sim::Outcome outcome_of(const real::Result<wire::RespValue>& said) {
-  if (!said) return sim::Outcome::unknown;
-  if (!said->is_error()) return sim::Outcome::ok;
-  return said->text == machine::kOutcomeUnknownText ? sim::Outcome::unknown : sim::Outcome::failed;
-}
-
 }  // namespace
 
-Chaos::Chaos(u64 seed, Duration lasts, std::vector<u16> ports)
+Chaos::Chaos(u64 seed, Duration lasts, Recording& recording, OrderQueue& orders)
     : seed_(seed),
       lasts_(lasts),
-      ports_(std::move(ports)),
+      recording_(recording),
+      orders_(orders),
+      nodes_(recording.nodes()),
       random_(seed, 0, 0),
-      harms_(ports_.size()),
+      harms_(nodes_.size()),
       counts_(kBreaks.size()),
       keys_(fmt::format("chaos:{:x}:", real::entropy())),
       begun_(real::monotonic_now()) {}
 
 Instant Chaos::now() const { return Instant{(real::monotonic_now() - begun_).value}; }
 
-void Chaos::begin(LivePage& page) {
-  page_ = &page;
+void Chaos::begin() {
   for (unsigned client = 0; client < kClients; ++client) {
     clients_.emplace_back([this, client](const std::stop_token& stop) { ask(stop, client); });
   }
@@ -93,7 +85,7 @@ void Chaos::break_and_mend(const std::stop_token& stop) {
   while (harmed() > 0) mend_one();
   if (!stop.stop_requested()) sleep_for(kCalmAtEnd);
   clients_.clear();
-  page_->order("quit");
+  orders_.put("quit");
 }
 
 void Chaos::break_one() {
@@ -102,13 +94,14 @@ void Chaos::break_one() {
   const auto harm = 1 + random_.below(kBreaks.size() - 1);
   harms_[node] = static_cast<Harm>(harm);
   counts_[harm] += 1;
-  page_->order(fmt::format("{} {}", kBreaks[harm], node + 1));
+  orders_.put(fmt::format("{} {}", kBreaks[harm], nodes_[node].id.value));
 }
 
 void Chaos::mend_one() {
   std::size_t node = random_.below(harms_.size());
   while (harms_[node] == Harm::none) node = (node + 1) % harms_.size();
-  page_->order(fmt::format("{} {}", kMends[static_cast<std::size_t>(harms_[node])], node + 1));
+  orders_.put(
+      fmt::format("{} {}", kMends[static_cast<std::size_t>(harms_[node])], nodes_[node].id.value));
   harms_[node] = Harm::none;
 }
 
@@ -121,8 +114,7 @@ void Chaos::ask(const std::stop_token& stop, unsigned client) {
   for (u64 number = 0; !stop.stop_requested(); ++number) {
     sleep_for(random.between(milliseconds(1), milliseconds(20)));
     if (!connection || random.chance({1, 50})) {
-      const u16 port = ports_[random.below(ports_.size())];
-      auto made = real::RespClient::connect({.host = "127.0.0.1", .port = port}, milliseconds(200));
+      auto made = connect_to_node(nodes_[random.below(nodes_.size())].port);
       if (!made) continue;
       connection.emplace(std::move(*made));
     }
@@ -139,7 +131,7 @@ void Chaos::ask(const std::stop_token& stop, unsigned client) {
       const std::lock_guard lock{mutex_};
       operation = history_.invoke(process, now(), words);
     }
-    const auto said = connection->call(words, kAnswerMax);
+    const auto said = recorded_call(recording_, client, *connection, words, kAnswerMax);
     const sim::Outcome outcome = outcome_of(said);
     {
       const std::lock_guard lock{mutex_};
@@ -175,12 +167,11 @@ Exit Chaos::finish() {
     written = history && write(name + ".ndjson", *history);
     if (written) out.line(fmt::format("what clients saw: {}.ndjson (sim check)", name));
   }
-  if (page_ != nullptr) {
-    const std::string page =
-        page_->as_file("A real cluster that was broken by itself.", repeat, verdict.sentence);
-    written = write(name + ".html", page) && written;
-    if (written) out.line(fmt::format("to look at it: open {}.html", name));
-  }
+  const std::string run = recording_.pack_for_file(
+      "Real nodes were killed, paused and cut off at random while five clients used them.", repeat,
+      verdict.sentence);
+  written = write(name + ".html", page_with(run)) && written;
+  if (written) out.line(fmt::format("to look at it: open {}.html", name));
   u64 unknown = 0;
   for (const sim::Operation& operation : history_.operations()) {
     unknown += operation.outcome == sim::Outcome::ok || operation.outcome == sim::Outcome::failed

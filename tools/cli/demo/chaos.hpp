@@ -1,5 +1,5 @@
-// `snowflk demo --chaos`: breaks a real cluster by itself while clients use it, and checks what
-// they were told.
+// `snowflk demo --chaos`: kills, pauses and cuts off real nodes at random while clients use them,
+// and checks what the clients were told.
 //
 // The seed decides what happens to whom, in which order and after which pauses. What the nodes do
 // meanwhile is up to the machine, so the same seed need not fail again.
@@ -13,21 +13,21 @@
 #include "core/base/prng.hpp"
 #include "sim/base/history.hpp"
 #include "tools/cli/base/exit_codes.hpp"
-#include "tools/cli/demo/live_page.hpp"
+#include "tools/cli/demo/order_queue.hpp"
+#include "tools/cli/demo/recording.hpp"
 
 namespace snowflk::tools {
 
 class Chaos {
  public:
-  /// `ports`: where clients reach the nodes, by id - 1.
-  Chaos(u64 seed, Duration lasts, std::vector<u16> ports);
+  /// It harms the nodes that `recording` has now. Both references must outlive it.
+  Chaos(u64 seed, Duration lasts, Recording& recording, OrderQueue& orders);
   Chaos(const Chaos&) = delete;
   Chaos& operator=(const Chaos&) = delete;
   ~Chaos() = default;
 
-  /// Starts the clients. From now on, `page` gets commands for the demo, the last one "quit". It
-  /// must outlive this object.
-  void begin(LivePage& page);
+  /// Starts the clients. From now on, the demo gets commands, the last one "quit".
+  void begin();
   /// Judges the history, prints the verdict, and writes the page and, after a failure, the history.
   /// An unfinished run is judged as far as it went.
   Exit finish();
@@ -43,13 +43,14 @@ class Chaos {
 
   u64 seed_;
   Duration lasts_;
-  std::vector<u16> ports_;
+  Recording& recording_;
+  OrderQueue& orders_;
+  std::vector<NodeView> nodes_;
   Prng random_;
-  std::vector<Harm> harms_;  // by id - 1
+  std::vector<Harm> harms_;  // of each of nodes_
   std::vector<u64> counts_;  // of each kind of harm
   std::string keys_;         // the beginning of all keys: another run may have left its own
   Instant begun_;
-  LivePage* page_ = nullptr;
   std::mutex mutex_;  // of history_
   sim::History history_;
   std::vector<std::jthread> clients_;

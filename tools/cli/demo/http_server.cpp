@@ -5,12 +5,12 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 
+#include <charconv>
 #include <chrono>
 
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
-#include "real/client/local_cluster.hpp"
 #include "real/net/socket.hpp"
 #include "tools/cli/base/lowered.hpp"
 
@@ -19,7 +19,9 @@ namespace {
 
 constexpr std::size_t kHeadBytesMax = 8192;
 constexpr int kLookForStopMilliseconds = 100;
-/// Only one connection is served at a time, so none may take longer.
+/// A browser opens so many connections to one server.
+constexpr unsigned kHttpThreads = 6;
+/// For reading a request, and again for sending its answer.
 constexpr std::chrono::seconds kRequestTimeout{5};
 
 std::string new_token() {
@@ -35,6 +37,24 @@ std::string_view take(std::string_view& rest, std::string_view end) {
   const std::string_view taken = rest.substr(0, at);
   rest.remove_prefix(at == rest.npos ? rest.size() : at + end.size());
   return taken;
+}
+
+/// Nothing: a % is not followed by two hexadecimal digits.
+std::optional<std::string> percent_decoded(std::string_view text) {
+  std::string decoded;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] != '%') {
+      decoded += text[at] == '+' ? ' ' : text[at];
+      continue;
+    }
+    const std::string_view digits = text.substr(at + 1, 2);
+    u8 byte = 0;
+    const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
+    if (read.ptr - digits.data() != 2) return std::nullopt;
+    decoded += static_cast<char>(byte);
+    at += 2;
+  }
+  return decoded;
 }
 
 std::string_view reason_of(int status) {
@@ -69,7 +89,9 @@ std::optional<HttpRequest> parse_http(std::string_view head) {
   while (!target.empty()) {
     std::string_view pair = take(target, "&");
     const std::string name{take(pair, "=")};
-    request.query[name] = pair;
+    auto value = percent_decoded(pair);
+    if (!value) return std::nullopt;
+    request.query[name] = std::move(*value);
   }
   while (!head.empty()) {
     std::string_view line = take(head, "\r\n");
@@ -99,24 +121,32 @@ std::optional<HttpResponse> refused(const HttpRequest& request, std::string_view
 }
 
 real::Result<std::unique_ptr<HttpServer>> HttpServer::start(u16 first_port, Answer answer) {
-  const auto ports = real::free_ports(first_port, 1);
-  if (!ports) return std::unexpected{ports.error()};
-  const auto endpoints = real::Endpoint::find({.host = "127.0.0.1", .port = ports->front()});
+  auto held = real::hold_port(first_port);
+  if (!held) return std::unexpected{held.error()};
+  const auto endpoints = real::Endpoint::find({.host = "127.0.0.1", .port = held->port});
   if (!endpoints) return std::unexpected{endpoints.error()};
   auto listener = endpoints->front().listen();
   if (!listener) {
     return std::unexpected{real::system_failure("listen for the page", listener.error())};
   }
   return std::unique_ptr<HttpServer>(
-      new HttpServer(std::move(*listener), ports->front(), std::move(answer)));
+      new HttpServer(std::move(*listener), std::move(*held), std::move(answer)));
 }
 
-HttpServer::HttpServer(real::Fd listener, u16 port, Answer answer)
-    : listener_(std::move(listener)),
-      host_(fmt::format("127.0.0.1:{}", port)),
+HttpServer::HttpServer(real::Fd listener, real::HeldPort port, Answer answer)
+    : port_(std::move(port)),
+      listener_(std::move(listener)),
+      host_(fmt::format("127.0.0.1:{}", port_.port)),
       token_(new_token()),
-      answer_(std::move(answer)),
-      thread_([this](const std::stop_token& stop) { serve(stop); }) {}
+      answer_(std::move(answer)) {
+  for (unsigned count = 0; count < kHttpThreads; ++count) {
+    threads_.emplace_back([this](const std::stop_token& stop) { serve(stop); });
+  }
+}
+
+HttpServer::~HttpServer() {
+  for (std::jthread& thread : threads_) thread.request_stop();
+}
 
 void HttpServer::serve(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
@@ -132,7 +162,7 @@ void HttpServer::serve(const std::stop_token& stop) {
 }
 
 void HttpServer::talk(int connection) const {
-  const Clock::time_point end = Clock::now() + kRequestTimeout;
+  Clock::time_point end = Clock::now() + kRequestTimeout;
   std::string head;
   char buffer[2048];
   while (head.find("\r\n\r\n") == head.npos) {
@@ -146,6 +176,7 @@ void HttpServer::talk(int connection) const {
     const auto refusal = refused(*request, host_, token_);
     response = refusal ? *refusal : answer_(*request);
   }
+  end = Clock::now() + kRequestTimeout;
   send_all(
       connection,
       fmt::format("HTTP/1.1 {} {}\r\nContent-Type: {}\r\nContent-Length: {}\r\n"

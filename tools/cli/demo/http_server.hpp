@@ -1,8 +1,8 @@
 // Answers a browser on this machine, for the live page of `snowflk demo`.
 //
-// It listens on 127.0.0.1 alone and takes one small request at a time. Any website could make the
-// browser send requests here. So each must name this server as its host, must come from no other
-// origin, and must have the token, which only the printed address has.
+// It listens on 127.0.0.1 alone and takes a few small requests at a time. Any website could make
+// the browser send requests here. So each must name this server as its host, must come from no
+// other origin, and must have the token, which only the printed address has.
 #pragma once
 
 #include <functional>
@@ -11,16 +11,17 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <vector>
 
 #include "core/base/types.hpp"
-#include "real/os/fd.hpp"
+#include "real/client/local_cluster.hpp"
 
 namespace snowflk::tools {
 
 struct HttpRequest {
   std::string method;
   std::string path;                          // "/run"
-  std::map<std::string, std::string> query;  // as sent: nothing is decoded
+  std::map<std::string, std::string> query;  // with %XX and + decoded
   std::string host;
   std::string origin;  // empty: the browser sent none
 };
@@ -41,27 +42,28 @@ std::optional<HttpResponse> refused(const HttpRequest& request, std::string_view
 class HttpServer {
  public:
   using Answer = std::function<HttpResponse(const HttpRequest&)>;
-  /// Takes the first free port from `first_port` on. `answer` is called from another thread, and
+  /// Takes the first free port from `first_port` on. `answer` is called from several threads, and
   /// only for requests that are not refused.
   static real::Result<std::unique_ptr<HttpServer>> start(u16 first_port, Answer answer);
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
-  /// Waits for the request that is being answered.
-  ~HttpServer() = default;
+  /// Waits for the requests that are being answered.
+  ~HttpServer();
 
   /// With the token.
   [[nodiscard]] std::string address() const { return "http://" + host_ + "/?token=" + token_; }
 
  private:
-  HttpServer(real::Fd listener, u16 port, Answer answer);
+  HttpServer(real::Fd listener, real::HeldPort port, Answer answer);
   void serve(const std::stop_token& stop);
   void talk(int connection) const;
 
+  real::HeldPort port_;
   real::Fd listener_;
   std::string host_;
   std::string token_;
   Answer answer_;
-  std::jthread thread_;  // the last member: it uses the others
+  std::vector<std::jthread> threads_;  // the last member: they use the others
 };
 
 }  // namespace snowflk::tools

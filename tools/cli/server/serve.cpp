@@ -26,6 +26,7 @@
 #include "tools/cli/server/join.hpp"
 #include "tools/cli/server/journal_file.hpp"
 #include "tools/cli/server/server_signals.hpp"
+#include "tools/cli/server/step_sampler.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -38,6 +39,7 @@ struct ServeOptions {
   std::string file;
   bool bootstrap = false;
   bool trusts_state = false;
+  int samples = -1;                // a descriptor
   std::vector<std::string> flags;  // one for each key, in the order of the table
   std::vector<CLI::Option*> given;
 };
@@ -118,20 +120,22 @@ Exit exit_of(node::HaltKind kind) {
   return Exit::assertion;
 }
 
-real::Result<std::unique_ptr<real::Server>> start_server(real::Config config, int signals) {
+real::Result<std::unique_ptr<real::Server>> start_server(real::Config config, int signals,
+                                                         int samples) {
   const auto descriptors = real::reserve_descriptors(config.limits);
   if (!descriptors) return std::unexpected{descriptors.error()};
-  std::unique_ptr<JournalFile> journal;
+  std::unique_ptr<real::StepWatcher> watcher;
   if (!config.journal.empty()) {
-    journal = std::make_unique<JournalFile>(config.journal, config.journal_bytes, config.options);
+    watcher = std::make_unique<JournalFile>(config.journal, config.journal_bytes, config.options);
   }
+  if (samples >= 0) watcher = std::make_unique<StepSampler>(samples, std::move(watcher));
   const auto on_signal = [signals, may_cut = config.cut_signals](real::Server& server) {
     on_server_signal(signals, may_cut, server);
   };
   return real::Server::start(std::move(config), {.descriptors = *descriptors,
                                                  .control = signals,
                                                  .on_control = on_signal,
-                                                 .watcher = std::move(journal)});
+                                                 .watcher = std::move(watcher)});
 }
 
 Exit serve(const ServeOptions& options) {
@@ -153,8 +157,8 @@ Exit serve(const ServeOptions& options) {
   }
   real::start_log(config.log_level, config.options.self);
   const auto signals = take_server_signals();
-  const auto server =
-      signals ? start_server(std::move(config), signals->get()) : std::unexpected{signals.error()};
+  const auto server = signals ? start_server(std::move(config), signals->get(), options.samples)
+                              : std::unexpected{signals.error()};
   if (!server) return refuse_for(server.error());
   time_user_code();
   const real::ServerEnd end = (*server)->run();
@@ -178,6 +182,7 @@ void add_serve(CLI::App& root, Action& action) {
   command.add_flag("--trust-state", options->trusts_state,
                    "End the doubt about this node's state, so that it sends its snapshot although "
                    "no majority has confirmed that state");
+  command.add_option(kSamplesFlag, options->samples)->group("");  // Only the demo gives it.
   options->flags.resize(real::keys().size());
   for (std::size_t i = 0; i < real::keys().size(); ++i) {
     const auto& key = real::keys()[i];

@@ -2,7 +2,7 @@
 import { byId, element } from './dom.ts';
 import { frame } from './frame.ts';
 import { keyNamed } from './keys.ts';
-import { Controls, fetchRun, follow } from './live.ts';
+import { startLive } from './live/live.ts';
 import { Unreadable, unpack, type Run } from './run.ts';
 import { Viewer } from './viewer.ts';
 
@@ -40,7 +40,7 @@ async function take(file: File | undefined): Promise<void> {
 }
 
 /** `second`: another run in this page, to which the reader can change, and back. */
-function show(run: Run, second?: Run): void {
+function show(run: Run, second?: Run): Viewer {
   const press = (name: string) => viewer && keyNamed(name).act(viewer);
   byId('page').replaceChildren(...frame(run, press, second));
   document.title = run.head.live ? 'snowflk demo' : (run.head.lesson?.title ?? run.title);
@@ -51,28 +51,9 @@ function show(run: Run, second?: Run): void {
     history.replaceState(null, '', '#'); // It leads to an event of the other run.
     show(next, run);
   };
-  setViewer(new Viewer(run, second && (() => changeTo(second))));
-}
-
-function setViewer(next: Viewer): void {
-  viewer = next;
+  viewer = new Viewer(run, second && (() => changeTo(second)));
   Object.assign(window, { snowflk: viewer }); // for tests
-}
-
-/** The page that `snowflk demo` serves. */
-async function showLive(): Promise<void> {
-  let run = await fetchRun();
-  for (; run.events === 0; run = await fetchRun()) await new Promise((go) => setTimeout(go, 100));
-  show(run);
-  const controls = new Controls((text) => viewer?.say(text));
-  byId('side').append(controls.place);
-  controls.update(run);
-  const update = (next: Run) => {
-    if (next.events === viewer?.run.events) return;
-    viewer?.replaceRun(next);
-    controls.update(next);
-  };
-  await follow(update, () => viewer?.say('The demo has ended.'));
+  return viewer;
 }
 
 /** What the program has put into this element; empty: nothing. */
@@ -86,7 +67,7 @@ function takeText(id: string): string {
 async function begin(): Promise<void> {
   const packed = takeText('run');
   const second = takeText('second');
-  if (packed === '' && location.protocol === 'http:') return showLive();
+  if (packed === '' && location.protocol === 'http:') return startLive(show);
   if (packed === '') {
     const how = 'snowflk sim run FILE --page run.html';
     throw new Unreadable(`This page has no run. Write one with: ${how}`);

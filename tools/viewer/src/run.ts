@@ -31,6 +31,7 @@ interface Head {
   events: number;
   nodes: number;
   live?: boolean; // of a real cluster, which goes on
+  begins?: number; // microseconds. A real cluster keeps only its newest events.
   story: string;
   lesson?: Lesson;
   run: Outcome;
@@ -95,14 +96,15 @@ export class Run {
     private readonly columns: Record<string, Numbers>,
   ) {
     const { cause, us } = columns as { cause: Uint32Array; us: Uint32Array };
-    let last = 0;
+    const begins = head.begins ?? 0;
+    let last = begins;
     for (let event = 1; event <= head.events; ++event) {
       last += us[event];
       if (cause[event] !== 0) cause[event] = event - cause[event];
     }
     // Most runs last less than 71 minutes, so their times fit into the column that was read.
     const time = last < 2 ** 32 ? us : new Float64Array(us.length);
-    for (let event = 1, at = 0; event <= head.events; ++event) time[event] = at += us[event];
+    for (let event = 1, at = begins; event <= head.events; ++event) time[event] = at += us[event];
     this.time = time;
     this.cause = cause;
     this.node = columns.node as Uint8Array;

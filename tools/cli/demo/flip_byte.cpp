@@ -1,0 +1,78 @@
+#include "tools/cli/demo/flip_byte.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "tools/cli/data/data_directory.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// The last byte of the first payload in an intact batch; nothing: it has no payload.
+std::optional<FlippedByte> payload_byte_of(const bitcask::SegmentScan& scan,
+                                           const bitcask::Piece& piece) {
+  const bitcask::BatchHeader& header = piece.header;
+  const u64 payloads =
+      piece.offset + bitcask::shape_of_units(piece.bytes / bitcask::kUnitBytes).body_offset() +
+      header.count * bitcask::kEntryRowBytes + header.derived_count * bitcask::kDerivedRowBytes;
+  for (u32 at = 0; at < header.count; ++at) {
+    const u32 size = scan.entries[piece.entries_at + at].size;
+    if (size == 0) continue;
+    return FlippedByte{.file = {bitcask::FileKind::segment, scan.header.segment},
+                       .offset = payloads + size - 1,
+                       .index = header.first_index + at};
+  }
+  return std::nullopt;
+}
+
+/// The newest entry that a later batch calls committed and durable.
+std::optional<FlippedByte> choose_byte(const bitcask::Recovery& recovery) {
+  std::optional<FlippedByte> chosen;
+  u64 commit = 0;
+  for (const bitcask::SegmentScan& scan : recovery.scans()) {
+    for (const bitcask::Piece& piece : scan.pieces) {
+      if (piece.headed()) commit = std::max(commit, piece.header.commit);
+    }
+  }
+  for (const bitcask::SegmentScan& scan : recovery.scans()) {
+    for (const bitcask::Piece& piece : scan.pieces) {
+      if (!piece.headed() || piece.body != bitcask::PieceBody::intact) continue;
+      const auto byte = payload_byte_of(scan, piece);
+      if (byte && byte->index <= commit) chosen = byte;
+    }
+  }
+  return chosen;
+}
+
+}  // namespace
+
+real::Result<FlippedByte> flip_byte_of_log(const std::string& directory) {
+  auto opened = DataDirectory::open(directory);
+  if (!opened) return std::unexpected{real::Failure{opened.error().sentence}};
+  const bitcask::Recovery recovery = opened->recover();
+  if (recovery.step() != bitcask::RecoveryStep::done) {
+    return std::unexpected{real::Failure{"its log is damaged already; restart it"}};
+  }
+  const auto byte = choose_byte(recovery);
+  if (!byte) {
+    return std::unexpected{
+        real::Failure{"its log has no committed command yet; restart it, and write two keys"}};
+  }
+  const std::string path = directory + "/" + bitcask::file_name(byte->file);
+  const real::Fd file{::open(path.c_str(), O_RDWR | O_CLOEXEC)};
+  const auto offset = static_cast<off_t>(byte->offset);
+  u8 value = 0;
+  if (!file.open() || ::pread(file.get(), &value, 1, offset) != 1) {
+    return std::unexpected{real::system_failure("read " + path)};
+  }
+  value = static_cast<u8>(~value);
+  if (::pwrite(file.get(), &value, 1, offset) != 1) {
+    return std::unexpected{real::system_failure("write " + path)};
+  }
+  return *byte;
+}
+
+}  // namespace snowflk::tools

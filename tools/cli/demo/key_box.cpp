@@ -1,0 +1,99 @@
+#include "tools/cli/demo/key_box.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "real/os/clock.hpp"
+#include "tools/cli/server/cluster_view.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr Duration kBoxPatience = seconds(6);  // longer than a server waits for an outcome
+constexpr Duration kValuePatience = seconds(1);
+/// Under a load a node's state changes all the time. Its reads must not drown the other messages.
+constexpr Duration kValueGap = seconds(1);
+constexpr Duration kValueLook = milliseconds(50);
+constexpr std::size_t kValueBytesShown = 1024;
+constexpr u32 kBoxClient = 2;
+
+KeyBox::Said said_in(const NodeAnswer& answer) {
+  KeyBox::Said said{.outcome = outcome_of(answer)};
+  if (!answer) {
+    said.text = answer.error().text;
+  } else if (answer->kind != wire::RespValue::Kind::null) {
+    said.text = answer->text.substr(0, kValueBytesShown);
+    if (answer->text.size() > kValueBytesShown) *said.text += "...";
+  }
+  return said;
+}
+
+KeyBox::Said value_at(u16 port, const std::string& key) {
+  auto connection = connect_to_node(port);
+  if (!connection) return {.outcome = sim::Outcome::failed, .text = connection.error().text};
+  return said_in(connection->call({"GET", key}, kValuePatience));
+}
+
+}  // namespace
+
+KeyBox::KeyBox(Recording& recording, Witness& witness) : recording_(recording), witness_(witness) {}
+
+KeyBox::~KeyBox() {
+  for (auto& [node, reader] : readers_) reader.request_stop();
+}
+
+KeyBox::Said KeyBox::ask(const NodeView& node, const std::string& key,
+                         const std::optional<std::string>& value) {
+  auto connection = connect_to_node(node.port);
+  if (!connection) return {.outcome = sim::Outcome::failed, .text = connection.error().text};
+  std::vector<std::string_view> words{value ? "SET" : "GET", key};
+  if (value) {
+    words.emplace_back(*value);
+    witness_.expect(key, std::nullopt);
+  }
+  Said said = said_in(recorded_call(recording_, kBoxClient, *connection, words, kBoxPatience));
+  if (value && said.outcome == sim::Outcome::ok) witness_.expect(key, value);
+  const std::lock_guard lock{mutex_};
+  if (values_.key != key) values_ = {.key = key, .by_node = {}};
+  asks_ += 1;
+  for (u32 id = 1; id <= kDemoNodesMax && !readers_.contains(id); ++id) {
+    readers_[id] =
+        std::jthread{[this, id](const std::stop_token& stop) { keep_reading(stop, {id}); }};
+  }
+  return said;
+}
+
+KeyBox::Values KeyBox::values() const {
+  const std::lock_guard lock{mutex_};
+  return values_;
+}
+
+/// Reads the key at one node whenever its answer may have changed.
+void KeyBox::keep_reading(const std::stop_token& stop, NodeId id) {
+  NodeView read;  // the node before the last read
+  u64 read_asks = 0;
+  bool answered = false;
+  for (Instant next = kLongAgo; !stop.stop_requested(); sleep_for(kValueLook)) {
+    const std::vector<NodeView> nodes = recording_.nodes();
+    const auto node = std::ranges::find(nodes, id, &NodeView::id);
+    if (node == nodes.end()) continue;
+    std::unique_lock lock{mutex_};
+    const bool may_differ = (*node != read || !answered) && real::monotonic_now() >= next;
+    if (node->stands_still()) {
+      values_.by_node.erase(id.value);
+      answered = false;
+    } else if (asks_ != read_asks || may_differ) {
+      read = *node;
+      read_asks = asks_;
+      next = real::monotonic_now() + kValueGap;
+      const std::string key = values_.key.value_or("");
+      lock.unlock();
+      const Said said = value_at(node->port, key);
+      answered = said.outcome == sim::Outcome::ok;
+      lock.lock();
+      if (values_.key == key) values_.by_node[id.value] = said;
+    }
+  }
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,149 @@
+#include "tools/cli/demo/moments.hpp"
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+
+#include <fmt/format.h>
+
+#include "sim/page/columns.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr std::array<std::string_view, 8> kMomentKinds{
+    "process", "network", "disk", "step", "sends", "invoked", "returned", "time passes"};
+
+/// Fills the columns of a page with what each moment changes.
+class MomentColumns {
+ public:
+  MomentColumns(u32 nodes, u64 begins) : data_(nodes), shown_(nodes + 1), begins_(begins) {}
+
+  void add(const Moment& moment);
+  /// At the newest event.
+  void show(u32 node, const NodeState& state);
+  std::string pack(std::string_view about);
+
+ private:
+  void show_log(u32 node, const NodeState& state);
+  void show_files(u32 node, const Stored& stored);
+  void show_cuts();
+
+  sim::page::PageData data_;
+  std::vector<std::optional<NodeState>> shown_;  // by node id
+  std::map<u64, sim::page::CallRow> calls_;
+  u64 begins_;
+  u64 now_ = 0;
+};
+
+void MomentColumns::add(const Moment& moment) {
+  sim::page::Event event = moment.event;
+  now_ = event.microseconds;
+  event.microseconds -= begins_;
+  if (event.peer != 0) {
+    // Frames are sampled where they arrive. On the loopback, that is when they are sent.
+    data_.add({.microseconds = event.microseconds,
+               .node = event.peer,
+               .kind = static_cast<u8>(MomentKind::sent),
+               .weight = sim::page::Weight::routine});
+    event.before = 1;
+  }
+  const u32 number = data_.add(event);
+  if (moment.call == 0) return;
+  if (moment.outcome == sim::Outcome::pending) {
+    calls_[moment.call] = {.invoked = number, .client = moment.client};
+  } else if (const auto call = calls_.find(moment.call); call != calls_.end()) {
+    call->second.returned = number;
+    call->second.outcome = static_cast<u8>(moment.outcome);
+  }
+}
+
+void MomentColumns::show(u32 node, const NodeState& state) {
+  std::optional<NodeState>& shown = shown_[node];
+  data_.set_node(node, state.row);
+  show_log(node, state);
+  if (!shown || shown->election != state.election) {
+    data_.set_timer(node, state.election > now_ ? state.election - now_ : 0);
+  }
+  if (!shown || shown->stored != state.stored) show_files(node, *state.stored);
+  const bool links_change = !shown || shown->cut_off != state.cut_off;
+  shown = state;
+  if (links_change) show_cuts();
+}
+
+void MomentColumns::show_log(u32 node, const NodeState& state) {
+  const std::optional<NodeState>& shown = shown_[node];
+  const u32 known = shown && shown->stored == state.stored ? shown->row.last : 0;
+  u32 last = state.row.last;
+  for (const TermStart& start : state.stored->terms) {
+    const u32 first = std::max(start.first, known + 1);
+    if (first <= last) data_.set_entry(node, first, start.term, last - first + 1);
+    last = std::min(last, start.first - 1);
+  }
+}
+
+void MomentColumns::show_files(u32 node, const Stored& stored) {
+  std::vector<sim::page::FileSeen> files;
+  files.reserve(stored.files.size());
+  for (const bitcask::FileId file : stored.files) {
+    files.push_back({.name = bitcask::file_name(file), .damaged = stored.damaged == file});
+  }
+  data_.set_files(node, files);
+}
+
+void MomentColumns::show_cuts() {
+  for (u32 from = 1; from < shown_.size(); ++from) {
+    u32 to = 0;
+    for (u32 other = 1; other < shown_.size(); ++other) {
+      if (other == from || !shown_[from] || !shown_[other]) continue;
+      if (shown_[from]->cut_off || shown_[other]->cut_off) to |= 1U << (other - 1);
+    }
+    data_.set_cut(from, static_cast<u16>(to));
+  }
+}
+
+std::string MomentColumns::pack(std::string_view about) {
+  const auto rows = calls_ | std::views::values;
+  data_.set_calls({rows.begin(), rows.end()});
+  return data_.pack(about, {.kinds = kMomentKinds, .messages = sim::page::message_names()});
+}
+
+}  // namespace
+
+void Moments::Past::pass(const Moment& moment) {
+  if (moment.state) states[moment.event.node] = moment.state;
+}
+
+void Moments::add(Moment moment) {
+  moments_.push_back(std::move(moment));
+  if (moments_.size() <= most_) return;
+  past_.pass(moments_.front());
+  moments_.pop_front();
+}
+
+std::string Moments::pack(std::size_t count, std::string_view about) const {
+  const std::size_t first = moments_.size() - std::min(count, moments_.size());
+  Past past = past_;
+  u32 nodes = 1;
+  for (std::size_t at = 0; at < moments_.size(); ++at) {
+    if (at < first) past.pass(moments_[at]);
+    nodes = std::max<u32>({nodes, moments_[at].event.node, moments_[at].event.peer});
+  }
+  for (u32 node = 1; node <= kDemoNodesMax; ++node) {
+    if (past.states[node]) nodes = std::max(nodes, node);
+  }
+  const u64 begins = moments_.empty() ? 0 : moments_[first].event.microseconds;
+  MomentColumns columns{nodes, begins};
+  for (std::size_t at = first; at < moments_.size(); ++at) {
+    const Moment& moment = moments_[at];
+    columns.add(moment);
+    for (u32 node = 1; at == first && node <= nodes; ++node) {
+      const std::optional<NodeState>& state = past.states[node];
+      if (state) columns.show(node, *state);
+    }
+    if (moment.state) columns.show(moment.event.node, *moment.state);
+  }
+  return columns.pack(fmt::format(R"({},"begins":{})", about, begins));
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,70 @@
+// The newest events of a real cluster, each with the state of its node, and their form for the
+// page.
+#pragma once
+
+#include <array>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/base/history.hpp"
+#include "sim/page/page_data.hpp"
+#include "tools/cli/server/step_sampler.hpp"
+
+namespace snowflk::tools {
+
+/// The page has room for the nodes with numbers up to this one.
+inline constexpr u32 kDemoNodesMax = 9;
+
+enum class MomentKind : u8 { process, network, disk, step, sent, invoked, returned, clock };
+
+/// What a node has on its disk. It changes seldom, so moments share it.
+struct Stored {
+  std::vector<TermStart> terms;  // the newest first
+  std::vector<bitcask::FileId> files;
+  std::optional<bitcask::FileId> damaged;
+  friend bool operator==(const Stored&, const Stored&) = default;
+};
+
+struct NodeState {
+  sim::page::NodeRow row;
+  u64 election = 0;  // when its timer runs out, in microseconds like events; 0: it does not run
+  bool cut_off = false;
+  std::shared_ptr<const Stored> stored = std::make_shared<Stored>();
+};
+
+struct Moment {
+  sim::page::Event event;
+  std::optional<NodeState> state{};  // of the event's node
+  // Of a client's call:
+  u64 call = 0;
+  u32 client = 0;
+  sim::Outcome outcome = sim::Outcome::pending;
+};
+
+class Moments {
+ public:
+  explicit Moments(std::size_t most) : most_(most) {}
+
+  /// Drops the oldest one if there are too many. REQUIRES: its time is not before that of the last.
+  void add(Moment moment);
+  /// PageData::pack() of the last `count` moments. Times count from the first of them, and `about`
+  /// gets that time as the member `begins`.
+  [[nodiscard]] std::string pack(std::size_t count, std::string_view about) const;
+
+ private:
+  /// The cluster before some moment.
+  struct Past {
+    std::array<std::optional<NodeState>, kDemoNodesMax + 1> states;  // by node id
+    void pass(const Moment& moment);
+  };
+
+  std::size_t most_;
+  Past past_;
+  std::deque<Moment> moments_;
+};
+
+}  // namespace snowflk::tools

@@ -1,0 +1,79 @@
+// What the demo does to its nodes. Each action is printed, recorded and announced on the page.
+//
+// A transfer and a change of the members are `snowflk member` in a child process, one at a time, so
+// the demo takes other commands meanwhile.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "real/client/local_cluster.hpp"
+#include "tools/cli/demo/teller.hpp"
+
+namespace snowflk::tools {
+
+class NodeActions {
+ public:
+  /// The references must outlive it. `program`: the path of this program.
+  NodeActions(real::LocalCluster& cluster, Recording& recording, Witness& witness, Teller& teller,
+              std::string program, const std::string& directory);
+  NodeActions(const NodeActions&) = delete;
+  NodeActions& operator=(const NodeActions&) = delete;
+  ~NodeActions();
+
+  /// Whether `word` is an action on one node: "kill".
+  static bool knows(std::string_view word);
+  /// REQUIRES: knows(word).
+  void act(std::string_view word, real::LocalNode& node);
+  void add_member();
+  /// Reports each child process that has ended since the last call.
+  void look_at_children();
+
+ private:
+  using Act = void (NodeActions::*)(real::LocalNode&);
+  enum class Needs : u8 { nothing, running, down };
+  struct Action {
+    std::string_view word;
+    Needs needs;
+    Act act;
+  };
+  struct Change {
+    std::string_view verb;  // of `snowflk member`
+    NodeId node;
+    unsigned tries = 1;
+    std::optional<real::Process> process{};
+  };
+  static const Action* action_named(std::string_view word);
+
+  void kill(real::LocalNode& node);
+  void restart(real::LocalNode& node);
+  void pause(real::LocalNode& node);
+  void resume(real::LocalNode& node);
+  void cut(real::LocalNode& node);
+  void join(real::LocalNode& node);
+  void flip(real::LocalNode& node);
+  void transfer(real::LocalNode& node);
+  void remove(real::LocalNode& node);
+
+  [[nodiscard]] std::optional<NodeView> member_to_ask() const;
+  bool may_change();
+  real::LocalNode* newcomer();
+  void begin(Change change);
+  void end(Change change, real::ProcessEnd how);
+  void note(real::LocalNode& node, Deed deed, const std::string& phrase);
+  void tell(std::string_view event, real::LocalNode& node, const std::string& phrase,
+            const std::string& advice = {});
+  void refuse(const std::string& sentence);
+
+  real::LocalCluster& cluster_;
+  Recording& recording_;
+  Witness& witness_;
+  Teller& teller_;
+  std::string program_;
+  std::string change_log_;
+  std::optional<Change> change_;
+  NodeId added_;  // the last newcomer that has become a voter
+};
+
+}  // namespace snowflk::tools

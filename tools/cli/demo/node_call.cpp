@@ -1,0 +1,36 @@
+#include "tools/cli/demo/node_call.hpp"
+
+#include "core/machine/reply.hpp"
+#include "sim/base/command_text.hpp"
+
+namespace snowflk::tools {
+
+real::Result<real::RespClient> connect_to_node(u16 port) {
+  return real::RespClient::connect({.host = "127.0.0.1", .port = port}, milliseconds(200));
+}
+
+/// All errors but one mean that the command had no effect and will have none (docs/run/SERVER.md).
+sim::Outcome outcome_of(const NodeAnswer& answer) {
+  if (!answer) return sim::Outcome::unknown;
+  if (!answer->is_error()) return sim::Outcome::ok;
+  return answer->text == machine::kOutcomeUnknownText ? sim::Outcome::unknown
+                                                      : sim::Outcome::failed;
+}
+
+NodeAnswer recorded_call(Recording& recording, u32 client, real::RespClient& connection,
+                         std::span<const std::string_view> words, Duration timeout) {
+  constexpr std::size_t kAnswerShown = 60;
+  std::string command;
+  for (const std::string_view word : words) {
+    if (!command.empty()) command += ' ';
+    sim::append_value(command, word);
+  }
+  const u64 call = recording.begin_call(client, command);
+  NodeAnswer answer = connection.call(words, timeout);
+  std::string said = answer ? wire::to_text(*answer) : answer.error().text;
+  if (said.size() > kAnswerShown) said.replace(kAnswerShown, said.npos, "...");
+  recording.end_call(call, outcome_of(answer), command + ": " + said);
+  return answer;
+}
+
+}  // namespace snowflk::tools

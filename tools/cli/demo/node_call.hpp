@@ -1,0 +1,23 @@
+// How the clients of the demo call a node, and what an answer means.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "real/client/resp_client.hpp"
+#include "tools/cli/demo/recording.hpp"
+
+namespace snowflk::tools {
+
+using NodeAnswer = real::Result<wire::RespValue>;
+
+/// `port`: on the loopback.
+real::Result<real::RespClient> connect_to_node(u16 port);
+
+sim::Outcome outcome_of(const NodeAnswer& answer);
+
+/// A call that the page shows in the row `client` of its lane of clients.
+NodeAnswer recorded_call(Recording& recording, u32 client, real::RespClient& connection,
+                         std::span<const std::string_view> words, Duration timeout);
+
+}  // namespace snowflk::tools

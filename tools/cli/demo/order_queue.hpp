@@ -1,0 +1,38 @@
+// Commands for the demo from other threads, as one would type them: "kill 2".
+#pragma once
+
+#include <sys/eventfd.h>
+
+#include <mutex>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "real/os/fd.hpp"
+
+namespace snowflk::tools {
+
+class OrderQueue {
+ public:
+  /// Is readable while commands wait. Negative: the system had no descriptor for it.
+  [[nodiscard]] int wake_up() const { return wake_up_.get(); }
+
+  void put(std::string command) {
+    const std::lock_guard lock{mutex_};
+    commands_.push_back(std::move(command));
+    ::eventfd_write(wake_up_.get(), 1);
+  }
+  std::vector<std::string> take() {
+    const std::lock_guard lock{mutex_};
+    eventfd_t count = 0;
+    ::eventfd_read(wake_up_.get(), &count);
+    return std::exchange(commands_, {});
+  }
+
+ private:
+  real::Fd wake_up_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  std::mutex mutex_;
+  std::vector<std::string> commands_;
+};
+
+}  // namespace snowflk::tools

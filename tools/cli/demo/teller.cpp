@@ -1,0 +1,110 @@
+#include "tools/cli/demo/teller.hpp"
+
+#include <signal.h>
+
+#include <fstream>
+#include <iterator>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+namespace snowflk::tools {
+namespace {
+
+std::string role_of(real::LocalNode& node) {
+  constexpr Duration kStatusPatience = milliseconds(300);
+  if (!node.running()) return "ended";
+  const auto said = real::LocalCluster::status(node, kStatusPatience);
+  if (!said) return "no answer";
+  return said->leader ? "leader" : "follower";
+}
+
+}  // namespace
+
+void Teller::say(const nlohmann::json& object, const std::string& sentence) {
+  const std::lock_guard lock{mutex_};
+  out_.line(as_json_ ? object.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)
+                     : sentence);
+  out_.flush();
+}
+
+void Teller::event(std::string_view name, const std::string& sentence) {
+  say({{"event", name}, {"text", sentence}}, sentence);
+}
+
+void Teller::event(std::string_view name, real::LocalNode& node, const std::string& sentence) {
+  nlohmann::json object{{"event", name}, {"node", node.id.value}, {"text", sentence}};
+  if (node.running()) object["pid"] = node.process->id();
+  say(object, sentence);
+}
+
+void Teller::cluster(real::LocalCluster& cluster, const std::string& directory) {
+  nlohmann::json object{
+      {"event", "status"}, {"directory", directory}, {"nodes", nlohmann::json::array()}};
+  std::string text;
+  for (auto& node : cluster.nodes()) {
+    if (node.removed) continue;
+    const std::string role = role_of(node);
+    const auto pid = node.running() ? node.process->id() : 0;
+    object["nodes"].push_back(nlohmann::json{{"id", node.id.value},
+                                             {"port", node.port},
+                                             {"peer_port", node.peer_port},
+                                             {"role", role},
+                                             {"pid", pid},
+                                             {"log", node.log}});
+    if (!text.empty()) text += '\n';
+    text += fmt::format("node {}  redis-cli -p {}  {:<9}", node.id.value, node.port, role);
+    if (pid != 0) text += fmt::format("  kill -9 {}", pid);
+  }
+  say(object, text);
+}
+
+void Teller::help(const std::string& page, const std::string& directory) {
+  say({{"event", "page"}, {"address", page}},
+      "Watch the cluster, and break it, in a browser: " + page);
+  say({{"event", "help"}, {"directory", directory}},
+      "Kill a node as shown, or type: status, kill N, restart N, pause N, resume N, cut N, join "
+      "N,\n"
+      "transfer N, add, remove N, flip N, load on, load off, quit.\n"
+      "Ctrl-C stops the cluster. Data and logs: " +
+          directory);
+}
+
+void Teller::recovered(const Recovered& recovered) {
+  const std::string sentence = sentence_of(recovered);
+  say({{"event", "recovered"},
+       {"node", recovered.leader.value},
+       {"term", recovered.term},
+       {"silence_ms", recovered.silence.value_or(Duration{}).value / 1'000'000},
+       {"read_back", recovered.checked},
+       {"lost", recovered.lost},
+       {"text", sentence}},
+      sentence);
+}
+
+bool Teller::failed() {
+  const std::lock_guard lock{mutex_};
+  return out_.failed();
+}
+
+Exit Teller::finish(Exit verdict) {
+  const std::lock_guard lock{mutex_};
+  return out_.finish(verdict);
+}
+
+std::string phrase_end(real::ProcessEnd end) {
+  if (end.signal == SIGKILL) return "was killed";
+  return (end.signal == 0 ? "has ended " : "was killed ") + real::text_of(end);
+}
+
+std::string last_line(const std::string& path) {
+  std::ifstream file{path, std::ios::binary};
+  std::string text{std::istreambuf_iterator<char>{file}, {}};
+  while (text.ends_with('\n')) text.pop_back();
+  text.erase(0, text.rfind('\n') + 1);
+  if (text.empty()) return "its log is empty";
+  const std::string name = fmt::format("{}: ", program_name());
+  return text.starts_with(name) ? text.substr(name.size()) : text;
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,163 @@
+#include "tools/cli/server/step_sampler.hpp"
+
+#include <sys/socket.h>
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/base/command_text.hpp"
+#include "sim/page/columns.hpp"
+#include "sim/page/event_text.hpp"
+#include "sim/story/actor.hpp"
+#include "sim/story/phrases.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+using sim::page::Weight;
+
+constexpr Duration kFrameSampleGap = milliseconds(400);
+constexpr Duration kStateSampleGap = milliseconds(100);
+
+void add_clause(std::string& text, std::string_view more) {
+  if (!text.empty() && !more.empty()) text += "; ";
+  text += more;
+}
+
+template <class Module, class... Wanted>
+bool is_one_of(const node::Event& event) {
+  const auto* of_module = std::get_if<Module>(&event);
+  return of_module != nullptr && (std::holds_alternative<Wanted>(*of_module) || ...);
+}
+
+bool is_headline(const node::Event& event) {
+  return is_one_of<bitcask::Event, bitcask::RotFound>(event) ||
+         is_one_of<node::NodeEvent, node::CopyReceived, node::SnapshotWanted, node::Repaired,
+                   node::SnapshotReceived>(event);
+}
+
+/// What a step did besides appending entries, which a busy node does too often.
+struct StepPhrases {
+  std::string text;
+  std::string headline;
+  bool appends = false;
+};
+
+StepPhrases phrases_of(const node::Node& node, const node::Effects& effects) {
+  const sim::story::Actor actor{.node = node.options().self, .term = {}, .state = &node};
+  StepPhrases phrases;
+  for (const node::Event& event : effects.events) {
+    if (is_one_of<raft::Event, raft::EntriesAppended>(event)) {
+      phrases.appends = true;
+    } else if (node.raft() != nullptr || !is_one_of<node::NodeEvent, node::Started>(event)) {
+      const std::string phrase = sim::story::phrase(event, actor, effects.events);
+      add_clause(phrases.text, phrase);
+      if (is_headline(event)) add_clause(phrases.headline, phrase);
+    }
+  }
+  return phrases;
+}
+
+std::string phrase_last_entry(const node::Node& node, const raft::Log& log) {
+  const LogIndex last = log.last_index();
+  const std::string text = fmt::format("appends entry {}", last.value);
+  const bool is_command =
+      last >= log.first_index() && log.entry(last).kind == raft::EntryKind::command;
+  const auto payload = is_command ? node.store().payload(last) : std::nullopt;
+  return payload ? text + ": " + sim::phrase_payload(node.options().type, *payload) : text;
+}
+
+void add_terms(const raft::Log& log, Sample& sample) {
+  for (LogIndex last = log.last_index();
+       last >= log.first_index() && sample.term_count < sample.terms.size();) {
+    const Term term = log.term_at(last);
+    const LogIndex before = log.agreement_bound(last, Term{term.value - 1});
+    sample.terms[sample.term_count++] = {.first = static_cast<u32>(before.value + 1),
+                                         .term = static_cast<u32>(term.value)};
+    last = before;
+  }
+}
+
+void add_files(const node::Node& node, Sample& sample) {
+  for (const bitcask::FoundFile& found : node.files()) {
+    if (sample.file_count < sample.files.size()) sample.files[sample.file_count++] = found.file;
+  }
+}
+
+}  // namespace
+
+std::expected<void, real::Failure> StepSampler::open() {
+  int type = 0;
+  socklen_t size = sizeof type;
+  if (::getsockopt(socket_, SOL_SOCKET, SO_TYPE, &type, &size) != 0 || type != SOCK_SEQPACKET) {
+    return std::unexpected{real::Failure{
+        .text = fmt::format("{} is only for the nodes that a demo starts", kSamplesFlag),
+        .lasting = true}};
+  }
+  return next_ ? next_->open() : std::expected<void, real::Failure>{};
+}
+
+void StepSampler::before(const node::Node& node, const node::Now& now, const node::Input& input) {
+  if (next_) next_->before(node, now, input);
+  now_ = now.monotonic;
+  const auto* frame = std::get_if<node::FrameReceived>(&input);
+  frame_ = frame == nullptr ? node::FrameReceived{} : *frame;
+}
+
+bool StepSampler::takes_frame(const sim::page::Event& event, bool had_effect) {
+  Instant& next =
+      next_frame_at_[{event.peer, event.message, event.answer, event.entries > 0, had_effect}];
+  if (now_ < next) return false;
+  next = now_ + kFrameSampleGap;
+  return true;
+}
+
+void StepSampler::after(const node::Node& node, const node::Effects& effects) {
+  if (next_) next_->after(node, effects);
+  const StepPhrases phrases = phrases_of(node, effects);
+  const bool had_effect = !effects.events.empty();
+  sim::page::Event event{.weight = phrases.text.empty() ? Weight::routine : Weight::notable};
+  if (!frame_.from.nobody() && !sim::page::is_housekeeping(frame_.frame)) {
+    sim::page::Event arrival{.peer = static_cast<u8>(frame_.from.value),
+                             .weight = had_effect ? Weight::notable : Weight::quiet};
+    sim::page::read_message(frame_.frame, arrival);
+    if (takes_frame(arrival, had_effect) || !phrases.text.empty()) {
+      event = std::move(arrival);
+      event.text = sim::page::frame_text(frame_.from, frame_.frame);
+    }
+  }
+  const raft::Raft* raft = node.raft();
+  const bool waits = raft != nullptr && raft->role() != raft::Role::leader;
+  const Instant election = waits ? raft->deadline() : kNever;
+  const bool refuses = node.phase() == node::Phase::refusing;
+  const sim::page::NodeRow row = sim::page::row_of(
+      node, refuses ? sim::story::Standing::refusing : sim::story::standing_of(node));
+  const bool turns = last_.node == 0 || row.standing != last_.row.standing;
+  const bool is_due =
+      now_ >= last_.at + kStateSampleGap && (row != last_.row || election != last_.election);
+  if (event.weight == Weight::routine && !turns && !is_due) return;
+
+  add_clause(event.text, phrases.text);
+  if (phrases.appends && raft != nullptr) {
+    add_clause(event.text, phrase_last_entry(node, raft->log()));
+  }
+  last_ = {.at = now_,
+           .election = election,
+           .row = row,
+           .node = static_cast<u8>(node.options().self.value),
+           .peer = event.peer,
+           .message = event.message,
+           .answer = event.answer,
+           .entries = event.entries,
+           .weight = event.weight};
+  event.text.copy(last_.text.data(), last_.text.size() - 1);
+  phrases.headline.copy(last_.headline.data(), last_.headline.size() - 1);
+  if (raft != nullptr) {
+    add_terms(raft->log(), last_);
+    add_files(node, last_);
+  }
+  ::send(socket_, &last_, sizeof last_, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,79 @@
+// The box for SET and GET through any node.
+import { button, element, setText } from '../dom.ts';
+import { sentenceOf, useKey, type Member, type Said } from './demo.ts';
+
+/** A value in quotes, so that it cannot be taken for a word of the page. */
+export function textOfValue(said: Said): string {
+  return said.text === null ? 'no such key' : `"${said.text}"`;
+}
+
+function textOfAnswer(said: Said, writes: boolean): string {
+  if (said.outcome === 'ok') return writes ? 'OK' : textOfValue(said);
+  const doubt = writes && said.outcome === 'unknown' ? 'It may or may not be written' : 'It failed';
+  return `${doubt}: ${said.text}`;
+}
+
+function field(name: string, input: HTMLElement): HTMLElement {
+  return element('div', {}, element('label', { for: input.id }, name), input);
+}
+function textInput(id: string, value: string): HTMLInputElement {
+  const plain = { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' };
+  return element('input', { id, value, maxlength: '256', ...plain });
+}
+
+export class Box {
+  private readonly key = textInput('box-key', 'x');
+  private readonly value = textInput('box-value', '1');
+  private readonly node = element('select', { id: 'box-node' });
+  private readonly answer = element('p', { id: 'box-answer', role: 'status' });
+  private asks = 0;
+  readonly place = element(
+    'form',
+    { id: 'box', 'aria-label': 'Write and read' },
+    element(
+      'div',
+      { class: 'fields' },
+      field('Key', this.key),
+      field('Value', this.value),
+      field('Through', this.node),
+      element('button', { type: 'submit', class: 'main' }, 'SET'),
+      button('GET', () => this.ask()),
+    ),
+    this.answer,
+  );
+
+  constructor(private readonly acted: () => void) {
+    this.place.addEventListener('submit', (event) => {
+      event.preventDefault();
+      void this.ask(this.value.value);
+    });
+  }
+
+  /** The options stay as they are while the members do, so an open list stays open. */
+  update(nodes: Member[]): void {
+    const ids = nodes.map((node) => String(node.id));
+    if ([...this.node.options].map((option) => option.value).join() === ids.join()) return;
+    const chosen = this.node.value;
+    this.node.replaceChildren(...ids.map((id) => element('option', { value: id }, `n${id}`)));
+    if (ids.includes(chosen)) this.node.value = chosen;
+  }
+
+  private async ask(value?: string): Promise<void> {
+    const writes = value !== undefined;
+    const ask = ++this.asks;
+    const asked = `${writes ? 'SET' : 'GET'} through n${this.node.value}`;
+    const show = (text: string, outcome: string) => {
+      if (ask !== this.asks) return; // A later one has overtaken it.
+      setText(this.answer, `${asked}: ${text}`);
+      this.answer.dataset.outcome = outcome;
+    };
+    this.acted();
+    show('waiting ...', 'waits');
+    try {
+      const said = await useKey(this.node.value, this.key.value, value);
+      show(textOfAnswer(said, writes), said.outcome);
+    } catch (error) {
+      show(sentenceOf(error), 'failed');
+    }
+  }
+}

@@ -1,0 +1,101 @@
+// The page over a real cluster: `snowflk demo` serves it, tells what happens, and takes commands.
+import { button, byId, element, setText } from '../dom.ts';
+import type { Run } from '../run.ts';
+import type { Viewer } from '../viewer.ts';
+import { Box, textOfValue } from './box.ts';
+import { fetchRun, fetchState, order, sentenceOf, type Member, type State } from './demo.ts';
+import { Load } from './load.ts';
+import { Menu } from './menu.ts';
+
+const EVERY = 200; // milliseconds
+const SILENCE_SHOWN = 1000; // likewise
+const NODES = 9;
+
+const pause = () => new Promise((go) => setTimeout(go, EVERY));
+
+function bannerOf({ banner, load, silence_ms }: State): string {
+  if (silence_ms < SILENCE_SHOWN) return banner;
+  const lacks = load ? 'No write was acknowledged' : 'No node has answered';
+  return `${banner}\n${lacks} for ${Math.floor(silence_ms / 1000)} s.`;
+}
+
+function answerOf(member: Member | undefined): string {
+  if (!member?.value) return '';
+  return member.value.outcome === 'ok' ? textOfValue(member.value) : 'no answer';
+}
+
+/** The controls beside the ring, and on its nodes. */
+class Controls {
+  private nodes: Member[] = [];
+  private readonly box = new Box(() => this.viewer.follow());
+  private readonly load = new Load((action) => this.order(action));
+  private readonly menu = new Menu((action, node) => this.order(action, node));
+
+  constructor(private readonly viewer: Viewer) {
+    const members = element(
+      'div',
+      { id: 'members' },
+      element('span', { class: 'soft' }, 'Click a node to act on it.'),
+      button('Add a member', () => this.order('add')),
+    );
+    byId('side').append(this.box.place, this.load.place, members, this.menu.place);
+    byId('side').classList.add('live');
+    viewer.stage.onChoose = (node, place) => {
+      const member = this.nodes.find(({ id }) => id === node);
+      if (!member) return;
+      viewer.follow(); // The actions are those of the node as it is now.
+      this.menu.open(member, place);
+    };
+  }
+
+  update(state: State): void {
+    this.nodes = state.nodes;
+    this.box.place.hidden = this.load.place.hidden = !state.has_keys;
+    this.box.update(state.nodes);
+    this.load.update(state);
+    this.menu.update(state.nodes);
+    this.viewer.setBanner(bannerOf(state));
+    for (let node = 1; node <= NODES; ++node) {
+      // A paused page shows an earlier moment, at which the values may have been others.
+      const member = this.viewer.follows ? state.nodes.find(({ id }) => id === node) : undefined;
+      const slot = this.viewer.stage.slotOf(node);
+      setText(slot, answerOf(member));
+      slot.title = member?.value ? `GET ${state.key}: ${member.value.text ?? 'no such key'}` : '';
+      slot.dataset.outcome = member?.value?.outcome ?? '';
+    }
+  }
+
+  end(): void {
+    this.nodes = [];
+    this.menu.update([]);
+    byId('side').inert = true;
+    byId('page').classList.add('ended');
+    this.viewer.setBanner('The demo has ended.');
+    this.viewer.say('The demo has ended.');
+  }
+
+  private order(action: string, node?: number): void {
+    this.viewer.follow();
+    order(action, node).then(
+      () => this.viewer.say(''),
+      (error) => this.viewer.say(sentenceOf(error)),
+    );
+  }
+}
+
+/** `show` builds the page of a run. Returns when the demo has ended. */
+export async function startLive(show: (run: Run) => Viewer): Promise<void> {
+  let first = await fetchRun();
+  for (; first.events === 0; first = await fetchRun()) await pause();
+  const viewer = show(first);
+  const controls = new Controls(viewer);
+  for (let failures = 0; failures < 3; await pause()) {
+    // A paused page keeps its events, which the demo may drop meanwhile.
+    const asked = Promise.all([fetchState(), viewer.follows ? fetchRun() : undefined]);
+    const [state, run] = await asked.catch(() => []);
+    failures = state ? 0 : failures + 1;
+    if (state) controls.update(state);
+    if (run && viewer.follows) viewer.replaceRun(run);
+  }
+  controls.end();
+}
