@@ -36,10 +36,11 @@ file(GENERATE OUTPUT ${tlc_source} CONTENT "${tlc_text}}  // namespace snowflk::
 set(viewer_source ${CMAKE_CURRENT_BINARY_DIR}/generated/viewer_page.cpp)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS viewer/page.html)
 file(READ viewer/page.html text)
-file(GENERATE OUTPUT ${viewer_source} CONTENT "#pragma GCC diagnostic ignored \"-Woverlength-strings\"
+# file(GENERATE) would take a "$<" in the script for a generator expression.
+file(CONFIGURE OUTPUT ${viewer_source} @ONLY CONTENT "#pragma GCC diagnostic ignored \"-Woverlength-strings\"
 #include \"tools/cli/base/viewer_page.hpp\"
 std::string_view snowflk::tools::viewer_page() {
-  static constexpr char kPage[] = R\"viewer(${text})viewer\";
+  static constexpr char kPage[] = R\"viewer(@text@)viewer\";
   return {kPage, sizeof kPage - 1};
 }
 ")

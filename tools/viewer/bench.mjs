@@ -1,24 +1,15 @@
-// How quickly the page opens and draws a run of 10^5 and one of 10^6 events, in Chromium.
+// How quickly the page opens and draws a run of 10^5 and one of 10^6 events, in Chromium. The
+// stage plays at 64 times its speed, and the lanes are dragged.
 //
 // usage: SNOWFLK=path/to/snowflk node bench.mjs
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { chromium } from 'playwright-core';
+import { launch } from './browser.mjs';
 
 const folder = mkdtempSync(join(tmpdir(), 'snowflk-bench-'));
-const isRoot = process.getuid?.() === 0;
-const browser = await chromium.launch({
-  executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-  args: [
-    '--disable-gpu',
-    '--disable-background-networking',
-    '--enable-precise-memory-info',
-    '--js-flags=--expose-gc',
-    ...(isRoot ? ['--no-sandbox'] : []),
-  ],
-});
+const browser = await launch('--enable-precise-memory-info', '--js-flags=--expose-gc');
 
 async function measure(seconds, operations) {
   const scenario = join(folder, 'scenario.json');
@@ -34,7 +25,7 @@ async function measure(seconds, operations) {
   writeFileSync(scenario, JSON.stringify(text));
   execFileSync(process.env.SNOWFLK, ['sim', 'run', scenario, '--page', file], { stdio: 'ignore' });
 
-  const page = await browser.newPage({ viewport: { width: 1360, height: 860 } });
+  const page = await browser.newPage({ viewport: { width: 1920, height: 1080 } });
   const begun = Date.now();
   await page.goto(`file://${file}`);
   await page.waitForFunction(() => window.snowflk?.frames.length > 0, null, { polling: 20 });
@@ -47,27 +38,45 @@ async function measure(seconds, operations) {
     window.snowflk.run.events,
     performance.memory.usedJSHeapSize,
   ]);
-  const lanes = await page.locator('#lanes').boundingBox();
+  const stage = await framesOf(page, async () => {
+    await page.evaluate(() => window.snowflk.select(window.snowflk.run.events >> 1));
+    for (const key of ['.', '.', '.', '.', '.', '.', ' ']) await page.keyboard.press(key);
+    await page.waitForFunction(() => window.snowflk.frames.length >= 200, null, { polling: 200 });
+    await page.keyboard.press(' ');
+  });
+  const begunLanes = Date.now();
+  await page.keyboard.press('L');
+  await page.evaluate(() => new Promise((go) => requestAnimationFrame(() => setTimeout(go))));
+  const switched = Date.now() - begunLanes;
+  const box = await page.locator('#lanes').boundingBox();
   await page.keyboard.press('0');
   await page.keyboard.press('+');
-  await page.evaluate(() => (window.snowflk.frames.length = 0));
-  await page.mouse.move(lanes.x + 400, lanes.y + 100);
-  await page.mouse.down();
-  for (let at = 0; at < 200; ++at) {
-    await page.mouse.move(lanes.x + 400 + 200 * Math.sin(at / 9), lanes.y + 100);
-  }
-  await page.mouse.up();
-  const frames = await page.evaluate(() => [...window.snowflk.frames].sort((a, b) => a - b));
+  const lanes = await framesOf(page, async () => {
+    await page.mouse.move(box.x + 400, box.y + 100);
+    await page.mouse.down();
+    for (let at = 0; at < 200; ++at) {
+      await page.mouse.move(box.x + 400 + 200 * Math.sin(at / 9), box.y + 100);
+    }
+    await page.mouse.up();
+  });
   await page.close();
-  const median = frames[frames.length >> 1].toFixed(1);
   console.log(
     `page events=${events} file_mb=${(statSync(file).size / 1e6).toFixed(1)} open_ms=${opened} ` +
-      `frame_ms=${median} slowest_frame_ms=${frames.at(-1).toFixed(1)} ` +
+      `stage_frame_ms=${stage.median} stage_slowest_ms=${stage.slowest} to_lanes_ms=${switched} ` +
+      `lanes_frame_ms=${lanes.median} lanes_slowest_ms=${lanes.slowest} ` +
       `bytes_an_event=${(memory / events).toFixed(0)}`,
   );
 }
 
+/** How long the frames take that the page draws during `act`, with their layout. */
+async function framesOf(page, act) {
+  await page.evaluate(() => window.snowflk.frames.splice(0));
+  await act();
+  const frames = await page.evaluate(() => window.snowflk.frames.toSorted((a, b) => a - b));
+  return { median: frames[frames.length >> 1].toFixed(1), slowest: frames.at(-1).toFixed(1) };
+}
+
 await measure(80, 2800);
-await measure(500, 18_000);
+await measure(650, 23_400);
 await browser.close();
 rmSync(folder, { recursive: true });

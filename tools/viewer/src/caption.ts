@@ -33,8 +33,18 @@ export function showCaption({ run, event, caption }: Cursor, banner: string): vo
   const tellsEvent = !banner && !caption && notable === event;
   const place = byId('caption');
   place.dataset.kind = caption?.kind ?? 'event';
-  place.dataset.size = text.length > 260 ? 'long' : text.length > 150 ? 'medium' : 'short';
   setText(byId('label'), caption?.label ?? '');
+  const isNew = byId('note').textContent !== text;
   setText(byId('note'), text);
-  setText(byId('now'), tellsEvent || caption?.kind === 'story' ? '' : sentenceOf(run, event));
+  setText(byId('now'), tellsEvent ? '' : sentenceOf(run, event));
+  if (isNew) fitCaption();
+}
+
+/** Makes the letters of a long caption smaller until it fits. If it still does not, it scrolls. */
+export function fitCaption(): void {
+  const place = byId('caption');
+  for (const scale of [1, 0.85, 0.72, 0.62, 0.54]) {
+    place.style.setProperty('--scale', `${scale}`);
+    if (place.scrollHeight <= place.clientHeight) return;
+  }
 }

@@ -45,6 +45,7 @@ function header(run: Run, key: Buttons, hasSecond: boolean): HTMLElement {
       key('S', { id: 'to-stage' }),
       key('L', { id: 'to-lanes' }),
     ),
+    ...(live ? [] : [key('x', { class: 'wide-only' })]),
     key('t'),
     key('?', { class: 'wide-only' }),
   );
@@ -92,7 +93,7 @@ export function frame(run: Run, press: (key: string) => void, second?: Run): HTM
       element('p', { id: 'now' }),
     ),
     stageFrame(),
-    lanesFrame(['e', 'f', 'v', 'c', 's', '0', 'x', 'y'].map((name) => key(name))),
+    lanesFrame(['e', 'f', 'v', 'c', 's', '0', 'y'].map((name) => key(name))),
     transport(run, key),
     element('input', { id: 'other', type: 'file', accept: '.html', hidden: '' }),
     help(),

@@ -79,7 +79,7 @@ export const KEYS: Key[] = [
   { press: 'o', means: 'open another run, to compare', act: () => byId('other').click() },
   {
     press: 'b',
-    button: 'the other run',
+    button: 'The other run',
     means: 'the whole run that was made smaller, and back',
     act: (v) => v.toSecond(),
   },
@@ -116,7 +116,7 @@ export const KEYS: Key[] = [
   },
   {
     press: 'x',
-    button: 'copy command',
+    button: 'Copy command',
     means: 'copy the command that repeats the run',
     act: (v) => v.copyCommand(),
   },

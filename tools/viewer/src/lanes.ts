@@ -160,7 +160,7 @@ export class Lanes {
     const last = after(events, this.axis.after(window.to));
     const draw = (node: number, until: number) => {
       if (since[node] < 0 || until < window.from) return;
-      const y = this.laneOf(node) - 15;
+      const y = this.laneOf(node) - 21;
       this.line(this.xOf(since[node], window), y, this.xOf(until, window), y);
     };
     for (let at = 0; at < last; ++at) {

@@ -1,5 +1,5 @@
 // What one does with a run: move the cursor, play, change the view, search, compare.
-import { showCaption } from './caption.ts';
+import { fitCaption, showCaption } from './caption.ts';
 import { isDark } from './colours.ts';
 import { Cursor } from './cursor.ts';
 import { byId } from './dom.ts';
@@ -109,6 +109,7 @@ export class Viewer {
   // ---- Drawing ---------------------------------------------------------------------------------
 
   private resize(): void {
+    fitCaption();
     this.stage.resize();
     this.lanes.resize();
     this.redraw();

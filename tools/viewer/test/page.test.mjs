@@ -56,15 +56,16 @@ test('each key does what the help says', { skip }, async () => {
     await page.evaluate((e) => window.snowflk.run.cause[e], await press('Alt+ArrowRight')),
     cause,
   );
-  const width = () => page.evaluate(() => window.snowflk.window.to - window.snowflk.window.from);
+  const width = () =>
+    page.evaluate(() => window.snowflk.lanes.window.to - window.snowflk.lanes.window.from);
   const before = await width();
   await press('+');
   assert((await width()) < before);
   await press('-');
   await press('0');
-  assert.equal(await width(), await page.evaluate(() => window.snowflk.axis.end));
+  assert.equal(await width(), await page.evaluate(() => window.snowflk.lanes.axis.end));
   await press('s');
-  assert.equal(await page.evaluate(() => window.snowflk.axis.name), 'time');
+  assert.equal(await page.evaluate(() => window.snowflk.lanes.axis.name), 'time');
   await press('t');
   assert.equal(await page.evaluate(() => document.documentElement.dataset.theme), 'dark');
   await press('?');
@@ -82,9 +83,12 @@ test('a jump to an event shows the same as steps to it, both ways', { skip }, as
   const texts = async (events) => {
     const all = new Map();
     for (const event of events) {
-      await page.evaluate((e) => window.snowflk.select(e), event);
-      await page.evaluate(() => new Promise(requestAnimationFrame));
-      all.set(event, await state(page));
+      const text = await page.evaluate((e) => {
+        window.snowflk.select(e);
+        window.snowflk.draw();
+        return document.getElementById('state').textContent;
+      }, event);
+      all.set(event, text);
     }
     return all;
   };
@@ -216,7 +220,7 @@ test(
     await page.keyboard.press('[');
     const note = await page.locator('#note').innerText();
     assert(/needed|depend/.test(note), note);
-    await page.getByRole('button', { name: 'the other run' }).click();
+    await page.getByRole('button', { name: 'The other run' }).click();
     assert((await runs())[1].includes('scenario.json'));
     await page.keyboard.press('b');
     assert.deepEqual(await runs(), [small, title]);

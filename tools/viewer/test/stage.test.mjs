@@ -265,7 +265,10 @@ test('stepping passes every caption, both ways, and a link leads to each', { ski
     const [text, link] = [await note(page), new URL(page.url()).hash];
     await page.keyboard.press('Home');
     await page.evaluate((hash) => location.assign(hash), link);
-    await page.waitForFunction((said) => document.getElementById('note').innerText === said, text);
+    await page.waitForFunction(
+      (said) => document.getElementById('note').textContent === said,
+      text,
+    );
   }
   await page.context().close();
 });

@@ -3,40 +3,22 @@
 // SNOWFLK names the program. Without it or a browser the tests are skipped, visibly.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { chromium } from 'playwright-core';
+import { browserPath, launch } from '../browser.mjs';
 
 export const program = process.env.SNOWFLK;
-const browserPath = ['chromium', 'chromium-browser', 'google-chrome']
-  .flatMap((name) => (process.env.PATH ?? '').split(':').map((folder) => join(folder, name)))
-  .find(existsSync);
 export const skip = !program
   ? 'SNOWFLK names no program'
   : !browserPath
     ? 'no chromium is installed'
     : false;
 
-// The process is root in many containers, and Chromium does not start as root with its sandbox.
-const isRoot = process.getuid?.() === 0;
-const flags = [
-  '--disable-gpu',
-  '--disable-quic',
-  '--no-first-run',
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-];
 export const folder = mkdtempSync(join(tmpdir(), 'snowflk-page-'));
-export const browser = skip
-  ? undefined
-  : await chromium.launch({
-      executablePath: browserPath,
-      args: isRoot ? [...flags, '--no-sandbox'] : flags,
-    });
+export const browser = skip ? undefined : await launch();
 after(async () => {
   await browser?.close();
   rmSync(folder, { recursive: true });

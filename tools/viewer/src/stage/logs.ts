@@ -82,7 +82,7 @@ export class Logs {
     const most = Math.floor(room / (font * (narrow ? 2.3 : 2.9)));
     this.cells = Math.max(6, run.head.live ? most : Math.min(most, longest + 1));
     place.style.setProperty('--cells', `${this.cells}`);
-    place.style.setProperty('--rows', `${Math.max(5, nodes)}`);
+    place.style.setProperty('--rows', `${Math.max(4, nodes)}`);
   }
 
   show(run: Run, moment: Moment, states: NodeState[], marks: Marks): void {
