@@ -17,6 +17,8 @@ grep -q 'left out, because they need the key-value store.*[:,] write,' left_out
 cut -d '"' -f 4 listed | while read -r name; do
   "$counter" sim run "$name" --failures none >story
 done
+"$counter" sim run figure8 2>refused || [ $? = 1 ]
+grep -q 'figure8: this scenario needs the key-value store' refused
 
 "$counter" sim gallery pages >out
 grep -q "^$(wc -l <listed) pages" out

@@ -42,20 +42,6 @@ std::string as_title(std::string_view name) {
   return title;
 }
 
-/// Whether the scenario depends on keys and values in a way that its parser does not see.
-bool needs_keys(const sim::scenario::Scenario& scenario) {
-  using sim::scenario::Subject;
-  const auto of_values = [](const sim::scenario::Claim& claim) {
-    return claim.subject == Subject::value || claim.subject == Subject::value_at;
-  };
-  const auto* workload = scenario.file.find("workload");
-  if (workload != nullptr && workload->find("value_bytes") != nullptr) return true;
-  return !scenario.start.empty() || std::ranges::any_of(scenario.expect, of_values) ||
-         std::ranges::any_of(scenario.script, [&](const sim::scenario::Step& step) {
-           return std::ranges::any_of(step.claims, of_values);
-         });
-}
-
 }  // namespace
 
 Catalogue bundled_catalogue() {
@@ -67,14 +53,11 @@ Catalogue bundled_catalogue() {
 
   Catalogue all;
   for (const BundledScenario& each : bundled) {
-    auto scenario = sim::scenario::parse(each.text, served());
-    if (!scenario || (served().type() != nullptr && needs_keys(*scenario))) {
+    if (!can_run(each)) {
       all.left_out.push_back(each.name);
       continue;
     }
-    Listed listed{.loaded = {.name = std::string{each.name},
-                             .text = std::string{each.text},
-                             .scenario = *std::move(scenario)},
+    Listed listed{.loaded = load_text(std::string{each.name}, std::string{each.text}).value(),
                   .topic = std::string{each.topic},
                   .title = as_title(each.name)};
     if (const Lesson* lesson = lesson_of(each); lesson != std::end(kCourse)) {

@@ -1,5 +1,6 @@
 // `snowflk sim list`: the bundled scenarios, each with the beginning of its story.
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -25,6 +26,11 @@ std::string beginning_of(const std::string& story, std::size_t columns) {
 
 void print_list(const Catalogue& catalogue, Output& out) {
   constexpr std::size_t kColumns = 100;
+  std::map<std::string, std::size_t> widths;  // of the names under each heading
+  for (const Listed& listed : catalogue.listed) {
+    std::size_t& width = widths[heading_of(listed)];
+    width = std::max(width, listed.loaded.name.size());
+  }
   std::string heading;
   for (const Listed& listed : catalogue.listed) {
     if (heading_of(listed) != heading) {
@@ -32,7 +38,7 @@ void print_list(const Catalogue& catalogue, Output& out) {
       heading = heading_of(listed);
       out.line(heading + ":");
     }
-    const std::string name = fmt::format("  {:<24}  ", listed.loaded.name);
+    const std::string name = fmt::format("  {:<{}}  ", listed.loaded.name, widths[heading]);
     out.line(name + beginning_of(listed.loaded.scenario.story, kColumns - name.size()));
   }
   out.line("");

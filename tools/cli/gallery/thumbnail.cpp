@@ -72,9 +72,10 @@ std::string draw_node(const sim::story::Actor& actor, Point at, long radius) {
 /// n1 is at the top, and the others follow clockwise.
 std::string draw_ring(const sim::World& world, long middle, bool is_alone) {
   const long reach = is_alone ? 58 : 52;
+  // An odd ring has no node at the bottom, so it can move down.
+  const long centre = kHeight / 2 + (world.size() % 2 == 0 ? 0 : 54 / world.size());
   const auto place = [&](NodeId node) {
     const double angle = 2 * std::numbers::pi * (node.value - 1) / world.size();
-    const long centre = kHeight / 2 + (world.size() == 3 ? 18 : 8);
     return Point{.x = middle + std::lround(static_cast<double>(reach) * std::sin(angle)),
                  .y = centre - std::lround(static_cast<double>(reach) * std::cos(angle))};
   };

@@ -1,14 +1,40 @@
 #include "tools/cli/run/bundled_scenarios.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <vector>
 
 #include <fmt/format.h>
 
 #include "sim/scenario/form.hpp"
+#include "sim/scenario/scenario.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/user_code.hpp"
 
 namespace snowflk::tools {
+namespace {
+
+/// Whether the scenario depends on keys and values in a way that its parser does not see.
+bool needs_keys(const sim::scenario::Scenario& scenario) {
+  using sim::scenario::Subject;
+  const auto of_values = [](const sim::scenario::Claim& claim) {
+    return claim.subject == Subject::value || claim.subject == Subject::value_at;
+  };
+  const auto* workload = scenario.file.find("workload");
+  if (workload != nullptr && workload->find("value_bytes") != nullptr) return true;
+  return !scenario.start.empty() || std::ranges::any_of(scenario.expect, of_values) ||
+         std::ranges::any_of(scenario.script, [&](const sim::scenario::Step& step) {
+           return std::ranges::any_of(step.claims, of_values);
+         });
+}
+
+}  // namespace
+
+bool can_run(const BundledScenario& bundled) {
+  if (served().type() == nullptr) return true;
+  const auto scenario = sim::scenario::parse(bundled.text, served());
+  return scenario && !needs_keys(*scenario);
+}
 
 std::expected<std::string, FileProblem> read_file_or_bundled(const std::string& name) {
   auto text = read_file(name);
@@ -20,8 +46,14 @@ std::expected<std::string, FileProblem> read_file_or_bundled(const std::string& 
 
   std::vector<std::string_view> names;
   for (const BundledScenario& scenario : bundled_scenarios()) {
-    if (scenario.name == name) return std::string{scenario.text};
     names.push_back(scenario.name);
+    if (scenario.name != name) continue;
+    if (can_run(scenario)) return std::string{scenario.text};
+    text.error().sentence = fmt::format(
+        "{}: this scenario needs the key-value store, and this program replicates {} (see {} sim "
+        "list)",
+        name, served().name(), program_name());
+    return text;
   }
   const std::string hint = sim::scenario::hint(path.stem().string(), names);
   const bool looks_like_a_file = name.find_first_of("/.") != std::string::npos;

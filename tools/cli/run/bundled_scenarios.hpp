@@ -19,6 +19,9 @@ struct BundledScenario {
 /// They are ordered by topic. tools/CMakeLists.txt writes the definition.
 std::span<const BundledScenario> bundled_scenarios();
 
+/// False if the program replicates a user's type, and the scenario needs the key-value store.
+bool can_run(const BundledScenario& bundled);
+
 /// Reads the file `name`. If there is none, returns the bundled scenario of that name.
 std::expected<std::string, FileProblem> read_file_or_bundled(const std::string& name);
 
