@@ -9,7 +9,7 @@ import gifenc from 'gifenc';
 import { PNG } from 'pngjs';
 import { launch } from './browser.mjs';
 
-const LESSON = 'election-isolated_leader.html';
+const LESSON = 'election-partition.html';
 const SIZE = { width: 1040, height: 640 };
 const FRAMES_A_CAPTION = 14;
 const [FRAME, READING] = [90, 2200]; // milliseconds

@@ -27,16 +27,17 @@ function lastNotable(run: Run, event: number): number {
 }
 
 /** `banner` takes the place of the caption, unless it is empty. */
-export function showCaption({ run, event, caption }: Cursor, banner: string): void {
+export function showCaption({ run, event, caption, stop }: Cursor, banner: string): void {
   const notable = lastNotable(run, event);
   const text = banner || (caption?.text ?? sentenceOf(run, notable));
-  const tellsEvent = !banner && !caption && notable === event;
+  // Where a note is true, it has the reader's whole attention.
+  const tellsAll = caption ? stop >= 0 && caption.kind !== 'broken' : !banner && notable === event;
   const place = byId('caption');
   place.dataset.kind = caption?.kind ?? 'event';
   setText(byId('label'), caption?.label ?? '');
   const isNew = byId('note').textContent !== text;
   setText(byId('note'), text);
-  setText(byId('now'), tellsEvent ? '' : sentenceOf(run, event));
+  setText(byId('now'), tellsAll ? '' : sentenceOf(run, event));
   if (isNew) fitCaption();
 }
 

@@ -3,7 +3,7 @@ import { after, type Run } from './run.ts';
 
 export interface Caption {
   kind: 'story' | 'note' | 'broken';
-  /** "3 of 9", "Broken rule: log matching" */
+  /** "Note 3 of 9", "Broken rule: log matching" */
   label: string;
   text: string;
   /** It narrates the events after `from`, and is true after `event`. */
@@ -43,7 +43,7 @@ function notesOf(run: Run): Caption[] {
     const next = told[at + 1];
     let end = { event: note.event, notes: note.place + (note.kind === 'claim' ? 0 : 1) };
     if (note.kind === 'passage') end = next ? { event: next.event, notes: next.place } : last;
-    const label = `${at + 1} of ${told.length}`;
+    const label = `Note ${at + 1} of ${told.length}`;
     const event = Math.max(1, note.event, end.event);
     return { kind: 'note', label, text: note.text, from: note.event, event, notes: end.notes };
   });
@@ -57,7 +57,7 @@ export function captionsOf(run: Run): Caption[] {
   const first = notes.findIndex((note) => note.kind !== 'remark');
   const event = first < 0 ? 1 : Math.max(1, notes[first].event);
   if (story !== '') {
-    const label = 'What this run shows';
+    const label = 'Press Play, or go from note to note';
     captions.unshift({ kind: 'story', label, text: story, from: event, event, notes: first + 1 });
   }
   if (run.failed) {

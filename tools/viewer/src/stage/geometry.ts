@@ -19,7 +19,7 @@ export interface Layout {
 export function layOut(nodes: number, width: number, height: number): Layout {
   const share = nodes <= 3 ? 0.4 : nodes <= 5 ? 0.33 : nodes <= 7 ? 0.27 : 0.22;
   const size = Math.min(height * share, width * share * 0.88);
-  const margin = size * 0.58;
+  const margin = size * 0.59;
   const units = Array.from({ length: nodes }, (_, at) => {
     const angle = (2 * Math.PI * at) / nodes - (nodes === 2 ? Math.PI / 2 : 0);
     return nodes === 1 ? { x: 0, y: 0 } : { x: Math.sin(angle), y: -Math.cos(angle) };

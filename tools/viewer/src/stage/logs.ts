@@ -81,6 +81,7 @@ export class Logs {
     const longest = (run.column('row_last') as Uint32Array).reduce((a, b) => Math.max(a, b), 0);
     const most = Math.floor(room / (font * (narrow ? 2.3 : 2.9)));
     this.cells = Math.max(6, run.head.live ? most : Math.min(most, longest + 1));
+    place.classList.toggle('roomy', room / this.cells > font * 3.6);
     place.style.setProperty('--cells', `${this.cells}`);
     place.style.setProperty('--rows', `${Math.max(4, nodes)}`);
   }
@@ -114,7 +115,7 @@ export class Logs {
     const head = element(
       'div',
       { class: 'log-row indexes' },
-      element('span', {}, 'index'),
+      element('span', {}, 'entry'),
       element('div', { class: 'cells' }, ...indexes),
       element('span', { class: 'files' }, 'files'),
     );
