@@ -10,13 +10,13 @@ TEST_CASE("the live page's data stay bounded, and keep the state of a silent nod
   NodeState silent;
   silent.stored = std::make_shared<Stored>(Stored{
       .terms = {}, .files = {bitcask::FileId{bitcask::FileKind::segment, 77}}, .damaged = {}});
-  moments.add({.event = {.node = 2}, .state = silent});
+  moments.add({.event = {.node = 2}, .states = {{2, silent}}});
   NodeState busy;
   u32 count = 0;
   const auto pack_after = [&](u32 until) {
     for (; count < until; ++count) {
       busy.row.last = count;
-      moments.add({.event = {.microseconds = kHour + count, .node = 1}, .state = busy});
+      moments.add({.event = {.microseconds = kHour + count, .node = 1}, .states = {{1, busy}}});
     }
     return moments.pack(100, R"("story":"")");
   };

@@ -110,12 +110,15 @@ void Chaos::mend_one() {
 void Chaos::ask(const std::stop_token& stop, unsigned client) {
   Prng random{seed_, client + 1, 0};
   std::optional<real::RespClient> connection;
+  NodeId asked;
   u64 process = client;
   for (u64 number = 0; !stop.stop_requested(); ++number) {
     sleep_for(random.between(milliseconds(1), milliseconds(20)));
     if (!connection || random.chance({1, 50})) {
-      auto made = connect_to_node(nodes_[random.below(nodes_.size())].port);
+      const NodeView& node = nodes_[random.below(nodes_.size())];
+      auto made = connect_to_node(node.port);
       if (!made) continue;
+      asked = node.id;
       connection.emplace(std::move(*made));
     }
     const u64 kind = random.below(10);
@@ -131,7 +134,7 @@ void Chaos::ask(const std::stop_token& stop, unsigned client) {
       const std::lock_guard lock{mutex_};
       operation = history_.invoke(process, now(), words);
     }
-    const auto said = recorded_call(recording_, client, *connection, words, kAnswerMax);
+    const auto said = recorded_call(recording_, client, asked, *connection, words, kAnswerMax);
     const sim::Outcome outcome = outcome_of(said);
     {
       const std::lock_guard lock{mutex_};

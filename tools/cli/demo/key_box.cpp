@@ -51,7 +51,8 @@ KeyBox::Said KeyBox::ask(const NodeView& node, const std::string& key,
     words.emplace_back(*value);
     witness_.expect(key, std::nullopt);
   }
-  Said said = said_in(recorded_call(recording_, kBoxClient, *connection, words, kBoxPatience));
+  Said said =
+      said_in(recorded_call(recording_, kBoxClient, node.id, *connection, words, kBoxPatience));
   if (value && said.outcome == sim::Outcome::ok) witness_.expect(key, value);
   const std::lock_guard lock{mutex_};
   if (values_.key != key) values_ = {.key = key, .by_node = {}};

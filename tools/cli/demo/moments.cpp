@@ -12,7 +12,7 @@ namespace snowflk::tools {
 namespace {
 
 constexpr std::array<std::string_view, 8> kMomentKinds{
-    "process", "network", "disk", "step", "sends", "invoked", "returned", "time passes"};
+    "process", "network", "disk", "step", "sends", "request_arrived", "returned", "time passes"};
 
 /// Fills the columns of a page with what each moment changes.
 class MomentColumns {
@@ -48,14 +48,15 @@ void MomentColumns::add(const Moment& moment) {
                .weight = sim::page::Weight::routine});
     event.before = 1;
   }
-  const u32 number = data_.add(event);
-  if (moment.call == 0) return;
-  if (moment.outcome == sim::Outcome::pending) {
-    calls_[moment.call] = {.invoked = number, .client = moment.client};
-  } else if (const auto call = calls_.find(moment.call); call != calls_.end()) {
+  const u32 number = data_.events() + 1;
+  if (const auto call = calls_.find(moment.call); call != calls_.end()) {
     call->second.returned = number;
     call->second.outcome = static_cast<u8>(moment.outcome);
+    event.before = number - call->second.invoked;
+  } else if (moment.call != 0 && moment.outcome == sim::Outcome::pending) {
+    calls_[moment.call] = {.invoked = number, .client = moment.client};
   }
+  data_.add(event);
 }
 
 void MomentColumns::show(u32 node, const NodeState& state) {
@@ -86,7 +87,10 @@ void MomentColumns::show_files(u32 node, const Stored& stored) {
   std::vector<sim::page::FileSeen> files;
   files.reserve(stored.files.size());
   for (const bitcask::FileId file : stored.files) {
-    files.push_back({.name = bitcask::file_name(file), .damaged = stored.damaged == file});
+    const bool damaged = stored.damaged == file;
+    files.push_back({.name = bitcask::file_name(file),
+                     .damaged = damaged,
+                     .entry = damaged ? stored.damaged_entry : 0});
   }
   data_.set_files(node, files);
 }
@@ -111,7 +115,7 @@ std::string MomentColumns::pack(std::string_view about) {
 }  // namespace
 
 void Moments::Past::pass(const Moment& moment) {
-  if (moment.state) states[moment.event.node] = moment.state;
+  for (const auto& [node, state] : moment.states) states[node] = state;
 }
 
 void Moments::add(Moment moment) {
@@ -128,6 +132,7 @@ std::string Moments::pack(std::size_t count, std::string_view about) const {
   for (std::size_t at = 0; at < moments_.size(); ++at) {
     if (at < first) past.pass(moments_[at]);
     nodes = std::max<u32>({nodes, moments_[at].event.node, moments_[at].event.peer});
+    for (const auto& [node, state] : moments_[at].states) nodes = std::max(nodes, node);
   }
   for (u32 node = 1; node <= kDemoNodesMax; ++node) {
     if (past.states[node]) nodes = std::max(nodes, node);
@@ -141,7 +146,7 @@ std::string Moments::pack(std::size_t count, std::string_view about) const {
       const std::optional<NodeState>& state = past.states[node];
       if (state) columns.show(node, *state);
     }
-    if (moment.state) columns.show(moment.event.node, *moment.state);
+    for (const auto& [node, state] : moment.states) columns.show(node, state);
   }
   return columns.pack(fmt::format(R"({},"begins":{})", about, begins));
 }

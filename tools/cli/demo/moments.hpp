@@ -1,4 +1,4 @@
-// The newest events of a real cluster, each with the state of its node, and their form for the
+// The newest events of a real cluster, with the states of its nodes, and their form for the
 // page.
 #pragma once
 
@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sim/base/history.hpp"
@@ -19,13 +20,14 @@ namespace snowflk::tools {
 /// The page has room for the nodes with numbers up to this one.
 inline constexpr u32 kDemoNodesMax = 9;
 
-enum class MomentKind : u8 { process, network, disk, step, sent, invoked, returned, clock };
+enum class MomentKind : u8 { process, network, disk, step, sent, requested, returned, clock };
 
 /// What a node has on its disk. It changes seldom, so moments share it.
 struct Stored {
   std::vector<TermStart> terms;  // the newest first
   std::vector<bitcask::FileId> files;
-  std::optional<bitcask::FileId> damaged;
+  std::optional<bitcask::FileId> damaged{};
+  u32 damaged_entry = 0;
   friend bool operator==(const Stored&, const Stored&) = default;
 };
 
@@ -38,7 +40,8 @@ struct NodeState {
 
 struct Moment {
   sim::page::Event event;
-  std::optional<NodeState> state{};  // of the event's node
+  /// By node: those that have changed since the moment before.
+  std::vector<std::pair<u32, NodeState>> states{};
   // Of a client's call:
   u64 call = 0;
   u32 client = 0;

@@ -133,7 +133,7 @@ void NodeActions::flip(LocalNode& node) {
   const std::string phrase = fmt::format("has a flipped byte in entry {}", flipped->index);
   const std::string place =
       fmt::format(" ({}, offset {})", bitcask::file_name(flipped->file), flipped->offset);
-  recording_.note_damage(node.id, flipped->file, phrase + place);
+  recording_.note_damage(node.id, flipped->file, flipped->index, phrase + place);
   tell("flipped", node, phrase + " of its log", place + "; restart it to see the repair");
 }
 

@@ -1,5 +1,7 @@
 #include "tools/cli/demo/node_call.hpp"
 
+#include <fmt/format.h>
+
 #include "core/machine/reply.hpp"
 #include "sim/base/command_text.hpp"
 
@@ -17,19 +19,21 @@ sim::Outcome outcome_of(const NodeAnswer& answer) {
                                                       : sim::Outcome::failed;
 }
 
-NodeAnswer recorded_call(Recording& recording, u32 client, real::RespClient& connection,
-                         std::span<const std::string_view> words, Duration timeout) {
+NodeAnswer recorded_call(Recording& recording, u32 client, NodeId node,
+                         real::RespClient& connection, std::span<const std::string_view> words,
+                         Duration timeout) {
   constexpr std::size_t kAnswerShown = 60;
   std::string command;
   for (const std::string_view word : words) {
     if (!command.empty()) command += ' ';
     sim::append_value(command, word);
   }
-  const u64 call = recording.begin_call(client, command);
+  const u64 call = recording.begin_call(client, node, command);
   NodeAnswer answer = connection.call(words, timeout);
   std::string said = answer ? wire::to_text(*answer) : answer.error().text;
   if (said.size() > kAnswerShown) said.replace(kAnswerShown, said.npos, "...");
-  recording.end_call(call, outcome_of(answer), command + ": " + said);
+  const sim::Outcome outcome = outcome_of(answer);
+  recording.end_call(call, outcome, fmt::format("{}: {}, {}", command, name_of(outcome), said));
   return answer;
 }
 

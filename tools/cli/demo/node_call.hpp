@@ -16,8 +16,9 @@ real::Result<real::RespClient> connect_to_node(u16 port);
 
 sim::Outcome outcome_of(const NodeAnswer& answer);
 
-/// A call that the page shows in the row `client` of its lane of clients.
-NodeAnswer recorded_call(Recording& recording, u32 client, real::RespClient& connection,
-                         std::span<const std::string_view> words, Duration timeout);
+/// A call to `node` that the page shows in the row `client` of its lane of clients.
+NodeAnswer recorded_call(Recording& recording, u32 client, NodeId node,
+                         real::RespClient& connection, std::span<const std::string_view> words,
+                         Duration timeout);
 
 }  // namespace snowflk::tools

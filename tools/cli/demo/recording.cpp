@@ -18,10 +18,11 @@ namespace {
 using sim::story::Standing;
 
 /// The page fetches all of these several times a second.
-constexpr std::size_t kLiveMoments = 4'000;
+constexpr std::size_t kLiveMoments = 3'000;
 /// A file with so many still opens quickly.
 constexpr std::size_t kFileMoments = 300'000;
-constexpr u64 kTick = 100'000;  // microseconds
+/// However often pages ask, the passing of time adds at most one moment in so many microseconds.
+constexpr u64 kTick = 50'000;
 constexpr std::size_t kBannerBytesMax = 160;
 
 std::string text_in(const Sample::Text& text) { return {text.begin(), std::ranges::find(text, 0)}; }
@@ -90,17 +91,18 @@ void Recording::take(const Sample& sample) {
   const auto found = nodes_.find(sample.node);
   if (found == nodes_.end() || found->second.view.stands_still()) return;
   NodeState& state = found->second.state;
+  const bool turns = sample.row.standing != state.row.standing;
   if (sample.row.first != 0) {
     state.row = sample.row;
     Stored stored{.terms = {sample.terms.begin(), sample.terms.begin() + sample.term_count},
-                  .files = {sample.files.begin(), sample.files.begin() + sample.file_count},
-                  .damaged = {}};
+                  .files = {sample.files.begin(), sample.files.begin() + sample.file_count}};
     if (stored != *state.stored) state.stored = std::make_shared<Stored>(std::move(stored));
   } else {  // It has not opened its log, which is as it was.
     state.row.standing = sample.row.standing;
     state.row.work = sample.row.work;
   }
   state.election = sample.election == kNever ? 0 : microseconds_of(sample.election);
+  if (sample.weight == sim::page::Weight::routine && !turns) return found->second.changed();
   sim::page::Event event{
       .kind = kind_of(MomentKind::step), .weight = sample.weight, .text = text_in(sample.text)};
   if (nodes_.contains(sample.peer)) {
@@ -166,22 +168,24 @@ void Recording::note(NodeId id, Deed deed, const std::string& phrase) {
   if (deed == Deed::removed) nodes_.erase(id.value);
 }
 
-void Recording::note_damage(NodeId id, bitcask::FileId file, const std::string& phrase) {
+void Recording::note_damage(NodeId id, bitcask::FileId file, u64 entry, const std::string& phrase) {
   const std::lock_guard lock{mutex_};
   Known& node = nodes_.at(id.value);
   Stored stored = *node.state.stored;
   stored.damaged = file;
+  stored.damaged_entry = static_cast<u32>(entry);
   node.state.stored = std::make_shared<Stored>(std::move(stored));
   add_of_node(real::monotonic_now(), node,
               {.kind = kind_of(MomentKind::disk, true), .text = phrase});
 }
 
-u64 Recording::begin_call(u32 client, std::string text) {
+u64 Recording::begin_call(u32 client, NodeId node, std::string text) {
   const std::lock_guard lock{mutex_};
-  add(real::monotonic_now(),
-      {.event = {.kind = kind_of(MomentKind::invoked), .text = std::move(text)},
-       .call = ++calls_,
-       .client = client});
+  add(real::monotonic_now(), {.event = {.node = static_cast<u8>(node.value),
+                                        .kind = kind_of(MomentKind::requested),
+                                        .text = std::move(text)},
+                              .call = ++calls_,
+                              .client = client});
   return calls_;
 }
 
@@ -207,20 +211,27 @@ void Recording::add(Instant at, Moment moment) {
   // The samples of different nodes may overtake each other.
   microseconds_ = std::max(microseconds_, microseconds_of(at));
   moment.event.microseconds = microseconds_;
+  for (auto& [id, node] : nodes_) {
+    if (std::exchange(node.has_changed, false)) moment.states.emplace_back(id, node.state);
+  }
   moments_.add(std::move(moment));
 }
 
 void Recording::add_of_node(Instant at, Known& node, sim::page::Event event) {
-  NodeView& view = node.view;
-  const sim::page::NodeRow& row = node.state.row;
+  node.changed();
+  event.node = static_cast<u8>(node.view.id.value);
+  add(at, {.event = std::move(event)});
+}
+
+void Recording::Known::changed() {
+  const sim::page::NodeRow& row = state.row;
   view.standing = static_cast<Standing>(row.standing);
   view.term = row.term;
   view.leader = row.leader;
   view.applied = row.applied;
-  view.cut_off = node.state.cut_off;
+  view.cut_off = state.cut_off;
   view.has_voted |= view.standing == Standing::follower || view.standing == Standing::leader;
-  event.node = static_cast<u8>(view.id.value);
-  add(at, {.event = std::move(event), .state = node.state});
+  has_changed = true;
 }
 
 // ---- Readers ----------------------------------------------------------------------------------

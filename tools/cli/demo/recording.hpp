@@ -52,9 +52,9 @@ class Recording {
   /// `phrase`: "was killed". A node's samples count only while it is known to run, so a start or a
   /// resumption is noted before it happens.
   void note(NodeId id, Deed deed, const std::string& phrase);
-  void note_damage(NodeId id, bitcask::FileId file, const std::string& phrase);
+  void note_damage(NodeId id, bitcask::FileId file, u64 entry, const std::string& phrase);
   /// Returns a number for end_call().
-  u64 begin_call(u32 client, std::string text);
+  u64 begin_call(u32 client, NodeId node, std::string text);
   void end_call(u64 call, sim::Outcome outcome, std::string text);
   /// The newest sentence stands above the live page.
   void announce(std::string sentence);
@@ -76,6 +76,8 @@ class Recording {
     NodeView view;
     NodeState state;
     u8 standing_before_pause = 0;
+    bool has_changed = false;  // since the newest moment
+    void changed();
   };
 
   Recording(real::Fd ours, real::Fd theirs, std::size_t most);

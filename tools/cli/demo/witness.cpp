@@ -20,7 +20,7 @@ constexpr std::size_t kBuckets = 120;
 constexpr Duration kWitnessPatience = seconds(1);
 /// A fault shows within this time, and so does the leader that has ended a silence.
 constexpr Duration kWatchTime = seconds(2);
-constexpr Duration kShownCallGap = milliseconds(400);
+constexpr Duration kShownCallGap = seconds(1);
 
 WriteLedger::Found found_in(const wire::RespValue& value) {
   return value.kind == wire::RespValue::Kind::null ? WriteLedger::Found{} : value.text;
@@ -141,8 +141,9 @@ bool Witness::connect(const std::optional<NodeView>& leader) {
 
 NodeAnswer Witness::call(std::span<const std::string_view> words, bool is_shown) {
   if (!connection_) return std::unexpected{real::Failure{"there is no connection"}};
-  NodeAnswer answer = is_shown ? recorded_call(recording_, 0, *connection_, words, kWitnessPatience)
-                               : connection_->call(words, kWitnessPatience);
+  NodeAnswer answer =
+      is_shown ? recorded_call(recording_, 0, asked_, *connection_, words, kWitnessPatience)
+               : connection_->call(words, kWitnessPatience);
   if (outcome_of(answer) != sim::Outcome::ok) connection_.reset();
   return answer;
 }

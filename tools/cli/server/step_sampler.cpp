@@ -1,5 +1,7 @@
 #include "tools/cli/server/step_sampler.hpp"
 
+#include <linux/sockios.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -17,8 +19,11 @@ namespace {
 
 using sim::page::Weight;
 
-constexpr Duration kFrameSampleGap = milliseconds(400);
-constexpr Duration kStateSampleGap = milliseconds(100);
+constexpr Duration kFrameSampleGap = milliseconds(700);
+constexpr Duration kStateBudgetTime = milliseconds(100);
+constexpr u32 kStateBudget = 100;
+/// The rest of the socket's buffer is kept for samples that tell more than the state.
+constexpr int kStateQueueBytes = 100'000;
 
 void add_clause(std::string& text, std::string_view more) {
   if (!text.empty() && !more.empty()) text += "; ";
@@ -106,11 +111,22 @@ void StepSampler::before(const node::Node& node, const node::Now& now, const nod
 }
 
 bool StepSampler::takes_frame(const sim::page::Event& event, bool had_effect) {
-  Instant& next =
-      next_frame_at_[{event.peer, event.message, event.answer, event.entries > 0, had_effect}];
+  Instant& next = next_frame_at_[{event.peer, event.message, event.answer, event.entries > 0,
+                                  had_effect && event.answer != sim::page::Answer::none}];
   if (now_ < next) return false;
   next = now_ + kFrameSampleGap;
   return true;
+}
+
+bool StepSampler::takes_state() {
+  if (now_ >= budget_ends_) {
+    budget_ends_ = now_ + kStateBudgetTime;
+    budget_ = kStateBudget;
+  }
+  if (budget_ == 0) return false;
+  budget_ -= 1;
+  int queued = 0;
+  return ::ioctl(socket_, SIOCOUTQ, &queued) == 0 && queued < kStateQueueBytes;
 }
 
 void StepSampler::after(const node::Node& node, const node::Effects& effects) {
@@ -134,9 +150,8 @@ void StepSampler::after(const node::Node& node, const node::Effects& effects) {
   const sim::page::NodeRow row = sim::page::row_of(
       node, refuses ? sim::story::Standing::refusing : sim::story::standing_of(node));
   const bool turns = last_.node == 0 || row.standing != last_.row.standing;
-  const bool is_due =
-      now_ >= last_.at + kStateSampleGap && (row != last_.row || election != last_.election);
-  if (event.weight == Weight::routine && !turns && !is_due) return;
+  const bool differs = row != last_.row || election != last_.election;
+  if (event.weight == Weight::routine && !turns && !(differs && takes_state())) return;
 
   add_clause(event.text, phrases.text);
   if (phrases.appends && raft != nullptr) {

@@ -1,5 +1,6 @@
 // Tells `snowflk demo` what a node does: each step that is worth a sentence, a few of the frames
-// that arrive, and the node's state ten times a second.
+// that arrive, and each change of the node's state, up to a thousand a second. A sample leaves
+// before the step's messages do, so the demo never sees an effect before its cause.
 //
 // A sample is one packet on a socket that the node inherits from the demo. The node never waits for
 // the demo: if the socket is full, the sample is dropped. Each sample has the whole state, so the
@@ -63,13 +64,17 @@ class StepSampler final : public real::StepWatcher {
  private:
   /// Whether no frame like that of this step has been sampled for a while.
   bool takes_frame(const sim::page::Event& event, bool had_effect);
+  /// Whether there is room for a sample that tells nothing but the state.
+  bool takes_state();
 
   int socket_;
   std::unique_ptr<real::StepWatcher> next_;
   Instant now_;
   node::FrameReceived frame_;  // of this step; from nobody: it has none
-  /// By peer, kind, answer, whether it has entries, and whether it had an effect.
+  /// By peer, kind, answer, whether it has entries, and whether an answer had an effect.
   std::map<std::tuple<u8, u8, sim::page::Answer, bool, bool>, Instant> next_frame_at_;
+  Instant budget_ends_ = kLongAgo;
+  u32 budget_ = 0;  // of samples of the state
   Sample last_;
 };
 

@@ -119,7 +119,7 @@ test('on the live page: write, kill the leader, read, add a member', { skip }, a
   while (seen.node === first);
   assert(seen.silence_ms >= 300 && seen.read_back >= 3, seen.text);
   assert.match(seen.text, /^n\d leads after .* without an acknowledged write\..* [12] lost\./);
-  await shows(page, '#caption', /leads after .* [12] lost/);
+  await shows(page, '#caption', /leads after .*\n.* [12] lost/);
   await axe(page);
   await kill.click();
   await page.keyboard.press('Escape');
@@ -198,6 +198,10 @@ test('two demos run at once, and each guards every request', { skip }, async (t)
   const port = String(one.nodes[0].port);
   const third = spawnSync(program, ['demo', '--port', port], { encoding: 'utf8', input: 'quit\n' });
   assert.deepEqual([third.status, third.stderr], [2, `snowflk: port ${port} is in use\n`]);
+  await Promise.all(demos.map((demo) => demo.quit()));
+  const wanted = Math.max(one.nodes[0].port, two.nodes[0].port);
+  const chosen = await demoFor(t, '--nodes', '1', '--port', String(wanted));
+  assert.equal(chosen.nodes[0].port, wanted);
 });
 
 test('typed commands hand over, damage a log, and change the members', { skip }, async (t) => {

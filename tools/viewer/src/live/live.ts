@@ -14,7 +14,7 @@ const NODES = 9;
 const pause = () => new Promise((go) => setTimeout(go, EVERY));
 
 function bannerOf({ banner, load, silence_ms }: State): string {
-  if (silence_ms < SILENCE_SHOWN) return banner;
+  if (silence_ms < SILENCE_SHOWN) return banner.replace('. ', '.\n');
   const lacks = load ? 'No write was acknowledged' : 'No node has answered';
   return `${banner}\n${lacks} for ${Math.floor(silence_ms / 1000)} s.`;
 }
