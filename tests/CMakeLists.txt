@@ -105,10 +105,10 @@ snowflk_tests(real LINK snowflk_real)
 if(SNOWFLK_SANITIZE)
   set(not_sanitized EXCLUDE "planted|campaign_ledger_test|campaign_test|explore_runs_test|interrupt_test")
 endif()
-snowflk_tests(tools LINK snowflk_sim snowflk_tools snowflk_tidy_rules snowflk_plant_rules
-  TIMEOUT 900 ${not_sanitized})
+snowflk_tests(tools LINK snowflk_sim snowflk_tools snowflk_commands snowflk_tidy_rules
+  snowflk_plant_rules TIMEOUT 900 ${not_sanitized})
 if(TARGET test_tools)
-  add_dependencies(test_tools snowflk)
+  add_dependencies(test_tools snowflk counter)
 endif()
 # These run one after another, and under the thread sanitizer as well. For faults in memory, bytes
 # that no client sends matter most. A sanitizer replaces system calls itself, and takes memory and

@@ -111,13 +111,14 @@ void Links::widen(const Peer& peer, const Endpoint& endpoint) {
   const std::string before = port_.text();
   const auto widened = port_.widen();
   if (!widened) {
-    return log(LogLevel::error, "the own name {} leads only to this machine ({}), and {}",
+    return log(LogLevel::error,
+               "this node's name {} resolves only to a loopback address ({}), and {}",
                config_.listen_peers.host, before, widened.error().text);
   }
   widened_ = true;
   log(LogLevel::warn,
-      "the own name {} leads only to this machine ({}), but peer {} is at {}: listens at all "
-      "addresses instead ({}). See /etc/hosts, or set listen_peers",
+      "this node's name {} resolves only to a loopback address ({}), but peer {} is at {}: listens "
+      "at all addresses instead ({}). See /etc/hosts, or set listen_peers",
       config_.listen_peers.host, before, peer.id.value, endpoint.numbers(), port_.text());
 }
 

@@ -42,7 +42,7 @@ void Links::on_hello(Link& link, Bytes bytes) {
     return end(link, "it sent a second hello");
   }
   const NodeId from = frame->from;
-  if (from.nobody() || from == self_) return end(link, "it has no number, or that of this node");
+  if (from.nobody() || from == self_) return end(link, "it has no node id, or the id of this node");
   const auto& hello = std::get<wire::Hello>(frame->body);
   if (hello.to != self_) return end(link, "its hello is for another node");
   if (hello.members != wire::members_hash(config_.options.voters)) {
@@ -65,7 +65,7 @@ void Links::on_type(Link& link, Bytes bytes) {
   if (const auto why = typed::difference(replicates_, theirs, typed::Growth::refused)) {
     return end(link, *why);
   }
-  if (link.state != LinkState::naming) return end(link, "it said twice what it replicates");
+  if (link.state != LinkState::naming) return end(link, "it announced its replicated type twice");
   if (const auto why = why_unwanted(link, link.peer); !why.empty()) return end(link, why);
   come_up(link);
 }

@@ -20,7 +20,7 @@ std::string version_note(const node::Node& node) {
   if (older.empty()) return {};
   if (refuses) {
     return node::text_of(older) + (older.size() == 1 ? " does" : " do") +
-           " not count: the cluster uses a newer version of snowflk. Upgrade to it";
+           " not count in majorities: the cluster uses a newer version of snowflk. Upgrade to it";
   }
   return node::text_of(older) + (older.size() == 1 ? " runs" : " run") +
          " an older version: new commands wait until all members are upgraded";
@@ -67,8 +67,8 @@ std::string membership_note(const node::Node& node) {
     return "this node was removed from its cluster. It can be stopped, and its data deleted";
   }
   if (const NodeId by = directories.refused_by(); !by.nobody()) {
-    return "this node does not count: member " + std::to_string(by.value) +
-           " knows another data directory of it. It may have been replaced";
+    return "this node does not count in majorities: member " + std::to_string(by.value) +
+           " expects it to have another data directory. It may have been replaced";
   }
   std::vector<NodeId> refused;
   for (const NodeId member : node.members().ids()) {
@@ -76,8 +76,8 @@ std::string membership_note(const node::Node& node) {
   }
   if (!refused.empty()) {
     return node::text_of(refused) + (refused.size() == 1 ? " does" : " do") +
-           " not count: the cluster knows another data directory. The disk may have been lost, or "
-           "set back to an older copy (see snowflk member replace)";
+           " not count in majorities: the cluster expects another data directory. The disk may "
+           "have been lost, or set back to an older copy (see snowflk member replace)";
   }
   return version_note(node);
 }

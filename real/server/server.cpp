@@ -149,7 +149,7 @@ void Server::log_damage() {
 void Server::log_membership() {
   std::string note = membership_note(node_);
   if (note == membership_note_ || driver_->halted) return;
-  log(LogLevel::warn, "{}", note.empty() ? "all members count" : note);
+  log(LogLevel::warn, "{}", note.empty() ? "all members take part" : note);
   membership_note_ = std::move(note);
 }
 

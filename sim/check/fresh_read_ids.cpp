@@ -19,7 +19,7 @@ Finding FreshReadIds::observe(const StepView& view) {
                      .kind = ViolationKind::safety,
                      .sentence = "node " + text_of(view.node) + " asked for a read index at " +
                                  text_of(view.at) +
-                                 " under an id that is not above its earlier ones"};
+                                 " with an id that is not higher than its earlier ids"};
   }
   return std::nullopt;
 }

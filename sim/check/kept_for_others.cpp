@@ -114,8 +114,8 @@ Finding KeptForOthers::judge_files(const StepView& view, Member& member) {
     if (has_data && is_older && !is_listed_in(manifest, file)) useless += size;
   }
   if (useless <= member.sent.bytes) return std::nullopt;
-  return keeps_too_much(view, fmt::format("{} bytes that count no more, for a snapshot of {} bytes",
-                                          useless, member.sent.bytes));
+  return keeps_too_much(view, fmt::format("{} obsolete bytes, for a snapshot of {} bytes", useless,
+                                          member.sent.bytes));
 }
 
 Finding KeptForOthers::judge_drop(const StepView& view) const {

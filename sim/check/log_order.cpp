@@ -125,7 +125,7 @@ class LogOrder {
                      "entry " + std::to_string(entry + 1) + " of term " +
                          std::to_string(log_.entries()[entry].term.value) + " (" +
                          joined(some.words) +
-                         ") is more than clients asked for: a command was executed twice or "
+                         ") matches no request of a client: a command was executed twice or "
                          "despite a refusal, or its reply differs");
   }
 

@@ -110,7 +110,8 @@ Finding StateMachineSafety::applied(const StepView& view, const node::Applied& a
   }
   if (known.payload_hash == applied.payload_hash) return std::nullopt;
   return violation(view, "applied " + entry_text(applied.index, applied.term) +
-                             " with another payload than node " + text_of(known.applied_by));
+                             " with a payload that differs from that on node " +
+                             text_of(known.applied_by));
 }
 
 Finding StateMachineSafety::truncated(const StepView& view, LogIndex from) const {

@@ -1,5 +1,7 @@
 #include "sim/check/typed_states.hpp"
 
+#include <fmt/format.h>
+
 #include "core/kv/service.hpp"
 #include "core/node/node.hpp"
 #include "core/typed/typed_service.hpp"
@@ -10,8 +12,10 @@
 namespace snowflk::sim {
 namespace {
 
-/// ": field total is 5 there and 6 here", of the first field that differs.
-std::string difference(const AnyMachine& there, const AnyMachine& here) {
+/// ": field total is 5 on node 1, and 6 on node 2", of the first field that differs. `at_there` and
+/// `at_here` say where the two states are.
+std::string difference(const AnyMachine& there, const std::string& at_there, const AnyMachine& here,
+                       const std::string& at_here) {
   constexpr std::size_t kShown = 60;
   std::vector<std::string> a;
   std::vector<std::string> b;
@@ -19,10 +23,10 @@ std::string difference(const AnyMachine& there, const AnyMachine& here) {
   here.show(b);
   for (std::size_t at = 0; at + 1 < a.size(); at += 2) {
     if (a[at + 1] == b[at + 1]) continue;
-    return ": field " + a[at] + " is " + a[at + 1].substr(0, kShown) + " there, and " +
-           b[at + 1].substr(0, kShown) + " here";
+    return fmt::format(": field {} is {} {}, and {} {}", a[at], a[at + 1].substr(0, kShown),
+                       at_there, b[at + 1].substr(0, kShown), at_here);
   }
-  return " in an order that is not shown";
+  return ": the fields look equal, but their elements are stored in another order";
 }
 
 /// "entry 17, add 5"
@@ -60,9 +64,15 @@ Finding TypedStates::observe(const StepView& view) {
   if (seen.saved == saved) return std::nullopt;
   const auto there = kv::service_of(view.state->options().type).type()->make();
   const bool loaded = there->load(seen.saved);
-  return violation("replicas " + text_of(seen.node) + " (there) and " + text_of(view.node) +
-                   " (here) differ after " + entry_text(*view.state, view.applied) +
-                   (loaded ? difference(*there, *machine) : std::string{}));
+  // A node applies an entry again when it has restarted.
+  const bool again = seen.node == view.node;
+  const std::string first = "on node " + text_of(seen.node) + (again ? " before its restart" : "");
+  const std::string second = again ? "after the restart" : "on node " + text_of(view.node);
+  const std::string whose =
+      again ? fmt::format("the states of node {} before and after a restart", view.node.value)
+            : fmt::format("replicas {} and {}", seen.node.value, view.node.value);
+  return violation(whose + " differ after " + entry_text(*view.state, view.applied) +
+                   (loaded ? difference(*there, first, *machine, second) : std::string{}));
 }
 
 Finding compare_typed_states(const World& world, const PlainRun& plain) {
@@ -87,9 +97,9 @@ Finding compare_typed_states(const World& world, const PlainRun& plain) {
     there.save(expected);
     here.save(saved);
     if (expected == saved) continue;
-    return violation("replica " + std::to_string(id) +
-                     " (here) differs from a replay of its log (there), after " +
-                     entry_text(node, node.applied_index()) + difference(there, here) +
+    return violation("replica " + std::to_string(id) + " differs from a replay of its log after " +
+                     entry_text(node, node.applied_index()) +
+                     difference(there, "in the replay", here, "on the replica") +
                      ". Does apply() depend on an address, a clock or a random number?");
   }
   return std::nullopt;

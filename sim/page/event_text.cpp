@@ -17,22 +17,47 @@ void add(std::string& text, std::string_view more) {
   text += more;
 }
 
-std::string text_of(const raft::AppendEntries& m) {
-  std::string text =
-      fmt::format("term {}, after {} ({}), commit {}", m.term.value, m.prev_log_index.value,
-                  m.prev_log_term.value, m.leader_commit.value);
-  if (m.entry_count > 0) {
-    text += fmt::format(", {} {}", m.entry_count, m.entry_count == 1 ? "entry" : "entries");
+std::string text_of(const raft::AppendEntries& m, NodeId /*from*/) {
+  std::string what = fmt::format("{} {}", m.entry_count, m.entry_count == 1 ? "entry" : "entries");
+  if (m.entry_count == 0) what = "heartbeat";
+  if (m.prev_log_index.value > 0) {
+    what +=
+        fmt::format(" after entry {} of term {}", m.prev_log_index.value, m.prev_log_term.value);
   }
-  return text;
+  return fmt::format("term {}, {}, commit index {}", m.term.value, what, m.leader_commit.value);
 }
-std::string text_of(const raft::AppendEntriesReply& m) {
-  if (m.success) return fmt::format("term {}, equal up to {}", m.term.value, m.match_index.value);
-  return fmt::format("term {}, refused", m.term.value);
+std::string text_of(const raft::AppendEntriesReply& m, NodeId /*from*/) {
+  if (!m.success) return fmt::format("term {}, refused", m.term.value);
+  return fmt::format("term {}, the logs match up to entry {}", m.term.value, m.match_index.value);
 }
-/// "term 3, last_log_index 17"
+
+std::string end_of_log(LogIndex index, Term term) {
+  if (index.value == 0) return "its log is empty";
+  return fmt::format("its log ends with entry {} of term {}", index.value, term.value);
+}
+std::string text_of(const raft::RequestVote& m, NodeId from) {
+  return fmt::format("{} asks for a vote in term {}, and {}", story::n(from), m.term.value,
+                     end_of_log(m.last_log_index, m.last_log_term));
+}
+std::string text_of(const raft::TransferVote& m, NodeId from) { return text_of(m.request(), from); }
+std::string text_of(const raft::RequestVoteReply& m, NodeId from) {
+  return fmt::format("{} {} its vote in term {}", story::n(from),
+                     m.vote_granted ? "grants" : "refuses", m.term.value);
+}
+std::string text_of(const raft::PreVote& m, NodeId from) {
+  return fmt::format("{} asks whether it would get a vote in term {}, and {}", story::n(from),
+                     m.term.value, end_of_log(m.last_log_index, m.last_log_term));
+}
+std::string text_of(const raft::PreVoteReply& m, NodeId from) {
+  if (!m.vote_granted) {
+    return fmt::format("{}, in term {}, would refuse its vote", story::n(from), m.term.value);
+  }
+  return fmt::format("{} would grant its vote in term {}", story::n(from), m.term.value);
+}
+
+/// "term 3, round 17"
 template <class Message>
-std::string text_of(const Message& message) {
+std::string text_of(const Message& message, NodeId /*from*/) {
   std::string text;
   for_each_field(message, [&](std::string_view name, const auto& field) {
     if constexpr (requires { field.value; }) {
@@ -41,25 +66,54 @@ std::string text_of(const Message& message) {
       text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, u64{field});
     }
   });
+  std::ranges::replace(text, '_', ' ');
   return text;
 }
 
 std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
   if (frame.damaged) return "a bit of it was flipped on the way";
   if (frame.impossible != Impossible::none) {
-    return fmt::format("replaced: {}", name_of(frame.impossible));
+    return fmt::format("replaced by an impossible message ({})", name_of(frame.impossible));
   }
   std::string text;
   const auto kind = peek_kind(bytes);
   if (!kind) return text;
   wire::visit_kind(*kind, [&]<class T>(std::type_identity<T>) {
     if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
-      if (const auto message = fields_in<raft::AppendEntries>(bytes)) text = text_of(*message);
+      const auto message = fields_in<raft::AppendEntries>(bytes);
+      if (message) text = text_of(*message, frame.from);
     } else if constexpr (requires(T message) { message.term; }) {
-      if (const auto message = fields_in<T>(bytes)) text = text_of(*message);
+      if (const auto message = fields_in<T>(bytes)) text = text_of(*message, frame.from);
     }
   });
   return text;
+}
+
+/// The story's phrase, unless that would repeat the event's title.
+std::string text_of_happening(const Happening& what) {
+  if (const auto* crash = std::get_if<NodeCrashed>(&what)) {
+    return crash->kind == CrashKind::process
+               ? "its process is killed, but the page cache stays"
+               : "its machine loses power, so unsynced data may be lost";
+  }
+  if (std::holds_alternative<NodePaused>(what)) return "its process stands still";
+  if (std::holds_alternative<NodeResumed>(what)) return "its process runs again";
+  return story::phrase(what);
+}
+
+/// "n1 votes ...", "n1's commit index ..."
+std::string with_subject(NodeId node, const std::string& phrase) {
+  if (phrase.empty()) return {};
+  if (phrase.starts_with("its ")) return story::n(node) + "'s" + phrase.substr(3);
+  return story::n(node) + " " + phrase;
+}
+
+std::string first_refusal(const node::Effects& effects) {
+  for (const node::Reply& reply : effects.replies) {
+    const std::string error = story::phrase_refusal(reply);
+    if (!error.empty()) return "refuses a client's command: " + error;
+  }
+  return {};
 }
 
 std::string text_of_call(const World& world, const StepRecord& record) {
@@ -74,6 +128,7 @@ std::string text_of_call(const World& world, const StepRecord& record) {
   const Operation& operation = history.operation(id);
   std::string command = story::phrase_command(history, operation);
   if (returned == nullptr) return command;
+  // The stage reads the outcome and the reply from this text.
   const std::string reply = story::phrase_reply(history.reply(operation));
   return fmt::format("{}: {}{}{}", command, name_of(returned->outcome), reply.empty() ? "" : ", ",
                      reply);
@@ -100,24 +155,31 @@ std::string event_title(const StepRecord& record) {
 
 std::string event_text(const World& world, const StepRecord& record) {
   std::string text = text_of_call(world, record);
+  bool names_sender = false;
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     text = text_of_frame(*frame, record.bytes);
+    names_sender = text.starts_with(story::n(frame->from));
   }
-  add(text, story::phrase(record.what));
+  add(text, text_of_happening(record.what));
   if (record.node.nobody()) return text;
+  // After a sentence about the sender, a phrase without a subject would seem to be about it too.
+  const auto tell = [&](const std::string& phrase) {
+    add(text, names_sender ? with_subject(record.node, phrase) : phrase);
+  };
   const story::Actor actor = story::actor_of(world, record.node);
   for (const node::Event& event : record.effects->events) {
     if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
       // Its log is gone if the node halted in this step.
       if (actor.state == nullptr || actor.state->raft() == nullptr) continue;
       if (const auto* commit = std::get_if<raft::CommitAdvanced>(of_raft)) {
-        add(text, fmt::format("its commit index is {}", commit->commit_index.value));
+        tell(fmt::format("its commit index is {}", commit->commit_index.value));
         continue;
       }
     }
-    add(text, story::phrase(event, actor, record.effects->events));
+    tell(story::phrase(event, actor, record.effects->events));
   }
-  for (const node::Halt& halt : record.effects->halt) add(text, "halts: " + halt.reason);
+  tell(first_refusal(*record.effects));
+  for (const node::Halt& halt : record.effects->halt) tell("halts: " + halt.reason);
   return text;
 }
 

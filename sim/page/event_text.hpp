@@ -17,7 +17,7 @@ std::string frame_text(NodeId from, Bytes bytes);
 /// "append_entries from n1", "disk op finished"
 std::string event_title(const StepRecord& record);
 
-/// "term 3, after 17 (2), commit 16, 1 entry; appends entry 18: SET x 1 (term 3)". May be empty.
+/// "n2 grants its vote in term 3; n1 is elected: leads term 3". May be empty.
 std::string event_text(const World& world, const StepRecord& record);
 
 }  // namespace snowflk::sim::page

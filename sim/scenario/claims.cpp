@@ -13,6 +13,10 @@
 namespace snowflk::sim::scenario {
 namespace {
 
+std::string node_or_nobody(NodeId node) {
+  return node.nobody() ? "nobody" : fmt::format("n{}", node.value);
+}
+
 using Mistake = std::optional<std::string>;
 
 std::string print(const Scalar& value) { return value ? fmt::format("\"{}\"", *value) : "nil"; }
@@ -76,15 +80,16 @@ Mistake broken_of_raft(const Claim& claim, const raft::Raft& raft, const std::st
       const NodeId expected = other_of(claim, bindings);
       const NodeId found = raft.role() == raft::Role::leader ? NodeId{} : raft.leader();
       if (expected == found) return std::nullopt;
-      return fmt::format("{} follows n{}, expected n{} (n0: nobody)", who, found.value,
-                         expected.value);
+      return fmt::format("{} follows {}, expected {}", who, node_or_nobody(found),
+                         node_or_nobody(expected));
     }
     case Subject::vote: {
       const NodeId expected = other_of(claim, bindings);
       const NodeId found = raft.hard_state().voted_for;
       if (expected == found) return std::nullopt;
-      return fmt::format("the vote of {} in term {} is n{}, expected n{} (n0: nobody)", who,
-                         raft.hard_state().current_term.value, found.value, expected.value);
+      return fmt::format("the vote of {} in term {} went to {}, expected {}", who,
+                         raft.hard_state().current_term.value, node_or_nobody(found),
+                         node_or_nobody(expected));
     }
     case Subject::log: {
       const std::vector<u64> found = terms_of(raft.log());

@@ -190,7 +190,7 @@ bool is_excused(RunState& run) {
     run.say(fmt::format("no majority takes part, which is allowed beyond the bounds: {}", *why));
   } else {
     run.fail(ViolationKind::liveness, "convergence",
-             fmt::format("no majority takes part, but nothing proves that none can: {}", *why));
+             fmt::format("no majority takes part, and the damage does not explain it: {}", *why));
   }
   return !run.violation;
 }

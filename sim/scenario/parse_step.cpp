@@ -24,7 +24,7 @@ std::optional<ParseError> find_verb(const Value& value, Step& step) {
   for (const VerbRow& candidate : verb_rows()) {
     if (value.find(candidate.key.name) == nullptr) continue;
     if (row != nullptr) {
-      return at("", fmt::format("a step has one verb, here are two: \"{}\" and \"{}\"",
+      return at("", fmt::format("a step has one verb, but this one has two: \"{}\" and \"{}\"",
                                 row->key.name, candidate.key.name));
     }
     row = &candidate;

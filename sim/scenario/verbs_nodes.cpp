@@ -334,7 +334,7 @@ constexpr std::array kVerbsOfNodes{
                     "These nodes silently get another value of the key that the command MSET "
                     "planted wrong planted right has written"},
             .is_fault = always,
-            .story = "state changes in silence",
+            .story = "state is silently corrupted",
             .act = do_diverge},
     VerbRow{.verb = Verb::replace,
             .key = {"replace", kNodes, &Step::nodes,

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "core/machine/reply.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "core/trace/text.hpp"
 #include "sim/base/command_text.hpp"
@@ -33,24 +34,35 @@ std::string_view why(raft::StepDownReason reason) {
     case raft::StepDownReason::stopping: return "it is told to stop";
     case raft::StepDownReason::disk_full: return "its disk is full";
     case raft::StepDownReason::disk_stalled: return "its disk stalls";
-    case raft::StepDownReason::removed: return "it is no member any more";
+    case raft::StepDownReason::removed: return "it is no longer a member";
   }
   return "?";
 }
 
 std::string_view why(raft::Contradiction contradiction) {
   switch (contradiction) {
-    case raft::Contradiction::second_leader_of_a_term: return "another leads that term";
+    case raft::Contradiction::second_leader_of_a_term: return "another node leads that term";
     case raft::Contradiction::lacks_a_committed_entry: return "it lacks a committed entry";
-    case raft::Contradiction::answers_what_was_not_asked: return "it answers what was not asked";
+    case raft::Contradiction::answers_what_was_not_asked:
+      return "it answers a request that was never sent";
     case raft::Contradiction::leaps_in_terms: return "its term is too far ahead";
   }
   return "?";
 }
 
+std::string_view why(node::Hindrance hindrance) {
+  switch (hindrance) {
+    case node::Hindrance::silent: return "that node does not answer";
+    case node::Hindrance::too_slow: return "that node is too slow";
+    case node::Hindrance::own_room: return "it needs the room on its own disk";
+    case node::Hindrance::no_room: return "that node has no room";
+  }
+  return "?";
+}
+
 std::string why(wire::FrameFault fault) {
-  if (fault == wire::FrameFault::kind) return "it does not know this kind";
-  if (fault == wire::FrameFault::entry) return "it is too old for an entry in it";
+  if (fault == wire::FrameFault::kind) return "its kind is unknown";
+  if (fault == wire::FrameFault::entry) return "an entry in it needs a newer version";
   if (fault == wire::FrameFault::version) return "their versions are too far apart";
   return fmt::format("bad {}", name_of(fault));
 }
@@ -126,7 +138,7 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
 
 std::string of_tampering(const NodeTampered& e) {
   if (e.how == Tampering::copy) return "its directory is copied";
-  if (e.how == Tampering::diverge) return "its state changes in silence";
+  if (e.how == Tampering::diverge) return "its state is silently corrupted";
   return "is killed, and its directory is set back to an older copy";
 }
 
@@ -160,7 +172,7 @@ auto storage_phrases() {
         return std::string{e.full ? "has a full disk, and uses its reserve" : "has room again"};
       },
       [](const node::InstallGivenUp& e) {
-        return fmt::format("gives up the install of {} ({})", n(e.member), name_of(e.why));
+        return fmt::format("stops sending its snapshot to {}: {}", n(e.member), why(e.why));
       },
       [](const node::MemberLacksRoom& e) {
         return fmt::format("hears that {} has no room to catch up", n(e.member));
@@ -204,7 +216,8 @@ std::string of_node(const node::NodeEvent& event, const node::Node& node) {
             return fmt::format("learns from {} that its directory is an older copy", n(e.told_by));
           },
           [](const node::MemberRefused& e) {
-            return fmt::format("refuses {}, whose directory is another one", n(e.member));
+            return fmt::format("refuses {}, whose data directory is not the expected one",
+                               n(e.member));
           },
           [](const node::Waiting&) {
             return std::string{"has a new directory: waits for the cluster"};
@@ -216,7 +229,7 @@ std::string of_node(const node::NodeEvent& event, const node::Node& node) {
                 n(e.by));
           },
           [](const node::VersionBegun& e) {
-            return fmt::format("uses what version {} has added", e.version);
+            return fmt::format("starts to use the features of version {}", e.version);
           },
           [](const node::MemberTooOld& e) {
             return fmt::format("refuses {}, which is too old for the cluster", n(e.member));
@@ -234,11 +247,11 @@ std::string of_store(const bitcask::Event& event) {
                                e.segment, e.offset);
           },
           [](const bitcask::RotFound& e) {
-            return fmt::format("finds rot in what was durable (segment {}, offset {})", e.segment,
+            return fmt::format("finds rot in durable data (segment {}, offset {})", e.segment,
                                e.offset);
           },
           [](const bitcask::FileMended& e) {
-            return fmt::format("has mended {} from its twin",
+            return fmt::format("has mended {} from its second copy",
                                bitcask::file_name({e.kind, e.number}));
           },
           [](const bitcask::NoSpace&) { return std::string{"has no space for more entries"}; },
@@ -337,7 +350,8 @@ std::string phrase(const Happening& happening) {
           [](const LinksChanged& e) { return of_links(e); },
           [](const ClusterSplit& e) { return of_split(e); },
           [](const ClientsCut& e) {
-            return std::string{e.over ? "is reached by clients again" : "is cut off from clients"};
+            return std::string{e.over ? "is reachable by clients again"
+                                      : "is cut off from clients"};
           },
           [](const PowerCut&) { return std::string{"all machines lose power"}; },
           [](const StreamReset& e) {
@@ -352,8 +366,8 @@ std::string phrase(const Happening& happening) {
             return std::string{e.over ? "its disk works normally again" : "its disk stalls"};
           },
           [](const LaneStalled& e) {
-            const std::string_view unit = e.part == DiskPart::reads ? "" : " lane";
-            return fmt::format("its disk stalls the {}{} for {} ms", name_of(e.part), unit,
+            const std::string_view unit = e.part == DiskPart::reads ? "" : " operations";
+            return fmt::format("the {}{} of its disk stall for {} ms", name_of(e.part), unit,
                                e.length.value / milliseconds(1).value);
           },
           [](const DiskFilled& e) {
@@ -459,6 +473,13 @@ std::string phrase_reply(std::string_view resp) {
   if (kind == '*') return fmt::format("{} values", first);
   if (kind == '_') return "nil";
   return std::string{first};
+}
+
+std::string phrase_refusal(const node::Reply& reply) {
+  const auto view = machine::decode_reply(reply.reply);
+  if (!view || view->head().kind != machine::ReplyKind::error) return {};
+  if (view->head().error != machine::ErrorKind::refused) return {};
+  return printable(as_text(view->head().bytes));
 }
 
 }  // namespace snowflk::sim::story

@@ -29,5 +29,7 @@ std::string wrapped(std::string_view text);
 std::string printable(std::string_view text);
 /// "OK", "\"1\"", "nil", as redis-cli prints it.
 std::string phrase_reply(std::string_view resp);
+/// The error with which a node refuses a request; empty if `reply` is no refusal.
+std::string phrase_refusal(const node::Reply& reply);
 
 }  // namespace snowflk::sim::story

@@ -110,22 +110,22 @@ std::string Refusals::on_append(NodeId from, const raft::AppendEntries& m, const
   const Term term = raft.hard_state().current_term;
   if (m.term < term) {
     if (told != Told::all) return {};
-    return fmt::format("refuses what {} sends as leader of term {}: {}", n(from), m.term.value,
-                       is_past(raft));
+    return fmt::format("refuses the entries of {}, the leader of term {}: {}", n(from),
+                       m.term.value, is_past(raft));
   }
   const LogIndex prev = m.prev_log_index;
   if (log.contains(prev, m.prev_log_term) || prev.next() < log.first_index()) return {};
   if (prev <= log.last_index()) {
-    return fmt::format("has term {} at {}, not {}: refuses what follows", log.term_at(prev).value,
-                       prev.value, m.prev_log_term.value);
+    return fmt::format("its entry {} has term {}, not {}: refuses the entries after it", prev.value,
+                       log.term_at(prev).value, m.prev_log_term.value);
   }
   if (told != Told::all) return {};
   Gap& gap = gaps_[raft.options().self.value];
   const bool known = gap.term == term && gap.log_end == log.last_index() && gap.lacking < prev;
   if (known) return {};
   gap = Gap{.term = term, .log_end = log.last_index(), .lacking = prev};
-  return fmt::format("lacks entry {}: refuses what follows, its log ends at {}", prev.value,
-                     log.last_index().value);
+  return fmt::format("lacks entry {}: refuses the entries after it, as its log ends at {}",
+                     prev.value, log.last_index().value);
 }
 
 // "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry". A refusal
@@ -141,7 +141,7 @@ std::string Refusals::on_reply(NodeId from, const raft::AppendEntriesReply& m,
   const Try now{.term = term, .from = next};
   if (before == now) return {};
   before = now;
-  return fmt::format("tries {} from entry {} on", n(from), next.value);
+  return fmt::format("goes back to entry {} for {}", next.value, n(from));
 }
 
 }  // namespace snowflk::sim::story

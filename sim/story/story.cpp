@@ -33,13 +33,6 @@ bool shows_log(const node::Event& event) {
          (of_raft != nullptr && std::holds_alternative<raft::LogTruncated>(*of_raft));
 }
 
-/// "failed: ERR …" where a node said why.
-std::string phrase_outcome(const History& history, const Operation& operation) {
-  const std::string why = phrase_reply(history.reply(operation));
-  const std::string_view outcome = name_of(operation.outcome);
-  return why.empty() ? std::string{outcome} : fmt::format("{}: {}", outcome, why);
-}
-
 /// Events of the store come first, because they can be causes: rot comes before the refusal.
 bool stands_first(const node::Event& event) {
   return std::holds_alternative<bitcask::Event>(event);
@@ -65,7 +58,7 @@ void Story::head() {
 void Story::observe(const StepRecord& record, const Actor& actor, const History& history) {
   Sentences told;
   if (!gather(record)) {
-    observe_operation(record, history);
+    if (style_.every_operation) observe_operation(record, history);
     const bool better = std::holds_alternative<NodeResumed>(record.what);
     std::string text = phrase(record.what);
     if (record.aimed && !text.empty()) text += " (aimed)";
@@ -146,19 +139,15 @@ bool Story::gather(const StepRecord& record) {
 }
 
 void Story::observe_operation(const StepRecord& record, const History& history) {
-  const auto* invoked = std::get_if<Invoked>(&record.what);
-  const auto* returned = std::get_if<Returned>(&record.what);
-  if (invoked == nullptr && returned == nullptr) return;
-  const u32 client = invoked != nullptr ? invoked->client : returned->client;
-  const Operation& operation =
-      history.operation(invoked != nullptr ? invoked->operation : returned->operation);
-  const std::string command = phrase_command(history, operation);
-  std::string text = fmt::format("client {} asks {}", client, command);
-  if (returned != nullptr) {
-    const std::string answer = returned->outcome == Outcome::ok
-                                   ? phrase_reply(history.reply(operation))
-                                   : phrase_outcome(history, operation);
-    text = fmt::format("client {} gets {} for {}", client, answer, command);
+  answers_.observe(record);
+  std::string text;
+  if (const auto* invoked = std::get_if<Invoked>(&record.what)) {
+    text = fmt::format("client {} asks {}", invoked->client,
+                       phrase_command(history, history.operation(invoked->operation)));
+  } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
+    text = answers_.phrase(*returned, history);
+  } else {
+    return;
   }
   tell(record.at, Actor{}, {{.text = std::move(text)}});
 }
@@ -275,22 +264,21 @@ Lines:
   log 1 1 4 | commit 2
                 the terms of all entries from index 1 on, and the commit index; 1x200: 200 in a row
   is up: start 2
-                for the second time on this disk
+                the node has started for the second time on this disk
   appends       takes entries into its log; they are not durable yet, and not committed
   no-op         the empty entry with which a leader begins its term (section 8)
   commits       a leader finds entries on a majority: they are committed (section 5.4.2)
   its commit index
-                a follower hears from the leader up to where the log is committed
+                a follower learns from the leader how far the log is committed
   client 1 asks, gets
-                a client's command, and what came: an answer; failed: it was refused and had no
-                effect; unknown: nobody answered, it may or may not have had its effect
+                a client's command, and the answer; a command that failed had no effect
   hold, deliver, drop, duplicate, release
                 the script keeps single messages back, and lets them go
   refuses its vote, would not vote
                 answers a candidate, or a pre-candidate, with no (sections 5.2, 5.4.1)
-  lacks entry 4, has term 2 at 4, not 3
+  lacks entry 4, its entry 4 has term 2, not 3
                 AppendEntries fails its consistency check: the logs differ there (section 5.3)
-  tries n3 from entry 5 on
+  goes back to entry 5 for n3
                 a leader moves its nextIndex for n3 back, after such a refusal
   clients: 9 asked, 8 answered, 1 refused
                 in a run of many operations: what clients did since the last such line

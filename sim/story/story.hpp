@@ -13,6 +13,7 @@
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
 #include "sim/story/actor.hpp"
+#include "sim/story/answers.hpp"
 #include "sim/story/folding.hpp"
 #include "sim/story/gathered.hpp"
 #include "sim/story/refusals.hpp"
@@ -60,6 +61,7 @@ class Story {
   std::string* out_;
   VirtualTime printed_;  // the time of the last line
   u64 commit_told_ = 0;
+  Answers answers_;
   Gathered gathered_;
   Refusals refusals_;
   std::array<Folding, kNodesMax + 1> foldings_;  // by node id

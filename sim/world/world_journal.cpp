@@ -144,11 +144,12 @@ bool World::on_recorded(const Pending& pending, StepRecord& record) {
   Host& at = place(record.node);
   if (at.node.phase() == node::Phase::stopped) return false;
   if (step.before != journal::short_digest(repeated_) && !violation_) {
-    violation_ = Violation{
-        .property = "journal",
-        .kind = ViolationKind::safety,
-        .sentence = fmt::format("up to input {}, node {} did other than when it was recorded",
-                                pending.argument, at.id.value)};
+    violation_ =
+        Violation{.property = "journal",
+                  .kind = ViolationKind::safety,
+                  .sentence = fmt::format(
+                      "at or before input {}, the effects of node {} differ from the recorded ones",
+                      pending.argument, at.id.value)};
   }
   record.what = happening_of(step.input);
   if (std::holds_alternative<node::Booted>(step.input)) {

@@ -14,7 +14,7 @@ TEST_CASE("a cluster under load grows from one to three, swaps members, and shri
   CHECK(cluster.becomes_healthy(3));
   CHECK(cluster.ends_with_line(2, "member add 2 3", "voters: 1,2,3"));
   CHECK(cluster.fails(2, "member give-up 3", 1, "uses its newest version"));
-  CHECK(cluster.fails(2, "member give-up 4", 1, "nobody is given up"));
+  CHECK(cluster.fails(2, "member give-up 4", 1, "no member was given up"));
   CHECK(cluster.ends_with_line(2, "member transfer 3", "member 3 leads"));
   CHECK(cluster.ends_with_line(1, "member transfer 1", "member 1 leads"));
 
@@ -62,7 +62,7 @@ TEST_CASE("a wrong newcomer or number is refused with the reason") {
   const std::string listens = " --listen-peers " + cluster.peer_at(2);
   CHECK(cluster.fails(joins, 1, "listen_peers is missing"));
   CHECK(cluster.fails(joins + " --listen-peers 0.0.0.0:1", 1, "cannot connect to 0.0.0.0:1"));
-  CHECK(cluster.fails(joins + listens + " --cluster-id 8", 1, "it is a node of cluster 7"));
+  CHECK(cluster.fails(joins + listens + " --cluster-id 8", 1, "it belongs to cluster 7"));
   const testing::Scratch scratch;
   const testing::Ran typed = testing::run_program(scratch, program("counter"), joins + listens);
   CHECK(typed.exit == 1);
@@ -128,14 +128,14 @@ TEST_CASE("after changes, a member can move, lose its disk, and be removed while
   CHECK(cluster.fails(3, "member replace 3", 1, "ask one of the others"));
   CHECK(wait_until(kEnough, [&] { return cluster.run(1, "member replace 3").exit == 0; }));
   CHECK(cluster.ends_with_line(1, "status", "cluster 7 is healthy"));
-  CHECK(cluster.fails(2, "member replace 3", 1, "refuses no member 3"));
-  CHECK(cluster.fails(2, "member replace 4", 1, "refuses no member 4"));
+  CHECK(cluster.fails(2, "member replace 3", 1, "has seen no new disk of member 3"));
+  CHECK(cluster.fails(2, "member replace 4", 1, "has seen no new disk of member 4"));
   CHECK(answers(cluster.node(3), {"GET", "first"}, "yes"));
 
   cluster.kill(1);
   CHECK(
       wait_until(kEnough, [&] { return cluster.run(2, "status").out.contains("1: it is down"); }));
-  CHECK(cluster.fails(2, "member replace 1", 1, "refuses no member 1"));
+  CHECK(cluster.fails(2, "member replace 1", 1, "has seen no new disk of member 1"));
   CHECK(cluster.ends_with_line(2, "member remove 1", "voters: 2,3"));
   cluster.start(1, {});
   CHECK(tells(cluster.node(1), "raft_state:removed"));
@@ -184,7 +184,7 @@ TEST_CASE("a restore voids the members and addresses of the backup") {
   const testing::Ran three = cluster.run("restore saved three --cluster-id 8");
   CHECK(three.out.starts_with("cluster=8 node=3"));
   CHECK(three.out.ends_with(" members=1,2,3\n"));
-  CHECK(three.err.contains("The restored cluster has the voters 1,2,3"));
+  CHECK(three.err.contains("In the restored cluster 1,2,3 are voters"));
   CHECK(cluster.run("restore saved two --cluster-id 8 --members 3,2 --json")
             .out.ends_with(",\"members\":[2,3]}\n"));
   CHECK(cluster.fails("restore saved n4 --node-id 4", 1, "none of the members (1,2,3)"));

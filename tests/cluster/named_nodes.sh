@@ -80,5 +80,5 @@ for i in 2 3; do echo "10.77.0.1 n1" >>"/etc/netns/$name-$i/hosts"; done
 wait_for 20 says OK 3 SET k v || fail "the cluster does not begin"
 says raft_peers_up:2 3 INFO raft || fail "node 1 is not found"
 [ "$(ask 1 GET k)" = v ] || fail "node 1 does not serve clients of another machine"
-grep -q 'the own name n2 leads only to this machine' "$work/n2.log" || fail "node 2 does not warn"
+grep -q 'name n2 resolves only to a loopback address' "$work/n2.log" || fail "node 2 does not warn"
 echo "named_nodes: holds"

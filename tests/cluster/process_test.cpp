@@ -79,7 +79,7 @@ TEST_CASE("a start that fails changes nothing") {
     check_fails(flags, "Address already in use");
   };
   check_fails_at_port({"--bootstrap", "--data-dir", node.data + "/below"});
-  check_fails({"--bootstrap", "--journal", node.config}, "is no journal");
+  check_fails({"--bootstrap", "--journal", node.config}, "is not a journal");
   std::filesystem::create_directory(node.data);
   check_fails({}, "the directory is empty");
 

@@ -38,10 +38,11 @@ std::string phrase(const SmallMessage& m) {
       return fmt::format("request_vote, term {}, last entry ({}, term {})", m.term, m.index,
                          m.index_term);
     case MessageKind::request_vote_reply:
-      return fmt::format("request_vote_reply, term {}, {}", m.term, m.yes != 0 ? "yes" : "no");
+      return fmt::format("request_vote_reply, term {}, {}", m.term,
+                         m.yes != 0 ? "vote granted" : "vote refused");
     case MessageKind::append_reply:
-      return fmt::format("append_entries_reply, term {}, {} up to {}", m.term,
-                         m.yes != 0 ? "equal" : "not equal", m.index);
+      return fmt::format("append_entries_reply, term {}, the logs {} entry {}", m.term,
+                         m.yes != 0 ? "match up to" : "differ at", m.index);
     case MessageKind::append: break;
   }
   std::string entries;

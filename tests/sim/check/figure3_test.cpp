@@ -112,7 +112,8 @@ TEST_CASE("state machine safety: two entries at one index") {
   StepScript<StateMachineSafety> payload = good;
   payload.starts(2, {1, 2}, 2).applies(2, 1, 1, 5);
   CHECK(payload.sentence() ==
-        "node 2 applied entry 1 of term 1 with another payload than node 1 (at 0.009000 s)");
+        "node 2 applied entry 1 of term 1 with a payload that differs from that on node 1 (at "
+        "0.009000 s)");
 }
 
 TEST_CASE("state machine safety: the commit index may decrease only at a restart") {

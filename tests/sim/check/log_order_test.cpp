@@ -108,7 +108,7 @@ TEST_CASE("a command that was executed twice, or despite a refusal, is found") {
   twice.done(1, "INCR n", ":1");
   twice.applies("INCR n");
   CHECK(twice.sentence().starts_with(
-      "linearizability: entry 2 of term 1 (INCR n) is more than clients asked for"));
+      "linearizability: entry 2 of term 1 (INCR n) matches no request of a client"));
   Run refused;
   const OperationId id = refused.h.invoke(1, "SET x 1");
   refused.applies("SET x 1");

@@ -62,7 +62,8 @@ TEST_CASE("a recorded node takes its inputs again, and the others are down") {
 TEST_CASE("an effect that differs from the recorded one is a violation") {
   const World world = repeated(recorded(3));
   REQUIRE(world.violation());
-  CHECK(world.violation()->sentence == "up to input 3, node 2 did other than when it was recorded");
+  CHECK(world.violation()->sentence ==
+        "at or before input 3, the effects of node 2 differ from the recorded ones");
 }
 
 TEST_CASE("any bytes are read as a journal or refused") {

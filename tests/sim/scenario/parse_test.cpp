@@ -153,7 +153,7 @@ TEST_CASE("a name can be used only after the step that gives it") {
 
 TEST_CASE("a step has one verb, and only keys that belong to it") {
   CHECK(line_for(R"({"story": "s", "script": [{"run": "1s", "heal": "all"}]})") ==
-        "x.json:1: $.script[0]: a step has one verb, here are two: \"run\" and \"heal\"");
+        "x.json:1: $.script[0]: a step has one verb, but this one has two: \"run\" and \"heal\"");
   CHECK(line_for(R"({"story": "s", "script": [{"run": "1s", "link": "1->2"}]})") ==
         "x.json:1: $.script[0].link: \"link\" cannot stand beside \"run\"");
   CHECK(line_for(R"({"story": "s", "script": [{"within": "1s"}]})") ==

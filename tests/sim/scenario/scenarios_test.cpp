@@ -76,7 +76,7 @@ TEST_CASE("an expectation that is not met says what was found") {
   CHECK(ends(sentence_of(R"({"expect": {"term": {"first": 2}}})"),
              "the term of n1 (first) is 1, expected 2"));
   CHECK(ends(sentence_of(R"({"expect": {"vote": {"2": 3}}})"),
-             "the vote of n2 in term 1 is n1, expected n3 (n0: nobody)"));
+             "the vote of n2 in term 1 went to n1, expected n3"));
   CHECK(ends(sentence_of(R"({"expect": {"log": {"2": [1, 2]}}})"),
              "the log of n2 has the terms [1], expected [1 2]"));
   CHECK(ends(sentence_of(R"({"expect": {"last_index": {"2": 9}}})"),

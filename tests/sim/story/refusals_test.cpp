@@ -39,24 +39,25 @@ TEST_CASE("a refused pre-vote is told in one line with its reason") {
 
 TEST_CASE("the story tells the consistency check and the search for the point of agreement") {
   const std::string text = told(file("replication/figure7.json"), 3);
-  CHECK(has(text, "lacks entry 10: refuses what follows, its log ends at 4\n"));
-  CHECK(has(text, "n1    leader            8  tries n3 from entry 5 on\n"));
-  CHECK(has(text, "has term 3 at 10, not 6: refuses what follows\n"));
-  CHECK(has(text, "n1    leader            8  tries n7 from entry 4 on\n"));
+  CHECK(has(text, "lacks entry 10: refuses the entries after it, as its log ends at 4\n"));
+  CHECK(has(text, "n1    leader            8  goes back to entry 5 for n3\n"));
+  CHECK(has(text, "its entry 10 has term 3, not 6: refuses the entries after it\n"));
+  CHECK(has(text, "n1    leader            8  goes back to entry 4 for n7\n"));
   CHECK(has(told(file("replication/figure8.json"), 1),
-            "n3    follower          4  lacks entry 2: refuses what follows, its log ends at 1\n"));
+            "n3    follower          4  lacks entry 2: refuses the entries after it, as its log "
+            "ends at 1\n"));
 }
 
 TEST_CASE("entries of a deposed leader are refused because of their term") {
   CHECK(has(told(file("bugs/S01_late_request_deposes_a_leader.json"), 1),
-            "refuses what n1 sends as leader of term 1: it is in term 2 already\n"));
+            "refuses the entries of n1, the leader of term 1: it is in term 2 already\n"));
 }
 
 TEST_CASE("entries that a leader sent ahead beyond a gap are refused only once") {
   // Seven entries are on their way to n3 when it lacks the first of them.
   const std::string text = told(file("storage/disk_full.json"), 1);
-  CHECK(has(text, "lacks entry 6: refuses what follows, its log ends at 5\n"));
-  CHECK(!has(text, "lacks entry 7: refuses what follows, its log ends at 5\n"));
+  CHECK(has(text, "lacks entry 6: refuses the entries after it, as its log ends at 5\n"));
+  CHECK(!has(text, "lacks entry 7: refuses the entries after it, as its log ends at 5\n"));
 }
 
 TEST_CASE("in a run of many operations, only refusals that depend on the logs are told") {

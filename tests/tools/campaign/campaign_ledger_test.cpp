@@ -205,7 +205,7 @@ TEST_CASE("a shard is resumed with a ledger if and only if it began with one") {
   const std::string whole = read_whole(path);
   std::ofstream{path} << changed(whole, "loss x election", "loss x elections");
   CHECK(contains(snowflk(scratch, with + "w").err,
-                 ": its ledger counts other things than this build's"));
+                 ": its ledger has other counters than this build has"));
   std::ofstream{path} << changed(changed(whole, "campaign/2", "campaign/1"), "\"ledger\"", "\"x\"");
   CHECK(contains(snowflk(scratch, with + "w").err, ":2: "));
   const auto one = changed(read_whole(results_path(scratch, "o")), "campaign/2", "campaign/1");
@@ -235,7 +235,8 @@ TEST_CASE("a line that contradicts what it counts is refused") {
   CHECK(contains(why("[5,0,2]", "[5,0]"), no_line));
   CHECK(contains(why("[5,0,2]", "[5,0,2,1]"), no_line));
   CHECK(contains(why("[5,0,2]", "[5,-1,2]"), no_line));
-  CHECK(contains(why("[5,0,2]", "[5,1,2]"), "r:4: less than the line before it"));
+  CHECK(contains(why("[5,0,2]", "[5,1,2]"),
+                 "r:4: its counts are lower than those of the line before it"));
   CHECK(contains(why(R"("wipe x rest",)", ""), "r:2: this does not say what the ledger counts"));
   CHECK(contains(why(R"("ledger":3)", R"("ledger":2)"),
                  "r:2: this does not say what the ledger counts"));

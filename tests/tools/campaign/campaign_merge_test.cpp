@@ -168,7 +168,7 @@ TEST_CASE("a merged file that is damaged or empty is refused") {
   CHECK(refused->exit == Exit::usage);
   CHECK(refused->sentence.ends_with("bad:2: this is no line of merged results"));
   CHECK(read_into(scratch.file("text", "hello\n"), merged)
-            ->sentence.ends_with("text:1: this is no campaign's results"));
+            ->sentence.ends_with("text:1: this file does not hold the results of a campaign"));
   CHECK(read_into(scratch.path("nowhere"), merged)->exit == Exit::usage);
   std::filesystem::create_directory(scratch.path("empty"));
   CHECK(read_into(scratch.path("empty"), merged)->sentence.ends_with("no results.ndjson in it"));

@@ -49,9 +49,10 @@ TEST_CASE("a task of a Slurm array runs the shard with its position in the array
   CHECK(found(slurm("0", "0", "100")) == "0/100");
   CHECK(found(slurm("10", "1", "10")) == "9/10");
   CHECK(found(slurm("15", "5", "3", "5")) == "2/3");
-  CHECK(found(slurm("9", "1", "3")).starts_with("refused: the Slurm array is no plain range"));
-  CHECK(found(slurm("6", "5", "3", "5")).starts_with("refused: the Slurm array is no plain range"));
-  CHECK(found(slurm("x", "1", "3")) == "refused: SLURM_ARRAY_TASK_ID=x is no number");
+  CHECK(found(slurm("9", "1", "3")).starts_with("refused: the Slurm array is not a plain range"));
+  CHECK(found(slurm("6", "5", "3", "5"))
+            .starts_with("refused: the Slurm array is not a plain range"));
+  CHECK(found(slurm("x", "1", "3")) == "refused: SLURM_ARRAY_TASK_ID=x is not a number");
   CHECK(found({{"SLURM_ARRAY_TASK_ID", "3"}}).starts_with("refused: SLURM_ARRAY_TASK_ID without"));
   // One task is run again alone: --array=7.
   const ShardRequest of_100{.shard = {}, .shards = 100, .seeds_said = true};

@@ -206,7 +206,8 @@ TEST_CASE("results of another campaign, and foreign files, are refused and stay 
   std::ofstream{path, std::ios::binary} << notes;
   const Ran foreign = snowflk(scratch, line + "1..70");
   CHECK(foreign.exit == 1);
-  CHECK(contains(foreign.err, "results.ndjson:1: this is no campaign's results\n"));
+  CHECK(contains(foreign.err,
+                 "results.ndjson:1: this file does not hold the results of a campaign\n"));
   CHECK(read_whole(path) == notes);
   for (const std::size_t bytes : {3UL, 40UL, 100UL}) {
     std::ofstream{path, std::ios::binary} << whole.substr(0, bytes);

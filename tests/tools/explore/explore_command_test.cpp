@@ -41,7 +41,7 @@ TEST_CASE("a search that stops is kept, and ends with the same counts when it is
 
   const Ran full = snowflk(scratch, kSmall + " --memory 1MiB --save none");
   CHECK(full.exit == 8);
-  CHECK(contains(full.out, "stopped: the search holds the 1MiB that --memory allows"));
+  CHECK(contains(full.out, "stopped: the search has used the 1MiB that --memory allows"));
   CHECK_FALSE(contains(full.out, "to go on"));
 }
 
@@ -66,17 +66,19 @@ TEST_CASE("an option of another strategy is refused, and so is one that a kept s
   const auto refused = [&](const std::string& arguments, const std::string& why) {
     check_refused(scratch, "sim explore " + arguments, why);
   };
-  const std::string of_runs = "that belongs to --priorities, --crash-points, --forks";
+  const std::string of_runs = "that option is for --priorities, --crash-points, --forks";
   refused("--exhaustive --terms 1 --entries 1 --budget 5s --seed 4 --forks-per-seed 3",
-          "--exhaustive has no --seed: " + of_runs);
-  refused("--exhaustive --budget-runs 5", "--exhaustive has no --budget-runs: " + of_runs);
+          "--exhaustive does not take --seed: " + of_runs);
+  refused("--exhaustive --budget-runs 5", "--exhaustive does not take --budget-runs: " + of_runs);
   refused("--exhaustive swarm", "--exhaustive has no SCENARIO: " + of_runs);
-  refused("--exhaustive --window 2s", "--exhaustive has no --window: that belongs to --priorities");
+  refused("--exhaustive --window 2s",
+          "--exhaustive does not take --window: that option is for --priorities");
   refused("--forks --budget-states 5",
-          "--forks has no --budget-states: that belongs to --exhaustive");
-  refused("--forks --no-symmetry", "--forks has no --no-symmetry: that belongs to --exhaustive");
+          "--forks does not take --budget-states: that option is for --exhaustive");
+  refused("--forks --no-symmetry",
+          "--forks does not take --no-symmetry: that option is for --exhaustive");
   refused("--priorities --choices 3 --budget 1s",
-          "--priorities has no --choices: that belongs to --crash-points");
+          "--priorities does not take --choices: that option is for --crash-points");
   const auto kept = [](const std::string& option) {
     return "--resume: " + option + " is kept with the search, and cannot be given again";
   };

@@ -208,7 +208,7 @@ TEST_CASE("a run says so if its crash point or fork never came") {
     scratch.file("far.json", R"({"story": "Far.", "nodes": 3, "duration": "1s", )" + detour + "}");
     const Ran one = snowflk(scratch, "sim run far.json");
     CHECK(one.exit == 0);
-    CHECK(contains(one.out, "the run shows nothing here: " + why));
+    CHECK(contains(one.out, "the run has missed what it should test: " + why));
     CHECK(contains(lines_of(one.out).back(), "verdict=pass seed=1 missed=1 "));
     CHECK(contains(snowflk(scratch, "sim run far.json --seeds 1..2").out, "seed=2 missed=1 "));
     CHECK(contains(snowflk(scratch, "sim run far.json --json").out, R"("missed":")" + why));
@@ -257,8 +257,8 @@ TEST_CASE("the strategies that try runs refuse wrong options in one line") {
     check_refused(scratch, "sim explore " + arguments, why);
   };
   lying_disk(scratch);
-  refused("--priorities", "it never ends by itself");
-  refused("--forks", "it never ends by itself");
+  refused("--priorities", "this search never ends by itself");
+  refused("--forks", "this search never ends by itself");
   refused("--priorities --budget soon", "--budget: expected a duration such as 60s");
   refused("--priorities --budget-runs 1 --window wide", "--window: expected a duration");
   refused("--priorities --budget-runs 1 --depth 99", "--depth");
@@ -268,7 +268,7 @@ TEST_CASE("the strategies that try runs refuse wrong options in one line") {
   refused("--crash-points nowhere.json", "nowhere.json");
   refused("--crash-points --choices 21", "--choices");
   refused("--forks --resume " + scratch.file("text", "{}") + " --budget-runs 1",
-          "this file keeps no search by --forks");
+          "this file does not hold a search by --forks");
 }
 
 }  // namespace

@@ -81,7 +81,7 @@ TEST_CASE("if an assertion ends a run, every event before it can be shown") {
                  last[1].str() + " is the last event: the run has none after it"));
   const Ran twice = run_program(scratch, mutant, "sim bisect snowflk-swarm-seed2.trace");
   CHECK(twice.exit == 0);
-  CHECK(contains(twice.out, "an assertion ends both, A after event " + last[1].str() +
+  CHECK(contains(twice.out, "an assertion ends both runs: A after event " + last[1].str() +
                                 ", B after event " + last[1].str() + "\n"));
   CHECK(contains(twice.out, "verdict=equal events=" + last[1].str() + "\n"));
 }
@@ -133,9 +133,9 @@ TEST_CASE("a core that does not treat nodes alike is searched again without symm
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B43";
   const Ran found = run_program(scratch, mutant, "sim explore --exhaustive --nodes 3 --terms 2");
   CHECK(found.exit == 3);
-  CHECK(contains(found.err, "this core does not treat them alike"));
+  CHECK(contains(found.err, "this core does not treat all nodes alike"));
   CHECK(contains(found.out, "symmetry=no"));
-  CHECK(contains(found.out, "a shortest way to it has "));
+  CHECK(contains(found.out, "the shortest path to it has "));
   CHECK(run_program(scratch, mutant, "sim run snowflk-explore.json").exit == 3);
   CHECK(snowflk(scratch, "sim run snowflk-explore.json").exit == 0);
 }

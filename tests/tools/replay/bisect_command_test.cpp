@@ -47,7 +47,7 @@ TEST_CASE("files that cannot be compared are refused, and the message says why")
   refused("sim bisect missing.trace", "snowflk: missing.trace: No such file or directory\n");
   refused("sim bisect text", "snowflk: text: neither a scenario, nor a trace, nor a chain file\n");
   refused("sim bisect " + kScenario + " --with /bin/true",
-          "snowflk: /bin/true: it wrote no chain file, so it is no build of snowflk");
+          "snowflk: /bin/true: it wrote no chain file, so it is not a build of snowflk");
   refused("sim bisect t --seed 4", "t: it was recorded with seed 3; --seed is for scenarios only");
   refused("sim replay t --seed 4 --at 10",
           "t: it was recorded with seed 3; --seed is for scenarios only");

@@ -51,7 +51,7 @@ TEST_CASE("a run can be written for Perfetto, ShiViz and Mermaid") {
   const std::string diagram = read_whole(scratch.path("m"));
   CHECK(diagram.starts_with("sequenceDiagram\n  participant n1\n"));
   CHECK(diagram.find("->>n1: request_vote") != std::string::npos);
-  CHECK(diagram.find("  Note over n1: crashes: ") != std::string::npos);
+  CHECK(diagram.find("  Note over n1: its process is killed, ") != std::string::npos);
   CHECK(diagram.find_first_of(";#<&") == std::string::npos);
 }
 

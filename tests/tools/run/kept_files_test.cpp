@@ -106,7 +106,7 @@ TEST_CASE("a campaign and a search of another build are refused by its name, and
           "campaigns/kept/shard-00000-of-00001/results.ndjson",
           "holds results of build 0.1.0+38bd20e61ff5, not ");
   refused("sim explore --priorities --resume priorities.search --budget-runs 1",
-          "priorities.search", "it was kept by build 0.1.0+38bd20e61ff5, and this is ");
+          "priorities.search", "it was saved by build 0.1.0+38bd20e61ff5, and this is ");
   refused("sim explore --exhaustive --resume exhaustive.search", "exhaustive.search",
           "another build wrote it");
 }

@@ -257,8 +257,7 @@ TEST_CASE("a wrong scenario or command line gets one line and exit code 1") {
                                        "sim swarm",
                                        "sim swarm --seeds 1..2 --budget soon",
                                        "sim",
-                                       "smi run",
-                                       ""};
+                                       "smi run"};
   for (const std::string& arguments : wrong) {
     const Ran ran = snowflk(scratch, arguments);
     INFO(arguments << "\n" << ran.err);
@@ -268,7 +267,7 @@ TEST_CASE("a wrong scenario or command line gets one line and exit code 1") {
     CHECK(ran.out.empty());
   }
   CHECK(snowflk(scratch, "smi run").err ==
-        "snowflk: snowflk has no command \"smi\"; the nearest is \"sim\" (see --help)\n");
+        "snowflk: there is no command \"smi\"; the nearest is \"sim\" (see --help)\n");
   CHECK(snowflk(scratch, "sim swam").err ==
         "snowflk: sim has no command \"swam\"; the nearest is \"swarm\" (see --help)\n");
   CHECK(snowflk(scratch, "sim run key.json").err ==
@@ -415,7 +414,7 @@ TEST_CASE("--help lists the exit codes, and docs/try/COMMANDS.md the same ones")
   CHECK(count == 11);
   const Ran help = snowflk(scratch, "sim run --help");
   CHECK(help.exit == 0);
-  CHECK(contains(help.out, "--seed VALUE "));
+  CHECK(contains(help.out, "--seed SEED "));
   CHECK(contains(help.out, "--jobs N "));
   CHECK(contains(help.out, "--json "));
   CHECK_FALSE(contains(help.out, "--json VALUE"));  // a flag
@@ -493,7 +492,7 @@ TEST_CASE("a replay checks the first line of its trace too") {
   CHECK(snowflk(scratch, "sim replay t").exit == 0);
   const Ran loss = changed("\"loss_ppm\":0", "\"loss_ppm\":200000");
   CHECK(loss.exit == 1);
-  CHECK(loss.err.find("line 1 is not that of its scenario and seed") != std::string::npos);
+  CHECK(loss.err.find("line 1 does not match the scenario and seed") != std::string::npos);
   CHECK(changed("\"nodes\":3", "\"nodes\":400").exit == 1);
   const Ran build = changed("\"build\":\"", "\"build\":\"other-");
   CHECK(build.exit == 0);

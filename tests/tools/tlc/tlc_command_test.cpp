@@ -85,7 +85,7 @@ TEST_CASE("sim tlc refuses wrong files in one line") {
                 "t.ndjson: it does not hold the TLA+ module raft");
   check_refused(scratch, "sim tlc t.ndjson --raft raft.tla --tlc missing", "missing: ");
   check_refused(scratch, "sim tlc t.ndjson --raft raft.tla --tlc raft.tla",
-                "raft.tla: it is no jar");
+                "raft.tla: it is not a jar file");
   const Ran without = run_program(scratch, "PATH=/nowhere " SNOWFLK_BINARY_DIR "/bin/snowflk",
                                   "sim tlc t.ndjson " + good);
   CHECK(without.exit == 2);

@@ -1,5 +1,6 @@
 // The subcommands of `snowflk`. A new one needs a file of its own, and its name in the two lists
-// below: the declarations, and the order of --help.
+// below: the declarations, and the order of --help. Its examples and exit codes stand in
+// tools/cli/help_table.cpp.
 //
 // Each function adds its subcommand to `parent`. If the command line chooses the subcommand,
 // `action` is set to what runs it. Options are checked before anything runs, so an action never

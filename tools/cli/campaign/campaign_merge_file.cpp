@@ -164,7 +164,8 @@ std::optional<FileProblem> read_shard(const std::string& path, std::string_view 
       .begin = (*file)->begin, .so_far = (*file)->so_far, .weak = (*file)->weak, .kinds = {}};
   shard.weak.cut(kWeakPerShard);
   if (!(*file)->ways.empty() && !merged.add_ways(shard.begin, (*file)->ways)) {
-    return problem(path, 2, "its ledger counts other things than another shard of this campaign");
+    return problem(path, 2,
+                   "its ledger has other counters than that of another shard of this campaign");
   }
   for (const CampaignFailure& failure : (*file)->failures) {
     KindCount& kind = shard.kinds[failure.signature];

@@ -19,7 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kStateName = "state.json";
-constexpr std::string_view kNotOurs = "this is no campaign's results";
+constexpr std::string_view kNotOurs = "this file does not hold the results of a campaign";
 
 FileProblem problem(const std::string& path, int error) {
   return FileProblem{.exit = Exit::environment,
@@ -85,7 +85,7 @@ std::string_view contradiction(const ShardTotals& before, const ProgressLine& li
                                const sim::SeedRange& seeds) {
   const ShardTotals& now = line.so_far;
   if (now.ran > size_of(seeds)) return "more seeds than the shard has";
-  if (is_less(now, before)) return "less than the line before it";
+  if (is_less(now, before)) return "its counts are lower than those of the line before it";
   const u64 failed = now.failed - before.failed;
   if (failed != (line.failure ? 1 : 0)) return "failures without a line of their own";
   if (line.failure && line.failure->seed - seeds.first != now.ran - 1) {
@@ -158,7 +158,7 @@ std::string difference(const ShardIdentity& has, const ShardIdentity& wanted) {
   if (has.ledger != wanted.ledger) {
     return has.ledger == 0      ? "holds results without a ledger"
            : wanted.ledger == 0 ? "holds results with a ledger: add --ledger to resume them"
-                                : "holds a ledger that counts other things than this build's";
+                                : "holds a ledger with other counters than this build has";
   }
   return "holds results of a campaign with another --name or --twice";
 }
@@ -271,7 +271,7 @@ std::optional<FileProblem> ShardResults::go_on(const ShardIdentity& identity,
   }
   if (before && !before->ways.empty() && before->ways != ways) {
     return FileProblem{.exit = Exit::usage,
-                       .sentence = path + ": its ledger counts other things than this build's"};
+                       .sentence = path + ": its ledger has other counters than this build has"};
   }
   results_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
   if (results_ < 0) return problem(path, errno);

@@ -26,7 +26,7 @@ std::expected<std::optional<u64>, std::string> number_of(const Environment& envi
   const char* const text = environment(name);
   if (text == nullptr || *text == '\0') return std::nullopt;
   const auto number = parse_number(text);
-  if (!number) return std::unexpected(fmt::format("{}={:.40} is no number", name, text));
+  if (!number) return std::unexpected(fmt::format("{}={:.40} is not a number", name, text));
   return number;
 }
 
@@ -56,10 +56,10 @@ ShardFound slurm(const ShardRequest& request, const Environment& environment) {
   }
   const u64 stride = std::max<u64>(1, step->value_or(1));
   if (**id < **least || (**id - **least) % stride != 0 || (**id - **least) / stride >= **count) {
-    return std::unexpected(fmt::format(
-        "the Slurm array is no plain range: task {} of {} from {} by {}; use --shards N "
-        "and number the tasks from 0",
-        **id, **count, **least, stride));
+    return std::unexpected(
+        fmt::format("the Slurm array is not a plain range: task {} of {} from {} by {}; use "
+                    "--shards N and number the tasks from 0",
+                    **id, **count, **least, stride));
   }
   return Shard{.index = (**id - **least) / stride, .count = **count};
 }

@@ -81,7 +81,7 @@ OrExit<Shard> wanted_shard(const RunArguments& arguments) {
     const auto shards = parse_seed(arguments.shards);
     if (!shards) {
       return std::unexpected(
-          refuse("--shards: expected how many there are, found " + arguments.shards));
+          refuse("--shards: expected the number of shards, found " + arguments.shards));
     }
     request.shards = *shards;
   }
@@ -96,8 +96,9 @@ OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& l
   const auto shard = wanted_shard(arguments);
   if (!shard) return std::unexpected(shard.error());
   if (!seeds_of(*seeds, *shard)) {
-    return std::unexpected(refuse(
-        fmt::format("{} shards of {} seeds: some would have none", shard->count, size_of(*seeds))));
+    return std::unexpected(
+        refuse(fmt::format("{} shards are too many for {} seeds: some would have none",
+                           shard->count, size_of(*seeds))));
   }
   const auto twice = twice_ppm_of(arguments.twice);
   if (!twice) return std::unexpected(twice.error());
@@ -193,7 +194,7 @@ void add_run(CLI::App& campaign, Action& action) {
       "The name of the campaign and its directory [made of the scenario and seeds]");
   command->add_option("--out", to.out, "The directory for all campaigns [campaigns]");
   command->add_option("--budget", to.budget,
-                      "Stop after this time: 30m; the same command resumes the shard");
+                      "Stop after this time, such as 30m; the same command resumes the shard");
   command->add_option("--twice", to.twice, "The share of seeds to run twice and compare [5%]");
   command->add_flag("--ledger", to.ledger, "Count which faults met which phase of the protocol");
   auto* most =

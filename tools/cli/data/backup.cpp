@@ -57,7 +57,7 @@ std::expected<NewOwner, std::string> owner_of(const CopyArguments& arguments,
   }
   if (!std::ranges::binary_search(owner.members, owner.identity.node)) {
     return std::unexpected{
-        fmt::format("node {} is none of the members ({}): see --node-id and --members",
+        fmt::format("node {} is not among the members ({}): see --node-id and --members",
                     owner.identity.node.value, numbers_of(owner.members))};
   }
   // Members that have joined the old cluster would dial the new one, whose log differs.
@@ -107,10 +107,11 @@ Exit run(const CopyArguments& arguments) {
     const std::string numbers = numbers_of(owner->members);
     members = arguments.json ? R"(,"members":[)" + numbers + "]" : " members=" + numbers;
     if (arguments.members.empty() && members_have_changed(*source)) {
-      complain(fmt::format(
-          "the members had changed. The restored cluster has the voters {}, also those that were "
-          "learners, joining or leaving. It begins when all of them run; --members chooses others",
-          numbers));
+      complain(
+          fmt::format("the members had changed. In the restored cluster {} are voters, including "
+                      "any that were learners or were joining or leaving. It starts when all of "
+                      "them run; --members chooses others",
+                      numbers));
     }
   }
   const std::string_view form =
@@ -126,9 +127,7 @@ void finish_copy_command(CLI::App& command, const std::shared_ptr<CopyArguments>
                          Action& action, const std::string& footer) {
   command.add_option("TO", arguments->to, "A new or empty directory")->required();
   command.add_flag("--json", arguments->json, "Print one JSON object instead of text");
-  command.footer(footer +
-                 "\n\nExit codes: 0 copied and verified; 1 wrong arguments; 2 it cannot be read or "
-                 "written;\n3 data is damaged or missing.");
+  command.footer(footer);
   command.callback([&action, arguments] { action = [arguments] { return run(*arguments); }; });
 }
 
@@ -149,7 +148,8 @@ void add_restore(CLI::App& root, Action& action) {
   const auto arguments = std::make_shared<CopyArguments>();
   arguments->restores = true;
   const CLI::Range number{1U, UINT32_MAX};
-  command.add_option("BACKUP", arguments->from, "What snowflk backup has written")->required();
+  command.add_option("BACKUP", arguments->from, "A directory that the command backup has written")
+      ->required();
   command.add_option("--cluster-id", arguments->cluster, "The number of the new cluster")
       ->check(CLI::Range{i64{1}, i64{INT64_MAX}});
   command.add_option("--node-id", arguments->node, "The number of the node [as in the backup]")
@@ -162,7 +162,7 @@ void add_restore(CLI::App& root, Action& action) {
       ->check(number);
   finish_copy_command(
       command, arguments, action,
-      "Restore all nodes from the same backup. For one lost disk, see snowflk member replace.");
+      "Restore all nodes from the same backup. For one lost disk, see the command member replace.");
 }
 
 }  // namespace snowflk::tools

@@ -256,9 +256,9 @@ class Copier {
     made_.last_index = recovery.log().last_index();
     if (owner_) end_hash_ = hash_of_end(recovery, *copied);
     if (problem_ || snapshot.marked_keys.empty()) return;
-    complain(
-        fmt::format("{}: values that are marked as damaged: {}; snowflk inspect lists their keys",
-                    to_.path(), snapshot.marked_keys.size()));
+    complain(fmt::format(
+        "{}: values that are marked as damaged: {}; the command inspect lists their keys",
+        to_.path(), snapshot.marked_keys.size()));
   }
 
   bool write_ids(const bitcask::DirectoryIds& ids) {

@@ -45,7 +45,7 @@ Exit exit_of_recovery(const Recovery& recovery) {
 void warn_of_membership(DataDirectory& directory, const bitcask::Meta& meta) {
   std::error_code error;
   if (std::filesystem::exists(directory.path() + "/" + real::kBackupMark, error)) {
-    return complain("this is a backup: a node starts only on what snowflk restore makes of it");
+    return complain("this is a backup: use the command restore to make a data directory from it");
   }
   if (!meta.has_ids || meta.term == Term{}) return;
   if (directory.ids() || directory.failure()) return;
@@ -78,15 +78,14 @@ Exit run(const InspectArguments& arguments) {
 
 void add_inspect(CLI::App& root, Action& action) {
   auto* command = root.add_subcommand(
-      "inspect", "Show what a node's data directory holds, and whether the node would start");
+      "inspect", "Show what a data directory holds, and whether its node would start");
   auto arguments = std::make_shared<InspectArguments>();
   command->footer(
-      "Prints each batch of the log and each file of the snapshot, with its class and rule.\n\n"
-      "Exit codes: 0 the node would start; 3 data is damaged or missing;\n"
-      "1 this is not the directory of a node; 2 it cannot be read.");
+      "Prints each batch of the log and each file of the snapshot, with its class and rule.");
   command->add_option("DIRECTORY", arguments->directory, "A node's data directory")->required();
   command->add_flag("--verify", arguments->verify, "Also read every record of the snapshot");
-  command->add_flag("--records", arguments->records, "Read them, and list each with its key");
+  command->add_flag("--records", arguments->records,
+                    "As --verify, and list each record with its key");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
   command->callback([&action, arguments] { action = [arguments] { return run(*arguments); }; });
 }

@@ -321,29 +321,22 @@ void add_demo(CLI::App& root, Action& action) {
       *root.add_subcommand("demo", "Start a real cluster on this machine, with a live page");
   auto options = std::make_shared<DemoOptions>();
   command.add_option("--nodes", options->nodes, "The number of nodes")
-      ->type_name("N")
       ->check(CLI::Range(1, 9))
       ->capture_default_str();
   command
       .add_option("--port", options->port,
                   "The first node's port for clients; the other nodes get those after it [the "
                   "first free ones from 7001 on]")
-      ->type_name("PORT")
       ->check(CLI::Range(1024, 65000));
-  command
-      .add_option("--dir", options->directory, "The directory for data and logs [a temporary one]")
-      ->type_name("DIR");
+  command.add_option("--dir", options->directory,
+                     "The directory for data and logs [a temporary one]");
   command.add_flag("--keep", options->keep,
                    "Keep data and logs, and journals for sim replay; the same --dir starts the "
                    "cluster with them again");
-  auto* chaos =
-      command
-          .add_option(
-              "--chaos", options->chaos,
-              "Kill, pause and cut off nodes as this seed decides, and check what the clients saw")
-          ->type_name("SEED");
+  auto* chaos = command.add_option(
+      "--chaos", options->chaos,
+      "Kill, pause and cut off nodes as this seed decides, and check what the clients saw");
   command.add_option("--for", options->lasts, "With --chaos: how long the faults go on [30s]")
-      ->type_name("TIME")
       ->needs(chaos);
   command.add_flag("--json", options->as_json, "Print JSON objects, one per line, instead of text");
   command.callback([options, &action] { action = [options] { return demo(*options); }; });

@@ -181,7 +181,8 @@ std::string why_stopped(Outcome outcome, const ExhaustiveArguments& arguments,
     case Outcome::states_spent:
       return fmt::format("stopped: the budget of {} states is spent", arguments.states_max);
     case Outcome::memory_spent:
-      return fmt::format("stopped: the search holds the {} that --memory allows", arguments.memory);
+      return fmt::format("stopped: the search has used the {} that --memory allows",
+                         arguments.memory);
     case Outcome::stopped:
       if (StopSignals::asked()) return "stopped: by a signal";
       return fmt::format("stopped: the budget of {} is spent", common.budget);
@@ -257,7 +258,7 @@ void print_text(const Search& search, const Report& report, const ExhaustiveArgu
   out.line("explored " + print(search.progress().bounds));
   if (report.outcome == Outcome::broken) {
     out.line(fmt::format("{}: {}", report.replay.property, report.replay.sentence));
-    out.line(fmt::format("a shortest way to it has {} steps:", report.replay.steps.size()));
+    out.line(fmt::format("the shortest path to it has {} steps:", report.replay.steps.size()));
     for (std::size_t at = 0; at < report.replay.steps.size(); ++at) {
       out.line(fmt::format("{:4}  {}", at + 1, telling(report.replay.steps[at])));
     }
@@ -301,8 +302,8 @@ void print_json(const Search& search, const Report& report, const Watch& watch, 
 Exit without_symmetry(ExhaustiveArguments arguments, SearchArguments common, const Bounds& bounds) {
   SNOWFLK_ASSERT(bounds.symmetry);  // without it, every way exists with the nodes' own names
   complain(
-      "a property is broken, but only if some nodes had other names: this core does not treat them "
-      "alike; the search is repeated with --no-symmetry");
+      "a violation appears only after renaming nodes, so this core does not treat all nodes alike; "
+      "the search is repeated with --no-symmetry");
   arguments.bounds = bounds;
   arguments.bounds.symmetry = false;
   common.resume.clear();

@@ -55,7 +55,7 @@ class ByForks final : public Strategy {
 
   std::optional<Exit> prepare(const Explored& explored) override {
     if (explored.loaded.scenario.script.empty()) return std::nullopt;
-    return refuse(fmt::format("--forks: {} has a script, so what comes next is not random",
+    return refuse(fmt::format("--forks: {} has a script, so there are no random choices to fork",
                               explored.loaded.name));
   }
   [[nodiscard]] u64 runs_per_item() const override { return u64{limits_.forks} + 1; }

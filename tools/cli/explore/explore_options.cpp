@@ -17,8 +17,9 @@ struct StrategyFlag {
 constexpr StrategyFlag kStrategyFlags[] = {
     {kExhaustive, "--exhaustive", "Visit every state of a small cluster"},
     {kPriorities, "--priorities", "Run many seeds, each scheduled by random priorities"},
-    {kCrashPoints, "--crash-points", "Run one seed, and crash at each of its effects in every way"},
-    {kForks, "--forks", "Run many seeds, and continue them in other ways from rare states"}};
+    {kCrashPoints, "--crash-points",
+     "Run one seed, and try every kind of crash at each of its effects"},
+    {kForks, "--forks", "Run many seeds, and fork new runs from their rare states"}};
 constexpr Strategies kTryRuns = kPriorities | kCrashPoints | kForks;
 
 /// Adds options of one group, and notes which strategies have them.
@@ -62,10 +63,11 @@ void add_strategies(CLI::App& command, ExploreOptions& options) {
 }
 
 void add_search_options(CLI::App& command, SearchArguments& search) {
-  command.add_option("--jobs", search.jobs, "How many cores to use; the result is the same")
+  command
+      .add_option("--jobs", search.jobs, "How many cores to use; the result does not depend on it")
       ->check(CLI::Range(1U, 64U));
   command.add_option("--budget", search.budget,
-                     "Stop after this much CPU time, of all cores together: 60s");
+                     "Stop after this much CPU time of all cores together, such as 60s");
   command.add_option("--save", search.save,
                      "The file to keep an unfinished search in, or none [the file of --resume, or "
                      "snowflk-explore-STRATEGY.search]");
@@ -84,7 +86,7 @@ void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
   bound("--nodes", bounds.nodes, "How many nodes there are");
   bound("--terms", bounds.terms, "The last term in which a node can start an election");
   bound("--entries", bounds.entries, "How many commands clients propose");
-  bound("--crashes", bounds.crashes, "How often nodes crash, all together");
+  bound("--crashes", bounds.crashes, "How many crashes there are in total");
   bound("--drops", bounds.drops, "How many messages are lost");
   bound("--duplicates", bounds.duplicates, "How many messages are delivered twice");
   bound("--overtakes", bounds.overtakes, "How many messages overtake an earlier one of their link");
@@ -92,7 +94,7 @@ void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
   bound("--entries-per-message", bounds.entries_per_message,
         "How many entries one AppendEntries carries at most");
   bound("--changes", bounds.changes, "How often leaders change the members");
-  bound("--newcomers", bounds.newcomers, "How many of the nodes are no members at first");
+  bound("--newcomers", bounds.newcomers, "How many of the nodes are not members at first");
   group.add_flag(kExhaustive, "--single-changes", bounds.joint_changes, false,
                  "Change one voter without a joint configuration");
   group.add_flag(kExhaustive, "--old-messages", bounds.old_messages, true,
@@ -125,16 +127,16 @@ void add_runs_options(CLI::App& command, ExploreOptions& options) {
   PriorityArguments& priorities = options.priorities;
   group
       .add(kPriorities, "--depth", priorities.depth,
-           "With --priorities: how often they change, plus one")
+           "With --priorities: one more than the number of times that a priority changes")
       ->capture_default_str()
       ->check(CLI::Range(1U, sim::kPriorityDepthMax));
   group
       .add(kPriorities, "--steps", priorities.steps,
-           "With --priorities: how many events they schedule")
+           "With --priorities: how many events are ordered by priority")
       ->capture_default_str()
       ->check(CLI::Range(u64{1}, kPriorityStepsMax));
   group.add(kPriorities, "--window", priorities.window,
-            "With --priorities: how long they may delay an event [drawn for each seed]");
+            "With --priorities: how long an event may be delayed [drawn for each seed]");
   group
       .add(kForks, "--forks-per-seed", options.forks.forks,
            "With --forks: how many forks each seed has")
@@ -175,7 +177,7 @@ std::string misplaced_option(const ExploreOptions& options) {
   for (const auto& [option, of, kept] : options.owned) {
     if (option->count() == 0) continue;
     if ((of & options.strategy) == 0) {
-      return fmt::format("{} has no {}: that belongs to {}", flags_of(options.strategy),
+      return fmt::format("{} does not take {}: that option is for {}", flags_of(options.strategy),
                          option->get_name(), flags_of(of));
     }
     if (kept && !options.search.resume.empty()) {

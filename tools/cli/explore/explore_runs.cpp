@@ -374,8 +374,9 @@ Exit exit_of(const sim::search::Failure& failure) {
 
 Exit explore_runs(Strategy& strategy, const RunsArguments& runs, const SearchArguments& search) {
   if (strategy.traits().endless && runs.runs_max == 0 && search.budget.empty()) {
-    return refuse(fmt::format("--{}: it never ends by itself: add --budget-runs N or --budget 60s",
-                              strategy.traits().name));
+    return refuse(
+        fmt::format("--{}: this search never ends by itself: add --budget-runs N or --budget 60s",
+                    strategy.traits().name));
   }
   const StopSignals signals;
   return Exploration{strategy, runs, search}.run();

@@ -128,11 +128,11 @@ OrExit<Json> load_kept_search(const std::string& path, std::string_view strategy
   };
   if (text_of("strategy") != strategy) {
     return std::unexpected(
-        refuse(fmt::format("{}: this file keeps no search by --{}", path, strategy)));
+        refuse(fmt::format("{}: this file does not hold a search by --{}", path, strategy)));
   }
   if (const std::string build = text_of("build"); build != build_id()) {
     return std::unexpected(refuse(
-        fmt::format("{}: it was kept by build {:.60}, and this is {}", path, build, build_id())));
+        fmt::format("{}: it was saved by build {:.60}, and this is {}", path, build, build_id())));
   }
   return state;
 }

@@ -103,7 +103,8 @@ OrExit<std::string> Side::chain(const std::string& file, const std::string& seed
   }
   if (std::error_code error; !std::filesystem::exists(chain, error)) {
     return std::unexpected(refuse(fmt::format(
-        "{}: it wrote no chain file, so it is no build of snowflk that can be compared", build())));
+        "{}: it wrote no chain file, so it is not a build of snowflk that can be compared",
+        build())));
   }
   return chain;
 }

@@ -59,7 +59,8 @@ class Bisection {
       compared_ = Compared::effects;
       finding = search();
       if (finding && finding->note.empty()) {
-        finding->note = "the two builds keep different states, so only inputs and effects count";
+        finding->note =
+            "the two builds keep different states, so only inputs and effects are compared";
       }
     }
     return finding;
@@ -121,7 +122,7 @@ class Bisection {
     const auto& [a, b] = *both;
     Finding finding;
     finding.events = count_events(a.recording);
-    finding.note = fmt::format("an assertion ends both, A after event {}, B after event {}",
+    finding.note = fmt::format("an assertion ends both runs: A after event {}, B after event {}",
                                finding.events, count_events(b.recording));
     finding.difference = difference_of(a.recording, b.recording, compared_);
     if (finding.difference) {
@@ -330,7 +331,8 @@ void add_sim_bisect(CLI::App& sim, Action& action) {
   const auto arguments = std::make_shared<BisectArguments>();
   command
       ->add_option("A", arguments->a,
-                   "A chain file, a trace or a scenario. Without B it is run twice and compared")
+                   "A chain file, a trace or a scenario. Without B, it is run twice and the runs "
+                   "are compared")
       ->required();
   auto* b = command->add_option("B", arguments->b, "The chain file or trace of the other run");
   command->add_option("--seed", arguments->seed, "The seed, if A is a scenario")->excludes(b);

@@ -91,7 +91,7 @@ std::optional<std::string> wrong_header(const Loaded& loaded, const RunIdentity&
   while (at < line.size() && at < expected.size() && line[at] == expected[at]) at += 1;
   const std::size_t from = at < 20 ? 0 : at - 20;
   return fmt::format(
-      "line 1 is not that of its scenario and seed: recorded {:.60}, expected {:.60} (byte {})",
+      "line 1 does not match the scenario and seed: recorded {:.60}, expected {:.60} (byte {})",
       line.substr(from), std::string_view{expected}.substr(from), from);
 }
 
@@ -281,8 +281,8 @@ Exit write_files(const std::string& file, const std::string& seed, const Written
 }  // namespace
 
 void add_sim_replay(CLI::App& sim, Action& action) {
-  auto* command = sim.add_subcommand(
-      "replay", "Repeat a recorded run and compare it, or show its state at any moment");
+  auto* command =
+      sim.add_subcommand("replay", "Repeat a recorded run, or show its state at any moment");
   struct Arguments {
     std::string file;
     std::string seed;

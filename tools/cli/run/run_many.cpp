@@ -65,7 +65,7 @@ void add_seeds_options(CLI::App& command, SeedsArguments& arguments) {
   command.add_option("--failures", arguments.failures,
                      "The directory for the traces of seeds that fail, or none [.]");
   command.add_option("--twice", arguments.twice,
-                     "The share of seeds to run twice and compare: 1/8, 0 [5%]");
+                     "The share of seeds to run twice and compare, such as 1/8 or 0 [5%]");
   command.add_flag("--json", arguments.json, "Print one JSON object for each seed");
   command.add_flag("--quiet", arguments.quiet, "Print nothing for seeds that pass");
 }
@@ -92,7 +92,7 @@ OrExit<Loaded> swarm_of(const SwarmArguments& arguments) {
 OrExit<u32> twice_ppm_of(const std::string& text) {
   const auto ratio = sim::scenario::parse_ratio(text);
   if (!ratio || 1'000'000 % ratio->denominator != 0) {
-    return refuse_value("--twice", "a share of whole millionths such as 5%, 1/8 or 0", text);
+    return refuse_value("--twice", "a share such as 5%, 1/8 or 0, in whole millionths", text);
   }
   return static_cast<u32>(ratio->numerator * (1'000'000 / ratio->denominator));
 }

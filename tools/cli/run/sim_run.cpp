@@ -179,7 +179,8 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
     out.write(sim::story::wrapped("came: " + sim::scenario::phrase_fired(run.result.faults)));
   }
   out.write(failure_lines(loaded, run));
-  if (!run.result.missed.empty()) out.line("the run shows nothing here: " + run.result.missed);
+  if (!run.result.missed.empty())
+    out.line("the run has missed what it should test: " + run.result.missed);
   out.line(verdict_line(run));
   return out.finish(exit_of(run));
 }
@@ -217,7 +218,8 @@ void add_sim_run(CLI::App& sim, Action& action) {
   auto* command = sim.add_subcommand("run", "Run a scenario and judge it");
   const auto arguments = std::make_shared<SimRunArguments>();
   command
-      ->add_option("SCENARIO", arguments->scenario, "The scenario file; see docs/test/SCENARIOS.md")
+      ->add_option("SCENARIO", arguments->scenario,
+                   "A scenario file, or a name that sim list prints; see docs/test/SCENARIOS.md")
       ->required();
   auto* seed = command->add_option(
       "--seed", arguments->seed, "Run one seed, and tell it as a story [the seed of the scenario]");

@@ -26,9 +26,9 @@ Exit run(const SimSwarmArguments& arguments) {
 void add_sim_swarm(CLI::App& sim, Action& action) {
   auto* command = sim.add_subcommand("swarm", "Run random clusters with random faults");
   const auto arguments = std::make_shared<SimSwarmArguments>();
-  command->add_option("--seeds", arguments->seeds, "The seeds to run: 1..5000")->required();
+  command->add_option("--seeds", arguments->seeds, "The seeds to run, such as 1..5000")->required();
   add_swarm_options(*command, arguments->swarm);
-  command->add_option("--budget", arguments->budget, "Stop after this time: 10m");
+  command->add_option("--budget", arguments->budget, "Stop after this time, such as 10m");
   command->add_option("--ledger", arguments->ledger,
                       "Write to this file how often each fault came in each phase of the protocol");
   add_seeds_options(*command, *arguments);

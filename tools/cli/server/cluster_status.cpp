@@ -146,7 +146,7 @@ std::vector<std::string> problems_of(const ClusterView& view) {
   if (leader_of(view).nobody() && view.of(asked).text("state") == "removed") {
     return {fmt::format("node {} was removed, and its view is old: ask a member", asked.value)};
   }
-  if (leader_of(view).nobody()) problems.emplace_back("no member leads");
+  if (leader_of(view).nobody()) problems.emplace_back("there is no leader");
   if (!view.best_informed().text("outgoing").empty()) {
     problems.emplace_back("a change of the voters is under way");
   }

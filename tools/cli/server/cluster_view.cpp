@@ -126,7 +126,8 @@ real::Result<ClusterView> ClusterContact::ask(std::span<const std::string> words
     return failed(answer->text.substr(0, 200), false);
   }
   if (answer->items.size() < 3) {
-    return failed("it runs an older version of snowflk, or is no node: upgrade it first", true);
+    return failed("it is not a node of snowflk, or it runs an older version: upgrade it first",
+                  true);
   }
   ClusterView view{
       .type = answer->items[0].text, .cluster = real::Report{answer->items[1].text}, .nodes = {}};
@@ -135,7 +136,8 @@ real::Result<ClusterView> ClusterContact::ask(std::span<const std::string> words
   }
   // An address on the loopback of another machine may lead anywhere on this one.
   if (cluster_ == 0) cluster_ = view.cluster.number("cluster");
-  if (cluster_ != view.cluster.number("cluster")) return failed("it is of another cluster", false);
+  if (cluster_ != view.cluster.number("cluster"))
+    return failed("it belongs to another cluster", false);
   return view;
 }
 

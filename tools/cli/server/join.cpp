@@ -45,7 +45,7 @@ Learned check_own_address(const real::Config& config) {
 Learned take_cluster(real::Config& config, const ClusterView& view) {
   const u64 cluster = view.cluster.number("cluster");
   if (config.options.cluster.value != 0 && config.options.cluster.value != cluster) {
-    return cannot_join(fmt::format("it is a node of cluster {}, but this one is of cluster {}",
+    return cannot_join(fmt::format("it belongs to cluster {}, but this node belongs to cluster {}",
                                    cluster, config.options.cluster.value));
   }
   const std::string own_type = config.service().description();

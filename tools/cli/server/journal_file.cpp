@@ -54,7 +54,7 @@ std::expected<void, real::Failure> lock_journal(const real::Fd& file, const std:
 
 /// Fails unless `path` is free, or has the journal of a server that has ended.
 std::expected<void, real::Failure> judge_earlier(const std::string& path) {
-  const real::Failure foreign{path + " is there already, and is no journal", true};
+  const real::Failure foreign{path + " exists already, and is not a journal", true};
   struct stat status{};
   if (::lstat(path.c_str(), &status) != 0 && errno == ENOENT) return {};
   if (status.st_mode != 0 && !S_ISREG(status.st_mode)) return std::unexpected{foreign};

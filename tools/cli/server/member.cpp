@@ -50,14 +50,18 @@ Exit give_up(const MemberOptions& options) {
   words.insert(words.end(), members.begin(), members.end());
   const auto answer = client->call(words, kAnswerPatience);
   if (!answer) {
-    return fail(Exit::environment, "they may or may not be given up: " + answer.error().text);
+    return fail(Exit::environment,
+                "it is unknown whether the members were given up: " + answer.error().text);
   }
   if (answer->is_error() && answer->text.starts_with("TIMEOUT")) {
-    return fail(Exit::environment, "they may or may not be given up: " + answer->text);
+    return fail(Exit::environment,
+                "it is unknown whether the members were given up: " + answer->text);
   }
-  if (answer->is_error()) return fail(Exit::usage, "nobody is given up: " + answer->text);
+  if (answer->is_error()) return fail(Exit::usage, "no member was given up: " + answer->text);
   Output out;
-  out.line("the cluster uses its newest version; who is given up counts again once it is upgraded");
+  out.line(
+      "the cluster uses its newest version; a member that was given up takes part again once it is "
+      "upgraded");
   return out.finish(Exit::pass);
 }
 
@@ -128,16 +132,16 @@ Exit replace_at(const real::Address& at, Duration timeout, NodeId id) {
   const auto view = ClusterContact{at}.look();
   const bool can_wait = view && view->best_informed().number("uses") >= raft::kWholeRaftSince;
   if (!directory) {
-    return fail(
-        Exit::usage,
-        fmt::format(
-            "the node at {} refuses no member {}. Unless that member takes part already, start it "
-            "with --join and --node-id {} on its new disk, and ask one of the others",
-            where, member, member));
+    return fail(Exit::usage,
+                fmt::format("the node at {} has seen no new disk of member {}, so there is nothing "
+                            "to replace. If that member has lost its disk, start it with --join "
+                            "and --node-id {}, and give --at the address of another member",
+                            where, member, member));
   }
   const auto answer = client->call({"RAFT.REPLACE", member, *directory}, kAnswerPatience);
   if (!answer) {
-    return fail(Exit::environment, "it may or may not be replaced: " + answer.error().text);
+    return fail(Exit::environment,
+                "it is unknown whether the member was replaced: " + answer.error().text);
   }
   if (answer->is_error()) {
     const bool unknown = answer->text.starts_with("TIMEOUT");
@@ -170,7 +174,7 @@ struct MemberCommands {
 
   CLI::App& add(const char* name, const char* help, Exit (*run)(const MemberOptions&)) const {
     auto& command = *parent.add_subcommand(name, help);
-    command.add_option("--at", options->at, "The address for clients of a member that runs")
+    command.add_option("--at", options->at, "The client address of any running member")
         ->capture_default_str();
     command.callback([given = options, run, &chosen = action] {
       chosen = [given, run] { return run(*given); };
@@ -182,18 +186,16 @@ struct MemberCommands {
   CLI::App& add_waiting(const char* name, const char* help, Exit (*run)(const MemberOptions&),
                         const std::string& footer) const {
     auto& command = add(name, help, run);
-    command.add_option("--timeout", options->timeout, "Give up after so long without progress")
+    command.add_option("--timeout", options->timeout, "Give up after this time without progress")
         ->capture_default_str();
-    command.footer(footer +
-                   "\n\nExit codes: 0 done; 1 refused, with the reason; 2 not finished: the same "
-                   "command goes on.");
+    command.footer(footer);
     return command;
   }
 
   static CLI::Option* take(CLI::App& command, const char* name, std::vector<unsigned>& numbers,
                            int most) {
-    CLI::Option* option =
-        command.add_option(name, numbers, most == 1 ? "Its number" : "Their numbers");
+    CLI::Option* option = command.add_option(
+        name, numbers, most == 1 ? "The number of the member" : "The numbers of the members");
     return option->required()->expected(1, most)->check(CLI::Range(1, INT_MAX));
   }
   CLI::Option* take_members(CLI::App& command, int most) const {
@@ -208,20 +210,22 @@ void add_changes(const MemberCommands& commands) {
                            "Each becomes a learner, and then a voter once it has caught up.");
   commands.take_members(adds, kChangedMax);
   adds.add_flag("--learner", options.learner, "Let them stay learners, which do not vote");
-  auto& promotes = commands.add_waiting("promote", "Make learners voters", promote_members,
+  auto& promotes = commands.add_waiting("promote", "Turn learners into voters", promote_members,
                                         "It waits until they have caught up.");
   commands.take_members(promotes, kChangedMax);
-  auto& removes = commands.add_waiting(
-      "remove", "Remove members for good", remove_members,
-      "They need not run. A leader that is removed hands over. A number is never used again.");
+  auto& removes =
+      commands.add_waiting("remove", "Remove members for good", remove_members,
+                           "The members need not be running. A leader that is removed hands over "
+                           "to another voter. A number is never used again.");
   commands.take_members(removes, kChangedMax);
   auto& swaps = commands.add_waiting(
       "swap", "Add some members and remove others, in one change", add_and_remove,
       "The newcomers are started with --join. The voters change once all have caught up.");
   MemberCommands::take(swaps, "--add", options.members, kChangedMax)->delimiter(',');
   MemberCommands::take(swaps, "--remove", options.removed, kChangedMax)->delimiter(',');
-  auto& moves = commands.add_waiting("address", "Tell all members the new address of one",
-                                     move_member, "An address in a node's own peers still wins.");
+  auto& moves = commands.add_waiting(
+      "address", "Announce the new address of a member", move_member,
+      "A node whose setting peers has an address for the member keeps using that one.");
   commands.take_members(moves, 1)->allow_extra_args(false);
   moves.add_option("ADDRESS", options.address, "HOST:PORT for peers, and @HOST:PORT for clients")
       ->required();
@@ -234,10 +238,12 @@ void add_changes(const MemberCommands& commands) {
 }  // namespace
 
 void add_member(CLI::App& root, Action& action) {
-  auto& members = *root.add_subcommand("member", "Change who counts in a running cluster");
+  auto& members =
+      *root.add_subcommand("member", "List, add and remove the members of a running cluster");
   members.require_subcommand(1);
   const MemberCommands commands{.parent = members, .action = action};
-  auto& lists = commands.add("list", "Show the members, and the nodes that wait", list_members);
+  auto& lists =
+      commands.add("list", "Show the members, and the nodes that wait to be added", list_members);
   lists.add_flag("--json", commands.options->json, "Print one JSON object instead of text");
   add_changes(commands);
   auto& replaces = commands.add_waiting(
@@ -251,8 +257,7 @@ void add_member(CLI::App& root, Action& action) {
   commands.take_members(gives_up, kGivenUpMax);
   gives_up.footer(
       "New commands wait until all members run the version that has them. Name all members that "
-      "will not be upgraded soon. They count again once they are.\n\n"
-      "Exit codes: 0 done; 1 refused, with the reason; 2 no majority has answered.");
+      "will not be upgraded soon. Each takes part again once it is upgraded.");
 }
 
 }  // namespace snowflk::tools

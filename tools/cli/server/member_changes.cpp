@@ -71,7 +71,7 @@ NextStep plan_step(const real::Result<ClusterView>& view, ClusterContact& contac
   const Report* leader = view ? view->leader() : nullptr;
   if (leader == nullptr) {
     contact.turn_to_another();
-    return {StepKind::wait, view ? "no member leads" : view.error().text};
+    return {StepKind::wait, view ? "there is no leader" : view.error().text};
   }
   if (leader->number("changing") != 0) {
     return {StepKind::wait, "a change of the members is under way"};
@@ -105,7 +105,7 @@ class StepPatience {
       return std::nullopt;
     }
     if (now - moved_ < timeout_) return std::nullopt;
-    return refuse_for({fmt::format("no progress for {}: {}. The same command goes on from here",
+    return refuse_for({fmt::format("no progress for {}: {}. Run the same command again to continue",
                                    print(timeout_), step.text)});
   }
 
@@ -210,10 +210,9 @@ NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
     const auto member = view.addresses_of(id);
     if (!member && std::ranges::binary_search(removed, id)) continue;
     if (!member) {
-      return {StepKind::refuse,
-              fmt::format("no address is known at which others reach node {0}: see snowflk member "
-                          "address {0}",
-                          id.value)};
+      return {StepKind::refuse, fmt::format("no address is known at which others reach node {0}: "
+                                            "give one with the command member address {0}",
+                                            id.value)};
     }
     const bool is_new = std::ranges::binary_search(added, id);
     if (is_new) {
@@ -319,8 +318,8 @@ Exit transfer_leadership(const real::Address& at, Duration timeout, NodeId targe
               fmt::format("member {} leads in term {}", leads.value, leader.number("term"))};
     }
     if (accepted == kTransfersMax) {
-      return {StepKind::fail,
-              fmt::format("member {} leads: {} transfers have failed", leads.value, accepted)};
+      return {StepKind::fail, fmt::format("member {} still leads, after {} failed transfers",
+                                          leads.value, accepted)};
     }
     if (leader.lists("voters", target) && view.of(target).text("state") != "running") {
       return {StepKind::doubt, node::text_of({target}) + " does not answer, or does not run"};

@@ -26,7 +26,8 @@ std::expected<Space, std::string> ask_for_space(real::RespClient& client) {
   const auto info = client.call({"INFO", "persistence", "bitcask"}, kMergePatience);
   if (!info) return std::unexpected{info.error().text};
   const auto bytes = field_of(info->text, "bitcask_file_bytes");
-  if (info->is_error() || !bytes) return std::unexpected{"it is of an earlier version"};
+  if (info->is_error() || !bytes)
+    return std::unexpected{"it runs an older version, which cannot merge"};
   Space space{.busy = field_of(info->text, "aof_rewrite_in_progress") == "1"};
   std::from_chars(bytes->data(), bytes->data() + bytes->size(), space.bytes);
   return space;
@@ -61,13 +62,13 @@ Exit run(const std::string& at) {
 
 void add_merge_files(CLI::App& root, Action& action) {
   auto& command = *root.add_subcommand(
-      "merge", "Give back the space of what was overwritten or deleted, on a running node");
+      "merge", "Free the space of overwritten and deleted values on a running node");
   const auto at = std::make_shared<std::string>("127.0.0.1:6379");
-  command.add_option("--at", *at, "The node's address for clients")->capture_default_str();
+  command.add_option("--at", *at, "The client address of the node")->capture_default_str();
   command.footer(
-      "Nodes merge by themselves at twice the live data. This merges files that are an eighth "
-      "dead. The "
-      "node serves meanwhile. Redis clients say BGREWRITEAOF.");
+      "A node merges by itself when its files are twice as large as its live data. This command "
+      "merges each file of which at least an eighth is dead. The node keeps serving. The Redis "
+      "command BGREWRITEAOF does the same.");
   command.callback([at, &action] { action = [at] { return run(*at); }; });
 }
 

@@ -170,6 +170,16 @@ Exit serve(const ServeOptions& options) {
   return exit_of(end.kind);
 }
 
+/// Empty for a text, which tools/cli/help_table.cpp names.
+std::string value_name_of(const real::Slot& slot) {
+  return std::visit(
+      Overloaded{[](std::vector<real::Member>*) { return "N=HOST:PORT,..."; },
+                 [](real::Address*) { return "HOST:PORT"; }, [](std::string*) { return ""; },
+                 [](Duration*) { return "DURATION"; }, [](real::SizeSlot) { return "SIZE"; },
+                 [](bool*) { return "on|off"; }, [](auto) { return "N"; }},
+      slot);
+}
+
 }  // namespace
 
 void add_serve(CLI::App& root, Action& action) {
@@ -180,15 +190,16 @@ void add_serve(CLI::App& root, Action& action) {
   command.add_flag("--bootstrap", options->bootstrap,
                    "Create a new log in an empty directory; only for the first start of a node");
   command.add_flag("--trust-state", options->trusts_state,
-                   "End the doubt about this node's state, so that it sends its snapshot although "
-                   "no majority has confirmed that state");
+                   "Trust this node's state although no majority has confirmed it, so that the "
+                   "node sends its snapshot to others");
   command.add_option(kSamplesFlag, options->samples)->group("");  // Only the demo gives it.
+  real::Config defaults;
   options->flags.resize(real::keys().size());
   for (std::size_t i = 0; i < real::keys().size(); ++i) {
     const auto& key = real::keys()[i];
     auto* option = command.add_option(real::flag_of(key), options->flags[i],
                                       fmt::format("{} [{}]", key.meaning, real::variable_of(key)));
-    options->given.push_back(option->type_name("VALUE"));
+    options->given.push_back(option->option_text(value_name_of(key.slot(defaults))));
   }
   command.callback([options, &action] { action = [options] { return serve(*options); }; });
 }

@@ -34,7 +34,8 @@ void on_server_signal(int signals, bool may_cut, real::Server& server) {
     return real::log(LogLevel::info, "{} is ignored: cut_signals is off",
                      cut ? "SIGUSR1" : "SIGUSR2");
   }
-  real::log(LogLevel::warn, "{}", cut ? "cut off from all peers by SIGUSR1" : "joined by SIGUSR2");
+  real::log(LogLevel::warn, "{}",
+            cut ? "cut off from all peers by SIGUSR1" : "connected to its peers again by SIGUSR2");
   server.cut_off(cut);
 }
 

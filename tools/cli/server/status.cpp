@@ -55,12 +55,9 @@ Exit run(const StatusOptions& options) {
 void add_status(CLI::App& root, Action& action) {
   auto& command = *root.add_subcommand("status", "Show all nodes of a cluster, and what is wrong");
   const auto options = std::make_shared<StatusOptions>();
-  command.add_option("--at", options->at, "Any node's address for clients")->capture_default_str();
+  command.add_option("--at", options->at, "The client address of any node")->capture_default_str();
   command.add_flag("--json", options->json, "Print one JSON object instead of text");
   command.add_flag("--watch", options->watch, "Show it again each second, until Ctrl-C");
-  command.footer(
-      "Exit codes: 0 the cluster is healthy; 4 it is not; 2 the node does not answer;\n"
-      "1 wrong arguments, or the node runs an older version.");
   command.callback([options, &action] { action = [options] { return run(*options); }; });
 }
 

@@ -177,7 +177,7 @@ export class Run {
     }
     return this.kindOf(event).replaceAll('_', ' ');
   }
-  /** "n2 append_entries from n1: term 3, after 17 (2), commit 16" */
+  /** "n2 append_entries from n1: term 3, heartbeat, commit index 0" */
   lineOf(event: number): string {
     const node = this.node[event] === 0 ? '' : `n${this.node[event]} `;
     const text = this.textOf(event);

@@ -1,0 +1,108 @@
+// The help of every command is complete and true, also in a program with a user's type.
+#include <algorithm>
+#include <iterator>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "tests/tools/command.hpp"
+#include "tools/cli/program.hpp"
+
+namespace snowflk::testing {
+namespace {
+
+std::vector<std::string> words_in(const std::string& line) {
+  std::istringstream in{line};
+  return {std::istream_iterator<std::string>{in}, {}};
+}
+
+/// The lines below `title` that are indented by exactly two columns.
+std::vector<std::string> items_below(const std::string& help, const std::string& title) {
+  const std::vector<std::string> lines = lines_of(help);
+  std::vector<std::string> items;
+  auto at = std::ranges::find(lines, title);
+  if (at == lines.end()) return items;
+  for (++at; at != lines.end() && !at->empty(); ++at) {
+    if (!at->starts_with("   ")) items.push_back(at->substr(2));
+  }
+  return items;
+}
+
+std::string exit_codes_in(const std::string& help) {
+  std::string codes;
+  for (const std::string& item : items_below(help, "Exit codes:")) {
+    codes += (codes.empty() ? "" : " ") + words_in(item).front();
+  }
+  return codes;
+}
+
+/// The examples are only read, and never run: some would start a server.
+void check_examples(const std::string& program, const std::string& command,
+                    const std::string& help) {
+  const std::vector<std::string> examples = items_below(help, "Examples:");
+  CHECK_FALSE(examples.empty());
+  for (const std::string& example : examples) {
+    INFO(example);
+    REQUIRE(example.starts_with(program + command));
+    CHECK(tools::read_command_line(words_in(example.substr(program.size()))).has_value());
+  }
+}
+
+TEST_CASE("each help has examples that parse, names its values, and lists exit codes") {
+  const std::string program = GENERATE("snowflk", "counter");
+  const Scratch scratch;
+  std::vector<std::string> commands{""};
+  for (std::size_t at = 0; at < commands.size(); ++at) {
+    const std::string command = commands[at];
+    const Ran ran = run_program(scratch, SNOWFLK_BINARY_DIR "/bin/" + program, "help" + command);
+    INFO(program << command << "\n" << ran.out);
+    CHECK(ran.exit == 0);
+    CHECK(contains(ran.out, "Usage: " + program + command + " "));
+    check_examples(program, command, ran.out);
+    CHECK_FALSE(exit_codes_in(ran.out).empty());
+    CHECK(ran.out.find("Exit codes") == ran.out.rfind("Exit codes"));
+    CHECK_FALSE(contains(ran.out, " VALUE"));
+    if (program != "snowflk") CHECK_FALSE(contains(ran.out, "  snowflk "));
+    for (const std::string& line : lines_of(ran.out)) CHECK(line.size() <= 100);
+    for (const std::string& item : items_below(ran.out, "Subcommands:")) {
+      commands.push_back(command + " " + words_in(item).front());
+    }
+  }
+  CHECK(std::ranges::find(commands, " sim campaign merge") != commands.end());
+}
+
+TEST_CASE("a help lists only the exit codes of its command") {
+  const Scratch scratch;
+  const auto codes = [&](const std::string& command) {
+    return exit_codes_in(snowflk(scratch, command + " --help").out);
+  };
+  CHECK(codes("sim check") == "0 1 2 5 8");
+  CHECK(codes("sim campaign run") == "0 1 2 8 42");
+  CHECK(codes("status") == "0 1 2 4");
+  CHECK(codes("member add") == "0 1 2");
+}
+
+TEST_CASE("help, --help and the program alone print the same help") {
+  const Scratch scratch;
+  CHECK(snowflk(scratch, "help sim run").out == snowflk(scratch, "sim run --help").out);
+  const Ran alone = snowflk(scratch, "");
+  CHECK(alone.exit == 1);
+  CHECK(contains(alone.out, "Subcommands:"));
+  CHECK(alone.out == snowflk(scratch, "help").out);
+  CHECK(alone.out == snowflk(scratch, "--help").out);
+}
+
+TEST_CASE("a command in the wrong place, or a range with a dash, gets the right form") {
+  const Scratch scratch;
+  check_refused(scratch, "run figure8", R"(no command "run"; did you mean "snowflk sim run"?)");
+  check_refused(scratch, "help swarm", R"(did you mean "snowflk sim swarm"?)");
+  check_refused(scratch, "help sim swam", R"(sim has no command "swam"; the nearest is "swarm")");
+  check_refused(scratch, "help version more", R"(version has no command "more")");
+  check_refused(scratch, "sim campaign", "needs a subcommand: run, merge, report");
+  check_refused(scratch, "sim swarm --seeds 1-5", "1..5");
+  CHECK(contains(run_program(scratch, SNOWFLK_BINARY_DIR "/bin/counter", "swarm").err,
+                 R"(did you mean "counter sim swarm"?)"));
+}
+
+}  // namespace
+}  // namespace snowflk::testing
