@@ -130,6 +130,20 @@ std::string file_text_of(const Value& value) {
   return "null";
 }
 
+/// The texts of steps as a script, with a line for each.
+std::string script_text(const std::vector<std::string>& steps) {
+  return steps.empty() ? "[]" : fmt::format("[\n    {}\n  ]", fmt::join(steps, ",\n    "));
+}
+
+/// Writes a member of a file again.
+std::string member_text_of(std::string_view key, const Value& value) {
+  if (key != "script") return file_text_of(value);
+  std::vector<std::string> steps;
+  steps.reserve(value.items.size());
+  for (const Value& step : value.items) steps.push_back(file_text_of(step));
+  return script_text(steps);
+}
+
 }  // namespace
 
 std::string write_world(const Scenario& scenario, const WorldOptions& options) {
@@ -164,7 +178,7 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
   for (std::size_t at = 0; at < scenario.file.keys.size(); ++at) {
     const std::string& key = scenario.file.keys[at];
     const bool is_written = std::ranges::count(keys, key) != 0 || key == "$schema";
-    if (!is_written) add(key, file_text_of(scenario.file.items[at]));
+    if (!is_written) add(key, member_text_of(key, scenario.file.items[at]));
   }
   return fmt::format("{{\n{}\n}}\n", fmt::join(lines, ",\n"));
 }
@@ -223,8 +237,8 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   }
   std::vector<std::string> steps;
   steps.reserve(scenario.script.size());
-  for (const Step& step : scenario.script) steps.push_back("    " + write_step(step));
-  add("script", steps.empty() ? "[]" : fmt::format("[\n{}\n  ]", fmt::join(steps, ",\n")));
+  for (const Step& step : scenario.script) steps.push_back(write_step(step));
+  add("script", script_text(steps));
   add("expect", std::string{expect});
   return fmt::format("{{\n{}\n}}\n", fmt::join(lines, ",\n"));
 }

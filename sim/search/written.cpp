@@ -6,6 +6,7 @@
 
 #include "sim/scenario/write.hpp"
 #include "sim/search/rewrites.hpp"
+#include "sim/search/shrink_script.hpp"
 #include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
@@ -142,10 +143,12 @@ Recording with_leaders_named(const Recording& recording, Effort& effort) {
 std::string file_of(const Recording& recording, const Failure& failure, std::string_view origin) {
   Recording told = recording;
   const bool asserted = failure.property.starts_with("assertion: ");
+  const bool is_schedule = told.scenario.recorded && !is_of_claim(failure);
+  const std::string_view form = told.scenario.script.empty() ? "world" : "scenario";
   told.scenario.story = fmt::format("This {}, shrunk from {}, broke {} when it was found: {}",
-                                    told.scenario.recorded ? "schedule" : "world", origin,
+                                    is_schedule ? "schedule" : form, origin,
                                     asserted ? "an assertion" : failure.property, failure.sentence);
-  if (!told.scenario.recorded) return scenario::write_world(told.scenario, told.options);
+  if (!is_schedule) return scenario::write_world(told.scenario, told.options);
   // Every correct core meets this expectation. The checks judge the run in any case.
   return scenario::write(told.scenario, told.options, R"({"leaders_per_term_max": 1})");
 }

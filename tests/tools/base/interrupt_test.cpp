@@ -70,10 +70,12 @@ TEST_CASE("a long command that is killed leaves no process") {
   }
 }
 
-TEST_CASE("a signal ends sim shrink soon, and the smallest scenario so far is in the file") {
+TEST_CASE("a signal ends sim shrink soon, and the smallest scenario so far is in its files") {
   const Scratch scratch;
   scratch.file("lies.json", kLies);
-  const Started started{scratch, {"sim", "shrink", "lies.json", "--seed", "1", "--out", "s.json"}};
+  const Started started{
+      scratch,
+      {"sim", "shrink", "lies.json", "--seed", "1", "--out", "s.json", "--page", "s.html"}};
   // The file is written now and then, so that a search that is killed leaves something too.
   for (int waited = 0; waited < 3000 && !std::filesystem::exists(scratch.path("s.json"));
        ++waited) {
@@ -86,6 +88,7 @@ TEST_CASE("a signal ends sim shrink soon, and the smallest scenario so far is in
   CHECK(contains(said, "stopped: by a signal (snowflk sim shrink s.json goes on)\n"));
   CHECK(contains(said, " minimal=no\n"));
   CHECK(read_whole(scratch.path("stderr")).empty());
+  CHECK(read_whole(scratch.path("s.html")).starts_with("<!doctype html>"));
   CHECK(snowflk(scratch, "sim run s.json --failures none").exit == 4);
   CHECK(snowflk(scratch, "sim shrink s.json --out less.json --runs 40").exit == 0);
 }

@@ -44,7 +44,7 @@ void check_finding(const Scratch& scratch, const std::string& explore, const std
   CHECK(one.exit == exit);
   CHECK(contains(one.out, property + " does not hold: "));
   CHECK(contains(one.out, "to repeat it: snowflk sim run " + file));
-  // An expectation at the end of a run is no part of a schedule, so `sim shrink` cannot help.
+  // A false expectation is often a mistake of the scenario, so `sim shrink` is not suggested.
   const bool shrinks = property != "expectation";
   CHECK(contains(one.out, "to make it small: snowflk sim shrink " + file) == shrinks);
   const std::string written = read_whole(scratch.path(file));

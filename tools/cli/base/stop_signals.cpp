@@ -62,6 +62,11 @@ int& alive() {
   return count;
 }
 
+bool& has_time_limit() {
+  static bool has = true;
+  return has;
+}
+
 /// The signal handler for the time in which no StopSignals exists.
 void (*&otherwise())(int) {
   static void (*handler)(int) = SIG_DFL;
@@ -82,7 +87,10 @@ StopSignals::~StopSignals() {
 }
 
 bool StopSignals::asked() { return asked_at() != 0; }
-bool StopSignals::time_is_up() { return asked() && now_ms() - asked_at() > kTimeToFinishMs; }
+bool StopSignals::time_is_up() {
+  return has_time_limit() && asked() && now_ms() - asked_at() > kTimeToFinishMs;
+}
+void StopSignals::lift_time_limit() { has_time_limit() = false; }
 
 void end_on_signals() {
   otherwise() = end_at_once;

@@ -18,6 +18,9 @@ class StopSignals {
   /// A command ends within two seconds after the request. So the runs that it needs for its result
   /// are given up once this is true.
   [[nodiscard]] static bool time_is_up();
+  /// From now on the time is never up: the user has asked for work that may take longer. A second
+  /// request still ends the process.
+  static void lift_time_limit();
 };
 
 /// For commands that have nothing to finish: from now on, unless a StopSignals exists, a signal

@@ -46,9 +46,14 @@ std::optional<std::string> page_of(const RunOfPage& run, const std::string& path
     finished = std::move(done);
     return true;
   });
-  const std::string trace = temporary_name(path) + ".trace";
-  if (!finished || !leave_trace(run.loaded, trace, *finished)) return std::nullopt;
-  std::remove(trace.c_str());
+  if (!finished) return std::nullopt;
+  const std::string name = temporary_name(path);
+  if (finished->crash.empty()) {
+    if (leave_page(run.loaded, run.seed, name + ".html", *finished))
+      finished->page = name + ".html";
+  } else if (leave_trace(run.loaded, name + ".trace", *finished)) {  // It tells where the run ends.
+    std::remove(finished->failure_file.c_str());
+  }
   if (finished->page.empty()) return std::nullopt;
   auto text = read_file(finished->page);
   std::remove(finished->page.c_str());

@@ -21,9 +21,7 @@ std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort&
     return FileProblem{
         Exit::usage,
         fmt::format("{}: the shrunk scenario ends otherwise when it is read from a file: {}",
-                    origin_,
-                    trial.failure.none() ? "it passes, because the file holds no expectations"
-                                         : trial.failure.sentence)};
+                    origin_, trial.failure.none() ? "it passes" : trial.failure.sentence)};
   }
   if (auto problem = write_file(path_, sim::search::file_of(recording, trial.failure, origin_))) {
     return problem;

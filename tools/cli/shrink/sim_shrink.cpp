@@ -9,6 +9,7 @@
 #include "sim/search/explain.hpp"
 #include "sim/search/record.hpp"
 #include "sim/search/shrink.hpp"
+#include "sim/search/shrink_script.hpp"
 #include "sim/search/simpler_options.hpp"
 #include "sim/search/smaller_world.hpp"
 #include "sim/search/written.hpp"
@@ -88,8 +89,28 @@ std::string as_json(const ShrunkFile& file, const Failure& failure, bool minimal
   return line;
 }
 
+/// What the user can learn from a scenario that still fails by its own claim, and what to do next.
+std::string advice_on_claim(const sim::scenario::Scenario& shrunk, const Loaded& original,
+                            const Failure& failure) {
+  const bool acts = std::ranges::any_of(shrunk.script, [](const sim::scenario::Step& step) {
+    return step.claims.empty() || step.after.value != 0;
+  });
+  const std::string place =
+      fmt::format("{} in {}", sim::search::place_of_claim(failure), original.name);
+  if (acts || original.scenario.script.empty()) {
+    return "this is a claim of the scenario, not a check of the core: if it is wrong, correct " +
+           place;
+  }
+  return fmt::format(
+      "the claim also fails without any step before it, so shrinking cannot show a "
+      "cause: correct {}, or read in the story of that run why its steps do "
+      "not make it true",
+      place);
+}
+
 /// Prints the result. After a signal the file is complete too, and can be shrunk further.
-Exit tell(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs, bool json) {
+Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& failure, bool minimal,
+          u64 runs, bool json) {
   const Exit code = StopSignals::asked() && !minimal ? Exit::unfinished : Exit::pass;
   Output out;
   if (json) {
@@ -106,7 +127,10 @@ Exit tell(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs
                          file.path()));
   }
   out.line(fmt::format("{} does not hold: {}", failure.property, trial.failure.sentence));
-  if (!scenario.recorded) {
+  const bool of_claim = sim::search::is_of_claim(failure);
+  if (of_claim) {
+    out.line(advice_on_claim(scenario, original.loaded, failure));
+  } else if (!scenario.recorded) {
     out.line("no schedule of this run fails alike, so the result is a world with random faults");
   }
   out.line(fmt::format("the smallest scenario that fails alike: {} ({} sim run {})", file.path(),
@@ -114,8 +138,8 @@ Exit tell(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs
   const std::string schedule = fmt::format(" events={} faults={}", scenario.script.size(),
                                            sim::search::count_faults(scenario));
   out.line(fmt::format("shrunk nodes={}{} inputs={} runs={} minimal={}", scenario.nodes,
-                       scenario.recorded ? schedule : "", trial.events, runs,
-                       minimal ? "yes" : "no"));
+                       scenario.recorded || (of_claim && !scenario.script.empty()) ? schedule : "",
+                       trial.events, runs, minimal ? "yes" : "no"));
   return out.finish(code);
 }
 
@@ -164,18 +188,50 @@ std::optional<FileProblem> write_last(ShrunkFile& file, const Shrunk& shrunk, bo
   return file.write(sim::search::as_written(shrunk.recording, last), last);
 }
 
-/// Writes a page of the schedule, with its needed steps marked, and of the run it was made from.
-bool write_page(const ShrinkArguments& arguments, const FailedRun& original, const ShrunkFile& file,
-                const Failure& failure, Effort& effort) {
+/// Shrinks the run as far as it can, and writes the result to `file`. Returns whether it is
+/// minimal.
+std::expected<bool, FileProblem> shrink_into(ShrunkFile& file, const FailedRun& failed,
+                                             const Failure& failure, u64 runs_max, Effort& effort) {
+  const sim::search::ShrinkOptions options{
+      .runs_max = runs_max, .smaller = [&](const Recording& less) { file.keep(less, effort); }};
+  const auto& scenario = failed.loaded.scenario;
+  Shrunk shrunk;
+  if (sim::search::is_of_claim(failure)) {
+    const Recording whole{.scenario = scenario,
+                          .options = sim::scenario::run_options(scenario, failed.seed)};
+    shrunk = sim::search::shrink_script(whole, failure, options, effort);
+  } else {
+    shrunk.recording = recorded(failed, failure, runs_max, effort);
+    if (effort.stopped()) return false;
+    if (shrunk.recording.scenario.recorded) {
+      shrunk = smallest(shrunk.recording, failure, options, effort);
+    }
+  }
+  if (auto problem = write_last(file, shrunk, effort.stopped())) {
+    return std::unexpected(*std::move(problem));
+  }
+  return shrunk.minimal;
+}
+
+/// Writes a page of the scenario, with its needed steps marked, and of the run it was made from.
+/// After a signal the page has one run: the smallest so far.
+bool write_page(const std::string& path, const FailedRun& original, const ShrunkFile& file,
+                const Failure& failure, bool minimal, WatchedEffort& effort) {
+  constexpr std::size_t kMarkedMax = 200;  // of a search that ended early; each step costs two runs
+  StopSignals::lift_time_limit();
+  const RunOfPage before{.loaded = original.loaded, .seed = original.seed};
+  if (!file.last()) return leave_explained_page(path, before, failure, {}, nullptr);
   const auto loaded = load_scenario(file.path());
   if (!loaded) return false;
   const u64 seed = loaded->scenario.seed;
   const Recording schedule{.scenario = loaded->scenario,
                            .options = sim::scenario::run_options(loaded->scenario, seed)};
-  const auto explanation = sim::search::explain(schedule, failure, effort);
-  const RunOfPage before{.loaded = original.loaded, .seed = original.seed};
-  return leave_explained_page(arguments.page, {.loaded = *loaded, .seed = seed}, failure,
-                              explanation, &before);
+  const bool marks = effort.goes_on() && (minimal || loaded->scenario.script.size() <= kMarkedMax);
+  const auto explanation =
+      marks ? sim::search::explain(schedule, failure, effort) : sim::search::Explanation{};
+  effort.clear();
+  return leave_explained_page(path, {.loaded = *loaded, .seed = seed}, failure, explanation,
+                              effort.stopped() ? nullptr : &before);
 }
 
 Exit run(const ShrinkArguments& arguments) {
@@ -193,30 +249,25 @@ Exit run(const ShrinkArguments& arguments) {
                   failed->origin};
   const auto tell_so_far = [&](bool minimal) {
     effort.clear();
-    return tell(file, failure, minimal, effort.runs, arguments.json);
+    return tell(file, *failed, failure, minimal, effort.runs, arguments.json);
   };
-  if (effort.stopped()) return tell_so_far(false);
   effort.clear();
+  if (effort.stopped()) {
+    if (!arguments.page.empty()) complain("there is no page, because the run itself had not ended");
+    return tell_so_far(false);
+  }
   if (failure.none()) return refuse(fmt::format("{} passes", failed->origin));
   if (failure.kind == sim::ViolationKind::mistake) {
     return refuse(fmt::format("{}: {}", failed->loaded.name, failure.sentence));
   }
-  const auto recording = recorded(*failed, failure, arguments.runs, effort);
-  if (effort.stopped()) return tell_so_far(false);
+  const auto minimal = shrink_into(file, *failed, failure, arguments.runs, effort);
   effort.clear();
-  const auto keep = [&](const Recording& smaller) { file.keep(smaller, effort); };
-  const Shrunk shrunk =
-      recording.scenario.recorded
-          ? smallest(recording, failure, {.runs_max = arguments.runs, .smaller = keep}, effort)
-          : Shrunk{.recording = recording};
-  effort.clear();
-  if (const auto problem = write_last(file, shrunk, effort.stopped())) return refuse(*problem);
-  if (!arguments.page.empty() && !effort.stopped()) {
-    const bool written = write_page(arguments, *failed, file, failure, effort);
-    effort.clear();
-    if (!written) return Exit::environment;
+  if (!minimal) return refuse(minimal.error());
+  if (!arguments.page.empty() &&
+      !write_page(arguments.page, *failed, file, failure, *minimal, effort)) {
+    return Exit::environment;
   }
-  return tell_so_far(shrunk.minimal);
+  return tell_so_far(*minimal);
 }
 
 }  // namespace

@@ -1,0 +1,105 @@
+#include "sim/search/shrink_script.hpp"
+
+#include <algorithm>
+
+#include "sim/scenario/write.hpp"
+#include "sim/search/simpler_options.hpp"
+#include "sim/search/smaller_world.hpp"
+
+namespace snowflk::sim::search {
+namespace {
+
+/// Removes the items from `from` to `to` of a list or an object.
+void erase_items(scenario::Value& value, std::size_t from, std::size_t to) {
+  const auto erase = [&](auto& all) {
+    all.erase(all.begin() + static_cast<std::ptrdiff_t>(from),
+              all.begin() + static_cast<std::ptrdiff_t>(to));
+  };
+  erase(value.items);
+  if (!value.keys.empty()) erase(value.keys);
+}
+
+/// Removes parts of the file, and reads it again. So a step stays while another one uses its name.
+class FileShrinker {
+ public:
+  FileShrinker(Recording recording, const Failure& failure, const ShrinkOptions& options,
+               Effort& effort)
+      : best_(std::move(recording)),
+        failure_(failure),
+        options_(options),
+        effort_(effort),
+        runs_before_(effort.runs) {}
+
+  Shrunk run() {
+    effort_.pass = "fewer steps";
+    drop("expect", 1);
+    for (std::size_t chunk = size_of("script") / 2; chunk > 1; chunk /= 2) drop("script", chunk);
+    for (bool goes_on = true; goes_on;) goes_on = drop("script", 1);
+    return {.recording = best_, .runs = runs(), .minimal = !exhausted()};
+  }
+
+ private:
+  [[nodiscard]] u64 runs() const { return effort_.runs - runs_before_; }
+  [[nodiscard]] bool exhausted() const { return runs() >= options_.runs_max || !effort_.goes_on(); }
+  [[nodiscard]] std::size_t size_of(std::string_view key) const {
+    const scenario::Value* value = best_.scenario.file.find(key);
+    return value == nullptr ? 0 : value->items.size();
+  }
+
+  /// Nothing if the rest is no scenario.
+  [[nodiscard]] std::optional<Recording> without_items(std::string_view key, std::size_t from,
+                                                       std::size_t to) const {
+    scenario::Scenario less = best_.scenario;
+    const auto at =
+        static_cast<std::size_t>(std::ranges::find(less.file.keys, key) - less.file.keys.begin());
+    erase_items(less.file.items[at], from, to);
+    if (less.file.items[at].items.empty()) erase_items(less.file, at, at + 1);
+    auto read = scenario::parse(scenario::write_world(less, best_.options), *less.type);
+    if (!read) return std::nullopt;
+    const WorldOptions options = scenario::run_options(*read, read->seed);
+    return Recording{.scenario = *std::move(read), .options = options};
+  }
+
+  /// Removes chunks of the member `key`, from its end. True: some were removed.
+  bool drop(std::string_view key, std::size_t chunk) {
+    const std::size_t before = size_of(key);
+    for (std::size_t end = before; end > 0 && !exhausted(); end -= std::min(chunk, end)) {
+      effort_.steps = size_of("script");
+      auto less = without_items(key, end - std::min(chunk, end), end);
+      if (!less || !try_out(*less, effort_).failure.is_like(failure_)) continue;
+      best_ = *std::move(less);
+      if (options_.smaller) options_.smaller(best_);
+    }
+    return size_of(key) < before;
+  }
+
+  Recording best_;
+  const Failure& failure_;
+  const ShrinkOptions& options_;
+  Effort& effort_;
+  u64 runs_before_;
+};
+
+}  // namespace
+
+bool is_of_claim(const Failure& failure) {
+  return failure.property == "expectation" || failure.property == "until";
+}
+
+std::string place_of_claim(const Failure& failure) {
+  return failure.sentence.substr(0, failure.sentence.find("): ") + 1);
+}
+
+Shrunk shrink_script(const Recording& original, Failure failure, const ShrinkOptions& options,
+                     Effort& effort) {
+  if (!original.scenario.script.empty()) {
+    failure.finding = failure.sentence.substr(place_of_claim(failure).size());
+  }
+  Recording world = original;
+  world.options = simpler_options(world.scenario, world.options, failure, effort);
+  world.options = smaller_world(world.scenario, world.options, failure, options.runs_max, effort);
+  world.scenario.nodes = world.options.nodes;
+  return FileShrinker{std::move(world), failure, options, effort}.run();
+}
+
+}  // namespace snowflk::sim::search
