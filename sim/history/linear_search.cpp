@@ -64,6 +64,41 @@ Found LinearSearch::run(std::span<const u32> members, std::span<const Part> part
   }
 }
 
+Furthest LinearSearch::furthest(std::span<const u32> members, std::span<const Part> parts,
+                                u64 steps_max, u64 patience) {
+  Trail& trail = trail_.emplace(Trail{.best = {}, .patience = patience});
+  Judgement last = run(members, parts, steps_max).judgement;
+  trail.best.judgement = last;
+  // The hints see a stale read coming, and stop at the write before it. The order goes on up to the
+  // read itself.
+  if (last != Judgement::linearizable && hints_.on()) {
+    trail.is_wary = true;
+    last = run(members, parts, steps_max).judgement;
+  }
+  Furthest best = std::move(trail.best);
+  trail_.reset();
+  best.is_proven = last != Judgement::undecided;
+  if (best.is_proven) best.judgement = last;
+  return best;
+}
+
+/// Keeps the operations taken if they are the best order so far. `limit` is the first return of
+/// the others. False: the search has lost its patience.
+bool LinearSearch::follow(u64 limit, u64 furthest_limit) {
+  if (!trail_) return true;
+  Furthest& best = trail_->best;
+  if (limit > furthest_limit) trail_->progress_at = steps_;
+  if (limit > best.blocked_at || (limit == best.blocked_at && open_ < best.open)) {
+    best.blocked_at = limit;
+    best.open = open_;
+    best.order.resize(trail_->shared);
+    for (; trail_->shared < taken_.size(); ++trail_->shared) {
+      best.order.push_back(taken_[trail_->shared].member);
+    }
+  }
+  return steps_ - trail_->progress_at < trail_->patience;
+}
+
 /// Operations that can be repeated add no configurations but the values that they write.
 bool LinearSearch::needs_bound() const {
   return std::ranges::any_of(optional_, [&](u32 member) {
@@ -78,6 +113,7 @@ void LinearSearch::look_for_order(u64 steps_max, Found& found) {
   steps_ = 0;
   while (open_ > 0 && steps_ < steps_max) {
     const u32 limit = first_return();
+    if (trail_ && !follow(entries_[limit].event, found.blocked_at)) break;
     found.blocked_at = std::max(found.blocked_at, entries_[limit].event);
     if (take_call(choice, limit) || take_optional(optional, limit)) {
       choice = beginning();
@@ -87,13 +123,17 @@ void LinearSearch::look_for_order(u64 steps_max, Found& found) {
       break;
     }
   }
-  if (open_ == 0) found.judgement = Judgement::linearizable;
+  if (open_ == 0) {
+    found.judgement = Judgement::linearizable;
+    follow(kNoEvent, found.blocked_at);
+  }
   found.steps = steps_;
 }
 
 void LinearSearch::clean_up() {
   undo_to(0, configuration_);
   taken_.clear();
+  if (trail_) trail_->shared = 0;
   newest_ = 0;
   members_ = {};
 }
@@ -298,6 +338,12 @@ u32 LinearSearch::round_of(u32 entry, u32 due, u32 limit) const {
   return entry == due ? kRoundDue : kRoundRest;
 }
 
+/// Whether a read still needs the value that a write has just replaced for good.
+bool LinearSearch::is_dead_end(ValueId overwritten) const {
+  if (!hints_.on() || !hints_.still_wanted(overwritten)) return false;
+  return !trail_ || !trail_->is_wary || hints_.read_until(overwritten) < trail_->best.blocked_at;
+}
+
 /// Takes the operation if the model allows it and the configuration is new; otherwise changes
 /// nothing.
 bool LinearSearch::take(u32 member, u32 round, u32 optional) {
@@ -312,7 +358,7 @@ bool LinearSearch::take(u32 member, u32 round, u32 optional) {
   const bool unchanged = changes_.size() == undo;
   // An operation of unknown outcome that changes nothing may as well come later or never.
   if (unchanged && optional != kNone) return false;
-  const bool dead = !unchanged && hints_.on() && hints_.still_wanted(changes_.back().before);
+  const bool dead = !unchanged && is_dead_end(changes_.back().before);
   const bool is_spent = parts_[member] != Part::repeated;
   if (is_spent) configuration_.toggle(UINT64_MAX - 1, member);
   if (dead || (round != kRoundReads && !first_visit())) {
@@ -351,6 +397,7 @@ bool LinearSearch::take_call(Choice& choice, u32 limit) {
 LinearSearch::Taken LinearSearch::give_back_last() {
   const Taken last = taken_.back();
   taken_.pop_back();
+  if (trail_) trail_->shared = std::min(trail_->shared, taken_.size());
   undo_to(last.undo, last.before);
   newest_ = last.newest;
   if (parts_[last.member] != Part::repeated) hints_.given_back(operation(last.member));

@@ -18,6 +18,7 @@
 //   operation. Only a search without this bound can prove that there is no order.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -38,6 +39,15 @@ struct Found {
   u64 blocked_at = 0;
 };
 
+/// A legal order that gets past as many returns as a search could, and is as long as it could find.
+struct Furthest {
+  Judgement judgement = Judgement::undecided;  // of all members
+  std::vector<u32> order;                      // places in the members
+  u64 blocked_at = 0;      // the first return that it does not get past; kNoEvent: it is whole
+  u32 open = UINT32_MAX;   // how many required operations it lacks
+  bool is_proven = false;  // no order gets further
+};
+
 /// Runs one search after another in the same memory.
 class LinearSearch {
  public:
@@ -48,6 +58,10 @@ class LinearSearch {
   /// The result is undecided if the search without bounds takes `steps_max` steps. Up to four
   /// searches with bounds come before it, and each may take an eighth of that.
   Found run(std::span<const u32> members, std::span<const Part> parts, u64 steps_max);
+  /// Like run(), but it keeps the order that got furthest. A search also ends once it has taken
+  /// `patience` steps without getting further.
+  Furthest furthest(std::span<const u32> members, std::span<const Part> parts, u64 steps_max,
+                    u64 patience);
 
  private:
   static constexpr u32 kNone = UINT32_MAX;
@@ -104,6 +118,14 @@ class LinearSearch {
     bool fits = false;  // the reply was the recorded one
   };
   static constexpr u64 kEffectSlots = 4096;
+  /// What furthest() keeps while its searches run.
+  struct Trail {
+    Furthest best;
+    u64 patience = 0;
+    u64 progress_at = 0;     // the step at which this search last got further
+    std::size_t shared = 0;  // so many operations of `taken_` begin the best order too
+    bool is_wary = false;    // the hints may cut only what cannot get further than the best order
+  };
   friend struct SearchState;
   static constexpr u32 kAnyIdle = UINT32_MAX;
   static constexpr u64 kBoundedShare = 8;
@@ -111,6 +133,8 @@ class LinearSearch {
   [[nodiscard]] bool needs_bound() const;
   [[nodiscard]] bool ends_chance(const LinearOperation& op) const;
   void look_for_order(u64 steps_max, Found& found);
+  bool follow(u64 limit, u64 furthest_limit);
+  [[nodiscard]] bool is_dead_end(ValueId overwritten) const;
   void set_up(std::span<const u32> members, std::span<const Part> parts);
   void link(u64 event, u32 member, bool is_call);
   void merge_events();
@@ -166,6 +190,7 @@ class LinearSearch {
   u64 near_now_ = 0;
   bool all_near_ = false;  // a waiting call uses all keys
   RegisterHints hints_;
+  std::optional<Trail> trail_;
   std::vector<Fingerprint> memo_;
   std::vector<Effect> effects_;  // by operation and value; a slot keeps the last one
   std::string reply_;

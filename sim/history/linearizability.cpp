@@ -139,6 +139,49 @@ LinearVerdict judge_linearizable(const History& history, const LinearLimits& lim
   return verdict;
 }
 
+namespace {
+
+/// For how many steps the search of one key may get no further. The verdict is known, so a key that
+/// the judge did not need has only a small share.
+u64 patience_for(bool is_named, const LinearVerdict& verdict, const LinearLimits& limits) {
+  constexpr u64 kLeast = 1000;
+  constexpr u64 kMost = 10'000'000;
+  if (verdict.judgement == Judgement::linearizable) return limits.steps_max;
+  const u64 all = std::min(verdict.steps, kMost) + limits.explain_steps_max;
+  return is_named ? all : std::max(kLeast, all / verdict.partitions);
+}
+
+}  // namespace
+
+std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict& verdict,
+                                     const LinearLimits& limits) {
+  LinearProblem problem = make_linear_problem(history);
+  LinearSearch search{problem, memo_slots(problem, limits)};
+  u64 named_until = 0;  // No order gets past all operations that the verdict names.
+  for (const OperationId id : verdict.operations) {
+    const u64 returned = history.operation(id).returned_event;
+    if (returned != kNoEvent) named_until = std::max(named_until, returned);
+  }
+  std::vector<KeyOrder> keys(problem.partition_count());
+  for (std::size_t at = 0; at < keys.size(); ++at) {
+    KeyOrder& key = keys[at];
+    const std::span<const u32> members = problem.partition(at);
+    for (const u32 member : members) key.operations.push_back(problem.operations[member].id);
+    const bool is_named = !verdict.operations.empty() &&
+                          std::ranges::binary_search(key.operations, verdict.operations.front());
+    const Furthest best = search.furthest(members, parts_of(problem, members), limits.steps_max,
+                                          patience_for(is_named, verdict, limits));
+    key.judgement = is_named ? Judgement::not_linearizable : best.judgement;
+    key.is_proven = best.is_proven || (is_named && best.blocked_at >= named_until);
+    for (const u32 place : best.order) key.order.push_back(key.operations[place]);
+    if (best.blocked_at == kNoEvent) continue;
+    for (const OperationId id : key.operations) {
+      if (history.operation(id).returned_event == best.blocked_at) key.stuck = id;
+    }
+  }
+  return keys;
+}
+
 std::string quoted(std::string_view text, std::size_t size_max) {
   static constexpr std::string_view kDigits = "0123456789abcdef";
   std::string out = "\"";
@@ -168,8 +211,10 @@ std::string word_text(std::string_view word) {
   return plain ? std::string{word} : quoted(word, 40);
 }
 
+}  // namespace
+
 /// Seconds with three digits, or with six if the time is not a whole millisecond.
-std::string time_text(Instant at) {
+std::string instant_text(Instant at) {
   // A history without times has the numbers of its lines there.
   if (at.value > 0 && at.value < 1'000'000) return "time " + std::to_string(at.value);
   const bool is_whole = at.value % 1'000'000 == 0;
@@ -179,8 +224,6 @@ std::string time_text(Instant at) {
   digits.insert(0, (is_whole ? 3U : 6U) - digits.size(), '0');
   return std::to_string(at.value / unit / per_second) + "." + digits + " s";
 }
-
-}  // namespace
 
 std::string reply_text(std::string_view reply) {
   if (reply == reply::kNil) return "nil";
@@ -206,9 +249,10 @@ std::string describe(const History& history, OperationId id) {
   }
   if (operation.outcome == Outcome::ok) {
     out += " -> " + reply_text(history.reply(operation));
-    out += " (" + time_text(operation.invoked_at) + " to " + time_text(operation.returned_at) + ")";
+    out += " (" + instant_text(operation.invoked_at) + " to " +
+           instant_text(operation.returned_at) + ")";
   } else {
-    out += " with unknown outcome (from " + time_text(operation.invoked_at) + " on)";
+    out += " with unknown outcome (from " + instant_text(operation.invoked_at) + " on)";
   }
   return out;
 }

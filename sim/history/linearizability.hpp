@@ -6,6 +6,7 @@
 // may have taken effect or not.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,28 @@ struct LinearVerdict {
 };
 
 LinearVerdict judge_linearizable(const History& history, const LinearLimits& limits = {});
+
+/// How far the operations of one key can be put in order. Keys that a command joins count as one.
+struct KeyOrder {
+  Judgement judgement = Judgement::linearizable;
+  /// In the order of invocation. Those that failed, and reads without an answer, are not among
+  /// them.
+  std::vector<OperationId> operations;
+  /// The model gives each its reply in this order, and none comes before one that had returned when
+  /// it was invoked. It has all operations that returned before `stuck` did.
+  std::vector<OperationId> order;
+  /// The first operation to return that the order lacks; nothing if the key is linearizable.
+  std::optional<OperationId> stuck;
+  bool is_proven = true;  // no order gets further; false: the search has found none that does
+};
+
+/// The longest order of each key. This searches once more, for about as long as the verdict took.
+/// REQUIRES: `verdict` is that of `history` within `limits`, and `history` has no SNOWFLK.CALL.
+std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict& verdict,
+                                     const LinearLimits& limits = {});
+
+/// A time in messages: "0.104 s".
+std::string instant_text(Instant at);
 
 /// A RESP2 reply for humans: `OK`, `nil`, `7`, `"x"`; arrays as they are in RESP2.
 std::string reply_text(std::string_view reply);

@@ -22,7 +22,10 @@ void RegisterHints::set_up(const LinearProblem& problem, std::span<const u32> me
     if (parts[at] == Part::required) {
       block.first_returned = std::min(block.first_returned, operation.returned);
     }
-    if (operation.plain_get) block.last_invoked = std::max(block.last_invoked, operation.invoked);
+    if (operation.plain_get) {
+      block.last_invoked = std::max(block.last_invoked, operation.invoked);
+      block.last_returned = std::max(block.last_returned, operation.returned);
+    }
     (operation.plain_get ? block.reads : block.writes) += 1;
   }
   on_ = true;

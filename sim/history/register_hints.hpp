@@ -36,11 +36,14 @@ class RegisterHints {
   [[nodiscard]] bool still_wanted(ValueId value) const {
     return blocks_[value].reads > 0 && blocks_[value].writes == 0;
   }
+  /// The last return of a read of the value.
+  [[nodiscard]] u64 read_until(ValueId value) const { return blocks_[value].last_returned; }
 
  private:
   struct Block {
     u64 first_returned = kNoEvent;
     u64 last_invoked = 0;
+    u64 last_returned = 0;
     u32 reads = 0;   // not yet taken
     u32 writes = 0;  // likewise
   };

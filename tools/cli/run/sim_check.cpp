@@ -13,7 +13,7 @@
 #include "sim/history/first_values.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
-#include "sim/page/history_columns.hpp"
+#include "sim/page/history_page.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/files.hpp"
@@ -63,29 +63,29 @@ Exit export_history(const sim::History& history, const CheckArguments& arguments
   return Exit::environment;
 }
 
-/// A page that draws the operations. Those that no order explains stand out.
-bool write_page(const sim::History& history, const sim::LinearVerdict& verdict,
-                const CheckArguments& arguments) {
-  const bool wrong = verdict.judgement == sim::Judgement::not_linearizable;
-  std::string about;
-  trace::JsonWriter{about}
-      .begin_object()
-      .member("story", "What clients asked, and what they were told.")
-      .key("run")
+/// The page of the history, with the longest order of each key.
+std::string page_of(const sim::History& history, const sim::LinearVerdict& verdict,
+                    const sim::LinearLimits& limits, const CheckArguments& arguments) {
+  std::string again = fmt::format("{} sim check {}", program_name(), shell_word(arguments.file));
+  if (arguments.initial) again += " --initial " + shell_word(*arguments.initial);
+  std::string run;
+  trace::JsonWriter{run}
       .begin_object()
       .member("seed", 0)
-      .member("verdict", wrong ? "linearizability" : "pass")
-      .member("property", wrong ? "linearizability" : "")
+      .member("verdict", name_of(verdict.judgement))
       .member("sentence", verdict.sentence)
       .member("scenario", arguments.file)
       .member("build", build_id())
-      .member("repro", fmt::format("{} sim check {}", program_name(), shell_word(arguments.file)))
-      .end_object()
+      .member("repro", again)
       .end_object();
-  const auto members = std::string_view{about}.substr(1, about.size() - 2);
-  std::ofstream file{arguments.page, std::ios::binary};
-  file << page_with(sim::page::history_columns(history, verdict.operations, members)) << std::flush;
-  if (!file) complain(fmt::format("{}: cannot be written", arguments.page));
+  const auto keys = sim::longest_orders(history, verdict, limits);
+  return page_with(sim::page::history_page(history, keys, verdict.operations, "\"run\":" + run));
+}
+
+bool write_page(const std::string& path, const std::string& page) {
+  std::ofstream file{path, std::ios::binary};
+  file << page << std::flush;
+  if (!file) complain(fmt::format("{}: cannot be written", path));
   return static_cast<bool>(file);
 }
 
@@ -168,8 +168,11 @@ Exit run_check(const CheckArguments& arguments) {
   const sim::LinearVerdict verdict =
       with_clock(fmt::format("looking for an order of {} operations", history->operations().size()),
                  [&] { return judge_linearizable(*history, limits); });
-  if (!arguments.page.empty() && !write_page(*history, verdict, arguments)) {
-    return Exit::environment;
+  if (!arguments.page.empty()) {
+    const std::string page = with_clock("looking for the longest orders", [&] {
+      return page_of(*history, verdict, limits, arguments);
+    });
+    if (!write_page(arguments.page, page)) return Exit::environment;
   }
   Output out;
   out.line(arguments.json ? as_json(*history, verdict) : as_text(*history, verdict));

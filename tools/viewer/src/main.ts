@@ -1,6 +1,8 @@
 // Reads the run that is in this file, and shows it. Without one, a file can be opened.
 import { byId, element } from './dom.ts';
 import { frame } from './frame.ts';
+import { historyOf } from './history/data.ts';
+import { showHistory } from './history/view.ts';
 import { keyNamed } from './keys.ts';
 import { startLive } from './live/live.ts';
 import { Unreadable, unpack, type Run } from './run.ts';
@@ -31,8 +33,9 @@ async function take(file: File | undefined): Promise<void> {
   if (!file) return;
   try {
     const run = await readPage(file);
-    if (viewer) viewer.compareWith(run);
-    else show(run);
+    if (viewer && historyOf(run)) viewer.say(`${file.name} shows a history, not a run.`);
+    else if (viewer) viewer.compareWith(run);
+    else if (!showHistory(run)) show(run);
   } catch (error) {
     if (viewer) viewer.say(error instanceof Error ? error.message : String(error));
     else complain(error);
@@ -72,7 +75,8 @@ async function begin(): Promise<void> {
     const how = 'snowflk sim run FILE --page run.html';
     throw new Unreadable(`This page has no run. Write one with: ${how}`);
   }
-  show(await unpack(packed), second === '' ? undefined : await unpack(second));
+  const run = await unpack(packed);
+  if (!showHistory(run)) show(run, second === '' ? undefined : await unpack(second));
 }
 
 addEventListener('dragover', (event) => event.preventDefault());

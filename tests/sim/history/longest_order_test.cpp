@@ -1,0 +1,173 @@
+// The order that the page of a history draws: it is legal, and no other one gets further.
+#include <algorithm>
+#include <set>
+
+#include "core/base/prng.hpp"
+#include "sim/history/linearizability.hpp"
+#include "sim/page/history_labels.hpp"
+#include "tests/catch.hpp"
+#include "tests/sim/history/history_builder.hpp"
+#include "tests/support/cases.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// The hints of the search apply to a register, and the zones too if its values are unique.
+enum class Commands : u8 { unique_values, few_values, any };
+
+std::vector<std::string> drawn_words(Prng& prng, Commands commands, u64 number) {
+  const std::string key = commands == Commands::any && prng.below(2) == 0 ? "b" : "a";
+  const std::string value =
+      std::to_string(commands == Commands::unique_values ? number : prng.below(3));
+  switch (prng.below(commands == Commands::any ? 9 : 4)) {
+    case 0:
+    case 1: return {"GET", key};
+    case 2:
+    case 3: return {"SET", key, value};
+    case 4: return {"INCR", key};
+    case 5: return {"DEL", key};
+    case 6: return {"SET", key, value, "IFEQ", "1"};
+    case 7: return {"APPEND", key, value};
+    default: return {"TXN", "r", "a", "", "w", "b", value};
+  }
+}
+
+/// Four processes ask a store that now and then answers from an old state, or not at all.
+History drawn_history(u64 seed, Commands commands, u64 size) {
+  Prng prng{seed, 0, 0};
+  History history;
+  Model model;
+  Model stale;
+  std::vector<std::optional<OperationId>> running(4);
+  std::vector<std::string_view> words;
+  while (history.operations().size() < size) {
+    const u64 process = prng.below(running.size());
+    const auto id = std::exchange(running[process], std::nullopt);
+    if (!id) {
+      const auto drawn = drawn_words(prng, commands, history.operations().size());
+      words.assign(drawn.begin(), drawn.end());
+      running[process] = history.invoke(process, {}, words);
+      continue;
+    }
+    if (prng.below(5) == 0) stale = model;
+    history.words(history.operation(*id), words);
+    const u64 fate = prng.below(16);
+    Model& answering = prng.below(5) == 0 ? stale : model;
+    const std::string reply{fate < 2 ? "" : answering.apply(*parse_command(words))};
+    const Outcome outcome = fate == 0 ? Outcome::failed : fate < 3 ? Outcome::unknown : Outcome::ok;
+    history.complete(*id, {}, outcome, outcome == Outcome::ok ? reply : "");
+  }
+  return history;
+}
+
+/// The first return of those that are `left`.
+u64 first_return_of(const History& history, const std::set<OperationId>& left) {
+  u64 first = kNoEvent;
+  for (const OperationId id : left) first = std::min(first, history.operation(id).returned_event);
+  return first;
+}
+
+/// Applies `id` if real time and the model let it come next.
+bool comes_next(const History& history, OperationId id, std::set<OperationId>& left, Model& model) {
+  const Operation& operation = history.operation(id);
+  if (operation.invoked_event > first_return_of(history, left) || left.erase(id) == 0) return false;
+  std::vector<std::string_view> words;
+  history.words(operation, words);
+  const std::string_view reply = model.apply(*parse_command(words));
+  if (operation.outcome == Outcome::ok) return reply == history.reply(operation);
+  return operation.outcome != Outcome::failed;
+}
+
+/// The last return that stops an order, found by trying every order.
+u64 furthest_of_all(const History& history, const std::set<OperationId>& left, const Model& model) {
+  u64 furthest = first_return_of(history, left);
+  for (const OperationId id : left) {
+    if (furthest == kNoEvent) break;
+    std::set<OperationId> fewer = left;
+    Model next = model;
+    if (!comes_next(history, id, fewer, next)) continue;
+    furthest = std::max(furthest, furthest_of_all(history, fewer, next));
+  }
+  return furthest;
+}
+
+/// Requires that the order is legal and ends at `stuck`. Returns the return at which it ends.
+u64 require_legal(const History& history, const KeyOrder& key) {
+  std::set<OperationId> left(key.operations.begin(), key.operations.end());
+  Model model;
+  for (const OperationId id : key.order) REQUIRE(comes_next(history, id, left, model));
+  const u64 end = first_return_of(history, left);
+  REQUIRE(end == (key.stuck ? history.operation(*key.stuck).returned_event : kNoEvent));
+  REQUIRE(key.stuck.has_value() == (key.judgement != Judgement::linearizable));
+  if (key.stuck && key.is_proven) REQUIRE(!comes_next(history, *key.stuck, left, model));
+  return end;
+}
+
+}  // namespace
+
+TEST_CASE("the longest order is legal, and no other order gets further") {
+  const u64 histories = snowflk::testing::cases_of(300, 3000, 60'000);
+  u64 stuck = 0;
+  for (u64 seed = 0; seed < histories; ++seed) {
+    CAPTURE(seed);
+    const History history = drawn_history(seed, static_cast<Commands>(seed % 3), 5 + seed % 7);
+    const LinearVerdict verdict = judge_linearizable(history);
+    bool any_stuck = false;
+    for (const KeyOrder& key : longest_orders(history, verdict)) {
+      const std::set<OperationId> all(key.operations.begin(), key.operations.end());
+      REQUIRE(require_legal(history, key) == furthest_of_all(history, all, Model{}));
+      REQUIRE(key.is_proven);
+      any_stuck = any_stuck || key.stuck;
+    }
+    REQUIRE(any_stuck == (verdict.judgement == Judgement::not_linearizable));
+    stuck += any_stuck ? 1 : 0;
+  }
+  CHECK(stuck > histories / 12);
+  CHECK(stuck < histories / 2);
+}
+
+TEST_CASE("the order of a search that runs out of steps is legal too") {
+  u64 undecided = 0;
+  for (u64 seed = 0; seed < 300; ++seed) {
+    CAPTURE(seed);
+    const History history = drawn_history(seed, static_cast<Commands>(seed % 3), 60);
+    const LinearLimits limits{.steps_max = 1 + seed % 100};
+    for (const KeyOrder& key :
+         longest_orders(history, judge_linearizable(history, limits), limits)) {
+      require_legal(history, key);
+      undecided += key.judgement == Judgement::undecided ? 1 : 0;
+    }
+  }
+  CHECK(undecided > 30);
+}
+
+TEST_CASE("the order goes on up to a stale read, however old its value is") {
+  testing::HistoryBuilder h;
+  for (int value = 0; value < 5000; ++value) h.done(1, "SET x " + std::to_string(value), "OK");
+  const OperationId first = h.done(2, "GET x", "4000");
+  h.done(2, "GET x", "7");
+  const auto keys = longest_orders(h.history(), judge_linearizable(h.history()));
+  REQUIRE(keys.size() == 1);
+  CHECK(keys[0].order.size() == 5000);
+  CHECK(keys[0].stuck == first);
+  CHECK(keys[0].is_proven);
+}
+
+TEST_CASE("two different replies never look the same on a page") {
+  const std::vector<std::string_view> words{"MGET", "a", "b"};
+  const auto mismatch = [&](std::string_view expected, std::string_view got) {
+    return page::mismatch_label(*parse_command(words), testing::HistoryBuilder::resp(expected),
+                                testing::HistoryBuilder::resp(got));
+  };
+  CHECK(mismatch("2", "1") == "expected 2, got 1");
+  CHECK(mismatch(":2", "2") == "expected the integer 2, got \"2\"");
+  CHECK(mismatch("*2\r\n$1\r\n1\r\n$3\r\nnil", "*2\r\n$1\r\n1\r\n$-1") ==
+        "expected b=\"nil\", got b=nil");
+  CHECK(mismatch("*2\r\n$-1\r\n$-1", "*1\r\n$-1") == "expected [nil, nil], got [nil]");
+  const std::string ends(20, '-');
+  CHECK(mismatch("x" + ends + "a" + ends, "x" + ends + "b" + ends) ==
+        "expected \"--------a" + ends + "\" from byte 13 on, got \"--------b" + ends +
+            "\" from byte 13 on");
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,228 @@
+// The page of a history: one key at a time, and a window of its rows around the selected one.
+import { isDark } from '../colours.ts';
+import { button, byId, element } from '../dom.ts';
+import type { Run } from '../run.ts';
+import { chartHead, chartRows, legend } from './chart.ts';
+import { historyOf, type HistoryData, type KeyData, type Row, type Verdict } from './data.ts';
+import { choiceOf, detailOf, findingOf, rangeOf, sizeOf, VERDICTS } from './words.ts';
+
+const ROWS_LEAST = 6;
+const ROWS_PINNED = 3;
+const PIXELS_PER_ROW = 40; // of a mouse wheel
+
+type Press = [keys: string[], shown: string, means: string, act: (view: View) => void];
+const PRESSES: Press[] = [
+  [['ArrowDown', 'ArrowRight'], '↓', 'next operation', (v) => v.select(v.selected + 1)],
+  [['ArrowUp', 'ArrowLeft'], '↑', 'operation before', (v) => v.select(v.selected - 1)],
+  [['PageDown', 'j'], 'Page Down', 'later operations', (v) => v.turn(1)],
+  [['PageUp', 'k'], 'Page Up', 'earlier operations', (v) => v.turn(-1)],
+  [['Home'], 'Home', 'first operation', (v) => v.select(0)],
+  [['End'], 'End', 'last operation', (v) => v.select(Infinity)],
+  [['v'], 'v', 'the end of the order', (v) => v.toEndOfOrder()],
+  [[']'], ']', 'next key', (v) => v.choose(v.chosen + 1)],
+  [['['], '[', 'key before', (v) => v.choose(v.chosen - 1)],
+  [['x'], 'x', 'copy the command that checks the history', (v) => v.copyCommand()],
+  [['t'], 't', 'light or dark', () => toggleTheme()],
+  [['?'], '?', 'this list', (v) => v.help.showModal()],
+];
+
+const clamp = (value: number, least: number, most: number) =>
+  Math.max(least, Math.min(value, most));
+
+function toggleTheme(): void {
+  document.documentElement.dataset.theme = isDark() ? 'light' : 'dark';
+}
+
+function helpDialog(): HTMLDialogElement {
+  const rows = PRESSES.map(([, shown, means]) =>
+    element('tr', {}, element('th', { scope: 'row' }, shown), element('td', {}, means)),
+  );
+  const help = element('dialog', { 'aria-label': 'Shortcuts' }, element('h2', {}, 'Shortcuts'));
+  help.append(
+    element('table', {}, ...rows),
+    button('Close', () => help.close()),
+  );
+  return help;
+}
+
+class View {
+  chosen = 0; // a key
+  selected = 0; // one of its rows
+  readonly help = helpDialog();
+  readonly root = element('div', { id: 'history' });
+  private first = 0; // the window
+  private size = ROWS_LEAST;
+  private rolled = 0; // the part of a row that the wheel has turned
+  private readonly chooser = element('select', { id: 'history-key' });
+  private readonly finding = element('div', { class: 'finding', role: 'status' });
+  private readonly body = element('tbody');
+  private readonly chart = element('div', { class: 'chart' });
+  private readonly slider = element('input', { type: 'range', 'aria-label': 'Operation' });
+  private readonly range = element('span', { class: 'range' });
+  private readonly detail = element('p', { class: 'detail', role: 'status' });
+
+  constructor(
+    private readonly run: Run,
+    private readonly history: HistoryData,
+  ) {
+    this.chooser.append(...history.keys.map((key) => element('option', {}, choiceOf(key))));
+    this.chart.append(element('table', { 'aria-label': 'Operations' }, chartHead(), this.body));
+    const none = element('p', { class: 'finding' }, 'No operation had an effect or an answer.');
+    const parts = history.keys.length > 0 ? [this.finding, this.chart, this.foot()] : [none];
+    this.root.append(this.head(), ...parts, this.help);
+    this.listen();
+  }
+
+  private get key(): KeyData {
+    return this.history.keys[this.chosen];
+  }
+
+  private head(): HTMLElement {
+    const verdict = this.run.head.run.verdict as Verdict;
+    const choice = [element('label', { for: this.chooser.id }, 'Key'), this.chooser];
+    return element(
+      'div',
+      { class: 'top' },
+      element('h1', {}, this.run.title),
+      element('span', { class: `badge ${verdict}` }, VERDICTS[verdict]),
+      element('span', { class: 'size' }, sizeOf(this.history)),
+      element(
+        'div',
+        { class: 'tools' },
+        ...(this.history.keys.length > 0 ? choice : []),
+        button('Theme', toggleTheme),
+        button('Shortcuts', () => this.help.showModal(), { class: 'shortcuts' }),
+      ),
+    );
+  }
+
+  private foot(): HTMLElement {
+    const controls = element(
+      'div',
+      { class: 'controls' },
+      button('Earlier', () => this.turn(-1)),
+      button('Later', () => this.turn(1)),
+      button('End of the order', () => this.toEndOfOrder()),
+      this.slider,
+      this.range,
+    );
+    return element('div', { class: 'foot' }, this.detail, controls, legend());
+  }
+
+  private listen(): void {
+    const isShown = () => this.root.isConnected && this.history.keys.length > 0;
+    this.chooser.addEventListener('change', () => this.choose(this.chooser.selectedIndex));
+    this.slider.addEventListener('input', () => this.select(this.slider.valueAsNumber));
+    this.body.addEventListener('click', (event) => {
+      const place = (event.target as Element).closest('tr')?.dataset.place;
+      if (place === undefined || !getSelection()?.isCollapsed) return; // The reader marks a text.
+      this.select(this.key.rows.findIndex((row) => row.place === Number(place)));
+    });
+    this.chart.addEventListener('wheel', (event) => this.roll(event), { passive: true });
+    addEventListener('resize', () => isShown() && this.draw());
+    addEventListener('keydown', (event) => {
+      if (!isShown() || this.help.open || event.ctrlKey || event.metaKey || event.altKey) return;
+      // The chooser and the slider need the keys that move for themselves.
+      const inControl = event.target === this.chooser || event.target === this.slider;
+      const press = PRESSES.find(([keys]) => keys.includes(event.key));
+      if (!press || (inControl && event.key.length > 1)) return;
+      event.preventDefault();
+      press[3](this);
+    });
+  }
+
+  choose(key: number): void {
+    this.chooser.selectedIndex = this.chosen = clamp(key, 0, this.history.keys.length - 1);
+    const [headline, sentence] = findingOf(this.key);
+    this.finding.className = `finding ${this.key.verdict}`;
+    this.finding.replaceChildren(element('h2', {}, headline), element('p', {}, sentence));
+    this.slider.max = String(this.key.rows.length - 1);
+    if (this.key.verdict === 'linearizable') this.select(0);
+    else this.toEndOfOrder();
+  }
+
+  /** Selects the operation at which the order ends, with mostly the order above it. */
+  toEndOfOrder(): void {
+    const { rows } = this.key;
+    const stuck = rows.findIndex((row) => row.stuck !== undefined);
+    this.selected =
+      stuck >= 0 ? stuck : Math.max(0, rows.map((row) => !row.step).lastIndexOf(false));
+    this.draw((size) => this.selected + 1 + Math.floor(size / 5) - size);
+  }
+
+  select(row: number): void {
+    this.selected = clamp(row, 0, this.key.rows.length - 1);
+    this.draw();
+  }
+
+  turn(windows: number): void {
+    this.shift(windows * this.size);
+  }
+
+  private shift(rows: number): void {
+    this.first += rows;
+    this.select(this.selected + rows);
+  }
+
+  private roll(event: WheelEvent): void {
+    if (event.ctrlKey || this.root.classList.contains('tall')) return; // It zooms or scrolls.
+    this.rolled += event.deltaY / PIXELS_PER_ROW;
+    const rows = Math.trunc(this.rolled);
+    this.rolled -= rows;
+    if (rows !== 0) this.shift(rows);
+  }
+
+  copyCommand(): void {
+    const command = this.run.head.run.repro;
+    this.detail.textContent = command;
+    navigator.clipboard?.writeText(command).then(
+      () => this.detail.prepend('Copied: '),
+      () => {}, // The reader can copy it from the page.
+    );
+  }
+
+  /** The window, below the earlier operations that the verdict names together with its culprit. */
+  private rowsToDraw(): Row[] {
+    const rows = this.key.rows.slice(this.first, this.first + this.size);
+    if (!rows.some((row) => row.named && row.stuck)) return rows;
+    const earlier = this.key.rows.slice(0, this.first).filter((row) => row.named);
+    return [...earlier.slice(-ROWS_PINNED), ...rows];
+  }
+
+  /** Draws as many rows as fit. `firstOf` says where a window of a size should begin. */
+  private draw(firstOf?: (size: number) => number): void {
+    const { rows } = this.key;
+    const wanted = this.first;
+    const selected = rows[this.selected];
+    this.slider.value = String(this.selected);
+    this.detail.textContent = detailOf(this.key, selected);
+    this.root.classList.remove('tall');
+    const fits = () => this.chart.scrollHeight <= this.chart.clientHeight;
+    const rowHeight = 2 * Number.parseFloat(getComputedStyle(this.chart).fontSize); // at least
+    this.size = Math.max(ROWS_LEAST, Math.floor(this.chart.clientHeight / rowHeight));
+    for (; ; --this.size) {
+      const near = clamp(
+        firstOf?.(this.size) ?? wanted,
+        this.selected - this.size + 1,
+        this.selected,
+      );
+      this.first = clamp(near, 0, rows.length - this.size);
+      const last = rows[Math.min(rows.length, this.first + this.size) - 1];
+      this.range.textContent = rangeOf(this.key, rows[this.first], last);
+      this.body.replaceChildren(...chartRows(this.key, this.rowsToDraw(), selected));
+      if (fits() || this.size === ROWS_LEAST) break;
+    }
+    this.root.classList.toggle('tall', !fits());
+  }
+}
+
+/** Shows `run` if it is a history. Returns whether it is one. */
+export function showHistory(run: Run): boolean {
+  const history = historyOf(run);
+  if (!history) return false;
+  const view = new View(run, history);
+  document.title = run.title;
+  byId('page').replaceChildren(view.root);
+  if (history.keys.length > 0) view.choose(0);
+  return true;
+}

@@ -1,0 +1,90 @@
+// What the page says of a history, a key and an operation.
+import type { HistoryData, KeyData, Row, Verdict } from './data.ts';
+
+export const VERDICTS: Record<Verdict, string> = {
+  linearizable: 'Linearizable',
+  not_linearizable: 'Not linearizable',
+  undecided: 'Undecided',
+};
+
+export const numberText = (count: number) => count.toLocaleString('en');
+const counted = (count: number, what: string) =>
+  `${numberText(count)} ${what}${count === 1 ? '' : 's'}`;
+
+export function sizeOf(history: HistoryData): string {
+  const size = counted(history.operations, 'operation');
+  if (history.keys.length === history.partitions) return size;
+  const all = counted(history.partitions, 'key');
+  return `${size}; this page has ${numberText(history.keys.length)} of ${all}`;
+}
+
+function nameOf(key: KeyData): string {
+  const more = key.joined - key.names.length;
+  if (key.joined === 0) return 'no key';
+  return key.names.join(', ') + (more > 0 ? ` and ${numberText(more)} more` : '');
+}
+
+export function choiceOf(key: KeyData): string {
+  return `${nameOf(key)}: ${VERDICTS[key.verdict].toLowerCase()}`;
+}
+
+export const callOf = (row: Row) => (row.reply ? `${row.command} → ${row.reply}` : row.command);
+
+/** Whether `row` is the operation that does not fit. */
+export const isCulprit = (key: KeyData, row: Row) =>
+  key.verdict === 'not_linearizable' && Boolean(row.stuck);
+
+/** What is known of a key: a headline, and a sentence on its order. */
+export function findingOf(key: KeyData): [headline: string, sentence: string] {
+  const ordered = counted(key.ordered, 'operation');
+  if (key.verdict === 'linearizable') {
+    return ['One order explains every answer', `It has ${ordered}, and respects real time.`];
+  }
+  const stuck = key.rows.find((row) => row.stuck !== undefined);
+  if (stuck && isCulprit(key, stuck)) {
+    const which = key.proven ? 'no order' : 'no order that the search found';
+    return [
+      `${stuck.command}: ${stuck.stuck}`,
+      `This operation of process ${stuck.process} is the first that fits ${which}. ` +
+        `The longest order ends after ${ordered}.`,
+    ];
+  }
+  return [
+    key.verdict === 'undecided' ? 'The search ran out of steps' : 'No order explains every answer',
+    `The longest order that it found has ${ordered}. A larger --steps lets it search for longer.`,
+  ];
+}
+
+/** What stands in the place of the value of an operation. */
+export function valueTextOf(key: KeyData, row: Row): string {
+  if (row.value !== undefined) return row.value;
+  if (isCulprit(key, row)) return row.stuck ?? '';
+  if (row.stuck !== undefined) return 'the search ends here';
+  if (row.failed) return 'failed';
+  return row.returned === undefined ? 'unknown' : '';
+}
+
+function fateOf(key: KeyData, row: Row): string {
+  if (row.step !== undefined) return `It is number ${numberText(row.step)} of the order.`;
+  if (isCulprit(key, row)) return `It cannot come next: ${row.stuck}.`;
+  if (row.failed) return 'It failed, so it had no effect.';
+  if (row.returned === undefined) return 'The order does without it.';
+  return 'The order ends before it.';
+}
+
+export function detailOf(key: KeyData, row: Row): string {
+  const time =
+    row.to === undefined
+      ? `from ${row.from} on, with unknown outcome`
+      : `from ${row.from} to ${row.to}`;
+  return `Process ${row.process}: ${callOf(row)}, ${time}. ${fateOf(key, row)}`;
+}
+
+export function rangeOf(key: KeyData, first: Row, last: Row): string {
+  const range = `${numberText(first.place + 1)} to ${numberText(last.place + 1)}`;
+  const held =
+    key.rows.length < key.operations ? `; this page has ${numberText(key.rows.length)}` : '';
+  return `Rows ${range} of ${numberText(key.operations)}${held}`;
+}
+
+export const gapOf = (count: number) => `${counted(count, 'operation')} in between`;
