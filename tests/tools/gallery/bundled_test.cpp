@@ -44,11 +44,12 @@ TEST_CASE("every command that takes a scenario takes a bundled one") {
   const Scratch scratch;
   for (const char* arguments :
        {"sim replay write --at 50", "sim bisect write", "sim gallery pages write",
-        "sim explore --forks write --budget-runs 2",
-        "sim campaign run write --seeds 1..2 --results results"}) {
+        "sim campaign run write --seeds 1..2 --out results"}) {
     CAPTURE(arguments);
     CHECK(snowflk(scratch, arguments).exit == 0);
   }
+  CHECK(contains(snowflk(scratch, "sim explore --crash-points write --budget-runs 2").out,
+                 "explored write, seed 1"));
   for (const char* arguments : {"sim shrink write", "sim explain write"}) {
     const Ran ran = snowflk(scratch, arguments);
     CHECK(contains(ran.out + ran.err, "seed 1 of write"));

@@ -44,7 +44,7 @@ test('the index has the course in its order, each lesson with a picture', { skip
 
   await figure8.click();
   await ready(page);
-  assert(page.url().endsWith('/gallery/replication-figure8.html'));
+  assert.match(page.url(), /\/gallery\/replication-figure8\.html(#|$)/);
 });
 
 test('the index links every page, and each page leads to the next', { skip }, async () => {
