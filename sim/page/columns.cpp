@@ -137,7 +137,7 @@ void Columns::say(const World& world, std::string_view text) {
     kind = script[next_step_].verb == scenario::Verb::expect ? NoteKind::claim : NoteKind::passage;
     next_step_ += 1;
   }
-  data_.add_note(text, kind);
+  data_.add_note(text, kind, static_cast<u64>(world.now().value) / 1000);
 }
 
 void Columns::touched(const World& world) {

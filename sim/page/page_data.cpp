@@ -205,12 +205,13 @@ void PageData::set_cut(u32 from, u16 to) {
   cuts_.push_back({.event = events(), .note = note_, .from = static_cast<u8>(from), .to = to});
 }
 
-void PageData::add_note(std::string_view text, NoteKind kind) {
+void PageData::add_note(std::string_view text, NoteKind kind, u64 microseconds) {
   note_count_ += 1;
   if (!notes_.empty()) notes_ += ',';
   trace::JsonWriter{notes_}
       .begin_object()
       .member("event", events())
+      .member("time", microseconds)
       .member("text", text)
       .member("kind", name_of(kind))
       .end_object();

@@ -142,7 +142,7 @@ class PageData {
   void set_cut(u32 from, u16 to);
   void add_lost(const LostRow& lost) { lost_.push_back(lost); }
   void set_calls(std::vector<CallRow> calls) { calls_ = std::move(calls); }
-  void add_note(std::string_view text, NoteKind kind);
+  void add_note(std::string_view text, NoteKind kind, u64 microseconds);
   /// The faults stop here, so the last passage ends here. Only the first call counts.
   void set_healing();
   /// What is set from now on, up to the next event, has changed after the newest event.

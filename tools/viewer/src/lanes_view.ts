@@ -1,4 +1,4 @@
-// The second view of a run: the overview, the lanes, the panel and the list, and the window of them.
+// The second view of a run: the overview, the lanes, the panel and the list.
 import { byOrder, byTime, type Axis } from './axis.ts';
 import { palette, type Palette } from './colours.ts';
 import { byId, element, secondsOf } from './dom.ts';

@@ -107,10 +107,10 @@ export function lastOpenLog(run: Run, moment: Moment, state: NodeState): NodeSta
   return state;
 }
 
-/** The share of its election timeout that is left to `node` at `time`; 0: no timer runs. */
-export function timerAt(run: Run, node: number, time: number): number {
+/** The share of its election timeout that is left to `node` after `event`; 0: no timer runs. */
+export function timerAt(run: Run, node: number, event: number, time: number): number {
   const [events, from] = [run.column('timer_event'), run.timerStart[node]];
-  const row = after(events, run.eventAfter(time) - 1, from, run.timerStart[node + 1]) - 1;
+  const row = after(events, event, from, run.timerStart[node + 1]) - 1;
   const length = row < from ? 0 : run.column('timer_us')[row];
   return length === 0 ? 0 : Math.max(0, 1 - (time - run.time[events[row]]) / length);
 }

@@ -11,6 +11,8 @@ export interface Caption {
   event: number;
   /** Which changes of the script after `event` it includes. See Moment. */
   notes: number;
+  /** When it is true, if that is later than `event`. */
+  time?: number;
 }
 
 /** Checks say "node 3" where the page says n3. Text in quotes belongs to users, and stays. */
@@ -43,9 +45,18 @@ function notesOf(run: Run): Caption[] {
     const next = told[at + 1];
     let end = { event: note.event, notes: note.place + (note.kind === 'claim' ? 0 : 1) };
     if (note.kind === 'passage') end = next ? { event: next.event, notes: next.place } : last;
+    const time = note.kind === 'passage' ? next?.time : note.time;
     const label = `Note ${at + 1} of ${told.length}`;
     const event = Math.max(1, note.event, end.event);
-    return { kind: 'note', label, text: note.text, from: note.event, event, notes: end.notes };
+    return {
+      kind: 'note',
+      label,
+      text: note.text,
+      from: note.event,
+      event,
+      notes: end.notes,
+      time,
+    };
   });
 }
 

@@ -1,4 +1,4 @@
-// Plays a run: moves the cursor from step to step, and rests at each caption long enough to read it.
+// Plays a run: moves the cursor from step to step, and rests at each caption while it is read.
 import type { Cursor } from './cursor.ts';
 import { NOTABLE } from './run.ts';
 

@@ -3,6 +3,7 @@
 
 export interface Note {
   event: number;
+  time: number; // microseconds. A script may have let time pass since the event.
   text: string;
   kind: 'remark' | 'passage' | 'claim';
 }

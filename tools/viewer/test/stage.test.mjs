@@ -111,7 +111,11 @@ function compare(shown, real, where) {
   assert.equal(shown.role, real.standing, where);
   if (real.log_first === 0) return 0; // Its log is not open.
   assert.equal(shown.term, `term ${real.term}`, where);
-  assert.equal(shown.vote, real.vote === 0 ? '' : `voted n${real.vote}`, where);
+  assert.equal(
+    shown.vote,
+    real.vote === 0 || real.standing === 'learner' ? '' : `voted n${real.vote}`,
+    where,
+  );
   const snapshot = real.snapshot === 0 ? undefined : `snapshot up to ${real.snapshot}`;
   assert.equal(shown.snapshot, snapshot, where);
   const indexes = shown.columns.filter((at) => at >= real.log_first && at <= real.log_last);
@@ -273,7 +277,7 @@ test('stepping passes every caption, both ways, and a link leads to each', { ski
   await page.context().close();
 });
 
-/** In the page: goes through `most` steps, and returns the first labels that lie over each other. */
+/** In the page: goes through `most` steps, and returns the first two labels that overlap. */
 function findOverlap(most) {
   const viewer = window.snowflk;
   const labels = '#ring :is(.node .body > *, .client, rect), #logs :is(b, .chip, .entry)';

@@ -26,7 +26,8 @@ function shortName({ name }: FileState): string {
 }
 
 export function fileChips(files: FileState[], state: NodeState): HTMLElement[] {
-  const names: typeof WORK = state.standing === 'leader' ? { ...WORK, install: 'sends its snapshot' } : WORK;
+  const names: typeof WORK =
+    state.standing === 'leader' ? { ...WORK, install: 'sends its snapshot' } : WORK;
   const chips = state.work.map((work) => chip(names[work], work === 'full' ? 'damaged' : 'work'));
   const damaged = files.filter((file) => file.damaged);
   if (damaged.length > 0) {

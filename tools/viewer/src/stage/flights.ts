@@ -7,7 +7,16 @@ export interface Flight {
   to: number;
   share: number; // of its way, from 0 to 1
   label: string;
-  kind: 'vote' | 'entries' | 'heartbeat' | 'granted' | 'refused' | 'request' | 'other' | 'lost';
+  kind:
+    | 'vote'
+    | 'entries'
+    | 'heartbeat'
+    | 'granted'
+    | 'refused'
+    | 'request'
+    | 'other'
+    | 'lost'
+    | 'held';
 }
 
 const FLIGHTS_MAX = 48;
@@ -59,12 +68,13 @@ function lostAt(cursor: Cursor, place: number, withRoutine: boolean): Flight[] {
     const name = run.head.messages[messages[at]];
     const { label, kind } = looksOf(name, 0, 0);
     if (age > LOST_STEPS || (kind === 'other' && !withRoutine)) continue;
+    const held = run.head.fates[run.column('lost_fate')[at]] === 'held'; // and dropped later
     flights.push({
       from: run.node[events[at]],
       to: to[at],
       share: LOST_AT * Math.min(1, age + 0.25),
-      label: `lost: ${kind === 'heartbeat' ? 'append' : label}`,
-      kind: 'lost',
+      label: `${held ? 'held back' : 'lost'}: ${kind === 'heartbeat' ? 'append' : label}`,
+      kind: held ? 'held' : 'lost',
     });
   }
   return flights;
@@ -80,7 +90,9 @@ export function flightsAt(cursor: Cursor, place: number, withRoutine: boolean): 
     const sent = run.cause[event] || event - 1;
     if (sent > first || (weights[event] === ROUTINE && !withRoutine)) continue;
     const [begin, end] = [cursor.placeOf(sent), cursor.placeOf(event)];
-    const flight = begin <= place && place <= end && arrivalAt(run, event);
+    // A request of a script has no event that sent it, and leaves after the step before it.
+    const hasLeft = run.peer[event] === 0 ? begin < place : begin <= place;
+    const flight = hasLeft && place <= end && arrivalAt(run, event);
     if (flight) flights.push({ ...flight, share: (place - begin) / Math.max(end - begin, 0.01) });
     if (flights.length === FLIGHTS_MAX) break;
   }

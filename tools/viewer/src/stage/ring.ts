@@ -28,7 +28,7 @@ class Figure {
     const repairs = standing === 'refusing' && work.includes('repair');
     setText(this.role, repairs ? 'repairing' : standing === 'absent' ? '' : standing);
     setText(this.term, state.first > 0 || term > 0 ? `term ${term}` : '');
-    setText(this.vote, vote === 0 ? '' : `voted n${vote}`);
+    setText(this.vote, vote === 0 || standing === 'learner' ? '' : `voted n${vote}`);
     this.place.dataset.role = standing;
     this.place.style.setProperty('--term', colourOfTerm(term));
     this.place.classList.toggle('marked', marks.nodes.has(state.node));

@@ -73,10 +73,12 @@ export class Stage {
     const { run, steps } = cursor;
     this.showMoment(cursor);
     const place = Math.max(0, cursor.placeOf(cursor.event) + ahead);
-    const now = run.time[cursor.event];
+    const now = cursor.captions[cursor.stop]?.time ?? run.time[cursor.event];
     const next = run.time[steps[Math.min(steps.length - 1, Math.ceil(place))]];
     const time = ahead > 0 ? now + (next - now) * ahead : now;
-    const timers = Array.from({ length: this.nodes }, (_, at) => timerAt(run, at + 1, time));
+    const timers = Array.from({ length: this.nodes }, (_, at) =>
+      timerAt(run, at + 1, cursor.event, time),
+    );
     this.ring.move(flights ?? flightsAt(cursor, place, withRoutine), timers);
   }
 
