@@ -157,7 +157,7 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   testing::check_refused(scratch, "backup " + source.data + " a", "it is not empty");
   testing::check_refused(scratch, "restore c new", "another --cluster-id");
   testing::check_refused(scratch, "restore c new --cluster-id 77 --node-id 4",
-                         "none of the members");
+                         "not among the members");
   CHECK(testing::snowflk(scratch, "serve --data-dir c --config " + source.config)
             .err.contains("is a backup"));
   CHECK(

@@ -125,7 +125,7 @@ TEST_CASE("after changes, a member can move, lose its disk, and be removed while
   cluster.start(3, {"--join", cluster.at(2), "--node-id", "3"});
   CHECK(tells(cluster.node(1), "raft_membership:member 3 does not count"));
   CHECK(cluster.fails(1, "status", 4, "member 3: this node takes no part"));
-  CHECK(cluster.fails(3, "member replace 3", 1, "ask one of the others"));
+  CHECK(cluster.fails(3, "member replace 3", 1, "the address of another member"));
   CHECK(wait_until(kEnough, [&] { return cluster.run(1, "member replace 3").exit == 0; }));
   CHECK(cluster.ends_with_line(1, "status", "cluster 7 is healthy"));
   CHECK(cluster.fails(2, "member replace 3", 1, "has seen no new disk of member 3"));
@@ -187,7 +187,7 @@ TEST_CASE("a restore voids the members and addresses of the backup") {
   CHECK(three.err.contains("In the restored cluster 1,2,3 are voters"));
   CHECK(cluster.run("restore saved two --cluster-id 8 --members 3,2 --json")
             .out.ends_with(",\"members\":[2,3]}\n"));
-  CHECK(cluster.fails("restore saved n4 --node-id 4", 1, "none of the members (1,2,3)"));
+  CHECK(cluster.fails("restore saved n4 --node-id 4", 1, "not among the members (1,2,3)"));
   REQUIRE(cluster.run("restore saved n4 --cluster-id 8 --node-id 4 --members 4").exit == 0);
   cluster.start(4, {"--cluster-id", "8", "--node-id", "4", "--peers", "4=" + cluster.peer_at(4)});
   CHECK(answers(cluster.node(4), {"GET", "k"}, "v"));

@@ -314,8 +314,8 @@ TEST_CASE("merged ledgers are a union, and name what they count once for each ca
   REQUIRE(!read_into(files[3], other));
   const std::string differs = changed(read_whole(files[2]), "wipe x rest", "wipe x reads");
   CHECK(read_into(scratch.file("e", differs), other)
-            ->sentence.ends_with("e:2: its ledger counts other things than another shard of this "
-                                 "campaign"));
+            ->sentence.ends_with(
+                "e:2: its ledger has other counters than that of another shard of this campaign"));
   const auto problem_of = [&](const std::string& text) {
     Merged fresh;
     const auto problem = read_into(scratch.file("f", text), fresh);

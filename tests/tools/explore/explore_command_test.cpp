@@ -70,7 +70,7 @@ TEST_CASE("an option of another strategy is refused, and so is one that a kept s
   refused("--exhaustive --terms 1 --entries 1 --budget 5s --seed 4 --forks-per-seed 3",
           "--exhaustive does not take --seed: " + of_runs);
   refused("--exhaustive --budget-runs 5", "--exhaustive does not take --budget-runs: " + of_runs);
-  refused("--exhaustive swarm", "--exhaustive has no SCENARIO: " + of_runs);
+  refused("--exhaustive swarm", "--exhaustive does not take SCENARIO: " + of_runs);
   refused("--exhaustive --window 2s",
           "--exhaustive does not take --window: that option is for --priorities");
   refused("--forks --budget-states 5",
