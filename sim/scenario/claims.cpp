@@ -237,7 +237,8 @@ Mistake broken_leaders(const Claim& claim, const World& world, const Bindings& b
     if (role_of(world, node) == "leader") found.push_back(bindings.print(node));
   }
   if (found.size() == claim.number) return std::nullopt;
-  return fmt::format("{} nodes lead{}{}, expected {}", found.size(), found.empty() ? "" : ": ",
+  return fmt::format("{} {}{}{}, expected {}", found.size(),
+                     found.size() == 1 ? "node leads" : "nodes lead", found.empty() ? "" : ": ",
                      fmt::join(found, ", "), claim.number);
 }
 

@@ -10,6 +10,7 @@ import { PNG } from 'pngjs';
 import { launch } from './browser.mjs';
 
 const LESSON = 'election-partition.html';
+const IMAGES = new URL('../../docs/images/', import.meta.url);
 const SIZE = { width: 1040, height: 640 };
 const FRAMES_A_CAPTION = 14;
 const [FRAME, READING] = [90, 2200]; // milliseconds
@@ -77,7 +78,7 @@ for (const colorScheme of ['light', 'dark']) {
   }
   const bytes = encode(frames);
   if (bytes.length > BYTES_MAX) throw new Error(`the animation has ${bytes.length} bytes`);
-  writeFileSync(new URL(`../../docs/images/stage-${colorScheme}.gif`, import.meta.url), bytes);
+  writeFileSync(new URL(`stage-${colorScheme}.gif`, IMAGES), bytes);
   console.log(`stage-${colorScheme}.gif frames=${frames.length} bytes=${bytes.length}`);
 }
 await browser.close();

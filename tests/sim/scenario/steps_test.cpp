@@ -84,7 +84,7 @@ TEST_CASE("a script can expect a role of several, another role, and bounds of a 
   says(R"("term_min": {"2": 2})", "the term of n2 is 1, expected 2 or more");
   says(R"("term_max": {"2": 0})", "the term of n2 is 1, expected 0 or less");
   says(R"("commit_max": {"1": 0})", "the commit index of n1 (first) is 1, expected 0 or less");
-  says(R"("leaders": 2)", "1 nodes lead: n1 (first), expected 2");
+  says(R"("leaders": 2)", "1 node leads: n1 (first), expected 2");
   says(R"("follows": {"2": 3})", "n2 follows n1, expected n3");
 }
 

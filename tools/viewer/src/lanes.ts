@@ -5,7 +5,7 @@
 import type { Axis } from './axis.ts';
 import { colourOfTerm, type Palette } from './colours.ts';
 import { contextOf } from './dom.ts';
-import { after, FAULT, type Run } from './run.ts';
+import { after, type Run } from './run.ts';
 
 export interface Range {
   from: number; // places on the axis
@@ -177,16 +177,13 @@ export class Lanes {
     context.lineWidth = 1;
   }
 
-  /** A bar for each call. The page of a history has no nodes, so the clients have all the room. */
+  /** A bar for each call. */
   private drawCalls(window: Range): void {
     const { context, run, colours } = this;
-    const alone = run.nodes === 0;
     const [invoked, returned, client, outcome] = ['invoked', 'returned', 'client', 'outcome'].map(
       (name) => run.column(`call_${name}`),
     );
-    const rows = alone ? Math.max(1, ...this.clientsShown()) : 5;
-    const high = alone ? Math.min(24, (this.height - 30) / rows) : 6;
-    const thick = alone ? Math.max(2, high - 4) : 4;
+    const rows = 5;
     const until = after(invoked, this.axis.after(window.to));
     // A call that began long before the window may still wait.
     const from = Math.max(0, after(invoked, this.axis.after(window.from)) - 400);
@@ -198,29 +195,10 @@ export class Lanes {
       const end = returned[at] === 0 ? this.axis.end : this.axis.at(returned[at]);
       if (end < window.from) continue;
       const x = this.xOf(this.axis.at(invoked[at]), window);
-      const y = middle + ((client[at] % rows) - (rows - 1) / 2) * high;
-      const marked = (run.kind[invoked[at]] & FAULT) !== 0;
-      const good = alone ? !marked : outcome[at] === ok;
-      context.fillStyle = good ? colours.accent : colours.bad;
-      if (alone && good && outcome[at] !== ok) context.fillStyle = colours.soft;
-      const wide = Math.max(1.5, this.xOf(end, window) - x);
-      context.fillRect(x, y - thick / 2, wide, thick);
-      if (!alone || wide < 40 || thick < 12) continue;
-      context.save();
-      context.beginPath();
-      context.rect(x, y - thick / 2, wide, thick);
-      context.clip();
-      context.fillStyle = colours.back;
-      context.fillText(run.textOf(returned[at] || invoked[at]), x + 3, y);
-      context.restore();
+      const y = middle + ((client[at] % rows) - (rows - 1) / 2) * 6;
+      context.fillStyle = outcome[at] === ok ? colours.accent : colours.bad;
+      context.fillRect(x, y - 2, Math.max(1.5, this.xOf(end, window) - x), 4);
     }
-  }
-
-  /** How many rows the clients of a history need. */
-  private clientsShown(): number[] {
-    let most = 0;
-    for (const client of this.run.column('call_client')) most = Math.max(most, client + 1);
-    return [Math.min(most, 60)];
   }
 
   private drawMessages(window: Range): void {

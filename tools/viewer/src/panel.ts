@@ -18,21 +18,15 @@ export class Panel {
   show(event: number, other: Run | undefined): void {
     if (event === this.shown) return;
     this.shown = event;
-    const states = nodesAt(this.run, event);
+    const states = nodesAt(this.run, event).filter(({ standing }) => standing !== 'absent');
     this.place.replaceChildren(
       element('h2', {}, `Event ${event}, ${secondsOf(this.run.time[event])}`),
       this.describe(event),
       ...(other ? [this.compared(event, other)] : []),
-      ...(this.run.nodes > 0
-        ? [
-            // The nodes of a real cluster tell no terms of entries.
-            ...(this.run.column('log_event').length > 0
-              ? [element('h2', {}, 'The logs after it'), ...this.logs(states, event)]
-              : []),
-            element('h2', {}, 'The nodes'),
-            this.table(states),
-          ]
-        : []),
+      element('h2', {}, 'The logs after it'),
+      ...this.logs(states, event),
+      element('h2', {}, 'The nodes'),
+      this.table(states),
       this.chain(event),
     );
   }
