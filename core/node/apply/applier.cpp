@@ -21,6 +21,10 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
                                           bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(last <= store.durable_index());
   const LogIndex index = replica_.applied().next();
+  if (!recovered_.empty() && recovered_.back().index < index) {
+    recovered_ = std::vector<bitcask::DerivedDurable>{};  // Unlike clear(), this frees the memory.
+    recovered_next_ = 0;
+  }
   if (index > last) return std::nullopt;
   const raft::EntryInfo& entry = log.entry(index);
   const machine::EntryHead head{.index = index, .term = entry.term, .time = store.time_at(index)};
