@@ -7,10 +7,14 @@
 #include "sim/base/frames_seen.hpp"
 #include "sim/page/event_text.hpp"
 #include "sim/story/actor.hpp"
+#include "sim/story/entries.hpp"
 #include "sim/story/phrases.hpp"
 
 namespace snowflk::sim::page {
 namespace {
+
+/// Only the cells of a short log have room for their commands.
+constexpr u64 kCommandsShown = 12;
 
 static_assert(std::variant_size_v<Happening> < kFault);
 
@@ -183,9 +187,19 @@ void Columns::note_log(const World& world, const StepRecord& record) {
   const raft::Log& log = raft->log();
   const auto note = [&](LogIndex first, LogIndex last) {
     for (LogIndex index = first; index <= last && index <= log.last_index(); index = index.next()) {
-      data_.set_entry(record.node.value, number(index.value), number(log.term_at(index).value));
+      const u32 term = number(log.term_at(index).value);
+      if (index.value > kCommandsShown) {
+        data_.set_entry(record.node.value, number(index.value), term);
+      } else {
+        const story::Actor actor = story::actor_of(world, record.node);
+        data_.set_command(record.node.value, number(index.value), term,
+                          story::phrase_entry(actor, index));
+      }
     }
   };
+  if (!std::exchange(seen_[record.node.value].has_log, true)) {
+    return note(log.first_index(), log.last_index());
+  }
   for (const node::Event& event : record.effects->events) {
     if (const auto* own = std::get_if<node::NodeEvent>(&event)) {
       if (std::holds_alternative<node::Started>(*own)) note(log.first_index(), log.last_index());

@@ -43,6 +43,7 @@ class Columns final : public scenario::Watcher {
   /// What the page has of a node so far.
   struct Seen {
     Instant election = kNever;
+    bool has_log = false;  // The run of a journal begins with a node that has started before.
     DirectoryView directory;
   };
 

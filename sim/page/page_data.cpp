@@ -160,12 +160,17 @@ void PageData::set_node(u32 node, NodeRow row) {
 void PageData::set_entry(u32 node, u32 index, u32 term, u32 count) {
   std::vector<LogRow>& rows = logs_[node];
   const bool goes_on = !rows.empty() && rows.back().event == events() && rows.back().term == term &&
-                       rows.back().first + rows.back().count == index;
+                       rows.back().first + rows.back().count == index && rows.back().command == 0;
   if (goes_on) {
     rows.back().count += count;
   } else {
     rows.push_back({.event = events(), .first = index, .count = count, .term = term});
   }
+}
+
+void PageData::set_command(u32 node, u32 index, u32 term, const std::string& command) {
+  logs_[node].push_back(
+      {.event = events(), .first = index, .count = 1, .term = term, .command = id_of(command)});
 }
 
 void PageData::set_timer(u32 node, u64 microseconds_left) {
@@ -253,6 +258,7 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   packer.add("log_event", logs_, &LogRow::event);
   packer.add("log_first", logs_, &LogRow::first);
   packer.add("log_count", logs_, &LogRow::count);
+  packer.add("log_command", logs_, &LogRow::command);
   packer.add("log_term", logs_, &LogRow::term);
   packer.add("timer_event", timers_, &TimerRow::event);
   packer.add("timer_us", timers_, &TimerRow::microseconds);

@@ -69,6 +69,7 @@ struct LogRow {
   u32 first = 0;
   u32 count = 0;
   u32 term = 0;
+  u32 command = 0;  // a text; only if `count` is 1
 };
 /// At `event`, the election timer begins to run for so long; 0: it stops.
 struct TimerRow {
@@ -136,6 +137,8 @@ class PageData {
   void set_node(u32 node, NodeRow row);
   /// `count` entries from `index` on in this node's log have this term from the newest event on.
   void set_entry(u32 node, u32 index, u32 term, u32 count = 1);
+  /// The same for one entry, with its command.
+  void set_command(u32 node, u32 index, u32 term, const std::string& command);
   void set_timer(u32 node, u64 microseconds_left);
   /// `files`: all that the node has now.
   void set_files(u32 node, std::span<const FileSeen> files);

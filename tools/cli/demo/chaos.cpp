@@ -171,8 +171,7 @@ Exit Chaos::finish() {
     if (written) out.line(fmt::format("what clients saw: {}.ndjson (sim check)", name));
   }
   const std::string run = recording_.pack_for_file(
-      "Real nodes were killed, paused and cut off at random while five clients used them.", repeat,
-      verdict.sentence);
+      "Real nodes met random faults while five clients used them.", repeat, verdict.sentence);
   written = write(name + ".html", page_with(run)) && written;
   if (written) out.line(fmt::format("to look at it: open {}.html", name));
   u64 unknown = 0;

@@ -19,6 +19,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/story/phrases.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/demo/chaos.hpp"
@@ -175,6 +176,9 @@ void Demo::on_line(const std::string& line) {
   } else if (NodeActions::knows(word)) {
     on_node(word, second);
   } else {
+    if (word != "help")
+      complain(
+          fmt::format("there is no command \"{}\"", sim::story::printable(word.substr(0, 40))));
     teller_.help(server_->address(), ground_.directory);
   }
 }
@@ -271,7 +275,8 @@ Exit lacks(const real::Failure& failure) {
 Exit demo(const DemoOptions& options) {
   const auto lasts = parse_duration(options.lasts, seconds(86'400));
   if (!lasts || *lasts < seconds(1)) {
-    return refuse("--for: expected a time from 1s to 24h, found " + options.lasts.substr(0, 40));
+    return refuse("--for: expected a time with its unit, from 1s to 24h, found " +
+                  options.lasts.substr(0, 40));
   }
   const auto seed = parse_seed(options.chaos.value_or("0"));
   if (!seed) return refuse("--chaos: " + seed.error());

@@ -128,6 +128,9 @@ void NodeActions::join(LocalNode& node) {
 }
 
 void NodeActions::flip(LocalNode& node) {
+  if (std::ranges::count(cluster_.nodes(), false, &LocalNode::removed) == 1) {
+    return tell("refused", node, "is left as it is: no other member has a copy for the repair");
+  }
   const auto flipped = flip_byte_of_log(node.data);
   if (!flipped) return tell("refused", node, "is left as it is: " + flipped.error().text);
   const std::string phrase = fmt::format("has a flipped byte in entry {}", flipped->index);

@@ -33,9 +33,9 @@ std::string sentence_of(const Recovered& recovered) {
   if (recovered.silence) {
     const i64 time = recovered.silence->value / 1'000'000;
     text =
-        fmt::format("n{} leads after {} without {}.", recovered.leader.value,
+        fmt::format("n{} leads; for {} {}.", recovered.leader.value,
                     time < 10'000 ? fmt::format("{} ms", time) : fmt::format("{} s", time / 1000),
-                    recovered.of_writes ? "an acknowledged write" : "an answer");
+                    recovered.of_writes ? "no write was acknowledged" : "no node answered");
   }
   if (recovered.checked != 0) {
     text += fmt::format(" {} acknowledged {} read back, {} lost.", recovered.checked,

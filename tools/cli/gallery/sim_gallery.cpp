@@ -94,7 +94,8 @@ Exit run(const GalleryArguments& arguments) {
   }
   Output out;
   if (!left_out.empty()) out.write(sim::story::wrapped(left_out));
-  out.line(fmt::format("{} pages; begin with {}", pages.size(), index));
+  out.line(fmt::format("{} {}; begin with {}", pages.size(), pages.size() == 1 ? "page" : "pages",
+                       index));
   return out.finish(Exit::pass);
 }
 

@@ -131,7 +131,7 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   if (of_claim) {
     out.line(advice_on_claim(scenario, original.loaded, failure));
   } else if (!scenario.recorded) {
-    out.line("no schedule of this run fails alike, so the result is a world with random faults");
+    out.line("no schedule of this run fails alike, so the result keeps the form of the scenario");
   }
   out.line(fmt::format("the smallest scenario that fails alike: {} ({} sim run {})", file.path(),
                        program_name(), file.path()));

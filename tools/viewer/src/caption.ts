@@ -26,15 +26,19 @@ function lastNotable(run: Run, event: number): number {
   return event;
 }
 
-/** `banner` takes the place of the caption, unless it is empty. */
-export function showCaption({ run, event, caption, stop }: Cursor, banner: string): void {
+/** `banner` takes the place of the caption, unless it is empty. `paused`: of a live page. */
+export function showCaption(
+  { run, event, caption, stop }: Cursor,
+  banner: string,
+  paused: boolean,
+): void {
   const notable = lastNotable(run, event);
   const text = banner || (caption?.text ?? sentenceOf(run, notable));
   // Where a note is true, it has the reader's whole attention.
   const tellsAll = caption ? stop >= 0 && caption.kind !== 'broken' : !banner && notable === event;
   const place = byId('caption');
-  place.dataset.kind = caption?.kind ?? 'event';
-  setText(byId('label'), caption?.label ?? '');
+  place.dataset.kind = caption?.kind ?? (paused ? 'paused' : 'event');
+  setText(byId('label'), caption?.label ?? (paused ? 'Paused: the cluster has gone on since' : ''));
   const isNew = byId('note').textContent !== text;
   setText(byId('note'), text);
   setText(byId('now'), tellsAll ? '' : sentenceOf(run, event));

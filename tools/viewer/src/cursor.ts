@@ -41,6 +41,10 @@ export class Cursor {
   get stop(): number {
     return this.caption?.event === this.event ? this.shown : -1;
   }
+  /** In microseconds since the run began. */
+  get time(): number {
+    return this.captions[this.stop]?.time ?? this.run.time[this.event];
+  }
   get moment(): Moment {
     return { event: this.event, notes: this.captions[this.stop]?.notes ?? 0 };
   }

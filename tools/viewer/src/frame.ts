@@ -68,7 +68,7 @@ function transport(run: Run, key: Buttons): HTMLElement {
       { class: 'row' },
       ...(run.head.live
         ? [following, key('l', { id: 'follow' }), ...steps]
-        : [key('['), ...steps, key(']')]),
+        : [key('['), ...steps, key(']', { id: 'next-note' })]),
     ),
     element('span', { id: 'track' }, scrub, element('span', { id: 'ticks' })),
     element('span', { id: 'clock' }),

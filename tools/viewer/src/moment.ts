@@ -111,8 +111,26 @@ export function lastOpenLog(run: Run, moment: Moment, state: NodeState): NodeSta
 export function timerAt(run: Run, node: number, event: number, time: number): number {
   const [events, from] = [run.column('timer_event'), run.timerStart[node]];
   const row = after(events, event, from, run.timerStart[node + 1]) - 1;
-  const length = row < from ? 0 : run.column('timer_us')[row];
-  return length === 0 ? 0 : Math.max(0, 1 - (time - run.time[events[row]]) / length);
+  let length = row < from ? 0 : run.column('timer_us')[row];
+  if (length === 0) return 0;
+  // A script may fire a timer early, or hold it beyond its time.
+  const begun = run.time[events[row]];
+  const ends = row + 1 < run.timerStart[node + 1] ? events[row + 1] : run.events;
+  const lasts = run.time[ends] - begun;
+  if (run.kindOf(ends) === 'input_given') length = Math.max(1, lasts);
+  else if (run.kindOf(ends) !== 'deadline_reached') length = Math.max(length, lasts * 1.2);
+  return Math.max(0, 1 - (time - begun) / length);
+}
+
+/** A newcomer gives up its vote for the term in which it joins. It stores that as its own. */
+export function hasNoVote(run: Run, { node, vote, term }: NodeState): boolean {
+  if (vote !== node) return false;
+  const [standings, terms] = [run.column('row_standing'), run.column('row_term')];
+  const names = (rows: number[]) => rows.map((row) => run.head.standings[standings[row]]);
+  const turns = [...run.turns[node]];
+  const inTerm = names(turns.filter((row) => terms[row] === term));
+  if (inTerm.includes('candidate') || inTerm.includes('leader')) return false;
+  return names(turns).some((name) => name === 'learner' || name === 'waiting');
 }
 
 /** By name. */
@@ -134,31 +152,39 @@ export function filesAt(run: Run, node: number, moment: Moment): FileState[] {
     .sort((one, other) => one.name.localeCompare(other.name));
 }
 
-/** The terms of the entries from `first` to `last` in the log of `node`, as it is at `event`. */
-export function termsAt(
+export interface Entry {
+  term: number;
+  command: string; // empty: not known
+}
+
+/** The entries from `first` to `last` in the log of `node`, as it is at `event`. */
+export function entriesAt(
   run: Run,
   node: number,
   event: number,
   first: number,
   last: number,
-): number[] {
-  const terms = new Array<number>(Math.max(0, last - first + 1)).fill(0);
+): (Entry | undefined)[] {
+  const entries = new Array<Entry | undefined>(Math.max(0, last - first + 1));
   const begins = run.column('log_first');
   const counts = run.column('log_count');
   const of = run.column('log_term');
-  let missing = terms.length;
+  let missing = entries.length;
   let at = after(run.column('log_event'), event, run.logStart[node], run.logStart[node + 1]) - 1;
   // What was appended last holds; it may have replaced earlier entries.
   for (; at >= run.logStart[node] && missing > 0; --at) {
     const from = Math.max(first, begins[at]);
     const to = Math.min(last, begins[at] + counts[at] - 1);
     for (let index = from; index <= to; ++index) {
-      if (terms[index - first] !== 0) continue;
-      terms[index - first] = of[at];
+      if (entries[index - first]) continue;
+      entries[index - first] = {
+        term: of[at],
+        command: run.textOfId(run.column('log_command')[at]),
+      };
       missing -= 1;
     }
   }
-  return terms;
+  return entries;
 }
 
 /** The event, its cause, the cause of that, and so on: back to the first. */

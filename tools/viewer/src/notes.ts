@@ -68,7 +68,7 @@ export function captionsOf(run: Run): Caption[] {
   const first = notes.findIndex((note) => note.kind !== 'remark');
   const event = first < 0 ? 1 : Math.max(1, notes[first].event);
   if (story !== '') {
-    const label = 'Press Play, or go from note to note';
+    const label = captions.length > 0 ? 'Press Play, or go from note to note' : 'Press Play';
     captions.unshift({ kind: 'story', label, text: story, from: event, event, notes: first + 1 });
   }
   if (run.failed) {
@@ -94,7 +94,7 @@ export function captionAt(captions: Caption[], ends: Uint32Array, event: number)
 /** The nodes and entries that a caption names. */
 export interface Marks {
   nodes: Set<number>;
-  /** Each is marked in the logs of `nodes`, or in all logs if it has none or a rule is broken. */
+  /** `nodes`: those that the same sentence names. */
   entries: { first: number; last: number; nodes: number[] }[];
   broken: boolean;
 }

@@ -1,7 +1,7 @@
 // The cluster at the selected event, and the event itself, as text.
 import { colourOfTerm } from './colours.ts';
 import { button, element, secondsOf } from './dom.ts';
-import { causesOf, effectsOf, nodesAt, termsAt, type NodeState } from './moment.ts';
+import { causesOf, effectsOf, nodesAt, entriesAt, type NodeState } from './moment.ts';
 import type { Run } from './run.ts';
 
 const CELLS = 16; // of each log
@@ -119,9 +119,9 @@ export class Panel {
         { class: 'log' },
         element('span', { class: 'name' }, `n${state.node}`),
       );
-      const terms = termsAt(this.run, state.node, event, first, Math.min(end, state.last));
+      const entries = entriesAt(this.run, state.node, event, first, Math.min(end, state.last));
       for (let index = first; index <= end; ++index) {
-        const term = index < state.first ? 0 : (terms[index - first] ?? 0);
+        const term = index < state.first ? 0 : (entries[index - first]?.term ?? 0);
         const cell = element('span', { class: 'cell' }, term === 0 ? '' : String(term));
         if (term !== 0) cell.style.background = colourOfTerm(term);
         if (term !== 0 && index > state.commit) cell.classList.add('open');

@@ -3,24 +3,30 @@ import type { Cursor } from './cursor.ts';
 import { byId, element, setText } from './dom.ts';
 import type { Player } from './player.ts';
 
+export type LiveState = 'Live' | 'Paused' | 'Ended';
+
 export class Transport {
   readonly scrub = byId<HTMLInputElement>('scrub');
   private ticked: Uint32Array | undefined;
 
-  /** `live`: whether the page follows a real cluster; nothing: the run is a file. */
-  show(cursor: Cursor, player: Player, live: boolean | undefined): void {
+  /** `live`: nothing if the run is a file. */
+  show(cursor: Cursor, player: Player, live: LiveState | undefined): void {
     const { run, event, steps } = cursor;
-    const time = `${(run.time[event] / 1e6).toFixed(3)} s`;
+    const time = `${(cursor.time / 1e6).toFixed(3)} s`;
     this.scrub.max = String(steps.length - 1);
     this.scrub.value = String(Math.floor(cursor.placeOf(event)));
     this.scrub.setAttribute('aria-valuetext', `event ${event} of ${run.events}, ${time}`);
     setText(byId('clock'), time);
-    setText(byId('play'), player.playing || live ? 'Pause' : 'Play');
+    setText(byId('play'), live === 'Live' ? 'Freeze' : player.playing ? 'Pause' : 'Play');
     setText(byId('speed'), player.speed < 1 ? `1/${1 / player.speed}×` : `${player.speed}×`);
     if (live !== undefined) {
-      setText(byId('following'), live ? 'Live' : 'Paused');
-      byId('following').dataset.live = String(live);
-      byId('follow').setAttribute('aria-disabled', String(live));
+      setText(byId('following'), live);
+      byId('following').dataset.live = String(live === 'Live');
+      byId('follow').setAttribute('aria-disabled', String(live !== 'Paused'));
+    } else {
+      const isLast =
+        event > (cursor.captions.at(-1)?.event ?? 0) || cursor.stop + 1 === cursor.captions.length;
+      byId('next-note').setAttribute('aria-disabled', String(isLast));
     }
     if (this.ticked !== steps) this.tick(cursor);
   }

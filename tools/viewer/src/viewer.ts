@@ -11,7 +11,7 @@ import { after, type Run } from './run.ts';
 import { search } from './search.ts';
 import { LiveFlights } from './stage/flights.ts';
 import { Stage } from './stage/stage.ts';
-import { Transport } from './transport.ts';
+import { Transport, type LiveState } from './transport.ts';
 
 export type View = 'stage' | 'lanes';
 
@@ -34,6 +34,8 @@ export class Viewer {
   view: View = 'stage';
   /** The cursor stays at the newest event of a real cluster. */
   follows = false;
+  /** The real cluster is gone. */
+  hasEnded = false;
   hits: Uint32Array = new Uint32Array();
   frames: number[] = []; // how long the last ones took, in milliseconds
   readonly stage = new Stage();
@@ -69,6 +71,10 @@ export class Viewer {
   }
   get selected(): number {
     return this.cursor.event;
+  }
+  private get liveState(): LiveState | undefined {
+    if (!this.run.head.live) return undefined;
+    return this.hasEnded ? 'Ended' : this.follows ? 'Live' : 'Paused';
   }
   private get withRoutine(): boolean {
     return this.showsRoutine || this.view === 'lanes';
@@ -125,8 +131,8 @@ export class Viewer {
     const begin = performance.now();
     const { cursor, player, follows } = this;
     if (player.advance(cursor)) this.tell();
-    this.transport.show(cursor, player, this.run.head.live ? follows : undefined);
-    showCaption(cursor, follows ? this.banner : '');
+    this.transport.show(cursor, player, this.liveState);
+    this.showCaption();
     const live = follows ? this.liveFlights.now(player.still.matches) : undefined;
     if (this.view === 'stage') this.stage.draw(cursor, player.ahead, this.showsRoutine, live);
     else this.lanes.draw(this.selected, this.hits, this.other);
@@ -134,6 +140,11 @@ export class Viewer {
     void document.body.offsetHeight; // The time of a frame includes its layout.
     this.frames.push(performance.now() - begin);
     if (this.frames.length > 500) this.frames.shift();
+  }
+
+  private showCaption(): void {
+    const { cursor, follows } = this;
+    showCaption(cursor, follows ? this.banner : '', this.liveState === 'Paused');
   }
 
   setView(view: View): void {
@@ -162,7 +173,7 @@ export class Viewer {
   }
   private tell(): void {
     this.lanes.reveal(this.selected);
-    showCaption(this.cursor, this.follows ? this.banner : '');
+    this.showCaption();
     // Browsers limit how often a page may change its address.
     if (!this.player.playing) history.replaceState(null, '', this.link());
     this.redraw();

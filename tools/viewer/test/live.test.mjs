@@ -111,18 +111,20 @@ test('on the live page: write, kill the leader, read, add a member', { skip }, a
   const place = await kill.boundingBox();
   await kill.click();
   assert.match((await demo.says('ended')).text, /^node \d was killed;/);
+  assert(!(await kill.isVisible()), 'the menu does not hide the election');
+  assert(await nodeOn(page, first).evaluate((node) => node === document.activeElement));
+  await page.keyboard.press('Enter');
   await shows(page, '#menu button', 'Restart');
   assert.deepEqual(await kill.boundingBox(), place);
-  assert(await kill.evaluate((button) => button === document.activeElement));
   let seen;
   do seen = await demo.says('recovered');
   while (seen.node === first);
   assert(seen.silence_ms >= 300 && seen.read_back >= 3, seen.text);
-  assert.match(seen.text, /^n\d leads after .* without an acknowledged write\..* [12] lost\./);
-  await shows(page, '#caption', /leads after .*\n.* [12] lost/);
+  assert.match(seen.text, /^n\d leads; for .* no write was acknowledged\..* [12] lost\./);
+  await shows(page, '#caption', /leads; for .*\n.* [12] lost/);
+  assert(await kill.evaluate((button) => button === document.activeElement));
   await axe(page);
   await kill.click();
-  await page.keyboard.press('Escape');
   await page.getByRole('switch', { name: 'Steady load' }).click();
 
   await page.getByLabel('Through').selectOption(String(other));

@@ -92,7 +92,7 @@ function readStage(events) {
         snapshot: row.querySelector('.chip.snapshot')?.textContent,
         entries: entries.map((entry) => ({
           index: Number(entry.dataset.index),
-          term: Number(entry.textContent),
+          term: Number(entry.firstChild.textContent),
           committed: entry.classList.contains('committed'),
         })),
         columns: [...document.querySelectorAll('.indexes .cells span')].map((i) => +i.textContent),
@@ -111,11 +111,8 @@ function compare(shown, real, where) {
   assert.equal(shown.role, real.standing, where);
   if (real.log_first === 0) return 0; // Its log is not open.
   assert.equal(shown.term, `term ${real.term}`, where);
-  assert.equal(
-    shown.vote,
-    real.vote === 0 || real.standing === 'learner' ? '' : `voted n${real.vote}`,
-    where,
-  );
+  const vote = shown.vote === 'no vote' ? `voted n${real.node}` : shown.vote;
+  assert.equal(vote, real.vote === 0 ? '' : `voted n${real.vote}`, where);
   const snapshot = real.snapshot === 0 ? undefined : `snapshot up to ${real.snapshot}`;
   assert.equal(shown.snapshot, snapshot, where);
   const indexes = shown.columns.filter((at) => at >= real.log_first && at <= real.log_last);
@@ -280,7 +277,8 @@ test('stepping passes every caption, both ways, and a link leads to each', { ski
 /** In the page: goes through `most` steps, and returns the first two labels that overlap. */
 function findOverlap(most) {
   const viewer = window.snowflk;
-  const labels = '#ring :is(.node .body > *, .client, rect), #logs :is(b, .chip, .entry)';
+  const labels =
+    '#ring :is(.node .body > *, .client, rect), #logs :is(.log-row > b, .chip, .entry)';
   const every = Math.ceil(viewer.cursor.steps.length / most);
   for (let at = 0; at < viewer.cursor.steps.length; at += every) {
     viewer.select(viewer.cursor.steps[at]);
@@ -322,7 +320,7 @@ test('axe finds nothing on the stage', { skip }, async () => {
     ['dark', PHONE],
   ]) {
     const page = await stage(FIGURE_8, { colorScheme, viewport });
-    for (let times = 0; times < 6; ++times) await page.keyboard.press(']');
+    for (let times = 0; times < 5; ++times) await page.keyboard.press(']');
     await drawn(page);
     await axe(page);
     await page.context().close();

@@ -9,8 +9,8 @@ export function textOfValue(said: Said): string {
 
 function textOfAnswer(said: Said, writes: boolean): string {
   if (said.outcome === 'ok') return writes ? 'OK' : textOfValue(said);
-  const doubt = writes && said.outcome === 'unknown' ? 'It may or may not be written' : 'It failed';
-  return `${doubt}: ${said.text}`;
+  const doubt = writes && said.outcome === 'unknown' ? 'outcome unknown' : 'failed';
+  return `${doubt} (${said.text})`;
 }
 
 function field(name: string, input: HTMLElement): HTMLElement {

@@ -69,7 +69,7 @@ class Controls {
     this.nodes = [];
     this.menu.update([]);
     byId('side').inert = true;
-    byId('page').classList.add('ended');
+    this.viewer.hasEnded = true;
     this.viewer.setBanner('The demo has ended.');
     this.viewer.say('The demo has ended.');
   }

@@ -85,6 +85,8 @@ export class Menu {
   private act(at: number): void {
     if (!this.member) return;
     const { action, applies } = offersOf(this.member)[at];
-    if (applies) this.order(action, this.member.id);
+    if (!applies) return;
+    this.order(action, this.member.id);
+    this.place.hidePopover(); // It would hide what happens. The focus returns to the node.
   }
 }

@@ -3,7 +3,7 @@ import { element } from '../dom.ts';
 import type { FileState, NodeState } from '../moment.ts';
 
 /** The beginning of a file's name, and what the stage calls such files. */
-const KINDS: Record<string, string> = { merged: 'merged', seg: 'log', hint: 'hint' };
+const KINDS: Record<string, string> = { merged: 'merged', seg: 'segment', hint: 'hint' };
 const NAMED_MAX = 2; // files of one kind; more are only counted
 
 const WORK: Record<string, string> = {
@@ -19,7 +19,7 @@ function chip(text: string, kind: string, files: FileState[] = []): HTMLElement 
   return element('span', { class: `chip ${kind}`, title: title.join('\n') }, text);
 }
 
-/** "seg-000000000000001a.log" is "log 26". */
+/** "seg-000000000000001a.log" is "segment 26". */
 function shortName({ name }: FileState): string {
   const [, kind, number] = /^(\w+)-([0-9a-f]+)\./.exec(name) ?? [];
   return KINDS[kind] ? `${KINDS[kind]} ${Number.parseInt(number, 16)}` : name;
@@ -37,7 +37,10 @@ export function fileChips(files: FileState[], state: NodeState): HTMLElement[] {
   if (state.snapshot > 0) chips.push(chip(`snapshot up to ${state.snapshot}`, 'snapshot'));
   for (const [begin, kind] of Object.entries(KINDS)) {
     const some = files.filter(({ name, damaged }) => !damaged && name.startsWith(`${begin}-`));
-    if (some.length > NAMED_MAX) chips.push(chip(`${some.length} ${kind} files`, kind, some));
+    if (some.length > NAMED_MAX)
+      chips.push(
+        chip(`${some.length} ${kind === 'merged' ? 'merged files' : `${kind}s`}`, kind, some),
+      );
     else chips.push(...some.map((file) => chip(shortName(file), kind, [file])));
   }
   return chips;

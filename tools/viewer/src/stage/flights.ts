@@ -73,7 +73,7 @@ function lostAt(cursor: Cursor, place: number, withRoutine: boolean): Flight[] {
       from: run.node[events[at]],
       to: to[at],
       share: LOST_AT * Math.min(1, age + 0.25),
-      label: `${held ? 'held back' : 'lost'}: ${kind === 'heartbeat' ? 'append' : label}`,
+      label: `${held ? 'delayed' : 'lost'}: ${kind === 'heartbeat' ? 'append' : label}`,
       kind: held ? 'held' : 'lost',
     });
   }

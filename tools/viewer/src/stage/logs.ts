@@ -1,7 +1,7 @@
 // The logs of all nodes, entry under entry, and the files of each.
 import { colourOfTerm } from '../colours.ts';
 import { element } from '../dom.ts';
-import { filesAt, lastOpenLog, termsAt, type Moment, type NodeState } from '../moment.ts';
+import { entriesAt, filesAt, lastOpenLog, type Moment, type NodeState } from '../moment.ts';
 import type { Marks } from '../notes.ts';
 import type { Run } from '../run.ts';
 import { fileChips } from './files.ts';
@@ -20,13 +20,17 @@ function spanOf(logs: NodeState[], marks: Marks, cells: number): Span {
   return { first, last: first + cells - 1 };
 }
 
-/** A place without an entry is marked only if the caption names its node. */
-function isMarked(marks: Marks, log: NodeState, index: number): boolean {
+/**
+ * A sentence that names no node means the leader's entry, and a failure all entries at that index.
+ * `differs`: the leader has another entry there.
+ */
+function isMarked(marks: Marks, log: NodeState, index: number, differs = false): boolean {
+  const isMeant = (nodes: number[]) => marks.broken || (nodes.length === 0 && !differs);
   return marks.entries.some(
     ({ first, last, nodes }) =>
       index >= first &&
       index <= last &&
-      (nodes.includes(log.node) || (index <= log.last && (nodes.length === 0 || marks.broken))),
+      (nodes.includes(log.node) || (index <= log.last && isMeant(nodes))),
   );
 }
 
@@ -44,24 +48,37 @@ function snapshotBlock(log: NodeState, span: Span, marks: Marks): HTMLElement[] 
   return [block];
 }
 
-function entriesOf(run: Run, event: number, log: NodeState, span: Span, marks: Marks) {
+/** What the rows of all nodes share. */
+interface Table {
+  run: Run;
+  event: number;
+  span: Span;
+  marks: Marks;
+  leader: NodeState | undefined;
+}
+
+function cellsOf({ run, event, span, marks, leader }: Table, log: NodeState): HTMLElement[] {
   if (log.last > 0 && log.last < span.first) {
     const text = `◂ its log ends at ${log.last}`;
     return [element('span', { class: 'behind' }, text)];
   }
   const first = Math.max(span.first, log.first);
-  const terms = termsAt(run, log.node, event, first, Math.min(span.last, log.last));
+  const entriesOf = ({ node, last }: NodeState) =>
+    entriesAt(run, node, event, first, Math.min(span.last, last));
+  const [entries, leaders] = [entriesOf(log), leader ? entriesOf(leader) : []];
   const cells = snapshotBlock(log, span, marks);
   for (let index = first; index <= span.last; ++index) {
     const cell = element('span', { class: 'entry', 'data-index': `${index}` });
-    const term = terms[index - first];
+    const { term, command = '' } = entries[index - first] ?? {};
     if (term) {
-      cell.append(`${term}`);
+      cell.append(element('b', {}, `${term}`), element('small', {}, command));
+      cell.title = command;
       cell.style.setProperty('--term', colourOfTerm(term));
       cell.classList.add(index <= log.commit ? 'committed' : 'open');
       cell.classList.toggle('commit', index === log.commit);
     }
-    cell.classList.toggle('marked', isMarked(marks, log, index));
+    const differs = (leaders[index - first]?.term ?? term) !== term;
+    cell.classList.toggle('marked', isMarked(marks, log, index, differs));
     cells.push(cell);
   }
   return cells;
@@ -82,6 +99,8 @@ export class Logs {
     const most = Math.floor(room / (font * (narrow ? 2.3 : 2.9)));
     this.cells = Math.max(6, run.head.live ? most : Math.min(most, longest + 1));
     place.classList.toggle('roomy', room / this.cells > font * 3.6);
+    const asked = run.column('call_invoked').some(Boolean);
+    place.classList.toggle('commands', asked && nodes <= 5 && room / this.cells > font * 5);
     place.style.setProperty('--cells', `${this.cells}`);
     place.style.setProperty('--rows', `${Math.max(4, nodes)}`);
   }
@@ -89,6 +108,9 @@ export class Logs {
   show(run: Run, moment: Moment, states: NodeState[], marks: Marks): void {
     const logs = states.map((state) => lastOpenLog(run, moment, state));
     const span = spanOf(logs, marks, this.cells);
+    const [leader] = states
+      .filter((state) => state.standing === 'leader')
+      .sort((a, b) => b.term - a.term);
     // Long numbers need the room of two cells.
     const every = span.last > 9999 ? 2 : 1;
     const indexes = Array.from({ length: this.cells }, (_, at) =>
@@ -96,7 +118,7 @@ export class Logs {
     );
     const rows = states.map((state, at) => {
       const { node, standing } = state;
-      const cells = entriesOf(run, moment.event, logs[at], span, marks);
+      const cells = cellsOf({ run, event: moment.event, span, marks, leader }, logs[at]);
       const files = filesAt(run, node, moment);
       for (const cell of cells) {
         const isDamaged = files.some((file) => `${file.entry}` === cell.dataset.index);
@@ -109,7 +131,7 @@ export class Logs {
         element('div', { class: 'cells' }, ...cells),
         element('div', { class: 'files' }, ...fileChips(files, state)),
       );
-      row.hidden = standing === 'absent' && run.rowStart[node] === run.rowStart[node + 1];
+      row.hidden = run.rowStart[node] === run.rowStart[node + 1];
       return row;
     });
     const head = element(

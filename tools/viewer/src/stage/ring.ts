@@ -1,8 +1,9 @@
 // The nodes in a ring: each with its role, term, vote and election timer.
 import { colourOfTerm } from '../colours.ts';
 import { element, setText } from '../dom.ts';
-import type { NodeState } from '../moment.ts';
+import { hasNoVote, type NodeState } from '../moment.ts';
 import type { Marks } from '../notes.ts';
+import type { Run } from '../run.ts';
 import type { Flight } from './flights.ts';
 import { layOut, type Box, type Layout } from './geometry.ts';
 import { Wires } from './wires.ts';
@@ -23,12 +24,13 @@ class Figure {
     this.place.append(this.slot);
   }
 
-  show(state: NodeState, marks: Marks): void {
+  show(run: Run, state: NodeState, marks: Marks): void {
     const { standing, term, vote, work } = state;
+    const absence = run.rowStart[this.node] === run.rowStart[this.node + 1] ? 'no record' : '';
     const repairs = standing === 'refusing' && work.includes('repair');
-    setText(this.role, repairs ? 'repairing' : standing === 'absent' ? '' : standing);
+    setText(this.role, repairs ? 'repairing' : standing === 'absent' ? absence : standing);
     setText(this.term, state.first > 0 || term > 0 ? `term ${term}` : '');
-    setText(this.vote, vote === 0 || standing === 'learner' ? '' : `voted n${vote}`);
+    setText(this.vote, vote === 0 ? '' : hasNoVote(run, state) ? 'no vote' : `voted n${vote}`);
     this.place.dataset.role = standing;
     this.place.style.setProperty('--term', colourOfTerm(term));
     this.place.classList.toggle('marked', marks.nodes.has(state.node));
@@ -94,8 +96,8 @@ export class Ring {
     this.client.hidden = !withClients;
   }
 
-  show(states: NodeState[], marks: Marks): void {
-    for (const state of states) this.figureOf(state.node).show(state, marks);
+  show(run: Run, states: NodeState[], marks: Marks): void {
+    for (const state of states) this.figureOf(state.node).show(run, state, marks);
     this.wires.drawLinks(this.layout, states);
   }
 

@@ -12,7 +12,7 @@ const LEGEND: [sign: string, text: string, meaning: string][] = [
   ['timer', '', 'election timer'],
   ['arrow vote', '', 'asks for a vote'],
   ['arrow entries', '', 'entries'],
-  ['arrow heartbeat', '', 'heartbeat'],
+  ['arrow heartbeat', '', 'other'],
   ['arrow granted', '', 'granted'],
   ['arrow refused', '', 'refused'],
   ['cut', '✕', 'cut or lost'],
@@ -73,7 +73,7 @@ export class Stage {
     const { run, steps } = cursor;
     this.showMoment(cursor);
     const place = Math.max(0, cursor.placeOf(cursor.event) + ahead);
-    const now = cursor.captions[cursor.stop]?.time ?? run.time[cursor.event];
+    const now = cursor.time;
     const next = run.time[steps[Math.min(steps.length - 1, Math.ceil(place))]];
     const time = ahead > 0 ? now + (next - now) * ahead : now;
     const timers = Array.from({ length: this.nodes }, (_, at) =>
@@ -97,6 +97,6 @@ export class Stage {
     this.logs.show(run, moment, states, marks);
     // The ring gets the room that the logs leave.
     if (isNew) this.ring.fit(this.nodes, run.column('call_invoked').some(Boolean));
-    this.ring.show(states, marks);
+    this.ring.show(run, states, marks);
   }
 }
