@@ -33,7 +33,7 @@ Source read_source(const fs::path& top, const fs::path& file) {
 
 /// Packages of others, archives and pictures hold no text of ours.
 bool is_foreign(const fs::path& file) {
-  return file.extension() == ".gz" || file.extension() == ".png" ||
+  return file.extension() == ".gz" || file.extension() == ".gif" ||
          std::ranges::any_of(file, [](const fs::path& part) { return part == "node_modules"; });
 }
 

@@ -11,7 +11,7 @@ import { launch } from './browser.mjs';
 
 const LESSON = 'election-partition.html';
 const IMAGES = new URL('../../docs/images/', import.meta.url);
-const SIZE = { width: 1040, height: 640 };
+const SIZE = { width: 900, height: 620 };
 const FRAMES_A_CAPTION = 14;
 const [FRAME, READING] = [90, 2200]; // milliseconds
 const BYTES_MAX = 500_000; // Both together stay under 1 MB.
@@ -70,6 +70,8 @@ for (const colorScheme of ['light', 'dark']) {
   const page = await browser.newPage({ viewport: SIZE, colorScheme });
   await page.goto(`file://${join(folder, LESSON)}`);
   await page.waitForFunction(() => window.snowflk?.frames.length > 0);
+  await page.addStyleTag({ content: 'header > *, #legend { display: none !important }' });
+  await page.evaluate(() => new Promise(requestAnimationFrame));
   const frames = [];
   for (const shot of await page.evaluate(storyboard, FRAMES_A_CAPTION)) {
     await page.evaluate(show, shot);

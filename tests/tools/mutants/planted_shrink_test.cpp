@@ -49,7 +49,7 @@ TEST_CASE("a run that cannot be a schedule is shrunk to a smaller world") {
   const Ran small = snowflk(scratch, "sim shrink busy.json --seed 1 --out small.json");
   INFO(small.out << small.err);
   REQUIRE(small.exit == 0);
-  CHECK(contains(small.out, "the result keeps the form of the scenario"));
+  CHECK(contains(small.out, "correct $.expect.events_max.became_leader"));
   const auto file = nlohmann::json::parse(read_whole(scratch.path("small.json")));
   CHECK(file["nodes"] == 3);
   CHECK(file["workload"]["clients"] == 1);

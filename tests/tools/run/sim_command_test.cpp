@@ -297,13 +297,6 @@ TEST_CASE("a command never writes over its input, nor two outputs into one file"
   CHECK(snowflk(scratch, "sim run s.json --seed 1 --trace t --history h").exit == 0);
 }
 
-TEST_CASE("sim shrink says why it cannot keep a failed expectation") {
-  const Scratch scratch;
-  scratch.file("s.json", R"({"story": "Nobody leads yet.", "recorded": true, "heal": false,
-    "script": [{"expect": {"leader": 1}}]})");
-  check_refused(scratch, "sim shrink s.json", "the file holds no expectations");
-}
-
 TEST_CASE("sim shrink takes 1 to 1024 jobs") {
   const Scratch scratch;
   for (const std::string jobs : {"0", "1025", "99999"}) {

@@ -18,7 +18,7 @@ struct Lesson {
   Motif motif;
 };
 constexpr Lesson kCourse[] = {
-    {"election", "An election", {.note = 4, .ring = true}},
+    {"election", "An election", {.note = 5, .ring = true}},
     {"write", "A write", {.note = 4, .ring = true, .logs = true}},
     {"split_vote", "A split vote", {.note = 3, .ring = true}},
     {"partition", "A partition", {.note = 6, .ring = true, .logs = true}},

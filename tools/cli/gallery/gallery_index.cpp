@@ -77,7 +77,7 @@ text.open { fill: var(--text); }
 <h1>Raft in pictures</h1>
 <p>Raft lets a few servers agree on one log of commands, while machines crash and the network fails.
 Each page here shows a run of snowflk's real code in its simulator. Play it, or go from note to
-note.</p>
+note. Sections and figures are those of the Raft paper, by Ongaro and Ousterhout.</p>
 )";
 
 constexpr std::string_view kKeyOfThumbnails = R"(<li class="key"><h3>How to read the pictures</h3>
