@@ -58,7 +58,7 @@ export class Cursor {
     return this.steps[after(this.steps, this.event)];
   }
   get atEnd(): boolean {
-    return this.next === undefined && this.ends[this.shown + 1] === undefined;
+    return this.next === undefined && (this.stop < 0 || this.stop + 1 === this.ends.length);
   }
 
   toEvent(event: number): void {

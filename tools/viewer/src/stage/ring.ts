@@ -67,11 +67,11 @@ export class Ring {
     for (const figure of this.figures) this.makeButton(figure);
   }
 
-  private makeButton({ body, node }: Figure): void {
+  private makeButton({ body, node, place }: Figure): void {
     if (!this.choose) return;
     body.role = 'button';
     body.tabIndex = 0;
-    body.onclick = () => this.choose?.(node, body);
+    body.onclick = () => this.choose?.(node, place);
     body.onkeydown = (event) => {
       if (event.key !== 'Enter' && event.key !== ' ') return;
       event.preventDefault();
