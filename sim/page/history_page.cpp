@@ -44,10 +44,13 @@ std::vector<ShownKey> keys_to_show(std::span<const KeyOrder> keys,
                                    std::span<const OperationId> named) {
   std::vector<ShownKey> shown;
   for (const KeyOrder& key : keys) shown.push_back({.key = &key});
-  std::ranges::stable_sort(shown, {}, [&](const ShownKey& each) {
+  const auto rank = [&](const ShownKey& each) {
     if (each.key->judgement == Judgement::linearizable) return 3;
     if (each.key->judgement == Judgement::undecided) return 2;
     return !named.empty() && std::ranges::binary_search(each.key->operations, named[0]) ? 0 : 1;
+  };
+  std::ranges::sort(shown, {}, [&](const ShownKey& each) {
+    return std::pair{rank(each), each.key - keys.data()};
   });
   shown.resize(std::min(shown.size(), kKeysOnPage));
   return shown;

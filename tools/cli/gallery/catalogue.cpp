@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -45,14 +46,14 @@ std::string as_title(std::string_view name) {
 }  // namespace
 
 Catalogue bundled_catalogue() {
-  std::vector<BundledScenario> bundled{bundled_scenarios().begin(), bundled_scenarios().end()};
   const auto lesson_of = [](const BundledScenario& scenario) {
     return std::ranges::find(kCourse, scenario.name, &Lesson::name);
   };
-  std::ranges::stable_sort(bundled, {}, lesson_of);
+  std::multimap<decltype(lesson_of({})), BundledScenario> in_order;
+  for (const BundledScenario& each : bundled_scenarios()) in_order.emplace(lesson_of(each), each);
 
   Catalogue all;
-  for (const BundledScenario& each : bundled) {
+  for (const auto& [place, each] : in_order) {
     if (!can_run(each)) {
       all.left_out.push_back(each.name);
       continue;
