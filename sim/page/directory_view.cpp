@@ -60,8 +60,9 @@ bool DirectoryView::observe(const Host& host, const StepRecord& record) {
 
 std::vector<FileSeen> DirectoryView::files(const Host& host) {
   for (const DiskDamage& damage : host.disk.damages()) {
-    if (damage.bytes == 0 || std::ranges::find(known_, damage, &Known::damage) != known_.end())
+    if (damage.bytes == 0 || std::ranges::find(known_, damage, &Known::damage) != known_.end()) {
       continue;
+    }
     known_.push_back({.damage = damage, .entry = entry_hit_by(damage, host.node)});
   }
   std::vector<bitcask::FoundFile> found;

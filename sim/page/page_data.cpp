@@ -188,12 +188,14 @@ void PageData::set_files(u32 node, std::span<const FileSeen> files) {
   }
   std::map<u32, FileRow>& before = files_now_[node];
   for (const auto& [name, row] : before) {
-    if (!now.contains(name))
+    if (!now.contains(name)) {
       files_[node].push_back({.event = events(), .note = note_, .name = name});
+    }
   }
   for (const auto& [name, row] : now) {
-    if (before[name].state != row.state || before[name].entry != row.entry)
+    if (before[name].state != row.state || before[name].entry != row.entry) {
       files_[node].push_back(row);
+    }
   }
   before = std::move(now);
 }

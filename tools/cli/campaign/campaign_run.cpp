@@ -122,7 +122,7 @@ class ShardRunner {
   std::optional<FileProblem> problem_;
 };
 
-std::string last_line(const ShardIdentity& identity, const ShardResults& results, bool json) {
+std::string closing_line(const ShardIdentity& identity, const ShardResults& results, bool json) {
   const ShardTotals& so_far = results.so_far();
   const u64 seeds = size_of(seeds_of(identity));
   const u64 never = so_far.ran == 0 ? identity.ledger : zeros_of(so_far.ledger);
@@ -222,7 +222,7 @@ Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const ShardO
     if (const auto problem = results->save_state()) return refuse(*problem);
   }
   Output& out = runner.out();
-  out.line(last_line(identity, *results, options.json));
+  out.line(closing_line(identity, *results, options.json));
   if (!done && StopSignals::asked()) return out.finish(Exit::unfinished);
   if (results->so_far().failed > 0) return out.finish(Exit::found);
   return out.finish(done ? Exit::pass : Exit::unfinished);

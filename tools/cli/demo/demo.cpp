@@ -176,9 +176,10 @@ void Demo::on_line(const std::string& line) {
   } else if (NodeActions::knows(word)) {
     on_node(word, second);
   } else {
-    if (word != "help")
+    if (word != "help") {
       complain(
           fmt::format("there is no command \"{}\"", sim::story::printable(word.substr(0, 40))));
+    }
     teller_.help(server_->address(), ground_.directory);
   }
 }
@@ -255,8 +256,9 @@ real::Result<Place> find_place(const std::string& wanted) {
 
 Exit run_on(const DemoGround& ground, const DemoOptions& options, u64 seed, Duration lasts) {
   for (const LocalNode& node : ground.cluster.nodes()) {
-    if (!node.removed && node.id.value <= kDemoNodesMax)
+    if (!node.removed && node.id.value <= kDemoNodesMax) {
       ground.recording.introduce(node.id, node.port);
+    }
   }
   std::optional<Chaos> chaos;
   if (options.chaos) chaos.emplace(seed, lasts, ground.recording, ground.orders);

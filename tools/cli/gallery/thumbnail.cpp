@@ -112,8 +112,9 @@ std::string draw_log(const Thumbnail::Log& log, Point start, long pitch) {
     svg += box(at, 1, is_committed ? "entry" : "open", fill_of_term(log.terms[at]));
     svg += label(middle(at, 1), is_committed ? "term" : "term open", std::to_string(log.terms[at]));
   }
-  if (log.rotten != 0)
+  if (log.rotten != 0) {
     svg += box(log.rotten - 1, 1, "rot", "none") + label(middle(log.rotten - 1, 1), "bad", "!");
+  }
   return svg;
 }
 

@@ -179,8 +179,9 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
     out.write(sim::story::wrapped("came: " + sim::scenario::phrase_fired(run.result.faults)));
   }
   out.write(failure_lines(loaded, run));
-  if (!run.result.missed.empty())
+  if (!run.result.missed.empty()) {
     out.line("the run has missed what it should test: " + run.result.missed);
+  }
   out.line(verdict_line(run));
   return out.finish(exit_of(run));
 }

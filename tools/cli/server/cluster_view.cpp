@@ -136,8 +136,9 @@ real::Result<ClusterView> ClusterContact::ask(std::span<const std::string> words
   }
   // An address on the loopback of another machine may lead anywhere on this one.
   if (cluster_ == 0) cluster_ = view.cluster.number("cluster");
-  if (cluster_ != view.cluster.number("cluster"))
+  if (cluster_ != view.cluster.number("cluster")) {
     return failed("it belongs to another cluster", false);
+  }
   return view;
 }
 

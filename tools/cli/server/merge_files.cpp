@@ -26,8 +26,9 @@ std::expected<Space, std::string> ask_for_space(real::RespClient& client) {
   const auto info = client.call({"INFO", "persistence", "bitcask"}, kMergePatience);
   if (!info) return std::unexpected{info.error().text};
   const auto bytes = field_of(info->text, "bitcask_file_bytes");
-  if (info->is_error() || !bytes)
+  if (info->is_error() || !bytes) {
     return std::unexpected{"it runs an older version, which cannot merge"};
+  }
   Space space{.busy = field_of(info->text, "aof_rewrite_in_progress") == "1"};
   std::from_chars(bytes->data(), bytes->data() + bytes->size(), space.bytes);
   return space;

@@ -49,8 +49,9 @@ std::optional<std::string> page_of(const RunOfPage& run, const std::string& path
   if (!finished) return std::nullopt;
   const std::string name = temporary_name(path);
   if (finished->crash.empty()) {
-    if (leave_page(run.loaded, run.seed, name + ".html", *finished))
+    if (leave_page(run.loaded, run.seed, name + ".html", *finished)) {
       finished->page = name + ".html";
+    }
   } else if (leave_trace(run.loaded, name + ".trace", *finished)) {  // It tells where the run ends.
     std::remove(finished->failure_file.c_str());
   }

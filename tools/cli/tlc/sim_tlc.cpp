@@ -46,8 +46,9 @@ Exit run(const TlcArguments& arguments) {
   }
   const auto jar = read_file(arguments.jar);
   if (!jar) return refuse(jar.error());
-  if (!jar->starts_with("PK"))
+  if (!jar->starts_with("PK")) {
     return refuse(fmt::format("{}: it is not a jar file", arguments.jar));
+  }
 
   const auto printed = run_tlc(*lines, {.raft = *raft, .jar = arguments.jar});
   if (!printed) return printed.error();
