@@ -12,7 +12,7 @@ import { launch } from './browser.mjs';
 const LESSON = 'election-partition.html';
 const IMAGES = new URL('../../docs/images/', import.meta.url);
 const SIZE = { width: 900, height: 620 };
-const FRAMES_A_CAPTION = 14;
+const FRAMES_A_CAPTION = 12;
 const [FRAME, READING] = [90, 2200]; // milliseconds
 const BYTES_MAX = 500_000; // Both together stay under 1 MB.
 const CLEAR = 255; // the colour of a pixel that stays as it was

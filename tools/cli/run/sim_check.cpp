@@ -114,7 +114,7 @@ std::string as_json(const sim::History& history, const sim::LinearVerdict& verdi
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 
-std::string as_text(const sim::History& history, const sim::LinearVerdict& verdict) {
+std::string report_text(const sim::History& history, const sim::LinearVerdict& verdict) {
   std::string out;
   if (!verdict.sentence.empty()) out += verdict.sentence + "\n";
   out += fmt::format("verdict={} operations={} keys={} steps={}", name_of(verdict.judgement),
@@ -175,7 +175,7 @@ Exit run_check(const CheckArguments& arguments) {
     if (!write_page(arguments.page, page)) return Exit::environment;
   }
   Output out;
-  out.line(arguments.json ? as_json(*history, verdict) : as_text(*history, verdict));
+  out.line(arguments.json ? as_json(*history, verdict) : report_text(*history, verdict));
   return out.finish(exit_of(verdict.judgement));
 }
 

@@ -62,7 +62,7 @@ std::optional<std::string> page_of(const RunOfPage& run, const std::string& path
   return std::move(*text);
 }
 
-bool write_page(const std::string& path, const std::string& page) {
+bool save_page(const std::string& path, const std::string& page) {
   const auto problem = write_file(path, page);
   if (problem) complain(problem->sentence);
   return !problem;
@@ -93,14 +93,14 @@ bool leave_explained_page(const std::string& path, const RunOfPage& run, const F
     if (!other) return no_page(path);
     page = with_second_run(std::move(*page), *other);
   }
-  return write_page(path, *page);
+  return save_page(path, *page);
 }
 
 bool leave_page_with(const std::string& path, const RunOfPage& run, const std::string& added) {
   Loaded told = run.loaded;
   told.scenario.story += "\n" + added;
   const auto page = page_of({.loaded = told, .seed = run.seed}, path);
-  return page ? write_page(path, *page) : no_page(path);
+  return page ? save_page(path, *page) : no_page(path);
 }
 
 }  // namespace snowflk::tools

@@ -36,7 +36,8 @@ struct ExplainArguments {
 
 constexpr std::string_view kStopped = "stopped: by a signal";
 
-std::string as_text(const Loaded& loaded, const Failure& failure, const Explanation& explanation) {
+std::string report_text(const Loaded& loaded, const Failure& failure,
+                        const Explanation& explanation) {
   std::string text = fmt::format("{} does not hold: {}\n\n", failure.property, failure.sentence);
   text += fmt::format("{:>4}  {:<16} {}\n", "step", "without it", "what it does");
   for (const auto& [at, without] : explanation.without) {
@@ -149,7 +150,7 @@ Exit explain_steps(const FailedRun& failed, const sim::search::Recording& record
     out.line(as_json(failed.loaded, failure, explanation));
     return out.finish(code);
   }
-  out.write(as_text(failed.loaded, failure, explanation));
+  out.write(report_text(failed.loaded, failure, explanation));
   if (effort.stopped()) {
     out.line(kStopped);
     return out.finish(code);

@@ -149,7 +149,7 @@ export function filesAt(run: Run, node: number, moment: Moment): FileState[] {
       damaged: states[row] === DAMAGED,
       entry: run.column('file_entry')[row],
     }))
-    .sort((one, other) => one.name.localeCompare(other.name));
+    .sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
 export interface Entry {

@@ -1,7 +1,14 @@
 // The logs of all nodes, entry under entry, and the files of each.
 import { colourOfTerm } from '../colours.ts';
-import { element } from '../dom.ts';
-import { entriesAt, filesAt, lastOpenLog, type Moment, type NodeState } from '../moment.ts';
+import { element, setText } from '../dom.ts';
+import {
+  entriesAt,
+  filesAt,
+  lastOpenLog,
+  type Entry,
+  type Moment,
+  type NodeState,
+} from '../moment.ts';
 import type { Marks } from '../notes.ts';
 import type { Run } from '../run.ts';
 import { fileChips } from './files.ts';
@@ -34,58 +41,110 @@ function isMarked(marks: Marks, log: NodeState, index: number, differs = false):
   );
 }
 
-/** One block for the part of `span` that only the snapshot has. */
-function snapshotBlock(log: NodeState, span: Span, marks: Marks): HTMLElement[] {
-  const last = Math.min(log.first - 1, span.last);
-  const cells = last - span.first + 1;
-  if (cells <= 0) return [];
-  const text = cells > 4 ? `snapshot up to ${log.snapshot}` : cells > 1 ? 'snapshot' : 'S';
-  const block = element('span', { class: 'compacted', style: `grid-column:span ${cells}` }, text);
-  for (let index = span.first; index <= last; ++index) {
-    if (isMarked(marks, log, index)) block.classList.add('marked');
-  }
-  block.classList.toggle('commit', log.commit === last);
-  return [block];
-}
-
 /** What the rows of all nodes share. */
 interface Table {
   run: Run;
-  event: number;
+  moment: Moment;
   span: Span;
   marks: Marks;
-  leader: NodeState | undefined;
+  /** The leader's entries in `span`. */
+  leaders: (Entry | undefined)[];
 }
 
-function cellsOf({ run, event, span, marks, leader }: Table, log: NodeState): HTMLElement[] {
-  if (log.last > 0 && log.last < span.first) {
-    const text = `◂ its log ends at ${log.last}`;
-    return [element('span', { class: 'behind' }, text)];
+function entriesIn(run: Run, moment: Moment, span: Span, log: NodeState) {
+  return entriesAt(run, log.node, moment.event, span.first, Math.min(span.last, log.last));
+}
+
+function setClasses(place: HTMLElement, ...names: (string | false)[]): void {
+  const all = names.filter(Boolean).join(' ');
+  if (place.className !== all) place.className = all;
+}
+
+/** Its elements last, because new ones would take longer to lay out than a frame has. */
+class Row {
+  private readonly name: HTMLElement;
+  /** Stands for the entries that only the snapshot has, or for a log that ends before the span. */
+  private readonly block = element('span');
+  private readonly cells: HTMLElement[];
+  private readonly files = element('div', { class: 'files' });
+  private readonly entriesShown: string[] = [];
+  private filesShown = '';
+  readonly place: HTMLElement;
+
+  constructor(node: number, cells: number) {
+    this.name = element('b', {}, `n${node}`);
+    this.cells = Array.from({ length: cells }, () =>
+      element('span', {}, element('b'), element('small')),
+    );
+    const log = element('div', { class: 'cells' }, this.block, ...this.cells);
+    this.place = element(
+      'div',
+      { class: 'log-row', 'data-node': `${node}` },
+      this.name,
+      log,
+      this.files,
+    );
   }
-  const first = Math.max(span.first, log.first);
-  const entriesOf = ({ node, last }: NodeState) =>
-    entriesAt(run, node, event, first, Math.min(span.last, last));
-  const [entries, leaders] = [entriesOf(log), leader ? entriesOf(leader) : []];
-  const cells = snapshotBlock(log, span, marks);
-  for (let index = first; index <= span.last; ++index) {
-    const cell = element('span', { class: 'entry', 'data-index': `${index}` });
-    const { term, command = '' } = entries[index - first] ?? {};
-    if (term) {
-      cell.append(element('b', {}, `${term}`), element('small', {}, command));
-      cell.title = command;
-      cell.style.setProperty('--term', colourOfTerm(term));
-      cell.classList.add(index <= log.commit ? 'committed' : 'open');
-      cell.classList.toggle('commit', index === log.commit);
-    }
-    const differs = (leaders[index - first]?.term ?? term) !== term;
-    cell.classList.toggle('marked', isMarked(marks, log, index, differs));
-    cells.push(cell);
+
+  show(table: Table, state: NodeState, log: NodeState): void {
+    const { run, moment, span, marks, leaders } = table;
+    const { node, standing } = state;
+    this.place.toggleAttribute('hidden', run.rowStart[node] === run.rowStart[node + 1]);
+    setClasses(this.name, marks.nodes.has(node) && 'marked', standing === 'down' && 'down');
+    const files = filesAt(run, node, moment);
+    const covered = this.showBlock(table, log);
+    const entries = entriesIn(run, moment, span, log);
+    this.cells.forEach((cell, at) => {
+      const index = span.first + at;
+      const { term = 0, command = '' } = (at >= covered && entries[at]) || {};
+      const differs = (leaders[at]?.term ?? term) !== term;
+      cell.toggleAttribute('hidden', at < covered);
+      cell.setAttribute('data-index', `${index}`);
+      if (this.entriesShown[at] !== `${term} ${command}`) {
+        this.entriesShown[at] = `${term} ${command}`;
+        cell.title = command;
+        cell.style.setProperty('--term', colourOfTerm(term));
+        setText(cell.firstChild as HTMLElement, term === 0 ? '' : `${term}`);
+        setText(cell.lastChild as HTMLElement, command);
+      }
+      setClasses(
+        cell,
+        'entry',
+        term !== 0 && (index <= log.commit ? 'committed' : 'open'),
+        term !== 0 && index === log.commit && 'commit',
+        files.some((file) => file.entry === index) && 'damaged',
+        at >= covered && isMarked(marks, log, index, differs) && 'marked',
+      );
+    });
+    const shown = JSON.stringify([files, state.work, state.snapshot, standing]);
+    if (shown !== this.filesShown) this.files.replaceChildren(...fileChips(files, state));
+    this.filesShown = shown;
   }
-  return cells;
+
+  /** Returns how many cells the block covers. */
+  private showBlock({ span, marks }: Table, log: NodeState): number {
+    const isBehind = log.last > 0 && log.last < span.first;
+    const last = isBehind ? span.last : Math.min(log.first - 1, span.last);
+    const cells = Math.max(0, last - span.first + 1);
+    const name = cells > 4 ? `snapshot up to ${log.snapshot}` : cells > 1 ? 'snapshot' : 'S';
+    const indexes = Array.from({ length: cells }, (_, at) => span.first + at);
+    this.block.toggleAttribute('hidden', cells === 0);
+    this.block.style.gridColumn = `span ${Math.max(1, cells)}`;
+    setText(this.block, isBehind ? `◂ its log ends at ${log.last}` : name);
+    setClasses(
+      this.block,
+      isBehind ? 'behind' : 'compacted',
+      log.commit === last && 'commit',
+      indexes.some((index) => isMarked(marks, log, index)) && 'marked',
+    );
+    return cells;
+  }
 }
 
 export class Logs {
   private cells = 8;
+  private indexes: HTMLElement[] = [];
+  private rows: Row[] = [];
 
   constructor(private readonly place: HTMLElement) {}
 
@@ -103,6 +162,17 @@ export class Logs {
     place.classList.toggle('commands', asked && nodes <= 5 && room / this.cells > font * 5);
     place.style.setProperty('--cells', `${this.cells}`);
     place.style.setProperty('--rows', `${Math.max(4, nodes)}`);
+    if (this.rows.length === nodes && this.indexes.length === this.cells) return;
+    this.indexes = Array.from({ length: this.cells }, () => element('span'));
+    this.rows = Array.from({ length: nodes }, (_, at) => new Row(at + 1, this.cells));
+    const head = element(
+      'div',
+      { class: 'log-row indexes' },
+      element('span', {}, 'entry'),
+      element('div', { class: 'cells' }, ...this.indexes),
+      element('span', { class: 'files' }, 'files'),
+    );
+    place.replaceChildren(head, ...this.rows.map((row) => row.place));
   }
 
   show(run: Run, moment: Moment, states: NodeState[], marks: Marks): void {
@@ -111,36 +181,14 @@ export class Logs {
     const [leader] = states
       .filter((state) => state.standing === 'leader')
       .sort((a, b) => b.term - a.term);
+    const leaders = leader ? entriesIn(run, moment, span, leader) : [];
     // Long numbers need the room of two cells.
     const every = span.last > 9999 ? 2 : 1;
-    const indexes = Array.from({ length: this.cells }, (_, at) =>
-      element('span', {}, (span.first + at) % every === 0 ? `${span.first + at}` : ''),
-    );
-    const rows = states.map((state, at) => {
-      const { node, standing } = state;
-      const cells = cellsOf({ run, event: moment.event, span, marks, leader }, logs[at]);
-      const files = filesAt(run, node, moment);
-      for (const cell of cells) {
-        const isDamaged = files.some((file) => `${file.entry}` === cell.dataset.index);
-        cell.classList.toggle('damaged', isDamaged);
-      }
-      const row = element(
-        'div',
-        { class: 'log-row', 'data-node': `${node}`, 'data-role': standing },
-        element('b', { class: marks.nodes.has(node) ? 'marked' : '' }, `n${node}`),
-        element('div', { class: 'cells' }, ...cells),
-        element('div', { class: 'files' }, ...fileChips(files, state)),
-      );
-      row.hidden = run.rowStart[node] === run.rowStart[node + 1];
-      return row;
-    });
-    const head = element(
-      'div',
-      { class: 'log-row indexes' },
-      element('span', {}, 'entry'),
-      element('div', { class: 'cells' }, ...indexes),
-      element('span', { class: 'files' }, 'files'),
-    );
-    this.place.replaceChildren(head, ...rows);
+    for (const [at, place] of this.indexes.entries()) {
+      setText(place, (span.first + at) % every === 0 ? `${span.first + at}` : '');
+    }
+    for (const [at, row] of this.rows.entries()) {
+      row.show({ run, moment, span, marks, leaders }, states[at], logs[at]);
+    }
   }
 }

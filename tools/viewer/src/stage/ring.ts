@@ -13,14 +13,14 @@ class Figure {
   private readonly term = element('span', { class: 'term' });
   private readonly vote = element('span', { class: 'vote' });
   readonly slot = element('span', { class: 'slot' });
+  readonly timer = element('div', { class: 'timer' });
   readonly body: HTMLElement;
   readonly place: HTMLElement;
 
   constructor(readonly node: number) {
     const name = element('b', {}, `n${node}`);
     this.body = element('div', { class: 'body' }, name, this.role, this.term, this.vote);
-    const timer = element('div', { class: 'timer' });
-    this.place = element('div', { class: 'node', 'data-node': `${node}` }, timer, this.body);
+    this.place = element('div', { class: 'node', 'data-node': `${node}` }, this.timer, this.body);
     this.place.append(this.slot);
   }
 
@@ -105,8 +105,8 @@ export class Ring {
   move(flights: Flight[], timers: number[]): void {
     const { places, size, client } = this.layout;
     const taken = this.client.hidden ? [] : [client];
-    for (const { node, place, slot } of this.figures.slice(0, this.nodes)) {
-      place.style.setProperty('--left', timers[node - 1].toFixed(3));
+    for (const { node, timer, slot } of this.figures.slice(0, this.nodes)) {
+      timer.style.setProperty('--left', timers[node - 1].toFixed(3));
       if (!slot.hasChildNodes()) continue;
       const { x, y } = places[node];
       taken.push({ x, y: y + size * 0.46, width: size, height: size * 0.22 });

@@ -20,6 +20,7 @@ export class Wires {
   private readonly links = shape('g', {});
   private readonly messages = shape('g', {});
   private readonly ruler = contextOf(document.createElement('canvas'));
+  private linksShown = '';
   private crosses: Box[] = [];
 
   constructor() {
@@ -28,6 +29,10 @@ export class Wires {
 
   /** A cut in one direction has an arrow that ends at the cross. */
   drawLinks({ places, size }: Layout, states: NodeState[]): void {
+    const cutsNow = states.map(({ standing, cutOffFrom }) => standing !== 'absent' && cutOffFrom);
+    const shown = JSON.stringify([places, cutsNow]);
+    if (shown === this.linksShown) return;
+    this.linksShown = shown;
     const shapes: SVGElement[] = [];
     const cuts: SVGElement[] = [];
     this.crosses = [];
