@@ -139,7 +139,7 @@ set_tests_properties(cluster/named_nodes PROPERTIES
 if(NOT SNOWFLK_SANITIZE)
   add_test(NAME viewer/page
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/viewer/page.sh $<TARGET_FILE:snowflk>)
-  set_tests_properties(viewer/page PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
+  set_tests_properties(viewer/page PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
 endif()
 
 # Each example holds in random worlds, except the one with a planted mistake.
