@@ -17,4 +17,8 @@ built=$(mktemp)
 trap 'rm -f "$built"' EXIT
 node build.mjs "$built"
 cmp "$built" page.html || { echo "page.html is not up to date: run npm run build"; exit 1; }
+# This build of Chromium has no windows and menus, and needs less than half the processor time.
+if [ -z "${CHROMIUM:-}" ] && shell=$(command -v chromium-headless-shell); then
+  export CHROMIUM=$shell
+fi
 SNOWFLK=$program node --test test/*.test.mjs
