@@ -6,7 +6,6 @@
 
 #include <atomic>
 #include <new>
-#include <thread>
 #include <vector>
 
 #include "core/base/assert.hpp"
@@ -51,7 +50,9 @@ TEST_CASE("A step that never ends ends only its own run") {
                          .it_value = {.tv_sec = 0, .tv_usec = 20'000}};
     ::setitimer(ITIMER_PROF, &soon, nullptr);
     step_marks() = seed;  // odd: within a step
-    while (step_marks() % 2 == 1) std::this_thread::yield();
+    // The timer counts processor time, so this loop does not yield.
+    while (step_marks() % 2 == 1) {
+    }
     return std::string{"done"};
   });
   REQUIRE(results.size() == 2);
