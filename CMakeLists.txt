@@ -25,8 +25,12 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86
 endif()
 
 if(SNOWFLK_SANITIZE)
-  add_compile_options(-fsanitize=${SNOWFLK_SANITIZE} -fno-sanitize-recover=all
-                      -fno-omit-frame-pointer -g1)
+  set(sanitizer_options
+    -fsanitize=${SNOWFLK_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer -g1)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    list(APPEND sanitizer_options -Wno-maybe-uninitialized)
+  endif()
+  add_compile_options(${sanitizer_options})
   add_link_options(-fsanitize=${SNOWFLK_SANITIZE})
   add_compile_definitions(_GLIBCXX_ASSERTIONS)
   # -O1 compiles these builds in three quarters of the time. The fuzzer runs for longer than it
@@ -57,9 +61,6 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT SNOWFLK_SANITIZE
    AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
   target_compile_options(snowflk_core_warnings INTERFACE -Wnull-dereference)
 endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND SNOWFLK_SANITIZE)
-  target_compile_options(snowflk_warnings INTERFACE -Wno-maybe-uninitialized)
-endif()
 
 if(SNOWFLK_TESTS)
   enable_testing()
@@ -77,6 +78,10 @@ include(cmake/join.cmake)
 include(cmake/cold.cmake)
 foreach(part IN LISTS parts)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
-    add_subdirectory(${part})
+    set(on_demand)
+    if(SNOWFLK_SANITIZE AND part MATCHES "^tools/")  # No test runs these programs there.
+      set(on_demand EXCLUDE_FROM_ALL)
+    endif()
+    add_subdirectory(${part} ${on_demand})
   endif()
 endforeach()

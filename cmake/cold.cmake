@@ -1,5 +1,4 @@
 # Cold code runs for less time than it would take to optimise it: tests, tools, reports.
-include_guard(GLOBAL)
 
 set(SNOWFLK_COLD_OPTIONS $<$<CONFIG:Release>:-O1>)
 if(SNOWFLK_SANITIZE AND NOT SNOWFLK_FUZZ)

@@ -1,6 +1,6 @@
 # Precompiled headers: what most files of a target include is read once, not once for each file.
 #
-# They may hide that a file lacks an include, so the presets core-only and clang build without them.
+# They may hide that a file lacks an include, so the preset clang builds without them.
 include_guard(GLOBAL)
 
 # Standard headers that are slow to read and included nearly everywhere.

@@ -4,9 +4,15 @@ snowflk_need_fmt()
 snowflk_need_json()
 file(GLOB_RECURSE sim_sources CONFIGURE_DEPENDS *.cpp)
 
-# The thread sanitizer is for the server. The simulator has one thread, and compiles faster without.
+# The thread sanitizer is for the server, and the simulator has one thread. So it gets exactly the
+# options of the preset release, and ccache has its objects from that build.
 if(SNOWFLK_SANITIZE STREQUAL "thread")
-  add_compile_options(-O0 -fno-sanitize=thread)
+  get_directory_property(options COMPILE_OPTIONS)
+  list(REMOVE_ITEM options ${sanitizer_options})
+  set_directory_properties(PROPERTIES COMPILE_OPTIONS "${options}" COMPILE_DEFINITIONS "")
+  set(CMAKE_CXX_FLAGS_RELEASE "-O2")
+  set(SNOWFLK_SANITIZE "")
+  include(${PROJECT_SOURCE_DIR}/cmake/cold.cmake)
 endif()
 
 # Reports are cold code. With sanitizers, which run few seeds, so are scenarios and searches.

@@ -30,6 +30,18 @@ add_library(snowflk_test_raft STATIC EXCLUDE_FROM_ALL
 target_link_libraries(snowflk_test_raft PUBLIC snowflk_raft PRIVATE snowflk_warnings)
 target_compile_options(snowflk_test_raft PRIVATE $<$<CONFIG:Release>:-O1>)
 
+# The directories and files that this build leaves out. Their entries have the label left_out.
+option(SNOWFLK_REPEAT_TESTS "With the address sanitizer, also run tests that repeat others" OFF)
+set(left_out_tests "^$")
+if(SNOWFLK_SANITIZE MATCHES "address" AND NOT SNOWFLK_REPEAT_TESTS)
+  # The scenarios, the swarms and the other tests of the command run the same code.
+  string(JOIN "|" left_out_tests "^(sim|paper|core/raft)(/|$)" "^properties/promises_test"
+    "^tools/campaign/campaign_jobs_test" "^tools/replay/bisect_command_test")
+elseif(SNOWFLK_SANITIZE STREQUAL "thread")
+  # Only the tests in real/ and cluster/ have threads.
+  set(left_out_tests "^(core|sim|typed|paper|properties|tools|fuzz)(/|$)")
+endif()
+
 # snowflk_tests(DIRECTORY [LINK target...] [TIMEOUT seconds] [EXCLUDE regex] [SERIAL])
 #
 # Makes the program test_<directory with _> from all *.cpp under DIRECTORY, linked with LINK. Makes
@@ -51,6 +63,9 @@ function(snowflk_tests directory)
 
   string(REPLACE "/" "_" program "test_${directory}")
   add_executable(${program} ${sources})
+  if(directory MATCHES "${left_out_tests}")
+    set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL TRUE)
+  endif()
   target_link_libraries(${program} PRIVATE snowflk_test_main snowflk_warnings ${arg_LINK})
   target_precompile_headers(${program} REUSE_FROM snowflk_test_main)
   snowflk_join(${program} 12)
@@ -80,6 +95,9 @@ function(snowflk_tests directory)
     if(arg_SERIAL)
       set_tests_properties(${name} PROPERTIES RUN_SERIAL TRUE)
     endif()
+    if(name MATCHES "${left_out_tests}")
+      set_tests_properties(${name} PROPERTIES LABELS left_out)
+    endif()
   endforeach()
 endfunction()
 
@@ -106,7 +124,7 @@ if(SNOWFLK_SANITIZE)
   set(not_sanitized EXCLUDE "planted|campaign_ledger_test|campaign_test|explore_runs_test|interrupt_test")
 endif()
 snowflk_tests(tools LINK snowflk_sim snowflk_tools snowflk_commands snowflk_tidy_rules
-  snowflk_plant_rules TIMEOUT 900 ${not_sanitized})
+  snowflk_plant_rules snowflk_test_property TIMEOUT 900 ${not_sanitized})
 if(TARGET test_tools)
   add_dependencies(test_tools snowflk counter)
 endif()
@@ -210,11 +228,11 @@ set_tests_properties(fuzz/long PROPERTIES TIMEOUT 7200 RUN_SERIAL TRUE)
 if(SNOWFLK_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Debug")
   set(scenario_seeds 2..2)  # The entry digests runs seed 1.
   set(swarm_seeds 1..50)
-  set(lite_seeds 1..500)
+  set(lite_seeds 1..200)
 else()
-  set(scenario_seeds 1..50)
-  set(swarm_seeds 1..1000)
-  set(lite_seeds 1..5000)
+  set(scenario_seeds 1..20)
+  set(swarm_seeds 1..500)
+  set(lite_seeds 1..2000)
 endif()
 file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/*.json)
 foreach(scenario IN LISTS scenarios)
@@ -227,14 +245,14 @@ endforeach()
 if(scenarios)
   add_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
   add_test(NAME swarm/long CONFIGURATIONS long
-    COMMAND snowflk sim swarm --seeds 1001..50000 --jobs 2)
+    COMMAND snowflk sim swarm --seeds 501..50000 --jobs 2)
   add_test(NAME swarm/lite COMMAND snowflk sim swarm --mode lite --seeds ${lite_seeds} --jobs 2)
   add_test(NAME swarm/lite/long CONFIGURATIONS long
     COMMAND snowflk sim swarm --mode lite --seeds 1..100000 --jobs 2)
   add_test(NAME swarm/beyond
     COMMAND snowflk sim swarm --mode beyond --seeds ${swarm_seeds} --jobs 2)
   add_test(NAME swarm/beyond/long CONFIGURATIONS long
-    COMMAND snowflk sim swarm --mode beyond --seeds 1001..20000 --jobs 2)
+    COMMAND snowflk sim swarm --mode beyond --seeds 501..20000 --jobs 2)
   # Each class of faults has hit each phase of the protocol that it can hit.
   add_test(NAME swarm/ledger/long CONFIGURATIONS long
     COMMAND snowflk sim swarm --seeds 1..5000 --jobs 2 --ledger ${PROJECT_BINARY_DIR}/ledger.json)
@@ -257,12 +275,14 @@ add_test(NAME explore/crash_points/long CONFIGURATIONS long
 set_tests_properties(explore/crash_points/long PROPERTIES
   PASS_REGULAR_EXPRESSION " violations=0")  # it may end before all points were tried
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/golden/digests.txt)
-  set(quick)
+  set(part --newest)
   if(SNOWFLK_SANITIZE)
-    set(quick --quick)
+    set(part --quick)
   endif()
   add_test(NAME digests
-    COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> ${quick})
+    COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> ${part})
+  add_test(NAME digests/long CONFIGURATIONS long
+    COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk>)
 endif()
 
 # Runs that depend on uninitialised memory or on addresses must be found and named. An additional

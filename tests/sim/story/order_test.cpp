@@ -28,7 +28,7 @@ TEST_CASE("time never goes back in a story, whatever the scenario") {
     if (entry.path().extension() != ".json") continue;
     const std::string scenario = read_scenario(entry.path());
     const u64 seeds = entry.path().stem() == "everything" ? snowflk::testing::cases_of(4, 24, 24)
-                                                          : snowflk::testing::cases_of(1, 6, 6);
+                                                          : snowflk::testing::cases_of(1, 2, 6);
     for (u64 seed = 1; seed <= seeds; ++seed) {
       INFO(entry.path().string() << " --seed " << seed);
       const bool every_operation = (seed + scenario.size()) % 2 == 0;

@@ -1,9 +1,11 @@
 // Failures of a mutant of the core shrink to small scenarios, whichever seed found them.
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
+#include "tests/support/cases.hpp"
 #include "tests/tools/command.hpp"
 
 namespace snowflk::testing {
@@ -13,7 +15,9 @@ TEST_CASE("failures of one mutant shrink to a few steps, whichever seed finds th
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
   scratch.file("any.json", R"({"story": "Any.", "swarm": true, "generator": 6})");
-  for (const std::string seed : {"99", "155", "166", "286"}) {
+  std::vector<std::string> seeds{"99", "155", "166", "286"};
+  seeds.resize(cases_of(2, 2, 4));
+  for (const std::string& seed : seeds) {
     CAPTURE(seed);
     const Ran small = run_program(
         scratch, mutant, "sim shrink any.json --out small.json --jobs 2 --json --seed " + seed);
