@@ -138,7 +138,11 @@ std::optional<CommandFault> CommandView::read_records(const OpSpec& spec) {
   if (!key_count_fits(spec, key_count_)) return CommandFault::shape;
 
   Records records(payload_.subspan(kCommandHeaderBytes));
-  if (const auto fault = records.take_keys(key_count_, spec.has(kBringsValues))) return fault;
+  const i64 deletions = op_ == Op::del_mset ? operand_ : 0;
+  if (deletions < 0 || deletions > key_count_) return CommandFault::shape;
+  if (const auto fault = records.take_keys(static_cast<u32>(deletions), false)) return fault;
+  const u32 others = key_count_ - static_cast<u32>(deletions);
+  if (const auto fault = records.take_keys(others, spec.has(kBringsValues))) return fault;
   if (compares) {
     if (const auto expected = records.take_value(); !expected) return expected.error();
   }

@@ -41,6 +41,13 @@ std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
 std::expected<Op, CommandError> encode_command(std::span<const std::string_view> args,
                                                std::vector<std::byte>& out);
 
+/// Encodes a command that deletes the keys `deleted` and then sets those of `pairs`: a key, its
+/// value, a key ... No client can call it by a name. REQUIRES: there is a key, the size of `out` is
+/// a multiple of 8.
+std::expected<Op, CommandError> encode_del_mset(std::span<const Bytes> deleted,
+                                                std::span<const Bytes> pairs,
+                                                std::vector<std::byte>& out);
+
 /// Why bytes are no command.
 enum class CommandFault : u8 {
   too_short,

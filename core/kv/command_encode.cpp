@@ -125,6 +125,20 @@ std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
   return encode(draft, out);
 }
 
+std::expected<Op, CommandError> encode_del_mset(std::span<const Bytes> deleted,
+                                                std::span<const Bytes> pairs,
+                                                std::vector<std::byte>& out) {
+  SNOWFLK_ASSERT(out.size() % bitcask::kRecordAlign == 0);
+  SNOWFLK_ASSERT(pairs.size() % 2 == 0 && deleted.size() + pairs.size() > 0);
+  // A full disk still takes a del, and an mset is faster.
+  if (pairs.empty()) return encode({.op = Op::del, .keys = deleted}, out);
+  if (deleted.empty()) return encode({.op = Op::mset, .keys = pairs}, out);
+  std::vector<Bytes> words;
+  for (const Bytes key : deleted) words.insert(words.end(), {key, Bytes{}});
+  words.insert(words.end(), pairs.begin(), pairs.end());
+  return encode({.op = Op::del_mset, .keys = words, .operands = {std::ssize(deleted)}}, out);
+}
+
 std::expected<Op, CommandError> encode_command(std::span<const std::string_view> args,
                                                std::vector<std::byte>& out) {
   std::vector<Bytes> words;

@@ -31,6 +31,7 @@ enum class Op : u8 {
   replace_member = 14,
   give_up = 15,
   msetnx = 16,
+  del_mset = 17,
 };
 
 /// How many keys a command has.
@@ -82,6 +83,7 @@ inline constexpr std::array kOps = std::to_array<OpSpec>({
     {Op::replace_member, "replace_member", Keys::none, kChanges, 2, 0, 4},
     {Op::give_up, "give_up", Keys::none, kChanges, kOperandsMax, 0, 4},
     {Op::msetnx, "msetnx", Keys::many, kChanges | kBringsValues, 0, 0, 4},
+    {Op::del_mset, "del_mset", Keys::many, kChanges | kBringsValues, 1, 0, 5},
 });
 
 /// The row of `op`. Null if there is none: bytes from outside may hold any number.

@@ -173,6 +173,18 @@ void run_op<Op::del>(Change& change) {
   change.reply.integer(deleted);
 }
 
+/// The operand says how many of the keys are deleted. They come first, and the others are set.
+template <>
+void run_op<Op::del_mset>(Change& change) {
+  i64 deletions = change.command.operand();
+  change.command.for_each_key([&](const CommandRecord& record) {
+    if (deletions == 0) return change.put(record);
+    change.erase(record.key);
+    deletions -= 1;
+  });
+  change.reply.ok();
+}
+
 template <>
 void run_op<Op::getdel>(Change& change) {
   const Bytes key = change.command.first().key;
