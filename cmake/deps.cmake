@@ -3,8 +3,9 @@
 #
 # Each folder calls snowflk_need_<name>() for what it uses; a second call does nothing.
 include_guard(GLOBAL)
-# A target that one folder has found can be linked in all folders.
-set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)
+# A target that one folder has found can be linked in all folders. Inside another project, its name
+# stays free for that project.
+set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ${PROJECT_IS_TOP_LEVEL})
 
 # Makes snowflk::dep::<name> from the given targets. Their headers become system headers, so that
 # our warnings do not apply to them.
@@ -20,8 +21,24 @@ function(snowflk_dep name)
   add_library(snowflk::dep::${name} ALIAS snowflk_dep_${name})
 endfunction()
 
-function(snowflk_missing name debian_package)
-  message(FATAL_ERROR "${name} is missing: install it (on Debian: ${debian_package})")
+# Ends the configuration. Within snowflk_find_missing(), it only ends the calling function.
+macro(snowflk_missing name debian_package)
+  if(NOT DEFINED snowflk_missing_so_far)
+    message(FATAL_ERROR "${name} is missing: install it (on Debian: ${debian_package})")
+  endif()
+  list(APPEND snowflk_missing_so_far "${name} (on Debian: ${debian_package})")
+  set(snowflk_missing_so_far "${snowflk_missing_so_far}" PARENT_SCOPE)
+  return()
+endmacro()
+
+# Names the libraries that snowflk::snowflk needs and the machine lacks, or leaves `result` empty.
+function(snowflk_find_missing result)
+  set(snowflk_missing_so_far "")
+  foreach(name cli11 fmt json spdlog yaml zlib)
+    cmake_language(CALL snowflk_need_${name})
+  endforeach()
+  list(JOIN snowflk_missing_so_far ", " text)
+  set(${result} "${text}" PARENT_SCOPE)
 endfunction()
 
 function(snowflk_need_catch)

@@ -24,7 +24,15 @@ target_compile_options(snowflk_raft_objects PRIVATE -fno-exceptions ${without_ty
 snowflk_precompile(snowflk_raft_objects)
 add_library(snowflk_raft STATIC $<TARGET_OBJECTS:snowflk_raft_objects>)
 target_link_libraries(snowflk_raft PUBLIC snowflk_core_options)
-add_library(snowflk::raft ALIAS snowflk_raft)
+
+# What users link. The tree's root comes last, and serves those who include core/ by its paths.
+snowflk_copy_with_includes(raft.hpp ${PROJECT_BINARY_DIR}/include)
+add_library(snowflk_raft_public INTERFACE)
+target_include_directories(snowflk_raft_public SYSTEM INTERFACE
+  ${PROJECT_BINARY_DIR}/include ${PROJECT_SOURCE_DIR})
+target_compile_features(snowflk_raft_public INTERFACE cxx_std_20)
+target_link_libraries(snowflk_raft_public INTERFACE $<LINK_ONLY:snowflk_raft>)
+add_library(snowflk::raft ALIAS snowflk_raft_public)
 
 add_library(snowflk_core STATIC $<TARGET_OBJECTS:snowflk_raft_objects> ${store_sources})
 target_link_libraries(snowflk_core PUBLIC snowflk_core_options PRIVATE snowflk_core_warnings)
@@ -34,7 +42,7 @@ add_library(snowflk::core ALIAS snowflk_core)
 
 snowflk_join(snowflk_core 16)
 # Other builds compile each file of Raft alone: the tests link a planted fault in place of one.
-if(SNOWFLK_SANITIZE)
+if(SNOWFLK_SANITIZE OR NOT SNOWFLK_TESTS)
   snowflk_join(snowflk_raft_objects 8)
 endif()
 

@@ -1,4 +1,6 @@
-# Programs that replicate types of their own: one for each source.
+# Programs that use the libraries: one for each source.
+set(library_of_bare_raft snowflk::raft)
+set(library_of_notes snowflk::bitcask)
 if(SNOWFLK_SANITIZE)
   add_compile_options(${SNOWFLK_COLD_OPTIONS})
 endif()
@@ -6,6 +8,9 @@ file(GLOB examples CONFIGURE_DEPENDS *.cpp)
 foreach(source IN LISTS examples)
   get_filename_component(name ${source} NAME_WE)
   add_executable(${name} ${source})
-  target_link_libraries(${name} PRIVATE snowflk::snowflk snowflk_warnings)
+  if(NOT DEFINED library_of_${name})
+    set(library_of_${name} snowflk::snowflk)
+  endif()
+  target_link_libraries(${name} PRIVATE ${library_of_${name}} snowflk_warnings)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 endforeach()

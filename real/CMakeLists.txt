@@ -11,12 +11,15 @@ endif()
 # These belong to snowflk_local_cluster: a server does not need them.
 file(GLOB cluster_sources CONFIGURE_DEPENDS client/*.cpp os/process.cpp)
 file(GLOB_RECURSE real_sources CONFIGURE_DEPENDS *.cpp)
+get_target_property(embedded_sources snowflk_embedded SOURCES)  # embedded/CMakeLists.txt
+list(REMOVE_ITEM real_sources ${embedded_sources})
 list(REMOVE_ITEM real_sources ${cluster_sources})
 add_library(snowflk_real STATIC ${real_sources})
 target_link_libraries(snowflk_real
   PUBLIC snowflk_core
   PRIVATE snowflk_warnings snowflk::dep::spdlog snowflk::dep::yaml Threads::Threads)
 target_compile_definitions(snowflk_real PRIVATE SNOWFLK_VERSION="${PROJECT_VERSION}")
+target_link_libraries(snowflk_real PRIVATE snowflk_embedded)
 snowflk_distrust_string_warnings(snowflk_real)
 snowflk_join(snowflk_real 20)
 snowflk_precompile(snowflk_real <fmt/format.h> <core/node/api/boundary.hpp>)

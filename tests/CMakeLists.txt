@@ -174,6 +174,19 @@ add_test(NAME examples/gallery
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/gallery.sh $<TARGET_FILE:counter>)
 add_test(NAME examples/notes
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/notes.sh $<TARGET_FILE:notes>)
+add_test(NAME examples/bare_raft COMMAND bare_raft)
+# Projects of users, outside the tree.
+if(NOT SNOWFLK_SANITIZE)
+  set(scripts ${CMAKE_CURRENT_SOURCE_DIR}/examples)
+  add_test(NAME examples/installed_parts COMMAND ${scripts}/installed_parts.sh ${PROJECT_BINARY_DIR})
+  add_test(NAME examples/old_compiler COMMAND ${scripts}/old_compiler.sh)
+  add_test(NAME examples/fetch_content COMMAND ${scripts}/fetch_content.sh)
+  add_test(NAME examples/fetch_content/long CONFIGURATIONS long
+    COMMAND ${scripts}/fetch_content.sh --all)
+  set_tests_properties(examples/installed_parts examples/fetch_content PROPERTIES TIMEOUT 600)
+  set_tests_properties(examples/old_compiler PROPERTIES SKIP_RETURN_CODE 77)
+  set_tests_properties(examples/fetch_content/long PROPERTIES TIMEOUT 3600 PROCESSORS 2)
+endif()
 add_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..6)
 set_tests_properties(examples/raffle PROPERTIES WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}
   PASS_REGULAR_EXPRESSION "rebuilt_state does not hold: entry")

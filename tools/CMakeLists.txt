@@ -96,7 +96,7 @@ snowflk_need_yaml()
 find_package(Threads REQUIRED)
 add_library(snowflk_program STATIC)
 foreach(target snowflk_raft_objects snowflk_core snowflk_image snowflk_sim snowflk_sim_cold
-    snowflk_real snowflk_local_cluster snowflk_tools snowflk_commands)
+    snowflk_embedded snowflk_real snowflk_local_cluster snowflk_tools snowflk_commands)
   target_sources(snowflk_program PRIVATE $<TARGET_OBJECTS:${target}>)
 endforeach()
 set_target_properties(snowflk_program PROPERTIES OUTPUT_NAME snowflk LINKER_LANGUAGE CXX)
@@ -109,17 +109,3 @@ add_library(snowflk::snowflk ALIAS snowflk_program)
 add_executable(snowflk cli/main.cpp)
 target_link_libraries(snowflk PRIVATE snowflk_program snowflk_core_options snowflk_warnings)
 set_target_properties(snowflk PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-
-# Installs the command, the library and the headers for programs with a type of their own.
-include(GNUInstallDirs)
-install(TARGETS snowflk snowflk_program)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/core/public/snowflk TYPE INCLUDE)
-file(RELATIVE_PATH include_from_lib /${CMAKE_INSTALL_LIBDIR} /${CMAKE_INSTALL_INCLUDEDIR})
-foreach(file snowflkConfig.cmake snowflkConfigVersion.cmake snowflk.pc)
-  configure_file(${PROJECT_SOURCE_DIR}/cmake/install/${file}.in install/${file} @ONLY)
-endforeach()
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/install/snowflkConfig.cmake
-              ${CMAKE_CURRENT_BINARY_DIR}/install/snowflkConfigVersion.cmake
-  DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/snowflk)
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/install/snowflk.pc
-  DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)

@@ -111,10 +111,10 @@ std::expected<void, Failure> check_type_is_readable(const std::string& path) {
   return read_if_there(path + "/" + kTypeFile, first);
 }
 
-bool take_lock(int fd, Duration timeout) {
+bool take_lock(int fd, Duration timeout, bool shared) {
   constexpr Duration kPause = milliseconds(20);
   for (const Instant end = monotonic_now() + timeout;;) {
-    if (::flock(fd, LOCK_EX | LOCK_NB) == 0) return true;
+    if (::flock(fd, (shared ? LOCK_SH : LOCK_EX) | LOCK_NB) == 0) return true;
     if (errno == EINTR) continue;
     if (errno != EWOULDBLOCK || monotonic_now() >= end) return false;
     std::this_thread::sleep_for(std::chrono::nanoseconds{kPause.value});
@@ -140,6 +140,16 @@ Result<Directory> Directory::open(const std::string& path, bool create, Duration
   return std::unexpected{locked.error()};
 }
 
+Result<Directory> Directory::open_to_read(const std::string& path) {
+  Directory directory{path};
+  directory.is_read_only_ = true;
+  const auto locked = directory.lock(Duration{0});
+  if (!locked) return std::unexpected{locked.error()};
+  return directory;
+}
+
+int Directory::open_flags() const { return (is_read_only_ ? O_RDONLY : O_RDWR) | O_CLOEXEC; }
+
 std::expected<void, Failure> Directory::lock(Duration timeout) {
   directory_ = Fd{::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!directory_.open()) return std::unexpected{system_failure("open the directory " + path_)};
@@ -152,12 +162,16 @@ std::expected<void, Failure> Directory::lock(Duration timeout) {
   const Failure in_use{"another server uses the directory " + path_};
   // Lock the directory itself too, because the file LOCK may have been removed. Some network file
   // systems cannot lock a directory, so other errors are ignored.
-  if (!take_lock(fd(), timeout) && errno == EWOULDBLOCK) return std::unexpected{in_use};
+  if (!take_lock(fd(), timeout, is_read_only_) && errno == EWOULDBLOCK)
+    return std::unexpected{in_use};
   const std::string lock = path_ + "/LOCK";
-  if (::faccessat(fd(), "LOCK", F_OK, 0) != 0) made_.push_back(lock);
-  lock_ = Fd{::openat(fd(), "LOCK", O_RDWR | O_CREAT | O_CLOEXEC, kFileMode)};
+  if (::faccessat(fd(), "LOCK", F_OK, 0) != 0) {
+    if (is_read_only_) return {};
+    made_.push_back(lock);
+  }
+  lock_ = Fd{::openat(fd(), "LOCK", open_flags() | (is_read_only_ ? 0 : O_CREAT), kFileMode)};
   if (!lock_.open()) return std::unexpected{system_failure("open " + lock)};
-  if (take_lock(lock_.get(), timeout)) return {};
+  if (take_lock(lock_.get(), timeout, is_read_only_)) return {};
   return std::unexpected{errno == EWOULDBLOCK ? in_use : system_failure("lock " + lock)};
 }
 
@@ -187,7 +201,7 @@ Result<BootFiles> Directory::boot_files() const {
   auto found = files();
   if (!found) return std::unexpected{found.error()};
   for (const bitcask::FoundFile& each : *found) {
-    const Fd file{::openat(fd(), bitcask::file_name(each.file).c_str(), O_RDWR | O_CLOEXEC)};
+    const Fd file{::openat(fd(), bitcask::file_name(each.file).c_str(), open_flags())};
     // What the disk cannot read is judged by the node, which may have a copy.
     if (file.open() || is_unreadable(errno)) continue;
     return std::unexpected{system_failure("open " + path_of(path_, each.file))};

@@ -21,7 +21,7 @@ struct BootFiles {
   std::string warning;         // the disk cannot read one of these, and the other one serves
 };
 
-/// A directory that no other process can use while the value lives.
+/// A directory that no other process can change while the value lives.
 class Directory {
  public:
   /// Opens `path` and locks it. `create`: makes a missing directory durably, with those above it,
@@ -31,12 +31,17 @@ class Directory {
   /// is missing, no directory, not permitted, or in use.
   static Result<Directory> open(const std::string& path, bool create,
                                 Duration timeout = Duration{0}, const std::string& journal = {});
+  /// Opens `path` without changing it. Other readers may have it open too, but no writer.
+  static Result<Directory> open_to_read(const std::string& path);
 
+  [[nodiscard]] bool is_read_only() const { return is_read_only_; }
+  /// The flags with which its files are opened.
+  [[nodiscard]] int open_flags() const;
   [[nodiscard]] int fd() const { return directory_.get(); }
   [[nodiscard]] const std::string& path() const { return path_; }
   /// All files of the log here, in the order of their kinds and numbers.
   [[nodiscard]] Result<std::vector<bitcask::FoundFile>> files() const;
-  /// Fails if the process may not read and write one of the files. So a start does not take such a
+  /// Fails if the process may not open one of the files. So a start does not take such a
   /// file for a lost one, and does not fail half way.
   [[nodiscard]] Result<BootFiles> boot_files() const;
   /// Whether both files of the metadata are gone. A node that has started never removes them.
@@ -52,6 +57,7 @@ class Directory {
   std::string path_;
   Fd directory_;
   Fd lock_;
+  bool is_read_only_ = false;
   std::vector<std::string> made_;  // paths, in the order in which they were made
 };
 
@@ -66,6 +72,6 @@ std::expected<void, Failure> check_type_is_readable(const std::string& path);
 
 /// Takes a lock that another process may hold until it has ended. False, with errno: EWOULDBLOCK if
 /// it still does after `timeout`.
-bool take_lock(int fd, Duration timeout);
+bool take_lock(int fd, Duration timeout, bool shared = false);
 
 }  // namespace snowflk::real

@@ -143,7 +143,7 @@ FileTable::OpenFile* FileTable::take(bitcask::FileId file, int flags) {
     if (open_.size() >= open_max_) close_one();
     const std::string name = bitcask::file_name(file);
     const auto try_to_open = [&] {
-      return ::openat(directory_.fd(), name.c_str(), O_RDWR | O_CLOEXEC | flags, kFileMode);
+      return ::openat(directory_.fd(), name.c_str(), directory_.open_flags() | flags, kFileMode);
     };
     int fd = try_to_open();
     for (; fd < 0; fd = try_to_open()) {

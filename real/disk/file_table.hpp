@@ -52,7 +52,7 @@ class FileTable {
   /// fails, because no start will find its bytes.
   std::optional<Failure> perform(const bitcask::DiskAction& action);
 
-  /// Opens `file` for reading and writing; null, with errno, if that fails.
+  /// Opens `file` as the directory allows; null, with errno, if that fails.
   std::shared_ptr<Fd> open(bitcask::FileId file);
   /// Closes the files that `action` renames or replaces. For a table that only reads.
   void forget(const bitcask::DiskAction& action);

@@ -1,5 +1,6 @@
 // The engine inside another program: gathers the caller's changes into commands for a node that is
 // its whole cluster.
+#include <algorithm>
 #include <array>
 #include <vector>
 
@@ -8,6 +9,7 @@
 #include "core/trace/text.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/embedded/inline_driver.hpp"
+#include "real/embedded/store_error.hpp"
 #include "real/os/clock.hpp"
 #include "snowflk/bitcask.hpp"
 
@@ -26,27 +28,49 @@ constexpr std::size_t kGatheredMax = 16384;
 constexpr u64 kUnderWayMax = 256;
 constexpr u64 kBytesUnderWayMax = kGatheredBytesMax / 2;
 
-node::Options options() {
+static_assert(Bitcask::Batch::kChangeBytes >= bitcask::kRecordHeaderBytes + bitcask::kRecordAlign);
+static_assert(Bitcask::Batch::kBytesMax + kv::kCommandHeaderBytes <= machine::kCommandBytesMax);
+
+node::Options node_options(const Bitcask::Options& wanted) {
+  if (wanted.segment_bytes < bitcask::kSegmentBytesMin ||
+      wanted.segment_bytes > bitcask::kSegmentBytesMax ||
+      wanted.segment_bytes % bitcask::kBlockBytes != 0) {
+    throw BitcaskError{"segment_bytes is " + std::to_string(wanted.segment_bytes) +
+                       ", but must be a multiple of 4096 from 64 KiB to 1 GiB"};
+  }
   node::Options options;
   options.type = &kv::key_value_type();
   options.cluster = kCluster;
   options.self = kSelf;
   options.voters = {kSelf};
-  options.bootstrap = true;
+  // A reader keeps in memory what its start writes, so it writes as little as it can.
+  options.bootstrap = options.compacts = options.reserves = !wanted.read_only;
+  options.segment_bytes = wanted.read_only ? bitcask::kSegmentBytesMin : wanted.segment_bytes;
+  options.batch_bytes_max = std::min(options.batch_bytes_max, options.segment_bytes / 4);
   options.value_cache_bytes = 8 * kGatheredBytesMax;               // Gets use the page cache.
   options.park_timeout = options.request_timeout = seconds(3600);  // The caller waits for the disk.
   return options;
 }
 
-real::InlineDriver opened(const std::string& path) {
-  auto directory = real::Directory::open(path, true);
-  if (!directory) throw BitcaskError{directory.error().text};
+real::InlineDriver opened(const std::string& path, const Bitcask::Options& wanted) {
+  const node::Options options = node_options(wanted);
+  auto directory =
+      wanted.read_only ? real::Directory::open_to_read(path) : real::Directory::open(path, true);
+  if (!directory) throw real::store_error(directory.error().text);
   const auto boot = directory->boot_files();
   if (!boot) throw BitcaskError{boot.error().text};
-  if (const auto ours = real::claim_type(*directory, {}); !ours) {
-    throw BitcaskError{ours.error().text};
+  if (!real::read_type(path).empty()) {
+    throw BitcaskError{"the directory " + path + " holds a replicated type, not keys and values"};
   }
-  return {options(), *std::move(directory), *boot};
+  if (wanted.read_only && boot->files.empty()) {
+    throw BitcaskError{"the directory " + path + " holds no store"};
+  }
+  return {options, *std::move(directory), *boot};
+}
+
+void check_sizes(std::string_view key, std::string_view value) {
+  if (key.size() > machine::kKeyBytesMax) throw BitcaskError{"the key is larger than 64 KiB"};
+  if (value.size() > machine::kValueBytesMax) throw BitcaskError{"the value is larger than 1 MiB"};
 }
 
 BitcaskError damage_of(std::string_view key, const bitcask::RecordLocation& location) {
@@ -63,15 +87,19 @@ BitcaskError damage_of(std::string_view key, const bitcask::RecordLocation& loca
 }  // namespace
 
 struct Bitcask::State {
-  explicit State(const std::string& path) : driver(opened(path)) {
+  State(const std::string& path, const Options& options) : driver(opened(path, options)) {
     text.reserve(machine::kKeyBytesMax + machine::kValueBytesMax);
+  }
+
+  void check_writable() const {
+    if (driver.is_read_only()) throw BitcaskError{"the store is open for reading only"};
   }
 
   /// No `value`: the key is erased.
   void gather(std::string_view key, std::optional<std::string_view> value) {
+    check_writable();
+    check_sizes(key, value.value_or(""));
     const std::size_t value_bytes = value ? value->size() : 0;
-    if (key.size() > machine::kKeyBytesMax) throw BitcaskError{"the key is larger than 64 KiB"};
-    if (value_bytes > machine::kValueBytesMax) throw BitcaskError{"the value is larger than 1 MiB"};
     const bool is_full = text.size() + key.size() + value_bytes > kGatheredBytesMax ||
                          words.size() > 2 * kGatheredMax;
     if (!words.empty() && (is_full || erases == value.has_value())) {
@@ -99,6 +127,10 @@ struct Bitcask::State {
     words.clear();
     text.clear();
     if (std::exchange(indexed, 0) != 0) index.clear();
+    ask_to_write();
+  }
+
+  void ask_to_write() {
     if (driver.node().is_full()) driver.tend(real::monotonic_now());  // There may be room again.
     bytes_under_way += command.size();
     ask();
@@ -128,7 +160,8 @@ struct Bitcask::State {
   void finish() {
     submit();
     wait_for(asked);
-    if (const std::string error = driver.take_error(); !error.empty()) throw BitcaskError{error};
+    const std::string error = driver.take_error();
+    if (!error.empty()) throw real::store_error(error);
   }
 
   /// The last of the words that is this key. Only a caller who reads pays for the index.
@@ -154,6 +187,7 @@ struct Bitcask::State {
   /// Lets the node find the damage too. If the record is in the log, its segment leaves the log, so
   /// that the directory opens again. REQUIRES: all commands are answered.
   void show_damage(std::string_view key) {
+    if (driver.is_read_only()) return;
     const std::string earlier = driver.take_error();
     command.clear();
     const auto encoded = kv::encode_command(std::array{std::string_view{"STRLEN"}, key}, command);
@@ -179,10 +213,22 @@ struct Bitcask::State {
   std::size_t indexed = 0;  // of the words after the name
 };
 
-Bitcask::Bitcask(const std::string& directory) : state_(std::make_unique<State>(directory)) {}
+void Bitcask::Batch::change(std::string_view key, std::optional<std::string> value) {
+  bytes_ = bytes();
+  const auto [at, is_new] = changes_.try_emplace(std::string{key});
+  if (is_new) bytes_ += key.size() + kChangeBytes;
+  if (at->second) bytes_ -= at->second->size();
+  if (value) bytes_ += value->size();
+  at->second = std::move(value);
+}
+
+Bitcask::Bitcask(const std::string& directory) : Bitcask(directory, Options{}) {}
+
+Bitcask::Bitcask(const std::string& directory, const Options& options)
+    : state_(std::make_unique<State>(directory, options)) {}
 
 Bitcask::~Bitcask() {
-  if (!state_) return;
+  if (!state_ || state_->driver.is_read_only()) return;
   try {
     state_->finish();
     // A program that runs only briefly would otherwise never complete a snapshot.
@@ -205,6 +251,30 @@ Bitcask& Bitcask::operator=(Bitcask&& other) noexcept {
 void Bitcask::put(std::string_view key, std::string_view value) { state_->gather(key, value); }
 
 void Bitcask::erase(std::string_view key) { state_->gather(key, std::nullopt); }
+
+// The batch becomes one command, and so one entry of the log. A start finds an entry whole or not
+// at all, and a full disk refuses it as a whole.
+void Bitcask::write(const Batch& batch) {
+  state_->check_writable();
+  std::vector<Bytes> erased;
+  std::vector<Bytes> pairs;
+  for (const auto& [key, value] : batch.changes_) {
+    check_sizes(key, value ? std::string_view{*value} : "");
+    (value ? pairs : erased).push_back(as_bytes(key));
+    if (value) pairs.push_back(as_bytes(*value));
+  }
+  if (batch.bytes() > Batch::kBytesMax) {
+    throw BitcaskError{"the batch takes " + std::to_string(batch.bytes()) +
+                       " bytes, and the limit is " + std::to_string(Batch::kBytesMax)};
+  }
+  state_->finish();  // The batch may rely on earlier puts, so it must not outlive their refusal.
+  if (batch.empty()) return;
+  state_->command.clear();
+  const auto encoded = kv::encode_del_mset(erased, pairs, state_->command);
+  SNOWFLK_ASSERT(encoded.has_value());
+  state_->ask_to_write();
+  state_->finish();
+}
 
 void Bitcask::sync() { state_->finish(); }
 
@@ -243,6 +313,7 @@ std::uint64_t Bitcask::size() {
 }
 
 void Bitcask::merge() {
+  state_->check_writable();
   state_->finish();
   real::InlineDriver& driver = state_->driver;
   driver.step(node::Compact{});

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "real/embedded/store_error.hpp"
 #include "real/os/clock.hpp"
-#include "snowflk/bitcask.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -19,19 +19,22 @@ constexpr Duration kTendingMin = microseconds(500);
 }  // namespace
 
 InlineDriver::InlineDriver(const node::Options& options, Directory directory, const BootFiles& boot)
-    : directory_(std::move(directory)), files_(directory_), node_(options) {
+    : directory_(std::move(directory)), files_(directory_), overlay_(directory_), node_(options) {
   step(node::Booted{.entropy = entropy(), .files = boot.files, .ids = boot.ids});
   wait_until([this] {
     const raft::Raft* raft = node_.raft();
+    if (raft != nullptr && !raft->configuration().is_only_voter(node_.options().self)) {
+      throw BitcaskError{"the directory belongs to a cluster, and is no store of its own"};
+    }
     return raft != nullptr && raft->role() == raft::Role::leader &&
            node_.applied_index() == raft->log().last_index();
   });
 }
 
 void InlineDriver::check_node() const {
-  if (!halted_.empty()) throw BitcaskError{halted_};
+  if (!halted_.empty()) throw store_error(halted_);
   if (!node_.refusing_reason().empty() && !node_.is_repairing()) {
-    throw BitcaskError{std::string{node_.refusing_reason()}};
+    throw store_error(node_.refusing_reason());
   }
 }
 
@@ -65,7 +68,9 @@ bool InlineDriver::operate(bitcask::Lane lane) {
   const bitcask::DiskOp op = waiting.front();
   waiting.erase(waiting.begin());
   if (const auto* unlink = std::get_if<bitcask::Unlink>(&op.action)) mapped_.forget(unlink->file);
-  if (const auto failure = files_.perform(op.action)) {
+  const auto failure =
+      directory_.is_read_only() ? overlay_.perform(op.action) : files_.perform(op.action);
+  if (failure) {
     refusals_ += 1;
     last_refusal_ = failure->text;
     step_after_failure(
@@ -93,6 +98,7 @@ Result<Bytes> InlineDriver::read(const bitcask::DiskRead& read) {
   const auto failed = [&](int error) {
     return std::unexpected{read_failure(directory_.path(), read.file, read.offset, error)};
   };
+  if (const auto changed = overlay_.read(read)) return *changed;
   if (buffer_.size() < read.length) buffer_.resize(read.length);
   const auto file = files_.open(read.file);
   if (!file) return failed(errno);
@@ -133,7 +139,7 @@ void InlineDriver::wait_until(const std::function<bool()>& done) {
   while (!done()) {
     if (advance()) continue;
     if (refusals_ - before > kRefusedFilesMax) {
-      throw BitcaskError{std::string{machine::kDiskFullText} + " (" + last_refusal_ + ")"};
+      throw store_error(std::string{machine::kDiskFullText} + " (" + last_refusal_ + ")");
     }
     const i64 left = (effects_.deadline - monotonic_now()).value / 1'000'000;
     ::poll(nullptr, 0, static_cast<int>(std::clamp<i64>(left, 1, 100)));
@@ -153,7 +159,7 @@ std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& place
                                  .file = bitcask::data_file(place.segment),
                                  .offset = place.offset,
                                  .length = place.length};
-  const auto mapped = mapped_.read(wanted, files_);
+  const auto mapped = overlay_.has(wanted.file) ? std::nullopt : mapped_.read(wanted, files_);
   const Result<Bytes> bytes = mapped ? Result<Bytes>{*mapped} : read(wanted);
   if (!bytes) throw BitcaskError{bytes.error().text};
   const auto record = node_.store().check_record(place, *bytes);

@@ -11,6 +11,7 @@
 #include "core/node/node.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/disk/mapped_files.hpp"
+#include "real/embedded/overlay.hpp"
 
 namespace snowflk::real {
 
@@ -20,6 +21,7 @@ class InlineDriver {
   InlineDriver(const node::Options& options, Directory directory, const BootFiles& boot);
 
   [[nodiscard]] const node::Node& node() const { return node_; }
+  [[nodiscard]] bool is_read_only() const { return directory_.is_read_only(); }
   void step(const node::Input& input);
   /// Does something that is due. Returns false if there is nothing.
   bool advance();
@@ -55,6 +57,7 @@ class InlineDriver {
 
   Directory directory_;
   FileTable files_;
+  Overlay overlay_;  // It stays empty unless the directory is read-only.
   MappedFiles mapped_;
   node::Node node_;
   node::Effects effects_;

@@ -45,14 +45,17 @@ inline u16 free_port() {
 /// A new directory. The destructor removes it.
 class Scratch {
  public:
-  Scratch() { REQUIRE(::mkdtemp(path_.data()) != nullptr); }
+  Scratch() : Scratch(std::filesystem::temp_directory_path()) {}
+  explicit Scratch(const std::filesystem::path& parent) : path_(parent / "snowflk-real-XXXXXX") {
+    REQUIRE(::mkdtemp(path_.data()) != nullptr);
+  }
   Scratch(const Scratch&) = delete;
   Scratch& operator=(const Scratch&) = delete;
   ~Scratch() { std::filesystem::remove_all(path_); }
   [[nodiscard]] const std::string& path() const { return path_; }
 
  private:
-  std::string path_ = (std::filesystem::temp_directory_path() / "snowflk-real-XXXXXX").string();
+  std::string path_;
 };
 
 /// A connection without any protocol, for clients and strangers.

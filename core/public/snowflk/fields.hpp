@@ -21,6 +21,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "snowflk/compiler.hpp"
+
 namespace snowflk {
 
 /// A field of a class that lists its fields.

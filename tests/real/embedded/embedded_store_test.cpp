@@ -8,35 +8,20 @@
 
 #include <filesystem>
 #include <fstream>
-#include <map>
 #include <string>
 
 #include "core/base/prng.hpp"
 #include "tests/catch.hpp"
+#include "tests/real/embedded/content.hpp"
 #include "tests/real/support.hpp"
 
 namespace snowflk::real {
 namespace {
 
+using test::bytes_in;
+using test::Content;
+using test::content_of;
 using test::Scratch;
-
-using Content = std::map<std::string, std::string>;
-
-Content content_of(Bitcask& store) {
-  Content content;
-  store.fold([&](std::string_view key, std::string_view value) {
-    content.emplace(std::string{key}, std::string{value});
-  });
-  return content;
-}
-
-u64 bytes_in(const std::string& directory) {
-  u64 bytes = 0;
-  for (const auto& entry : std::filesystem::directory_iterator{directory}) {
-    bytes += entry.file_size();
-  }
-  return bytes;
-}
 
 TEST_CASE("an embedded store equals a map, also after it was opened again") {
   const Scratch directory;
@@ -216,14 +201,55 @@ TEST_CASE("an embedded store says what is wrong") {
     Bitcask store{path};
     CHECK_THROWS_AS(store.put(std::string(70'000, 'k'), ""), BitcaskError);
     CHECK_THROWS_AS(store.put("k", std::string(2 << 20, 'v')), BitcaskError);
-    CHECK_THROWS_WITH(Bitcask{path}, "another server uses the directory " + path);
+    CHECK_THROWS_WITH(Bitcask{path}, "another Bitcask or program uses the directory " + path);
     store.put("", "empty keys are keys");
     CHECK(store.get("") == "empty keys are keys");
   }
   const std::string foreign = directory.path() + "/foreign";
   std::filesystem::create_directory(foreign);
   std::ofstream{foreign + "/letter.txt"} << "Dear Ada";
-  CHECK_THROWS_AS(Bitcask{foreign}, BitcaskError);
+  CHECK_THROWS_WITH(Bitcask{foreign}, "the directory " + foreign +
+                                          " holds 'letter.txt', which is no file of a store: use a "
+                                          "new or empty directory");
+  std::ofstream{path + "/TYPE"} << "Counter\n";
+  CHECK_THROWS_WITH(Bitcask{path}, Catch::Contains("holds a replicated type"));
+}
+
+TEST_CASE("an embedded store without its metadata does not speak of votes") {
+  const Scratch scratch;
+  const std::string& path = scratch.path();
+  Bitcask{path, test::kSmall}.put("a", "1");
+  const auto spoil = [&](const char* name) {
+    std::ofstream{path + name} << std::string(8192, 'x');
+  };
+  std::fstream{path + "/meta.0"} << std::string(64, 'x');
+  spoil("/meta.1");
+  CHECK_THROWS_WITH(Bitcask{path}, "the newest metadata may be lost in both files");
+  spoil("/meta.0");
+  CHECK_THROWS_WITH(Bitcask{path}, "neither copy of the metadata can be read");
+  std::filesystem::remove(path + "/meta.0");
+  std::filesystem::remove(path + "/meta.1");
+  CHECK_THROWS_WITH(Bitcask{path}, "there is a log but no metadata");
+  CHECK_THROWS_WITH(Bitcask(path, test::kReading), "the directory has no metadata");
+}
+
+TEST_CASE("an embedded store with small segments is small, and takes the largest values") {
+  const Scratch scratch;
+  const std::string path = scratch.path() + "/store";
+  for (const u64 wrong : {u64{0}, u64{4096}, u64{100'000}, u64{2} << 30}) {
+    CHECK_THROWS_WITH(Bitcask(path, {.segment_bytes = wrong}), Catch::Contains("from 64 KiB"));
+  }
+  CHECK_FALSE(std::filesystem::exists(path));
+  const std::string value(1 << 20, 'v');
+  {
+    Bitcask store{path, test::kSmall};
+    store.merge();
+    CHECK(bytes_in(path) < 1'500'000);
+    for (int i = 0; i < 8; ++i) store.put(std::to_string(i % 2), value);
+    store.merge();
+    CHECK(bytes_in(path) < 5 * value.size());
+  }
+  CHECK(Bitcask{path, {.segment_bytes = 2 << 20}}.get("1") == value);
 }
 
 }  // namespace

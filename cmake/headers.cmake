@@ -1,0 +1,26 @@
+# Copies a public header that includes headers of core/, so that it works without the tree.
+include_guard(GLOBAL)
+
+# Writes core/public/snowflk/HEADER and all that it includes to FOLDER/snowflk. The copies of core/
+# lie in snowflk/detail and include each other there, so a user's own folder core/ does no harm.
+function(snowflk_copy_with_includes header folder)
+  set(left snowflk/${header})
+  set(seen ${left})
+  while(left)
+    list(POP_FRONT left name)
+    set(source ${PROJECT_SOURCE_DIR}/core/public/${name})
+    if(name MATCHES "^core/")
+      set(source ${PROJECT_SOURCE_DIR}/${name})
+      string(PREPEND name snowflk/detail/)
+    endif()
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${source})
+    file(READ ${source} text)
+    string(REGEX MATCHALL "\n#include \"[^\"]+" lines "${text}")
+    list(TRANSFORM lines REPLACE "^[^\"]+\"" "" OUTPUT_VARIABLE included)
+    list(REMOVE_ITEM included ${seen})
+    list(APPEND left ${included})
+    list(APPEND seen ${included})
+    string(REPLACE "#include \"core/" "#include \"snowflk/detail/core/" text "${text}")
+    file(CONFIGURE OUTPUT ${folder}/${name} CONTENT "@text@" @ONLY)
+  endwhile()
+endfunction()

@@ -1,0 +1,32 @@
+# Installs the command, the libraries, their headers, and the files for CMake and pkg-config.
+include(GNUInstallDirs)
+file(RELATIVE_PATH include_from_lib /${CMAKE_INSTALL_LIBDIR} /${CMAKE_INSTALL_INCLUDEDIR})
+set(made ${PROJECT_BINARY_DIR}/install)
+
+# Installs TARGET, and NAME.pc for it. The other arguments are the flags that it links with.
+function(snowflk_install target name description)
+  list(JOIN ARGN " " libraries)
+  configure_file(${PROJECT_SOURCE_DIR}/cmake/install/snowflk.pc.in ${made}/${name}.pc @ONLY)
+  install(TARGETS ${target})
+  install(FILES ${made}/${name}.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
+endfunction()
+
+# These are flags, not names: a user's own target `fmt` would take the place of the name.
+set(program_needs -lfmt -lyaml-cpp -lz)
+snowflk_install(snowflk_raft snowflk-raft "Raft without I/O" -lsnowflk_raft)
+snowflk_install(snowflk_bitcask snowflk-bitcask "Keys and values on disk" -lsnowflk_bitcask)
+if(TARGET snowflk_program)
+  snowflk_install(snowflk_program snowflk "Replicates a C++ type, and simulates clusters of it"
+    -lsnowflk ${program_needs} -pthread)
+  install(TARGETS snowflk)
+  # A build of the command is all that an installation needs.
+  add_dependencies(snowflk_program snowflk_raft snowflk_bitcask)
+endif()
+
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/core/public/snowflk TYPE INCLUDE
+  PATTERN raft.hpp EXCLUDE PATTERN compiler.hpp EXCLUDE)
+install(DIRECTORY ${PROJECT_BINARY_DIR}/include/snowflk TYPE INCLUDE)  # headers.cmake
+foreach(file snowflkConfig.cmake snowflkConfigVersion.cmake)
+  configure_file(${PROJECT_SOURCE_DIR}/cmake/install/${file}.in ${made}/${file} @ONLY)
+  install(FILES ${made}/${file} DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/snowflk)
+endforeach()

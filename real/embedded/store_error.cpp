@@ -1,0 +1,49 @@
+#include "real/embedded/store_error.hpp"
+
+#include <array>
+#include <string>
+
+#include "core/machine/reply.hpp"
+
+namespace snowflk::real {
+namespace {
+
+struct Rewording {
+  std::string_view of_node;
+  std::string_view of_store;
+};
+
+// Only the ends of a sentence are replaced, because a path between them may hold any text.
+constexpr auto kBeginnings = std::to_array<Rewording>({
+    {"another server uses ", "another Bitcask or program uses "},
+    {machine::kDiskFullText, "the disk is full: erase keys, or make room"},
+    {machine::kDiskErrorText, "the disk has failed: open the store again"},
+    {"MISCONF ", ""},
+});
+constexpr auto kEndings = std::to_array<Rewording>({
+    {"no file of a node: bootstrap in a new or empty directory",
+     "no file of a store: use a new or empty directory"},
+    {", and the node was not told to bootstrap", ""},
+    {": this node's votes are lost, so it must not start under its old identity", ""},
+    {", and this node's last vote with it, so it must not start under its old identity", ""},
+    {", but this is node 1 of cluster 1", ", and is no store of its own"},
+    {", but this one has the member 1: their majorities need not overlap, and what was "
+     "acknowledged could be lost",
+     ", and is no store of its own"},
+});
+
+}  // namespace
+
+BitcaskError store_error(std::string_view text) {
+  std::string worded{text};
+  for (const auto& [of_node, of_store] : kBeginnings) {
+    if (worded.starts_with(of_node)) worded.replace(0, of_node.size(), of_store);
+  }
+  for (const auto& [of_node, of_store] : kEndings) {
+    if (!worded.ends_with(of_node)) continue;
+    worded.replace(worded.size() - of_node.size(), of_node.size(), of_store);
+  }
+  return BitcaskError{worded};
+}
+
+}  // namespace snowflk::real
