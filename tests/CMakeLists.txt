@@ -36,10 +36,11 @@ set(left_out_tests "^$")
 if(SNOWFLK_SANITIZE MATCHES "address" AND NOT SNOWFLK_REPEAT_TESTS)
   # The scenarios, the swarms and the other tests of the command run the same code.
   string(JOIN "|" left_out_tests "^(sim|paper|core/raft)(/|$)" "^properties/promises_test"
-    "^tools/campaign/campaign_jobs_test" "^tools/replay/bisect_command_test")
+    "^tools/campaign/campaign_jobs_test" "^tools/replay/bisect_command_test"
+    "^testing/simulate_test")
 elseif(SNOWFLK_SANITIZE STREQUAL "thread")
   # Only the tests in real/ and cluster/ have threads.
-  set(left_out_tests "^(core|sim|typed|paper|properties|tools|fuzz)(/|$)")
+  set(left_out_tests "^(core|sim|typed|testing|paper|properties|tools|fuzz)(/|$)")
 endif()
 
 # snowflk_tests(DIRECTORY [LINK target...] [TIMEOUT seconds] [EXCLUDE regex] [SERIAL])
@@ -114,8 +115,9 @@ if(SNOWFLK_SANITIZE)
 endif()
 snowflk_tests(sim LINK snowflk_sim snowflk_test_property ${repeated})
 snowflk_tests(typed LINK snowflk_sim)
+snowflk_tests(testing LINK snowflk_program snowflk_test_property)
 snowflk_tests(paper LINK snowflk_raft snowflk_test_raft)
-snowflk_tests(properties LINK snowflk_sim snowflk_test_property TIMEOUT 900)
+snowflk_tests(properties LINK snowflk_program snowflk_test_property TIMEOUT 900)
 snowflk_tests(real LINK snowflk_real)
 # A sanitizer places and fills memory in the same way every time, which hides the planted faults.
 # The others start the command hundreds of times, which takes minutes with sanitizers. Shorter tests
@@ -170,6 +172,9 @@ foreach(example counter locks profiles)
   add_test(NAME examples/${example}/long CONFIGURATIONS long
     COMMAND ${example} sim swarm --seeds 1..20000 --jobs 2)
 endforeach()
+add_test(NAME examples/answers COMMAND counter sim swarm --seeds 1..2 --quiet)
+set_tests_properties(examples/answers PROPERTIES PASS_REGULAR_EXPRESSION
+  "command add: answered=[1-9][0-9]* without_error=[1-9].*command get: .*Counter has no `void check")
 add_test(NAME examples/gallery
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/gallery.sh $<TARGET_FILE:counter>)
 add_test(NAME examples/notes
@@ -313,6 +318,11 @@ if(TARGET test_tools AND NOT SNOWFLK_SANITIZE)
   add_test(NAME examples/tutorial COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/tutorial.sh
     $<TARGET_FILE:snowflk> $<TARGET_FILE:snowflk_planted_B27> $<TARGET_FILE:snowflk_plant>)
   set_tests_properties(examples/tutorial PROPERTIES TIMEOUT 300)
+  # What docs/build-on/TESTING.md and the README tell to type, in a folder outside the tree.
+  snowflk_fault(double_vote)
+  add_test(NAME examples/your_tests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_tests.sh
+    ${PROJECT_BINARY_DIR} $<TARGET_OBJECTS:snowflk_fault_double_vote>)
+  set_tests_properties(examples/your_tests PROPERTIES TIMEOUT 600)
   add_test(NAME digests/extra_draw CONFIGURATIONS long
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk_planted_extra_draw>)
 endif()

@@ -11,6 +11,7 @@
 #include "sim/check/plain_run.hpp"
 #include "sim/check/refusals.hpp"
 #include "sim/check/true_alarms.hpp"
+#include "sim/check/typed_rules.hpp"
 #include "sim/world/tampering.hpp"
 #include "sim/world/world.hpp"
 
@@ -89,6 +90,7 @@ void Checks::look(const World& world) {
   const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
   const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
   keep(is_typed ? compare_typed_states(world, plain) : compare_keydirs(world, plain));
+  if (is_typed && !violation_) keep(typed_rules(plain, kv::service_of(world.options().type)));
 }
 
 void Checks::finish(const World& world) {

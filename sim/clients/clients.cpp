@@ -133,10 +133,10 @@ bool Clients::done() const {
 
 /// Draws the next command of a client's pipeline. False: the pipeline ends, because reads and
 /// writes would mix, the connection broke, or no operations are left.
-bool Clients::sends_more(Client& client, u32 number) {
+bool Clients::sends_more(Client& client, u32 number, const AnyMachine* seen) {
   client.more -= 1;
   if (client.connection == 0 || left_ == 0) return false;
-  workload_.draw(number, client.commands, client.values, words_);
+  workload_.draw(number, client.commands, client.values, words_, seen);
   if (is_read(*service_, words_[0]) != client.reads) return false;
   left_ -= 1;
   return true;
@@ -148,20 +148,21 @@ void Clients::go_on(u32 client_id, Schedule& schedule, EventId cause) {
   if (client.more == 0 && client.asked.empty()) think_later(client_id, schedule, cause);
 }
 
-std::optional<Invoked> Clients::think(u64 client_id, Schedule& schedule, EventId event) {
+std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* seen, Schedule& schedule,
+                                      EventId event) {
   const u32 number = static_cast<u32>(client_id);
   Client& client = client_of(number);
   if (client.more == 0 && !client.asked.empty()) return std::nullopt;
   bool is_final = false;
   if (client.more > 0) {
-    if (!sends_more(client, number)) {
+    if (!sends_more(client, number, seen)) {
       client.more = 0;
       go_on(number, schedule, {});  // This is no event, so it is no cause.
       return std::nullopt;
     }
   } else if (left_ > 0) {
     left_ -= 1;
-    workload_.draw(number, client.commands, client.values, words_);
+    workload_.draw(number, client.commands, client.values, words_, seen);
     if (uses_session(number)) {
       if (!is_read(*service_, words_[0]) && can_be_sent(*service_, words_)) {
         client.session.wrap(words_);
@@ -173,7 +174,7 @@ std::optional<Invoked> Clients::think(u64 client_id, Schedule& schedule, EventId
     change_node(client, number, schedule, event);
   } else if (has_final_read()) {
     is_final = true;
-    final_read_ = workload_.draw_final_read(final_read_, words_);
+    final_read_ = workload_.draw_final_read(final_read_, words_, seen);
     change_node(client, number, schedule, event);
   } else {
     return std::nullopt;

@@ -52,7 +52,9 @@ class Clients {
 
   // ---- Events at a client; nothing: there is nothing to record --------------------------------
 
-  std::optional<Invoked> think(u64 client_id, Schedule& schedule, EventId event);   // client_think
+  /// client_think. `seen`: as for Workload::draw().
+  std::optional<Invoked> think(u64 client_id, const AnyMachine* seen, Schedule& schedule,
+                               EventId event);
   std::optional<Returned> take_reply(u64 slot, Schedule& schedule, EventId event);  // client_reply
   std::optional<Returned> give_up(u64 operation, Schedule& schedule,
                                   EventId event);  // client_patience
@@ -162,7 +164,7 @@ class Clients {
   bool has_final_read() const {
     return final_reads_ && final_read_ < workload_.final_reads() && options_.clients > 0;
   }
-  bool sends_more(Client& client, u32 number);
+  bool sends_more(Client& client, u32 number, const AnyMachine* seen);
   void go_on(u32 client_id, Schedule& schedule, EventId cause);
   OperationId send(u32 client_id, std::span<const std::string_view> words, Schedule& schedule,
                    EventId event);

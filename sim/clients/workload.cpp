@@ -4,6 +4,7 @@
 #include <array>
 
 #include "core/kv/service.hpp"
+#include "sim/base/user_hook.hpp"
 #include "sim/clients/random_call.hpp"
 #include "sim/swarm/swarm_draws.hpp"
 #include "snowflk/any_machine.hpp"
@@ -45,19 +46,22 @@ std::vector<std::size_t> reads_of(const AnyType& type) {
   return reads;
 }
 
-void draw_of(const AnyType& type, std::size_t command, Random& random,
+void draw_of(const AnyType& type, const AnyMachine* seen, std::size_t command, Random& random,
              std::vector<std::string>& words) {
   words.assign(1, type.commands()[command].name);
-  type.draw(command, random, words);
+  const UserHook hook{"draw() of the command " + words[0]};
+  if (seen == nullptr) return type.draw(command, random, words);
+  type.draw_for(*seen, command, random, words);
 }
 
-void draw_typed(const AnyType& type, bool only_reads, Prng& prng, std::vector<std::string>& words) {
+void draw_typed(const AnyType& type, const AnyMachine* seen, bool only_reads, Prng& prng,
+                std::vector<std::string>& words) {
   Random random{prng.next()};
   const std::vector<std::size_t> reads = reads_of(type);
   const bool reads_now = only_reads && !reads.empty();
   const std::size_t command =
       reads_now ? reads[random.below(reads.size())] : random.below(type.commands().size());
-  draw_of(type, command, random, words);
+  draw_of(type, seen, command, random, words);
 }
 
 }  // namespace
@@ -122,11 +126,12 @@ std::size_t Workload::final_reads() const {
   return type_ != nullptr ? reads_of(*type_).size() * kTriesOfEachRead : keys_.size();
 }
 
-std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::string>& words) const {
+std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::string>& words,
+                                      const AnyMachine* seen) const {
   if (type_ != nullptr) {
     const std::vector<std::size_t> reads = reads_of(*type_);
     Random random{number};
-    draw_of(*type_, reads[number % reads.size()], random, words);
+    draw_of(*type_, seen, reads[number % reads.size()], random, words);
     return number + 1;
   }
   constexpr std::size_t kReadsMax = 100;
@@ -137,9 +142,10 @@ std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::strin
   return number;
 }
 
-void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words) {
+void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words,
+                    const AnyMachine* seen) {
   if (type_ != nullptr) {
-    return draw_typed(*type_, client <= options_.readers, prng, words);
+    return draw_typed(*type_, seen, client <= options_.readers, prng, words);
   }
   if (client <= options_.readers) {
     words = {"GET", keys_[any_key(prng)]};

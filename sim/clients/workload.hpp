@@ -10,6 +10,10 @@
 #include "sim/base/options.hpp"
 #include "sim/base/random.hpp"
 
+namespace snowflk {
+class AnyMachine;
+}
+
 namespace snowflk::sim {
 
 class Workload {
@@ -21,12 +25,15 @@ class Workload {
   /// Replaces `words` by the next command of `client`. Three quarters of the keys hold strings
   /// ("k0", "k1" …), the rest counters ("n0" …); few commands use the wrong kind. `values` decides
   /// which values are empty, and draws the calls that are picked from the whole table of commands.
-  void draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
+  /// `seen`: the state that the draw() of a user's command gets; null: a new one.
+  void draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words,
+            const AnyMachine* seen = nullptr);
   /// The final reads are numbered from 0. Together they read all that clients can see: each key, or
   /// what a user's type answers.
   [[nodiscard]] std::size_t final_reads() const;
   /// Replaces `words` by the final read `number`, or by several together. Returns the next number.
-  std::size_t draw_final_read(std::size_t number, std::vector<std::string>& words) const;
+  std::size_t draw_final_read(std::size_t number, std::vector<std::string>& words,
+                              const AnyMachine* seen = nullptr) const;
 
  private:
   std::size_t string_key(Prng& prng) const { return prng.below(string_keys_); }

@@ -9,6 +9,9 @@
 #include "core/base/assert.hpp"
 #include "core/bitcask/format/record.hpp"
 #include "core/node/membership/member_directories.hpp"
+#include "sim/scenario/expected_value.hpp"
+#include "sim/scenario/write.hpp"
+#include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -20,17 +23,6 @@ std::string node_or_nobody(NodeId node) {
 using Mistake = std::optional<std::string>;
 
 std::string print(const Scalar& value) { return value ? fmt::format("\"{}\"", *value) : "nil"; }
-
-/// A reply as a scenario writes it. `resp` is RESP2, as in the history.
-Scalar scalar_of(std::string_view resp) {
-  if (resp.empty() || resp.starts_with("$-1")) return std::nullopt;
-  const auto end = resp.find("\r\n");
-  SNOWFLK_ASSERT(end != std::string_view::npos);
-  if (resp.front() != '$') return std::string{resp.substr(1, end - 1)};
-  std::string_view value = resp.substr(end + 2);
-  value.remove_suffix(2);
-  return std::string{value};
-}
 
 Mistake less(std::string_view what, u64 least, u64 found) {
   if (found >= least) return std::nullopt;
@@ -116,6 +108,8 @@ Mistake broken_of_raft(const Claim& claim, const raft::Raft& raft, const std::st
     case Subject::leases:
     case Subject::value:
     case Subject::value_at:
+    case Subject::state:
+    case Subject::state_at:
     case Subject::reply:
     case Subject::outcome:
     case Subject::leader:
@@ -131,8 +125,26 @@ Mistake broken_of_raft(const Claim& claim, const raft::Raft& raft, const std::st
   return std::nullopt;
 }
 
+Mistake broken_field(const Claim& claim, const node::Node& node, const std::string& who) {
+  constexpr std::size_t kShownBytes = 200;
+  if (node.raft() == nullptr) return fmt::format("{} has not recovered its directory", who);
+  std::vector<std::string> shown;  // names and values, in turn
+  node.replica().machine().typed()->show(shown);
+  for (std::size_t at = 0; at + 1 < shown.size(); at += 2) {
+    if (shown[at] != claim.word) continue;
+    if (is_word_of(claim.expected, shown[at + 1])) return std::nullopt;
+    return fmt::format("{} has {} in the field {}, expected {}", who,
+                       shown[at + 1].substr(0, kShownBytes), claim.word, json_of(claim.expected));
+  }
+  return fmt::format("the state of {} has no field {}", who, claim.word);
+}
+
+/// Of a key, or of a field.
 Mistake broken_value(const Claim& claim, const World& world, NodeId node,
                      const Bindings& bindings) {
+  if (claim.subject == Subject::state || claim.subject == Subject::state_at) {
+    return broken_field(claim, world.node(node), bindings.print(node));
+  }
   const auto found = stored_value(world, node, claim.word);
   if (!found) {
     return fmt::format("the value of {} on {} is not readable", claim.word, bindings.print(node));
@@ -156,7 +168,9 @@ Mistake broken_at_node(const Claim& claim, const World& world, const Bindings& b
     }
     return fmt::format("{} is {}, expected {}", who, found, fmt::join(claim.words, " or "));
   }
-  if (claim.subject == Subject::value_at) return broken_value(claim, world, node, bindings);
+  if (claim.subject == Subject::value_at || claim.subject == Subject::state_at) {
+    return broken_value(claim, world, node, bindings);
+  }
   if (claim.subject == Subject::applied) {
     return unequal(fmt::format("the applied index of {}", who), claim.number,
                    world.node(node).applied_index().value);
@@ -213,12 +227,13 @@ Mistake broken_reply(const Claim& claim, const World& world, const Bindings& bin
   }
   if (operation.outcome != Outcome::ok) {
     return fmt::format("\"{}\" is {}, expected the reply {}", claim.word,
-                       name_of(operation.outcome), print(claim.value));
+                       name_of(operation.outcome), print(claim.expected));
   }
-  const Scalar found = scalar_of(world.history().reply(operation));
-  if (found == claim.value) return std::nullopt;
-  return fmt::format("\"{}\" was answered {}, expected {}", claim.word, print(found),
-                     print(claim.value));
+  const bool of_type = kv::service_of(world.options().type).type() != nullptr;
+  const auto found = other_reply(claim.expected, world.history().reply(operation), of_type);
+  if (!found) return std::nullopt;
+  return fmt::format("\"{}\" was answered {}, expected {}", claim.word, *found,
+                     print(claim.expected));
 }
 
 Mistake broken_leader(const Claim& claim, const World& world, const Bindings& bindings) {
@@ -357,7 +372,9 @@ std::optional<std::string> broken(const Claim& claim, const World& world, const 
     case Subject::commit_min:
     case Subject::commit_max:
     case Subject::applied:
+    case Subject::state_at:
     case Subject::value_at: return broken_at_node(claim, world, bindings);
+    case Subject::state:
     case Subject::value: return broken_values(claim, world, bindings);
     case Subject::members: return broken_members(claim, world, bindings);
     case Subject::leases: return broken_leases(claim, world);

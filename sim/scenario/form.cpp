@@ -10,6 +10,7 @@
 #include "core/bitcask/io/disk.hpp"
 #include "sim/scenario/quantity.hpp"
 #include "sim/scenario/reference.hpp"
+#include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -142,11 +143,23 @@ Result check_list(const Value& value, const ValueShape& shape, const std::string
   return std::nullopt;
 }
 
+std::optional<std::string> wrong_field(std::string_view key, const kv::Service& service) {
+  const AnyType* const type = service.type();
+  if (type == nullptr || type->make()->records() != nullptr) {
+    return fmt::format("{} has keys, and no fields", service.name());
+  }
+  std::vector<std::string_view> known;
+  for (const FieldShape& field : type->fields()) known.push_back(field.name);
+  if (std::ranges::find(known, key) != known.end()) return std::nullopt;
+  return fmt::format("{} has no field \"{}\"{}", service.name(), key, hint(key, known));
+}
+
 /// Why `key` cannot stand in an object of `shape`, or nothing.
 std::optional<std::string> wrong_map_key(std::string_view key, const ValueShape& shape,
                                          const Names& names) {
   if (shape.kind == Kind::by_node || shape.kind == Kind::of_all) return wrong_node(key, names);
   if (shape.kind == Kind::by_name) return std::nullopt;
+  if (shape.kind == Kind::by_field) return wrong_field(key, kv::service_of(names.type));
   if (std::ranges::find(names.of_replies, key) != names.of_replies.end()) return std::nullopt;
   const std::vector<std::string_view> known{names.of_replies.begin(), names.of_replies.end()};
   return fmt::format("no earlier \"propose\" is named \"{}\"{}", key, hint(key, known));
@@ -199,6 +212,7 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
     case Kind::share: return check_share(value, path);
     case Kind::word: return check_word(value, shape, path);
     case Kind::scalar: return check_scalar(value, path);
+    case Kind::any: return std::nullopt;
     case Kind::node:
     case Kind::member:
     case Kind::voter: return check_node(value, shape, path, names);
@@ -214,6 +228,7 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
       return check(value, *shape.element, path, names);
     case Kind::by_node:
     case Kind::by_name:
+    case Kind::by_field:
     case Kind::by_reply: return check_map(value, shape, path, names);
     case Kind::condition:
       if (value.kind == ValueKind::object) return check(value, *shape.form, path, names);

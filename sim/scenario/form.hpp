@@ -25,7 +25,8 @@ enum class Kind : u8 {
   duration,   // "500ms"
   share,      // "1/400", "0.25", "25%": a whole number of millionths
   word,       // one of `words`
-  scalar,     // a text, an integer or null: a value in the store, or a reply
+  scalar,     // a text, an integer or null: a value in the store
+  any,        // any JSON: a reply, or a field of a state
   node,       // 1 to the number of nodes, or a name that an earlier "as" gave
   voter,      // a node, or 0 for nobody
   member,     // a node, or "all"
@@ -37,6 +38,7 @@ enum class Kind : u8 {
   by_node,    // an object: node to `element`
   of_all,     // one `element` for all nodes, or an object: node to `element`
   by_name,    // an object: any name to `element`
+  by_field,   // an object: a field of the state of a user's type, to `element`
   by_reply,   // an object: the name that a "propose" was given, to `element`
   condition,  // one of `words`, or an object with the keys of `form`
 };

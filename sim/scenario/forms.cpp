@@ -128,7 +128,12 @@ const Form& expectation_form() {
           {"value", kValues,
            "The value of each of these keys on every node that is up; null: none"},
           {"value_at", kValuesOfNode, "The values of keys on each of these nodes; null: none"},
-          {"reply", kReplies, "The reply to each of these proposals; null: nil"},
+          {"state", kFields,
+           "These fields of the state of a user's type, on every member that is up"},
+          {"state_at", kFieldsOfNode, "The fields of that state on each of these nodes"},
+          {"reply", kReplies,
+           "The reply to each of these proposals; null: nil; a list or an object: all its elements "
+           "or fields"},
           {"outcome", kOutcomes, "How each of these proposals ended"},
           {"leader", kVoter, "The leader of the latest term that has one; 0: no node leads"},
           {"leaders", kNumber, "How many nodes lead now, each in a term of its own"},

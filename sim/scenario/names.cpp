@@ -21,6 +21,8 @@ std::string_view name_of(Subject subject) {
     case Subject::applied: return "applied";
     case Subject::value: return "value";
     case Subject::value_at: return "value_at";
+    case Subject::state: return "state";
+    case Subject::state_at: return "state_at";
     case Subject::reply: return "reply";
     case Subject::outcome: return "outcome";
     case Subject::leader: return "leader";

@@ -27,6 +27,8 @@ constexpr std::array kSubjects{Subject::role,
                                Subject::applied,
                                Subject::value,
                                Subject::value_at,
+                               Subject::state,
+                               Subject::state_at,
                                Subject::reply,
                                Subject::outcome,
                                Subject::leader,
@@ -62,16 +64,27 @@ void add_each(const Value& object, const Claim& base, std::vector<Claim>& claims
   }
 }
 
+void add_by_word(const Value& by_word, const Claim& base, std::vector<Claim>& claims) {
+  add_each(by_word, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
+    claim.word = key;
+    if (claim.subject == Subject::value || claim.subject == Subject::value_at) {
+      claim.value = scalar(item);
+    } else if (claim.subject == Subject::outcome) {
+      claim.text = item.text;
+    } else if (claim.subject == Subject::events_min || claim.subject == Subject::events_max) {
+      claim.number = number_of(item);
+    } else {
+      claim.expected = item;
+    }
+  });
+}
+
 void add_values_at(const Value& by_node, const Claim& base, std::vector<Claim>& claims) {
   for (std::size_t at = 0; at < by_node.items.size(); ++at) {
     Claim of_node = base;
     of_node.node = node_ref(by_node.keys[at]);
     of_node.path = fmt::format("{}.{}", base.path, by_node.keys[at]);
-    add_each(by_node.items[at], of_node, claims,
-             [](Claim& claim, const std::string& key, const Value& value) {
-               claim.word = key;
-               claim.value = scalar(value);
-             });
+    add_by_word(by_node.items[at], of_node, claims);
   }
 }
 
@@ -79,19 +92,6 @@ void add_numbers(const Value& by_node, const Claim& base, std::vector<Claim>& cl
   add_each(by_node, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
     claim.node = node_ref(key);
     claim.number = number_of(item);
-  });
-}
-
-void add_by_word(const Value& by_word, const Claim& base, std::vector<Claim>& claims) {
-  add_each(by_word, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
-    claim.word = key;
-    if (claim.subject == Subject::value || claim.subject == Subject::reply) {
-      claim.value = scalar(item);
-    } else if (claim.subject == Subject::outcome) {
-      claim.text = item.text;
-    } else {
-      claim.number = number_of(item);
-    }
   });
 }
 
@@ -131,10 +131,12 @@ void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claim
     case Subject::commit_max:
     case Subject::applied: add_numbers(value, base, claims); return;
     case Subject::value:
+    case Subject::state:
     case Subject::reply:
     case Subject::outcome:
     case Subject::events_min:
     case Subject::events_max: add_by_word(value, base, claims); return;
+    case Subject::state_at:
     case Subject::value_at: add_values_at(value, base, claims); return;
     case Subject::leader:
       claims.push_back(base);

@@ -50,12 +50,20 @@ void judge_verdict(RunState& run) {
   run.violation.reset();
 }
 
+/// Nobody judges whether the cluster converges, so it runs on for a fixed time.
+bool calm_down(RunState& run) {
+  constexpr Duration kCalm = seconds(2);
+  run.change().heal();
+  return run.run_for(kCalm);
+}
+
 /// All that follows the script. False: there is a violation.
 bool do_rest(RunState& run) {
   if (run.watcher != nullptr && !run.scenario->script.empty()) {
     say_logs(run, run.world.nodes());
   }
   if (!finish_chaos(run)) return false;
+  if (!run.scenario->checked) return !run.scenario->heal || calm_down(run);
   const bool as_told = !run.chaos_is_over;
   if (as_told && !all_orders_came(run)) return false;
   run.checks.look(run.world);
@@ -136,6 +144,7 @@ bool RunState::take_in(const StepRecord& record) {
     fail(ViolationKind::mistake, std::string{kStopped}, "the watcher ended the run");
     return false;
   }
+  if (!scenario->checked) return true;
   if (record.stepped) {
     checks.observe(world.view(record));
     if (adopt_finding()) return false;
@@ -212,11 +221,11 @@ std::string missed_deviation(const RunState& run) {
 // The results are not needed here: run.violation says the same.
 void finish(RunState& run) {
   if (!run.violation) static_cast<void>(do_rest(run));
-  if (!run.violation) run.checks.finish(run.world);
+  if (!run.violation && run.scenario->checked) run.checks.finish(run.world);
   static_cast<void>(run.adopt_finding());
   if (run.watcher != nullptr) run.watcher->ended(run.world);
   add_counters(run.world, run.fired);
-  if (!run.chaos_is_over) judge_verdict(run);
+  if (!run.chaos_is_over && run.scenario->checked) judge_verdict(run);
 }
 
 RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
@@ -239,6 +248,7 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                    .digest = run.world.digest(),
                    .state = state,
                    .faults = run.fired,
+                   .answers = count_answers(run.world.history(), kv::service_of(options.type)),
                    .steps_done = run.steps_done,
                    .steps_passed_over = std::move(run.steps_passed_over),
                    .steps_began = std::move(run.steps_began),

@@ -6,6 +6,7 @@
 
 #include "core/base/hash.hpp"
 #include "sim/base/violation.hpp"
+#include "sim/clients/answer_counts.hpp"
 #include "sim/scenario/fault_report.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/world.hpp"
@@ -76,15 +77,16 @@ struct RunResult {
   u64 events = 0;
   VirtualTime end;
   Digest digest;
-  std::optional<Digest> state;  // of the world at the end, where it was asked for
-  FiredFaults faults;           // how often each happened
-  std::size_t steps_done = 0;   // of the script, with one that failed
+  std::optional<Digest> state;       // of the world at the end, where it was asked for
+  FiredFaults faults;                // how often each happened
+  std::vector<AnswerCount> answers;  // for each command of a user's type
+  std::size_t steps_done = 0;        // of the script, with one that failed
   // Of a recorded schedule:
   std::vector<std::size_t> steps_passed_over;  // skipped: they found nothing to act on
   std::vector<VirtualTime> steps_began;        // when each step began, before its wait
   std::vector<PickedMessage> picked;           // by steps that act on one message, in order
   SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, events, end, digest, state, faults,
-                steps_done, steps_passed_over, steps_began, picked);
+                answers, steps_done, steps_passed_over, steps_began, picked);
 };
 
 /// The options of a run: those of the file, and for the others defaults or the seed's draw.

@@ -55,7 +55,9 @@ enum class Subject : u8 {
   applied,               // the applied index of `node` is `number`
   value,                 // key `word` has `value` on every node that is up
   value_at,              // key `word` has `value` on `node`
-  reply,                 // the reply to the proposal `word` is `value`
+  state,                 // the field `word` is `expected` on every member that is up
+  state_at,              // the field `word` is `expected` on `node`
+  reply,                 // the reply to the proposal `word` is `expected`
   outcome,               // the outcome of the proposal `word` is `text`
   leader,                // `other` leads the latest term; number 0 and no name: nobody leads
   leaders,               // `number` nodes lead now
@@ -77,6 +79,7 @@ struct Claim {
   std::string word;
   std::string text;
   Scalar value;
+  Value expected;
   u64 number = 0;
   std::vector<u64> terms;
   std::vector<std::string> words;
@@ -231,6 +234,7 @@ struct Scenario {
   bool recorded = false;             // the script is a recorded schedule, or a part of one
   bool rest_after_steps = false;     // see comes_to_rest()
   bool under_way = false;            // a crash may leave a part of what waits for `finish`
+  bool checked = true;               // false: only a watcher judges the run; no file can say so
   std::vector<std::string> by_hand;  // some of kByHandWords: these happen only by the script
   std::vector<StartingLog> start;
   std::vector<i64> versions;  // by id - 1; may be shorter than the cluster

@@ -125,6 +125,7 @@ Json schema_of(const ValueShape& shape, Definitions& definitions) {
           "^([0-9]+/[0-9]+|0(\\.[0-9]+)?|1(\\.0+)?|(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)%)$");
     case Kind::word: return words_of(shape);
     case Kind::scalar: return Json{{"type", {"string", "integer", "null"}}};
+    case Kind::any: return Json::object();
     case Kind::node: return node_or("");
     case Kind::voter: return node_or("0");
     case Kind::member:
@@ -138,6 +139,7 @@ Json schema_of(const ValueShape& shape, Definitions& definitions) {
       return one_of(schema_of(*shape.element, definitions), map_of(shape, definitions));
     case Kind::by_node:
     case Kind::by_name:
+    case Kind::by_field:
     case Kind::by_reply: return map_of(shape, definitions);
     case Kind::condition: return one_of(words_of(shape), reference_to(*shape.form, definitions));
   }
@@ -160,6 +162,7 @@ std::string type_of(const ValueShape& shape) {
     case Kind::share: return "share";
     case Kind::word: return fmt::format("`{}`", fmt::join(shape.words, "`, `"));
     case Kind::scalar: return "text, integer or null";
+    case Kind::any: return "any value";
     case Kind::node: return "node";
     case Kind::voter: return "node or 0";
     case Kind::member: return "node or `all`";
@@ -171,6 +174,7 @@ std::string type_of(const ValueShape& shape) {
     case Kind::by_node: return fmt::format("node to {}", type_of(*shape.element));
     case Kind::of_all: return fmt::format("{0}, or node to {0}", type_of(*shape.element));
     case Kind::by_name: return fmt::format("key to {}", type_of(*shape.element));
+    case Kind::by_field: return fmt::format("field to {}", type_of(*shape.element));
     case Kind::by_reply: return fmt::format("proposal to {}", type_of(*shape.element));
     case Kind::condition:
       return fmt::format("`{}`, or {}", fmt::join(shape.words, "`, `"), shape.form->name);

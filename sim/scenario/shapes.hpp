@@ -51,7 +51,10 @@ inline constexpr ValueShape kLogOfNode{.kind = Kind::by_node, .element = &kTerms
 inline constexpr ValueShape kValues{.kind = Kind::by_name, .element = &kScalar};
 inline constexpr ValueShape kTextsByName{.kind = Kind::by_name, .element = &kText};
 inline constexpr ValueShape kValuesOfNode{.kind = Kind::by_node, .element = &kValues};
-inline constexpr ValueShape kReplies{.kind = Kind::by_reply, .element = &kScalar};
+inline constexpr ValueShape kAnyValue{.kind = Kind::any};
+inline constexpr ValueShape kFields{.kind = Kind::by_field, .element = &kAnyValue};
+inline constexpr ValueShape kFieldsOfNode{.kind = Kind::by_node, .element = &kFields};
+inline constexpr ValueShape kReplies{.kind = Kind::by_reply, .element = &kAnyValue};
 inline constexpr ValueShape kOutcomes{.kind = Kind::by_reply, .element = &kOutcome};
 
 template <std::size_t kCount>

@@ -28,6 +28,24 @@ std::string json_texts(const std::vector<std::string>& texts) {
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
 
+std::string json_of(const Value& value) {
+  std::vector<std::string> items;
+  for (std::size_t at = 0; at < value.items.size(); ++at) {
+    const std::string key = value.keys.empty() ? "" : json_text(value.keys[at]) + ": ";
+    items.push_back(key + json_of(value.items[at]));
+  }
+  switch (value.kind) {
+    case ValueKind::null: break;
+    case ValueKind::boolean: return value.boolean ? "true" : "false";
+    case ValueKind::integer: return fmt::format("{}", value.integer);
+    case ValueKind::number: return value.text;
+    case ValueKind::text: return json_text(value.text);
+    case ValueKind::list: return fmt::format("[{}]", fmt::join(items, ", "));
+    case ValueKind::object: return fmt::format("{{{}}}", fmt::join(items, ", "));
+  }
+  return "null";
+}
+
 namespace {
 
 /// The members of an object, in the order in which they are added.
@@ -111,25 +129,6 @@ std::string versions_text(const std::vector<i64>& versions) {
   return nodes.object();
 }
 
-/// Writes a value of a file again.
-std::string file_text_of(const Value& value) {
-  std::vector<std::string> items;
-  for (std::size_t at = 0; at < value.items.size(); ++at) {
-    const std::string key = value.keys.empty() ? "" : json_text(value.keys[at]) + ": ";
-    items.push_back(key + file_text_of(value.items[at]));
-  }
-  switch (value.kind) {
-    case ValueKind::null: break;
-    case ValueKind::boolean: return value.boolean ? "true" : "false";
-    case ValueKind::integer: return fmt::format("{}", value.integer);
-    case ValueKind::number: return value.text;
-    case ValueKind::text: return json_text(value.text);
-    case ValueKind::list: return fmt::format("[{}]", fmt::join(items, ", "));
-    case ValueKind::object: return fmt::format("{{{}}}", fmt::join(items, ", "));
-  }
-  return "null";
-}
-
 /// The texts of steps as a script, with a line for each.
 std::string script_text(const std::vector<std::string>& steps) {
   return steps.empty() ? "[]" : fmt::format("[\n    {}\n  ]", fmt::join(steps, ",\n    "));
@@ -137,10 +136,10 @@ std::string script_text(const std::vector<std::string>& steps) {
 
 /// Writes a member of a file again.
 std::string member_text_of(std::string_view key, const Value& value) {
-  if (key != "script") return file_text_of(value);
+  if (key != "script") return json_of(value);
   std::vector<std::string> steps;
   steps.reserve(value.items.size());
-  for (const Value& step : value.items) steps.push_back(file_text_of(step));
+  for (const Value& step : value.items) steps.push_back(json_of(step));
   return script_text(steps);
 }
 

@@ -12,6 +12,7 @@ namespace snowflk::sim::scenario {
 /// As JSON writes them.
 std::string json_text(std::string_view text);
 std::string json_texts(const std::vector<std::string>& texts);
+std::string json_of(const Value& value);
 
 /// The text of `scenario`, with the `options` that differ from quiet_options(), for parse(). What a
 /// step has only in memory (not_before, frame) is left out: see search::as_written().

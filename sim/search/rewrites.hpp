@@ -64,6 +64,12 @@ std::vector<Recording> coarser_within(const Recording& recording, std::size_t fr
 Recording with_short_words(const Recording& recording, std::size_t from, std::size_t to,
                            std::size_t bytes);
 
+/// Clients send their commands without a session.
+Recording without_sessions(const Recording& recording);
+/// For the commands of a user's type: a number is smaller, or a text is replaced by a simpler one
+/// that the script has too. After that, fewer commands may do.
+std::vector<Recording> simpler_arguments(const Recording& recording);
+
 /// A wake that comes before the node's deadline is skipped.
 Recording with_wakes_if_due(const Recording& recording);
 /// Without the wakes among the skipped steps `passed_over`. All other wakes wake the node, due or

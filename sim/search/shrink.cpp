@@ -40,8 +40,9 @@ class Shrinker {
          &Shrinker::drop_waits);
     drop_steps(1);
     while (!exhausted() && (tidy() || coarsen() || drop_windows() || drop_pairs())) drop_steps(1);
-    each(&Shrinker::quieten_nodes, &Shrinker::release_reads, &Shrinker::release_streams,
-         &Shrinker::shorten_words_of_each, &Shrinker::drop_idle_releases);
+    each(&Shrinker::simplify_commands, &Shrinker::quieten_nodes, &Shrinker::release_reads,
+         &Shrinker::release_streams, &Shrinker::shorten_words_of_each,
+         &Shrinker::drop_idle_releases);
     return without_needless_steps();
   }
 
@@ -318,6 +319,14 @@ class Shrinker {
                             with_short_words(best_, 0, size(), kWordBytesShort),
                             with_short_words(split, 0, size(), kWordBytesLeast),
                             with_short_words(split, 0, size(), kWordBytesShort)});
+  }
+
+  /// A command of a user's type may be needed only for the arguments of a later one.
+  void simplify_commands() {
+    if (kv::service_of(best_.options.type).type() == nullptr) return;
+    attempt("commands without sessions", {without_sessions(best_)});
+    drop_steps(1);
+    while (attempt("simpler arguments", simpler_arguments(best_))) drop_steps(1);
   }
 
   /// Lets any read fail in place of a certain one: for all steps, or else for as many as possible.

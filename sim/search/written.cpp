@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/scenario/run_state.hpp"
 #include "sim/scenario/write.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/shrink_script.hpp"
@@ -99,7 +100,9 @@ Duration rounded_up(Duration wait, Duration unit) {
 Recording as_written(const Recording& recording, Effort& effort) {
   const Recording probe = without_last_effect(recording);
   UntilStopped watcher{effort};
-  const auto result = scenario::run_in(probe.scenario, probe.options, &watcher);
+  // Only the script runs. The checks at the end call a user's code, which may end this process.
+  scenario::RunState result{probe.scenario, probe.options, &watcher};
+  static_cast<void>(do_script(result));
   Recording written = recording;
   auto& script = written.scenario.script;
   for (std::size_t at = 0; at < std::min(script.size(), result.steps_began.size()); ++at) {

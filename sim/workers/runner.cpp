@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <signal.h>
+#include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -10,6 +11,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <exception>
 #include <map>
 #include <optional>
 #include <utility>
@@ -101,16 +103,25 @@ void watch_steps() {
   ::setitimer(ITIMER_PROF, &every, nullptr);
 }
 
+/// An exception must not leave a worker: it would go on as a second copy of its parent.
+void do_work(const std::function<std::string(u64)>& work, u64 seed) {
+  try {
+    return send_result(RunStatus::finished, work(seed));
+  } catch (const std::exception& error) {
+    send_result(RunStatus::assertion, std::string{"no exception is thrown ("} + error.what() + ")");
+  } catch (...) {
+    send_result(RunStatus::assertion, "no exception is thrown (it is no std::exception)");
+  }
+  ::_exit(7);
+}
+
 [[noreturn]] void work_until_closed(int seeds, int results,
                                     const std::function<std::string(u64)>& work) {
   u64& seed = assignment().seed;
   assignment().results = results;
   set_assert_handler(on_assertion);
   watch_steps();
-  while (read_all(seeds, &seed, sizeof seed)) {
-    const std::string text = work(seed);
-    send_result(RunStatus::finished, text);
-  }
+  while (read_all(seeds, &seed, sizeof seed)) do_work(work, seed);
   ::_exit(0);
 }
 
@@ -177,7 +188,8 @@ class Pool {
   bool spawn(Worker& worker) {
     int down[2];
     int up[2];
-    if (::pipe(down) != 0) return false;
+    // Unlike a pipe, a socket can be written without SIGPIPE, whatever the caller does on signals.
+    if (::socketpair(AF_UNIX, SOCK_STREAM, 0, down) != 0) return false;
     if (::pipe(up) != 0) return false;
     const pid_t parent = ::getpid();
     const pid_t process = ::fork();
@@ -202,6 +214,7 @@ class Pool {
 
   int end(Worker& worker) {
     if (worker.process <= 0) return 0;
+    ::shutdown(worker.seeds, SHUT_WR);  // Other children of the caller may have it open.
     ::close(worker.seeds);
     if (worker.seed) ::kill(worker.process, SIGKILL);
     ::close(worker.results);
@@ -222,7 +235,9 @@ class Pool {
 
   static void tell(Worker& worker, u64 seed) {
     worker.seed = seed;
-    static_cast<void>(write_all(worker.seeds, &seed, sizeof seed));  // take_result() sees its death
+    // If the worker has died, take_result() sees that.
+    while (::send(worker.seeds, &seed, sizeof seed, MSG_NOSIGNAL) < 0 && errno == EINTR) {
+    }
   }
 
   bool wait_for_results(int wait_max_ms) {
@@ -281,18 +296,8 @@ bool run_seeds(SeedRange range, u32 jobs, const std::function<std::string(u64 se
                const std::function<bool()>& goes_on) {
   SNOWFLK_ASSERT(range.first <= range.last);
   SNOWFLK_ASSERT(jobs >= 1);
-  // Writing to a worker that has died must not end this process.
-  struct sigaction ignore = {};
-  struct sigaction before = {};
-  ignore.sa_handler = SIG_IGN;
-  ::sigaction(SIGPIPE, &ignore, &before);
-  bool ran = false;
-  {
-    Pool pool{range, work};
-    ran = pool.start(jobs) && pool.run(emit, goes_on);
-  }
-  ::sigaction(SIGPIPE, &before, nullptr);
-  return ran;
+  Pool pool{range, work};
+  return pool.start(jobs) && pool.run(emit, goes_on);
 }
 
 }  // namespace snowflk::sim

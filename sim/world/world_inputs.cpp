@@ -5,6 +5,16 @@ namespace snowflk::sim {
 
 namespace {
 
+/// The state of a user's type on the running node that has applied most; null: there is none.
+const AnyMachine* newest_state(std::span<const Host> hosts) {
+  const node::Node* newest = nullptr;
+  for (const Host& at : hosts) {
+    if (!at.running || at.node.phase() != node::Phase::running) continue;
+    if (newest == nullptr || at.node.applied_index() > newest->applied_index()) newest = &at.node;
+  }
+  return newest == nullptr ? nullptr : newest->replica().machine().typed();
+}
+
 /// Whether the node's newer version knows the frame's kind and this build does not: the node
 /// ignores the frame.
 bool is_known_future_frame(const Host& at, const Message& message) {
@@ -176,7 +186,8 @@ bool World::on_client(const Pending& pending, StepRecord& record) {
   }
   record.node = {};
   if (pending.kind == EventKind::client_think) {
-    const auto invoked = clients_.think(pending.argument, schedule_, current());
+    const auto invoked =
+        clients_.think(pending.argument, newest_state(hosts_), schedule_, current());
     if (invoked) record.what = *invoked;
     return invoked.has_value();
   }

@@ -1,8 +1,8 @@
 # Programs with a broken rule. The changed source is compiled alone, and is linked before the rest.
 
-# The command with the fault of tests/planted/NAME.mutant or tests/mutants/NAME.mutant, for the
-# suite. REQUIRES: it changes a source that is compiled alone (snowflk_join).
-function(snowflk_planted name)
+# The object snowflk_fault_NAME, with the fault of tests/planted/NAME.mutant or
+# tests/mutants/NAME.mutant. REQUIRES: it changes a source that is compiled alone (snowflk_join).
+function(snowflk_fault name)
   set(mutant ${CMAKE_CURRENT_SOURCE_DIR}/planted/${name}.mutant)
   if(NOT EXISTS ${mutant})
     set(mutant ${CMAKE_CURRENT_SOURCE_DIR}/mutants/${name}.mutant)
@@ -13,9 +13,17 @@ function(snowflk_planted name)
   add_custom_command(OUTPUT ${planted}
     COMMAND snowflk_plant copy ${PROJECT_SOURCE_DIR} ${mutant} ${planted}
     DEPENDS snowflk_plant ${mutant} ${candidates} VERBATIM)
-  add_executable(snowflk_planted_${name} ${planted} $<TARGET_OBJECTS:snowflk>)
-  target_link_libraries(snowflk_planted_${name} PRIVATE snowflk_program snowflk_core_options)
-  target_compile_options(snowflk_planted_${name} PRIVATE "SHELL:-include memory")  # for the faults
+  add_library(snowflk_fault_${name} OBJECT ${planted})
+  target_link_libraries(snowflk_fault_${name} PRIVATE snowflk_core_options)
+  target_compile_options(snowflk_fault_${name} PRIVATE "SHELL:-include memory")  # for the faults
+endfunction()
+
+# The command with such a fault, for the suite.
+function(snowflk_planted name)
+  snowflk_fault(${name})
+  add_executable(snowflk_planted_${name}
+    $<TARGET_OBJECTS:snowflk_fault_${name}> $<TARGET_OBJECTS:snowflk>)
+  target_link_libraries(snowflk_planted_${name} PRIVATE snowflk_program)
   add_dependencies(test_tools snowflk_planted_${name})
 endfunction()
 

@@ -1,12 +1,16 @@
 // Figure 3 of the paper over generated worlds. Each property is judged by its own check alone, so
 // that one broken property does not hide another.
-#include "sim/check/election_safety.hpp"
+#include <map>
+#include <set>
+
 #include "sim/check/leader_append_only.hpp"
 #include "sim/check/leader_completeness.hpp"
 #include "sim/check/log_matching.hpp"
 #include "sim/check/state_machine_safety.hpp"
+#include "snowflk/rapidcheck.hpp"
 #include "tests/catch.hpp"
 #include "tests/properties/judged.hpp"
+#include "tests/support/property.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -18,7 +22,17 @@ void holds(const std::string& sentence, const std::string& name) {
 }
 
 TEST_CASE("Election Safety: at most one leader can be elected in a given term") {
-  holds<ElectionSafety>("at most one leader in a term", "election_safety");
+  const auto property = [](const SimWorld& world) {
+    std::set<u64> won;         // terms
+    std::map<u32, u64> leads;  // by node: the term that it leads now, or 0
+    always(world, [&](const RunView& run) {
+      for (const auto& node : run.nodes) {
+        if (node.leads() && leads[node.id] != node.term) RC_ASSERT(won.insert(node.term).second);
+        leads[node.id] = node.leads() ? node.term : 0;
+      }
+    });
+  };
+  testing::check_property("at most one leader in a term", property, kWorldCases);
 }
 
 TEST_CASE("Leader Append-Only: a leader never overwrites or deletes entries in its log") {

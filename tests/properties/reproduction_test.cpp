@@ -13,6 +13,7 @@
 
 #include "sim/base/step_view.hpp"
 #include "sim/scenario/run.hpp"
+#include "sim/swarm/chosen_world.hpp"
 #include "tests/catch.hpp"
 #include "tests/properties/judged.hpp"
 #include "tests/properties/worlds.hpp"
@@ -143,7 +144,9 @@ TEST_CASE("a property of worlds that fails leaves the smallest world as a scenar
 
 TEST_CASE("a world that was drawn, written and read again is the same world") {
   testing::check_property("scenario_text loses nothing", [] {
-    const WorldOptions drawn = *worlds();
+    const WorldOptions drawn = chosen_world(*rc::gen::inRange<u64>(1, 1000), [](u64 low, u64 high) {
+      return *rc::gen::resize(rc::kNominalSize, rc::gen::inRange(low, high + 1));
+    });
     const auto scenario = scenario::parse(scenario_text(drawn));
     RC_ASSERT(scenario.has_value());
     const WorldOptions read = scenario::run_options(*scenario, scenario->seed);

@@ -1,7 +1,5 @@
-// Generated worlds. Their options are drawn with RapidCheck, so that a failure shrinks to a small
-// world. They are written as a scenario file, so that the world can run again without a generator.
-//
-// Owns what is drawn. judged.hpp says how a world is run and judged.
+// The generated worlds of snowflk/rapidcheck.hpp as options, for properties that look into the
+// simulator. judged.hpp says how such a world is run and judged.
 #pragma once
 
 #include <rapidcheck.h>
@@ -13,8 +11,6 @@
 
 namespace snowflk::sim {
 
-/// Any world that the swarm might draw. It shrinks to fewer nodes, clients and operations, to rare
-/// faults, and then to no faults, but never to another seed.
 rc::Gen<WorldOptions> worlds();
 
 /// A scenario of exactly this world. Fields with their default value are left out. REQUIRES: no

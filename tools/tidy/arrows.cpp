@@ -51,8 +51,8 @@ const std::array kLayers{
             "world", "check", "story", "trace_file", "scenario", "chain", "search", "timeline",
             "page"}},
     Layers{"tools/cli",
-           {"base", "run", "gallery", "campaign", "explore", "replay", "shrink", "tlc", "data",
-            "server", "demo"}},
+           {"base", "run", "gallery", "campaign", "explore", "replay", "shrink", "testing", "tlc",
+            "data", "server", "demo"}},
 };
 
 /// The only headers with a dot in their names that core may include. They are for the processor's
@@ -125,7 +125,10 @@ std::vector<Finding> check_arrows(const Source& source) {
     const bool standard =
         system.find_first_of("./") == std::string_view::npos ||
         std::ranges::find(kCoreHeadersWithDot, system) != kCoreHeadersWithDot.end();
-    if (lies_in(source.path, "core") && !standard) {
+    // No file of the library includes this header. It is for users who have RapidCheck.
+    const bool adapts =
+        source.path == "core/public/snowflk/rapidcheck.hpp" && system == "rapidcheck.h";
+    if (lies_in(source.path, "core") && !standard && !adapts) {
       findings.push_back(
           {source.path, number,
            "core includes the standard library alone, not <" + std::string{system} + ">"});

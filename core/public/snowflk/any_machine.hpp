@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -42,6 +43,12 @@ class Answer {
   virtual void error(std::string_view text) = 0;
 };
 
+namespace detail {
+/// Its address stands for the type.
+template <class State>
+inline constexpr char kTagOf = 0;
+}  // namespace detail
+
 /// The state of one replica.
 class AnyMachine {
  public:
@@ -73,9 +80,18 @@ class AnyMachine {
   [[nodiscard]] virtual const std::map<std::string, std::string>* records() const {
     return nullptr;
   }
+  /// Calls the `void check() const` of the type, if it has one. Returns the text of what that
+  /// throws.
+  [[nodiscard]] virtual std::optional<std::string> broken_rule() const { return std::nullopt; }
+  /// The state itself; null if it is no `State`.
+  template <class State>
+  [[nodiscard]] const State* as() const {
+    return static_cast<const State*>(state_if(&detail::kTagOf<State>));
+  }
 
  protected:
   AnyMachine(const AnyMachine&) = default;  // for clone()
+  [[nodiscard]] virtual const void* state_if(const char* /*tag*/) const { return nullptr; }
 };
 
 /// What a command does with the records of the log, for types whose state need not fit in memory
@@ -135,6 +151,13 @@ class AnyType {
                         std::vector<std::string>& words) const = 0;
   /// Appends random words for a command.
   virtual void draw(std::size_t command, Random& random, std::vector<std::string>& words) const = 0;
+  /// The same, for a client that sees the state of `seen`.
+  virtual void draw_for(const AnyMachine& /*seen*/, std::size_t command, Random& random,
+                        std::vector<std::string>& words) const {
+    draw(command, random, words);
+  }
+  /// Whether the type has a `void check() const`.
+  [[nodiscard]] virtual bool has_check() const { return false; }
 };
 
 /// Runs the whole `snowflk` command for this type: serve, demo, sim ... Returns the exit code.

@@ -18,6 +18,9 @@
 //
 // A command that throws a std::exception is answered with its text. What apply() has changed before
 // stays changed, on all replicas alike: so check first, and then change.
+//
+// A type may state its rules in `void check() const`, which throws if one is broken. The simulator
+// calls it after each entry; a server never does (docs/build-on/TESTING.md).
 #pragma once
 
 #include <exception>
@@ -48,6 +51,31 @@ concept Applies = AppliesInContext<State, Command> ||
                   requires(State& state, const Command& command) { state.apply(command); };
 template <class State, class Command>
 concept Reads = requires(const State& state, const Command& command) { state.read(command); };
+
+// Only `void check() const` is meant. Any other member may have the same name.
+template <class State>
+concept Checks = requires(void (&takes)(void (State::*)() const)) { takes(&State::check); };
+template <class Command, class State>
+concept DrawsFor = requires(Random& random, const State& state) {
+  { Command::draw(random, state) } -> std::convertible_to<Command>;
+};
+
+/// Nothing if `call` returns.
+template <class Call>
+std::optional<std::string> text_thrown_by(const Call& call) {
+  try {
+    call();
+    return std::nullopt;
+  } catch (const std::bad_alloc&) {
+    throw;
+  } catch (const std::exception& error) {
+    return error.what();
+  } catch (const char* text) {
+    return text;
+  } catch (...) {
+    return "it throws something that is no std::exception";
+  }
+}
 
 /// An answer to a client.
 template <class T>
@@ -206,8 +234,16 @@ class TypedMachine<State, Commands<Command...>> final : public AnyMachine {
       out.push_back(to_word(field));
     });
   }
+  [[nodiscard]] std::optional<std::string> broken_rule() const override {
+    if constexpr (Checks<State>) return text_thrown_by([this] { state_.check(); });
+    return std::nullopt;
+  }
 
  private:
+  [[nodiscard]] const void* state_if(const char* tag) const override {
+    return tag == &kTagOf<State> ? &state_ : nullptr;
+  }
+
   bool take(Decoder decoder) {
     State state{};
     if (!decoder.take_fields(state)) return false;
@@ -273,8 +309,17 @@ class StructType<State, Commands<Command...>> final : public AnyType {
   }
 
   void draw(std::size_t command, Random& random, std::vector<std::string>& words) const override {
+    draw_for(*make(), command, random, words);
+  }
+  [[nodiscard]] bool has_check() const override { return Checks<State>; }
+  void draw_for(const AnyMachine& seen, std::size_t command, Random& random,
+                std::vector<std::string>& words) const override {
+    const State* const state = seen.as<State>();
+    if (state == nullptr) return draw(command, random, words);
     with(command, [&]<class Given>(Given given) {
-      if constexpr (requires { Given::draw(random); }) {
+      if constexpr (DrawsFor<Given, State>) {
+        given = Given::draw(random, *state);
+      } else if constexpr (requires { Given::draw(random); }) {
         given = Given::draw(random);
       } else {
         random.draw(given);

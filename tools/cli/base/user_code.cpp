@@ -2,6 +2,7 @@
 // allocator. The program would have ended, or hung, without them too.
 #include "tools/cli/base/user_code.hpp"
 
+#include <pthread.h>
 #include <sys/time.h>
 #include <unistd.h>
 
@@ -13,18 +14,22 @@
 
 #include "core/kv/service.hpp"
 #include "core/typed/typed_service.hpp"
+#include "sim/base/user_hook.hpp"
 #include "tools/cli/base/current_run.hpp"
+#include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 
 namespace snowflk::tools {
 namespace {
 
-constexpr int kSecondsMax = 10;
+constexpr int kTicksMax = 10;  // of the timer, within one call
 
 /// What the signal handlers read.
 struct Served {
   const kv::Service* service = &kv::key_value_type();
   typed::Running running;
+  std::chrono::milliseconds time_max{10'000};
+  bool for_library = false;
 };
 
 Served& the_served() {
@@ -35,7 +40,9 @@ Served& the_served() {
 /// "add 5"
 std::string phrase(const typed::Call& call) { return typed::phrase(*served().type(), call); }
 
-void tell_how_to_repeat() {
+void report_user_code(const std::string& sentence) {
+  if (the_served().for_library) return static_cast<void>(write_all(STDERR_FILENO, sentence + "\n"));
+  complain(sentence);
   const std::string& command = CurrentRun::command();
   if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
 }
@@ -43,28 +50,35 @@ void tell_how_to_repeat() {
 /// Says at which command the program ends. Then the signal takes its default action.
 void on_crash(int signal) {
   if (const typed::Call* const call = the_served().running.call) {
-    complain(
+    report_user_code(
         fmt::format("{} ended the program at the command: {}", served().name(), phrase(*call)));
-    tell_how_to_repeat();
+  } else if (const std::string* const place = sim::UserHook::running().place) {
+    report_user_code(fmt::format("{} ended the program in {}", served().name(), *place));
   }
   std::signal(signal, SIG_DFL);
   std::raise(signal);
 }
 
-/// Comes after each second of processor time.
-void on_second(int) {
+/// Comes kTicksMax times in the processor time that one call may take.
+void on_tick(int) {
   static u64 number = 0;
-  static int seconds = 0;
+  static int ticks = 0;
   const typed::Call* const call = the_served().running.call;
-  const bool same = call != nullptr && number == the_served().running.begun;
-  seconds = same ? seconds + 1 : 0;
-  number = the_served().running.begun;
-  if (seconds != kSecondsMax) return;
-  complain(fmt::format("{} has been at the command for {} seconds of processor time: {}",
-                       served().name(), kSecondsMax, phrase(*call)));
-  if (CurrentRun::command().empty()) return;
-  tell_how_to_repeat();
-  ::_exit(static_cast<int>(Exit::assertion));
+  const std::string* const place = sim::UserHook::running().place;
+  const u64 begun = the_served().running.begun + sim::UserHook::running().begun;
+  const bool same = std::exchange(number, begun) == begun && (call != nullptr || place != nullptr);
+  ticks = same ? ticks + 1 : 0;
+  if (ticks != kTicksMax) return;
+  const auto ms = the_served().time_max.count();
+  const std::string time =
+      ms % 1000 == 0 && ms > 1000 ? fmt::format("{} seconds", ms / 1000) : fmt::format("{} ms", ms);
+  report_user_code(
+      call != nullptr
+          ? fmt::format("{} has been at the command for {} of processor time: {}", served().name(),
+                        time, phrase(*call))
+          : fmt::format("{} has spent {} of processor time in {}", served().name(), time, *place));
+  if (the_served().for_library) ::_exit(kEndlessStatus);
+  if (!CurrentRun::command().empty()) ::_exit(static_cast<int>(Exit::assertion));
 }
 
 }  // namespace
@@ -80,11 +94,19 @@ ServedType::ServedType(const AnyType& type)
 ServedType::~ServedType() { the_served().service = before_; }
 
 void time_user_code() {
-  if (served().type() == nullptr) return;
-  std::signal(SIGVTALRM, on_second);
-  constexpr timeval kSecond{.tv_sec = 1, .tv_usec = 0};
-  const itimerval every{.it_interval = kSecond, .it_value = kSecond};
+  if (served().type() == nullptr && !the_served().for_library) return;
+  std::signal(SIGVTALRM, on_tick);
+  const auto tick = std::chrono::microseconds{the_served().time_max}.count() / kTicksMax;
+  const timeval time{.tv_sec = tick / 1'000'000, .tv_usec = tick % 1'000'000};
+  const itimerval every{.it_interval = time, .it_value = time};
   ::setitimer(ITIMER_VIRTUAL, &every, nullptr);
+}
+
+void watch_user_code_for_library(std::chrono::milliseconds time_max) {
+  the_served().time_max = time_max;
+  the_served().for_library = true;
+  time_user_code();
+  ::pthread_atfork(nullptr, nullptr, time_user_code);
 }
 
 }  // namespace snowflk::tools

@@ -2,6 +2,7 @@
 // not return.
 #pragma once
 
+#include <chrono>
 #include <memory>
 
 #include "core/kv/service.hpp"
@@ -27,5 +28,11 @@ class ServedType {
 /// From now on, reports a command that has taken 10 seconds of processor time. A simulated run then
 /// ends. No effect in programs without a user's type. A child process needs a call of its own.
 void time_user_code();
+
+/// For a process that runs worlds for a library call, and for its children. They all time the
+/// user's code, and end with kEndlessStatus if one call takes `time_max`. Their reports are bare
+/// sentences on standard error, because there is no command line to repeat.
+void watch_user_code_for_library(std::chrono::milliseconds time_max);
+inline constexpr int kEndlessStatus = 124;
 
 }  // namespace snowflk::tools

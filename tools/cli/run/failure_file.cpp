@@ -83,6 +83,8 @@ bool leave_page(const Loaded& loaded, u64 seed, const std::string& path, const F
     // A run that an assertion ends is shown up to there.
     std::optional<EndsAfter> end;
     if (!run.crash.empty()) end.emplace(events_in(run.failure_file));
+    // So is one that a watcher has judged.
+    if (!end && !loaded.scenario.checked) end.emplace(run.result.events);
     Finished again;
     const bool written = run_into_files(loaded, seed, files, end ? &*end : nullptr, again);
     return std::string{written ? "written" : ""};

@@ -32,6 +32,7 @@ void count(const Finished& run, JudgeSummary& summary) {
   const Exit exit = exit_of(run);
   summary.events += run.result.events;
   (exit == Exit::pass ? summary.passed : summary.failed) += 1;
+  if (exit == Exit::pass) sim::add_answers(run.result.answers, summary.answers);
   if (is_excused(run)) summary.excused += 1;
   if (is_undecided(run)) summary.undecided += 1;
   if (run.twice) summary.twice += 1;

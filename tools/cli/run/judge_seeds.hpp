@@ -30,8 +30,9 @@ struct JudgeSummary {
   u64 twice = 0;  // how many were run twice
   u64 events = 0;
   u64 wall_ns = 0;
-  bool cut_short = false;   // not every seed was run
-  bool could_start = true;  // false: no process could be started
+  std::vector<sim::AnswerCount> answers;  // of the runs that passed
+  bool cut_short = false;                 // not every seed was run
+  bool could_start = true;                // false: no process could be started
   Exit first_failure = Exit::pass;
 };
 

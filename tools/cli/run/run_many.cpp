@@ -8,9 +8,11 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/quantity.hpp"
+#include "snowflk/any_machine.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/progress.hpp"
 #include "tools/cli/base/stop_signals.hpp"
+#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/run/failure_file.hpp"
 
 namespace snowflk::tools {
@@ -31,6 +33,21 @@ std::string summary_line(const sim::SeedRange& seeds, const JudgeSummary& summar
     line += fmt::format(" not_run={}", count_of(seeds) - summary.passed - summary.failed);
   }
   return line;
+}
+
+/// Shows what the worlds that passed have tested of a user's type.
+void say_answers(const std::vector<sim::AnswerCount>& answers, Output& out) {
+  if (answers.empty()) return;
+  const AnyType& type = *served().type();
+  for (std::size_t at = 0; at < answers.size(); ++at) {
+    const auto [answered, good] = answers[at];
+    const u64 permille = answered == 0 ? 0 : good * 1000 / answered;
+    out.line(fmt::format("command {}: answered={} without_error={} ({}.{}%)",
+                         type.commands()[at].name, answered, good, permille / 10, permille % 10));
+  }
+  if (type.has_check() || type.make()->records() != nullptr) return;
+  out.line(
+      fmt::format("{} has no `void check() const`, so no rule of its own was tested", type.name()));
 }
 
 /// Prints what is wrong with the value of an option.
@@ -219,6 +236,7 @@ Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArgu
     return out.finish(Exit::environment);
   }
   if (!arguments.json) {
+    if (loaded.scenario.swarm) say_answers(summary.answers, out);
     std::string line = summary_line(seeds, summary);
     if (loaded.scenario.swarm) line += "; came: " + phrase_fired(reporter.fired());
     out.line(line);

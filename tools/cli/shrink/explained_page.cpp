@@ -47,19 +47,7 @@ std::optional<std::string> page_of(const RunOfPage& run, const std::string& path
     return true;
   });
   if (!finished) return std::nullopt;
-  const std::string name = temporary_name(path);
-  if (finished->crash.empty()) {
-    if (leave_page(run.loaded, run.seed, name + ".html", *finished)) {
-      finished->page = name + ".html";
-    }
-  } else if (leave_trace(run.loaded, name + ".trace", *finished)) {  // It tells where the run ends.
-    std::remove(finished->failure_file.c_str());
-  }
-  if (finished->page.empty()) return std::nullopt;
-  auto text = read_file(finished->page);
-  std::remove(finished->page.c_str());
-  if (!text) return std::nullopt;
-  return std::move(*text);
+  return page_of_finished(run.loaded, *std::move(finished), path);
 }
 
 bool save_page(const std::string& path, const std::string& page) {
@@ -74,6 +62,21 @@ bool no_page(const std::string& path) {
 }
 
 }  // namespace
+
+std::optional<std::string> page_of_finished(const Loaded& loaded, Finished run,
+                                            const std::string& path) {
+  const std::string name = temporary_name(path);
+  if (run.crash.empty()) {
+    if (leave_page(loaded, run.result.seed, name + ".html", run)) run.page = name + ".html";
+  } else if (leave_trace(loaded, name + ".trace", run)) {  // It tells where the run ends.
+    std::remove(run.failure_file.c_str());
+  }
+  if (run.page.empty()) return std::nullopt;
+  auto text = read_file(run.page);
+  std::remove(run.page.c_str());
+  if (!text) return std::nullopt;
+  return std::move(*text);
+}
 
 std::optional<std::string> misplaced_page(const std::string& path) {
   if (path != "-") return std::nullopt;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "sim/search/explain.hpp"
-#include "tools/cli/run/load_scenario.hpp"
+#include "tools/cli/run/run_report.hpp"
 
 namespace snowflk::tools {
 
@@ -17,6 +17,11 @@ struct RunOfPage {
   const Loaded& loaded;
   u64 seed = 0;
 };
+
+/// The text of the page of a run that has ended as `run` says. `path`: the names of temporary files
+/// are made from it.
+std::optional<std::string> page_of_finished(const Loaded& loaded, Finished run,
+                                            const std::string& path);
 
 /// Writes the page of `run` to `path`, with the steps of its script as the notes of the story.
 /// `original`: the run that the schedule was made from, which the page can show too; null: none.

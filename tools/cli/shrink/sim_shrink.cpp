@@ -6,29 +6,20 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
-#include "sim/search/explain.hpp"
-#include "sim/search/record.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/search/shrink_script.hpp"
-#include "sim/search/simpler_options.hpp"
-#include "sim/search/smaller_world.hpp"
-#include "sim/search/written.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/overwriting.hpp"
 #include "tools/cli/run/failed_run.hpp"
-#include "tools/cli/run/failure_file.hpp"
 #include "tools/cli/run/watched_effort.hpp"
 #include "tools/cli/shrink/explained_page.hpp"
-#include "tools/cli/shrink/shrunk_file.hpp"
+#include "tools/cli/shrink/shrink_run.hpp"
 
 namespace snowflk::tools {
 namespace {
 
-using sim::search::Effort;
 using sim::search::Failure;
-using sim::search::Recording;
-using sim::search::Shrunk;
 
 struct ShrinkArguments {
   std::string file;
@@ -39,37 +30,6 @@ struct ShrinkArguments {
   unsigned jobs = 1;
   bool json = false;
 };
-
-/// The default output: a file in the current directory.
-std::string default_out(const FailedRun& run) {
-  return file_name_of(run.loaded, run.seed) + ".min.json";
-}
-
-/// The run as a schedule. A shrunk scenario is one already. Any other run is recorded with as few
-/// classes of faults as the failure needs. If that gives a long schedule or none, its world is made
-/// smaller first. If no run can be recorded, the result is that world, and is not `recorded`.
-Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max, Effort& effort) {
-  constexpr std::size_t kLongSchedule = 3'000;  // steps
-  const auto& scenario = failed.loaded.scenario;
-  const sim::WorldOptions drawn = sim::scenario::run_options(scenario, failed.seed);
-  if (auto before = sim::search::recorded_before(scenario, drawn, failure, effort)) {
-    return *std::move(before);
-  }
-  const auto record = [&](const sim::WorldOptions& options) {
-    return sim::search::record_failure(scenario, options, failure, effort);
-  };
-  const auto simpler = sim::search::simpler_options(scenario, drawn, failure, effort);
-  auto first = record(simpler);
-  if (first && first->scenario.script.size() < kLongSchedule) return *std::move(first);
-  const auto smaller = sim::search::smaller_world(scenario, simpler, failure, runs_max, effort);
-  if (auto second = record(smaller)) return *std::move(second);
-  if (!first) first = record(drawn);
-  if (first) return *std::move(first);
-  Recording world{.scenario = scenario, .options = smaller};
-  world.scenario.nodes = smaller.nodes;
-  world.scenario.recorded = false;
-  return world;
-}
 
 std::string as_json(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs) {
   std::string line;
@@ -143,97 +103,6 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   return out.finish(code);
 }
 
-/// Shrinks the schedule, and then again in the form that the file will have. There a wait counts
-/// from the step before it, and a message is named by its place among those that wait, so other
-/// steps may be needless.
-Shrunk in_both_forms(const Recording& recording, const Failure& failure,
-                     sim::search::ShrinkOptions& options, Effort& effort) {
-  Shrunk shrunk = sim::search::shrink(recording, failure, options, effort);
-  std::size_t before = SIZE_MAX;
-  while (shrunk.recording.scenario.script.size() < before) {
-    before = shrunk.recording.scenario.script.size();
-    options.runs_max -= std::min(options.runs_max, shrunk.runs);
-    const Recording written = sim::search::with_round_waits(
-        sim::search::as_written(shrunk.recording, effort), failure, effort);
-    if (effort.stopped()) return shrunk;
-    shrunk = sim::search::shrink(written, failure, options, effort);
-  }
-  options.runs_max -= std::min(options.runs_max, shrunk.runs);
-  return shrunk;
-}
-
-/// Starts again from the result, as the command would from its file, until that gains nothing.
-Shrunk smallest(const Recording& recording, const Failure& failure,
-                sim::search::ShrinkOptions options, Effort& effort) {
-  Shrunk shrunk = in_both_forms(recording, failure, options, effort);
-  while (shrunk.minimal && !effort.stopped()) {
-    const Recording& last = shrunk.recording;
-    const auto anew = sim::search::recorded_before(last.scenario, last.options, failure, effort);
-    if (!anew) break;
-    Shrunk next = in_both_forms(*anew, failure, options, effort);
-    if (next.recording.scenario.script.size() >= last.scenario.script.size()) break;
-    shrunk = std::move(next);
-  }
-  if (effort.stopped()) return shrunk;
-  shrunk.recording = sim::search::with_leaders_named(shrunk.recording, effort);
-  return shrunk;
-}
-
-/// Writes the result. After a signal there may be no time for that. Then the file has the last
-/// scenario that was kept. Returns why it cannot be written.
-std::optional<FileProblem> write_last(ShrunkFile& file, const Shrunk& shrunk, bool stopped) {
-  Effort last;
-  if (!stopped) return file.write(shrunk.recording, last);
-  last.may_go_on = [](const Effort&) { return !StopSignals::time_is_up(); };
-  return file.write(sim::search::as_written(shrunk.recording, last), last);
-}
-
-/// Shrinks the run as far as it can, and writes the result to `file`. Returns whether it is
-/// minimal.
-std::expected<bool, FileProblem> shrink_into(ShrunkFile& file, const FailedRun& failed,
-                                             const Failure& failure, u64 runs_max, Effort& effort) {
-  const sim::search::ShrinkOptions options{
-      .runs_max = runs_max, .smaller = [&](const Recording& less) { file.keep(less, effort); }};
-  const auto& scenario = failed.loaded.scenario;
-  Shrunk shrunk;
-  if (sim::search::is_of_claim(failure)) {
-    const Recording whole{.scenario = scenario,
-                          .options = sim::scenario::run_options(scenario, failed.seed)};
-    shrunk = sim::search::shrink_script(whole, failure, options, effort);
-  } else {
-    shrunk.recording = recorded(failed, failure, runs_max, effort);
-    if (effort.stopped()) return false;
-    if (shrunk.recording.scenario.recorded) {
-      shrunk = smallest(shrunk.recording, failure, options, effort);
-    }
-  }
-  if (auto problem = write_last(file, shrunk, effort.stopped())) {
-    return std::unexpected(*std::move(problem));
-  }
-  return shrunk.minimal;
-}
-
-/// Writes a page of the scenario, with its needed steps marked, and of the run it was made from.
-/// After a signal the page has one run: the smallest so far.
-bool write_page(const std::string& path, const FailedRun& original, const ShrunkFile& file,
-                const Failure& failure, bool minimal, WatchedEffort& effort) {
-  constexpr std::size_t kMarkedMax = 200;  // of a search that ended early; each step costs two runs
-  StopSignals::lift_time_limit();
-  const RunOfPage before{.loaded = original.loaded, .seed = original.seed};
-  if (!file.last()) return leave_explained_page(path, before, failure, {}, nullptr);
-  const auto loaded = load_scenario(file.path());
-  if (!loaded) return false;
-  const u64 seed = loaded->scenario.seed;
-  const Recording schedule{.scenario = loaded->scenario,
-                           .options = sim::scenario::run_options(loaded->scenario, seed)};
-  const bool marks = effort.goes_on() && (minimal || loaded->scenario.script.size() <= kMarkedMax);
-  const auto explanation =
-      marks ? sim::search::explain(schedule, failure, effort) : sim::search::Explanation{};
-  effort.clear();
-  return leave_explained_page(path, {.loaded = *loaded, .seed = seed}, failure, explanation,
-                              effort.stopped() ? nullptr : &before);
-}
-
 Exit run(const ShrinkArguments& arguments) {
   if (const auto lost =
           overwriting({{"--out", arguments.out}, {"--page", arguments.page}}, arguments.file)) {
@@ -245,7 +114,7 @@ Exit run(const ShrinkArguments& arguments) {
   WatchedEffort effort{arguments.jobs};
   const Failure failure =
       sim::search::try_out(failed->loaded.scenario, failed->seed, effort).failure;
-  ShrunkFile file{arguments.out.empty() ? default_out(*failed) : arguments.out, failure,
+  ShrunkFile file{arguments.out.empty() ? shrunk_file_name(*failed) : arguments.out, failure,
                   failed->origin};
   const auto tell_so_far = [&](bool minimal) {
     effort.clear();
@@ -264,7 +133,7 @@ Exit run(const ShrinkArguments& arguments) {
   effort.clear();
   if (!minimal) return refuse(minimal.error());
   if (!arguments.page.empty() &&
-      !write_page(arguments.page, *failed, file, failure, *minimal, effort)) {
+      !leave_shrunk_page(arguments.page, *failed, file, failure, *minimal, effort)) {
     return Exit::environment;
   }
   return tell_so_far(*minimal);

@@ -1,0 +1,162 @@
+// The simulator as functions, for your own tests (docs/build-on/TESTING.md).
+//
+//   TEST_CASE("the bank neither makes nor loses money") {
+//     REQUIRE(snowflk::simulate<Bank>({.seeds = {1, 200}}));
+//   }
+//
+// Worlds run in child processes. So a failed assertion, a crash or an endless command is a result,
+// and what your code changes in memory there is lost. These functions set no signal handler in the
+// calling process, and print nothing.
+//
+// A child process has only the thread that started it. So call them while no snowflk::Node runs,
+// and while no other thread holds a lock that your type needs.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <iosfwd>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "snowflk/replicated.hpp"
+
+namespace snowflk {
+
+struct SimOptions {
+  struct Seeds {
+    std::uint64_t first = 1;
+    std::uint64_t last = 100;  // included
+  };
+  /// simulate() runs a world for each, and ends at the first that fails.
+  Seeds seeds = {};
+  /// The text of the scenario that it runs with them. Empty: the random worlds of `sim swarm`.
+  std::string scenario = {};
+  /// The directory for the scenario and the page of a failure. Empty: they are not written.
+  std::string failures = {};
+  /// How many worlds run at the same time.
+  unsigned jobs = 1;
+  /// How many runs the search for a smaller failure may take. 0: it is not shrunk.
+  std::uint64_t shrink_runs = 20'000;
+  /// One call of your code counts as endless after so much processor time, at most 10 seconds.
+  std::chrono::milliseconds endless_after{2000};
+};
+
+struct SimResult {
+  /// How often clients got an answer to a command, in all worlds that passed.
+  struct Command {
+    std::string name;
+    std::uint64_t answered = 0;
+    std::uint64_t without_error = 0;
+  };
+
+  /// "pass"; or "safety", "liveness", "linearizability", "nondeterminism", or "assertion" (also for
+  /// a crash). Nothing was judged after "mistake" (in the options, the type or the scenario) and
+  /// "environment" (no process could be started).
+  std::string verdict;
+  std::string property;      // what does not hold: "invariant"
+  std::string sentence;      // how it was broken
+  std::uint64_t seed = 0;    // of the world that failed
+  std::uint64_t worlds = 0;  // how many have passed
+  std::vector<Command> commands;
+
+  // Of a failure:
+  std::string scenario;       // the text of the smallest scenario that fails alike, for replay()
+  std::string page;           // the text of an HTML file that plays it
+  std::string scenario_file;  // where they were written; see SimOptions::failures
+  std::string page_file;
+  std::string remark;  // why it is not shrunk, or why its page or a file is missing
+
+  /// Whether it passed.
+  explicit operator bool() const { return verdict == "pass"; }
+};
+/// The verdict and the sentence, and the scenario or where it was written.
+std::ostream& operator<<(std::ostream& out, const SimResult& result);
+
+/// One simulated cluster with its faults and its seed.
+struct SimWorld {
+  std::string scenario;  // the text of a scenario file
+};
+std::ostream& operator<<(std::ostream& out, const SimWorld& world);
+
+/// The world whose options `choose(low, high)` decides, one by one. Lower numbers give a smaller
+/// world. This is for generators, such as that of rapidcheck.hpp.
+SimWorld choose_world(std::uint64_t seed,
+                      const std::function<std::uint64_t(std::uint64_t, std::uint64_t)>& choose);
+
+/// A cluster after one event. All of it is borrowed until the property returns.
+struct RunView {
+  /// A node is `down` until it has read its directory, and while it takes no part in Raft.
+  enum class Role : std::uint8_t { down, follower, pre_candidate, candidate, leader };
+
+  /// A node's log. Its indexes begin at 1.
+  class Log {
+   public:
+    Log() = default;
+    Log(const Log&) = delete;
+    Log& operator=(const Log&) = delete;
+    virtual ~Log() = default;
+    [[nodiscard]] virtual std::uint64_t last_index() const = 0;
+    /// Also of an entry that a snapshot has replaced. 0: the log has no such index.
+    [[nodiscard]] virtual std::uint64_t term_at(std::uint64_t index) const = 0;
+    /// "add 5" or "no-op", for people: long words are cut. Empty: the log has no such entry now.
+    [[nodiscard]] virtual std::string text_at(std::uint64_t index) const = 0;
+  };
+
+  /// Of a node that is down, only `id` is known: the numbers are 0, and the log is empty.
+  struct Node {
+    std::uint32_t id = 0;  // from 1
+    Role role = Role::down;
+    std::uint64_t term = 0;
+    std::uint32_t vote = 0;  // for whom it voted in that term; 0: nobody
+    std::uint64_t commit_index = 0;
+    std::uint64_t applied_index = 0;
+    std::uint64_t state_digest = 0;       // equal on nodes that have applied the same entries
+    const Log* log = nullptr;             // never null
+    const AnyMachine* machine = nullptr;  // of a user's type
+
+    [[nodiscard]] bool leads() const { return role == Role::leader; }
+    /// Its state at `applied_index`. Null if it is down, or replicates no struct of this type.
+    template <class State>
+    [[nodiscard]] const State* state() const {
+      return machine == nullptr ? nullptr : machine->as<State>();
+    }
+  };
+
+  std::chrono::nanoseconds time{};  // virtual, since the run began
+  std::uint64_t event = 0;          // from 1
+  std::span<const Node> nodes;      // by id - 1
+};
+
+/// Is called after each event of a run, in a child process. It throws if it does not hold.
+using SimProperty = std::function<void(const RunView&)>;
+
+// The functions for a type that is known only at run time. The templates below call them.
+SimResult simulate(const AnyType& type, const SimOptions& options);
+SimResult replay(const AnyType& type, const std::string& file, const SimOptions& options);
+/// `type`: null for the key-value store.
+SimResult watch(const AnyType* type, const SimWorld& world, const SimProperty& property,
+                const SimOptions& options);
+
+/// Runs worlds of the type with all checks, and shrinks the first that fails.
+template <class State>
+[[nodiscard]] SimResult simulate(const SimOptions& options = {}) {
+  return simulate(type_of<State>(), options);
+}
+
+/// The same for the one run of a scenario file or a trace. The file has the seed.
+template <class State>
+[[nodiscard]] SimResult replay(const std::string& file, const SimOptions& options = {}) {
+  return replay(type_of<State>(), file, options);
+}
+
+/// Runs a world through its faults and two calm seconds. Only `property` judges it, so that no
+/// other check ends the run before. A failure is not shrunk: the generator of the world does that.
+template <class State>
+[[nodiscard]] SimResult watch(const SimWorld& world, const SimProperty& property,
+                              const SimOptions& options = {}) {
+  return watch(&type_of<State>(), world, property, options);
+}
+
+}  // namespace snowflk

@@ -1,0 +1,24 @@
+// How often clients got an answer to each command of a user's type. A command that always ends in
+// an error is hardly tested.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "core/kv/service.hpp"
+#include "sim/base/history.hpp"
+
+namespace snowflk::sim {
+
+struct AnswerCount {
+  u64 answered = 0;
+  u64 without_error = 0;
+  SNOWFLK_STATE(answered, without_error);
+};
+
+/// By the place of the command in the type. Empty for the key-value store.
+std::vector<AnswerCount> count_answers(const History& history, const kv::Service& service);
+
+void add_answers(std::span<const AnswerCount> more, std::vector<AnswerCount>& sum);
+
+}  // namespace snowflk::sim

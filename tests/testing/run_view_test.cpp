@@ -1,0 +1,65 @@
+// A user's property sees the nodes of a run, and a world in which it fails shrinks.
+#include <sstream>
+
+#include "snowflk/rapidcheck.hpp"
+#include "tests/catch.hpp"
+#include "tests/testing/types.hpp"
+
+namespace snowflk::testing {
+namespace {
+
+/// Throws a description of node 2 when it has applied the first command.
+void tell_of_second(const RunView& run) {
+  const RunView::Node& node = run.nodes[1];
+  if (node.role == RunView::Role::down && node.state<SoundDepot>() != nullptr) std::abort();
+  if (node.applied_index < 2) return;
+  std::ostringstream text;
+  text << "id=" << node.id << " follows=" << (node.role == RunView::Role::follower)
+       << " term=" << node.term << " vote=" << node.vote << " commit=" << node.commit_index
+       << " last=" << node.log->last_index() << " terms=" << node.log->term_at(2)
+       << node.log->term_at(3) << " entry=" << node.log->text_at(2) << node.log->text_at(3)
+       << " total=" << node.state<SoundDepot>()->total
+       << " other=" << (node.state<Depot<Flaw::throws>>() != nullptr)
+       << " first_leads=" << run.nodes[0].leads();
+  throw std::runtime_error{text.str()};
+}
+
+TEST_CASE("a property sees roles, terms, votes, logs and states") {
+  const SimWorld world{R"({"story": "s", "by_hand": ["timers"], "script": [{"run": "100ms"},
+    {"campaign": 1}, {"until": "leader"}, {"propose": ["put", "a", 5]}]})"};
+  const SimResult result = watch<SoundDepot>(world, tell_of_second);
+  CHECK(result.property == "your_property");
+  CHECK_THAT(result.sentence,
+             Catch::Contains("id=2 follows=1 term=1 vote=1 commit=2 last=2 terms=10 entry=put a 5 "
+                             "total=5 other=0 first_leads=1"));
+  CHECK(result.scenario == world.scenario);
+  CHECK_FALSE(result.page.empty());
+}
+
+TEST_CASE("only the property judges a watched run") {
+  CHECK(watch<Depot<Flaw::aborts>>({kSmallWorld}, [](const RunView&) {}));
+  CHECK(watch<SoundDepot>({kSmallWorld}, {}).verdict == "mistake");
+  CHECK_THAT(watch<SoundDepot>({kSmallWorld}, [](const RunView&) { std::abort(); }).sentence,
+             Catch::Contains("in your property"));
+}
+
+TEST_CASE("a generated world in which a property fails shrinks to one without faults") {
+  const auto nobody_leads = [](const SimWorld& world) {
+    always<SoundDepot>(world, [](const RunView& run) {
+      for (const auto& node : run.nodes) RC_ASSERT_FALSE(node.leads());
+    });
+  };
+  rc::detail::TestParams parameters;
+  parameters.seed = 1;
+  const auto result =
+      rc::detail::checkTestable(nobody_leads, rc::detail::TestMetadata{}, parameters);
+  REQUIRE(result.is<rc::detail::FailureResult>());
+  const auto& failure = result.get<rc::detail::FailureResult>();
+  CHECK_THAT(failure.description, Catch::Contains("RC_ASSERT_FALSE(node.leads())"));
+  const std::string& world = failure.counterExample.at(0).second;
+  CHECK_THAT(world, Catch::Contains(R"("operations": 1,)"));
+  CHECK_THAT(world, !Catch::Contains("_every") && !Catch::Contains("loss"));
+}
+
+}  // namespace
+}  // namespace snowflk::testing

@@ -1,0 +1,162 @@
+#include "tools/cli/testing/test_call.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/write.hpp"
+#include "tools/cli/base/scratch_directory.hpp"
+#include "tools/cli/base/user_code.hpp"
+#include "tools/cli/run/failure_file.hpp"
+#include "tools/cli/run/judge_seeds.hpp"
+#include "tools/cli/shrink/explained_page.hpp"
+#include "tools/cli/shrink/shrink_run.hpp"
+#include "tools/cli/testing/apart.hpp"
+#include "tools/cli/testing/watched_run.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// The error is a sentence.
+std::expected<FailedRun, std::string> loaded_for(const TestCall& call) {
+  const Overheard complaints;
+  auto run = call.load();
+  if (!run) return std::unexpected{complaints.last_lines()};
+  run->loaded.scenario.checked = call.property == nullptr;
+  return *std::move(run);
+}
+
+/// One seed; with `twice` it runs a second time, to compare the runs.
+JudgeOptions only_seed(u64 seed, bool twice) {
+  JudgeOptions options;
+  options.seeds = {.first = seed, .last = seed};
+  options.twice_ppm = twice ? 1'000'000 : 0;
+  return options;
+}
+
+/// Runs the seeds until one fails, and returns that run.
+std::optional<Finished> first_of(const TestCall& call, const Loaded& loaded,
+                                 const JudgeOptions& options, JudgeSummary& summary) {
+  const auto run_seed = [&](u64 seed, const sim::scenario::RunManner& manner) {
+    return call.property == nullptr ? run_timed(loaded, seed, nullptr, manner)
+                                    : run_watched(loaded, seed, *call.property);
+  };
+  std::optional<Finished> failed;
+  summary = judge_seeds(run_seed, options, [&](const Finished& run) {
+    if (exit_of(run) != Exit::pass) failed = run;
+    return !failed;
+  });
+  return failed;
+}
+
+void take_verdict(const Finished& run, SimResult& result) {
+  result.verdict = verdict_of(run);
+  result.property = property_of(run);
+  result.sentence = sentence_of(run);
+}
+
+/// Runs a failed world once more, and adds its last words to the sentence of a crash. Nothing: it
+/// passes this time.
+std::optional<Finished> retold(const TestCall& call, const FailedRun& failed, SimResult& result) {
+  const Overheard errors;
+  JudgeSummary unused;
+  const bool twice = result.verdict == "nondeterminism";
+  auto run = first_of(call, failed.loaded, only_seed(failed.seed, twice), unused);
+  if (!run) return run;
+  take_verdict(*run, result);
+  const std::string words = run->crash.empty() ? "" : errors.last_lines();
+  if (!words.empty()) result.sentence = is_endless(result) ? words : result.sentence + ": " + words;
+  return run;
+}
+
+/// The text of the scenario, with the seed and the generator of this run in it.
+std::string text_with_seed(const FailedRun& run) {
+  const sim::scenario::Scenario& scenario = run.loaded.scenario;
+  if (!scenario.swarm && scenario.seed == run.seed) return run.loaded.text;
+  sim::scenario::Value file = scenario.file;
+  const auto set = [&](const std::string& key, u64 number) {
+    if (file.find(key) == nullptr) {
+      file.keys.push_back(key);
+      file.items.emplace_back().kind = sim::scenario::ValueKind::integer;
+    }
+    const auto at = std::ranges::find(file.keys, key) - file.keys.begin();
+    file.items[static_cast<std::size_t>(at)].integer = static_cast<i64>(number);
+  };
+  set("seed", run.seed);
+  if (scenario.swarm) set("generator", scenario.generator);
+  return sim::scenario::json_of(file) + "\n";
+}
+
+/// The error says why there is no smaller scenario.
+std::expected<SimResult, std::string> shrunk_result(const TestCall& call, const FailedRun& failed,
+                                                    SimResult result) {
+  sim::search::Effort effort;
+  effort.jobs = call.options.jobs;
+  const auto failure = sim::search::try_out(failed.loaded.scenario, failed.seed, effort).failure;
+  if (failure.none()) return std::unexpected{"a single run of this seed passes"};
+  ShrunkFile file{shrunk_file_name(failed), failure, failed.origin};
+  const auto minimal = shrink_into(file, failed, failure, call.options.shrink_runs, effort);
+  if (!minimal) return std::unexpected{minimal.error().sentence};
+  const auto small = load_failed_run(file.path(), "");
+  if (!small) return std::unexpected{"its file cannot be read"};
+  static_cast<void>(retold(call, *small, result));
+  result.scenario = small->loaded.text;
+  result.scenario_file = file.path();
+  if (leave_shrunk_page("page.html", failed, file, failure, *minimal, effort)) {
+    result.page = read_file("page.html").value_or("");
+  }
+  return result;
+}
+
+}  // namespace
+
+bool is_endless(const SimResult& found) {
+  return found.sentence == fmt::format("exit status {}", kEndlessStatus);
+}
+
+SimResult first_failure(const TestCall& call) {
+  const auto run = loaded_for(call);
+  if (!run) return result_of("mistake", run.error());
+  JudgeSummary summary;
+  // A property would remember in a second run what it has seen in the first.
+  JudgeOptions options = only_seed(run->seed, call.property == nullptr);
+  if (call.seeds)
+    options = {.seeds = *call.seeds, .jobs = call.options.jobs, .budget = {}, .stop_asked = {}};
+  const auto failed = first_of(call, run->loaded, options, summary);
+  if (!summary.could_start) return result_of("environment", "no process could be started");
+  SimResult result = result_of("pass", "");
+  result.worlds = summary.passed;
+  for (const auto& [answered, without_error] : summary.answers) {
+    const std::string& name = call.type->commands()[result.commands.size()].name;
+    result.commands.push_back({.name = name, .answered = answered, .without_error = without_error});
+  }
+  if (!failed) return result;
+  take_verdict(*failed, result);
+  result.seed = failed->result.seed;
+  return result;
+}
+
+SimResult explained(const TestCall& call, SimResult found, bool shrinks) {
+  auto failed = loaded_for(call);
+  if (!failed) return result_of("environment", failed.error());
+  failed->seed = found.seed;
+  failed->origin = fmt::format("seed {} of {}", found.seed, failed->loaded.name);
+  // Pages and scenarios name their files, so these get no path that differs from call to call.
+  ScratchDirectory scratch;
+  const bool has_room = scratch.make() && ::chdir(scratch.file(".").c_str()) == 0;
+  if (has_room && shrinks) {
+    auto small = shrunk_result(call, *failed, found);
+    if (small) return *std::move(small);
+    found.remark = "it is not shrunk: " + small.error();
+  }
+  found.scenario = text_with_seed(*failed);
+  found.scenario_file = file_name_of(failed->loaded, found.seed) + ".json";
+  const auto run = retold(call, *failed, found);
+  if (!has_room) found.remark = "no temporary directory can be made, to shrink it and for its page";
+  if (run && has_room) found.page = page_of_finished(failed->loaded, *run, "page").value_or("");
+  return found;
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,31 @@
+// Finds the first world that fails, and makes a small scenario and a page of it. Both steps run in
+// a process of their own (apart.hpp).
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "snowflk/testing.hpp"
+#include "tools/cli/run/failed_run.hpp"
+
+namespace snowflk::tools {
+
+/// What a call of snowflk/testing.hpp asks for.
+struct TestCall {
+  const AnyType* type = nullptr;            // null: the key-value store
+  std::function<OrExit<FailedRun>()> load;  // It prints what is wrong with the scenario.
+  std::optional<sim::SeedRange> seeds;      // nothing: the one that is loaded
+  const SimProperty* property = nullptr;    // It judges alone. Null: the simulator's checks judge.
+  SimOptions options;
+};
+
+SimResult first_failure(const TestCall& call);
+
+/// `found` with a scenario, a page, and the names of their files. `shrinks`: the scenario is as
+/// small as possible. REQUIRES: first_failure() has returned `found`, and a world has failed.
+SimResult explained(const TestCall& call, SimResult found, bool shrinks);
+
+/// Whether a call of the user's code did not return. Then each run takes seconds.
+bool is_endless(const SimResult& found);
+
+}  // namespace snowflk::tools

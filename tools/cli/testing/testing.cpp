@@ -1,0 +1,135 @@
+// The functions of snowflk/testing.hpp. This part runs in the caller's process.
+#include "snowflk/testing.hpp"
+
+#include <cctype>
+#include <filesystem>
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "core/typed/typed_service.hpp"
+#include "sim/scenario/write.hpp"
+#include "sim/swarm/chosen_world.hpp"
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/testing/apart.hpp"
+#include "tools/cli/testing/test_call.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+std::optional<std::string> mistake_in(const TestCall& call) {
+  const SimOptions& options = call.options;
+  if (options.seeds.first > options.seeds.last) return "seeds: write the smaller seed first";
+  if (options.seeds.last > INT64_MAX) return "seeds: a scenario's seed is below 2^63";
+  if (options.jobs < 1 || options.jobs > 1024) return "jobs: expected 1 to 1024";
+  const auto ms = options.endless_after.count();
+  if (ms < 10 || ms > 10'000) return "endless_after: expected 10 ms to 10 seconds";
+  if (call.property != nullptr && !*call.property) return "the property is an empty function";
+  return call.type == nullptr ? std::nullopt : typed::invalid(*call.type);
+}
+
+/// Loads `text`, or the scenario of the swarm if that is empty. Its name is that of the type, so
+/// that the files of two types differ.
+OrExit<FailedRun> load_as(const AnyType* type, const std::string& text) {
+  std::string name{type == nullptr ? "world" : type->name()};
+  for (char& c : name) c = std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
+  const auto loaded = load_text(
+      name, text.empty() ? swarm_scenario(sim::Mode::swarm, sim::kGeneratorVersion).text : text);
+  if (!loaded) return std::unexpected{loaded.error()};
+  return FailedRun{.loaded = *loaded, .seed = loaded->scenario.seed};
+}
+
+/// Writes the scenario and the page, and replaces the name in `scenario_file` by their paths.
+void write_failure(const std::string& directory, SimResult& result) {
+  std::filesystem::path path = directory;
+  path /= std::exchange(result.scenario_file, {});
+  if (directory.empty() || result.scenario.empty()) return;
+  std::error_code created;  // If it fails, writing the file says why.
+  std::filesystem::create_directories(directory, created);
+  const auto write = [&](const std::string& text, std::string& written) {
+    const auto problem = write_file(path.string(), text);
+    (problem ? result.remark : written) = problem ? problem->sentence : path.string();
+  };
+  write(result.scenario, result.scenario_file);
+  path.replace_extension(".html");
+  if (!result.page.empty()) write(result.page, result.page_file);
+}
+
+bool is_judged(const SimResult& result) {
+  return result.verdict != "mistake" && result.verdict != "environment";
+}
+
+SimResult carry_out(const TestCall& call) {
+  if (auto mistake = mistake_in(call)) return result_of("mistake", *std::move(mistake));
+  const SimOptions& options = call.options;
+  SimResult found = apart(call.type, options, [&] { return first_failure(call); });
+  if (found || !is_judged(found)) return found;
+  const auto explain = [&](bool shrinks) {
+    return apart(call.type, options, [&] { return explained(call, found, shrinks); });
+  };
+  // Whatever happens from here on, the verdict is not lost.
+  const bool shrinks = call.property == nullptr && options.shrink_runs > 0 && !is_endless(found);
+  SimResult result = explain(shrinks);
+  if (!is_judged(result) && shrinks) {
+    found.remark = "it is not shrunk: " + result.sentence;
+    result = explain(false);
+  }
+  if (!is_judged(result)) {
+    found.remark = "it has no scenario: " + result.sentence;
+    return found;
+  }
+  if (result.page.empty() && result.remark.empty()) result.remark = "its page could not be made";
+  write_failure(options.failures, result);
+  return result;
+}
+
+}  // namespace
+}  // namespace snowflk::tools
+
+namespace snowflk {
+
+SimResult simulate(const AnyType& type, const SimOptions& options) {
+  return tools::carry_out(
+      {.type = &type,
+       .load = [&] { return tools::load_as(&type, options.scenario); },
+       .seeds = sim::SeedRange{.first = options.seeds.first, .last = options.seeds.last},
+       .options = options});
+}
+
+SimResult replay(const AnyType& type, const std::string& file, const SimOptions& options) {
+  return tools::carry_out({.type = &type,
+                           .load = [&] { return tools::load_failed_run(file, ""); },
+                           .seeds = std::nullopt,
+                           .options = options});
+}
+
+SimResult watch(const AnyType* type, const SimWorld& world, const SimProperty& property,
+                const SimOptions& options) {
+  return tools::carry_out({.type = type,
+                           .load = [&] { return tools::load_as(type, world.scenario); },
+                           .seeds = std::nullopt,
+                           .property = &property,
+                           .options = options});
+}
+
+SimWorld choose_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
+  sim::scenario::Scenario scenario;
+  scenario.story = "A world that a property drew.";
+  return {.scenario = sim::scenario::write_world(scenario, sim::chosen_world(seed, choose))};
+}
+
+std::ostream& operator<<(std::ostream& out, const SimWorld& world) { return out << world.scenario; }
+
+std::ostream& operator<<(std::ostream& out, const SimResult& result) {
+  if (result) return out << fmt::format("verdict=pass worlds={}", result.worlds);
+  if (!tools::is_judged(result))
+    return out << "verdict=" << result.verdict << ": " << result.sentence;
+  out << fmt::format("{} does not hold: {}\nverdict={} seed={}", result.property, result.sentence,
+                     result.verdict, result.seed);
+  if (!result.remark.empty()) out << '\n' << result.remark;
+  if (!result.page_file.empty()) out << "\nto look at it: open " << result.page_file;
+  if (!result.scenario_file.empty()) return out << "\nits scenario: " << result.scenario_file;
+  return result.scenario.empty() ? out : out << "\nits scenario: " << result.scenario;
+}
+
+}  // namespace snowflk
