@@ -123,7 +123,7 @@ endfunction()
 
 # Version 0.7, which Debian has, names its target yaml-cpp; later versions name it
 # yaml-cpp::yaml-cpp. The static library is preferred, because a shared one must be bound at every
-# start.
+# start. Only a program gets it: it cannot be linked into a shared library.
 function(snowflk_need_yaml)
   if(TARGET snowflk::dep::yaml)
     return()
@@ -142,7 +142,8 @@ function(snowflk_need_yaml)
     return()
   endif()
   snowflk_dep(yaml)
-  target_link_libraries(snowflk_dep_yaml INTERFACE ${SNOWFLK_YAML_ARCHIVE})
+  target_link_libraries(snowflk_dep_yaml INTERFACE
+    $<IF:$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>,${SNOWFLK_YAML_ARCHIVE},${target}>)
   get_target_property(includes ${target} INTERFACE_INCLUDE_DIRECTORIES)
   if(includes)
     target_include_directories(snowflk_dep_yaml SYSTEM INTERFACE ${includes})

@@ -1,5 +1,6 @@
 # The server's driver: a thin layer of threads, sockets and files around the core.
 include(${PROJECT_SOURCE_DIR}/cmake/deps.cmake)
+snowflk_need_fmt()
 snowflk_need_spdlog()
 snowflk_need_yaml()
 find_package(Threads REQUIRED)
@@ -9,7 +10,7 @@ if(SNOWFLK_SANITIZE)
 endif()
 
 # These belong to snowflk_local_cluster: a server does not need them.
-file(GLOB cluster_sources CONFIGURE_DEPENDS client/*.cpp os/process.cpp)
+file(GLOB cluster_sources CONFIGURE_DEPENDS client/*.cpp node/*.cpp os/process.cpp)
 file(GLOB_RECURSE real_sources CONFIGURE_DEPENDS *.cpp)
 get_target_property(embedded_sources snowflk_embedded SOURCES)  # embedded/CMakeLists.txt
 list(REMOVE_ITEM real_sources ${embedded_sources})
@@ -24,8 +25,9 @@ snowflk_distrust_string_warnings(snowflk_real)
 snowflk_join(snowflk_real 20)
 snowflk_precompile(snowflk_real <fmt/format.h> <core/node/api/boundary.hpp>)
 
-# Starts a cluster of processes on this machine and talks to it, for the demo, tests and benches.
+# Clients, a node in a user's process, and a cluster of processes on this machine.
 add_library(snowflk_local_cluster STATIC EXCLUDE_FROM_ALL ${cluster_sources})
-target_link_libraries(snowflk_local_cluster PUBLIC snowflk_real PRIVATE snowflk_warnings)
+target_link_libraries(snowflk_local_cluster PUBLIC snowflk_real
+  PRIVATE snowflk_warnings snowflk::dep::fmt Threads::Threads)
 snowflk_distrust_string_warnings(snowflk_local_cluster)
 snowflk_join(snowflk_local_cluster 20 ALONE client/typed_client.cpp)

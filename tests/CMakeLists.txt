@@ -227,6 +227,21 @@ if(NOT SNOWFLK_SANITIZE)
   set_tests_properties(examples/your_type PROPERTIES TIMEOUT 300)
 endif()
 
+# The example of docs/build-on/NODE.md runs as a program, and from a shared library.
+if(NOT SNOWFLK_SANITIZE)
+  add_library(three_nodes_library SHARED ${PROJECT_SOURCE_DIR}/examples/three_nodes.cpp)
+  target_link_libraries(three_nodes_library PRIVATE snowflk::snowflk snowflk_warnings)
+  target_link_options(three_nodes_library PRIVATE LINKER:--no-undefined)
+  file(GENERATE OUTPUT no_main.cpp CONTENT "// The library has main().\n")
+  add_executable(three_nodes_shared ${CMAKE_CURRENT_BINARY_DIR}/no_main.cpp)
+  target_link_libraries(three_nodes_shared PRIVATE three_nodes_library)
+  set_target_properties(three_nodes_library three_nodes_shared
+    PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+  add_test(NAME examples/three_nodes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/three_nodes.sh
+    $<TARGET_FILE:three_nodes> $<TARGET_FILE:three_nodes_shared>)
+  set_tests_properties(examples/three_nodes PROPERTIES TIMEOUT 120)
+endif()
+
 # The gates get the corpora as input; in the preset `fuzz` also what libFuzzer derives from them.
 snowflk_tests(fuzz LINK snowflk_image snowflk_sim snowflk_real snowflk_tools EXCLUDE fuzz_main)
 if(SNOWFLK_FUZZ)

@@ -8,6 +8,7 @@
 #include "core/kv/command.hpp"
 #include "core/machine/limits.hpp"
 #include "core/machine/reply.hpp"
+#include "core/typed/applied_calls.hpp"
 #include "core/typed/description.hpp"
 
 namespace snowflk::typed {
@@ -84,8 +85,8 @@ std::optional<kv::CommandView> order_in(Bytes payload, u16 version) {
 
 class TypedMachine final : public machine::Machine {
  public:
-  TypedMachine(const AnyType& type, Running* running)
-      : type_(type), running_(running), state_(type) {}
+  TypedMachine(const AnyType& type, Running* running, std::vector<AppliedCall>* applied)
+      : type_(type), running_(running), applied_(applied), state_(type) {}
 
   [[nodiscard]] machine::CommandInfo judge(Bytes command, u16 version) const override {
     if (const auto order = order_in(command, version)) {
@@ -107,10 +108,18 @@ class TypedMachine final : public machine::Machine {
       return machine::ApplyStatus::done;
     }
     const auto call = read_call(type_, command);
-    if (call && is_stored(*call)) return run_stored(*call, change, &change);
+    if (!call) return machine::ApplyStatus::malformed;
     const Context context = Context::at(change.index().value, change.time().value);
-    const bool done = call && typed::apply(state_, *call, context, change.reply.buffer(), running_);
-    return done ? machine::ApplyStatus::done : machine::ApplyStatus::malformed;
+    const std::size_t reply_from = change.reply.position();
+    const machine::ApplyStatus ran = run(*call, context, change);
+    if (applied_ != nullptr && ran == machine::ApplyStatus::done) {
+      const Bytes reply = change.reply.since(reply_from);
+      applied_->push_back({.context = context,
+                           .command = call->command,
+                           .fields = std::string{call->fields},
+                           .reply = {reply.begin(), reply.end()}});
+    }
+    return ran;
   }
 
   [[nodiscard]] machine::ApplyStatus read(Bytes command,
@@ -146,6 +155,12 @@ class TypedMachine final : public machine::Machine {
     (state_.*form)(bytes);
     const Bytes saved = as_bytes(bytes);
     out.insert(out.end(), saved.begin(), saved.end());
+  }
+
+  machine::ApplyStatus run(const Call& call, const Context& context, machine::Change& change) {
+    if (is_stored(call)) return run_stored(call, change, &change);
+    const bool done = typed::apply(state_, call, context, change.reply.buffer(), running_);
+    return done ? machine::ApplyStatus::done : machine::ApplyStatus::malformed;
   }
 
   [[nodiscard]] bool is_stored(const Call& call) const {
@@ -187,13 +202,14 @@ class TypedMachine final : public machine::Machine {
 
   const AnyType& type_;
   Running* running_;
+  std::vector<AppliedCall>* applied_;  // may be null
   Bounded state_;
 };
 
 class TypedService final : public kv::Service {
  public:
-  TypedService(const AnyType& type, Running* running)
-      : type_(type), running_(running), name_(type.name()) {
+  TypedService(const AnyType& type, Running* running, std::vector<AppliedCall>* applied)
+      : type_(type), running_(running), applied_(applied), name_(type.name()) {
     for (const kv::CommandSpec& spec : kv::command_table().rows()) {
       if (is_of_server(spec)) rows_.push_back(spec);
     }
@@ -226,7 +242,7 @@ class TypedService final : public kv::Service {
   [[nodiscard]] Running* running() const override { return running_; }
   [[nodiscard]] std::string description() const override { return describe(type_); }
   [[nodiscard]] std::unique_ptr<machine::Machine> make() const override {
-    return std::make_unique<TypedMachine>(type_, running_);
+    return std::make_unique<TypedMachine>(type_, running_, applied_);
   }
 
  private:
@@ -279,6 +295,7 @@ class TypedService final : public kv::Service {
 
   const AnyType& type_;
   Running* running_;
+  std::vector<AppliedCall>* applied_;
   std::string name_;
   std::vector<std::string> synopses_;
   std::vector<kv::CommandSpec> rows_;
@@ -358,7 +375,13 @@ std::optional<std::string> invalid(const AnyType& type) {
 
 std::unique_ptr<kv::Service> make_service(const AnyType& type, Running* running) {
   SNOWFLK_ASSERT(!invalid(type));
-  return std::make_unique<TypedService>(type, running);
+  return std::make_unique<TypedService>(type, running, nullptr);
+}
+
+std::unique_ptr<kv::Service> make_noting_service(const AnyType& type,
+                                                 std::vector<AppliedCall>& applied) {
+  SNOWFLK_ASSERT(!invalid(type));
+  return std::make_unique<TypedService>(type, nullptr, &applied);
 }
 
 }  // namespace snowflk::typed

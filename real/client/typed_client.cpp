@@ -7,6 +7,7 @@
 
 #include "core/machine/error_codes.hpp"
 #include "core/typed/description.hpp"
+#include "real/client/answers.hpp"
 #include "real/client/resp_client.hpp"
 #include "real/os/clock.hpp"
 #include "snowflk/client.hpp"
@@ -16,6 +17,7 @@ namespace {
 
 using Kind = wire::RespValue::Kind;
 using machine::ErrorKind;
+using real::ends_session;
 
 constexpr Duration kPause = milliseconds(50);  // before the next node is asked
 
@@ -61,32 +63,6 @@ std::string type_in(const std::string& info) {
     at = end + 2;
   }
   return type;
-}
-
-Received received(wire::RespValue value) {
-  Received made;
-  switch (value.kind) {
-    case Kind::null: break;
-    case Kind::simple: made.kind = Received::Kind::done; break;
-    case Kind::integer:
-      made.kind = Received::Kind::number;
-      made.number = value.integer;
-      break;
-    case Kind::array:
-      made.kind = Received::Kind::list;
-      for (wire::RespValue& item : value.items) made.items.push_back(received(std::move(item)));
-      break;
-    case Kind::bulk:
-    case Kind::error:
-    case Kind::real:
-    case Kind::boolean:
-    case Kind::big:
-    case Kind::map:
-      made.kind = Received::Kind::text;
-      made.text = std::move(value.text);
-      break;
-  }
-  return made;
 }
 
 /// Goes round all addresses of all nodes. It looks a name up each time that it comes to it.
@@ -154,11 +130,6 @@ struct ClientSession {
   u64 sequence = 1;  // of the present call
   [[nodiscard]] bool is_open() const { return !id.empty(); }
 };
-
-/// No reply of a user's type begins so in a session (core/machine/replica.cpp).
-bool ends_session(std::string_view error) {
-  return error.starts_with("NOSESSION ") || error.starts_with("OUTDATED ");
-}
 
 /// Whether a node has refused SNOWFLK.CALL itself.
 bool knows_no_calls(std::string_view error) {
@@ -232,10 +203,7 @@ struct AnyClient::State {
     NodeAnswer opened = connection->call({"SNOWFLK.SESSION", "OPEN"}, wait(time));
     if (opened && opened->kind == Kind::integer) session = {.id = std::to_string(opened->integer)};
     if (!opened || !opened->is_error()) return opened;
-    // The cluster has an older version, or a full disk that still takes deletions.
-    const bool has_none = machine::kind_told_by(opened->text) == ErrorKind::command ||
-                          opened->text.starts_with("MISCONF");
-    return has_none ? opened : without_error(std::move(opened));
+    return real::has_no_sessions(opened->text) ? opened : without_error(std::move(opened));
   }
 
   NodeAnswer write_without_session(Request request, const CallTime& time) {
@@ -334,7 +302,7 @@ Received AnyClient::call(std::size_t command, const std::vector<std::string>& wo
   request.insert(request.end(), words.begin(), words.end());
   // However a call ends, the next one has another number.
   if (!shape.reads) state_->session.sequence += 1;
-  return received(state_->ask(shape, request));
+  return real::received(state_->ask(shape, request));
 }
 
 }  // namespace snowflk

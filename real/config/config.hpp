@@ -84,7 +84,7 @@ struct Config {
   /// The members at index 0, if the directory or the node at `join` has told them.
   std::vector<NodeId> founders;
   std::vector<Member> told;  // the present members, as the node at `join` has told them
-  Address listen_clients{.host = "127.0.0.1", .port = 6379};
+  Address listen_clients{.host = "127.0.0.1", .port = 6379};  // not given: no port for clients
   Address listen_peers;  // not given: this node's own address in `peers`
   std::string data_dir;
   std::string file;  // its path; empty: there are only flags and variables
@@ -125,6 +125,9 @@ std::expected<void, Failure> set(Config& config, const Key& key, std::string_vie
 /// The same, for a text that was read at `origin`. A failure names that place.
 std::expected<void, Failure> set_from(Config& config, const Key& key, std::string_view text,
                                       const std::string& origin);
+/// The same for the key of this name. An unknown one is answered with the nearest.
+std::expected<void, Failure> set_named(Config& config, std::string_view name, std::string_view text,
+                                       const std::string& origin);
 /// The present value as a text that set() accepts.
 std::string show(const Config& config, const Key& key);
 

@@ -96,16 +96,18 @@ std::expected<void, Failure> read_members(Config& config, const Key& key, const 
   return {};
 }
 
+std::string unknown_key(const std::string& word) {
+  std::vector<std::string_view> known;
+  known.reserve(keys().size());
+  for (const auto& each : keys()) known.push_back(each.name);
+  return unknown(word, known);
+}
+
 std::expected<void, Failure> read_pair(Config& config, const std::string& word,
                                        const YAML::Node& at, const YAML::Node& value,
                                        std::string_view name) {
   const auto key = std::ranges::find(keys(), word, &Key::name);
-  if (key == keys().end()) {
-    std::vector<std::string_view> known;
-    known.reserve(keys().size());
-    for (const auto& each : keys()) known.push_back(each.name);
-    return complain(name, at.Mark(), unknown(word, known));
-  }
+  if (key == keys().end()) return complain(name, at.Mark(), unknown_key(word));
   const bool members = std::holds_alternative<std::vector<Member>*>(key->slot(config));
   // For a missing value, YAML reports the place of the next token. The key is the better place.
   if (value.IsNull()) return complain(name, at.Mark(), word + " has no value");
@@ -175,6 +177,13 @@ std::optional<Failure> second_document(const std::string& text, std::string_view
 }
 
 }  // namespace
+
+std::expected<void, Failure> set_named(Config& config, std::string_view name, std::string_view text,
+                                       const std::string& origin) {
+  const auto key = std::ranges::find(keys(), name, &Key::name);
+  if (key != keys().end()) return set_from(config, *key, text, origin);
+  return std::unexpected{Failure{origin + ": " + unknown_key(std::string{name})}};
+}
 
 std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
                                        std::string_view name) {

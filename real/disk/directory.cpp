@@ -106,6 +106,26 @@ std::optional<bitcask::DirectoryIds> ids_in(const std::string& path) {
   return bitcask::decode_ids(bytes);
 }
 
+std::optional<bitcask::Manifest> manifest_in(const std::string& path) {
+  const auto contents = [&](bitcask::FileId file) {
+    std::error_code error;
+    const auto size = std::filesystem::file_size(path_of(path, file), error);
+    std::vector<std::byte> bytes(error ? 0 : size);
+    std::ignore = read_if_there(path_of(path, file), bytes);
+    return bytes;
+  };
+  bitcask::MetaSlots slots;
+  for (u64 file = 0; file < bitcask::kMetaFiles; ++file) {
+    bitcask::read_meta_file(contents({bitcask::FileKind::meta, file}), file, slots);
+  }
+  const bitcask::MetaChoice choice = bitcask::choose_meta(slots);
+  if (choice.kind != bitcask::MetaChoice::Kind::found) return std::nullopt;
+  const auto bytes = contents({bitcask::FileKind::manifest, choice.meta.manifest});
+  auto manifest = bitcask::decode_manifest(bytes);
+  if (!manifest || bitcask::manifest_crc(bytes) != choice.meta.manifest_crc) return std::nullopt;
+  return *std::move(manifest);
+}
+
 std::expected<void, Failure> check_type_is_readable(const std::string& path) {
   std::array<std::byte, 1> first{};
   return read_if_there(path + "/" + kTypeFile, first);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/bitcask/format/directory_ids.hpp"
+#include "core/bitcask/format/manifest.hpp"
 #include "core/bitcask/io/disk.hpp"
 #include "real/os/fd.hpp"
 
@@ -66,6 +67,9 @@ Result<std::vector<std::string>> names_in(const std::string& path);
 
 /// The ids in the directory `path`, without its lock. Nothing if none can be read.
 std::optional<bitcask::DirectoryIds> ids_in(const std::string& path);
+
+/// The same for the manifest that its metadata names.
+std::optional<bitcask::Manifest> manifest_in(const std::string& path);
 
 /// Fails if the directory `path` has a file TYPE that cannot be read.
 std::expected<void, Failure> check_type_is_readable(const std::string& path);

@@ -8,6 +8,7 @@ namespace snowflk::real {
 
 Result<ListeningPort> ListeningPort::start(const Address& address, Source source, Poller& poller) {
   ListeningPort port{address, source, poller};
+  if (!address.given()) return port;
   const auto endpoints = Endpoint::find(address);
   if (!endpoints) {
     // The name may resolve later, on this machine or on others, so listen at all addresses.

@@ -23,7 +23,8 @@ class ListeningPort {
   static constexpr Duration kRest = seconds(1);
 
   /// Listens at all addresses of `address`. Fails if that is possible at none, or if a port is in
-  /// use. The poller reports connections with `source`. `poller` outlives the value.
+  /// use. The poller reports connections with `source`. `poller` outlives the value. If no
+  /// address is given, the port stays closed.
   static Result<ListeningPort> start(const Address& address, Source source, Poller& poller);
 
   /// Whether to take connections; true at the start.

@@ -1,5 +1,7 @@
 #include "real/os/log.hpp"
 
+#include <algorithm>
+#include <array>
 #include <memory>
 #include <string>
 
@@ -20,7 +22,24 @@ spdlog::level::level_enum level_of(LogLevel level) {
   return spdlog::level::err;
 }
 
+constexpr std::array<std::string_view, 5> kLevelNames{"trace", "debug", "info", "warn", "error"};
+
+// NOLINTNEXTLINE(*-avoid-non-const-global-variables): each thread has its own.
+thread_local const ThreadLog* thread_log = nullptr;
+
 }  // namespace
+
+ThreadLog::ThreadLog(std::string_view level, Write write)
+    : least_(static_cast<std::size_t>(std::ranges::find(kLevelNames, level) - kLevelNames.begin())),
+      write_(std::move(write)) {
+  thread_log = this;
+}
+
+ThreadLog::~ThreadLog() { thread_log = nullptr; }
+
+void ThreadLog::write(LogLevel level, std::string_view line) const {
+  if (takes(level)) write_(kLevelNames[std::to_underlying(level)], line);
+}
 
 void start_log(std::string_view level, NodeId self) {
   auto logger = std::make_shared<spdlog::logger>("node " + std::to_string(self.value),
@@ -31,9 +50,12 @@ void start_log(std::string_view level, NodeId self) {
   spdlog::set_default_logger(std::move(logger));
 }
 
-bool logs(LogLevel level) { return spdlog::should_log(level_of(level)); }
+bool logs(LogLevel level) {
+  return thread_log != nullptr ? thread_log->takes(level) : spdlog::should_log(level_of(level));
+}
 
 void log_line(LogLevel level, std::string_view line) {
+  if (thread_log != nullptr) return thread_log->write(level, line);
   spdlog::default_logger_raw()->log(level_of(level), line);
 }
 

@@ -1,9 +1,10 @@
-// The server's log: lines on standard error.
+// The server's log: lines on standard error, or wherever a thread sends its own.
 //
 // Only log.cpp includes the library that writes them: it has all its code in headers, and every
 // file that includes them compiles it again.
 #pragma once
 
+#include <functional>
 #include <string_view>
 #include <utility>
 
@@ -17,6 +18,24 @@ enum class LogLevel : u8 { trace, debug, info, warn, error };
 
 /// Starts the log for lines of `level` ("trace" to "error", or "off") and above. Lines show `self`.
 void start_log(std::string_view level, NodeId self);
+
+/// While it lives, the lines of the thread that has made it go to `write` and nowhere else.
+class ThreadLog {
+ public:
+  using Write = std::function<void(std::string_view level, std::string_view line)>;
+  /// `level`: as for start_log().
+  ThreadLog(std::string_view level, Write write);
+  ThreadLog(const ThreadLog&) = delete;
+  ThreadLog& operator=(const ThreadLog&) = delete;
+  ~ThreadLog();
+
+  [[nodiscard]] bool takes(LogLevel level) const { return std::to_underlying(level) >= least_; }
+  void write(LogLevel level, std::string_view line) const;
+
+ private:
+  std::size_t least_;  // the number of a LogLevel; a larger one: none is written
+  Write write_;
+};
 
 /// Whether lines of `level` are written.
 bool logs(LogLevel level);

@@ -7,10 +7,14 @@
 #include "real/disk/file_disk.hpp"
 
 namespace snowflk::real {
+namespace {
+
+constexpr u64 kStrangersMin = 4;
+
+}  // namespace
 
 Result<DescriptorShares> reserve_descriptors(const Limits& limits) {
   constexpr u64 kOwn = 24;  // standard streams, the directory, the journal, listeners, links
-  constexpr u64 kStrangersMin = 4;
   const u64 fixed = limits.connections_max + kOwn;
   const u64 needed = fixed + FileDisk::kOpenMin + kStrangersMin;
   const u64 wanted = fixed + FileDisk::kOpenMax + limits.strangers_max;
@@ -33,6 +37,17 @@ Result<DescriptorShares> reserve_descriptors(const Limits& limits) {
   const u64 spare = std::min<u64>(limit.rlim_cur, wanted) - fixed;
   const u64 strangers = std::min(spare / 5, limits.strangers_max);
   return DescriptorShares{.files = spare - strangers, .strangers = strangers};
+}
+
+DescriptorShares borrow_descriptors(Config& config) {
+  rlimit limit{};
+  const u64 most = ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
+  Limits& limits = config.limits;
+  if (!config.given("connections_max")) {
+    limits.connections_max = std::clamp<u64>(most / 8, 1, limits.connections_max);
+  }
+  return {.files = std::clamp<u64>(most / 16, FileDisk::kOpenMin, FileDisk::kOpenMax),
+          .strangers = std::clamp(most / 64, kStrangersMin, limits.strangers_max)};
 }
 
 }  // namespace snowflk::real

@@ -17,4 +17,8 @@ struct DescriptorShares {
 /// smaller.
 Result<DescriptorShares> reserve_descriptors(const Limits& limits);
 
+/// For a server in a user's process. It takes a part of the limit as it is, and leaves most to the
+/// program and to its other servers.
+DescriptorShares borrow_descriptors(Config& config);
+
 }  // namespace snowflk::real

@@ -48,6 +48,7 @@ Result<std::unique_ptr<Server>> Server::start(Config config, Surroundings around
   std::unique_ptr<Server> server{new Server{std::move(config), std::move(*poller)}};
   server->config_.limits.strangers_max = around.descriptors.strangers;
   server->watcher_ = std::move(around.watcher);
+  server->resident_ = around.resident;
   server->on_control_ = std::move(around.on_control);
   if (auto opened = server->open_all(around.control, around.descriptors.files); !opened) {
     server->undo_start();
@@ -121,7 +122,7 @@ void Server::boot() {
         "nodes: without it, a node whose disk is lost says so and stops",
         config_.data_dir);
   }
-  if (founds_alone(config_.options)) clients_->hold_until(now_.monotonic + kBootMax);
+  if (founds_alone(config_.options)) hold_clients(kBootMax);
   step(node::Booted{.entropy = entropy(), .files = found.files, .ids = found.ids});
   finish_turn();
 }
@@ -132,10 +133,16 @@ void Server::join_once_judged() {
   if (joined_ || driver_->halted || node_.phase() == node::Phase::booting) return;
   joined_ = true;
   look_at_ = now_.monotonic;
-  log(LogLevel::info, "serves clients at {} and peers at {}", clients_->listening_at(),
+  log(LogLevel::info, "serves clients at {} and peers at {}",
+      config_.listen_clients.given() ? clients_->listening_at() : "no port",
       links_->listening_at());
   links_->open();
-  if (founds_alone(config_.options)) clients_->hold_until(now_.monotonic + kFounderDial * 4);
+  if (founds_alone(config_.options)) hold_clients(kFounderDial * 4);
+}
+
+void Server::hold_clients(Duration span) {
+  clients_->hold_until(now_.monotonic + span);
+  if (resident_ != nullptr) resident_->hold_until(now_.monotonic + span);
 }
 
 /// Logs why the node refuses, when that changes.
@@ -174,7 +181,8 @@ void Server::turn() {
 }
 
 Instant Server::wakes_at() const {
-  return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), look_at_});
+  return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), look_at_,
+                   resident_ != nullptr ? resident_->deadline() : kNever});
 }
 
 void Server::dispatch(const Ready& ready) {
@@ -207,6 +215,7 @@ void Server::finish_turn() {
   while (unfinished_) {
     disk_->kick();
     unfinished_ = clients_->settle(now_);
+    if (resident_ != nullptr) resident_->settle(node_, *this, now_.monotonic);
     unfinished_ = links_->settle(now_.monotonic) || unfinished_;
     if (monotonic_now() >= end) break;
   }
@@ -229,6 +238,7 @@ void Server::step(const node::Input& input) {
     return;
   }
   node::perform(effects_, *driver_);
+  if (resident_ != nullptr) resident_->after(node_, effects_);
 }
 
 // ---- Inputs ----------------------------------------------------------------------------------

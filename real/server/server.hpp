@@ -16,6 +16,7 @@
 #include "real/server/descriptors.hpp"
 #include "real/server/effects_driver.hpp"
 #include "real/server/refusals.hpp"
+#include "real/server/resident.hpp"
 #include "real/server/roster.hpp"
 #include "real/server/step_watcher.hpp"
 
@@ -37,9 +38,10 @@ struct Surroundings {
   int control = -1;
   std::function<void(Server&)> on_control;
   std::unique_ptr<StepWatcher> watcher;  // may be null
+  Resident* resident = nullptr;          // may be null; it outlives the server
 };
 
-class Server final : private StepTarget, private StatusSource {
+class Server final : private StepTarget, public StatusSource {
  public:
   /// Opens the directory and both ports, or leaves all as it was. REQUIRES: settle(config) has
   /// succeeded.
@@ -48,28 +50,29 @@ class Server final : private StepTarget, private StatusSource {
   /// Serves until it is asked to stop, or cannot go on.
   ServerEnd run();
 
-  // These two are for Surroundings::on_control.
+  // The rest is for Surroundings::on_control.
   /// The node answers what it has accepted, and run() returns. A second call ends it at once.
   void stop();
   /// Cuts the node off from its peers, or joins it again.
   void cut_off(bool cut) { links_->cut_off(cut); }
 
+  // ---- What it says of itself (server_status.cpp) --------------------------------------------
+  [[nodiscard]] NodeStatus status() const override;
+  [[nodiscard]] Report report() const;
+  std::vector<Report> survey(bool offers_number) override;
+
  private:
   explicit Server(Config config, Poller poller);
   void step(const node::Input& input) override;
-
-  // ---- What it says of itself (server_status.cpp) --------------------------------------------
   [[nodiscard]] FilesStatus files() const;
-  [[nodiscard]] NodeStatus status() const override;
-  [[nodiscard]] Report report() const;
   [[nodiscard]] Report report_of(NodeId id) const;
-  std::vector<Report> survey(bool offers_number) override;
 
   std::expected<void, Failure> open_all(int control, u64 files);
   std::expected<void, Failure> open_ports();
   void undo_start();
   void boot();
   void join_once_judged();
+  void hold_clients(Duration span);
   void log_membership();
   void log_divergence();
   void log_damage();
@@ -93,6 +96,7 @@ class Server final : private StepTarget, private StatusSource {
   std::optional<Directory> directory_;
   BootFiles boot_files_;  // until the node has taken them
   std::unique_ptr<StepWatcher> watcher_;
+  Resident* resident_ = nullptr;
   std::unique_ptr<FileDisk> disk_;  // must end before node_: its thread reads node_'s bytes
   std::unique_ptr<Links> links_;
   std::unique_ptr<Clients> clients_;

@@ -44,8 +44,9 @@ const std::array kLayers{
     Layers{"core/node",
            {"api", "apply", "outbox", "membership", "disk", "replication", "audit", "snapshot",
             "requests", "repair"}},
-    Layers{"real",
-           {"os", "config", "net", "disk", "peers", "redis", "server", "embedded", "client"}},
+    Layers{
+        "real",
+        {"os", "config", "net", "disk", "peers", "redis", "server", "embedded", "client", "node"}},
     Layers{"sim",
            {"base", "workers", "swarm", "network", "disk", "history", "clients", "state", "journal",
             "world", "check", "story", "trace_file", "scenario", "chain", "search", "timeline",

@@ -123,6 +123,11 @@ auto result_of() {
     return std::type_identity<Result>{};
   } else if constexpr (Applies<State, Command>) {
     return std::type_identity<decltype(std::declval<State&>().apply(std::declval<Command>()))>{};
+  } else if constexpr (requires(const State& state, const Command& command,
+                                const Context& context) { state.read(command, context); }) {
+    using Result = decltype(std::declval<const State&>().read(std::declval<Command>(),
+                                                              std::declval<Context>()));
+    return std::type_identity<Result>{};
   } else {
     return std::type_identity<decltype(std::declval<const State&>().read(
         std::declval<Command>()))>{};
@@ -135,6 +140,35 @@ consteval std::size_t place_of(const Commands<All...>*) {
   static_cast<void>(((std::is_same_v<Command, All> || (++at, false)) || ...));
   return at;
 }
+
+template <class... All>
+consteval std::size_t count_of(const Commands<All...>*) {
+  return sizeof...(All);
+}
+
+/// How a command of a type is sent, and how its answer is read.
+template <class State, class Command>
+struct CallOf {
+  static constexpr const typename State::commands* kAll = nullptr;
+  static constexpr std::size_t kPlace = place_of<Command>(kAll);
+  static_assert(kPlace < count_of(kAll), "this is no command of the type");
+
+  using Given = std::remove_cvref_t<typename decltype(result_of<State, Command>())::type>;
+  // A view of text would point into the state of a replica.
+  using Result =
+      std::conditional_t<std::is_convertible_v<Given, std::string_view>, std::string, Given>;
+
+  static std::vector<std::string> words(const Command& command) {
+    return TypeFor<State>::type::words_for(command);
+  }
+  static Result result([[maybe_unused]] const Received& received) {
+    if constexpr (!std::is_void_v<Result>) {
+      Result value{};
+      if (!receive(received, value)) throw CommandError{"the answer has another type"};
+      return value;
+    }
+  }
+};
 
 }  // namespace detail
 
@@ -150,29 +184,11 @@ class Client {
   /// above.
   template <class Command>
   auto operator()(const Command& command) {
-    constexpr std::size_t kPlace =
-        detail::place_of<Command>(static_cast<const typename State::commands*>(nullptr));
-    static_assert(kPlace < type_size(static_cast<const typename State::commands*>(nullptr)),
-                  "this is no command of the type");
-    using Given = std::remove_cvref_t<typename decltype(detail::result_of<State, Command>())::type>;
-    // A view of text would point into the other program.
-    using Result =
-        std::conditional_t<std::is_convertible_v<Given, std::string_view>, std::string, Given>;
-    using Type = typename detail::TypeFor<State>::type;
-    const Received received = client_.call(kPlace, Type::words_for(command));
-    if constexpr (!std::is_void_v<Result>) {
-      Result result{};
-      if (!detail::receive(received, result)) throw CommandError{"the answer has another type"};
-      return result;
-    }
+    using Call = detail::CallOf<State, Command>;
+    return Call::result(client_.call(Call::kPlace, Call::words(command)));
   }
 
  private:
-  template <class... All>
-  static consteval std::size_t type_size(const Commands<All...>*) {
-    return sizeof...(All);
-  }
-
   AnyClient client_;
 };
 

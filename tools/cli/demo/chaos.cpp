@@ -7,13 +7,13 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "real/client/cluster_view.hpp"
 #include "real/os/clock.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/viewer_page.hpp"
 #include "tools/cli/demo/node_call.hpp"
-#include "tools/cli/server/cluster_view.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -72,7 +72,7 @@ void Chaos::break_and_mend(const std::stop_token& stop) {
     return harms_.size() - static_cast<std::size_t>(std::ranges::count(harms_, Harm::none));
   };
   while (!stop.stop_requested() && now() < end) {
-    sleep_for(random_.between(milliseconds(100), milliseconds(1500)));
+    real::sleep_for(random_.between(milliseconds(100), milliseconds(1500)));
     // A majority stays, if there is more than one node.
     const std::size_t most = std::max<std::size_t>(1, (harms_.size() - 1) / 2);
     const bool breaks = random_.chance({1, 2});
@@ -83,7 +83,7 @@ void Chaos::break_and_mend(const std::stop_token& stop) {
     }
   }
   while (harmed() > 0) mend_one();
-  if (!stop.stop_requested()) sleep_for(kCalmAtEnd);
+  if (!stop.stop_requested()) real::sleep_for(kCalmAtEnd);
   clients_.clear();
   orders_.put("quit");
 }
@@ -113,7 +113,7 @@ void Chaos::ask(const std::stop_token& stop, unsigned client) {
   NodeId asked;
   u64 process = client;
   for (u64 number = 0; !stop.stop_requested(); ++number) {
-    sleep_for(random.between(milliseconds(1), milliseconds(20)));
+    real::sleep_for(random.between(milliseconds(1), milliseconds(20)));
     if (!connection || random.chance({1, 50})) {
       const NodeView& node = nodes_[random.below(nodes_.size())];
       auto made = connect_to_node(node.port);

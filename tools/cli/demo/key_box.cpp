@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "real/client/cluster_view.hpp"
 #include "real/os/clock.hpp"
-#include "tools/cli/server/cluster_view.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -74,7 +74,7 @@ void KeyBox::keep_reading(const std::stop_token& stop, NodeId id) {
   NodeView read;  // the node before the last read
   u64 read_asks = 0;
   bool answered = false;
-  for (Instant next = kLongAgo; !stop.stop_requested(); sleep_for(kValueLook)) {
+  for (Instant next = kLongAgo; !stop.stop_requested(); real::sleep_for(kValueLook)) {
     const std::vector<NodeView> nodes = recording_.nodes();
     const auto node = std::ranges::find(nodes, id, &NodeView::id);
     if (node == nodes.end()) continue;

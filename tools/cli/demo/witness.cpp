@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "real/client/cluster_view.hpp"
 #include "real/os/clock.hpp"
-#include "tools/cli/server/cluster_view.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -103,7 +103,7 @@ void Witness::turn_buckets(Instant now) {
 void Witness::work(const std::stop_token& stop) {
   for (Instant next = real::monotonic_now(); !stop.stop_requested();) {
     next = std::max(next + kLoadPace, real::monotonic_now());
-    sleep_for(std::max(Duration{}, next - real::monotonic_now()));
+    real::sleep_for(std::max(Duration{}, next - real::monotonic_now()));
     std::unique_lock lock{mutex_};
     const bool writes = load_;
     const bool asks = load_ || reads_;

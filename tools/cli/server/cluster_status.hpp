@@ -4,9 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "tools/cli/server/cluster_view.hpp"
+#include "real/client/cluster_view.hpp"
 
 namespace snowflk::tools {
+
+using real::ClusterContact;
+using real::ClusterView;
 
 /// What is wrong, a sentence each. Empty: the cluster is healthy.
 std::vector<std::string> problems_of(const ClusterView& view);

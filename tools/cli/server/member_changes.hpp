@@ -1,25 +1,14 @@
-// Brings a running cluster to the members, or to the leader, that an operator wants.
-//
-// Each step follows from what the cluster says at that moment. So a command can be repeated after a
-// crash, and goes on under another leader.
+// Follows a plan of real/client/member_plans.hpp for `snowflk member`, and prints its steps.
 #pragma once
 
-#include <optional>
 #include <string>
-#include <vector>
 
-#include "real/config/config.hpp"
+#include "real/client/member_plans.hpp"
 #include "tools/cli/base/exit_codes.hpp"
 
 namespace snowflk::tools {
 
-/// All lists are ascending.
-struct WantedMembers {
-  std::vector<NodeId> added{};  // They become learners first.
-  std::vector<NodeId> promoted{};
-  std::vector<NodeId> removed{};  // in the same change as the promotions
-  std::optional<real::Member> moved{};
-};
+using real::WantedMembers;
 
 // These print the outcome. `at`: a node's address for clients. `timeout`: without progress.
 Exit change_members(const real::Address& at, Duration timeout, const WantedMembers& wanted);

@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 
 #include "core/base/nearest.hpp"
+#include "real/client/join.hpp"
 #include "real/config/config.hpp"
 #include "real/os/log.hpp"
 #include "real/server/server.hpp"
@@ -23,7 +24,6 @@
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/server/ask_node.hpp"
-#include "tools/cli/server/join.hpp"
 #include "tools/cli/server/journal_file.hpp"
 #include "tools/cli/server/server_signals.hpp"
 #include "tools/cli/server/step_sampler.hpp"
@@ -144,7 +144,10 @@ Exit serve(const ServeOptions& options) {
   if (auto configured = configure(config, options); !configured) {
     return refuse(configured.error().text);
   }
-  if (auto learned = learn_of_cluster(config); !learned) return refuse_for(learned.error());
+  std::string warning;
+  const auto learned = real::learn_of_cluster(config, warning);
+  if (!learned) return refuse_for(learned.error());
+  if (!warning.empty()) complain("warning: " + warning);
   if (auto settled = real::settle(config); !settled) return refuse(settled.error().text);
   std::error_code missing;  // if it cannot be reached either, opening it says why
   const auto place = std::filesystem::status(config.data_dir, missing);

@@ -36,7 +36,7 @@ Exit watch_cluster(ClusterContact& contact, const StatusOptions& options, Output
     if (last == Exit::environment) contact.turn_to_another();
     for (int pause = 0; pause < kPausesPerLook; ++pause) {
       if (StopSignals::asked() || out.reader_left() || out.failed()) return last;
-      sleep_for(seconds(1) / kPausesPerLook);
+      real::sleep_for(seconds(1) / kPausesPerLook);
     }
   }
 }

@@ -1,4 +1,4 @@
-#include "tools/cli/server/cluster_view.hpp"
+#include "real/client/cluster_view.hpp"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 #include "core/wire/frame.hpp"
 #include "real/os/clock.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::real {
 namespace {
 
 constexpr Duration kContactTimeout = seconds(2);
@@ -17,16 +17,16 @@ constexpr Duration kCallTimeout = seconds(10);
 constexpr Duration kReportPatience = milliseconds(500);
 constexpr std::size_t kContactsMax = 64;
 
-bool can_report(const real::Report& node) {
+bool can_report(const Report& node) {
   return node.number("connected") != 0 && node.number("minor") >= wire::Report::kSince;
 }
 
 /// Drops what nodes have said longer ago than `age`. Returns whether all have said something since.
-bool keep_recent(std::vector<real::Report>& nodes, Duration age) {
+bool keep_recent(std::vector<Report>& nodes, Duration age) {
   bool is_whole = true;
-  for (real::Report& node : nodes) {
+  for (Report& node : nodes) {
     const bool is_old = node.number("age_us") > static_cast<u64>(age.value / 1000);
-    if (is_old) node = real::Report{node.lines().substr(0, node.lines().find("\nage_us:"))};
+    if (is_old) node = Report{node.lines().substr(0, node.lines().find("\nage_us:"))};
     if (can_report(node) && node.text("state").empty()) is_whole = false;
   }
   return is_whole;
@@ -36,29 +36,28 @@ bool keep_recent(std::vector<real::Report>& nodes, Duration age) {
 
 void sleep_for(Duration span) { std::this_thread::sleep_for(std::chrono::nanoseconds{span.value}); }
 
-const real::Report& ClusterView::of(NodeId id) const {
-  static const real::Report kNone;
-  const auto found =
-      std::ranges::find(nodes, id, [](const real::Report& node) { return node.id("id"); });
+const Report& ClusterView::of(NodeId id) const {
+  static const Report kNone;
+  const auto found = std::ranges::find(nodes, id, [](const Report& node) { return node.id("id"); });
   return found == nodes.end() ? kNone : *found;
 }
 
-const real::Report* ClusterView::leader() const {
-  const real::Report* found = nullptr;
-  for (const real::Report& node : nodes) {
+const Report* ClusterView::leader() const {
+  const Report* found = nullptr;
+  for (const Report& node : nodes) {
     if (node.text("role") != "leader") continue;
     if (found == nullptr || node.number("term") > found->number("term")) found = &node;
   }
   return found;
 }
 
-const real::Report& ClusterView::best_informed() const {
-  if (const real::Report* leads = leader()) return *leads;
-  const auto knowledge = [](const real::Report& node) {
+const Report& ClusterView::best_informed() const {
+  if (const Report* leads = leader()) return *leads;
+  const auto knowledge = [](const Report& node) {
     return std::tuple{node.number("configuration"), node.number("commit"), node.number("highest")};
   };
-  const real::Report* best = &of(cluster.id("asked"));
-  for (const real::Report& node : nodes) {
+  const Report* best = &of(cluster.id("asked"));
+  for (const Report& node : nodes) {
     if (knowledge(node) > knowledge(*best)) best = &node;
   }
   return *best;
@@ -67,7 +66,7 @@ const real::Report& ClusterView::best_informed() const {
 std::vector<NodeId> ClusterView::members() const {
   std::vector<NodeId> ids = best_informed().ids("members");
   if (!ids.empty()) return ids;
-  for (const real::Report& node : nodes) {
+  for (const Report& node : nodes) {
     if (node.number("member") != 0) ids.push_back(node.id("id"));
   }
   return ids;
@@ -76,7 +75,7 @@ std::vector<NodeId> ClusterView::members() const {
 std::vector<NodeId> ClusterView::newcomers() const {
   const std::vector<NodeId> listed = members();
   std::vector<NodeId> ids;
-  for (const real::Report& node : nodes) {
+  for (const Report& node : nodes) {
     const bool is_member = std::ranges::find(listed, node.id("id")) != listed.end();
     if (!is_member && node.text("state") == "waiting") ids.push_back(node.id("id"));
   }
@@ -84,9 +83,9 @@ std::vector<NodeId> ClusterView::newcomers() const {
 }
 
 /// The node that was asked knows best how to reach another, and that one where it serves clients.
-std::optional<real::Member> ClusterView::addresses_of(NodeId id) const {
-  const auto known = real::parse_addresses(id, of(id).text("address"));
-  const auto own = real::parse_addresses(id, of(id).text("own_address"));
+std::optional<Member> ClusterView::addresses_of(NodeId id) const {
+  const auto known = parse_addresses(id, of(id).text("address"));
+  const auto own = parse_addresses(id, of(id).text("own_address"));
   if (known && known->address.can_be_dialled()) {
     return own && own->address == known->address ? *own : *known;
   }
@@ -94,13 +93,14 @@ std::optional<real::Member> ClusterView::addresses_of(NodeId id) const {
   return std::nullopt;
 }
 
-real::Result<wire::RespValue> ClusterContact::call(std::span<const std::string> words) {
-  const auto failed = [&](const real::Failure& failure) {
+Result<wire::RespValue> ClusterContact::call(std::span<const std::string> words) {
+  if (direct_) return direct_(words);
+  const auto failed = [&](const Failure& failure) {
     client_.reset();
-    return std::unexpected{real::Failure{real::text_of(addresses_[at_]) + ": " + failure.text}};
+    return std::unexpected{Failure{text_of(addresses_[at_]) + ": " + failure.text}};
   };
   if (!client_) {
-    auto connected = real::RespClient::connect(addresses_[at_], kContactTimeout);
+    auto connected = RespClient::connect(addresses_[at_], kContactTimeout);
     if (!connected) return failed(connected.error());
     client_ = std::move(*connected);
   }
@@ -116,11 +116,11 @@ void ClusterContact::turn_to_another() {
   at_ = (at_ + 1) % addresses_.size();
 }
 
-real::Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
+Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
   const auto answer = call(words);
   if (!answer) return std::unexpected{answer.error()};
   const auto failed = [&](const std::string& why, bool lasting) {
-    return std::unexpected{real::Failure{real::text_of(addresses_[at_]) + ": " + why, lasting}};
+    return std::unexpected{Failure{text_of(addresses_[at_]) + ": " + why, lasting}};
   };
   if (answer->is_error() && !answer->text.starts_with("ERR unknown command")) {
     return failed(answer->text.substr(0, 200), false);
@@ -130,7 +130,7 @@ real::Result<ClusterView> ClusterContact::ask(std::span<const std::string> words
                   true);
   }
   ClusterView view{
-      .type = answer->items[0].text, .cluster = real::Report{answer->items[1].text}, .nodes = {}};
+      .type = answer->items[0].text, .cluster = Report{answer->items[1].text}, .nodes = {}};
   for (const wire::RespValue& item : std::span{answer->items}.subspan(2)) {
     view.nodes.emplace_back(item.text);
   }
@@ -142,11 +142,11 @@ real::Result<ClusterView> ClusterContact::ask(std::span<const std::string> words
   return view;
 }
 
-real::Result<ClusterView> ClusterContact::look() {
-  const Instant begun = real::monotonic_now();
+Result<ClusterView> ClusterContact::look() {
+  const Instant begun = monotonic_now();
   for (Duration pause = milliseconds(1);; pause = pause * 2) {
     // The node measures the ages later than this, so no report from before `begun` passes.
-    const Duration passed = real::monotonic_now() - begun;
+    const Duration passed = monotonic_now() - begun;
     auto view = ask(std::array<std::string, 1>{"RAFT.STATUS"});
     if (!view) return view;
     if (keep_recent(view->nodes, passed) || passed >= kReportPatience) {
@@ -157,7 +157,7 @@ real::Result<ClusterView> ClusterContact::look() {
   }
 }
 
-real::Result<NodeId> ClusterContact::take_number() {
+Result<NodeId> ClusterContact::take_number() {
   const auto view = ask(std::array<std::string, 2>{"RAFT.STATUS", "NEWCOMER"});
   if (!view) return std::unexpected{view.error()};
   return view->cluster.id("offered");
@@ -172,4 +172,4 @@ void ClusterContact::learn_addresses(const ClusterView& view) {
   }
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::real

@@ -1,4 +1,4 @@
-#include "tools/cli/server/join.hpp"
+#include "real/client/join.hpp"
 
 #include <algorithm>
 
@@ -6,32 +6,30 @@
 
 #include "core/raft/messages.hpp"
 #include "core/typed/description.hpp"
+#include "real/client/cluster_view.hpp"
 #include "real/disk/directory.hpp"
 #include "real/os/clock.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/data/directory_copy.hpp"
-#include "tools/cli/server/cluster_view.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::real {
 namespace {
 
-using Learned = std::expected<void, real::Failure>;
+using Learned = std::expected<void, Failure>;
 
 /// A script may start a newcomer right after the node that it asks.
 constexpr Duration kJoinPatience = seconds(3);
 
 Learned cannot_join(std::string why, bool lasting = true) {
-  return std::unexpected{real::Failure{std::move(why), lasting}};
+  return std::unexpected{Failure{std::move(why), lasting}};
 }
 
 /// Given values stay. If they are not those of the directory, the node refuses it and says so.
-void take_identity(real::Config& config, const bitcask::Identity& identity) {
+void take_identity(Config& config, const bitcask::Identity& identity) {
   if (!config.given("cluster_id")) config.options.cluster = identity.cluster;
   if (!config.given("node_id")) config.options.self = identity.node;
 }
 
-Learned check_own_address(const real::Config& config) {
-  const real::Address own = real::own_addresses(config).address;
+Learned check_own_address(const Config& config) {
+  const Address own = own_addresses(config).address;
   if (own.can_be_dialled()) return {};
   if (!own.given()) {
     return cannot_join("listen_peers is missing: where do the other members reach this node?");
@@ -39,10 +37,10 @@ Learned check_own_address(const real::Config& config) {
   return cannot_join(fmt::format(
       "the other members cannot connect to {}. Give listen_peers an address at which they reach "
       "this node, or give node_id, and name that address in peers",
-      real::text_of(own)));
+      text_of(own)));
 }
 
-Learned take_cluster(real::Config& config, const ClusterView& view) {
+Learned take_cluster(Config& config, const ClusterView& view) {
   const u64 cluster = view.cluster.number("cluster");
   if (config.options.cluster.value != 0 && config.options.cluster.value != cluster) {
     return cannot_join(fmt::format("it belongs to cluster {}, but this node belongs to cluster {}",
@@ -59,10 +57,10 @@ Learned take_cluster(real::Config& config, const ClusterView& view) {
   if (config.founders.empty()) config.founders = view.cluster.ids("founders");
   config.told.clear();
   for (const NodeId id : view.members()) {
-    real::Member member = view.addresses_of(id).value_or(real::Member{.id = id, .address = {}});
+    Member member = view.addresses_of(id).value_or(Member{.id = id, .address = {}});
     // The node that was asked may only know that it listens at all its addresses.
     if (!member.address.given() && id == view.cluster.id("asked")) {
-      const auto wide = real::parse_addresses(id, view.of(id).text("own_address"));
+      const auto wide = parse_addresses(id, view.of(id).text("own_address"));
       if (wide) member.address = {.host = config.join.host, .port = wide->address.port};
     }
     config.told.push_back(std::move(member));
@@ -71,20 +69,20 @@ Learned take_cluster(real::Config& config, const ClusterView& view) {
 }
 
 /// For a new directory. With the number of a member, it replaces a lost one.
-Learned take_number(real::Config& config, const ClusterView& view, ClusterContact& contact) {
+Learned take_number(Config& config, const ClusterView& view, ClusterContact& contact) {
   NodeId& self = config.options.self;
   if (view.of(self).number("connected") != 0) {
     return cannot_join(
         fmt::format("node {} runs already: stop it, or leave node_id out", self.value), false);
   }
-  const real::Report& known = view.best_informed();
+  const Report& known = view.best_informed();
   if (known.lists("members", self)) return {};
-  const real::Address own = real::own_addresses(config).address;
-  for (const real::Member& member : config.told) {
+  const Address own = own_addresses(config).address;
+  for (const Member& member : config.told) {
     if (member.address != own || config.given("node_id")) continue;
     return cannot_join(fmt::format(
         "{0} is the address of member {1}. If this node has lost its disk, give --node-id {1}",
-        real::text_of(own), member.id.value));
+        text_of(own), member.id.value));
   }
   if (known.number("uses") < raft::kWholeRaftSince) {
     return cannot_join("its cluster takes newcomers only when all members are upgraded", false);
@@ -101,7 +99,7 @@ Learned take_number(real::Config& config, const ClusterView& view, ClusterContac
 }
 
 /// While a newcomer is down, another one may get its number.
-Learned check_number(const real::Config& config, u64 directory) {
+Learned check_number(const Config& config, u64 directory) {
   const auto view = ClusterContact{config.join}.look();
   const u64 shown = view ? view->of(config.options.self).number("directory") : 0;
   if (shown == 0 || shown == directory) return {};
@@ -110,22 +108,22 @@ Learned check_number(const real::Config& config, u64 directory) {
       config.options.self.value));
 }
 
-Learned ask_cluster(real::Config& config, bool is_new) {
+Learned ask_cluster(Config& config, bool is_new) {
   ClusterContact contact{config.join};
   const auto view = contact.look();
   if (!view) return std::unexpected{view.error()};
   Learned learned = take_cluster(config, *view);
   if (learned && is_new) learned = take_number(config, *view, contact);
-  if (!learned) learned.error().text.insert(0, real::text_of(config.join) + ": ");
+  if (!learned) learned.error().text.insert(0, text_of(config.join) + ": ");
   return learned;
 }
 
-Learned ask_for_new_directory(real::Config& config) {
-  const Instant end = real::monotonic_now() + kJoinPatience;
+Learned ask_for_new_directory(Config& config) {
+  const Instant end = monotonic_now() + kJoinPatience;
   for (;;) {
     Learned learned = ask_cluster(config, true);
     if (learned) return learned;
-    if (learned.error().lasting || real::monotonic_now() >= end) {
+    if (learned.error().lasting || monotonic_now() >= end) {
       return cannot_join("cannot join " + learned.error().text, learned.error().lasting);
     }
     sleep_for(milliseconds(100));
@@ -134,21 +132,21 @@ Learned ask_for_new_directory(real::Config& config) {
 
 }  // namespace
 
-std::expected<void, real::Failure> learn_of_cluster(real::Config& config) {
+std::expected<void, Failure> learn_of_cluster(Config& config, std::string& warning) {
   const bool joins = config.join.given();
   if (config.data_dir.empty()) {
     return joins ? cannot_join("data_dir is missing: which directory is for the log?") : Learned{};
   }
-  const auto ids = real::ids_in(config.data_dir);
+  const auto ids = ids_in(config.data_dir);
   if (ids && (joins || !ids->founders.empty())) {
     take_identity(config, ids->identity);
     config.founders = ids->founders;
   }
   if (!joins || (ids && ids->begun && !ids->members.empty())) return {};
   if (config.founders.empty()) {
-    if (const auto found = CopySource::open(config.data_dir)) {
-      take_identity(config, found->manifest.identity);
-      config.founders = found->manifest.members;
+    if (const auto found = manifest_in(config.data_dir)) {
+      take_identity(config, found->identity);
+      config.founders = found->members;
     }
   }
   if (auto reached = check_own_address(config); !reached) return reached;
@@ -159,8 +157,8 @@ std::expected<void, real::Failure> learn_of_cluster(real::Config& config) {
   }
   Learned learned = ask_cluster(config, false);
   if (learned || config.founders.empty()) return learned;
-  complain(fmt::format("warning: {}. The node starts with what it knows", learned.error().text));
+  warning = learned.error().text + ". The node starts with what it knows";
   return {};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::real

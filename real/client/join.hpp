@@ -1,0 +1,16 @@
+// What a node needs to know of its cluster before it starts, if `peers` does not say it.
+#pragma once
+
+#include <expected>
+#include <string>
+
+#include "real/config/config.hpp"
+
+namespace snowflk::real {
+
+/// Completes `config` from the data directory, and from the node at `config.join` if the directory
+/// does not know the members. It changes nothing on the disk. Sets `warning` if the node starts
+/// although it could not ask.
+std::expected<void, Failure> learn_of_cluster(Config& config, std::string& warning);
+
+}  // namespace snowflk::real

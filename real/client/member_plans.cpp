@@ -1,0 +1,296 @@
+#include "real/client/member_plans.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/base/quantity.hpp"
+#include "core/node/membership/versions.hpp"
+#include "real/os/clock.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr Duration kStepPause = milliseconds(20);
+constexpr u64 kTransfersMax = 3;  // Writes wait during each.
+
+using StepKind = NextStep::Kind;
+
+// ---- Carrying out steps ------------------------------------------------------------------------
+
+NextStep step_after_error(const std::string& error, ClusterContact& contact) {
+  const std::string why = error.substr(error.find(' ') + 1);
+  if (error.starts_with("ERR ")) {
+    return {error.contains("no majority") ? StepKind::doubt : StepKind::refuse, why};
+  }
+  if (error.starts_with("BUSY ")) return {StepKind::wait, why};
+  contact.turn_to_another();
+  return {StepKind::wait, error};
+}
+
+NextStep send_step(NextStep step, ClusterContact& contact) {
+  const auto answer = contact.call(step.words);
+  if (!answer) return {StepKind::wait, answer.error().text};
+  return answer->is_error() ? step_after_error(answer->text, contact) : step;
+}
+
+NextStep plan_step(const Result<ClusterView>& view, ClusterContact& contact, const Planner& plan,
+                   u64 accepted) {
+  const u64 uses = view ? view->best_informed().number("uses") : 0;
+  if (uses != 0 && uses < raft::kWholeRaftSince) {
+    return {StepKind::doubt, "not all members know this command: upgrade them first"};
+  }
+  const Report* leader = view ? view->leader() : nullptr;
+  if (leader == nullptr) {
+    contact.turn_to_another();
+    return {StepKind::wait, view ? "there is no leader" : view.error().text};
+  }
+  if (leader->number("changing") != 0) {
+    return {StepKind::wait, "a change of the members is under way"};
+  }
+  if (!leader->id("transferee").nobody() || !leader->lists("voters", leader->id("id"))) {
+    return {StepKind::wait, "the leader hands over"};
+  }
+  NextStep step = plan(*view, *leader, accepted);
+  return step.kind == StepKind::send ? send_step(std::move(step), contact) : step;
+}
+
+/// Decides when a command gives up.
+class StepPatience {
+ public:
+  explicit StepPatience(Duration timeout) : timeout_(timeout) {}
+
+  /// Nothing: the command goes on after `step`.
+  std::optional<Failure> end_after(const NextStep& step) {
+    const Instant now = monotonic_now();
+    if (step.kind == StepKind::refuse) return Failure{step.text, true};
+    if (step.kind == StepKind::fail) return Failure{step.text};
+    if (step.kind == StepKind::doubt) {
+      doubted_ = std::min(doubted_, now);
+      if (now - doubted_ < std::min(timeout_, kDoubtPatience)) return std::nullopt;
+      return Failure{step.text, true};
+    }
+    doubted_ = kNever;
+    if (step.kind == StepKind::send ||
+        (step.progress != 0 && std::exchange(progress_, step.progress) != step.progress)) {
+      moved_ = now;
+      return std::nullopt;
+    }
+    if (now - moved_ < timeout_) return std::nullopt;
+    return Failure{fmt::format("no progress for {}: {}. Run the same command again to continue",
+                               print(timeout_), step.text)};
+  }
+
+ private:
+  Duration timeout_;
+  u64 progress_ = 0;
+  Instant moved_ = monotonic_now();
+  Instant doubted_ = kNever;  // since when
+};
+
+// ---- Changes of the members --------------------------------------------------------------------
+
+/// Those of `ids` that the list `name` of `leader` has, or lacks.
+std::vector<NodeId> those_listed(const std::vector<NodeId>& ids, const Report& leader,
+                                 std::string_view name, bool listed) {
+  std::vector<NodeId> found = ids;
+  std::erase_if(found, [&](NodeId id) { return leader.lists(name, id) != listed; });
+  return found;
+}
+
+/// Nothing: all of `added` can be added.
+std::optional<NextStep> doubt_newcomers(const std::vector<NodeId>& added, const ClusterView& view,
+                                        NodeId highest) {
+  if (added.front() <= highest) {
+    return NextStep{StepKind::refuse,
+                    fmt::format("the number of a newcomer must be higher than {}. Start node {} "
+                                "with --join on an empty directory, and without node_id",
+                                highest.value, added.front().value)};
+  }
+  const std::vector<NodeId> waiting = view.newcomers();
+  for (const NodeId id : added) {
+    if (std::ranges::find(waiting, id) != waiting.end()) continue;
+    std::string text = fmt::format("no newcomer {} is connected to member {}. Start it with --join",
+                                   id.value, view.cluster.number("asked"));
+    for (const NodeId other : waiting) text += fmt::format("; newcomer {} waits", other.value);
+    return NextStep{StepKind::doubt, text};
+  }
+  for (const NodeId id : waiting) {
+    if (id <= highest || id > added.back() || std::ranges::binary_search(added, id)) continue;
+    return NextStep{
+        StepKind::doubt,
+        fmt::format("newcomer {} waits too, and cannot be added after {}: add it first, "
+                    "or stop it",
+                    id.value, added.back().value)};
+  }
+  return std::nullopt;
+}
+
+/// Nothing: none of `others` has the address at which peers are to reach `member`. Its address for
+/// clients may be that of another, such as the loopback of each machine.
+std::optional<NextStep> refuse_taken(const Member& member, const std::vector<NodeId>& others,
+                                     const ClusterView& view) {
+  for (const NodeId id : others) {
+    const auto other = view.addresses_of(id);
+    if (id == member.id || !other) continue;
+    if (member.address != other->address && member.address != other->clients) continue;
+    return NextStep{StepKind::refuse,
+                    fmt::format("{} is an address of member {}, so node {} cannot have it",
+                                text_of(member.address), id.value, member.id.value)};
+  }
+  return std::nullopt;
+}
+
+/// The founders get their addresses in the same change, so that later members can reach them.
+NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId>& removed,
+                      const ClusterView& view, const Report& leader) {
+  if (auto doubt = doubt_newcomers(added, view, leader.id("highest"))) return *std::move(doubt);
+  NextStep step{StepKind::send, "added as a learner: " + node::text_of(added), {"RAFT.CHANGE"}};
+  std::vector<NodeId> ids = leader.ids("without_address");
+  ids.insert(ids.end(), added.begin(), added.end());
+  // A newcomer may take over the address of a member that it replaces.
+  std::vector<NodeId> staying = leader.ids("members");
+  std::erase_if(staying, [&](NodeId id) { return std::ranges::binary_search(removed, id); });
+  for (const NodeId id : ids) {
+    const auto member = view.addresses_of(id);
+    if (!member && std::ranges::binary_search(removed, id)) continue;
+    if (!member) {
+      return {StepKind::refuse, fmt::format("no address is known at which others reach node {0}: "
+                                            "give one with the command member address {0}",
+                                            id.value)};
+    }
+    const bool is_new = std::ranges::binary_search(added, id);
+    if (is_new) {
+      if (auto taken = refuse_taken(*member, staying, view)) return *std::move(taken);
+      staying.push_back(id);
+    }
+    step.words.insert(step.words.end(), {is_new ? "ADD" : "ADDRESS", std::to_string(id.value)});
+    if (is_new) step.words.push_back(std::to_string(view.of(id).number("directory")));
+    step.words.push_back(addresses_of(*member));
+  }
+  return step;
+}
+
+std::string members_text(const Report& leader) {
+  std::string text = "voters: " + std::string{leader.text("voters")};
+  const auto learners = those_listed(leader.ids("members"), leader, "voters", false);
+  for (const NodeId id : learners) {
+    text += (id == learners.front() ? "; learners: " : ",") + std::to_string(id.value);
+  }
+  return fmt::format("{}; leader: {}", text, leader.number("id"));
+}
+
+NextStep change_voters(const std::vector<NodeId>& promoted, const std::vector<NodeId>& removed) {
+  NextStep step{StepKind::send, "", {"RAFT.CHANGE"}};
+  for (const NodeId id : promoted) {
+    step.words.insert(step.words.end(), {"PROMOTE", std::to_string(id.value)});
+  }
+  for (const NodeId id : removed) {
+    step.words.insert(step.words.end(), {"REMOVE", std::to_string(id.value)});
+  }
+  if (!promoted.empty()) step.text = "promoted: " + node::text_of(promoted);
+  if (!promoted.empty() && !removed.empty()) step.text += "; ";
+  if (!removed.empty()) step.text += "removed: " + node::text_of(removed);
+  return step;
+}
+
+/// A number below the highest may be that of a member that this command has removed before.
+NodeId unknown_member(const WantedMembers& wanted, const Report& leader) {
+  for (const NodeId id : wanted.removed) {
+    if (id > leader.id("highest")) return id;
+  }
+  for (const NodeId id : those_listed(wanted.promoted, leader, "members", false)) {
+    if (!std::ranges::binary_search(wanted.added, id)) return id;
+  }
+  return {};
+}
+
+NextStep plan_change(const WantedMembers& wanted, const ClusterView& view, const Report& leader,
+                     u64 accepted) {
+  if (const NodeId id = unknown_member(wanted, leader); !id.nobody()) {
+    return {StepKind::refuse, "there is no " + node::text_of({id})};
+  }
+  if (wanted.moved && accepted == 0) {
+    auto taken = refuse_taken(*wanted.moved, leader.ids("members"), view);
+    if (taken) return *std::move(taken);
+    const std::string id = std::to_string(wanted.moved->id.value);
+    const std::string address = addresses_of(*wanted.moved);
+    return {StepKind::send,
+            fmt::format("member {} has the address {}", id, address),
+            {"RAFT.CHANGE", "ADDRESS", id, address}};
+  }
+  const auto added = those_listed(wanted.added, leader, "members", false);
+  if (!added.empty()) return add_learners(added, wanted.removed, view, leader);
+  for (const NodeId id : wanted.promoted.empty() ? wanted.added : wanted.promoted) {
+    auto wait = wait_for_member(id, leader.number("configuration"), view, leader);
+    if (wait) return *std::move(wait);
+  }
+  const auto promoted = those_listed(wanted.promoted, leader, "voters", false);
+  const auto removed = those_listed(wanted.removed, leader, "members", true);
+  if (promoted.empty() && removed.empty()) return {StepKind::done, members_text(leader)};
+  return change_voters(promoted, removed);
+}
+
+}  // namespace
+
+Result<std::string> follow_plan(ClusterContact& contact, Duration timeout, const Planner& plan,
+                                const std::function<void(const NextStep&)>& show) {
+  auto view = contact.look();
+  if (!view) return std::unexpected{view.error()};
+  StepPatience patience{timeout};
+  for (u64 accepted = 0;; view = contact.look()) {
+    const NextStep step = plan_step(view, contact, plan, accepted);
+    if (step.kind == StepKind::done) return step.text;
+    if (auto failure = patience.end_after(step)) return std::unexpected{*std::move(failure)};
+    show(step);
+    if (step.kind == StepKind::send) {
+      accepted += 1;
+    } else {
+      sleep_for(kStepPause);
+    }
+  }
+}
+
+std::optional<NextStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
+                                        const Report& leader) {
+  const Report& node = view.of(id);
+  if (node.text("state") == "running" && node.number("applied") >= index) return std::nullopt;
+  const std::string name = node::text_of({id});
+  if (node.text("state").empty()) {
+    return NextStep{StepKind::wait, name + " does not answer. Start it, or remove it"};
+  }
+  std::string text =
+      fmt::format("{} catches up: entry {} of {}, {} MiB", name, node.number("applied"),
+                  leader.number("commit"), node.number("bytes") >> 20);
+  if (!node.text("problem").empty()) text = fmt::format("{} says: {}", name, node.text("problem"));
+  return NextStep{StepKind::wait, text, {}, node.number("applied") + node.number("bytes")};
+}
+
+Planner plan_members(const WantedMembers& wanted) { return std::bind_front(plan_change, wanted); }
+
+Planner plan_transfer(NodeId target) {
+  return [target, first = NodeId{}](const ClusterView& view, const Report& leader,
+                                    u64 accepted) mutable -> NextStep {
+    const NodeId leads = leader.id("id");
+    if (first.nobody()) first = leads;
+    if (target.nobody() ? leads != first : leads == target) {
+      return {StepKind::done,
+              fmt::format("member {} leads in term {}", leads.value, leader.number("term"))};
+    }
+    if (accepted == kTransfersMax) {
+      return {StepKind::fail, fmt::format("member {} still leads, after {} failed transfers",
+                                          leads.value, accepted)};
+    }
+    if (leader.lists("voters", target) && view.of(target).text("state") != "running") {
+      return {StepKind::doubt, node::text_of({target}) + " does not answer, or does not run"};
+    }
+    NextStep step{StepKind::send, "", {"RAFT.TRANSFER"}};
+    if (!target.nobody()) step.words.push_back(std::to_string(target.value));
+    return step;
+  };
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,229 @@
+// A node in a user's process (snowflk/node.hpp): what runs on the threads that call it.
+#include <signal.h>
+
+#include <atomic>
+#include <stdexcept>
+#include <utility>
+
+#include "core/typed/typed_service.hpp"
+#include "real/client/answers.hpp"
+#include "real/client/member_plans.hpp"
+#include "real/node/call_room.hpp"
+#include "real/node/node_thread.hpp"
+#include "real/node/running_nodes.hpp"
+#include "snowflk/node.hpp"
+
+namespace snowflk {
+namespace {
+
+std::atomic<std::size_t>& count_of_nodes() {
+  static std::atomic<std::size_t> count = 0;
+  return count;
+}
+
+/// Threads that begin while it lives get none of the program's signals. A write beyond `ulimit -f`
+/// is then a failed call like any other.
+class BlockedSignals {
+ public:
+  BlockedSignals() {
+    sigset_t set;
+    ::sigfillset(&set);
+    for (const int own : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGSYS, SIGPROF}) {
+      ::sigdelset(&set, own);
+    }
+    ::pthread_sigmask(SIG_BLOCK, &set, &before_);
+  }
+  BlockedSignals(const BlockedSignals&) = delete;
+  BlockedSignals& operator=(const BlockedSignals&) = delete;
+  ~BlockedSignals() { ::pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
+
+ private:
+  sigset_t before_{};
+};
+
+void end_call(detail::PendingCall& pending, const std::string& name, real::CallEnd end) {
+  try {
+    if (end) return pending.answer(real::received(std::move(*end)));
+    const auto& [kind, text] = end.error();
+    if (kind == machine::ErrorKind::command) throw CommandError{text};
+    if (kind == machine::ErrorKind::refused) throw Unavailable{name + ": " + text};
+    throw OutcomeUnknown{name + ": " + text};
+  } catch (...) {
+    pending.fail(std::current_exception());
+  }
+}
+
+const AnyType& checked(const AnyType& type) {
+  if (const auto why = typed::invalid(type)) throw std::invalid_argument{*why};
+  return type;
+}
+
+NodeId member_named(std::uint32_t id) {
+  if (id == 0) throw CommandError{"there is no member 0"};
+  return {id};
+}
+
+}  // namespace
+
+std::size_t real::running_nodes() { return count_of_nodes(); }
+
+struct AnyNode::State {
+  const AnyType& type;
+  std::shared_ptr<const void> reserved_ports;
+  real::CallRoom room;
+  real::CallbackThread callbacks;
+  real::NodeThread thread;
+  std::atomic<bool> is_counted = true;
+
+  State(const AnyType& of, const NodeConfig& config, detail::AnyCallbacks given)
+      : type(checked(of)),
+        reserved_ports(config.reserved_ports),
+        room(config),
+        callbacks(config),
+        thread(type, config, std::move(given), callbacks) {
+    count_of_nodes() += 1;
+  }
+  State(const State&) = delete;
+  State& operator=(const State&) = delete;
+  ~State() { stop(); }
+
+  void stop() {
+    thread.close();
+    room.close();
+    thread.stop();
+    callbacks.finish();
+    if (is_counted.exchange(false)) count_of_nodes() -= 1;
+  }
+
+  /// Throws CommandError.
+  [[nodiscard]] std::vector<std::byte> encode(std::string_view name,
+                                              std::span<const std::string> words) const {
+    std::vector<Bytes> args{as_bytes(name)};
+    for (const std::string& word : words) args.push_back(as_bytes(word));
+    std::vector<std::byte> command;
+    const auto encoded = thread.service().encode(args, command);
+    if (!encoded) throw CommandError{encoded.error().text};
+    return command;
+  }
+
+  /// What the node would answer to RAFT.STATUS, without the type.
+  wire::RespValue reports() {
+    using Kind = wire::RespValue::Kind;
+    wire::RespValue answer{.kind = Kind::array, .text = {}, .items = {{}}};
+    for (const real::Report& report : thread.survey()) {
+      answer.items.push_back(
+          {.kind = Kind::bulk, .text = std::string{report.lines()}, .items = {}});
+    }
+    return answer;
+  }
+
+  wire::RespValue order(std::span<const std::string> words) {
+    std::promise<real::CallEnd> promise;
+    std::future<real::CallEnd> future = promise.get_future();
+    thread.send({.kind = real::LocalCall::Kind::order,
+                 .command = encode(words[0], words.subspan(1)),
+                 .deadline = {},
+                 .end = [promise = std::move(promise)](real::CallEnd end) mutable {
+                   promise.set_value(std::move(end));
+                 }});
+    const real::CallEnd end = future.get();
+    if (end) return *end;
+    return {.kind = wire::RespValue::Kind::error, .text = end.error().text, .items = {}};
+  }
+
+  /// `leaving`: the member that the plan removes. If that is this node, it may not hear the end.
+  void follow(const real::Planner& plan, std::chrono::milliseconds timeout, NodeId leaving = {}) {
+    bool has_sent = false;
+    real::ClusterContact contact{[&](std::span<const std::string> words) {
+      if (thread.status().state == "removed") throw Unavailable{std::string{machine::kRemovedText}};
+      if (words[0] == "RAFT.STATUS") return reports();
+      has_sent = true;
+      return order(words);
+    }};
+    const std::chrono::milliseconds longest = std::chrono::hours{24};
+    try {
+      const auto done = real::follow_plan(contact, milliseconds(std::min(timeout, longest).count()),
+                                          plan, [](const real::NextStep&) {});
+      if (done) return;
+      if (done.error().lasting) throw CommandError{done.error().text};
+      throw Unavailable{done.error().text};
+    } catch (const Unavailable& error) {
+      const NodeStatus status = thread.status();
+      if (status.state == "removed" && status.id == leaving.value) return;
+      if (has_sent) throw OutcomeUnknown{error.what()};
+      throw;
+    }
+  }
+};
+
+AnyNode::AnyNode(const AnyType& type, const NodeConfig& config, detail::AnyCallbacks callbacks)
+    : state_(std::make_unique<State>(type, config, std::move(callbacks))) {
+  {
+    const BlockedSignals blocked;
+    state_->thread.start();
+  }
+  state_->thread.await_start();
+  const BlockedSignals blocked;
+  state_->callbacks.start();
+}
+
+// The callbacks that still run may call the node.
+AnyNode::~AnyNode() { stop(); }
+
+void AnyNode::stop() { state_->stop(); }
+
+void AnyNode::call(std::size_t command, const std::vector<std::string>& words,
+                   std::shared_ptr<detail::PendingCall> pending) {
+  State& state = *state_;
+  const CommandShape& shape = state.type.commands()[command];
+  auto end = [&state, &shape, pending = std::move(pending)](real::CallEnd how) mutable {
+    end_call(*pending, shape.name, std::move(how));
+    if (!pending->has_callback()) return state.room.leave();
+    state.callbacks.post(0, [&state, pending = std::move(pending)] {
+      state.room.leave();
+      pending->call_back();
+    });
+  };
+  using Kind = real::LocalCall::Kind;
+  real::LocalCall call{.kind = shape.reads ? Kind::read : Kind::write,
+                       .command = state.encode(shape.name, words),
+                       .deadline = {},
+                       .end = std::move(end)};
+  state.room.enter(state.callbacks.is_current());
+  try {
+    state.thread.send(std::move(call));
+  } catch (...) {
+    state.room.leave();
+    throw;
+  }
+}
+
+NodeStatus AnyNode::status() const {
+  NodeStatus status = state_->thread.status();
+  status.callback_error = state_->callbacks.last_error();
+  return status;
+}
+
+void AnyNode::add_learner(std::uint32_t id, std::chrono::milliseconds timeout) {
+  state_->follow(real::plan_members({.added = {member_named(id)}}), timeout);
+}
+
+void AnyNode::promote(std::uint32_t id, std::chrono::milliseconds timeout) {
+  state_->follow(real::plan_members({.promoted = {member_named(id)}}), timeout);
+}
+
+void AnyNode::add_member(std::uint32_t id, std::chrono::milliseconds timeout) {
+  const NodeId member = member_named(id);
+  state_->follow(real::plan_members({.added = {member}, .promoted = {member}}), timeout);
+}
+
+void AnyNode::remove_member(std::uint32_t id, std::chrono::milliseconds timeout) {
+  const NodeId member = member_named(id);
+  state_->follow(real::plan_members({.removed = {member}}), timeout, member);
+}
+
+void AnyNode::transfer(std::uint32_t id, std::chrono::milliseconds timeout) {
+  state_->follow(real::plan_transfer({id}), timeout);
+}
+
+}  // namespace snowflk

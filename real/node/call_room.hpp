@@ -1,0 +1,47 @@
+// Bounds the calls that a node holds: the threads that bring more must wait.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <mutex>
+
+#include "snowflk/node.hpp"
+
+namespace snowflk::real {
+
+class CallRoom {
+ public:
+  explicit CallRoom(const NodeConfig& config)
+      : most_(config.pending_max), patience_(config.patience) {}
+
+  /// Throws Unavailable. A callback would wait for those behind it, so it has room of its own.
+  void enter(bool is_callback) {
+    std::unique_lock lock{mutex_};
+    const auto has_room = [&] { return is_closed_ || held_ < most_; };
+    if (is_callback ? held_ / 2 >= most_ : !freed_.wait_for(lock, patience_, has_room)) {
+      throw Unavailable{"BUSY the node holds too many calls (pending_max)"};
+    }
+    held_ += 1;
+  }
+  void leave() {
+    const std::lock_guard lock{mutex_};
+    held_ -= 1;
+    freed_.notify_one();
+  }
+  /// Nobody waits from now on.
+  void close() {
+    const std::lock_guard lock{mutex_};
+    is_closed_ = true;
+    freed_.notify_all();
+  }
+
+ private:
+  std::size_t most_;
+  std::chrono::milliseconds patience_;
+  std::mutex mutex_;
+  std::condition_variable freed_;
+  std::size_t held_ = 0;
+  bool is_closed_ = false;
+};
+
+}  // namespace snowflk::real

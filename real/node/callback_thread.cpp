@@ -1,0 +1,111 @@
+#include "real/node/callback_thread.hpp"
+
+#include <utility>
+
+namespace snowflk::real {
+namespace {
+
+constexpr std::size_t kTaskBytes = 200;  // about what a task takes besides its data
+
+}  // namespace
+
+CallbackThread::CallbackThread(const NodeConfig& config) {
+  shared_->bytes_max = config.backlog_bytes_max;
+  shared_->log = config.log;
+}
+
+CallbackThread::~CallbackThread() {
+  finish();
+  if (!thread_.joinable()) return;
+  thread_.detach();
+  shared_->tasks.clear();  // No other thread is left.
+}
+
+void CallbackThread::start() {
+  const std::lock_guard lock{shared_->mutex};
+  thread_ = std::thread{[shared = shared_] { shared->run(); }};
+  shared_->thread = thread_.get_id();
+}
+
+void CallbackThread::post(std::size_t bytes, Task task) {
+  {
+    const std::lock_guard lock{shared_->mutex};
+    shared_->tasks.emplace_back(bytes + kTaskBytes, std::move(task));
+    shared_->bytes += bytes + kTaskBytes;
+    if (shared_->bytes >= shared_->bytes_max) shared_->is_full = true;
+  }
+  shared_->changed.notify_one();
+}
+
+void CallbackThread::log(std::string_view level, std::string_view line) {
+  if (!shared_->log || is_full()) return;
+  post(line.size(), [&log = shared_->log, level = std::string{level}, line = std::string{line}] {
+    log(level, line);
+  });
+}
+
+bool CallbackThread::is_full() const {
+  const std::lock_guard lock{shared_->mutex};
+  return shared_->is_full;
+}
+
+bool CallbackThread::is_current() const {
+  const std::lock_guard lock{shared_->mutex};
+  return shared_->thread == std::this_thread::get_id();
+}
+
+std::string CallbackThread::last_error() const {
+  const std::lock_guard lock{shared_->mutex};
+  return shared_->last_error;
+}
+
+void CallbackThread::finish() {
+  {
+    const std::lock_guard lock{shared_->mutex};
+    shared_->ends = true;
+  }
+  shared_->changed.notify_one();
+  if (is_current()) return;
+  const std::lock_guard lock{joining_};
+  if (thread_.joinable()) thread_.join();
+}
+
+void CallbackThread::Shared::run() {
+  while (Task task = next()) {
+    try {
+      task();
+    } catch (const std::exception& error) {
+      note_error(error.what());
+    } catch (...) {
+      note_error("something that is no std::exception");
+    }
+  }
+  const std::lock_guard lock{mutex};
+  thread = {};  // A later thread may get the same id.
+}
+
+/// Null: the thread ends.
+CallbackThread::Task CallbackThread::Shared::next() {
+  std::unique_lock lock{mutex};
+  changed.wait(lock, [&] { return ends || !tasks.empty(); });
+  if (tasks.empty()) return nullptr;
+  auto [size, task] = std::move(tasks.front());
+  tasks.pop_front();
+  bytes -= size;
+  if (bytes <= bytes_max / 2) is_full = false;
+  return std::move(task);
+}
+
+void CallbackThread::Shared::note_error(const std::string& what) {
+  {
+    const std::lock_guard lock{mutex};
+    last_error = what;
+  }
+  try {
+    if (log) log("error", "a callback has thrown: " + what);
+  } catch (...) {
+    return;  // The status has the error.
+  }
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,80 @@
+#include "real/node/news.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/typed/typed_service.hpp"
+#include "real/client/answers.hpp"
+#include "real/node/calls.hpp"
+
+namespace snowflk::real {
+namespace {
+
+detail::AnyEntry entry_of(typed::AppliedCall call) {
+  CallEnd end = end_of(call.reply);
+  return {.context = call.context,
+          .command = call.command,
+          .fields = std::move(call.fields),
+          .answer = end ? received(std::move(*end)) : Received{},
+          .error = end ? "" : end.error().text};
+}
+
+Leadership leadership_at(const node::Node& node) {
+  const raft::Raft* raft = node.raft();
+  if (raft == nullptr || raft->leader().nobody()) return {};
+  return {.leader = raft->leader().value,
+          .term = raft->hard_state().current_term.value,
+          .is_self = raft->leader() == node.options().self};
+}
+
+}  // namespace
+
+std::unique_ptr<kv::Service> News::make_service(const AnyType& type) {
+  return callbacks_->on_applied ? typed::make_noting_service(type, applied_)
+                                : typed::make_service(type);
+}
+
+bool News::follow(const node::Node& node, std::span<const node::Event> events) {
+  for (const node::Event& event : events) {
+    const auto* restored = std::get_if<node::Restored>(std::get_if<node::NodeEvent>(&event));
+    if (restored != nullptr && restored->index.value > reached_) skipped_ = restored->index.value;
+  }
+  const Leadership before = std::exchange(leadership_, leadership_at(node));
+  catch_up();
+  for (typed::AppliedCall& call : applied_) {
+    if (call.context.index <= reached_) continue;
+    if (skipped_ != 0 || thread_.is_full()) {
+      skipped_ = call.context.index;
+      continue;
+    }
+    const std::size_t bytes = call.fields.size() + call.reply.size();
+    thread_.post(bytes, [callbacks = callbacks_, call = std::move(call)]() mutable {
+      callbacks->on_applied(entry_of(std::move(call)));
+    });
+  }
+  applied_.clear();
+  reached_ = std::max(reached_, node.applied_index().value);
+  return before != leadership_;
+}
+
+void News::catch_up() {
+  if ((skipped_ != 0 || leadership_ != told_) && !thread_.is_full()) tell_kept();
+}
+
+void News::tell_kept() {
+  if (const u64 index = std::exchange(skipped_, 0); index != 0 && callbacks_->on_skipped) {
+    thread_.post(0, [callbacks = callbacks_, index] { callbacks->on_skipped(index); });
+  }
+  if (std::exchange(told_, leadership_) != leadership_ && callbacks_->on_leader) {
+    thread_.post(0, [callbacks = callbacks_, told = told_] { callbacks->on_leader(told); });
+  }
+}
+
+void News::end(const std::string& failure) {
+  leadership_ = {};
+  tell_kept();
+  if (failure.empty() || !callbacks_->on_failure) return;
+  thread_.post(0, [callbacks = callbacks_, failure] { callbacks->on_failure(failure); });
+}
+
+}  // namespace snowflk::real

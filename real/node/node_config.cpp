@@ -1,0 +1,125 @@
+#include "real/node/node_config.hpp"
+
+#include <filesystem>
+#include <stdexcept>
+
+#include "core/raft/quorum.hpp"
+#include "real/client/join.hpp"
+#include "real/client/local_cluster.hpp"
+#include "real/os/log.hpp"
+
+namespace snowflk {
+namespace {
+
+constexpr std::size_t kSessionsMax = 512;
+static_assert(kSessionsMax * raft::kMembersMax <= kShippedBounds.sessions_max);
+constexpr u16 kFirstLocalPort = 17001;  // below those that the kernel gives to connections
+
+void require(const std::expected<void, real::Failure>& done) {
+  if (!done) throw std::invalid_argument{done.error().text};
+}
+
+void require(bool holds, const std::string& sentence) {
+  if (!holds) throw std::invalid_argument{sentence};
+}
+
+void check_own_members(const NodeConfig& given) {
+  require(given.patience.count() > 0 && given.patience <= std::chrono::hours{24},
+          "patience: expected a time from 1ms to 24h");
+  require(given.sessions >= 1 && given.sessions <= kSessionsMax,
+          "sessions: expected a number from 1 to " + std::to_string(kSessionsMax));
+  require(given.pending_max >= 1, "pending_max: expected a number from 1 on");
+  require(given.backlog_bytes_max >= 1, "backlog_bytes_max: expected a number from 1 on");
+}
+
+/// The members of `given` that are keys, as texts. One that is not given is empty.
+std::map<std::string, std::string> keys_in(const NodeConfig& given) {
+  const auto number = [](u64 value) { return value == 0 ? "" : std::to_string(value); };
+  std::string peers;
+  for (const auto& [id, address] : given.peers) {
+    peers += (peers.empty() ? "" : ",") + std::to_string(id) + "=" + address;
+  }
+  return {{"cluster_id", number(given.cluster_id)},
+          {"node_id", number(given.node_id)},
+          {"peers", peers},
+          {"data_dir", given.data_dir},
+          {"join", given.join},
+          {"listen_peers", given.listen_peers},
+          {"listen_clients", given.listen_clients}};
+}
+
+/// A node with two free ports of the loopback.
+NodeConfig local_node(const std::string& data_dir) {
+  const auto held = std::make_shared<std::vector<real::HeldPort>>();
+  const auto take_address = [&] {
+    auto port = real::hold_port(kFirstLocalPort);
+    if (!port) throw std::runtime_error{port.error().text};
+    return "127.0.0.1:" + std::to_string(held->emplace_back(std::move(*port)).port);
+  };
+  return {.data_dir = data_dir,
+          .listen_peers = take_address(),
+          .listen_clients = take_address(),
+          .settings = {{"segment_size", "1MiB"}},
+          .reserved_ports = held};
+}
+
+}  // namespace
+
+std::vector<NodeConfig> local_cluster(std::size_t count, const std::string& directory) {
+  require(count >= 1 && count <= raft::kVotersMax, "a cluster begins with 1 to 9 nodes");
+  require(!directory.empty(), "the directory of the cluster is missing");
+  std::vector<NodeConfig> configs;
+  std::map<u32, std::string> peers;
+  for (u32 id = 1; id <= count; ++id) {
+    NodeConfig& config = configs.emplace_back(local_node(directory + "/node" + std::to_string(id)));
+    config.cluster_id = 1;
+    config.node_id = id;
+    config.bootstrap = true;
+    peers[id] = config.listen_peers;
+  }
+  for (NodeConfig& config : configs) config.peers = peers;
+  return configs;
+}
+
+NodeConfig local_newcomer(const NodeConfig& member, const std::string& data_dir) {
+  require(!member.listen_clients.empty(), "a newcomer asks a member that has listen_clients");
+  NodeConfig config = local_node(data_dir);
+  config.join = member.listen_clients;
+  config.settings = member.settings;
+  return config;
+}
+
+real::Config real::read_node_config(const NodeConfig& given, const kv::Service& service) {
+  check_own_members(given);
+  Config config;
+  config.options.type = &service;
+  config.options.bootstrap = given.bootstrap;
+  config.options.trusts_state = given.trust_state;
+  config.listen_clients = {};
+  if (!given.file.empty()) {
+    const auto text = read_config_file(given.file);
+    if (!text) throw std::invalid_argument{text.error().text};
+    require(read_yaml(config, *text, given.file));
+    config.file = std::filesystem::absolute(given.file);
+  }
+  for (const auto& [name, text] : given.settings)
+    require(set_named(config, name, text, "settings"));
+  for (const auto& [name, text] : keys_in(given)) {
+    if (!text.empty()) require(set_named(config, name, text, "NodeConfig"));
+  }
+  require(config.journal.empty(), "journal: only the command serve keeps one, not a Node");
+  // The program may change its working directory while the node runs.
+  if (!config.data_dir.empty()) config.data_dir = std::filesystem::absolute(config.data_dir);
+  return config;
+}
+
+void real::complete_node_config(Config& config) {
+  std::string warning;
+  if (const auto learned = learn_of_cluster(config, warning); !learned) {
+    throw std::runtime_error{learned.error().text};
+  }
+  if (!warning.empty()) log(LogLevel::warn, "{}", warning);
+  require(settle(config));
+}
+
+}  // namespace snowflk

@@ -1,0 +1,15 @@
+// From the configuration that a user gives to a Node to that of its server.
+#pragma once
+
+#include "real/config/config.hpp"
+#include "snowflk/node.hpp"
+
+namespace snowflk::real {
+
+/// Reads all keys. Throws std::invalid_argument.
+Config read_node_config(const NodeConfig& given, const kv::Service& service);
+/// Completes `config` from the directory and the cluster, and checks it. Throws as the constructor
+/// of a Node does.
+void complete_node_config(Config& config);
+
+}  // namespace snowflk::real

@@ -1,0 +1,203 @@
+#include "real/node/node_thread.hpp"
+
+#include <sys/eventfd.h>
+
+#include <filesystem>
+#include <stdexcept>
+#include <utility>
+
+#include "real/node/node_config.hpp"
+#include "real/os/clock.hpp"
+#include "real/os/log.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr std::string_view kStoppedText = "the node has stopped";
+constexpr std::string_view kBootstrapAdvice =
+    "; a node of a new cluster is started with bootstrap, once. If its cluster runs already, or "
+    "its "
+    "disk was lost, give it join";
+
+snowflk::NodeStatus status_for_user(const Server& server, NodeId self) {
+  const NodeStatus node = server.status();
+  const Report report = server.report();
+  snowflk::NodeStatus status{.id = self.value,
+                             .state = std::string{node.state()},
+                             .commit_index = node.commit_index.value,
+                             .applied_index = node.applied_index.value,
+                             .problem = std::string{report.text("problem")}};
+  if (!node.leader.nobody()) {
+    status.leadership = {
+        .leader = node.leader.value, .term = node.term.value, .is_self = node.leader == self};
+  }
+  for (const Member& member : node.members) {
+    status.members.push_back({.id = member.id.value,
+                              .address = text_of(member.address),
+                              .votes = report.lists("voters", member.id)});
+  }
+  return status;
+}
+
+}  // namespace
+
+NodeThread::NodeThread(const AnyType& type, const NodeConfig& config,
+                       detail::AnyCallbacks callbacks, CallbackThread& callback_thread)
+    : callback_thread_(callback_thread),
+      news_(std::move(callbacks), callback_thread),
+      service_(news_.make_service(type)),
+      config_(read_node_config(config, *service_)),
+      patience_(milliseconds(config.patience.count())),
+      calls_(config.sessions, patience_),
+      wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
+  if (!wake_.open()) throw std::runtime_error{system_failure("make an eventfd").text};
+}
+
+void NodeThread::close() {
+  {
+    const std::lock_guard lock{mutex_};
+    if (closed_.empty()) closed_ = kStoppedText;
+  }
+  wake();
+}
+
+void NodeThread::stop() {
+  close();
+  const std::lock_guard lock{joining_};
+  if (thread_.joinable()) thread_.join();
+}
+
+void NodeThread::wake() { ::eventfd_write(wake_.get(), 1); }
+
+void NodeThread::send(LocalCall call) {
+  {
+    const std::lock_guard lock{mutex_};
+    if (!closed_.empty()) throw Unavailable{closed_};
+    call.deadline = monotonic_now() + patience_;
+    new_calls_.push_back(std::move(call));
+    if (new_calls_.size() > 1) return;  // The first one has woken the thread.
+  }
+  wake();
+}
+
+bool NodeThread::look_at_server(const std::function<void(Server&)>& look) {
+  std::packaged_task<void(Server&)> task{look};
+  std::future<void> done = task.get_future();
+  {
+    const std::lock_guard lock{mutex_};
+    if (has_ended_) return false;
+    tasks_.emplace_back(std::move(task));
+  }
+  wake();
+  try {
+    done.get();
+  } catch (const std::future_error&) {
+    return false;
+  }
+  return true;
+}
+
+snowflk::NodeStatus NodeThread::status() {
+  snowflk::NodeStatus status;
+  const auto look = [&](Server& server) { status = status_for_user(server, config_.options.self); };
+  if (look_at_server(look)) return status;
+  const std::lock_guard lock{mutex_};
+  return last_status_;
+}
+
+std::vector<Report> NodeThread::survey() {
+  std::vector<Report> reports;
+  if (look_at_server([&](Server& server) { reports = server.survey(false); })) return reports;
+  throw Unavailable{std::string{kStoppedText}};
+}
+
+// ---- On its own thread -------------------------------------------------------------------------
+
+void NodeThread::run() {
+  const ThreadLog log{config_.log_level, std::bind_front(&CallbackThread::log, &callback_thread_)};
+  std::string failure;
+  try {
+    failure = serve();
+  } catch (const std::exception& error) {
+    if (!has_started_) return start_.set_exception(std::current_exception());
+    failure = error.what();
+  } catch (...) {
+    failure = "a command has thrown something that is no std::exception";
+  }
+  if (!has_started_) {
+    return start_.set_exception(std::make_exception_ptr(std::runtime_error{failure}));
+  }
+  const std::string why = std::string{kStoppedText} + (failure.empty() ? "" : ": " + failure);
+  std::vector<LocalCall> late;
+  {
+    const std::lock_guard lock{mutex_};
+    closed_ = why;
+    has_ended_ = true;
+    last_status_.id = config_.options.self.value;
+    last_status_.state = "stopped";
+    last_status_.leadership = {};
+    last_status_.problem = failure;
+    tasks_.clear();
+    late.swap(new_calls_);
+  }
+  for (LocalCall& call : late) calls_.add(std::move(call));
+  calls_.abandon(why);
+  news_.end(failure);
+}
+
+/// Returns why the node has failed; empty if it was asked to stop.
+std::string NodeThread::serve() {
+  complete_node_config(config_);
+  std::error_code unreachable;  // Then opening the directory says why.
+  if (!config_.options.bootstrap && !std::filesystem::exists(config_.data_dir, unreachable) &&
+      !unreachable) {
+    return "there is no directory " + config_.data_dir + std::string{kBootstrapAdvice};
+  }
+  const DescriptorShares descriptors = borrow_descriptors(config_);
+  const auto server = Server::start(config_, {.descriptors = descriptors,
+                                              .control = wake_.get(),
+                                              .on_control = [this](Server& it) { on_wake(it); },
+                                              .watcher = nullptr,
+                                              .resident = this});
+  if (!server) return server.error().text;
+  const ServerEnd end = (*server)->run();
+  snowflk::NodeStatus status = status_for_user(**server, config_.options.self);
+  const std::lock_guard lock{mutex_};
+  last_status_ = std::move(status);
+  if (end.kind == node::HaltKind::stopped) return {};
+  const bool is_empty = end.reason.ends_with("not told to bootstrap");
+  return is_empty ? end.reason + std::string{kBootstrapAdvice} : end.reason;
+}
+
+void NodeThread::on_wake(Server& server) {
+  eventfd_t count = 0;
+  ::eventfd_read(wake_.get(), &count);
+  std::unique_lock lock{mutex_};
+  std::vector<LocalCall> calls = std::exchange(new_calls_, {});
+  std::vector<Task> tasks = std::exchange(tasks_, {});
+  const bool is_closed = !closed_.empty();
+  lock.unlock();
+  for (LocalCall& call : calls) calls_.add(std::move(call));
+  for (Task& task : tasks) task(server);
+  if (!is_closed || std::exchange(is_stopping_, true)) return;
+  calls_.close(std::string{kStoppedText});
+  server.stop();
+}
+
+void NodeThread::after(const node::Node& node, const node::Effects& effects) {
+  calls_.take(effects.replies);
+  if (news_.follow(node, effects.events)) has_news_ = true;
+}
+
+void NodeThread::settle(const node::Node& node, StepTarget& target, Instant now) {
+  const bool has_booted =
+      node.phase() != node::Phase::booting && node.phase() != node::Phase::stopped;
+  if (has_booted && !std::exchange(has_started_, true)) start_.set_value();
+  has_news_ = false;
+  news_.catch_up();
+  calls_.settle(node, target, now);
+}
+
+Instant NodeThread::deadline() const { return has_news_ ? Instant{0} : calls_.deadline(); }
+
+}  // namespace snowflk::real

@@ -1,0 +1,162 @@
+// Helpers for tests of nodes inside the test's process (snowflk/node.hpp).
+#pragma once
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "snowflk/node.hpp"
+#include "tests/catch.hpp"
+#include "tests/cluster/support.hpp"
+
+namespace snowflk::real::test::inside {
+
+struct Mark {
+  std::int32_t number = 0;
+  std::string padding{};
+};
+struct Marks {};
+struct Refuse {
+  std::string why;
+};
+struct Counts {
+  std::int64_t applied = 0;
+  std::int64_t numbers = 0;  // that differ
+};
+
+/// Counts how often each number is marked.
+struct Sheet {
+  using commands = Commands<Mark, Marks, Refuse>;
+  std::map<std::int32_t, std::int32_t> times;
+  std::int64_t applied = 0;
+
+  std::int64_t apply(const Mark& mark) {
+    times[mark.number] += 1;
+    return ++applied;
+  }
+  static void apply(const Refuse& refuse) { throw std::runtime_error{refuse.why}; }
+  [[nodiscard]] Counts read(const Marks&) const {
+    return {.applied = applied, .numbers = static_cast<std::int64_t>(times.size())};
+  }
+};
+using SheetNode = Node<Sheet>;
+
+/// It is so long because sanitizers on a busy machine are slow.
+inline constexpr std::chrono::seconds kLong{120};
+
+template <class Enough>
+bool soon(Enough enough) {
+  return wait_until(seconds(kLong.count()), enough);
+}
+
+/// The kind and the text of what `call` throws; empty: nothing.
+template <class Call>
+std::string thrown_by(Call call) {
+  const auto named = [](std::string kind, const std::exception& error) {
+    return kind.append(": ").append(error.what());
+  };
+  try {
+    call();
+  } catch (const CommandError& error) {
+    return named("CommandError", error);
+  } catch (const Unavailable& error) {
+    return named("Unavailable", error);
+  } catch (const OutcomeUnknown& error) {
+    return named("OutcomeUnknown", error);
+  } catch (const std::invalid_argument& error) {
+    return named("invalid_argument", error);
+  } catch (const std::runtime_error& error) {
+    return named("runtime_error", error);
+  }
+  return "";
+}
+
+/// The shared future outlives the handler. Else the thread sanitizer, which does not see the
+/// counter of an exception, may report the node's thread when that frees the exception.
+template <class Result>
+std::string error_in(std::future<Result> future) {
+  const std::shared_future<Result> shared = std::move(future);
+  return thrown_by([&] { shared.get(); });
+}
+
+/// What the callbacks of one node were told.
+struct Told {
+  std::vector<Leadership> leaders;
+  std::vector<std::int32_t> marks;
+  std::vector<std::uint64_t> indexes;  // of the marks, and those up to which entries were skipped
+  std::uint64_t skipped = 0;
+  std::string failure;
+};
+
+class Witness {
+ public:
+  SheetNode::Callbacks callbacks() {
+    return {
+        .on_leader = [this](const Leadership& now) { note([&] { told_.leaders.push_back(now); }); },
+        .on_applied = [this](const SheetNode::Entry& entry) { note([&] { take(entry); }); },
+        .on_skipped =
+            [this](std::uint64_t index) {
+              note([&] { told_.indexes.push_back(told_.skipped = index); });
+            },
+        .on_failure = [this](const std::string& why) { note([&] { told_.failure = why; }); }};
+  }
+  Told told() {
+    const std::lock_guard lock{mutex_};
+    return told_;
+  }
+
+ private:
+  template <class Change>
+  void note(Change change) {
+    const std::lock_guard lock{mutex_};
+    change();
+  }
+  void take(const SheetNode::Entry& entry) {
+    const Mark* mark = std::get_if<Mark>(&entry.command);
+    if (mark == nullptr) return;
+    told_.marks.push_back(mark->number);
+    told_.indexes.push_back(entry.context.index);
+  }
+
+  std::mutex mutex_;
+  Told told_;
+};
+
+/// The nodes of a new cluster, which do not run yet. Their places count from 0.
+struct Nodes {
+  explicit Nodes(std::size_t count)
+      : configs(local_cluster(count, directory.path())), witnesses(count), nodes(count) {
+    for (NodeConfig& config : configs) config.patience = kLong;
+  }
+
+  SheetNode& operator[](std::size_t at) { return *nodes[at]; }
+  SheetNode& start(std::size_t at) {
+    nodes[at].reset();
+    witnesses[at] = std::make_unique<Witness>();
+    nodes[at] = std::make_unique<SheetNode>(configs[at], witnesses[at]->callbacks());
+    return *nodes[at];
+  }
+  void start_all() {
+    for (std::size_t at = 0; at < nodes.size(); ++at) start(at);
+  }
+  /// The place of a node whose callback has last said that it leads.
+  std::size_t leader() {
+    std::size_t at = 0;
+    REQUIRE(soon([&] {
+      at = (at + 1) % nodes.size();
+      const std::vector<Leadership> leaders = witnesses[at]->told().leaders;
+      return !leaders.empty() && leaders.back().is_self;
+    }));
+    return at;
+  }
+
+  TemporaryDirectory directory;
+  std::vector<NodeConfig> configs;
+  std::vector<std::unique_ptr<Witness>> witnesses;
+  std::vector<std::unique_ptr<SheetNode>> nodes;
+};
+
+}  // namespace snowflk::real::test::inside
