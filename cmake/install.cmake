@@ -18,8 +18,8 @@ snowflk_install(snowflk_bitcask snowflk-bitcask "Keys and values on disk" -lsnow
 if(TARGET snowflk_program)
   snowflk_install(snowflk_program snowflk "Replicates a C++ type, and simulates clusters of it"
     -lsnowflk ${program_needs} -pthread)
-  install(TARGETS snowflk)
-  # A build of the command is all that an installation needs.
+  install(TARGETS snowflk OPTIONAL)
+  # A build of this library is all that an installation needs.
   add_dependencies(snowflk_program snowflk_raft snowflk_bitcask)
 endif()
 

@@ -182,8 +182,9 @@ std::expected<void, Failure> Directory::lock(Duration timeout) {
   const Failure in_use{"another server uses the directory " + path_};
   // Lock the directory itself too, because the file LOCK may have been removed. Some network file
   // systems cannot lock a directory, so other errors are ignored.
-  if (!take_lock(fd(), timeout, is_read_only_) && errno == EWOULDBLOCK)
+  if (!take_lock(fd(), timeout, is_read_only_) && errno == EWOULDBLOCK) {
     return std::unexpected{in_use};
+  }
   const std::string lock = path_ + "/LOCK";
   if (::faccessat(fd(), "LOCK", F_OK, 0) != 0) {
     if (is_read_only_) return {};

@@ -1,13 +1,13 @@
 // Stops a compiler that cannot compile snowflk's headers with one sentence, not with many errors.
 //
-// Clang goes on after an #error, but not after a fatal warning. Versions before 18 cannot take the
-// address of a field as a template argument.
+// Clang before version 18 cannot take the address of a field as a template argument.
 #pragma once
 
-#if defined(__clang__) && __clang_major__ < 18
+#if defined(__clang__) ? __clang_major__ < 18 : __GNUC__ < 11
+#ifdef __clang__  // It goes on after an #error, but not after a fatal warning.
 #pragma clang diagnostic fatal "-W#warnings"
 #warning "This compiler is too old: snowflk needs g++ 12, clang 19, or a newer one."
-#elif !defined(__clang__) && defined(__GNUC__) && __GNUC__ < 11
+#endif
 #error "This compiler is too old: snowflk needs g++ 12, clang 19, or a newer one."
 #elif __cplusplus < 202002L
 #error "snowflk needs C++20: compile with -std=c++20, or with a later standard."

@@ -30,9 +30,16 @@ TEST_CASE("only changes of both kinds need a del_mset, and with it minor 5") {
   CHECK(del_mset_of({"a", "b"}, {}) == command_of({"DEL", "a", "b"}));
   CHECK(del_mset_of({}, {"a", "1"}) == command_of({"MSET", "a", "1"}));
   const auto mixed = del_mset_of({"a"}, {"b", "1"});
-  CHECK(mixed[1] == std::byte{17});
   CHECK(decode_command(mixed, 5).has_value());
   CHECK_FALSE(decode_command(mixed, 4).has_value());
+}
+
+TEST_CASE("a del_mset has the bytes that stored logs have") {
+  const std::string_view header{"\x01\x11\0\0\x03\0\0\0\x02\0\0\0\0\0\0\0", 16};
+  const auto command = del_mset_of({"a", "b"}, {"c", "1"});
+  CHECK(as_text(command).substr(0, 16) == header);
+  CHECK(as_text(command).substr(16) ==
+        as_text(command_of({"MSET", "a", "", "b", "", "c", "1"})).substr(16));
 }
 
 TEST_CASE("the deletions of a del_mset are among its keys, and have no values") {

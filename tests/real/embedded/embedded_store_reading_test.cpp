@@ -32,6 +32,7 @@ Content files_with_times(const std::string& directory) {
 Content make_aged_store(const std::string& path) {
   Bitcask store{path, test::kSmall};
   store.put("victim", "needle");
+  store.sync();  // The next puts need another segment, so this one can leave the log.
   for (int i = 0; i < 900; ++i) store.put(std::to_string(i % 300), std::string(500, 'v'));
   store.merge();
   store.erase("7");
