@@ -66,8 +66,8 @@ Recording with_short_words(const Recording& recording, std::size_t from, std::si
 
 /// Clients send their commands without a session.
 Recording without_sessions(const Recording& recording);
-/// For the commands of a user's type: a number is smaller, or a text is replaced by a simpler one
-/// that the script has too. After that, fewer commands may do.
+/// For the commands of a user's type: a number or a text is replaced everywhere by a simpler one.
+/// After that, fewer commands may do.
 std::vector<Recording> simpler_arguments(const Recording& recording);
 
 /// A wake that comes before the node's deadline is skipped.

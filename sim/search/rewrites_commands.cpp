@@ -48,7 +48,7 @@ std::vector<Recording> simpler_arguments(const Recording& recording) {
   for_each_argument(recording.scenario.script, [&](const std::string& one) { words.insert(one); });
   if (words.size() > kWordsMax) return {};
   std::set<std::string, Simpler> choices = words;
-  choices.insert({"0", "1"});
+  choices.insert({"0", "1", "a"});
   std::vector<Recording> simpler;
   for (const std::string& from : words) {
     for (auto to = choices.begin(); *to != from; ++to) {

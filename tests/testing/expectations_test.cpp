@@ -9,7 +9,7 @@ namespace {
 std::string unmet(const std::string& expect) {
   const std::string scenario = R"({"story": "s", "script": [{"until": "leader"},
     {"propose": ["put", "a", 5], "as": "put"}, {"propose": ["put", "b", 2]}, {"until": "answered"},
-    {"propose": ["shelves"], "as": "all"}, {"propose": ["look", "a"], "as": "a"},
+    {"propose": ["shelves"], "as": "names"}, {"propose": ["look", "a"], "as": "a"},
     {"until": "answered"}], "expect": )" +
                                expect + "}";
   return simulate<SoundDepot>({.seeds = {1, 1}, .scenario = scenario, .shrink_runs = 0}).sentence;
@@ -17,10 +17,10 @@ std::string unmet(const std::string& expect) {
 
 TEST_CASE("a scenario expects an answer that is a list or a struct") {
   using Catch::Contains;
-  CHECK(unmet(R"({"reply": {"all": ["a", "b"], "put": true,
+  CHECK(unmet(R"({"reply": {"names": ["a", "b"], "put": true,
                   "a": {"boxes": 5, "name": "a", "full": [true, false]}}})")
             .empty());
-  CHECK_THAT(unmet(R"({"reply": {"all": ["b", "a"]}})"),
+  CHECK_THAT(unmet(R"({"reply": {"names": ["b", "a"]}})"),
              Contains(R"(answered ["a", "b"], expected ["b", "a"])"));
   CHECK_THAT(unmet(R"({"reply": {"a": {"name": "a"}}})"), Contains(R"("boxes": 5)"));
   CHECK_FALSE(
@@ -30,8 +30,8 @@ TEST_CASE("a scenario expects an answer that is a list or a struct") {
 }
 
 TEST_CASE("a number in place of a list is its length") {
-  CHECK(unmet(R"({"reply": {"all": 2, "a": "6", "put": 1}})").empty());
-  CHECK_FALSE(unmet(R"({"reply": {"all": 3}})").empty());
+  CHECK(unmet(R"({"reply": {"names": 2, "a": "6", "put": 1}})").empty());
+  CHECK_FALSE(unmet(R"({"reply": {"names": 3}})").empty());
 }
 
 TEST_CASE("a scenario expects a field of the state") {
