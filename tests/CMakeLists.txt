@@ -239,7 +239,7 @@ if(NOT SNOWFLK_SANITIZE)
     PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
   add_test(NAME examples/three_nodes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/three_nodes.sh
     $<TARGET_FILE:three_nodes> $<TARGET_FILE:three_nodes_shared>)
-  set_tests_properties(examples/three_nodes PROPERTIES TIMEOUT 120)
+  set_tests_properties(examples/three_nodes PROPERTIES TIMEOUT 120 RUN_SERIAL TRUE)
 endif()
 
 # The gates get the corpora as input; in the preset `fuzz` also what libFuzzer derives from them.

@@ -2,10 +2,8 @@
 #include <signal.h>
 
 #include <atomic>
-#include <stdexcept>
 #include <utility>
 
-#include "core/typed/typed_service.hpp"
 #include "real/client/answers.hpp"
 #include "real/client/member_plans.hpp"
 #include "real/node/call_room.hpp"
@@ -53,11 +51,6 @@ void end_call(detail::PendingCall& pending, const std::string& name, real::CallE
   }
 }
 
-const AnyType& checked(const AnyType& type) {
-  if (const auto why = typed::invalid(type)) throw std::invalid_argument{*why};
-  return type;
-}
-
 NodeId member_named(std::uint32_t id) {
   if (id == 0) throw CommandError{"there is no member 0"};
   return {id};
@@ -76,7 +69,7 @@ struct AnyNode::State {
   std::atomic<bool> is_counted = true;
 
   State(const AnyType& of, const NodeConfig& config, detail::AnyCallbacks given)
-      : type(checked(of)),
+      : type(of),
         reserved_ports(config.reserved_ports),
         room(config),
         callbacks(config),

@@ -1,6 +1,7 @@
 #include "real/node/news.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "core/typed/typed_service.hpp"
@@ -30,6 +31,7 @@ Leadership leadership_at(const node::Node& node) {
 }  // namespace
 
 std::unique_ptr<kv::Service> News::make_service(const AnyType& type) {
+  if (const auto why = typed::invalid(type)) throw std::invalid_argument{*why};
   return callbacks_->on_applied ? typed::make_noting_service(type, applied_)
                                 : typed::make_service(type);
 }

@@ -21,6 +21,7 @@ class News {
         thread_(thread) {}
 
   /// A service whose machines tell this value what they apply. It must not outlive the value.
+  /// Throws std::invalid_argument for a type that cannot be served.
   std::unique_ptr<kv::Service> make_service(const AnyType& type);
   /// After each step. Returns whether the leader has changed.
   bool follow(const node::Node& node, std::span<const node::Event> events);

@@ -102,8 +102,9 @@ real::Config real::read_node_config(const NodeConfig& given, const kv::Service& 
     require(read_yaml(config, *text, given.file));
     config.file = std::filesystem::absolute(given.file);
   }
-  for (const auto& [name, text] : given.settings)
+  for (const auto& [name, text] : given.settings) {
     require(set_named(config, name, text, "settings"));
+  }
   for (const auto& [name, text] : keys_in(given)) {
     if (!text.empty()) require(set_named(config, name, text, "NodeConfig"));
   }

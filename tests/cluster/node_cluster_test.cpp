@@ -149,13 +149,13 @@ TEST_CASE("without a majority, a call says whether it may have been carried out"
   static_cast<void>(nodes[0].status());
   // On a busy machine it may have stepped down before the call.
   const bool was_logged = nodes[0].status().leadership.is_self;
-  const std::string error = error_in(std::move(logged));
+  const std::string error = error_in(logged);
   CHECK((was_logged ? error.starts_with("OutcomeUnknown: mark: ") : !error.empty()));
-  CHECK(!error_in(std::move(queued)).empty());
+  CHECK(!error_in(queued).empty());
   REQUIRE(soon([&] { return nodes[0].status().leadership.leader == 0; }));
   auto read = nodes[0].read(Marks{});
   CHECK(error_in(nodes[0].submit(Mark{4})) == "Unavailable: mark: CLUSTERDOWN No Raft leader");
-  CHECK(error_in(std::move(read)) == "Unavailable: marks: CLUSTERDOWN No Raft leader");
+  CHECK(error_in(read) == "Unavailable: marks: CLUSTERDOWN No Raft leader");
 }
 
 TEST_CASE("a newcomer joins by a snapshot, is promoted, leads, and another member leaves") {

@@ -40,14 +40,16 @@ class Gate {
 constexpr std::size_t kShoutBytes = 3 << 20;
 
 struct Shout {};
+struct Panic {};
 struct Shouts {
-  using commands = Commands<Shout>;
+  using commands = Commands<Shout, Panic>;
   std::int32_t count = 0;
   std::string apply(const Shout&) {
     std::string text = std::to_string(++count);
     text.resize(kShoutBytes, ' ');
     return text;
   }
+  static void apply(const Panic& panic) { throw Panic{panic}; }
 };
 
 struct Point {
@@ -125,14 +127,15 @@ TEST_CASE("a call ends with the result or with the error of the type, and none o
              Contains("CommandError: ERR command is too large"));
 
   std::vector<std::future<std::int64_t>> futures;
-  for (std::int32_t number = 1; number <= 500; ++number)
+  for (std::int32_t number = 1; number <= 500; ++number) {
     futures.push_back(node.submit(Mark{number}));
+  }
   futures[9].wait();
   node.stop();
   std::vector<std::int32_t> done;
   for (auto& future : futures) {
     REQUIRE(future.wait_for(std::chrono::seconds{0}) == std::future_status::ready);
-    const std::string error = error_in(std::move(future));
+    const std::string error = error_in(future);
     if (error.empty()) done.push_back(static_cast<std::int32_t>(done.size()) + 1);
     CHECK((error.empty() || error == "Unavailable: mark: the node has stopped"));
   }
@@ -241,6 +244,15 @@ TEST_CASE("a node whose disk fails stops, tells the user, and leaves the process
   CHECK(node.status().state == "stopped");
   CHECK(node.status().problem == told.failure);
   CHECK(error_in(node.submit(Mark{})) == "Unavailable: the node has stopped: " + told.failure);
+}
+
+TEST_CASE("a command that throws no std::exception stops the node, and not the process") {
+  const Nodes nodes{1};
+  Node<Shouts> node{nodes.configs[0]};
+  CHECK(error_in(node.submit(Panic{})) ==
+        "OutcomeUnknown: panic: the node has stopped: a command has thrown something that is no "
+        "std::exception");
+  CHECK(node.status().state == "stopped");
 }
 
 TEST_CASE("a node replicates a Map, and tells each entry with its result") {

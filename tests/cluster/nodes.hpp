@@ -76,9 +76,9 @@ std::string thrown_by(Call call) {
 
 /// The shared future outlives the handler. Else the thread sanitizer, which does not see the
 /// counter of an exception, may report the node's thread when that frees the exception.
-template <class Result>
-std::string error_in(std::future<Result> future) {
-  const std::shared_future<Result> shared = std::move(future);
+template <class Future>
+std::string error_in(Future&& future) {
+  const auto shared = future.share();
   return thrown_by([&] { shared.get(); });
 }
 

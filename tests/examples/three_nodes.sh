@@ -24,3 +24,8 @@ for program; do
   [ ! -s "$place/errors" ]
   [ "$(grep -cv "^node [123] leads$" "$place/out")" = 1 ]  # A node prints nothing.
 done
+
+# A file beyond the limit is an error for the program, and no signal.
+status=0
+(ulimit -f 64 && exec "$1" "$place/limited" >/dev/null 2>&1) || status=$?
+[ "$status" = 1 ]

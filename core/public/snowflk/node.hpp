@@ -44,7 +44,7 @@ struct NodeConfig {
   /// How long a call may take, and how long it may wait for room before that.
   std::chrono::milliseconds patience = std::chrono::seconds{5};
   /// How many submits are in the cluster at a time, 1 to 512. With 1 they keep their order.
-  std::size_t sessions = 64;
+  std::size_t sessions = 256;
   /// How many calls the node holds. A call counts until it has ended and its callback has begun.
   std::size_t pending_max = 1024;
   /// If callbacks with so many bytes wait, the node skips entries and lines of the log.
