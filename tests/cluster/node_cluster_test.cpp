@@ -85,13 +85,14 @@ TEST_CASE("three nodes in one process count 10,000 submits once each, while thei
   const std::size_t first = nodes.leader();
   const std::vector<std::size_t> others{(first + 1) % 3, (first + 2) % 3};
 
-  Marking marking{{&nodes[others[0]], &nodes[others[1]]}, kCount};
-  while (marking.submitted() < kCount / 3) std::this_thread::yield();
+  Marking marking{{&nodes[others[0]], &nodes[others[1]]}, kCount - 1};
+  while (marking.submitted() < kCount / 3) ::usleep(200);
   nodes[first].stop();
   CHECK(running_nodes() == 2);
-  CHECK(nodes.witnesses[first]->told().marks.size() < kCount);
   CHECK(nodes.witnesses[first]->told().leaders.back() == Leadership{});
-  CHECK(is_each_once(marking.answers(), kCount));
+  std::vector<std::int64_t> answers = marking.answers();
+  answers.push_back(nodes[others[0]].submit(Mark{kCount}).get());  // surely after the stop
+  CHECK(is_each_once(answers, kCount));
   CHECK(nodes.leader() != first);
 
   for (const std::size_t at : others) {
@@ -168,7 +169,8 @@ TEST_CASE("a newcomer joins by a snapshot, is promoted, leads, and another membe
   auto admin = RespClient::connect(*parse_address(nodes.configs[0].listen_clients), seconds(60));
   REQUIRE(admin->call({"BGREWRITEAOF"}, seconds(60)));
   REQUIRE(soon([&] {
-    return !admin->call({"INFO"}, seconds(60))->text.contains("bitcask_first_log_index:1\r");
+    const std::string info = admin->call({"INFO"}, seconds(60))->text;
+    return info.contains("aof_rewrite_in_progress:0") && !info.contains("first_log_index:1\r");
   }));
 
   Witness witness;
