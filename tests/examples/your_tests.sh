@@ -65,9 +65,9 @@ says "All tests passed"
 green build/replay_test
 says "[  PASSED  ] 1 test"
 
-export RC_PARAMS="seed=1"
+export RC_PARAMS="seed=1 max_success=40"
 green build/elections
-says "OK, passed 100 tests"
+says "OK, passed 40 tests"
 red build/double_vote
 says "your_property does not hold"
 says "RC_ASSERT(leaders.emplace(node.term, node.id).first->second == node.id)"

@@ -1,4 +1,5 @@
 // Scenarios expect answers that are lists and structs, and fields of the state.
+#include "sim/scenario/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/testing/types.hpp"
 
@@ -32,6 +33,21 @@ TEST_CASE("a scenario expects an answer that is a list or a struct") {
 TEST_CASE("a number in place of a list is its length") {
   CHECK(unmet(R"({"reply": {"names": 2, "a": "6", "put": 1}})").empty());
   CHECK_FALSE(unmet(R"({"reply": {"names": 3}})").empty());
+}
+
+TEST_CASE("the key-value store answers with lists too, and has no fields") {
+  const auto with = [](const std::string& expect) {
+    return sim::scenario::parse(R"({"story": "s", "script": [{"until": "leader"},
+      {"propose": ["SET", "x", "null"]}, {"until": "answered"},
+      {"propose": ["MGET", "x", "y"], "as": "both"}], "expect": )" +
+                                expect + "}");
+  };
+  const auto holds = [&](const std::string& expect) {
+    return !sim::scenario::run(with(expect).value(), 1, nullptr).violation;
+  };
+  CHECK(holds(R"({"reply": {"both": ["null", null]}})"));
+  CHECK_FALSE(holds(R"({"reply": {"both": [null, null]}})"));
+  CHECK_FALSE(with(R"({"state": {"x": 1}})").has_value());
 }
 
 TEST_CASE("a scenario expects a field of the state") {

@@ -88,7 +88,7 @@ struct Go {
     if (kEnd == End::thrown_in_draw) throw std::out_of_range{"nothing to draw"};
     return {};
   }
-  static constexpr std::string_view command_name = "go";
+  static constexpr std::string_view command_name = "go";  // NOLINT(readability-identifier-naming)
 };
 template <End kEnd>
 struct Ending {

@@ -122,8 +122,9 @@ SimResult first_failure(const TestCall& call) {
   JudgeSummary summary;
   // A property would remember in a second run what it has seen in the first.
   JudgeOptions options = only_seed(run->seed, call.property == nullptr);
-  if (call.seeds)
+  if (call.seeds) {
     options = {.seeds = *call.seeds, .jobs = call.options.jobs, .budget = {}, .stop_asked = {}};
+  }
   const auto failed = first_of(call, run->loaded, options, summary);
   if (!summary.could_start) return result_of("environment", "no process could be started");
   SimResult result = result_of("pass", "");

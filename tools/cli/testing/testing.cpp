@@ -122,8 +122,9 @@ std::ostream& operator<<(std::ostream& out, const SimWorld& world) { return out 
 
 std::ostream& operator<<(std::ostream& out, const SimResult& result) {
   if (result) return out << fmt::format("verdict=pass worlds={}", result.worlds);
-  if (!tools::is_judged(result))
+  if (!tools::is_judged(result)) {
     return out << "verdict=" << result.verdict << ": " << result.sentence;
+  }
   out << fmt::format("{} does not hold: {}\nverdict={} seed={}", result.property, result.sentence,
                      result.verdict, result.seed);
   if (!result.remark.empty()) out << '\n' << result.remark;
