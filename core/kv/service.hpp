@@ -35,6 +35,8 @@ class Service : public machine::Type {
   [[nodiscard]] virtual std::string description() const { return {}; }
   /// A user's type (core/typed); null: this is the key-value store.
   [[nodiscard]] virtual const AnyType* type() const { return nullptr; }
+  /// The same program before the newest version of its type; null: it has no earlier one.
+  [[nodiscard]] virtual const Service* older() const { return nullptr; }
   /// Where the commands of a user's type are noted while they run; null: nowhere.
   [[nodiscard]] virtual typed::Running* running() const { return nullptr; }
 

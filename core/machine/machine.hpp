@@ -160,6 +160,7 @@ struct CommandInfo {
   bool frees = false;  // it only deletes, so it may use the reserve of a full disk
   std::optional<Bytes> needs = std::nullopt;  // the key whose value a write needs; in the command
   std::optional<NodeCommand> of_node = std::nullopt;  // Only Replica::judge() sets it.
+  u32 type_version = 1;  // the version of the machine's type that it needs
 };
 
 /// What came of an attempt to run a command.
@@ -167,6 +168,7 @@ enum class ApplyStatus : u8 {
   done,
   malformed,  // nothing has changed
   waits,      // nothing has changed; it needs values that are not at hand
+  stops,      // this program can never apply the entry; the reply is an error that says why
 };
 
 /// The bound of the state that a machine has in its own members. A larger state belongs into the
@@ -200,6 +202,13 @@ class Machine {
   virtual void set_bound(u64 /*bytes*/) {}
   /// The cluster uses `version` from this entry on. A rule of apply() may change only here.
   virtual void begin_version(u16 /*version*/) {}
+  /// The version of its type that it has (core/typed/versioned.hpp).
+  [[nodiscard]] virtual u32 type_version() const { return 1; }
+  /// Goes on in this version of its type, unless it has a later one. After an error it is
+  /// unchanged.
+  [[nodiscard]] virtual Loaded switch_type(u32 /*version*/, const EntryHead& /*head*/) {
+    return std::unexpected{"it begins a version of a type, and this program replicates none"};
+  }
 
   /// Appends the state that is not in the records. From the entry that begins kWholeStateSince,
   /// these bytes depend on the log alone.
@@ -248,6 +257,10 @@ class Type {
 
   /// A machine in its first state.
   [[nodiscard]] virtual std::unique_ptr<Machine> make() const = 0;
+  /// The newest version of the type that the program has.
+  [[nodiscard]] virtual u32 newest_version() const { return 1; }
+  /// A hash of what it means by `version`. Programs that can work together have equal ones.
+  [[nodiscard]] virtual u64 mark_of(u32 /*version*/) const { return 0; }
 };
 
 }  // namespace snowflk::machine

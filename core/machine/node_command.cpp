@@ -7,6 +7,12 @@ namespace snowflk::machine {
 
 static_assert(trace::kEncodedSize<SessionTag> == SessionTag::kBytes);
 
+std::vector<std::byte> switch_to(u32 type_version) {
+  std::vector<std::byte> command;
+  trace::encode(NodeCommand{.op = NodeOp::switch_type, .subject = type_version}, command);
+  return command;
+}
+
 std::optional<NodeCommand> decode_node_command(Bytes command) {
   if (command.empty() || command.front() != std::byte{kNodeCommandVersion}) return std::nullopt;
   const auto decoded = trace::decode<NodeCommand>(command);

@@ -1,5 +1,6 @@
 // Commands that are the same for every state machine, because no machine carries them out: changes
-// of the members, transfers, and sessions. They came with minor 5.
+// of the members, transfers, sessions, and the switch to another version of a type. They came with
+// minor 5.
 //
 // A command of a machine becomes a call in a session by the highest bit of its first byte, and by a
 // SessionTag behind it. So its records stay where they are.
@@ -32,17 +33,19 @@ struct SessionBounds {
   SNOWFLK_FIELDS(SessionBounds, sessions, bytes, idle_ms);
 };
 
-SNOWFLK_ENUM(NodeOp, change_members, transfer, open_session, close_session);
+SNOWFLK_ENUM(NodeOp, change_members, transfer, open_session, close_session, switch_type);
 
 struct NodeCommand {
   static constexpr std::string_view kName = "node_command";
   u8 version = kNodeCommandVersion;
   NodeOp op = NodeOp::change_members;
-  u64 subject = 0;         // the session to close; or the member that is to lead, 0: any
+  u64 subject = 0;         // the session to close; the version; or the next leader, 0: any
   SessionBounds bounds{};  // of open_session; the leader fills them in
   Bytes changes{};         // of change_members: a MemberChange for each
   SNOWFLK_FIELDS(NodeCommand, version, op, subject, bounds, changes);
 };
+/// The entry from which a cluster uses this version of its type.
+std::vector<std::byte> switch_to(u32 type_version);
 /// Nothing if `command` is none. Borrows it.
 std::optional<NodeCommand> decode_node_command(Bytes command);
 

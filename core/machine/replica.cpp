@@ -57,6 +57,12 @@ ApplyStatus Replica::run(const EntryHead& head, Bytes command, u16 version, Chan
       change.reply.integer(sessions_.close(own->subject, head.time) ? 1 : 0);
       return ApplyStatus::done;
     }
+    if (own && own->op == NodeOp::switch_type) {
+      const auto wanted = static_cast<u32>(std::min<u64>(own->subject, UINT32_MAX));
+      const Loaded switched = machine_->switch_type(wanted, head);
+      switched ? change.reply.ok() : change.reply.error(ErrorKind::command, switched.error());
+      return switched ? ApplyStatus::done : ApplyStatus::stops;
+    }
     if (const auto call = decode_session_call(command)) {
       return run_in_session(head, *call, version, change);
     }
@@ -94,7 +100,8 @@ ApplyStatus Replica::apply(const EntryHead& head, Bytes command, u16 version,
   const std::size_t reply_from = outcome.reply.position();
   Change change{records_, given, head, place, outcome, computed_};
   const ApplyStatus ran = run(head, command, version, change);
-  if (ran != ApplyStatus::waits) chain(head, command, outcome.reply.since(reply_from));
+  if (ran == ApplyStatus::waits || ran == ApplyStatus::stops) return ran;
+  chain(head, command, outcome.reply.since(reply_from));
   return ran;
 }
 

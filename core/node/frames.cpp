@@ -20,6 +20,9 @@ void Parts::on(const Context& context, const FrameReceived& input) {
     return;
   }
   if (phase_ != Phase::refusing) membership_.note_version(context, from, frame->minor);
+  if (const auto* has = std::get_if<wire::TypeVersion>(&frame->body)) {
+    return membership_.type_versions().on_frame(context, from, *has);
+  }
   if (const auto said = membership_.introduced_by(context, *frame)) {
     const auto* directories = std::get_if<wire::Directories>(&frame->body);
     return on_introduction(context, *said, directories != nullptr && directories->asks);
@@ -96,6 +99,7 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
       [](const wire::Directories&) {},
       [](const wire::Report&) {},
       [](const wire::Replicates&) {},
+      [](const wire::TypeVersion&) {},
       [&]<class Message>(const Message& message) {
         if constexpr (std::is_same_v<Message, raft::TimeoutNow>) {
           if (!is_fit_to_lead(context)) return;

@@ -28,6 +28,7 @@ const MemberDirectories& Node::directories() const { return parts_->membership_.
 const raft::Configuration& Node::members() const { return parts_->membership_.members(); }
 bool Node::is_refused() const { return parts_->membership_.is_refused(); }
 const Versions& Node::versions() const { return parts_->membership_.versions(); }
+const TypeVersions& Node::type_versions() const { return parts_->membership_.type_versions(); }
 const Comparison& Node::comparison() const { return parts_->auditor_.comparison(); }
 const SnapshotSender& Node::snapshot_sender() const { return parts_->catch_up_.sender(); }
 const Laggards& Node::laggards() const { return parts_->catch_up_.laggards(); }

@@ -22,6 +22,7 @@ class Laggards;
 class MemberDirectories;
 class Parts;
 class SnapshotSender;
+class TypeVersions;
 class Versions;
 
 class Node {
@@ -55,6 +56,7 @@ class Node {
   /// Whether a majority knows another directory for this node.
   [[nodiscard]] bool is_refused() const;
   [[nodiscard]] const Versions& versions() const;
+  [[nodiscard]] const TypeVersions& type_versions() const;
   [[nodiscard]] const Comparison& comparison() const;
   [[nodiscard]] const SnapshotSender& snapshot_sender() const;
   [[nodiscard]] const Laggards& laggards() const;

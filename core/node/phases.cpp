@@ -160,6 +160,7 @@ void Parts::start(const Context& context) {
   repairer_.pause_scrub(context);
   phase_ = Phase::running;
   membership_.introduce_to_all(context);
+  membership_.type_versions().introduce_to_all(context);
 }
 
 /// The store has found rot. No one can tell what the log held there, so the node must not vote,

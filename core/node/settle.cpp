@@ -28,6 +28,8 @@ void Parts::settle(const Context& context, bool ran) {
       requests_.propose_version(lent, version);
     }
     apply_committed(context);
+    if (phase_ == Phase::stopped) return;
+    requests_.propose_switch(lent);
     requests_.go_on(lent);
   } while (replicator_.has_durable_message(store_));
   if (disk_.watch_room(context, needs_reserve())) compactor_.compact_all(context, membership_);
@@ -73,6 +75,11 @@ void Parts::apply_committed(const Context& context) {
   while (!outbox_.budget().spent()) {
     const auto entry = applier_.next(last, raft_->log(), store_, context.out());
     if (!entry) return;
+    if (entry->stops) {
+      return halt(context, HaltKind::refused,
+                  "entry " + std::to_string(entry->index.value) +
+                      " of the log cannot be applied: " + std::string{as_text(entry->reply)});
+    }
     outbox_.budget().spend_entry();
     // Replies can differ although states do not: under an earlier minor, or while a user's program
     // is replaced. That must not keep members apart for good. So the digest begins anew with the

@@ -27,7 +27,7 @@ class NoAnswer final : public Answer {
 
 }  // namespace
 
-Bounded::Bounded(const AnyType& type) : type_(type), state_(type.make()) {}
+Bounded::Bounded(const AnyType& type) : type_(&type), state_(type.make()) {}
 
 Bounded::Bounded(const Bounded& other)
     : type_(other.type_),
@@ -42,6 +42,13 @@ Bounded::Bounded(const Bounded& other)
 void Bounded::begin_version(u16 version) {
   if (is_whole_ || version < machine::kWholeStateSince) return;
   is_whole_ = true;
+  measure();
+}
+
+void Bounded::replace(const AnyType& type, std::unique_ptr<AnyMachine> state) {
+  type_ = &type;
+  state_ = std::move(state);
+  refusals_.clear();
   measure();
 }
 
@@ -89,7 +96,7 @@ bool Bounded::apply_past_bound(std::size_t command, std::string_view fields, con
 }
 
 bool Bounded::refuse(Answer& answer) const {
-  answer.error("OOM the state of " + std::string{type_.name()} + " has " + std::to_string(bytes_) +
+  answer.error("OOM the state of " + std::string{type_->name()} + " has " + std::to_string(bytes_) +
                " bytes, and may have " + std::to_string(bound_) +
                ": only commands that add nothing are done");
   return true;
@@ -97,7 +104,7 @@ bool Bounded::refuse(Answer& answer) const {
 
 void Bounded::save(std::string& out) const {
   Encoder encoder{out};
-  encoder.add(std::string{type_.shape()});
+  encoder.add(std::string{type_->shape()});
   encoder.add(std::tie(is_whole_, bytes_, since_, refusals_));
   state_->save_by_name(out);
 }
@@ -109,10 +116,10 @@ machine::Loaded Bounded::load(std::string_view saved) {
   decoder.take(shape);
   decoder.take(counts);
   if (decoder.ok()) {
-    if (auto why = shape_difference(type_, shape)) return std::unexpected{*std::move(why)};
+    if (auto why = shape_difference(*type_, shape)) return std::unexpected{*std::move(why)};
   }
   if (!decoder.ok() || !state_->load_by_name(decoder.rest())) {
-    return std::unexpected{"it holds no state of " + std::string{type_.name()}};
+    return std::unexpected{"it holds no state of " + std::string{type_->name()}};
   }
   trial_.reset();
   std::tie(is_whole_, bytes_, since_, refusals_) = std::move(counts);
@@ -123,11 +130,11 @@ machine::Loaded Bounded::load_by_place(std::string_view saved) {
   trial_.reset();
   if (state_->load(saved)) return {};
   std::string names;
-  for (const FieldShape& field : type_.fields()) {
+  for (const FieldShape& field : type_->fields()) {
     names.append(names.empty() ? "" : ", ").append(field.name);
   }
   return std::unexpected{"it is from before minor 5, so it is read by position, and its " +
-                         std::string{type_.name()} + " does not fit this program's fields (" +
+                         std::string{type_->name()} + " does not fit this program's fields (" +
                          names + "). Upgrade snowflk first, and change fields later"};
 }
 

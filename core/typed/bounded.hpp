@@ -40,6 +40,10 @@ class Bounded {
   void save_by_place(std::string& out) const { state_->save(out); }
   [[nodiscard]] machine::Loaded load_by_place(std::string_view saved);
 
+  [[nodiscard]] bool is_whole() const { return is_whole_; }
+  /// Goes on with a state of another type.
+  void replace(const AnyType& type, std::unique_ptr<AnyMachine> state);
+
   /// As AnyMachine::apply().
   bool apply(std::size_t command, std::string_view fields, const Context& context, Answer& answer);
   [[nodiscard]] const AnyMachine& state() const { return *state_; }
@@ -53,7 +57,7 @@ class Bounded {
   void measure();
   bool refuse(Answer& answer) const;
 
-  const AnyType& type_;
+  const AnyType* type_;
   std::unique_ptr<AnyMachine> state_;
   /// Equal to state_, or null. It saves a copy for each trial, and decides nothing.
   std::unique_ptr<AnyMachine> trial_;

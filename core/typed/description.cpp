@@ -1,6 +1,7 @@
 #include "core/typed/description.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <vector>
 
 namespace snowflk::typed {
@@ -12,6 +13,13 @@ std::string_view take_line(std::string_view& text) {
   const std::string_view line = text.substr(0, end);
   text.remove_prefix(end == text.npos ? text.size() : end + 1);
   return line;
+}
+
+constexpr std::string_view kBeforeVersion = " version ";
+
+std::string first_line(std::string_view name, u32 version) {
+  if (version == 1) return std::string{name};
+  return std::string{name}.append(kBeforeVersion).append(std::to_string(version));
 }
 
 std::string name_of_type(std::string_view description) {
@@ -58,9 +66,11 @@ const ShapeLine* first_extra(const std::vector<ShapeLine>& lines,
 
 }  // namespace
 
-std::string describe(const AnyType& type) {
-  std::string text = std::string{type.name()} + "\n";
-  for (const CommandShape& command : type.commands()) {
+std::string describe(const AnyType& type, u32 version) {
+  const Program program{type};
+  version = std::clamp(version, program.oldest(), program.newest());
+  std::string text = first_line(type.name(), version) + "\n";
+  for (const CommandShape& command : program.type(version).commands()) {
     text += command.name;
     std::string_view before = " ";
     for (const FieldShape& field : command.fields) {
@@ -70,6 +80,36 @@ std::string describe(const AnyType& type) {
     text += "\n";
   }
   return text;
+}
+
+u32 version_in(std::string_view description) {
+  const std::string_view line = take_line(description);
+  const std::size_t at = line.rfind(kBeforeVersion);
+  u32 version = 1;
+  if (at != line.npos) {
+    std::from_chars(line.data() + at + kBeforeVersion.size(), line.data() + line.size(), version);
+  }
+  return version;
+}
+
+std::string one_line(std::string_view text) {
+  std::string line{text.substr(0, 1000)};
+  std::ranges::replace_if(
+      line, [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; }, ' ');
+  return line;
+}
+
+bool is_other_version(const AnyType* own, std::string_view other) {
+  const u32 version = version_in(other);
+  return own != nullptr && !Program{*own}.has(version) &&
+         take_line(other) == first_line(own->name(), version);
+}
+
+std::optional<std::string> program_difference(const AnyType* own, std::string_view other,
+                                              Growth growth) {
+  const u32 version = version_in(other);
+  if (is_other_version(own, other)) return "it replicates " + Program{*own}.lacks(version);
+  return difference(own != nullptr ? describe(*own, version) : "", other, growth);
 }
 
 std::optional<std::string> difference(std::string_view own, std::string_view other, Growth growth) {

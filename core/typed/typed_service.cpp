@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
+#include "core/base/hash.hpp"
 #include "core/bitcask/format/record.hpp"
 #include "core/bitcask/io/layout.hpp"
 #include "core/kv/command.hpp"
@@ -15,6 +16,7 @@ namespace snowflk::typed {
 namespace {
 
 constexpr u8 kVersion = 2;
+constexpr std::size_t kNeedsOffset = 8;
 
 /// Writes an answer as a reply. Commands can give any text, so errors are made one line, and an
 /// answer that is too large becomes an error.
@@ -31,12 +33,7 @@ class ReplyAnswer final : public Answer {
   }
   void list(std::size_t elements) override { reply_.array(static_cast<u32>(elements)); }
   void error(std::string_view text) override {
-    std::string line = has_code(text) ? "" : "ERR ";
-    for (const char c : text.substr(0, kErrorBytesMax)) {
-      const bool control = static_cast<unsigned char>(c) < ' ' || c == '\x7f';
-      line += control ? ' ' : c;
-    }
-    reply_.error(machine::ErrorKind::command, line);
+    reply_.error(machine::ErrorKind::command, (has_code(text) ? "" : "ERR ") + one_line(text));
   }
   void finish() {
     if (out_.size() - from_ <= machine::kReplyBytesMax && bytes_ <= machine::kReplyBytesMax) return;
@@ -45,8 +42,6 @@ class ReplyAnswer final : public Answer {
   }
 
  private:
-  static constexpr std::size_t kErrorBytesMax = 1000;
-
   /// Whether the text begins with a word such as "WRONGTYPE".
   static bool has_code(std::string_view text) {
     const std::size_t end = text.find(' ');
@@ -63,8 +58,9 @@ class ReplyAnswer final : public Answer {
 /// Notes which command runs.
 class Current {
  public:
-  Current(const Call& call, Running* running) : running_(running) {
-    if (running_ != nullptr) *running_ = {.call = &call, .begun = running_->begun + 1};
+  Current(const Call& call, u64 index, Running* running) : running_(running) {
+    if (running_ == nullptr) return;
+    *running_ = {.call = &call, .begun = running_->begun + 1, .index = index};
   }
   ~Current() {
     if (running_ != nullptr) running_->call = nullptr;
@@ -83,10 +79,28 @@ std::optional<kv::CommandView> order_in(Bytes payload, u16 version) {
   return *command;
 }
 
+/// The version of the type that `payload` needs; 0: it is no command of a user's type.
+u32 needed_by(Bytes payload) {
+  if (payload.size() <= bitcask::kPayloadPrefixBytes || payload[1] != std::byte{0} ||
+      machine::version_in(payload[0]) != kVersion) {
+    return 0;
+  }
+  return std::max(bitcask::load_le<u32>(payload.data() + kNeedsOffset), 1U);
+}
+
+/// Answers with an error if the state is too old for the command.
+bool is_too_new(const Versioned& machine, const Call& call, Answer& answer) {
+  const u32 needs = std::max(call.needs, machine.program().oldest());
+  if (needs <= machine.version()) return false;
+  answer.error("this command needs version " + std::to_string(needs) +
+               " of the type, which begins when all members have it");
+  return true;
+}
+
 class TypedMachine final : public machine::Machine {
  public:
-  TypedMachine(const AnyType& type, Running* running, std::vector<AppliedCall>* applied)
-      : type_(type), running_(running), applied_(applied), state_(type) {}
+  TypedMachine(const Program& program, Running* running, std::vector<AppliedCall>* applied)
+      : type_(program.type()), running_(running), applied_(applied), state_(program) {}
 
   [[nodiscard]] machine::CommandInfo judge(Bytes command, u16 version) const override {
     if (const auto order = order_in(command, version)) {
@@ -94,11 +108,15 @@ class TypedMachine final : public machine::Machine {
               .since = order->spec().since,
               .order = kv::order_of(*order)};
     }
+    const Program& program = state_.program();
+    const u32 needs = std::max(needed_by(command), program.oldest());
+    if (needs > program.newest()) return {.access = machine::Access::write, .type_version = needs};
     const auto call = read_call(type_, command);
     if (!call) return {};
     const bool reads = type_.commands()[call->command].reads;
     return {.access = reads ? machine::Access::read : machine::Access::write,
-            .frees = type_.commands()[call->command].stored == StoredAs::erase};
+            .frees = type_.commands()[call->command].stored == StoredAs::erase,
+            .type_version = needs};
   }
 
   machine::ApplyStatus apply(Bytes command, u16 version, machine::Change& change) override {
@@ -107,9 +125,15 @@ class TypedMachine final : public machine::Machine {
       change.reply.ok();
       return machine::ApplyStatus::done;
     }
+    if (const Program& program = state_.program(); !program.has(state_.version())) {
+      change.reply.error(machine::ErrorKind::command,
+                         "it is a command of " + program.lacks(state_.version()));
+      return machine::ApplyStatus::stops;
+    }
     const auto call = read_call(type_, command);
     if (!call) return machine::ApplyStatus::malformed;
-    const Context context = Context::at(change.index().value, change.time().value);
+    Context context = Context::at(change.index().value, change.time().value);
+    context.version = state_.version();
     const std::size_t reply_from = change.reply.position();
     const machine::ApplyStatus ran = run(*call, context, change);
     if (applied_ != nullptr && ran == machine::ApplyStatus::done) {
@@ -127,7 +151,7 @@ class TypedMachine final : public machine::Machine {
     const auto call = read_call(type_, command);
     SNOWFLK_ASSERT(call.has_value());
     if (is_stored(*call)) return run_stored(*call, query, nullptr);
-    if (!typed::read(state_.state(), *call, query.reply.buffer(), running_)) {
+    if (!typed::read(state_, *call, query.reply.buffer(), running_)) {
       query.reply.error(machine::ErrorKind::command, machine::kMalformedText);
     }
     return machine::ApplyStatus::done;
@@ -138,11 +162,15 @@ class TypedMachine final : public machine::Machine {
   }
   void set_bound(u64 bytes) override { state_.set_bound(bytes); }
   void begin_version(u16 version) override { state_.begin_version(version); }
+  [[nodiscard]] u32 type_version() const override { return state_.version(); }
+  [[nodiscard]] machine::Loaded switch_type(u32 version, const machine::EntryHead& head) override {
+    return state_.switch_to(version, Context::at(head.index.value, head.time.value));
+  }
 
-  void save(std::vector<std::byte>& out) const override { append(&Bounded::save, out); }
+  void save(std::vector<std::byte>& out) const override { append(&Versioned::save, out); }
   [[nodiscard]] machine::Loaded load(Bytes saved) override { return state_.load(as_text(saved)); }
   void save_by_place(std::vector<std::byte>& out) const override {
-    append(&Bounded::save_by_place, out);
+    append(&Versioned::save_by_place, out);
   }
   [[nodiscard]] machine::Loaded load_by_place(Bytes saved) override {
     return state_.load_by_place(as_text(saved));
@@ -150,7 +178,7 @@ class TypedMachine final : public machine::Machine {
   [[nodiscard]] const AnyMachine* typed() const override { return &state_.state(); }
 
  private:
-  void append(void (Bounded::*form)(std::string&) const, std::vector<std::byte>& out) const {
+  void append(void (Versioned::*form)(std::string&) const, std::vector<std::byte>& out) const {
     std::string bytes;
     (state_.*form)(bytes);
     const Bytes saved = as_bytes(bytes);
@@ -203,13 +231,22 @@ class TypedMachine final : public machine::Machine {
   const AnyType& type_;
   Running* running_;
   std::vector<AppliedCall>* applied_;  // may be null
-  Bounded state_;
+  Versioned state_;
 };
 
 class TypedService final : public kv::Service {
  public:
-  TypedService(const AnyType& type, Running* running, std::vector<AppliedCall>* applied)
-      : type_(type), running_(running), applied_(applied), name_(type.name()) {
+  TypedService(const Program& program, Running* running, std::vector<AppliedCall>* applied)
+      : program_(program),
+        type_(program.type()),
+        running_(running),
+        applied_(applied),
+        name_(type_.name()) {
+    const AnyType& type = type_;
+    if (program.oldest() < program.newest()) {
+      older_ =
+          std::make_unique<TypedService>(Program{type, program.newest() - 1}, running, applied);
+    }
     for (const kv::CommandSpec& spec : kv::command_table().rows()) {
       if (is_of_server(spec)) rows_.push_back(spec);
     }
@@ -219,14 +256,17 @@ class TypedService final : public kv::Service {
       for (const FieldShape& field : shape.fields) {
         synopsis += (synopsis.empty() ? "" : " ") + field.name;
       }
+      const auto number = static_cast<u32>(&shape - type.commands().data());
+      const std::size_t fewest = fewest_fields(number);
+      const auto arity = static_cast<i32>(fewest) + 1;
       rows_.push_back({.name = shape.name,
                        .synopsis = synopsis,
                        .flags = shape.reads ? kv::kReadOnly : kv::kWrite,
                        .group = name_,
                        .since = "0.1.0",
                        .summary = shape.help,
-                       .arity = static_cast<i32>(shape.fields.size()) + 1,
-                       .number = static_cast<u32>(&shape - type.commands().data())});
+                       .arity = fewest < shape.fields.size() ? -arity : arity,
+                       .number = number});
     }
     std::ranges::sort(rows_, {}, &kv::CommandSpec::name);
     table_ = kv::CommandTable{rows_};
@@ -240,12 +280,37 @@ class TypedService final : public kv::Service {
   [[nodiscard]] const kv::CommandTable& commands() const override { return table_; }
   [[nodiscard]] const AnyType* type() const override { return &type_; }
   [[nodiscard]] Running* running() const override { return running_; }
-  [[nodiscard]] std::string description() const override { return describe(type_); }
+  [[nodiscard]] std::string description() const override {
+    return describe(type_, program_.newest());
+  }
+  [[nodiscard]] const kv::Service* older() const override { return older_.get(); }
+  [[nodiscard]] u32 newest_version() const override { return program_.newest(); }
+  [[nodiscard]] u64 mark_of(u32 version) const override {
+    return hash64(as_bytes(describe(type_, version).append(program_.type(version).shape())), 0);
+  }
   [[nodiscard]] std::unique_ptr<machine::Machine> make() const override {
-    return std::make_unique<TypedMachine>(type_, running_, applied_);
+    return std::make_unique<TypedMachine>(program_, running_, applied_);
   }
 
  private:
+  [[nodiscard]] std::size_t fewest_fields(u32 command) const {
+    std::size_t fewest = 0;
+    for (const AnyType* one = &type_; one != nullptr; one = one->previous()) {
+      if (command < one->commands().size()) fewest = one->commands()[command].fields.size();
+    }
+    return fewest;
+  }
+
+  /// The oldest struct that has the command with so many fields; null: none has.
+  [[nodiscard]] const AnyType* first_with(u32 command, std::size_t fields) const {
+    const AnyType* first = nullptr;
+    for (const AnyType* one = &type_; one != nullptr; one = one->previous()) {
+      const std::vector<CommandShape>& shapes = one->commands();
+      if (command < shapes.size() && shapes[command].fields.size() == fields) first = one;
+    }
+    return first;
+  }
+
   std::expected<void, kv::CommandError> encode_own(std::span<const Bytes> args,
                                                    std::vector<std::byte>& out) const override {
     const auto called = table_.check(args);
@@ -258,8 +323,10 @@ class TypedService final : public kv::Service {
     const u32 number = (*called)->number;
     std::vector<std::string_view> words;
     for (const Bytes arg : args.subspan(1)) words.push_back(as_text(arg));
+    const AnyType* const first = first_with(number, words.size());
+    if (first == nullptr) return std::unexpected{kv::wrong_arity((*called)->name)};
     std::string fields;
-    const std::size_t fitting = type_.encode(number, words, fields);
+    const std::size_t fitting = first->encode(number, words, fields);
     if (fitting < words.size()) return std::unexpected{misfit(number, fitting, words[fitting])};
     if (fields.size() > machine::kValueBytesMax) {
       return std::unexpected{kv::CommandError{
@@ -271,6 +338,8 @@ class TypedService final : public kv::Service {
     out[start] = std::byte{kVersion};
     bitcask::store_le<u16>(out.data() + start + 2, static_cast<u16>(number));
     bitcask::store_le<u32>(out.data() + start + 4, 1);
+    const u32 needs = first->version().since;
+    bitcask::store_le<u32>(out.data() + start + kNeedsOffset, needs == 1 ? 0 : needs);
     const std::size_t key_bytes = type_.key_bytes(number, fields);
     if (key_bytes > machine::kKeyBytesMax) {
       out.resize(start);
@@ -285,17 +354,15 @@ class TypedService final : public kv::Service {
   [[nodiscard]] kv::CommandError misfit(u32 number, std::size_t at, std::string_view word) const {
     const CommandShape& shape = type_.commands()[number];
     const FieldShape& field = shape.fields[at];
-    std::string text = "ERR " + shape.name + ": '";
-    for (const char c : word.substr(0, 128)) {
-      const bool control = static_cast<unsigned char>(c) < ' ' || c == '\x7f';
-      text += control ? ' ' : c;
-    }
-    return {text + "' does not fit '" + field.name + "' (" + field.kind + ")"};
+    return {"ERR " + shape.name + ": '" + one_line(word.substr(0, 128)) + "' does not fit '" +
+            field.name + "' (" + field.kind + ")"};
   }
 
-  const AnyType& type_;
+  Program program_;
+  const AnyType& type_;  // of its newest version
   Running* running_;
   std::vector<AppliedCall>* applied_;
+  std::unique_ptr<TypedService> older_;
   std::string name_;
   std::vector<std::string> synopses_;
   std::vector<kv::CommandSpec> rows_;
@@ -306,14 +373,12 @@ class TypedService final : public kv::Service {
 
 std::optional<Call> read_call(const AnyType& type, Bytes payload) {
   constexpr std::size_t kPrefix = bitcask::kPayloadPrefixBytes;
-  if (payload.size() <= kPrefix || machine::version_in(payload[0]) != kVersion ||
-      payload[1] != std::byte{0}) {
-    return std::nullopt;
-  }
+  const u32 needs = needed_by(payload);
+  if (needs == 0) return std::nullopt;
   const u16 number = bitcask::load_le<u16>(payload.data() + 2);
   const bool is_known = number < type.commands().size();
   const bool has_one_record = bitcask::load_le<u32>(payload.data() + 4) == 1;
-  if (!is_known || !has_one_record || bitcask::load_le<u64>(payload.data() + 8) != 0) {
+  if (!is_known || !has_one_record || bitcask::load_le<u32>(payload.data() + 12) != 0) {
     return std::nullopt;
   }
   const auto record = bitcask::decode_record(payload.subspan(kPrefix));
@@ -322,31 +387,37 @@ std::optional<Call> read_call(const AnyType& type, Bytes payload) {
   const std::string_view fields = as_text(payload.subspan(
       kPrefix + bitcask::kRecordHeaderBytes, record->key.size() + record->value.size()));
   if (record->key.size() != type.key_bytes(number, fields)) return std::nullopt;
-  return Call{.command = number, .fields = fields};
+  return Call{.command = number, .fields = fields, .needs = needs};
 }
 
 std::string phrase(const AnyType& type, const Call& call) {
   constexpr std::size_t kShown = 40;  // of a word
   std::vector<std::string> words;
   static_cast<void>(type.words_of(call.command, call.fields, words));
+  const std::vector<CommandShape>& sent = Program{type}.type(call.needs).commands();
+  if (call.command < sent.size() && words.size() > sent[call.command].fields.size()) {
+    words.resize(sent[call.command].fields.size());  // The client knew no later fields.
+  }
   std::string text = type.commands()[call.command].name;
   for (const std::string& word : words) text += " " + word.substr(0, kShown);
   return text;
 }
 
-bool apply(Bounded& machine, const Call& call, const Context& context,
+bool apply(Versioned& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, Running* running) {
-  const Current current{call, running};
+  const Current current{call, context.index, running};
   ReplyAnswer answer{reply};
+  if (is_too_new(machine, call, answer)) return true;
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
   answer.finish();
   return true;
 }
 
-bool read(const AnyMachine& machine, const Call& call, std::vector<std::byte>& reply,
+bool read(const Versioned& machine, const Call& call, std::vector<std::byte>& reply,
           Running* running) {
-  const Current current{call, running};
+  const Current current{call, 0, running};
   ReplyAnswer answer{reply};
+  if (is_too_new(machine, call, answer)) return true;
   if (!machine.read(call.command, call.fields, answer)) return false;
   answer.finish();
   return true;
@@ -370,18 +441,18 @@ std::optional<std::string> invalid(const AnyType& type) {
       return "two commands" + of_type + " are named " + shape.name;
     }
   }
-  return std::nullopt;
+  return Program{type}.invalid();
 }
 
 std::unique_ptr<kv::Service> make_service(const AnyType& type, Running* running) {
   SNOWFLK_ASSERT(!invalid(type));
-  return std::make_unique<TypedService>(type, running, nullptr);
+  return std::make_unique<TypedService>(Program{type}, running, nullptr);
 }
 
 std::unique_ptr<kv::Service> make_noting_service(const AnyType& type,
                                                  std::vector<AppliedCall>& applied) {
   SNOWFLK_ASSERT(!invalid(type));
-  return std::make_unique<TypedService>(type, nullptr, &applied);
+  return std::make_unique<TypedService>(Program{type}, nullptr, &applied);
 }
 
 }  // namespace snowflk::typed

@@ -6,7 +6,8 @@
 //   1  zero u8
 //   2  number u16    the command's place in the type
 //   4  count u32     1
-//   8  zeros
+//   8  needs u32     the first version of the type that has the command with these fields; 0: 1
+//  12  zeros
 //  16  a record: its key and its value together are the command's fields (snowflk/codec.hpp).
 //      Only commands that set a record of the log have a key (StoredAs in any_machine.hpp)
 #pragma once
@@ -16,7 +17,7 @@
 #include <string>
 
 #include "core/kv/service.hpp"
-#include "core/typed/bounded.hpp"
+#include "core/typed/versioned.hpp"
 #include "snowflk/any_machine.hpp"
 
 namespace snowflk::typed {
@@ -25,6 +26,7 @@ namespace snowflk::typed {
 struct Call {
   std::size_t command = 0;  // its place in the type
   std::string_view fields;
+  u32 needs = 1;  // the version of the type
 };
 /// Nothing if `payload` is no command, or if `type` has none of this number. Any bytes are allowed.
 std::optional<Call> read_call(const AnyType& type, Bytes payload);
@@ -36,13 +38,14 @@ std::string phrase(const AnyType& type, const Call& call);
 struct Running {
   const Call* call = nullptr;  // null: no command runs
   u64 begun = 0;               // how many commands have begun
+  u64 index = 0;               // of its entry; 0: it only reads
 };
 
 /// Runs a command on `machine` and appends the reply. False if `call` has not the right fields.
-/// `running` may be null.
-bool apply(Bounded& machine, const Call& call, const Context& context,
+/// `running` may be null. A command of a later version is answered with an error.
+bool apply(Versioned& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, Running* running);
-bool read(const AnyMachine& machine, const Call& call, std::vector<std::byte>& reply,
+bool read(const Versioned& machine, const Call& call, std::vector<std::byte>& reply,
           Running* running);
 
 /// Why `type` cannot be served, as a sentence: a command has the name of one of the server's, say.

@@ -186,6 +186,19 @@ struct Replicates {
   [[nodiscard]] constexpr bool is_possible() const { return !type.empty(); }
 };
 
+/// The newest version of its type that the sender has (core/node/membership/type_versions.hpp). A
+/// program that has only version 1 sends none.
+struct TypeVersion {
+  static constexpr std::string_view kName = "type_version";
+  static constexpr u8 kFrameKind = 37;
+  static constexpr u16 kSince = 5;
+  u32 newest = 0;
+  u64 mark = 0;       // machine::Type::mark_of(newest)
+  bool asks = false;  // The sender wants the receiver's.
+  SNOWFLK_FIELDS(TypeVersion, newest, mark, asks);
+  [[nodiscard]] constexpr bool is_possible() const { return newest != 0; }
+};
+
 /// A part of the leader's snapshot (§7). Parts count 0, 1, 2 …; the last one has the rest of the
 /// state.
 struct InstallSnapshot {
@@ -236,7 +249,7 @@ struct InstallSnapshotReply {
 using Message = std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates,
                              InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild,
                              RebuildReply, Room, Compare, CompareReply, Compared, Acknowledged,
-                             InstallState, Behind, NoRoom, Directories, Report>;
+                             InstallState, Behind, NoRoom, Directories, Report, TypeVersion>;
 
 /// An entry on the wire: Raft's row, the time at which its leader made it, and its payload.
 struct Entry {

@@ -46,8 +46,8 @@ Learned take_cluster(Config& config, const ClusterView& view) {
     return cannot_join(fmt::format("it belongs to cluster {}, but this node belongs to cluster {}",
                                    cluster, config.options.cluster.value));
   }
-  const std::string own_type = config.service().description();
-  if (auto why = typed::difference(own_type, view.type, typed::Growth::refused)) {
+  const AnyType* const own_type = config.service().type();
+  if (auto why = typed::program_difference(own_type, view.type, typed::Growth::refused)) {
     return cannot_join(*std::move(why));
   }
   if (view.best_informed().text("members").empty()) {

@@ -51,18 +51,23 @@ real::Address address_of(const std::string& text) {
   throw std::invalid_argument{"'" + text + "' is no address: HOST:PORT is expected"};
 }
 
-/// The type that a server names in INFO, as core/typed/description.hpp has it.
-std::string type_in(const std::string& info) {
-  std::string type;
+/// The type that a server names in INFO, as core/typed/description.hpp has it: in the newest
+/// version that `own` has too, or else in the oldest.
+std::string type_in(const std::string& info, const AnyType& own) {
+  std::vector<std::string> versions;
   for (std::size_t at = 0; at < info.size();) {
     const std::size_t end = std::min(info.find("\r\n", at), info.size());
-    const std::string_view line = std::string_view{info}.substr(at, end - at);
-    for (const std::string_view key : {"type:", "type_command:"}) {
-      if (line.starts_with(key)) type += std::string{line.substr(key.size())} + "\n";
-    }
+    std::string_view line = std::string_view{info}.substr(at, end - at);
     at = end + 2;
+    if (line.starts_with("later_")) line.remove_prefix(line.find('_') + 1);
+    if (line.starts_with("type:")) versions.emplace_back();
+    if (versions.empty() || !(line.starts_with("type:") || line.starts_with("type_command:"))) {
+      continue;
+    }
+    versions.back().append(line.substr(line.find(':') + 1)).append("\n");
   }
-  return type;
+  while (versions.size() > 1 && typed::is_other_version(&own, versions.back())) versions.pop_back();
+  return versions.empty() ? "" : versions.back();
 }
 
 /// Goes round all addresses of all nodes. It looks a name up each time that it comes to it.
@@ -161,7 +166,7 @@ struct AnyClient::State {
     auto info = without_error(made->call({"INFO", "server"}, wait(time)));
     if (!info) return info;
     const auto other =
-        typed::difference(typed::describe(type), type_in(info->text), typed::Growth::refused);
+        typed::program_difference(&type, type_in(info->text, type), typed::Growth::refused);
     if (other) throw CommandError{endpoint->text() + ": " + *other};
     reserves_codes = info->text.contains("\nerror_codes:reserved\r");
     connection = std::move(*made);

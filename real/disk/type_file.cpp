@@ -45,33 +45,60 @@ std::expected<std::string, Failure> held_type(const std::string& directory) {
   return std::unexpected{system_failure("read " + path)};
 }
 
-}  // namespace
-
-std::string read_type(const std::string& path) { return held_type(path).value_or(""); }
-
-std::expected<void, Failure> claim_type(const Directory& directory,
-                                        const std::string& description) {
+/// `difference(held)` says why the directory is refused.
+template <class Difference>
+std::expected<void, Failure> claim(const Directory& directory, const std::string& description,
+                                   const Difference& difference) {
   const auto held = held_type(directory.path());
   if (!held) return std::unexpected{held.error()};
   if (*held == description) return {};
   const auto files = directory.files();
   if (!files) return std::unexpected{files.error()};
   if (held->empty() && files->empty()) return write_type(directory, description);
-  if (const auto why = typed::difference(description, *held, typed::Growth::allowed)) {
+  if (const auto why = difference(*held)) {
     return std::unexpected{
         Failure{"the directory " + directory.path() + " is refused: " + *why, true}};
   }
   return {};
 }
 
+}  // namespace
+
+std::string read_type(const std::string& path) { return held_type(path).value_or(""); }
+
+std::expected<void, Failure> claim_type(const Directory& directory,
+                                        const std::string& description) {
+  return claim(directory, description, [&](const std::string& held) {
+    return typed::difference(description, held, typed::Growth::allowed);
+  });
+}
+
+std::expected<void, Failure> claim_for(const Directory& directory, const AnyType* type) {
+  return claim(directory, type != nullptr ? typed::describe(*type, 1) : "",
+               [&](const std::string& held) {
+                 return typed::program_difference(type, held, typed::Growth::allowed);
+               });
+}
+
 std::expected<void, Failure> TypeRenewal::follow(const node::Node& node,
                                                  const Directory& directory) {
+  const AnyType* const type = kv::service_of(node.options().type).type();
+  if (type == nullptr) return {};
+  if (version_ == 0) version_ = typed::version_in(read_type(directory.path()));
+  if (const u32 begun = node.replica().machine().type_version(); begun > version_) {
+    version_ = begun;
+    done_ = true;
+    news_ = "uses version " + std::to_string(begun) + " of " + std::string{type->name()};
+    // A full disk must not stop the node for this. An older program stops at the entry anyway.
+    const auto named = write_type(directory, typed::describe(*type, version_));
+    if (!named) news_ += ". The next start names it in TYPE: " + named.error().text;
+  }
   if (done_) return {};
   // A damaged node knows no leader, but may get a snapshot from one.
   done_ = node.raft() != nullptr ? !node.raft()->leader().nobody() : node.is_installing();
   if (!done_) return {};
-  const std::string description = kv::service_of(node.options().type).description();
-  if (description.empty() || read_type(directory.path()) == description) return {};
+  const std::string description = typed::describe(*type, version_);
+  if (read_type(directory.path()) == description) return {};
   return write_type(directory, description);
 }
 

@@ -3,13 +3,17 @@
 
 #include <expected>
 #include <string>
+#include <utility>
 
 #include "real/disk/file_table.hpp"
 #include "real/os/fd.hpp"
 
-namespace snowflk::node {
+namespace snowflk {
+class AnyType;
+namespace node {
 class Node;
 }
+}  // namespace snowflk
 
 namespace snowflk::real {
 
@@ -21,18 +25,28 @@ std::string read_type(const std::string& path);
 /// Refuses a directory of another type. Names the type in a new one. `description`:
 /// core/typed/description.hpp.
 std::expected<void, Failure> claim_type(const Directory& directory, const std::string& description);
+/// The same for a program with all versions of `type`; null: the key-value store. A new directory
+/// gets the oldest one.
+std::expected<void, Failure> claim_for(const Directory& directory, const AnyType* type);
 
 /// Names the type again if it has got another command, or a command another field. The older
 /// program refuses the directory from then on. So this waits until the node has a leader, which
 /// shows that neither its snapshot nor its peers refuse it; no new entry can come before.
+/// It also names each newer version that the node has begun.
 class TypeRenewal {
  public:
   /// To be called after each step of `node`, before its effects are performed. REQUIRES:
-  /// claim_type() has succeeded.
+  /// claim_for() has succeeded.
   std::expected<void, Failure> follow(const node::Node& node, const Directory& directory);
+  /// The newest version of its type that the directory has begun.
+  [[nodiscard]] u32 version() const { return version_; }
+  /// A line for the log, once, after version() has changed; else empty.
+  std::string take_news() { return std::exchange(news_, {}); }
 
  private:
+  u32 version_ = 0;  // 0: TYPE is not read yet
   bool done_ = false;
+  std::string news_;
 };
 
 }  // namespace snowflk::real

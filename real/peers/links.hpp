@@ -46,6 +46,8 @@ class Links {
                                               StepTarget& target);
 
   void open();
+  /// Later connections name this version of a user's type.
+  void set_type_version(u32 version) { type_version_ = version; }
   /// From now on these are the listed peers, instead of those in `config`. No link is closed: a
   /// member that was removed learns that on its link.
   void follow(std::span<const Member> listed, Dialling dialling, Instant now);
@@ -146,7 +148,7 @@ class Links {
   StepTarget& target_;
   NodeId self_;
   wire::Sender sender_;
-  std::string replicates_ = config_.service().description();
+  u32 type_version_ = 1;
   ListeningPort port_;
   Resolver resolver_;
   bool open_ = false;

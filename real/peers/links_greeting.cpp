@@ -31,8 +31,10 @@ void Links::on_connected(Link& link) {
 void Links::say_hello(Link& link, NodeId to) {
   const wire::Hello hello{.to = to, .members = wire::members_hash(config_.options.voters)};
   wire::encode(sender_, hello, link.stream.output.back());
-  if (replicates_.empty()) return;
-  wire::encode(sender_, wire::Replicates{.type = as_bytes(replicates_)}, link.stream.output.back());
+  const AnyType* const type = config_.service().type();
+  if (type == nullptr) return;
+  const std::string own = typed::describe(*type, type_version_);
+  wire::encode(sender_, wire::Replicates{.type = as_bytes(own)}, link.stream.output.back());
 }
 
 void Links::on_hello(Link& link, Bytes bytes) {
@@ -53,7 +55,7 @@ void Links::on_hello(Link& link, Bytes bytes) {
   link.minor = frame->minor;
   if (const auto why = why_unwanted(link, from); !why.empty()) return end(link, why);
   if (!link.dialled) say_hello(link, from);
-  if (replicates_.empty()) return come_up(link);
+  if (config_.service().type() == nullptr) return come_up(link);
   link.state = LinkState::naming;
 }
 
@@ -62,9 +64,10 @@ void Links::on_type(Link& link, Bytes bytes) {
   const auto frame = wire::decode(sender_.cluster, bytes);
   const auto* said = frame ? std::get_if<wire::Replicates>(&frame->body) : nullptr;
   const std::string theirs{said != nullptr ? as_text(said->type) : std::string_view{}};
-  if (const auto why = typed::difference(replicates_, theirs, typed::Growth::refused)) {
-    return end(link, *why);
-  }
+  // The peer may just be behind or ahead. A node stops by itself at a version that it lacks.
+  const AnyType* const own = config_.service().type();
+  const auto differs = typed::program_difference(own, theirs, typed::Growth::refused);
+  if (differs && !typed::is_other_version(own, theirs)) return end(link, *differs);
   if (link.state != LinkState::naming) return end(link, "it announced its replicated type twice");
   if (const auto why = why_unwanted(link, link.peer); !why.empty()) return end(link, why);
   come_up(link);

@@ -8,6 +8,7 @@
 #include "core/kv/command_docs.hpp"
 #include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
+#include "core/typed/description.hpp"
 #include "core/wire/resp_reply.hpp"
 
 namespace snowflk::real {
@@ -189,7 +190,9 @@ void tell_status(Call& call) {
   if (call.server.node.loading) return answer_error(call, machine::kLoadingText);
   const std::vector<Report> reports = call.server.source.survey(offers);
   wire::append_array(call.out, 1 + reports.size());
-  wire::append_bulk(call.out, call.server.config.service().description());
+  const AnyType* const type = call.server.config.service().type();
+  wire::append_bulk(call.out,
+                    type != nullptr ? typed::describe(*type, call.server.node.type_version) : "");
   for (const Report& report : reports) wire::append_bulk(call.out, report.lines());
 }
 

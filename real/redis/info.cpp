@@ -11,6 +11,7 @@
 #include <fstream>
 
 #include "core/kv/service.hpp"
+#include "core/typed/description.hpp"
 #include "core/wire/resp_reply.hpp"
 #include "real/redis/connection_commands.hpp"
 
@@ -47,6 +48,22 @@ std::string in_mebibytes(u64 bytes) {
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + "M";
 }
 
+/// What the program replicates, for its C++ clients: a line each for the type and its commands.
+/// Clients that know no versions read only the oldest.
+void add_type(const ServerView& server, std::string& text) {
+  const AnyType* const type = server.config.service().type();
+  if (type == nullptr) return;
+  const typed::Program program{*type};
+  for (u32 version = program.oldest(); program.has(version); ++version) {
+    const std::string key = version == program.oldest() ? "type" : "later_type";
+    const std::string lines = typed::describe(*type, version);
+    for (std::size_t at = 0; at < lines.size(); at = lines.find('\n', at) + 1) {
+      add(text, at == 0 ? key : key + "_command", lines.substr(at, lines.find('\n', at) - at));
+    }
+  }
+  add(text, "type_version", u64{server.node.type_version});
+}
+
 void server_section(const ServerView& server, std::string& text) {
   const auto uptime = static_cast<u64>((server.now.monotonic - server.started).value);
   utsname machine{};
@@ -65,11 +82,7 @@ void server_section(const ServerView& server, std::string& text) {
   add(text, "executable", executable());
   add(text, "config_file", server.config.file);
   add(text, "error_codes", "reserved");  // No error of a command begins like one of the node.
-  // What the program replicates, for its C++ clients: a line each for the type and its commands.
-  const std::string type = server.config.service().description();
-  for (std::size_t at = 0; at < type.size(); at = type.find('\n', at) + 1) {
-    add(text, at == 0 ? "type" : "type_command", type.substr(at, type.find('\n', at) - at));
-  }
+  add_type(server, text);
 }
 
 void clients_section(const ServerView& server, std::string& text) {

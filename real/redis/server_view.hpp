@@ -68,7 +68,8 @@ struct NodeStatus {
   LogIndex durable_index;
   LogIndex commit_index;
   LogIndex applied_index;
-  u16 version = 0;  // the version that the cluster uses
+  u16 version = 0;       // the version that the cluster uses
+  u32 type_version = 1;  // the same of a user's type, as far as this node has applied the log
   u64 keys = 0;
   u64 digest = 0;
   FilesStatus files;

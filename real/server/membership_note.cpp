@@ -2,6 +2,7 @@
 
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/type_versions.hpp"
 #include "core/node/membership/versions.hpp"
 
 namespace snowflk::real {
@@ -24,6 +25,20 @@ std::string version_note(const node::Node& node) {
   }
   return node::text_of(older) + (older.size() == 1 ? " runs" : " run") +
          " an older version: new commands wait until all members are upgraded";
+}
+
+/// Why the cluster does not use the newest version of a user's type.
+std::string type_note(const node::Node& node) {
+  const u32 newest = node.options().type->newest_version();
+  const u32 used = node.replica().machine().type_version();
+  if (used == newest || node.raft()->leader().nobody()) return {};
+  const node::TypeVersions& versions = node.type_versions();
+  const std::string stays = "this node uses version " + std::to_string(used) + " of its type";
+  if (!versions.failure().empty()) return stays + ", because " + versions.failure();
+  const std::vector<NodeId> lacking = versions.lacking(node.options(), node.members(), newest);
+  if (lacking.empty()) return {};
+  return stays + ". Version " + std::to_string(newest) + " begins when all members run the same " +
+         "one: it waits for " + node::text_of(lacking);
 }
 
 std::string waiting_note(const node::Node& node) {
@@ -79,7 +94,8 @@ std::string membership_note(const node::Node& node) {
            " not count in majorities: the cluster expects another data directory. The disk may "
            "have been lost, or set back to an older copy (see snowflk member replace)";
   }
-  return version_note(node);
+  const std::string note = version_note(node);
+  return note.empty() ? type_note(node) : note;
 }
 
 std::string divergence_note(const node::Node& node) {

@@ -78,7 +78,7 @@ std::expected<void, Failure> Server::open_all(int control, u64 files) {
   if (watcher_) {
     if (auto opened = watcher_->open(); !opened) return opened;
   }
-  const auto claimed = claim_type(*directory_, config_.service().description());
+  const auto claimed = claim_for(*directory_, config_.service().type());
   if (!claimed) return std::unexpected{claimed.error()};
   return {};
 }
@@ -210,6 +210,7 @@ void Server::finish_turn() {
   join_once_judged();
   log_membership();
   log_divergence();
+  if (const auto news = type_renewal_.take_news(); !news.empty()) log(LogLevel::info, "{}", news);
   const Instant end = now_.monotonic + kTurnMax;
   unfinished_ = true;
   while (unfinished_) {
@@ -237,6 +238,7 @@ void Server::step(const node::Input& input) {
     driver_->halted = node::Halt{.kind = node::HaltKind::disk_failed, .reason = named.error().text};
     return;
   }
+  links_->set_type_version(type_renewal_.version());
   node::perform(effects_, *driver_);
   if (resident_ != nullptr) resident_->after(node_, effects_);
 }

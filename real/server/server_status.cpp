@@ -82,6 +82,7 @@ NodeStatus Server::status() const {
   status.applied_index = node_.applied_index();
   status.durable_index = node_.durable_index();
   status.keys = node_.replica().records().size();
+  status.type_version = node_.replica().machine().type_version();
   status.digest = node_.state_digest();
   status.frames_passed_over = links_->frames_passed_over();
   for (const auto& member : status.members) status.peers_up += links_->is_up(member.id) ? 1U : 0U;

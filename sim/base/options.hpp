@@ -209,6 +209,7 @@ struct NodeTimes : NodeBounds {
   bool joint_changes = true;
   bool leases = false;
   u32 lease_drift_ppm = 50'000;
+  u32 older_starts = 0;  // for a user's type with versions
   static constexpr auto fields_with(auto... bounds) {
     return field_list(
         Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
@@ -252,6 +253,9 @@ struct NodeTimes : NodeBounds {
         Field{"leases", &NodeTimes::leases, "A leader answers reads by a lease"},
         Field{"lease_drift_ppm", &NodeTimes::lease_drift_ppm,
               "The largest error of a clock's rate that leases allow for"},
+        Field{"older_starts", &NodeTimes::older_starts,
+              "How many of a node's starts, the first, third, fifth and so on, run the version of "
+              "a user's type before the newest; after the healing all run the newest"},
         bounds...);
   }
   static constexpr auto fields() {

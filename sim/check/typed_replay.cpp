@@ -38,7 +38,11 @@ TypedReplay::TypedReplay(const History& history, const kv::Service& service, Sta
     : service_(service),
       type_(*service.type()),
       states_(states),
-      newest_{.machine = std::make_unique<typed::Bounded>(type_)} {
+      newest_{.machine = std::make_unique<typed::Versioned>(typed::Program{type_})} {
+  const typed::Program& program = newest_.machine->program();
+  for (u32 version = program.oldest(); program.has(version); ++version) {
+    switches_[hash64(machine::switch_to(version), 0)] = version;
+  }
   std::vector<std::string_view> words;
   for (u32 at = 0; at < history.operations().size(); ++at) {
     history.words(history.operation(OperationId{at}), words);
@@ -65,7 +69,9 @@ bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
     const CommittedEntry& entry = log.entries()[replies_.size()];
     const u32 found = class_by_hash_.find(entry.payload_hash);
     const bool changes = found != HashIndex::kNone;
-    if (!changes && entry.payload_hash != kNoOp) return false;
+    if (!changes && entry.payload_hash != kNoOp && !switches_.contains(entry.payload_hash)) {
+      return false;
+    }
     classes_of_.push_back(changes ? found : kNoClass);
     entries_.push_back(entry);
     replies_.push_back(carry_out(newest_));
@@ -86,10 +92,14 @@ std::string TypedReplay::carry_out(State& state) const {
   state.entries += 1;
   state.machine->set_bound(bound_);
   state.machine->begin_version(entries_[entry].version);
+  const Context context = Context::at(entry + 1, entries_[entry].time.value);
+  if (const u32 version = switch_at(entry); version != 0) {
+    // If this fails, the state differs from that of the node that has applied the entry.
+    static_cast<void>(state.machine->switch_to(version, context));
+  }
   if (classes_of_[entry] == kNoClass) return {};
   const auto call = typed::read_call(type_, classes_[classes_of_[entry]].payload);
   if (!call) return as_resp(std::vector{std::byte{1}});  // an order to the nodes: OK
-  const Context context = Context::at(entry + 1, entries_[entry].time.value);
   std::vector<std::byte> reply;
   const bool done = typed::apply(*state.machine, *call, context, reply, service_.running());
   SNOWFLK_ASSERT(done);  // Its words were encoded by the type.
@@ -108,7 +118,8 @@ void TypedReplay::answer(const Read& read, u64 entries, std::string& reply) {
   const auto call = typed::read_call(type_, read);
   SNOWFLK_ASSERT(call.has_value());
   std::vector<std::byte> bytes;
-  const bool done = typed::read(state_after(entries), *call, bytes, service_.running());
+  state_after(entries);
+  const bool done = typed::read(*seen_.machine, *call, bytes, service_.running());
   SNOWFLK_ASSERT(done);
   reply += as_resp(bytes);
 }

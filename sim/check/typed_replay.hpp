@@ -6,6 +6,7 @@
 // rebuilt state has another history, so it can expose that mistake.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -13,7 +14,7 @@
 #include <vector>
 
 #include "core/kv/service.hpp"
-#include "core/typed/bounded.hpp"
+#include "core/typed/versioned.hpp"
 #include "sim/base/history.hpp"
 #include "sim/check/committed_log.hpp"
 #include "sim/check/hash_index.hpp"
@@ -47,11 +48,16 @@ class TypedReplay {
   ~TypedReplay() = default;
 
   /// Replays the log until size() is `size`; does nothing if it is already that or more. False: the
-  /// next entry is neither a client's command nor a no-op.
+  /// next entry is neither a client's command, nor a switch of the type, nor a no-op.
   bool advance_to(const CommittedLog& log, u64 size);
 
   [[nodiscard]] u64 size() const { return replies_.size(); }
   [[nodiscard]] u32 class_of(u64 entry) const { return classes_of_[entry]; }
+  /// The version of the type that the entry begins; 0: none.
+  [[nodiscard]] u32 switch_at(u64 entry) const {
+    const auto found = switches_.find(entries_[entry].payload_hash);
+    return found == switches_.end() ? 0 : found->second;
+  }
   [[nodiscard]] const std::string& reply(u64 entry) const { return replies_[entry]; }
   [[nodiscard]] const std::vector<Class>& classes() const { return classes_; }
 
@@ -63,10 +69,10 @@ class TypedReplay {
 
  private:
   struct State {
-    std::unique_ptr<typed::Bounded> machine;
+    std::unique_ptr<typed::Versioned> machine;
     u64 entries = 0;
     [[nodiscard]] State copy() const {
-      return {.machine = std::make_unique<typed::Bounded>(*machine), .entries = entries};
+      return {.machine = std::make_unique<typed::Versioned>(*machine), .entries = entries};
     }
   };
   std::string carry_out(State& state) const;
@@ -76,6 +82,7 @@ class TypedReplay {
   States states_;
   std::vector<Class> classes_;
   HashIndex class_by_hash_;
+  std::map<u64, u32> switches_;  // by the hash of its entry: the version that it begins
   std::vector<u32> classes_of_;
   std::vector<CommittedEntry> entries_;
   u64 bound_ = 0;

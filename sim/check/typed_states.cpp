@@ -62,7 +62,7 @@ Finding TypedStates::observe(const StepView& view) {
     return std::nullopt;
   }
   if (seen.saved == saved) return std::nullopt;
-  const auto there = kv::service_of(view.state->options().type).type()->make();
+  const auto there = machine->clone();
   const bool loaded = there->load(seen.saved);
   // A node applies an entry again when it has restarted.
   const bool again = seen.node == view.node;

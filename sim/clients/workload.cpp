@@ -54,8 +54,12 @@ void draw_of(const AnyType& type, const AnyMachine* seen, std::size_t command, R
   type.draw_for(*seen, command, random, words);
 }
 
+/// A third of the commands come from a client of an earlier version, if the type has one.
 void draw_typed(const AnyType& type, const AnyMachine* seen, bool only_reads, Prng& prng,
                 std::vector<std::string>& words) {
+  if (const AnyType* older = type.previous(); older != nullptr && prng.chance({1, 3})) {
+    return draw_typed(*older, seen, only_reads, prng, words);
+  }
   Random random{prng.next()};
   const std::vector<std::size_t> reads = reads_of(type);
   const bool reads_now = only_reads && !reads.empty();

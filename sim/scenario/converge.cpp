@@ -257,6 +257,18 @@ bool upgrade_given_up(RunState& run) {
   return run.settle();
 }
 
+/// Ends the nodes that run an older version of a user's type. The healing starts them again.
+bool end_older_types(RunState& run) {
+  bool any = false;
+  for (const NodeId id : run.world.nodes()) {
+    if (!run.world.is_up(id) || !run.world.runs_older_type(id)) continue;
+    if (run.world.is_left_out(id)) continue;
+    run.controls().upgrade(id, run.world.host(id).next_version);
+    any = true;
+  }
+  return !any || run.settle();
+}
+
 bool anybody_is_left_out(const World& world) {
   return std::ranges::any_of(world.nodes(), [&](NodeId id) { return world.is_left_out(id); });
 }
@@ -386,7 +398,7 @@ bool rests_well(RunState& run) {
 }  // namespace
 
 bool converge(RunState& run) {
-  if (!leave_out_drawn(run) || !upgrade_given_up(run)) return false;
+  if (!leave_out_drawn(run) || !upgrade_given_up(run) || !end_older_types(run)) return false;
   run.say("faults stop: links are joined, and nodes that are down start");
   let_go(run);
   run.change().heal();

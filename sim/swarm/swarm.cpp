@@ -366,6 +366,19 @@ WorldOptions draw_beyond(u64 seed, u32 generator, const machine::Type& type) {
   return options;
 }
 
+/// Only minor 5 can switch versions of a type. In most worlds the nodes begin with the older
+/// program, and an operator restarts them so often that some go back and forth.
+void upgrade_type(u64 seed, WorldOptions& options) {
+  options.node.minor = wire::TypeVersion::kSince;
+  options.versions.clear();
+  options.faults.upgrade_every = Duration{0};
+  Prng prng = stream_of(seed, 0, Stream::swarm_type_versions);
+  if (kv::service_of(options.type).older() == nullptr || prng.chance({1, 4})) return;
+  options.node.older_starts = prng.chance({1, 2}) ? 1 : static_cast<u32>(2 + prng.below(2));
+  if (options.faults.stop_every != Duration{0} || options.chaos == Duration{0}) return;
+  options.faults.stop_every = Duration{options.chaos.value / static_cast<i64>(2 + prng.below(6))};
+}
+
 }  // namespace
 
 bool draws(u32 generator, Mode mode) {
@@ -380,6 +393,7 @@ WorldOptions swarm_options(u64 seed, u32 generator, Mode mode, const machine::Ty
     return draw_of(seed, generator, type);
   }();
   options.type = &type;
+  if (type.newest_version() > 1) upgrade_type(seed, options);
   SNOWFLK_ASSERT(!invalid(options));
   return options;
 }

@@ -114,6 +114,10 @@ class World {
   [[nodiscard]] std::vector<NodeId> nodes() const;
   /// As it is, or last was. REQUIRES: 1 <= id <= size().
   [[nodiscard]] const node::Node& node(NodeId id) const { return host(id).node; }
+  /// Whether the node was last started with the version of a user's type before the newest.
+  [[nodiscard]] bool runs_older_type(NodeId id) const {
+    return node(id).options().type != options_.type;
+  }
   [[nodiscard]] bool is_up(NodeId id) const { return host(id).running; }
   [[nodiscard]] bool is_paused(NodeId id) const { return host(id).paused; }
   [[nodiscard]] const Host& host(NodeId id) const;

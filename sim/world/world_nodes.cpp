@@ -80,6 +80,10 @@ void World::boot(Host& at, StepRecord& record) {
   // The directory of a node that has not taken part yet may not name its members.
   if (at.has_started && !at.wiped && faults_.misleads(at.id)) at.misled = at.comes_back = true;
   if (at.misled) mislead(options);
+  const bool is_olders_turn = at.starts % 2 == 0 && at.starts / 2 < options_.node.older_starts;
+  if (is_olders_turn && !healed_) {
+    if (const kv::Service* older = kv::service_of(options.type).older()) options.type = older;
+  }
   at.node = node::Node{options};
   at.running = true;
   at.paused = false;
@@ -206,7 +210,10 @@ void World::after_step(Host& at, StepRecord& record) {
   if (fired_ || effects_.halt.empty()) return;
   counters_.halts += 1;
   const node::HaltKind kind = effects_.halt.front().kind;
-  const bool misled = at.misled;
+  // After a start with wrong members or with too old a program, the operator tries again.
+  const bool too_old = kind == node::HaltKind::refused && runs_older_type(at.id);
+  const bool misled = at.misled || too_old;
+  at.comes_back = at.comes_back || too_old;
   end_incarnation(at, CrashKind::process, Unsynced::drawn);
   record.stopped = true;
   at.given_up = kind == node::HaltKind::refused && !misled;

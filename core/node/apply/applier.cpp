@@ -42,7 +42,14 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   const auto payload = ahead_.payload(index, last, store, out);
   if (!payload) return std::nullopt;
   const u64 payload_hash = hash64(*payload, 0);
-  if (!apply_command(head, entry.size, *payload, store, out)) return std::nullopt;
+  const machine::ApplyStatus ran = apply_command(head, entry.size, *payload, store, out);
+  if (ran == machine::ApplyStatus::waits) return std::nullopt;
+  if (ran == machine::ApplyStatus::stops) {
+    const auto why = machine::decode_reply(reply_);
+    SNOWFLK_ASSERT(why.has_value());
+    return AppliedEntry{
+        .index = index, .term = entry.term, .reply = why->head().bytes, .stops = true};
+  }
   const bool lacked_value = fetch_.damaged().has_value();
   fetch_.clear();
   for (const bitcask::Derived& derived : derived_) {
@@ -58,23 +65,19 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
                       .lacked_value = lacked_value};
 }
 
-/// False: a value that the command needs is not in memory yet.
-bool Applier::apply_command(const machine::EntryHead& head, u32 size, Bytes payload,
-                            bitcask::Store& store, bitcask::Output out) {
+machine::ApplyStatus Applier::apply_command(const machine::EntryHead& head, u32 size, Bytes payload,
+                                            bitcask::Store& store, bitcask::Output out) {
   machine::ReplyWriter reply{reply_};
   derived_.clear();
   // Every node has the same bytes and uses the same version, so every node skips the same entries.
   const machine::ApplyStatus ran =
       replica_.apply(head, payload, version_, place_of(head.index, size, store), fetch_.given(),
                      {reply, derived_, order_});
-  if (ran == machine::ApplyStatus::waits) {
-    fetch_.ask(store, out);
-    return false;
-  }
+  if (ran == machine::ApplyStatus::waits) fetch_.ask(store, out);
   if (ran == machine::ApplyStatus::malformed) {
     reply.error(machine::ErrorKind::command, machine::kMalformedText);
   }
-  return true;
+  return ran;
 }
 
 /// The place of the payload in the log; and that of the value which the entry computed, if an

@@ -32,6 +32,7 @@ struct AppliedEntry {
   Bytes reply;  // of a command or a configuration. Borrowed until the next call that is not const.
   std::optional<Replacement> replacement = std::nullopt;
   bool lacked_value = false;  // Its command needed a damaged value.
+  bool stops = false;  // It was not applied, and this program never can. `reply` is the reason.
 };
 
 /// A copyable value.
@@ -69,8 +70,8 @@ class Applier {
   [[nodiscard]] machine::Replica& replica() { return replica_; }
 
  private:
-  bool apply_command(const machine::EntryHead& head, u32 size, Bytes payload, bitcask::Store& store,
-                     bitcask::Output out);
+  machine::ApplyStatus apply_command(const machine::EntryHead& head, u32 size, Bytes payload,
+                                     bitcask::Store& store, bitcask::Output out);
   machine::EntryPlace place_of(LogIndex index, u32 size, const bitcask::Store& store);
 
   machine::Replica replica_;

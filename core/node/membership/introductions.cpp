@@ -11,7 +11,8 @@ Membership::Membership(const Options& options)
       members_(options.voters),
       directories_({.cluster = options.cluster, .node = options.self}, options.voters,
                    options.joins),
-      versions_(options.voters, options.self, options.version, options.first_version) {}
+      versions_(options.voters, options.self, options.version, options.first_version),
+      type_versions_(options) {}
 
 void Membership::open(const Options& options, const Booted& input) {
   if (!knows_ids(options)) return directories_.know_none();
@@ -59,10 +60,13 @@ void Membership::introduce_to_all(const Context& context) {
 void Membership::on_peer_up(const Context& context, NodeId peer) {
   directories_.forget(peer);
   if (context.phase == Phase::waiting || context.options.introduces) introduce(context, peer);
+  type_versions_.forget(peer);
+  type_versions_.introduce(context, peer);
 }
 
 /// Any node may connect, so nothing is kept of one that is no member.
 void Membership::on_peer_down(NodeId peer) {
+  type_versions_.forget(peer);
   if (members_.has(peer) || directories_.table().find(peer) != nullptr) return;
   directories_.forget(peer);
   versions_.forget_stranger(peer);

@@ -1,5 +1,5 @@
 // Who takes part in the cluster: by which configuration, with which directory
-// (member_directories.hpp), and in which version (versions.hpp).
+// (member_directories.hpp), and in which version (versions.hpp, type_versions.hpp).
 #pragma once
 
 #include <expected>
@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/node/membership/member_directories.hpp"
+#include "core/node/membership/type_versions.hpp"
 #include "core/node/membership/versions.hpp"
 #include "core/node/outbox/context.hpp"
 
@@ -23,6 +24,8 @@ class Membership {
   [[nodiscard]] MemberDirectories& directories() { return directories_; }
   [[nodiscard]] const Versions& versions() const { return versions_; }
   [[nodiscard]] Versions& versions() { return versions_; }
+  [[nodiscard]] const TypeVersions& type_versions() const { return type_versions_; }
+  [[nodiscard]] TypeVersions& type_versions() { return type_versions_; }
 
   // ---- Configurations (changes.cpp) ----------------------------------------------------------
 
@@ -133,12 +136,13 @@ class Membership {
   LogIndex configured_;
   MemberDirectories directories_;
   Versions versions_;
+  TypeVersions type_versions_;
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;
   Instant ask_at_ = kLongAgo;  // the earliest time to ask a peer again for its introduction
   std::vector<std::byte> introduction_;  // reused
-  SNOWFLK_STATE(self_, founders_, members_, configured_, directories_, versions_, ids_writer_,
-                introduce_at_, ask_at_, SNOWFLK_NOT_STATE(introduction_));
+  SNOWFLK_STATE(self_, founders_, members_, configured_, directories_, versions_, type_versions_,
+                ids_writer_, introduce_at_, ask_at_, SNOWFLK_NOT_STATE(introduction_));
 };
 
 }  // namespace snowflk::node

@@ -49,6 +49,8 @@ class Requests {
 
   /// Appends the entry that begins `version`. REQUIRES: the node leads.
   void propose_version(const Lent& lent, u16 version);
+  /// Appends the entry that begins a newer version of the type, if that is due.
+  void propose_switch(const Lent& lent);
   /// Asks Raft for the index of reads, answers the reads that are due, and admits parked requests.
   void go_on(const Lent& lent);
   /// Answers the requests whose deadline is not after `time`; kNever: all.
@@ -89,6 +91,9 @@ class Requests {
                          const machine::NodeCommand& own);
   Admitted change_members(const Lent& lent, const Origin& origin, Bytes changes);
   Admitted transfer(const Lent& lent, const Origin& origin, u64 target);
+  // type_switch.cpp
+  static std::optional<Admitted> hold_for_type(const Lent& lent, const Origin& origin,
+                                               const machine::CommandInfo& judged);
   // forwarding.cpp
   Admitted forward(const Lent& lent, const Origin& origin, Bytes command,
                    const machine::CommandInfo& judged);

@@ -21,11 +21,19 @@ class Random;
 struct Context {
   std::uint64_t index = 0;                                     // the entry's place in the log
   std::chrono::sys_time<std::chrono::milliseconds> time = {};  // the log's: it never goes back
+  std::uint32_t version = 1;  // of the type: the one that the cluster uses at this entry
 
   static Context at(std::uint64_t index, std::int64_t milliseconds_since_1970) {
     const std::chrono::milliseconds since{milliseconds_since_1970};
     return {.index = index, .time = std::chrono::sys_time<std::chrono::milliseconds>{since}};
   }
+};
+
+/// Which versions of a type a struct stands for: `static constexpr snowflk::Version version{2};`
+struct Version {
+  std::uint32_t number = 1;
+  /// The first one. 0: the one after those of the struct's `previous`, or else `number`.
+  std::uint32_t since = 0;
 };
 
 /// Where a command puts its answer: one call, or list() and then a call for each element.
@@ -61,6 +69,11 @@ class AnyMachine {
   virtual bool apply(std::size_t command, std::string_view fields, const Context& context,
                      Answer& answer) = 0;
   virtual bool read(std::size_t command, std::string_view fields, Answer& answer) const = 0;
+  /// The same with the Context of the last command that was applied.
+  virtual bool read_at(std::size_t command, std::string_view fields, const Context& /*context*/,
+                       Answer& answer) const {
+    return read(command, fields, answer);
+  }
   /// Appends the state as bytes. Equal states have equal bytes.
   virtual void save(std::string& out) const = 0;
   [[nodiscard]] virtual bool load(std::string_view saved) = 0;
@@ -134,6 +147,16 @@ class AnyType {
   /// The same in all detail, whatever their places are (shape.hpp).
   [[nodiscard]] virtual std::string_view shape() const { return {}; }
   [[nodiscard]] virtual std::unique_ptr<AnyMachine> make() const = 0;
+
+  /// The versions that it stands for; `since` is not 0.
+  [[nodiscard]] virtual Version version() const { return {.number = 1, .since = 1}; }
+  /// The type of the versions before those; null: the program lacks them.
+  [[nodiscard]] virtual const AnyType* previous() const { return nullptr; }
+  /// Makes a state from one of previous(). Null if that fails; then `error` says why.
+  [[nodiscard]] virtual std::unique_ptr<AnyMachine> upgrade(const AnyMachine& /*older*/,
+                                                            std::string& /*error*/) const {
+    return nullptr;
+  }
 
   /// Appends the fields that `words` name, one word each. Returns the number of words that fit: if
   /// it is not that of all, the next one does not. REQUIRES: as many words as fields.

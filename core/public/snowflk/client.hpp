@@ -123,8 +123,7 @@ auto result_of() {
     return std::type_identity<Result>{};
   } else if constexpr (Applies<State, Command>) {
     return std::type_identity<decltype(std::declval<State&>().apply(std::declval<Command>()))>{};
-  } else if constexpr (requires(const State& state, const Command& command,
-                                const Context& context) { state.read(command, context); }) {
+  } else if constexpr (ReadsInContext<State, Command>) {
     using Result = decltype(std::declval<const State&>().read(std::declval<Command>(),
                                                               std::declval<Context>()));
     return std::type_identity<Result>{};

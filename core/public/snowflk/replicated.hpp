@@ -21,8 +21,12 @@
 //
 // A type may state its rules in `void check() const`, which throws if one is broken. The simulator
 // calls it after each entry; a server never does (docs/build-on/TESTING.md).
+//
+// A type that changes gets a `version`, its `previous` struct and an `upgrade()`
+// (docs/build-on/VERSIONS.md).
 #pragma once
 
+#include <concepts>
 #include <exception>
 #include <new>
 #include <optional>
@@ -40,6 +44,9 @@ namespace snowflk {
 template <class... Command>
 struct Commands {};
 
+template <class State>
+const AnyType& type_of();
+
 namespace detail {
 
 template <class State, class Command>
@@ -50,7 +57,36 @@ template <class State, class Command>
 concept Applies = AppliesInContext<State, Command> ||
                   requires(State& state, const Command& command) { state.apply(command); };
 template <class State, class Command>
-concept Reads = requires(const State& state, const Command& command) { state.read(command); };
+concept ReadsInContext = requires(const State& state, const Command& command,
+                                  const Context& context) { state.read(command, context); };
+template <class State, class Command>
+concept Reads = ReadsInContext<State, Command> ||
+                requires(const State& state, const Command& command) { state.read(command); };
+
+// Any other member of this name is the type's own business.
+template <class State>
+concept HasVersion = requires {
+  { &State::version } -> std::same_as<const Version*>;
+};
+template <class State>
+concept HasPrevious = HasVersion<State> && requires { typename State::previous; };
+
+template <class State>
+constexpr Version version_of() {
+  if constexpr (HasPrevious<State>) {
+    constexpr Version kOwn = State::version;
+    constexpr std::uint32_t kFirst = version_of<typename State::previous>().number + 1;
+    static_assert(kOwn.number >= kFirst, "the version must be higher than that of `previous`");
+    static_assert(kOwn.since == 0 || kOwn.since == kFirst, "`since` must follow `previous`");
+    return {.number = kOwn.number, .since = kFirst};
+  } else if constexpr (HasVersion<State>) {
+    constexpr Version kOwn = State::version;
+    static_assert(kOwn.number >= 1 && kOwn.since <= kOwn.number, "need 1 <= since <= number");
+    return {.number = kOwn.number, .since = kOwn.since == 0 ? kOwn.number : kOwn.since};
+  } else {
+    return {.number = 1, .since = 1};
+  }
+}
 
 // Only `void check() const` is meant. Any other member may have the same name.
 template <class State>
@@ -182,8 +218,13 @@ decltype(auto) apply_to(State& state, const Given&... given) {
   return state.apply(given...);
 }
 template <class State, class Given>
-decltype(auto) read_from(const State& state, const Given& given) {
-  return state.read(given);
+decltype(auto) read_from(const State& state, const Given& given,
+                         [[maybe_unused]] const Context& context) {
+  if constexpr (ReadsInContext<State, Given>) {
+    return state.read(given, context);
+  } else {
+    return state.read(given);
+  }
 }
 
 template <class State, class List>
@@ -192,6 +233,9 @@ class TypedMachine;
 template <class State, class... Command>
 class TypedMachine<State, Commands<Command...>> final : public AnyMachine {
  public:
+  TypedMachine() = default;
+  explicit TypedMachine(State state) : state_(std::move(state)) {}
+
   [[nodiscard]] std::unique_ptr<AnyMachine> clone() const override {
     return std::make_unique<TypedMachine>(*this);
   }
@@ -204,15 +248,19 @@ class TypedMachine<State, Commands<Command...>> final : public AnyMachine {
       } else if constexpr (Applies<State, Given>) {
         answer_with(answer, [&] { return apply_to(state_, given); });
       } else {
-        answer_with(answer, [&] { return read_from(state_, given); });
+        answer_with(answer, [&] { return read_from(state_, given, context); });
       }
     });
   }
 
   bool read(std::size_t command, std::string_view fields, Answer& answer) const override {
+    return read_at(command, fields, {}, answer);
+  }
+  bool read_at(std::size_t command, std::string_view fields, const Context& context,
+               Answer& answer) const override {
     return with(command, fields, [&]<class Given>(const Given& given) {
       if constexpr (Reads<State, Given>) {
-        answer_with(answer, [&] { return read_from(state_, given); });
+        answer_with(answer, [&] { return read_from(state_, given, context); });
       } else {
         answer.error("ERR this command changes the state");
       }
@@ -276,12 +324,39 @@ class StructType;
 template <class State, class... Command>
 class StructType<State, Commands<Command...>> final : public AnyType {
  public:
-  [[nodiscard]] std::string_view name() const override { return type_name<State>(); }
+  /// All versions have the name of the oldest struct.
+  [[nodiscard]] std::string_view name() const override {
+    const AnyType* const older = previous();
+    return older != nullptr ? older->name() : type_name<State>();
+  }
   [[nodiscard]] const std::vector<CommandShape>& commands() const override { return commands_; }
   [[nodiscard]] const std::vector<FieldShape>& fields() const override { return fields_; }
   [[nodiscard]] std::string_view shape() const override { return shape_; }
   [[nodiscard]] std::unique_ptr<AnyMachine> make() const override {
     return std::make_unique<TypedMachine<State, Commands<Command...>>>();
+  }
+
+  [[nodiscard]] Version version() const override { return version_of<State>(); }
+  [[nodiscard]] const AnyType* previous() const override {
+    if constexpr (HasPrevious<State>) return &type_of<typename State::previous>();
+    return nullptr;
+  }
+  [[nodiscard]] std::unique_ptr<AnyMachine> upgrade(
+      [[maybe_unused]] const AnyMachine& older,
+      [[maybe_unused]] std::string& error) const override {
+    if constexpr (HasPrevious<State>) {
+      using Older = typename State::previous;
+      static_assert(
+          requires(const Older& state) { State::upgrade(state); },
+          "a type with `previous` needs `static T upgrade(const previous&)`");
+      std::unique_ptr<AnyMachine> made;
+      error = text_thrown_by([&] {
+                made = std::make_unique<TypedMachine<State, Commands<Command...>>>(
+                    State::upgrade(*older.as<Older>()));
+              }).value_or("");
+      return made;
+    }
+    return nullptr;
   }
 
   std::size_t encode(std::size_t command, std::span<const std::string_view> words,

@@ -145,6 +145,15 @@ template <class State>
   return simulate(type_of<State>(), options);
 }
 
+/// The same for an upgrade from `Older`, which must be the `previous` of `Newer`. In most worlds
+/// the nodes begin with the older program, as they do for simulate<Newer>().
+template <class Older, class Newer>
+[[nodiscard]] SimResult simulate(const SimOptions& options = {}) {
+  static_assert(detail::HasPrevious<Newer>, "the newer type needs a `version` and a `previous`");
+  static_assert(std::is_same_v<typename Newer::previous, Older>, "`previous` is another type");
+  return simulate<Newer>(options);
+}
+
 /// The same for the one run of a scenario file or a trace. The file has the seed.
 template <class State>
 [[nodiscard]] SimResult replay(const std::string& file, const SimOptions& options = {}) {

@@ -52,6 +52,13 @@ void on_crash(int signal) {
   if (const typed::Call* const call = the_served().running.call) {
     report_user_code(
         fmt::format("{} ended the program at the command: {}", served().name(), phrase(*call)));
+    const u64 index = the_served().running.index;
+    if (index != 0 && !the_served().for_library && CurrentRun::command().empty()) {
+      complain(
+          fmt::format("it is entry {} of the log, so each start applies it again. Make apply() "
+                      "throw for it, and start that program on all nodes",
+                      index));
+    }
   } else if (const std::string* const place = sim::UserHook::running().place) {
     report_user_code(fmt::format("{} ended the program in {}", served().name(), *place));
   }
@@ -88,7 +95,7 @@ const kv::Service& served() { return *the_served().service; }
 ServedType::ServedType(const AnyType& type)
     : service_(typed::make_service(type, &the_served().running)),
       before_(std::exchange(the_served().service, service_.get())) {
-  for (const int signal : {SIGABRT, SIGFPE, SIGSEGV}) std::signal(signal, on_crash);
+  for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) std::signal(signal, on_crash);
 }
 
 ServedType::~ServedType() { the_served().service = before_; }

@@ -65,7 +65,7 @@ std::expected<DataDirectory, FileProblem> DataDirectory::open(const std::string&
   }
   if (directory.files_.empty()) return problem(Exit::usage, "it holds no files of a node");
   const auto other =
-      typed::difference(served().description(), real::read_type(path), typed::Growth::allowed);
+      typed::program_difference(served().type(), real::read_type(path), typed::Growth::allowed);
   if (other) return problem(Exit::usage, *other);
   return directory;
 }

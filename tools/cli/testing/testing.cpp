@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/typed/typed_service.hpp"
+#include "real/node/running_nodes.hpp"
 #include "sim/scenario/write.hpp"
 #include "sim/swarm/chosen_world.hpp"
 #include "tools/cli/base/files.hpp"
@@ -19,6 +20,7 @@ namespace {
 
 std::optional<std::string> mistake_in(const TestCall& call) {
   const SimOptions& options = call.options;
+  if (real::running_nodes() != 0) return "a snowflk::Node runs in this process: stop it first";
   if (options.seeds.first > options.seeds.last) return "seeds: write the smaller seed first";
   if (options.seeds.last > INT64_MAX) return "seeds: a scenario's seed is below 2^63";
   if (options.jobs < 1 || options.jobs > 1024) return "jobs: expected 1 to 1024";

@@ -1,0 +1,85 @@
+#include "core/node/membership/type_versions.hpp"
+
+#include <algorithm>
+
+namespace snowflk::node {
+namespace {
+
+/// Whether the leader has applied all entries of earlier terms.
+bool has_applied_its_term(const Context& context) {
+  return context.raft->log().term_at(context.replica.applied()) == context.term();
+}
+
+}  // namespace
+
+void TypeVersions::tell(const Context& context, NodeId peer, bool asks) const {
+  const Options& options = context.options;
+  if (options.type->newest_version() == 1 || options.version < wire::TypeVersion::kSince) return;
+  context.send(
+      peer, wire::TypeVersion{.newest = own_, .mark = options.type->mark_of(own_), .asks = asks});
+}
+
+void TypeVersions::introduce(const Context& context, NodeId peer) const {
+  tell(context, peer, true);
+}
+
+void TypeVersions::introduce_to_all(const Context& context) const {
+  context.peers().for_each_connected([&](NodeId peer) { introduce(context, peer); });
+}
+
+void TypeVersions::on_frame(const Context& context, NodeId from, const wire::TypeVersion& said) {
+  if (context.peers().epoch(from) == 0) return;  // This node asks when it learns of the connection.
+  forget(from);
+  heard_.push_back({.peer = from, .newest = said.newest, .mark = said.mark});
+  if (said.asks) tell(context, from, false);
+}
+
+void TypeVersions::forget(NodeId peer) {
+  std::erase_if(heard_, [&](const Heard& heard) { return heard.peer == peer; });
+}
+
+std::vector<NodeId> TypeVersions::lacking(const Options& options,
+                                          const raft::Configuration& members, u32 version) const {
+  std::vector<NodeId> lacking = members.ids();
+  std::erase_if(lacking, [&](NodeId member) {
+    if (member == options.self) return own_ >= version;
+    const auto heard = std::ranges::find(heard_, member, &Heard::peer);
+    if (heard == heard_.end() || heard->newest < version) return false;
+    return heard->newest > version || heard->mark == options.type->mark_of(version);
+  });
+  return lacking;
+}
+
+/// The newest version that all members have, if the cluster does not use it yet; else 0.
+u32 TypeVersions::due(const Context& context) const {
+  if (!context.leads()) return 0;
+  u32 common = own_;
+  for (const Heard& heard : heard_) {
+    if (context.members.has(heard.peer)) common = std::min(common, heard.newest);
+  }
+  if (common <= context.replica.machine().type_version() || has_proposed(context, common)) return 0;
+  return lacking(context.options, context.members, common).empty() ? common : 0;
+}
+
+bool TypeVersions::may_switch_first(const Context& context) const {
+  return own_ != 1 && own_ > context.replica.machine().type_version() &&
+         !has_applied_its_term(context);
+}
+
+u32 TypeVersions::take_switch(const Context& context) {
+  const u32 version = due(context);
+  if (version == 0 || !has_applied_its_term(context)) return 0;
+  if (!context.raft->transferee().nobody()) return 0;
+  const machine::Machine& machine = context.replica.machine();
+  if (auto tried = machine.clone()->switch_type(version, {}); !tried) {
+    failure_ = std::move(tried).error();
+    own_ = machine.type_version();
+    context.peers().for_each_connected([&](NodeId peer) { tell(context, peer, false); });
+    return 0;
+  }
+  proposed_in_ = context.term();
+  proposed_ = version;
+  return version;
+}
+
+}  // namespace snowflk::node

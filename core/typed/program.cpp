@@ -1,0 +1,61 @@
+#include "core/typed/program.hpp"
+
+#include <algorithm>
+
+#include "core/base/assert.hpp"
+
+namespace snowflk::typed {
+namespace {
+
+/// Whether `newer` is `older`, perhaps with more fields at its end.
+bool extends(const CommandShape& newer, const CommandShape& older) {
+  const auto is_same = [](const FieldShape& one, const FieldShape& other) {
+    return one.name == other.name && one.full == other.full;
+  };
+  return newer.name == older.name && newer.reads == older.reads &&
+         std::ranges::mismatch(older.fields, newer.fields, is_same).in1 == older.fields.end();
+}
+
+}  // namespace
+
+Program::Program(const AnyType& type, u32 newest) : type_(&type), newest_(newest) {
+  for (const AnyType* one = type_; one != nullptr; one = one->previous()) {
+    oldest_ = one->version().since;
+  }
+  SNOWFLK_ASSERT(oldest_ <= newest && newest <= type.version().number);
+}
+
+const AnyType& Program::type(u32 version) const {
+  const u32 nearest = std::clamp(version, oldest_, newest_);
+  const AnyType* found = type_;
+  while (found->version().since > nearest) {
+    found = found->previous();
+    SNOWFLK_ASSERT(found != nullptr);
+  }
+  return *found;
+}
+
+std::string Program::lacks(u32 version) const {
+  const std::string own =
+      oldest_ == newest_ ? "version " : "versions " + std::to_string(oldest_) + " to ";
+  return "version " + std::to_string(version) + " of " + std::string{type_->name()} +
+         ", and this program has only " + own + std::to_string(newest_);
+}
+
+std::optional<std::string> Program::invalid() const {
+  const std::string name{type_->name()};
+  if (newest_ - oldest_ >= kVersionsMax) {
+    return name + " has more than " + std::to_string(kVersionsMax) + " versions: remove the oldest";
+  }
+  for (u32 version = oldest_ + 1; has(version); ++version) {
+    const std::vector<CommandShape>& before = type(version - 1).commands();
+    const auto changed = std::ranges::mismatch(type(version).commands(), before, extends).in2;
+    if (changed == before.end()) continue;
+    return "version " + std::to_string(version) + " of " + name + " must keep the command " +
+           changed->name +
+           " in its place, with its fields. It may only add commands and fields at the end";
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::typed

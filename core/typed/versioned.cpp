@@ -1,0 +1,91 @@
+#include "core/typed/versioned.hpp"
+
+#include <tuple>
+
+#include "core/typed/description.hpp"
+#include "snowflk/codec.hpp"
+
+namespace snowflk::typed {
+namespace {
+
+/// A saved state begins with this text, which is no shape, and a Head. One without them has
+/// version 1.
+constexpr std::string_view kHeadMark = "#";
+/// The version, the index and the time. Version 0 is the state at the start, and nothing follows.
+using Head = std::tuple<u32, u64, i64>;
+
+}  // namespace
+
+bool Versioned::apply(std::size_t command, std::string_view fields, Context context,
+                      Answer& answer) {
+  context.version = version();
+  if (!state_.apply(command, fields, context, answer)) return false;
+  if (state_.is_whole()) last_ = context;
+  return true;
+}
+
+bool Versioned::is_as_at_start() const {
+  if (version() != 1) return false;
+  if (!program_.has(1)) return true;
+  std::string now;
+  std::string first;
+  state().save(now);
+  program_.type(1).make()->save(first);
+  return now == first;
+}
+
+machine::Loaded Versioned::switch_to(u32 version, const Context& context) {
+  if (version <= this->version()) return {};
+  if (!program_.has(version)) return std::unexpected{"it begins " + program_.lacks(version)};
+  const AnyType& wanted = program_.type(version);
+  std::unique_ptr<AnyMachine> made = is_as_at_start() ? wanted.make() : nullptr;
+  for (const AnyType* at = made ? &wanted : &program_.type(this->version()); at != &wanted;) {
+    at = &program_.type(at->version().number + 1);
+    std::string error;
+    made = at->upgrade(made ? *made : state(), error);
+    if (made != nullptr) continue;
+    return std::unexpected{"upgrade() to version " + std::to_string(at->version().since) + " of " +
+                           std::string{at->name()} + " has thrown: " + one_line(error)};
+  }
+  state_.replace(wanted, made ? std::move(made) : state().clone());
+  last_ = context;
+  last_.version = version;
+  return {};
+}
+
+void Versioned::save(std::string& out) const {
+  const bool has_state = program_.has(version());
+  Encoder encoder{out};
+  encoder.add(std::string{kHeadMark});
+  encoder.add(Head{has_state ? version() : 0, last_.index, last_.time.time_since_epoch().count()});
+  if (has_state) state_.save(out);
+}
+
+machine::Loaded Versioned::load(std::string_view saved) {
+  Decoder decoder{saved};
+  std::string mark;
+  Head head{1, 0, 0};
+  decoder.take(mark);
+  if (mark == kHeadMark) {
+    decoder.take(head);
+    saved = decoder.ok() ? decoder.rest() : std::string_view{};
+  }
+  const auto [version, index, time] = head;
+  const bool is_start = version == 0 && decoder.ok();
+  if (!is_start && !program_.has(version)) {
+    return std::unexpected{"it holds " + program_.lacks(version)};
+  }
+  state_.replace(program_.type(version), program_.type(version).make());
+  last_ = Context::at(index, time);
+  last_.version = is_start ? 1 : version;
+  if (!is_start) return state_.load(saved);
+  state_.begin_version(machine::kWholeStateSince);
+  return {};
+}
+
+machine::Loaded Versioned::load_by_place(std::string_view saved) {
+  if (!program_.has(1)) return std::unexpected{"it holds " + program_.lacks(1)};
+  return state_.load_by_place(saved);
+}
+
+}  // namespace snowflk::typed

@@ -1,0 +1,48 @@
+// The state of a user's type in the version that the log has begun.
+//
+// Every log begins in version 1. A program without that version holds an empty state instead, and
+// can take a log only if a later version begins before its first command. For all programs to agree
+// then, a state of version 1 that is as it was at the start is not upgraded but made anew.
+#pragma once
+
+#include <string>
+
+#include "core/typed/bounded.hpp"
+#include "core/typed/program.hpp"
+
+namespace snowflk::typed {
+
+/// A copyable value.
+class Versioned {
+ public:
+  explicit Versioned(const Program& program) : program_(program), state_(program.type(1)) {}
+
+  /// As those of machine::Machine.
+  void set_bound(u64 bytes) { state_.set_bound(bytes); }
+  void begin_version(u16 version) { state_.begin_version(version); }
+  [[nodiscard]] u32 version() const { return last_.version; }
+  [[nodiscard]] machine::Loaded switch_to(u32 version, const Context& context);
+  void save(std::string& out) const;
+  [[nodiscard]] machine::Loaded load(std::string_view saved);
+  void save_by_place(std::string& out) const { state_.save_by_place(out); }
+  [[nodiscard]] machine::Loaded load_by_place(std::string_view saved);
+
+  /// As those of AnyMachine. REQUIRES: the program has version().
+  bool apply(std::size_t command, std::string_view fields, Context context, Answer& answer);
+  bool read(std::size_t command, std::string_view fields, Answer& answer) const {
+    return state().read_at(command, fields, last_, answer);
+  }
+
+  [[nodiscard]] const Program& program() const { return program_; }
+  [[nodiscard]] const AnyMachine& state() const { return state_.state(); }
+
+ private:
+  [[nodiscard]] bool is_as_at_start() const;
+
+  Program program_;
+  Bounded state_;
+  /// Of the last command or switch. Index and time stay 0 until snapshots can hold them.
+  Context last_;
+};
+
+}  // namespace snowflk::typed

@@ -1,0 +1,78 @@
+// Simulated clusters whose type gets a new version.
+#include "core/typed/typed_service.hpp"
+#include "sim/scenario/run.hpp"
+#include "sim/world/world.hpp"
+#include "tests/catch.hpp"
+#include "tests/typed/till.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Runs random worlds, and counts what their upgrades meet.
+class Upgrades final : public scenario::Watcher {
+ public:
+  /// The first violation; empty: there is none.
+  template <class State>
+  std::string violation_in(u64 seeds) {
+    const std::unique_ptr<kv::Service> service = typed::make_service(type_of<State>());
+    scenario::Scenario random;
+    random.type = service.get();
+    random.swarm = true;
+    random.generator = kGeneratorVersion;
+    for (u64 seed = 1; seed <= seeds; ++seed) {
+      seen_ = {};
+      const scenario::RunResult result = scenario::run(random, seed, this, {});
+      if (result.violation) return result.violation->property + ": " + result.violation->sentence;
+      switched += std::ranges::any_of(seen_, [](const Seen& it) { return it.version == 2; });
+    }
+    return {};
+  }
+
+  void event(const World& world, const StepRecord& record) override {
+    if (!record.stepped) return;
+    const NodeId id = record.node;
+    const node::Node& node = world.node(id);
+    Seen& seen = seen_.at(id.value);
+    const u32 version = node.replica().machine().type_version();
+    const bool is_older = world.runs_older_type(id);
+    const bool any_switched = std::ranges::any_of(seen_, [](auto it) { return it.version == 2; });
+    went_back += record.booted && is_older && seen.ran_newer && !any_switched;
+    stopped += is_older && any_switched && node.phase() == node::Phase::stopped;
+    installed += version == 2 && seen.version == 1 && seen.installs;
+    seen.installs = node.is_installing() || (seen.installs && node.raft() == nullptr);
+    seen.ran_newer = seen.ran_newer || !is_older;
+    seen.version = std::max(seen.version, version);
+  }
+  void say(const World&, std::string_view) override {}
+
+  int switched = 0;   // worlds
+  int went_back = 0;  // starts of the older program after the newer one, before the switch
+  int stopped = 0;    // the older program, after it
+  int installed = 0;  // nodes that came to version 2 by a leader's snapshot
+
+ private:
+  struct Seen {
+    u32 version = 1;
+    bool ran_newer = false;
+    bool installs = false;
+  };
+  std::array<Seen, kNodesMax + 1> seen_;
+};
+
+TEST_CASE("a type is upgraded in random worlds, with restarts, steps back and installs") {
+  Upgrades worlds;
+  CHECK(worlds.violation_in<till::V2>(60) == "");
+  CHECK(worlds.switched >= 40);
+  CHECK(worlds.went_back > 0);
+  CHECK(worlds.stopped > 0);
+  CHECK(worlds.installed > 0);
+}
+
+TEST_CASE("a program without version 1 founds clusters") {
+  Upgrades worlds;
+  CHECK(worlds.violation_in<till::only2::Till>(10) == "");
+  CHECK(worlds.switched >= 8);
+}
+
+}  // namespace
+}  // namespace snowflk::sim
