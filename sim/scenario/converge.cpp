@@ -21,6 +21,7 @@
 #include "sim/check/keydir_matches_map.hpp"
 #include "sim/check/refusals.hpp"
 #include "sim/check/rest.hpp"
+#include "sim/check/type_switch.hpp"
 #include "sim/scenario/dispute.hpp"
 #include "sim/scenario/run_state.hpp"
 #include "sim/world/replacement.hpp"
@@ -392,6 +393,7 @@ bool rests_well(RunState& run) {
   if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
   if (!unrest(run).empty() || is_split(world)) return true;
   run.violation = judge_rest(world, run.checks);
+  if (!run.violation) run.violation = missing_type_switch(world);
   return !run.violation;
 }
 

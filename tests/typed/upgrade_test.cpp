@@ -36,6 +36,10 @@ class Upgrades final : public scenario::Watcher {
     const u32 version = node.replica().machine().type_version();
     const bool is_older = world.runs_older_type(id);
     const bool any_switched = std::ranges::any_of(seen_, [](auto it) { return it.version == 2; });
+    if (version == 2 && !any_switched && !members_may_change(world.options())) {
+      too_early += std::ranges::any_of(
+          world.nodes(), [&](NodeId it) { return it != id && !seen_.at(it.value).ran_newer; });
+    }
     went_back += record.booted && is_older && seen.ran_newer && !any_switched;
     stopped += is_older && any_switched && node.phase() == node::Phase::stopped;
     installed += version == 2 && seen.version == 1 && seen.installs;
@@ -46,6 +50,7 @@ class Upgrades final : public scenario::Watcher {
   void say(const World&, std::string_view) override {}
 
   int switched = 0;   // worlds
+  int too_early = 0;  // worlds that switched before each member had run the newer program
   int went_back = 0;  // starts of the older program after the newer one, before the switch
   int stopped = 0;    // the older program, after it
   int installed = 0;  // nodes that came to version 2 by a leader's snapshot
@@ -63,6 +68,7 @@ TEST_CASE("a type is upgraded in random worlds, with restarts, steps back and in
   Upgrades worlds;
   CHECK(worlds.violation_in<till::V2>(60) == "");
   CHECK(worlds.switched >= 40);
+  CHECK(worlds.too_early == 0);
   CHECK(worlds.went_back > 0);
   CHECK(worlds.stopped > 0);
   CHECK(worlds.installed > 0);
