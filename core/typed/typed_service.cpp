@@ -88,15 +88,6 @@ u32 needed_by(Bytes payload) {
   return std::max(bitcask::load_le<u32>(payload.data() + kNeedsOffset), 1U);
 }
 
-/// Answers with an error if the state is too old for the command.
-bool is_too_new(const Versioned& machine, const Call& call, Answer& answer) {
-  const u32 needs = std::max(call.needs, machine.program().oldest());
-  if (needs <= machine.version()) return false;
-  answer.error("this command needs version " + std::to_string(needs) +
-               " of the type, which begins when all members have it");
-  return true;
-}
-
 class TypedMachine final : public machine::Machine {
  public:
   TypedMachine(const Program& program, Running* running, std::vector<AppliedCall>* applied)
@@ -405,9 +396,9 @@ std::string phrase(const AnyType& type, const Call& call) {
 
 bool apply(Versioned& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, Running* running) {
+  if (call.needs > machine.version()) return false;  // No leader appends it before the switch.
   const Current current{call, context.index, running};
   ReplyAnswer answer{reply};
-  if (is_too_new(machine, call, answer)) return true;
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
   answer.finish();
   return true;
@@ -417,7 +408,12 @@ bool read(const Versioned& machine, const Call& call, std::vector<std::byte>& re
           Running* running) {
   const Current current{call, 0, running};
   ReplyAnswer answer{reply};
-  if (is_too_new(machine, call, answer)) return true;
+  if (const u32 needs = std::max(call.needs, machine.program().oldest());
+      needs > machine.version()) {
+    answer.error("this command needs version " + std::to_string(needs) +
+                 " of the type, which begins when all members have it");
+    return true;
+  }
   if (!machine.read(call.command, call.fields, answer)) return false;
   answer.finish();
   return true;

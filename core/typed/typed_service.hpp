@@ -42,7 +42,8 @@ struct Running {
 };
 
 /// Runs a command on `machine` and appends the reply. False if `call` has not the right fields.
-/// `running` may be null. A command of a later version is answered with an error.
+/// `running` may be null. For a command of a later version, apply() returns false, and read()
+/// answers with an error.
 bool apply(Versioned& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, Running* running);
 bool read(const Versioned& machine, const Call& call, std::vector<std::byte>& reply,

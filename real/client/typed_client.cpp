@@ -54,20 +54,19 @@ real::Address address_of(const std::string& text) {
 /// The type that a server names in INFO, as core/typed/description.hpp has it: in the newest
 /// version that `own` has too, or else in the oldest.
 std::string type_in(const std::string& info, const AnyType& own) {
-  std::vector<std::string> versions;
+  std::vector<std::string> versions(1);
   for (std::size_t at = 0; at < info.size();) {
     const std::size_t end = std::min(info.find("\r\n", at), info.size());
-    std::string_view line = std::string_view{info}.substr(at, end - at);
-    at = end + 2;
-    if (line.starts_with("later_")) line.remove_prefix(line.find('_') + 1);
-    if (line.starts_with("type:")) versions.emplace_back();
-    if (versions.empty() || !(line.starts_with("type:") || line.starts_with("type_command:"))) {
-      continue;
+    const std::string_view line = std::string_view{info}.substr(at, end - at);
+    if (line.starts_with("later_type:")) versions.emplace_back();
+    for (const std::string_view key :
+         {"type:", "type_command:", "later_type:", "later_type_command:"}) {
+      if (line.starts_with(key)) versions.back().append(line.substr(key.size())).append("\n");
     }
-    versions.back().append(line.substr(line.find(':') + 1)).append("\n");
+    at = end + 2;
   }
   while (versions.size() > 1 && typed::is_other_version(&own, versions.back())) versions.pop_back();
-  return versions.empty() ? "" : versions.back();
+  return versions.back();
 }
 
 /// Goes round all addresses of all nodes. It looks a name up each time that it comes to it.

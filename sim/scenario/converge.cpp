@@ -387,13 +387,24 @@ bool final_reads(RunState& run, VirtualTime limit) {
   }
 }
 
+/// The members tell their versions on streams, which may take a while to recover.
+bool switches_type(RunState& run, VirtualTime limit) {
+  const World& world = run.world;
+  if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
+  if (!missing_type_switch(world)) return true;
+  while (missing_type_switch(world) && world.now() < limit) {
+    if (!run.run_for(world.options().node.heartbeat_interval)) return false;
+  }
+  run.violation = missing_type_switch(world);
+  return !run.violation && find_rest(run, limit);
+}
+
 /// A healthy cluster wastes nothing. Damaged disks, left-out nodes and a dispute may cost more.
 bool rests_well(RunState& run) {
   const World& world = run.world;
   if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
   if (!unrest(run).empty() || is_split(world)) return true;
   run.violation = judge_rest(world, run.checks);
-  if (!run.violation) run.violation = missing_type_switch(world);
   return !run.violation;
 }
 
@@ -423,7 +434,7 @@ bool converge(RunState& run) {
   if (!majority_is_possible(run.world)) {
     return is_excused(run);
   }
-  if (!serves_writes(run, limit)) return false;
+  if (!switches_type(run, limit) || !serves_writes(run, limit)) return false;
   if (!majority_is_possible(run.world)) return is_excused(run);
   if (run.world.options().workload.clients > 0) {
     if (!final_reads(run, limit)) return false;

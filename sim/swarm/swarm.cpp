@@ -375,6 +375,7 @@ void upgrade_type(u64 seed, WorldOptions& options) {
   Prng prng = stream_of(seed, 0, Stream::swarm_type_versions);
   if (kv::service_of(options.type).older() == nullptr || prng.chance({1, 4})) return;
   options.node.older_starts = prng.chance({1, 2}) ? 1 : static_cast<u32>(2 + prng.below(2));
+  if (options.faults.roll_back_every != Duration{0}) return;  // Restarts would hide a rollback.
   if (options.faults.stop_every != Duration{0} || options.chaos == Duration{0}) return;
   options.faults.stop_every = Duration{options.chaos.value / static_cast<i64>(2 + prng.below(6))};
 }

@@ -16,7 +16,6 @@ TEST_CASE("simulate() finds a wrong migration, and shrinks it to one command") {
   INFO(result);
   CHECK(result.property == "invariant");
   CHECK(result.sentence.ends_with("(the switch to version 2): the items add up to the total"));
-  CHECK(result.scenario.contains("\"older_starts\""));
   CHECK(result.scenario.contains("\"sell\""));
   CHECK(result.scenario.find("\"sell\"") == result.scenario.rfind("\"sell\""));
   CHECK(simulate<till::V1, till::V2>({.seeds = {1, 20}, .scenario = result.scenario}));
@@ -38,7 +37,8 @@ TEST_CASE("simulate() finds an upgrade() that throws") {
   const SimResult result = simulate<till::V1, till::V2>({.seeds = {1, 1}, .scenario = R"({
     "story": "A till has sold what version 2 cannot read.", "nodes": 3,
     "node": {"older_starts": 1},
-    "script": [{"until": "leader"}, {"propose": ["sell", "unreadable", 1]}, {"until": "answered"}]})"});
+    "script": [{"until": "leader"}, {"propose": ["sell", "unreadable", 1]},
+               {"until": "answered"}]})"});
   INFO(result);
   CHECK(result.property == "type_switch");
   CHECK(result.sentence.ends_with("upgrade() to version 2 of Till has thrown: no such item"));

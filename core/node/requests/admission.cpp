@@ -47,7 +47,7 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
     const bool is_new = replica.judge(command, UINT16_MAX).access != machine::Access::malformed;
     return is_new ? refuse("ERR unknown command") : fail(NodeError::malformed);
   }
-  if (const auto held = hold_for_type(lent, origin, judged)) return *held;
+  if (const auto held = hold_for_type(lent, origin, command, judged)) return *held;
   if (judged.access == machine::Access::read) return admit_read(context, origin, command);
   if (!context.leads()) return forward(lent, origin, command, judged);
   return admit_as_leader(lent, origin, command, judged);

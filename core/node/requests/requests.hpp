@@ -92,8 +92,8 @@ class Requests {
   Admitted change_members(const Lent& lent, const Origin& origin, Bytes changes);
   Admitted transfer(const Lent& lent, const Origin& origin, u64 target);
   // type_switch.cpp
-  static std::optional<Admitted> hold_for_type(const Lent& lent, const Origin& origin,
-                                               const machine::CommandInfo& judged);
+  std::optional<Admitted> hold_for_type(const Lent& lent, const Origin& origin, Bytes command,
+                                        const machine::CommandInfo& judged);
   // forwarding.cpp
   Admitted forward(const Lent& lent, const Origin& origin, Bytes command,
                    const machine::CommandInfo& judged);

@@ -14,26 +14,34 @@ void Requests::propose_switch(const Lent& lent) {
   }
 }
 
-/// Nothing: the command goes its usual way. A follower may be behind, so it refuses only what its
-/// program lacks. A write is then judged by the leader, and a read by the state that answers it.
+/// Nothing: the command goes its usual way. Only the leader knows whether a switch is on its way.
+/// So a follower forwards a command that its state is too old for, even a read.
 std::optional<Requests::Admitted> Requests::hold_for_type(const Lent& lent, const Origin& origin,
+                                                          Bytes command,
                                                           const machine::CommandInfo& judged) {
   const Context& context = lent.context;
-  const TypeVersions& versions = lent.membership.type_versions();
-  const bool decides = context.leads() && judged.access == machine::Access::write;
-  // So a new cluster applies its first command in the newest version.
-  if (decides && versions.may_switch_first(context)) return Admitted::wait;
   const u32 needed = judged.type_version;
-  if (needed == 1 || needed <= context.replica.machine().type_version()) return std::nullopt;
+  const auto refuse = [&](const std::vector<NodeId>& lacking) {
+    context.refuse(origin, "ERR this command needs version " + std::to_string(needed) +
+                               " of the type: upgrade " + text_of(lacking) + " first");
+    return Admitted::done;
+  };
+  const TypeVersions& versions = lent.membership.type_versions();
+  const bool writes = judged.access == machine::Access::write;
+  const bool is_ahead = needed != 1 && needed > context.replica.machine().type_version();
+  if (is_ahead && needed > context.options.type->newest_version()) {
+    return refuse({context.options.self});
+  }
+  if (!context.leads()) {
+    return is_ahead ? std::optional{forward(lent, origin, command, judged)} : std::nullopt;
+  }
+  // So a new cluster applies its first command in the newest version.
+  if ((writes || is_ahead) && versions.may_switch_first(context)) return Admitted::wait;
+  if (!is_ahead) return std::nullopt;
+  if (versions.has_proposed(context, needed)) return Admitted::wait;
+  if (!writes) return std::nullopt;  // The state answers it with an error.
   const std::vector<NodeId> lacking = versions.lacking(context.options, context.members, needed);
-  if (lacking.empty() || (decides && versions.has_proposed(context, needed))) return Admitted::wait;
-  const bool has_it = needed <= context.options.type->newest_version();
-  if (has_it && !decides) return std::nullopt;
-  context.refuse(origin, "ERR this command needs version " + std::to_string(needed) +
-                             " of the type: upgrade " +
-                             text_of(has_it ? lacking : std::vector{context.options.self}) +
-                             " first");
-  return Admitted::done;
+  return lacking.empty() ? Admitted::wait : refuse(lacking);
 }
 
 }  // namespace snowflk::node
