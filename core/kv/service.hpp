@@ -30,8 +30,8 @@ class Service : public machine::Type {
   /// is a multiple of 8.
   std::expected<void, CommandError> encode(std::span<const Bytes> args,
                                            std::vector<std::byte>& out) const;
-  /// The type with its commands and their fields, a line each. Directories store it and peers
-  /// exchange it. Empty for the key-value store.
+  /// The type with its commands and their fields, a line each (core/typed/description.hpp), in
+  /// all versions of the program. Empty for the key-value store.
   [[nodiscard]] virtual std::string description() const { return {}; }
   /// A user's type (core/typed); null: this is the key-value store.
   [[nodiscard]] virtual const AnyType* type() const { return nullptr; }

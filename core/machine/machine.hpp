@@ -204,9 +204,13 @@ class Machine {
   virtual void begin_version(u16 /*version*/) {}
   /// The version of its type that it has (core/typed/versioned.hpp).
   [[nodiscard]] virtual u32 type_version() const { return 1; }
+  /// The entry at which its state was last upgraded; 0: none. Earlier entries need an older
+  /// version.
+  [[nodiscard]] virtual LogIndex upgraded_at() const { return {}; }
   /// Goes on in this version of its type, unless it has a later one. After an error it is
   /// unchanged.
-  [[nodiscard]] virtual Loaded switch_type(u32 /*version*/, const EntryHead& /*head*/) {
+  [[nodiscard]] virtual Loaded switch_type(const TypeSwitch& /*wanted*/,
+                                           const EntryHead& /*head*/) {
     return std::unexpected{"it begins a version of a type, and this program replicates none"};
   }
 
@@ -257,7 +261,8 @@ class Type {
 
   /// A machine in its first state.
   [[nodiscard]] virtual std::unique_ptr<Machine> make() const = 0;
-  /// The newest version of the type that the program has.
+  /// The first and the last version of the type that the program has.
+  [[nodiscard]] virtual u32 oldest_version() const { return 1; }
   [[nodiscard]] virtual u32 newest_version() const { return 1; }
   /// A hash of what it means by `version`. Programs that can work together have equal ones.
   [[nodiscard]] virtual u64 mark_of(u32 /*version*/) const { return 0; }

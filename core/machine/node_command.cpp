@@ -1,5 +1,7 @@
 #include "core/machine/node_command.hpp"
 
+#include <algorithm>
+
 #include "core/machine/limits.hpp"
 #include "core/trace/codec.hpp"
 
@@ -7,10 +9,17 @@ namespace snowflk::machine {
 
 static_assert(trace::kEncodedSize<SessionTag> == SessionTag::kBytes);
 
-std::vector<std::byte> switch_to(u32 type_version) {
+std::vector<std::byte> TypeSwitch::encoded() const {
   std::vector<std::byte> command;
-  trace::encode(NodeCommand{.op = NodeOp::switch_type, .subject = type_version}, command);
+  const NodeOp op = anew ? NodeOp::begin_type : NodeOp::switch_type;
+  trace::encode(NodeCommand{.op = op, .subject = version}, command);
   return command;
+}
+
+std::optional<TypeSwitch> TypeSwitch::of(const NodeCommand& command) {
+  if (command.op != NodeOp::switch_type && command.op != NodeOp::begin_type) return std::nullopt;
+  return TypeSwitch{.version = static_cast<u32>(std::min<u64>(command.subject, UINT32_MAX)),
+                    .anew = command.op == NodeOp::begin_type};
 }
 
 std::optional<NodeCommand> decode_node_command(Bytes command) {

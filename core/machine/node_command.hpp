@@ -33,7 +33,8 @@ struct SessionBounds {
   SNOWFLK_FIELDS(SessionBounds, sessions, bytes, idle_ms);
 };
 
-SNOWFLK_ENUM(NodeOp, change_members, transfer, open_session, close_session, switch_type);
+SNOWFLK_ENUM(NodeOp, change_members, transfer, open_session, close_session, switch_type,
+             begin_type);
 
 struct NodeCommand {
   static constexpr std::string_view kName = "node_command";
@@ -44,8 +45,15 @@ struct NodeCommand {
   Bytes changes{};         // of change_members: a MemberChange for each
   SNOWFLK_FIELDS(NodeCommand, version, op, subject, bounds, changes);
 };
-/// The entry from which a cluster uses this version of its type.
-std::vector<std::byte> switch_to(u32 type_version);
+/// An entry from which a cluster uses another version of its type.
+struct TypeSwitch {
+  u32 version = 0;
+  bool anew = false;  // The state is made anew, and not upgraded: no command has come before.
+
+  [[nodiscard]] std::vector<std::byte> encoded() const;
+  /// Nothing if `command` is another one.
+  static std::optional<TypeSwitch> of(const NodeCommand& command);
+};
 /// Nothing if `command` is none. Borrows it.
 std::optional<NodeCommand> decode_node_command(Bytes command);
 

@@ -57,9 +57,8 @@ ApplyStatus Replica::run(const EntryHead& head, Bytes command, u16 version, Chan
       change.reply.integer(sessions_.close(own->subject, head.time) ? 1 : 0);
       return ApplyStatus::done;
     }
-    if (own && own->op == NodeOp::switch_type) {
-      const auto wanted = static_cast<u32>(std::min<u64>(own->subject, UINT32_MAX));
-      const Loaded switched = machine_->switch_type(wanted, head);
+    if (const auto wanted = own ? TypeSwitch::of(*own) : std::nullopt) {
+      const Loaded switched = machine_->switch_type(*wanted, head);
       switched ? change.reply.ok() : change.reply.error(ErrorKind::command, switched.error());
       return switched ? ApplyStatus::done : ApplyStatus::stops;
     }

@@ -58,12 +58,13 @@ class ReplyAnswer final : public Answer {
 /// Notes which command runs.
 class Current {
  public:
-  Current(const Call& call, u64 index, Running* running) : running_(running) {
+  Current(Running now, Running* running) : running_(running) {
     if (running_ == nullptr) return;
-    *running_ = {.call = &call, .begun = running_->begun + 1, .index = index};
+    now.begun = running_->begun + 1;
+    *running_ = now;
   }
   ~Current() {
-    if (running_ != nullptr) running_->call = nullptr;
+    if (running_ != nullptr) *running_ = {.begun = running_->begun};
   }
   Current(const Current&) = delete;
   Current& operator=(const Current&) = delete;
@@ -154,8 +155,11 @@ class TypedMachine final : public machine::Machine {
   void set_bound(u64 bytes) override { state_.set_bound(bytes); }
   void begin_version(u16 version) override { state_.begin_version(version); }
   [[nodiscard]] u32 type_version() const override { return state_.version(); }
-  [[nodiscard]] machine::Loaded switch_type(u32 version, const machine::EntryHead& head) override {
-    return state_.switch_to(version, Context::at(head.index.value, head.time.value));
+  [[nodiscard]] LogIndex upgraded_at() const override { return state_.upgraded_at(); }
+  [[nodiscard]] machine::Loaded switch_type(const machine::TypeSwitch& wanted,
+                                            const machine::EntryHead& head) override {
+    const Current current{{.upgrades_to = wanted.version}, running_};
+    return state_.switch_to(wanted, Context::at(head.index.value, head.time.value));
   }
 
   void save(std::vector<std::byte>& out) const override { append(&Versioned::save, out); }
@@ -272,9 +276,11 @@ class TypedService final : public kv::Service {
   [[nodiscard]] const AnyType* type() const override { return &type_; }
   [[nodiscard]] Running* running() const override { return running_; }
   [[nodiscard]] std::string description() const override {
-    return describe(type_, program_.newest());
+    const std::string before = older_ != nullptr ? older_->description() : "";
+    return before + describe(type_, program_.newest());
   }
   [[nodiscard]] const kv::Service* older() const override { return older_.get(); }
+  [[nodiscard]] u32 oldest_version() const override { return program_.oldest(); }
   [[nodiscard]] u32 newest_version() const override { return program_.newest(); }
   [[nodiscard]] u64 mark_of(u32 version) const override {
     return hash64(as_bytes(describe(type_, version).append(program_.type(version).shape())), 0);
@@ -302,6 +308,26 @@ class TypedService final : public kv::Service {
     return first;
   }
 
+  /// Takes the fields off the end that have their defaults, so that an older version can carry the
+  /// command out. `words` are encoded by `first` as `fields`. Returns the first version that can.
+  u32 shorten(u32 command, std::span<const std::string_view> words, const AnyType* first,
+              std::string& fields) const {
+    const auto meaning = [&](std::string_view encoded) {
+      std::vector<std::string> meant;
+      static_cast<void>(type_.words_of(command, encoded, meant));
+      return meant;
+    };
+    for (const AnyType* one = first->previous(); one != nullptr; one = one->previous()) {
+      if (command >= one->commands().size()) break;
+      std::string shorter;
+      one->encode(command, words.first(one->commands()[command].fields.size()), shorter);
+      if (meaning(shorter) != meaning(fields)) break;
+      fields = std::move(shorter);
+      first = one;
+    }
+    return first->version().since;
+  }
+
   std::expected<void, kv::CommandError> encode_own(std::span<const Bytes> args,
                                                    std::vector<std::byte>& out) const override {
     const auto called = table_.check(args);
@@ -319,6 +345,7 @@ class TypedService final : public kv::Service {
     std::string fields;
     const std::size_t fitting = first->encode(number, words, fields);
     if (fitting < words.size()) return std::unexpected{misfit(number, fitting, words[fitting])};
+    const u32 needs = shorten(number, words, first, fields);
     if (fields.size() > machine::kValueBytesMax) {
       return std::unexpected{kv::CommandError{
           "ERR command is too large (" + std::to_string(fields.size()) + " bytes; the limit is " +
@@ -329,7 +356,6 @@ class TypedService final : public kv::Service {
     out[start] = std::byte{kVersion};
     bitcask::store_le<u16>(out.data() + start + 2, static_cast<u16>(number));
     bitcask::store_le<u32>(out.data() + start + 4, 1);
-    const u32 needs = first->version().since;
     bitcask::store_le<u32>(out.data() + start + kNeedsOffset, needs == 1 ? 0 : needs);
     const std::size_t key_bytes = type_.key_bytes(number, fields);
     if (key_bytes > machine::kKeyBytesMax) {
@@ -397,7 +423,7 @@ std::string phrase(const AnyType& type, const Call& call) {
 bool apply(Versioned& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, Running* running) {
   if (call.needs > machine.version()) return false;  // No leader appends it before the switch.
-  const Current current{call, context.index, running};
+  const Current current{{.call = &call, .index = context.index}, running};
   ReplyAnswer answer{reply};
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
   answer.finish();
@@ -406,7 +432,7 @@ bool apply(Versioned& machine, const Call& call, const Context& context,
 
 bool read(const Versioned& machine, const Call& call, std::vector<std::byte>& reply,
           Running* running) {
-  const Current current{call, 0, running};
+  const Current current{{.call = &call}, running};
   ReplyAnswer answer{reply};
   if (const u32 needs = std::max(call.needs, machine.program().oldest());
       needs > machine.version()) {

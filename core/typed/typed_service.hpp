@@ -39,6 +39,7 @@ struct Running {
   const Call* call = nullptr;  // null: no command runs
   u64 begun = 0;               // how many commands have begun
   u64 index = 0;               // of its entry; 0: it only reads
+  u32 upgrades_to = 0;         // Instead of a command, upgrade() runs for this version.
 };
 
 /// Runs a command on `machine` and appends the reply. False if `call` has not the right fields.

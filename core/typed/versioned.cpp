@@ -11,8 +11,9 @@ namespace {
 /// A saved state begins with this text, which is no shape, and a Head. One without them has
 /// version 1.
 constexpr std::string_view kHeadMark = "#";
-/// The version, the index and the time. Version 0 is the state at the start, and nothing follows.
-using Head = std::tuple<u32, u64, i64>;
+/// The version, the index and the time of the last command, and upgraded_at(). Version 0 is the
+/// state at the start, and nothing follows.
+using Head = std::tuple<u32, u64, i64, u64>;
 
 }  // namespace
 
@@ -24,22 +25,17 @@ bool Versioned::apply(std::size_t command, std::string_view fields, Context cont
   return true;
 }
 
-bool Versioned::is_as_at_start() const {
-  if (version() != 1) return false;
-  if (!program_.has(1)) return true;
-  std::string now;
-  std::string first;
-  state().save(now);
-  program_.type(1).make()->save(first);
-  return now == first;
-}
-
-machine::Loaded Versioned::switch_to(u32 version, const Context& context) {
-  if (version <= this->version()) return {};
-  if (!program_.has(version)) return std::unexpected{"it begins " + program_.lacks(version)};
-  const AnyType& wanted = program_.type(version);
-  std::unique_ptr<AnyMachine> made = is_as_at_start() ? wanted.make() : nullptr;
-  for (const AnyType* at = made ? &wanted : &program_.type(this->version()); at != &wanted;) {
+machine::Loaded Versioned::switch_to(const machine::TypeSwitch& wanted, const Context& context) {
+  if (wanted.version <= version()) return {};
+  if (!program_.has(wanted.version)) {
+    return std::unexpected{"it begins " + program_.lacks(wanted.version)};
+  }
+  if (!wanted.anew && !program_.has(version())) {
+    return std::unexpected{"it upgrades the state of " + program_.lacks(version())};
+  }
+  const AnyType& type = program_.type(wanted.version);
+  std::unique_ptr<AnyMachine> made = wanted.anew ? type.make() : nullptr;
+  for (const AnyType* at = made ? &type : &program_.type(version()); at != &type;) {
     at = &program_.type(at->version().number + 1);
     std::string error;
     made = at->upgrade(made ? *made : state(), error);
@@ -47,9 +43,10 @@ machine::Loaded Versioned::switch_to(u32 version, const Context& context) {
     return std::unexpected{"upgrade() to version " + std::to_string(at->version().since) + " of " +
                            std::string{at->name()} + " has thrown: " + one_line(error)};
   }
-  state_.replace(wanted, made ? std::move(made) : state().clone());
+  state_.replace(type, made ? std::move(made) : state().clone());
   last_ = context;
-  last_.version = version;
+  last_.version = wanted.version;
+  if (!wanted.anew) upgraded_at_ = context.index;
   return {};
 }
 
@@ -57,25 +54,27 @@ void Versioned::save(std::string& out) const {
   const bool has_state = program_.has(version());
   Encoder encoder{out};
   encoder.add(std::string{kHeadMark});
-  encoder.add(Head{has_state ? version() : 0, last_.index, last_.time.time_since_epoch().count()});
+  encoder.add(Head{has_state ? version() : 0, last_.index, last_.time.time_since_epoch().count(),
+                   upgraded_at_});
   if (has_state) state_.save(out);
 }
 
 machine::Loaded Versioned::load(std::string_view saved) {
   Decoder decoder{saved};
   std::string mark;
-  Head head{1, 0, 0};
+  Head head{1, 0, 0, 0};
   decoder.take(mark);
   if (mark == kHeadMark) {
     decoder.take(head);
     saved = decoder.ok() ? decoder.rest() : std::string_view{};
   }
-  const auto [version, index, time] = head;
+  const auto [version, index, time, upgraded_at] = head;
   const bool is_start = version == 0 && decoder.ok();
   if (!is_start && !program_.has(version)) {
     return std::unexpected{"it holds " + program_.lacks(version)};
   }
   state_.replace(program_.type(version), program_.type(version).make());
+  upgraded_at_ = upgraded_at;
   last_ = Context::at(index, time);
   last_.version = is_start ? 1 : version;
   if (!is_start) return state_.load(saved);

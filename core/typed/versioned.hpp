@@ -1,8 +1,8 @@
 // The state of a user's type in the version that the log has begun.
 //
-// Every log begins in version 1. A program without that version holds an empty state instead, and
-// can take a log only if a later version begins before its first command. For all programs to agree
-// then, a state of version 1 that is as it was at the start is not upgraded but made anew.
+// Every log begins in version 1. A program without that version holds an empty state instead. It
+// can only go on with an entry that makes the state anew, which such a program appends when it
+// leads.
 #pragma once
 
 #include <string>
@@ -21,7 +21,9 @@ class Versioned {
   void set_bound(u64 bytes) { state_.set_bound(bytes); }
   void begin_version(u16 version) { state_.begin_version(version); }
   [[nodiscard]] u32 version() const { return last_.version; }
-  [[nodiscard]] machine::Loaded switch_to(u32 version, const Context& context);
+  [[nodiscard]] machine::Loaded switch_to(const machine::TypeSwitch& wanted,
+                                          const Context& context);
+  [[nodiscard]] LogIndex upgraded_at() const { return {upgraded_at_}; }
   void save(std::string& out) const;
   [[nodiscard]] machine::Loaded load(std::string_view saved);
   void save_by_place(std::string& out) const { state_.save_by_place(out); }
@@ -37,12 +39,11 @@ class Versioned {
   [[nodiscard]] const AnyMachine& state() const { return state_.state(); }
 
  private:
-  [[nodiscard]] bool is_as_at_start() const;
-
   Program program_;
   Bounded state_;
   /// Of the last command or switch. Index and time stay 0 until snapshots can hold them.
   Context last_;
+  u64 upgraded_at_ = 0;
 };
 
 }  // namespace snowflk::typed

@@ -27,6 +27,9 @@ snowflk::NodeStatus status_for_user(const Server& server, NodeId self) {
                              .commit_index = node.commit_index.value,
                              .applied_index = node.applied_index.value,
                              .problem = std::string{report.text("problem")}};
+  status.type_version = node.type_version;
+  status.needs_older_type = node.needs_older_type;
+  if (status.problem.empty() && node.needs_older_type) status.problem = node.membership_note;
   if (!node.leader.nobody()) {
     status.leadership = {
         .leader = node.leader.value, .term = node.term.value, .is_self = node.leader == self};

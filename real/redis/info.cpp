@@ -62,6 +62,8 @@ void add_type(const ServerView& server, std::string& text) {
     }
   }
   add(text, "type_version", u64{server.node.type_version});
+  if (program.oldest() == program.newest()) return;
+  add(text, "type_needs_older", server.node.needs_older_type ? "1" : "0");
 }
 
 void server_section(const ServerView& server, std::string& text) {

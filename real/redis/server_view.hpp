@@ -70,6 +70,7 @@ struct NodeStatus {
   LogIndex applied_index;
   u16 version = 0;       // the version that the cluster uses
   u32 type_version = 1;  // the same of a user's type, as far as this node has applied the log
+  bool needs_older_type = false;  // Its state or its log is of a version before its newest.
   u64 keys = 0;
   u64 digest = 0;
   FilesStatus files;

@@ -83,6 +83,10 @@ NodeStatus Server::status() const {
   status.durable_index = node_.durable_index();
   status.keys = node_.replica().records().size();
   status.type_version = node_.replica().machine().type_version();
+  status.needs_older_type = node_.raft() == nullptr ||
+                            status.type_version < node_.options().type->newest_version() ||
+                            std::min(node_.store().floor(), node_.store().snapshot()) <
+                                node_.replica().machine().upgraded_at();
   status.digest = node_.state_digest();
   status.frames_passed_over = links_->frames_passed_over();
   for (const auto& member : status.members) status.peers_up += links_->is_up(member.id) ? 1U : 0U;

@@ -253,9 +253,11 @@ struct NodeTimes : NodeBounds {
         Field{"leases", &NodeTimes::leases, "A leader answers reads by a lease"},
         Field{"lease_drift_ppm", &NodeTimes::lease_drift_ppm,
               "The largest error of a clock's rate that leases allow for"},
-        Field{"older_starts", &NodeTimes::older_starts,
-              "How many of a node's starts, the first, third, fifth and so on, run the version of "
-              "a user's type before the newest; after the healing all run the newest"},
+        Field{
+            "older_starts", &NodeTimes::older_starts,
+            "How many of a node's starts, the first, third, fifth and so on, run an older version "
+            "of a user's type. The last of them is one version behind the newest, the one before "
+            "it two, and so on. After the healing all run the newest"},
         bounds...);
   }
   static constexpr auto fields() {

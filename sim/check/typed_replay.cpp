@@ -41,7 +41,10 @@ TypedReplay::TypedReplay(const History& history, const kv::Service& service, Sta
       newest_{.machine = std::make_unique<typed::Versioned>(typed::Program{type_})} {
   const typed::Program& program = newest_.machine->program();
   for (u32 version = program.oldest(); program.has(version); ++version) {
-    switches_[hash64(machine::switch_to(version), 0)] = version;
+    for (const bool anew : {false, true}) {
+      const machine::TypeSwitch one{.version = version, .anew = anew};
+      switches_[hash64(one.encoded(), 0)] = one;
+    }
   }
   std::vector<std::string_view> words;
   for (u32 at = 0; at < history.operations().size(); ++at) {
@@ -93,9 +96,9 @@ std::string TypedReplay::carry_out(State& state) const {
   state.machine->set_bound(bound_);
   state.machine->begin_version(entries_[entry].version);
   const Context context = Context::at(entry + 1, entries_[entry].time.value);
-  if (const u32 version = switch_at(entry); version != 0) {
+  if (const machine::TypeSwitch* const wanted = switch_at(entry)) {
     // If this fails, the state differs from that of the node that has applied the entry.
-    static_cast<void>(state.machine->switch_to(version, context));
+    static_cast<void>(state.machine->switch_to(*wanted, context));
   }
   if (classes_of_[entry] == kNoClass) return {};
   const auto call = typed::read_call(type_, classes_[classes_of_[entry]].payload);

@@ -53,10 +53,10 @@ class TypedReplay {
 
   [[nodiscard]] u64 size() const { return replies_.size(); }
   [[nodiscard]] u32 class_of(u64 entry) const { return classes_of_[entry]; }
-  /// The version of the type that the entry begins; 0: none.
-  [[nodiscard]] u32 switch_at(u64 entry) const {
+  /// The version of the type that the entry begins; null: none.
+  [[nodiscard]] const machine::TypeSwitch* switch_at(u64 entry) const {
     const auto found = switches_.find(entries_[entry].payload_hash);
-    return found == switches_.end() ? 0 : found->second;
+    return found == switches_.end() ? nullptr : &found->second;
   }
   [[nodiscard]] const std::string& reply(u64 entry) const { return replies_[entry]; }
   [[nodiscard]] const std::vector<Class>& classes() const { return classes_; }
@@ -82,7 +82,7 @@ class TypedReplay {
   States states_;
   std::vector<Class> classes_;
   HashIndex class_by_hash_;
-  std::map<u64, u32> switches_;  // by the hash of its entry: the version that it begins
+  std::map<u64, machine::TypeSwitch> switches_;  // by the hash of its entry
   std::vector<u32> classes_of_;
   std::vector<CommittedEntry> entries_;
   u64 bound_ = 0;

@@ -13,8 +13,8 @@ namespace {
 std::string after_entries(const TypedReplay& replay, const kv::Service& service, u64 entries) {
   if (entries == 0) return "before the first entry";
   const u32 kind = replay.class_of(entries - 1);
-  if (const u32 version = replay.switch_at(entries - 1); version != 0) {
-    return fmt::format("after entry {} (the switch to version {})", entries, version);
+  if (const machine::TypeSwitch* const begun = replay.switch_at(entries - 1)) {
+    return fmt::format("after entry {} (the switch to version {})", entries, begun->version);
   }
   if (kind == TypedReplay::kNoClass) return fmt::format("after entry {}", entries);
   return fmt::format("after entry {} ({})", entries,

@@ -114,7 +114,7 @@ class World {
   [[nodiscard]] std::vector<NodeId> nodes() const;
   /// As it is, or last was. REQUIRES: 1 <= id <= size().
   [[nodiscard]] const node::Node& node(NodeId id) const { return host(id).node; }
-  /// Whether the node was last started with the version of a user's type before the newest.
+  /// Whether the node was last started with an older version of a user's type.
   [[nodiscard]] bool runs_older_type(NodeId id) const {
     return node(id).options().type != options_.type;
   }

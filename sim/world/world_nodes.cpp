@@ -80,8 +80,8 @@ void World::boot(Host& at, StepRecord& record) {
   // The directory of a node that has not taken part yet may not name its members.
   if (at.has_started && !at.wiped && faults_.misleads(at.id)) at.misled = at.comes_back = true;
   if (at.misled) mislead(options);
-  const bool is_olders_turn = at.starts % 2 == 0 && at.starts / 2 < options_.node.older_starts;
-  if (is_olders_turn && !healed_) {
+  for (u32 turn = at.starts / 2;
+       at.starts % 2 == 0 && !healed_ && turn < options_.node.older_starts; ++turn) {
     if (const kv::Service* older = kv::service_of(options.type).older()) options.type = older;
   }
   at.node = node::Node{options};

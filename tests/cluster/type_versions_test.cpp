@@ -108,7 +108,7 @@ TEST_CASE("a type is upgraded node by node under load, and one node goes back an
   CHECK(
       tells(nodes[0], "Version 2 begins when all members run the same one: it waits for member 3"));
   CHECK(ask(nodes[0], {"refund", "jam"}) ==
-        "ERR this command needs version 2 of the type: upgrade member 3 first");
+        "ERR this command needs version 2 of the type, which waits for member 3");
   CHECK(ask(nodes[0], {"last"}).contains("needs version 2"));
   CHECK(!ask(nodes[0], {"BGREWRITEAOF"}).starts_with("ERR"));
   REQUIRE(load.go_on());
@@ -131,11 +131,15 @@ TEST_CASE("a type is upgraded node by node under load, and one node goes back an
 
   tills.run(nodes[0], "1");
   CHECK(Tills::ends_with(nodes[0], "version 2 of Till, and this program has only version 1"));
-  // Node 2 has taken no snapshot, so it still needs version 1 to start.
   tills.run(nodes[0], "2");
-  tills.run(nodes[1], "only2");
-  CHECK(Tills::ends_with(nodes[1], "version 1 of Till, and this program has only version 2"));
-  tills.run(nodes[1], "2");
+
+  // Version 1 leaves the snapshots and the logs by itself, and then the program.
+  for (LocalNode& node : nodes) {
+    CHECK(wait_until(kEnough, [&] { return ask(node, {"INFO"}).contains("type_needs_older:0"); }));
+  }
+  for (LocalNode& node : nodes) tills.run(node, "only2");
+  CHECK(Client<till::only2::Till>{tills.addresses, std::chrono::seconds{20}}(till::Total{}) ==
+        sold);
   CHECK(tills.have_equal_states());
 }
 
@@ -149,6 +153,9 @@ TEST_CASE("a cluster stays in its version if upgrade() throws, and says why") {
       return ask(node, {"INFO", "raft"}).contains("of Till has thrown: no such item");
     });
   }));
+  tills.run(tills.nodes()[0], "only2");
+  CHECK(
+      Tills::ends_with(tills.nodes()[0], "version 1 of Till, and this program has only version 2"));
   for (LocalNode& node : tills.nodes()) tills.run(node, "1");
   CHECK(client(till::v1::Sell{"tea", 1}) == 4);
 }

@@ -1,6 +1,7 @@
 #include "core/node/membership/type_versions.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace snowflk::node {
 namespace {
@@ -66,20 +67,25 @@ bool TypeVersions::may_switch_first(const Context& context) const {
          !has_applied_its_term(context);
 }
 
-u32 TypeVersions::take_switch(const Context& context) {
+std::optional<machine::TypeSwitch> TypeVersions::take_switch(const Context& context) {
   const u32 version = due(context);
-  if (version == 0 || !has_applied_its_term(context)) return 0;
-  if (!context.raft->transferee().nobody()) return 0;
+  if (version == 0 || !has_applied_its_term(context)) return std::nullopt;
+  if (!context.raft->transferee().nobody()) return std::nullopt;
   const machine::Machine& machine = context.replica.machine();
-  if (auto tried = machine.clone()->switch_type(version, {}); !tried) {
-    failure_ = std::move(tried).error();
-    own_ = machine.type_version();
-    context.peers().for_each_connected([&](NodeId peer) { tell(context, peer, false); });
-    return 0;
+  // A program that lacks the version in use would have stopped at a command.
+  const bool is_empty = machine.type_version() < context.options.type->oldest_version();
+  const machine::TypeSwitch wanted{.version = version, .anew = is_empty};
+  if (std::exchange(tried_, version) != version) {
+    if (auto tried = machine.clone()->switch_type(wanted, {}); !tried) {
+      failure_ = std::move(tried).error();
+      own_ = machine.type_version();
+      context.peers().for_each_connected([&](NodeId peer) { tell(context, peer, false); });
+      return std::nullopt;
+    }
   }
   proposed_in_ = context.term();
   proposed_ = version;
-  return version;
+  return wanted;
 }
 
 }  // namespace snowflk::node

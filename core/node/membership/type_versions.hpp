@@ -2,10 +2,11 @@
 //
 // A program behaves as the version that the log has begun. Members tell each other their newest
 // version on each connection. When all have a newer one, the leader appends an entry that begins it
-// (machine::switch_to). A program that lacks the version stops at that entry. So safety does not
+// (machine::TypeSwitch). A program that lacks the version stops at that entry. So safety does not
 // depend on what the members have heard.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,9 +31,9 @@ class TypeVersions {
                                             const raft::Configuration& members, u32 version) const;
   /// Whether this node leads, and all members have a version that its log does not begin yet.
   [[nodiscard]] bool is_due(const Context& context) const { return own_ != 1 && due(context) != 0; }
-  /// The version whose entry this leader must append now; 0: none. It first tries the switch on a
-  /// copy of its state. If that fails, it no longer offers the version, and failure() says why.
-  [[nodiscard]] u32 take_switch(const Context& context);
+  /// The entry that this leader must append now, if any. It first tries the switch on a copy of its
+  /// state. If that fails, it no longer offers the version, and failure() says why.
+  [[nodiscard]] std::optional<machine::TypeSwitch> take_switch(const Context& context);
   /// Whether this leader has a newer version, and has yet to apply the entries of earlier terms.
   [[nodiscard]] bool may_switch_first(const Context& context) const;
   /// Whether the log of this leader begins `version`, as far as it has appended that itself.
@@ -57,8 +58,9 @@ class TypeVersions {
   std::vector<Heard> heard_;
   Term proposed_in_;
   u32 proposed_ = 0;
+  u32 tried_ = 0;  // A trial may take so long that the leader is deposed. So none is repeated.
   std::string failure_;
-  SNOWFLK_STATE(own_, heard_, proposed_in_, proposed_, failure_);
+  SNOWFLK_STATE(own_, heard_, proposed_in_, proposed_, tried_, failure_);
 };
 
 }  // namespace snowflk::node

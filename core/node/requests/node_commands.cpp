@@ -29,7 +29,8 @@ Requests::Admitted Requests::admit_of_node(const Lent& lent, const Origin& origi
     case machine::NodeOp::change_members: return change_members(lent, origin, own.changes);
     case machine::NodeOp::transfer: return transfer(lent, origin, own.subject);
     case machine::NodeOp::close_session: return admit_write(lent, origin, command);
-    case machine::NodeOp::switch_type:  // Only propose_switch() may append it.
+    case machine::NodeOp::begin_type:
+    case machine::NodeOp::switch_type:  // Only propose_switch() may append these.
       lent.context.answer(origin, machine::NodeError::malformed);
       return Admitted::done;
     case machine::NodeOp::open_session: break;

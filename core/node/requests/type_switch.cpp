@@ -8,9 +8,9 @@ void Requests::propose_switch(const Lent& lent) {
   TypeVersions& versions = lent.membership.type_versions();
   if (!versions.is_due(context)) return;
   if (lent.membership.versions().needed() < machine::kNodeCommandsSince) return;
-  if (!lent.disk.has_room(context, machine::switch_to(1).size())) return;
-  if (const u32 version = versions.take_switch(context); version != 0) {
-    propose(lent, Origin{}, raft::EntryKind::command, machine::switch_to(version));
+  if (!lent.disk.has_room(context, machine::TypeSwitch{}.encoded().size())) return;
+  if (const auto due = versions.take_switch(context)) {
+    propose(lent, Origin{}, raft::EntryKind::command, due->encoded());
   }
 }
 
@@ -23,7 +23,7 @@ std::optional<Requests::Admitted> Requests::hold_for_type(const Lent& lent, cons
   const u32 needed = judged.type_version;
   const auto refuse = [&](const std::vector<NodeId>& lacking) {
     context.refuse(origin, "ERR this command needs version " + std::to_string(needed) +
-                               " of the type: upgrade " + text_of(lacking) + " first");
+                               " of the type, which waits for " + text_of(lacking));
     return Admitted::done;
   };
   const TypeVersions& versions = lent.membership.type_versions();
@@ -33,7 +33,10 @@ std::optional<Requests::Admitted> Requests::hold_for_type(const Lent& lent, cons
     return refuse({context.options.self});
   }
   if (!context.leads()) {
-    return is_ahead ? std::optional{forward(lent, origin, command, judged)} : std::nullopt;
+    const NodeId leader = context.raft->leader();
+    const bool lacks_stream = !leader.nobody() && context.peers().epoch(leader) == 0;
+    if (!is_ahead || lacks_stream) return std::nullopt;
+    return forward(lent, origin, command, judged);
   }
   // So a new cluster applies its first command in the newest version.
   if ((writes || is_ahead) && versions.may_switch_first(context)) return Admitted::wait;

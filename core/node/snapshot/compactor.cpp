@@ -54,6 +54,12 @@ bool snapshot_lacks_shape(const Context& context, const Versions& versions) {
   return version == machine::kWholeStateSince && snapshot < since;
 }
 
+/// Whether the log has entries from before the last upgrade of a user's type. They leave it soon,
+/// so that the older version can be removed from the program.
+bool log_has_older_type(const Context& context) {
+  return context.store.floor() < context.replica.machine().upgraded_at();
+}
+
 }  // namespace
 
 void Compactor::cancel() {
@@ -72,7 +78,13 @@ Compactor::Outcome Compactor::go_on(const Context& context, const Membership& me
   const bitcask::Output out = context.out();
   Outcome outcome;
   if (expects_repairs_until_ == kNever && !context.raft->leader().nobody()) expect_repairs(context);
-  const bitcask::Snapshots::Kept kept = kept_of_log(context, facts);
+  const bool leaves_type = log_has_older_type(context) && !facts.room.is_full;
+  if (leaves_type) {
+    store.retire(store.record_location(context.replica.machine().upgraded_at(), 0, 1).segment);
+  }
+  const bitcask::Snapshots::Kept kept = leaves_type
+                                            ? bitcask::Snapshots::Kept{.after = facts.kept_after}
+                                            : kept_of_log(context, facts);
   const u64 room = facts.room.is_full ? facts.room.reserve_bytes : UINT64_MAX;
   if (snapshot_is_due(context, membership, facts, kept) && store.can_edit()) {
     snapshots_.begin(records, store, room / 16);

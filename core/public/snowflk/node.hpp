@@ -84,6 +84,9 @@ struct NodeStatus {
   std::vector<Member> members{};
   std::string problem{};         // why the node does not serve, or has failed; empty: it has none
   std::string callback_error{};  // what a callback has thrown last
+  // Of a type with versions (docs/build-on/VERSIONS.md):
+  std::uint32_t type_version = 1;  // the one in use; `problem` says why it is not the newest
+  bool needs_older_type = false;   // The older versions cannot be removed from the program yet.
 };
 
 namespace detail {

@@ -84,6 +84,10 @@ constexpr Version version_of() {
     static_assert(kOwn.number >= 1 && kOwn.since <= kOwn.number, "need 1 <= since <= number");
     return {.number = kOwn.number, .since = kOwn.since == 0 ? kOwn.number : kOwn.since};
   } else {
+    static_assert(
+        !requires(const typename State::previous& older) { State::upgrade(older); },
+        "a type with `previous` and upgrade() needs `static constexpr snowflk::Version "
+        "version{N}`");
     return {.number = 1, .since = 1};
   }
 }

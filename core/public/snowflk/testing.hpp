@@ -145,12 +145,24 @@ template <class State>
   return simulate(type_of<State>(), options);
 }
 
-/// The same for an upgrade from `Older`, which must be the `previous` of `Newer`. In most worlds
-/// the nodes begin with the older program, as they do for simulate<Newer>().
+namespace detail {
+template <class Older, class Newer>
+constexpr bool comes_before() {
+  if constexpr (HasPrevious<Newer>) {
+    using Previous = typename Newer::previous;
+    return std::is_same_v<Previous, Older> || comes_before<Older, Previous>();
+  }
+  return false;
+}
+}  // namespace detail
+
+/// The same for an upgrade from `Older`, to which `previous` must lead from `Newer`. In most worlds
+/// the nodes begin with an older program, as they do for simulate<Newer>().
 template <class Older, class Newer>
 [[nodiscard]] SimResult simulate(const SimOptions& options = {}) {
-  static_assert(detail::HasPrevious<Newer>, "the newer type needs a `version` and a `previous`");
-  static_assert(std::is_same_v<typename Newer::previous, Older>, "`previous` is another type");
+  static_assert(detail::comes_before<Older, Newer>(),
+                "the older type must be a `previous` of the newer one; for one struct with several "
+                "versions, call simulate<T>()");
   return simulate<Newer>(options);
 }
 

@@ -32,8 +32,8 @@ struct Running5 {
     REQUIRE(machine::write_resp(reply, wire::Protocol::resp2, resp));
     return std::string{as_text(Bytes{resp}.first(resp.size() - 2))};
   }
-  std::string switch_to(u32 version) {
-    const machine::Loaded switched = state.switch_to(version, Context::at(++index, 0));
+  std::string switch_to(u32 version, bool anew = false) {
+    const machine::Loaded switched = state.switch_to({version, anew}, Context::at(++index, 0));
     return switched ? "" : switched.error();
   }
   std::string load(const std::string& bytes) {
@@ -63,6 +63,11 @@ TEST_CASE("until the switch, a newer program has the state of the older one, byt
   CHECK(older.saved() == newer.saved());
 }
 
+TEST_CASE("a command whose new fields have their defaults needs no new version") {
+  Running5<till::V2> newer;
+  CHECK(newer.call({"sell", "tea", "3", "0"}) == ":3");
+}
+
 TEST_CASE("after the switch, the commands of both versions work on the upgraded state") {
   Running5<till::V2> newer;
   newer.call({"sell", "tea", "3"});
@@ -77,6 +82,7 @@ TEST_CASE("after the switch, the commands of both versions work on the upgraded 
   CHECK(restarted.load(newer.saved()).empty());
   CHECK(restarted.call({"last"}) == "*2\r\n:2\r\n:4");
   CHECK(restarted.saved() == newer.saved());
+  CHECK(restarted.state.upgraded_at() == LogIndex{2});
 }
 
 TEST_CASE("a program names the version of an entry or a snapshot that it lacks") {
@@ -163,16 +169,24 @@ TEST_CASE("one struct can stand for several versions, and a switch can pass over
   CHECK(at_once.call({"tick"}) == "$5\r\n1010!");
 }
 
-TEST_CASE("a new cluster begins in the same state, whether its program has version 1 or not") {
+TEST_CASE("a state that equals a new one is upgraded like any other") {
   Running5<LaterClock> clock;
   CHECK(clock.switch_to(3).empty());
+  CHECK(clock.call({"tick"}) == ":1003");
+}
+
+TEST_CASE("a program without version 1 goes on only with a state that is made anew") {
+  Running5<LaterClock> clock;
+  CHECK(clock.switch_to(3, true).empty());
   CHECK(clock.call({"tick"}) == ":3");
 
   Running5<till::only2::Till> without;
   Running5<till::V2> with;
   CHECK(with.load(without.saved()).empty());
-  CHECK(without.switch_to(2).empty());
-  CHECK(with.switch_to(2).empty());
+  CHECK(without.switch_to(2).starts_with("it upgrades the state of version 1 of Till"));
+  with.index = without.index;
+  CHECK(without.switch_to(2, true).empty());
+  CHECK(with.switch_to(2, true).empty());
   CHECK(with.saved() == without.saved());
 }
 

@@ -47,6 +47,15 @@ void report_user_code(const std::string& sentence) {
   if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
 }
 
+/// The function of the user's that runs, if it is no command: "check(), after entry 5". Else empty.
+std::string running_place() {
+  if (const u32 version = the_served().running.upgrades_to; version != 0) {
+    return fmt::format("upgrade() to version {}", version);
+  }
+  const std::string* const place = sim::UserHook::running().place;
+  return place != nullptr ? *place : "";
+}
+
 /// Says at which command the program ends. Then the signal takes its default action.
 void on_crash(int signal) {
   if (const typed::Call* const call = the_served().running.call) {
@@ -59,8 +68,8 @@ void on_crash(int signal) {
                       "throw for it, and start that program on all nodes",
                       index));
     }
-  } else if (const std::string* const place = sim::UserHook::running().place) {
-    report_user_code(fmt::format("{} ended the program in {}", served().name(), *place));
+  } else if (const std::string place = running_place(); !place.empty()) {
+    report_user_code(fmt::format("{} ended the program in {}", served().name(), place));
   }
   std::signal(signal, SIG_DFL);
   std::raise(signal);
@@ -71,19 +80,20 @@ void on_tick(int) {
   static u64 number = 0;
   static int ticks = 0;
   const typed::Call* const call = the_served().running.call;
-  const std::string* const place = sim::UserHook::running().place;
+  const bool runs = call != nullptr || the_served().running.upgrades_to != 0 ||
+                    sim::UserHook::running().place != nullptr;
   const u64 begun = the_served().running.begun + sim::UserHook::running().begun;
-  const bool same = std::exchange(number, begun) == begun && (call != nullptr || place != nullptr);
+  const bool same = std::exchange(number, begun) == begun && runs;
   ticks = same ? ticks + 1 : 0;
   if (ticks != kTicksMax) return;
   const auto ms = the_served().time_max.count();
   const std::string time =
       ms % 1000 == 0 && ms > 1000 ? fmt::format("{} seconds", ms / 1000) : fmt::format("{} ms", ms);
-  report_user_code(
-      call != nullptr
-          ? fmt::format("{} has been at the command for {} of processor time: {}", served().name(),
-                        time, phrase(*call))
-          : fmt::format("{} has spent {} of processor time in {}", served().name(), time, *place));
+  report_user_code(call != nullptr
+                       ? fmt::format("{} has been at the command for {} of processor time: {}",
+                                     served().name(), time, phrase(*call))
+                       : fmt::format("{} has spent {} of processor time in {}", served().name(),
+                                     time, running_place()));
   if (the_served().for_library) ::_exit(kEndlessStatus);
   if (!CurrentRun::command().empty()) ::_exit(static_cast<int>(Exit::assertion));
 }

@@ -29,7 +29,10 @@ std::expected<Opened, std::string> open_journal(const std::string& file) {
   if (!recording) return std::unexpected{file + ": " + recording.error()};
   const sim::journal::Head& head = (*recording)->head();
   if (head.type != served().description()) {
-    return std::unexpected{file + ": it was written by a node that replicated another type"};
+    return std::unexpected{file + ": it was written by a node that replicated another type" +
+                           (head.type.contains(" version ") || served().newest_version() > 1
+                                ? ", or had other versions of it"
+                                : "")};
   }
   if (head.build != build_id()) {
     // The layout of a saved state depends on the build.
