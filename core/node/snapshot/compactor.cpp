@@ -78,13 +78,10 @@ Compactor::Outcome Compactor::go_on(const Context& context, const Membership& me
   const bitcask::Output out = context.out();
   Outcome outcome;
   if (expects_repairs_until_ == kNever && !context.raft->leader().nobody()) expect_repairs(context);
-  const bool leaves_type = log_has_older_type(context) && !facts.room.is_full;
-  if (leaves_type) {
+  if (log_has_older_type(context) && !facts.room.is_full) {
     store.retire(store.record_location(context.replica.machine().upgraded_at(), 0, 1).segment);
   }
-  const bitcask::Snapshots::Kept kept = leaves_type
-                                            ? bitcask::Snapshots::Kept{.after = facts.kept_after}
-                                            : kept_of_log(context, facts);
+  const bitcask::Snapshots::Kept kept = kept_of_log(context, facts);
   const u64 room = facts.room.is_full ? facts.room.reserve_bytes : UINT64_MAX;
   if (snapshot_is_due(context, membership, facts, kept) && store.can_edit()) {
     snapshots_.begin(records, store, room / 16);
@@ -119,6 +116,7 @@ bitcask::Snapshots::Kept Compactor::kept_of_log(const Context& context, const Fa
   if (context.is_alone()) return {.after = context.replica.applied()};
   if (facts.room.is_full) return {.after = facts.kept_after};
   const bool for_repairs = context.now < expects_repairs_until_ && !compacts_all();
+  if (!for_repairs && log_has_older_type(context)) return {.after = facts.kept_after};
   const bitcask::Snapshots::Kept kept{
       .after = facts.kept_after,
       .segments = for_repairs ? kSegmentsForRepairs : kSegmentsForFollowers};
