@@ -37,7 +37,7 @@ if(SNOWFLK_SANITIZE MATCHES "address" AND NOT SNOWFLK_REPEAT_TESTS)
   # The scenarios, the swarms and the other tests of the command run the same code.
   string(JOIN "|" left_out_tests "^(sim|paper|core/raft)(/|$)" "^properties/promises_test"
     "^tools/campaign/campaign_jobs_test" "^tools/replay/bisect_command_test"
-    "^testing/simulate_test")
+    "^testing/(simulate|upgrades)_test")
 elseif(SNOWFLK_SANITIZE STREQUAL "thread")
   # Only the tests in real/ and cluster/ have threads.
   set(left_out_tests "^(core|sim|typed|testing|paper|properties|tools|fuzz)(/|$)")
