@@ -6,6 +6,15 @@
 #include "core/node/parts.hpp"
 
 namespace snowflk::node {
+namespace {
+
+void begin_version_if_due(const Requests::Lent& lent, Requests& requests) {
+  if (const u16 version = lent.membership.version_to_begin(lent.context); version != 0) {
+    requests.propose_version(lent, version);
+  }
+}
+
+}  // namespace
 
 /// `ran`: the node was running before the input. If it was not, it does not halt in this step, so
 /// that observers see the state in which it started.
@@ -24,9 +33,7 @@ void Parts::settle(const Context& context, bool ran) {
     while (replicator_.has_durable_message(store_)) {
       if (replicator_.release_message(context, *raft_, membership_)) handle_raft_output(context);
     }
-    if (const u16 version = membership_.version_to_begin(context); version != 0) {
-      requests_.propose_version(lent, version);
-    }
+    begin_version_if_due(lent, requests_);
     apply_committed(context);
     if (phase_ == Phase::stopped) return;
     requests_.propose_switch(lent);

@@ -238,10 +238,6 @@ class TypedService final : public kv::Service {
         applied_(applied),
         name_(type_.name()) {
     const AnyType& type = type_;
-    if (program.oldest() < program.newest()) {
-      older_ =
-          std::make_unique<TypedService>(Program{type, program.newest() - 1}, running, applied);
-    }
     for (const kv::CommandSpec& spec : kv::command_table().rows()) {
       if (is_of_server(spec)) rows_.push_back(spec);
     }
@@ -267,6 +263,19 @@ class TypedService final : public kv::Service {
     table_ = kv::CommandTable{rows_};
   }
 
+  /// The service of all versions of `type`. It owns that of each older program.
+  static std::unique_ptr<TypedService> of(const AnyType& type, Running* running,
+                                          std::vector<AppliedCall>* applied) {
+    const Program all{type};
+    std::unique_ptr<TypedService> made;
+    for (u32 version = all.oldest(); all.has(version); ++version) {
+      auto newer = std::make_unique<TypedService>(Program{type, version}, running, applied);
+      newer->older_ = std::move(made);
+      made = std::move(newer);
+    }
+    return made;
+  }
+
   static bool is_of_server(const kv::CommandSpec& spec) {
     return (spec.flags & (kv::kConnection | kv::kAdmin | kv::kOfNode)) != 0;
   }
@@ -276,8 +285,11 @@ class TypedService final : public kv::Service {
   [[nodiscard]] const AnyType* type() const override { return &type_; }
   [[nodiscard]] Running* running() const override { return running_; }
   [[nodiscard]] std::string description() const override {
-    const std::string before = older_ != nullptr ? older_->description() : "";
-    return before + describe(type_, program_.newest());
+    std::string text;
+    for (u32 version = program_.oldest(); program_.has(version); ++version) {
+      text += describe(type_, version);
+    }
+    return text;
   }
   [[nodiscard]] const kv::Service* older() const override { return older_.get(); }
   [[nodiscard]] u32 oldest_version() const override { return program_.oldest(); }
@@ -468,13 +480,13 @@ std::optional<std::string> invalid(const AnyType& type) {
 
 std::unique_ptr<kv::Service> make_service(const AnyType& type, Running* running) {
   SNOWFLK_ASSERT(!invalid(type));
-  return std::make_unique<TypedService>(Program{type}, running, nullptr);
+  return TypedService::of(type, running, nullptr);
 }
 
 std::unique_ptr<kv::Service> make_noting_service(const AnyType& type,
                                                  std::vector<AppliedCall>& applied) {
   SNOWFLK_ASSERT(!invalid(type));
-  return std::make_unique<TypedService>(Program{type}, nullptr, &applied);
+  return TypedService::of(type, nullptr, &applied);
 }
 
 }  // namespace snowflk::typed

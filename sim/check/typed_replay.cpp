@@ -97,8 +97,8 @@ std::string TypedReplay::carry_out(State& state) const {
   state.machine->begin_version(entries_[entry].version);
   const Context context = Context::at(entry + 1, entries_[entry].time.value);
   if (const machine::TypeSwitch* const wanted = switch_at(entry)) {
-    // If this fails, the state differs from that of the node that has applied the entry.
-    static_cast<void>(state.machine->switch_to(*wanted, context));
+    // After a failure, the state differs from that of the node that has applied the entry.
+    if (!state.machine->switch_to(*wanted, context)) return {};
   }
   if (classes_of_[entry] == kNoClass) return {};
   const auto call = typed::read_call(type_, classes_[classes_of_[entry]].payload);
