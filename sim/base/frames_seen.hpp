@@ -3,19 +3,31 @@
 
 #include <optional>
 
+#include "core/base/crc32c.hpp"
 #include "core/base/hash.hpp"
 #include "core/wire/frame.hpp"
 
 namespace snowflk::sim {
 
+inline constexpr std::size_t kClusterOffset = 8;
 inline constexpr std::size_t kKindOffset = 16;
 static_assert(kKindOffset + 4 <= wire::kFrameHeaderBytes);
 
 /// The kind of the frame in `bytes`; nothing if they are too short. For skipping frames cheaply.
-std::optional<wire::FrameKind> peek_kind(Bytes bytes);
+inline std::optional<wire::FrameKind> peek_kind(Bytes bytes) {
+  if (bytes.size() < wire::kFrameHeaderBytes) return std::nullopt;
+  return static_cast<wire::FrameKind>(bytes[kKindOffset]);
+}
 
 /// The cluster id in the frame's header. REQUIRES: peek_kind() returns its kind.
-ClusterId peek_cluster(Bytes bytes);
+inline ClusterId peek_cluster(Bytes bytes) {
+  return ClusterId{load_le64(bytes.data() + kClusterOffset)};
+}
+
+/// The checksum that belongs in the frame's header.
+inline u32 right_checksum(Bytes frame) {
+  return crc32c(frame.subspan(wire::kFrameHeaderBytes), crc32c(frame.first(wire::kFrameCrcOffset)));
+}
 
 /// The message of type `T` in a frame of that kind; nothing if the frame is damaged.
 template <class T>

@@ -65,23 +65,27 @@ std::optional<raft::Contradiction> contradiction_in(Impossible kind) {
 
 bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, Bytes sent,
                       std::vector<std::byte>& frame) {
+  if (hearer.raft() == nullptr) return false;
+  if (hearer.directories().refuses(from) || hearer.versions().refuses(from)) return false;
+  // A node without room for entries ignores them, so it would not see the contradiction.
+  const bool needs_room = kind == Impossible::lacks_a_committed_entry;
+  if (needs_room && (hearer.is_full() || !hearer.store().can_append(0))) return false;
+  return write_impossible(kind, hearer.raft(), hearer.options().version, from, sent, frame);
+}
+
+bool write_impossible(Impossible kind, const Raft* raft, u16 own, NodeId from, Bytes sent,
+                      std::vector<std::byte>& frame) {
   frame.clear();
-  const Raft* raft = hearer.raft();
   const auto minor = wire::frame_minor(sent);
   if (raft == nullptr || !minor) return false;
-  const u16 own = hearer.options().version;
   if (!understand(*minor, own)) return false;  // It is refused anyway.
-  if (hearer.directories().refuses(from) || hearer.versions().refuses(from)) return false;
   wire::Sender sender{.cluster = peek_cluster(sent), .self = from, .minor = *minor};
   raft::RequestVote request;
   request.term = raft->hard_state().current_term.next();
   switch (kind) {
     case Impossible::none: return false;
     case Impossible::second_leader_of_a_term: return claim_the_term(*raft, sender, frame);
-    case Impossible::lacks_a_committed_entry:
-      // A node without room for entries ignores them, so it would not see the contradiction.
-      if (hearer.is_full() || !hearer.store().can_append(0)) return false;
-      return replace_committed(*raft, sender, frame);
+    case Impossible::lacks_a_committed_entry: return replace_committed(*raft, sender, frame);
     case Impossible::answers_what_was_not_asked: answer_unasked(*raft, sender, frame); return true;
     case Impossible::leaps_in_terms: request.term.value += Raft::kTermLeapMax; break;
     case Impossible::distant_version: sender.minor = minor_of(own, 2); break;

@@ -11,7 +11,7 @@
 
 #include "core/base/describe.hpp"
 #include "core/base/types.hpp"
-#include "core/raft/events.hpp"
+#include "core/raft/raft.hpp"
 
 namespace snowflk::node {
 class Node;
@@ -43,6 +43,9 @@ std::optional<raft::Contradiction> contradiction_in(Impossible kind);
 /// Writes an impossible message to `frame`, in place of `sent`, which `from` has sent to `hearer`.
 /// False: no message of this kind can be made for the current state of `hearer`.
 bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, Bytes sent,
+                      std::vector<std::byte>& frame);
+/// The same for a Raft that has room for any entry. `own`: its version of the wire.
+bool write_impossible(Impossible kind, const raft::Raft* raft, u16 own, NodeId from, Bytes sent,
                       std::vector<std::byte>& frame);
 
 }  // namespace snowflk::sim

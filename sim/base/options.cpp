@@ -5,6 +5,7 @@
 
 #include "core/node/api/options.hpp"
 #include "sim/base/configuration_text.hpp"
+#include "sim/base/protocol_options.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/versions.hpp"
 
@@ -188,6 +189,7 @@ std::optional<std::string> invalid(const WorldOptions& options) {
     return "so many nodes would be left out that no majority is left";
   }
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes is more than nodes";
+  if (auto why = options.protocol ? invalid_for_protocol(options) : std::nullopt) return why;
   if (auto why = invalid_network(options.network)) return why;
   if (auto why = invalid_disk(options.disk)) return why;
   if (auto why = invalid_faults(options.faults)) return why;

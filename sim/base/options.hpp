@@ -18,6 +18,10 @@
 #include "core/node/api/options.hpp"
 #include "sim/base/fault_classes.hpp"
 
+namespace snowflk {
+struct AnyProtocol;
+}
+
 namespace snowflk::sim {
 
 inline constexpr u32 kNodesMax = 9;
@@ -281,6 +285,8 @@ struct StartingLog {
 struct WorldOptions {
   static constexpr std::string_view kName = "world";
   const machine::Type* type = &kv::key_value_type();  // what the nodes replicate; not a field
+  bool protocol = false;              // The hosts hold protocol nodes (sim/protocol); not a field.
+  const AnyProtocol* raft = nullptr;  // the user's Raft that these run; null: core/raft
   u64 seed = 1;
   u32 nodes = 3;                           // 1 to 9; their ids are 1 to nodes
   Duration chaos = seconds(10);            // how long faults happen

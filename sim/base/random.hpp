@@ -58,6 +58,7 @@ enum class Stream : u8 {
   swarm_ninth = 63,
   swarm_tenth = 64,
   swarm_eleventh = 65,
+  swarm_protocol = 66,
   swarm_type_versions = 90,
   aim = 35,           // per run: which events get an aimed fault
   priorities = 60,    // per run

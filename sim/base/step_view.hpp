@@ -12,7 +12,7 @@
 #include "core/base/types.hpp"
 #include "core/node/api/boundary.hpp"
 #include "core/raft/events.hpp"
-#include "core/raft/log.hpp"
+#include "core/raft/raft.hpp"
 #include "sim/base/configuration_text.hpp"
 #include "sim/base/impossible.hpp"
 #include "sim/base/violation.hpp"
@@ -52,9 +52,11 @@ struct StepView {
   bool any_diverged = false;  // the state of some node was ever changed behind its back
   bool disk_harmed = false;   // its disk was ever damaged, or has failed a read
   bool disk_reads = false;    // a read of its disk is under way
+  bool writes_pending = false;        // of a user's Raft: a write has not completed
   bool woken_in_vain = false;         // a deadline woke it, and the next has passed too
   const raft::Log* log = nullptr;     // null until the node runs
-  const node::Node* state = nullptr;  // null in tests that need no node
+  const raft::Raft* raft = nullptr;   // likewise, and for a user's Raft
+  const node::Node* state = nullptr;  // of a whole node; null also in tests that need no node
 };
 
 /// What observe() returns: nothing, or the promise that this step broke.

@@ -12,8 +12,8 @@ namespace snowflk::sim {
 class UserHook {
  public:
   struct Running {
-    const std::string* volatile place = nullptr;  // null: none runs
-    volatile u64 begun = 0;                       // how many have begun
+    const char* volatile place = nullptr;  // null: none runs
+    volatile u64 begun = 0;                // how many have begun
   };
   static Running& running() {
     static Running only;
@@ -21,15 +21,19 @@ class UserHook {
   }
 
   /// `place`: "check(), after the command: add 5"
-  explicit UserHook(std::string place) : place_(std::move(place)) {
-    running().begun = running().begun + 1;
-    running().place = &place_;
-  }
+  explicit UserHook(std::string place) : place_(std::move(place)) { begin(place_.c_str()); }
+  /// For a literal, which is not copied.
+  explicit UserHook(const char* place) { begin(place); }
   UserHook(const UserHook&) = delete;
   UserHook& operator=(const UserHook&) = delete;
   ~UserHook() { running().place = nullptr; }
 
  private:
+  static void begin(const char* place) {
+    running().begun = running().begun + 1;
+    running().place = place;
+  }
+
   std::string place_;
 };
 

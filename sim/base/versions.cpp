@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/base/crc32c.hpp"
 #include "core/trace/codec.hpp"
 #include "sim/base/frames_seen.hpp"
 
@@ -17,10 +16,6 @@ constexpr u32 kind_of_future_frame(i64 version, bool first) {
 }
 static_assert(!is_named(static_cast<wire::FrameKind>(kind_of_future_frame(1, true))));
 static_assert(!is_named(static_cast<wire::FrameKind>(kind_of_future_frame(kVersionsAway, true))));
-
-u32 right_checksum(Bytes frame) {
-  return crc32c(frame.subspan(wire::kFrameHeaderBytes), crc32c(frame.first(wire::kFrameCrcOffset)));
-}
 
 }  // namespace
 

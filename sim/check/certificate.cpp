@@ -18,8 +18,8 @@ bool takes_part(const World& world, NodeId node) {
 /// Whether the node takes part and its log has this entry.
 bool holds(const World& world, NodeId node, LogIndex entry, Term term) {
   if (!world.is_up(node) || !takes_part(world, node)) return false;
-  const raft::Raft* raft = world.node(node).raft();
-  return raft != nullptr && raft->log().contains(entry, term);
+  const auto raft = world.raft(node);
+  return raft && raft->log->contains(entry, term);
 }
 
 /// Whether any participating node can supply the entry.

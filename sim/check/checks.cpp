@@ -28,7 +28,10 @@ Checks::Checks(const WorldOptions& options)
       election_patience_(options.node.election_timeout_min),
       undisturbed_leader_(options.node.election_timeout_min),
       clean_stops_(options),
-      refinement_(options.nodes, founders_of(options)) {
+      refinement_(options.nodes, founders_of(options)),
+      whole_nodes_(!options.protocol),
+      user_raft_(options.raft != nullptr),
+      leader_sticks_(options.node.leader_stickiness) {
   for (const StartingLog& log : options.start) {
     starting_entries_ = std::max<u64>(starting_entries_, log.entry_terms.size());
   }
@@ -40,55 +43,78 @@ inline void Checks::keep(Finding&& finding) {
 
 void Checks::observe(const StepView& view) {
   keep(spinning_node_.observe(view));
-  keep(bounded_steps_.observe(view));
+  if (user_raft_) return observe_user_raft(view);
+  if (whole_nodes_) keep(bounded_steps_.observe(view));
   const bool leader_heard = hears_leader(view);
-  keep(election_patience_.observe(view, leader_heard));
-  const bool sticks = view.state == nullptr || view.state->options().leader_stickiness;
-  if (sticks) keep(undisturbed_leader_.observe(view, leader_heard));
+  if (leader_heard || !view.events.empty()) keep(election_patience_.observe(view, leader_heard));
+  if (leader_sticks_) keep(undisturbed_leader_.observe(view, leader_heard));
   if (!view.sends.empty() || !view.events.empty()) {
     keep(vote_once_.observe(view));
     keep(echoes_own_term(view));
     keep(fresh_read_ids_.observe(view));
     keep(acknowledged_entries_.observe(view));
     keep(election_restriction_.observe(view));
-    keep(orderly_transfers(view));
-    keep(removed_stays_out(view));
+    if (whole_nodes_) keep(orderly_transfers(view));
+    if (whole_nodes_) keep(removed_stays_out(view));
   }
   keep(stands_at_timeout_.observe(view));
   keep(leader_append_only_.observe(view));
-  keep(match_index_rises_.observe(view));
-  keep(whole_terms_skipped_.observe(view));
-  keep(leader_has_room_.observe(view));
+  if (view.role == raft::Role::leader) {
+    keep(match_index_rises_.observe(view));
+    keep(whole_terms_skipped_.observe(view));
+  }
+  if (whole_nodes_) keep(leader_has_room_.observe(view));
   keep(pre_vote_rules_.observe(view));
-  keep(clean_stops_.observe(view));
-  keep(snapshot_rules_.observe(view));
-  keep(kept_for_others_.observe(view));
+  if (whole_nodes_) {
+    keep(clean_stops_.observe(view));
+    keep(snapshot_rules_.observe(view));
+    keep(kept_for_others_.observe(view));
+  }
   if (!view.events.empty()) observe_events(view);
-  if (!view.events.empty() || !view.reads.empty()) keep(true_alarms(view));
+  if (whole_nodes_ && (!view.events.empty() || !view.reads.empty())) keep(true_alarms(view));
   // Refinement comes last: it finds most of what the other checks find, but their reports name the
   // broken promise.
   keep(refinement_.observe(view));
 }
 
-void Checks::observe_events(const StepView& view) {
-  // Causes before their effects: two leaders, then two logs, then two states.
-  keep(commit_restriction_.observe(view));
+void Checks::observe_user_raft(const StepView& view) {
+  keep(vote_once_.observe_user_raft(view));
+  keep(leader_append_only_.observe(view));
+  if (view.events.empty()) return;
+  observe_figure3(view);
+  committed_log_.observe(view);
+}
+
+// Causes come before their effects: two leaders, then two logs, then two states.
+void Checks::observe_figure3(const StepView& view) {
   keep(election_safety_.observe(view));
   keep(leader_completeness_.observe(view));
   keep(log_matching_.observe(view));
   keep(state_machine_safety_.observe(view));
-  keep(typed_states_.observe(view));
-  keep(state_digest_.observe(view));
-  keep(stamps_never_fall_.observe(view));
+}
+
+void Checks::observe_events(const StepView& view) {
+  keep(commit_restriction_.observe(view));
+  observe_figure3(view);
+  if (whole_nodes_) {
+    keep(typed_states_.observe(view));
+    keep(state_digest_.observe(view));
+    keep(stamps_never_fall_.observe(view));
+  }
   keep(contradictions_.observe(view));
   committed_log_.observe(view);
 }
 
 void Checks::look(const World& world) {
+  if (violation_ || !whole_nodes_) return;
+  compare_states(world,
+                 PlainRun{world.history(), committed_log_, world.options(), starting_entries_});
+}
+
+void Checks::compare_states(const World& world, const PlainRun& plain) {
   keep(unexcused_refusal(world));
   if (violation_) return;
   const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
-  const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
   keep(is_typed ? compare_typed_states(world, plain) : compare_keydirs(world, plain));
   if (is_typed && !violation_) keep(typed_rules(plain, kv::service_of(world.options().type)));
 }
@@ -100,13 +126,13 @@ void Checks::finish(const World& world) {
   if (const kv::Service& service = kv::service_of(world.options().type);
       service.type() != nullptr) {
     keep(judge_by_type(plain.history(), plain.log(), service));
-    return look(world);
+    return compare_states(world, plain);
   }
   HistoryVerdict verdict =
       judge_history(plain.history(), plain.log(), starting_entries_, kSearchLimits);
   search_was_cut_ = verdict.search_was_cut;
   keep(std::move(verdict.finding));
-  if (!violation_) look(world);
+  if (!violation_ && whole_nodes_) compare_states(world, plain);
 }
 
 /// Replays the log once: the nodes are visited in the order of their applied index.

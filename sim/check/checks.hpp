@@ -2,6 +2,7 @@
 //
 // During the run, observe() looks only at what is new in a step, which is cheap. look() examines
 // whole nodes at fixed points, and finish() also judges the whole history when the run is over.
+// Protocol nodes get no check of storage. A user's Raft gets only those that hold for every Raft.
 #pragma once
 
 #include <optional>
@@ -58,6 +59,9 @@ class Checks {
 
  private:
   void keep(Finding&& finding);
+  void observe_user_raft(const StepView& view);
+  void observe_figure3(const StepView& view);
+  void compare_states(const World& world, const PlainRun& plain);
   void observe_events(const StepView& view);
   Finding compare_keydirs(const World& world, const PlainRun& plain) const;
 
@@ -90,6 +94,9 @@ class Checks {
   Refinement refinement_;
   CommittedLog committed_log_;
   u64 starting_entries_ = 0;
+  bool whole_nodes_;
+  bool user_raft_;
+  bool leader_sticks_;
   bool search_was_cut_ = false;
   std::optional<Violation> violation_;
 };

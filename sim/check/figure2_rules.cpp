@@ -11,8 +11,7 @@ namespace {
 
 /// "a majority of matchIndex[i] >= N"
 bool majority_has(const StepView& view, LogIndex index) {
-  if (view.state == nullptr) return true;  // only in tests
-  const raft::Raft* raft = view.state->raft();
+  const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return true;  // it has stepped down
   // Another configuration may have followed the commit. Then `refinement` judges it.
   if (raft->configuration_index() > index) {
@@ -87,8 +86,8 @@ Finding CommitRestriction::observe(const StepView& view) {
 }
 
 Finding WholeTermsSkipped::observe(const StepView& view) {
-  if (view.role != raft::Role::leader || view.state == nullptr) return std::nullopt;
-  const raft::Raft* raft = view.state->raft();
+  if (view.role != raft::Role::leader) return std::nullopt;
+  const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return std::nullopt;
   Finding finding = judge(view);
   for (const node::Send& send : view.sends) {
@@ -110,8 +109,8 @@ Finding WholeTermsSkipped::judge(const StepView& view) const {
   const auto reply = fields_in<raft::AppendEntriesReply>(view.heard);
   if (probe == probes_.end() || !reply || reply->success || view.heard_wrong) return std::nullopt;
   if (reply->term != view.term || probe->second.term != view.term) return std::nullopt;
-  if (view.state->versions().refuses(view.heard_from)) return std::nullopt;  // It does not count.
-  const raft::Raft& raft = *view.state->raft();
+  if (view.state != nullptr && view.state->versions().refuses(view.heard_from)) return std::nullopt;
+  const raft::Raft& raft = *view.raft;
   if (!raft.configuration().has(view.heard_from)) return std::nullopt;
   const raft::Progress& progress = raft.progress(view.heard_from);
   const LogIndex refused = reply->match_index;

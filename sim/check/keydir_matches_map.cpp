@@ -16,7 +16,7 @@ class Comparison {
         may_mark_(inherits_marks || was_blemished(host)) {}
 
   Finding run() {
-    const bitcask::Records& records = host_.node.replica().records();
+    const bitcask::Records& records = host_.node.whole().replica().records();
     records.for_each([&](Bytes key, const bitcask::Found& found) {
       if (!finding_ && counts(as_text(key))) check(as_text(key), found);
     });
@@ -50,7 +50,7 @@ class Comparison {
 
   void check_file(std::string_view key, const bitcask::RecordLocation& location,
                   std::string_view expected) {
-    const bitcask::Store& store = host_.node.store();
+    const bitcask::Store& store = host_.node.whole().store();
     bitcask::DiskRequests requests;
     std::vector<bitcask::Event> events;
     static_cast<void>(store.read_record(location, {requests, events}));
@@ -102,13 +102,13 @@ bool was_blemished(const Host& host) {
 }
 
 bool has_lost_value(const Host& host, std::string_view key) {
-  const bitcask::Found found = host.node.replica().records().find(as_bytes(key));
+  const bitcask::Found found = host.node.whole().replica().records().find(as_bytes(key));
   if (found.where != bitcask::Found::Where::file) return false;
   const bitcask::RecordLocation& place = found.location;
   if (place == bitcask::kDamageMark) return true;
   std::vector<std::byte> bytes(place.length);
   bytes.resize(host.disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
-  return !host.node.store().check_record(place, bytes);
+  return !host.node.whole().store().check_record(place, bytes);
 }
 
 }  // namespace snowflk::sim

@@ -27,10 +27,6 @@ T& of_node(OfNodes<T>& values, NodeId node) {
   return values[node.value - 1];
 }
 
-const raft::Raft* raft_of(const StepView& view) {
-  return view.state == nullptr ? nullptr : view.state->raft();
-}
-
 bool leads(const raft::Raft* raft) { return raft != nullptr && raft->role() == raft::Role::leader; }
 
 }  // namespace
@@ -60,7 +56,7 @@ Finding PreVoteRules::observe(const StepView& view) {
                   const auto promised = [&](NodeId id) {
                     return (state.promised >> (id.value - 1) & 1) != 0;
                   };
-                  const raft::Raft* raft = raft_of(view);
+                  const raft::Raft* raft = view.raft;
                   const bool enough =
                       raft == nullptr || raft->configuration().holds_for_majority(promised);
                   if (election.term == state.asked && enough) return;
@@ -70,7 +66,7 @@ Finding PreVoteRules::observe(const StepView& view) {
                 [](const auto&) {},
             });
   if (!finding) finding = promised(view, state);
-  const raft::Raft* raft = raft_of(view);
+  const raft::Raft* raft = view.raft;
   state.deadline = raft == nullptr ? kNever : raft->deadline();
   return finding;
 }
@@ -78,7 +74,7 @@ Finding PreVoteRules::observe(const StepView& view) {
 /// Skips steps with events or with a reply to entries, because those may change the deadline too. A
 /// promise that waited for the disk leaves in a step that has neither.
 Finding PreVoteRules::promised(const StepView& view, const PreVoteState& before) const {
-  const raft::Raft* raft = raft_of(view);
+  const raft::Raft* raft = view.raft;
   if (raft == nullptr || !view.events.empty()) return std::nullopt;
   bool promise = false;
   for (const node::Send& send : view.sends) {
@@ -101,7 +97,7 @@ Finding PreVoteRules::promised(const StepView& view, const PreVoteState& before)
 // ---- Match indexes ---------------------------------------------------------------------------
 
 Finding MatchIndexRises::observe(const StepView& view) {
-  const raft::Raft* raft = raft_of(view);
+  const raft::Raft* raft = view.raft;
   if (!leads(raft)) return std::nullopt;
   Leadership& seen = of_node(leaderships_, view.node);
   if (seen.term != view.term) seen = Leadership{.term = view.term};
@@ -121,9 +117,9 @@ Finding MatchIndexRises::observe(const StepView& view) {
 // A leader may run out of room at the end of a step, when the next batch is made. So it has one
 // more step to react.
 Finding LeaderHasRoom::observe(const StepView& view) {
-  const raft::Raft* raft = raft_of(view);
-  const bool has_others = raft != nullptr && !raft->configuration().is_only_voter(view.node);
-  const bool full = has_others && leads(raft) && view.state->store().out_of_space(kLeastRoom);
+  const raft::Raft* raft = view.raft;
+  const bool full = leads(raft) && view.state->store().out_of_space(kLeastRoom) &&
+                    !raft->configuration().is_only_voter(view.node);
   const bool before = std::exchange(of_node(without_room_, view.node), full);
   if (!full || !before) return std::nullopt;
   return costs_time(view, "leader_has_room", "still leads, but has no room for another entry");

@@ -35,7 +35,7 @@ bool must_stand(const node::Node& node, Instant now) {
 
 Finding orderly_transfers(const StepView& view) {
   if (view.state == nullptr || view.role != raft::Role::leader) return std::nullopt;
-  const raft::Raft& raft = *view.state->raft();
+  const raft::Raft& raft = *view.raft;
   const NodeId target = raft.transferee();
   if (target.nobody()) return std::nullopt;
   for (const node::Send& send : view.sends) {
@@ -64,7 +64,7 @@ Finding removed_stays_out(const StepView& view) {
   if (view.state->directories().is_removed()) {
     return disturbs(view, "removed_stays_out", "asks for votes, though it knows of its removal");
   }
-  const raft::Raft& raft = *view.state->raft();
+  const raft::Raft& raft = *view.raft;
   const raft::Configuration& members = raft.configuration();
   if (members.votes(view.node) || (!members.has(view.node) && raft.is_changing())) return {};
   return disturbs(view, "removed_stays_out", "asks for votes, though it is no voter");
@@ -73,7 +73,7 @@ Finding removed_stays_out(const StepView& view) {
 Finding StandsAtTimeout::observe(const StepView& view) {
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   Timer& timer = nodes_[view.node.value - 1];
-  const raft::Raft* raft = view.state == nullptr ? nullptr : view.state->raft();
+  const raft::Raft* raft = view.raft;
   timer.stops = (timer.stops || view.told_to_stop) && view.halt.empty();
   const bool follows = raft != nullptr && raft->role() == raft::Role::follower;
   const Instant now = follows ? raft->deadline() : kNever;
@@ -82,7 +82,7 @@ Finding StandsAtTimeout::observe(const StepView& view) {
   if (!was_passed_over || !view.heard.empty() || timer.stops || view.disk_reads) {
     return std::nullopt;
   }
-  if (!must_stand(*view.state, view.clock)) return std::nullopt;
+  if (view.state != nullptr && !must_stand(*view.state, view.clock)) return std::nullopt;
   return disturbs(view, "stands_at_timeout", "lets its election timer end, and does not stand");
 }
 

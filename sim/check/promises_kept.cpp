@@ -1,5 +1,7 @@
 #include "sim/check/promises_kept.hpp"
 
+#include <algorithm>
+
 #include "core/base/describe.hpp"
 #include "sim/base/frames_seen.hpp"
 
@@ -27,6 +29,14 @@ Finding VoteOnce::observe(const StepView& view) {
     if (finding) return finding;
   }
   return std::nullopt;
+}
+
+Finding VoteOnce::observe_user_raft(const StepView& view) {
+  if (view.voted_for.nobody() || view.writes_pending) return std::nullopt;
+  const bool tells = std::ranges::any_of(view.sends, [&](const node::Send& send) {
+    return send.to == view.voted_for || view.voted_for == view.node;
+  });
+  return tells ? voted(view, view.term, view.voted_for) : std::nullopt;
 }
 
 Finding VoteOnce::voted(const StepView& view, Term term, NodeId candidate) {
@@ -90,7 +100,7 @@ Finding AcknowledgedEntries::observe(const StepView& view) {
   }
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntriesReply>) continue;
-    const auto reply = message_in<raft::AppendEntriesReply>(send.frame);
+    const auto reply = fields_in<raft::AppendEntriesReply>(send.frame);
     // A reply to an earlier leader may have been held back. It says nothing about what a later
     // leader has changed in the log since. Within one term a follower's log only grows.
     if (!reply || !reply->success || reply->term != view.term) continue;

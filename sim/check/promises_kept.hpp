@@ -19,6 +19,9 @@ namespace snowflk::sim {
 class VoteOnce {
  public:
   Finding observe(const StepView& view);
+  /// The frames of a user's Raft cannot be read. So its vote counts as given once it sends anything
+  /// to the candidate, or as a candidate to anybody, while no write is under way.
+  Finding observe_user_raft(const StepView& view);
 
  private:
   Finding voted(const StepView& view, Term term, NodeId candidate);

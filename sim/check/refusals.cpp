@@ -75,11 +75,12 @@ std::string phrase(const DiskDamage& damage) {
 
 bool refuses(const World& world, NodeId node) {
   const Host& host = world.host(node);
+  if (!host.node.is_whole()) return false;
   // The cluster knows another directory of this node.
   const bool stranger =
       (host.wiped || host.rolled_back) && host.node.phase() == node::Phase::waiting;
   const bool is_over =
-      host.mended || host.node.store().installed();  // The damaged files may be gone.
+      host.mended || host.node.whole().store().installed();  // The damaged files may be gone.
   const bool found_rot = host.node.phase() == node::Phase::refusing && !is_over;
   return host.given_up || stranger || found_rot;
 }
@@ -92,11 +93,11 @@ std::string refusal_reason(const World& world, NodeId node) {
 
 std::vector<DiskDamage> excuses(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  const bitcask::Rot* rot = host.node.store().rot();
+  const bitcask::Rot* rot = host.node.whole().store().rot();
   if (rot != nullptr && rot->rule == bitcask::rules::kDropped) {
     return {DiskDamage{.kind = DamageKind::dropped, .file = rot->file}};
   }
-  if (stops_for_a_value(host.node)) return {};
+  if (stops_for_a_value(host.node.whole())) return {};
   std::vector<DiskDamage> damages = host.disk.damages();
   std::erase_if(damages,
                 [&](const DiskDamage& damage) { return !explains(damage, rot, host.disk); });

@@ -221,7 +221,7 @@ class Trial {
   void keeps_older_programs_out() {
     for (const NodeId node : world_.member_ids()) {
       const Host& host = world_.host(node);
-      const u16 version = host.node.versions().begun_by(host.node.applied_index()).second;
+      const u16 version = host.node.whole().versions().begun_by(host.node.applied_index()).second;
       if (version == 0 || !host.disk.damages().empty()) continue;
       unless(is_too_new_for(host, static_cast<u16>(version - 1)),
              fmt::format("an earlier version would open the directory of n{}", node.value));

@@ -39,6 +39,11 @@ bool can_be_sent(const kv::Service& service, const std::vector<std::string>& wor
       .has_value();
 }
 
+Workload::Commands commands_of(const WorldOptions& world) {
+  if (world.raft != nullptr) return Workload::Commands::set;
+  return world.protocol ? Workload::Commands::get_and_set : Workload::Commands::all;
+}
+
 }  // namespace
 
 Clients::Clients(const WorldOptions& world)
@@ -47,7 +52,7 @@ Clients::Clients(const WorldOptions& world)
       nodes_(world.nodes),
       options_(world.workload),
       network_(world.network),
-      workload_(world.workload, service_->type()),
+      workload_(world.workload, service_->type(), commands_of(world)),
       left_(world.workload.operations) {
   for (u32 i = 0; i < options_.clients; ++i) add_client(seed_, options_.timeout, false);
 }
@@ -198,7 +203,8 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* seen, Sch
 // Most clients stay with their node. A few change it, so that all nodes are asked.
 void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventId cause) {
   const bool drawn = client.choice.chance({1, 20}) && !is_loyal(number);
-  const bool avoids = client.connection != 0 && is_avoided(connection_of(client.connection).node);
+  const bool avoids =
+      client.connection != 0 && is_avoided(connection_of(client.connection).node, number);
   if (client.connection != 0 && !drawn && !avoids) return;
   if (client.connection != 0) disconnect(client.connection, schedule, cause);
   client.connection = connect(number, choose_node(client, number));
@@ -219,7 +225,7 @@ bool Clients::uses_session(u32 client) const {
 NodeId Clients::choose_node(Client& client, u32 number) const {
   NodeId node{static_cast<u32>(1 + client.choice.below(nodes_))};
   if (is_loyal(number)) node = NodeId{1 + (number - 1) % nodes_};
-  while (is_avoided(node)) node = NodeId{1 + node.value % nodes_};
+  while (is_avoided(node, number)) node = NodeId{1 + node.value % nodes_};
   return node;
 }
 

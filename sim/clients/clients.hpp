@@ -43,6 +43,9 @@ class Clients {
   /// From now on no client asks these nodes (bit id - 1), not even a loyal one. A set of all nodes
   /// is ignored.
   void avoid(u32 nodes) { avoided_ = nodes == (1U << nodes_) - 1 ? 0 : nodes; }
+  /// Protocol nodes forward nothing. So clients that write go to one of these nodes, unless there
+  /// is none.
+  void write_to(u32 leaders) { leaders_ = leaders & ~avoided_; }
   /// No operation is left to begin, and no client waits.
   [[nodiscard]] bool done() const;
   /// For scripts: a new client asks `node` and waits for `timeout`. An unknown command is answered
@@ -155,8 +158,9 @@ class Clients {
   void think_later(u32 client_id, Schedule& schedule, EventId cause);
   [[nodiscard]] bool is_loyal(u32 client) const;
   [[nodiscard]] bool uses_session(u32 client) const;
-  [[nodiscard]] bool is_avoided(NodeId node) const {
-    return (avoided_ >> (node.value - 1) & 1) != 0;
+  [[nodiscard]] bool is_avoided(NodeId node, u32 client) const {
+    const u32 nodes = leaders_ != 0 && client > options_.readers ? ~leaders_ : avoided_;
+    return (nodes >> (node.value - 1) & 1) != 0;
   }
   NodeId choose_node(Client& client, u32 number) const;
   void change_node(Client& client, u32 number, Schedule& schedule, EventId cause);
@@ -183,6 +187,7 @@ class Clients {
   Workload workload_;
   u32 left_ = 0;
   u32 avoided_ = 0;
+  u32 leaders_ = 0;
   bool final_reads_ = false;
   std::size_t final_read_ = 0;  // its number
   std::vector<FinalRead> final_asked_;
@@ -196,8 +201,8 @@ class Clients {
   std::vector<std::string_view> word_views_;          // reused
   std::vector<std::byte> resp_;                       // reused
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(service_), seed_, nodes_, options_, network_, workload_, left_,
-                avoided_, final_reads_, final_read_, final_asked_, answered_, clients_,
-                connections_, parcels_, history_, SNOWFLK_NOT_STATE(noted_),
+                avoided_, SNOWFLK_NOT_STATE(leaders_), final_reads_, final_read_, final_asked_,
+                answered_, clients_, connections_, parcels_, history_, SNOWFLK_NOT_STATE(noted_),
                 SNOWFLK_NOT_STATE(words_, word_views_, resp_));
 };
 

@@ -36,6 +36,7 @@ std::string any_number(Prng& prng) {
   return std::to_string(static_cast<i64>(prng.below(200)) - 100);
 }
 
+constexpr std::size_t kReadsMax = 100;       // of the final reads of keys
 constexpr std::size_t kTriesOfEachRead = 5;  // with random arguments
 
 std::vector<std::size_t> reads_of(const AnyType& type) {
@@ -70,8 +71,9 @@ void draw_typed(const AnyType& type, const AnyMachine* seen, bool only_reads, Pr
 
 }  // namespace
 
-Workload::Workload(const WorkloadOptions& options, const AnyType* type)
+Workload::Workload(const WorkloadOptions& options, const AnyType* type, Commands commands)
     : type_(type),
+      commands_(commands),
       options_(options),
       string_keys_(options.keys - options.keys / 4),
       counter_keys_(options.keys / 4) {
@@ -127,6 +129,7 @@ void Workload::draw_any(u32 client, Prng& prng, std::vector<std::string>& words)
 }
 
 std::size_t Workload::final_reads() const {
+  if (commands_ != Commands::all) return std::min(keys_.size(), kReadsMax);
   return type_ != nullptr ? reads_of(*type_).size() * kTriesOfEachRead : keys_.size();
 }
 
@@ -138,8 +141,8 @@ std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::strin
     draw_of(*type_, seen, reads[number % reads.size()], random, words);
     return number + 1;
   }
-  constexpr std::size_t kReadsMax = 100;
-  const std::size_t several = (keys_.size() + kReadsMax - 1) / kReadsMax;
+  const std::size_t several =
+      commands_ != Commands::all ? 1 : (keys_.size() + kReadsMax - 1) / kReadsMax;
   words = {several > 1 ? "MGET" : "GET"};
   const std::size_t end = std::min(number + several, keys_.size());
   for (; number < end; ++number) words.push_back(keys_[number]);
@@ -151,8 +154,13 @@ void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::strin
   if (type_ != nullptr) {
     return draw_typed(*type_, seen, client <= options_.readers, prng, words);
   }
-  if (client <= options_.readers) {
+  if (client <= options_.readers || (commands_ == Commands::get_and_set && prng.chance({1, 4}))) {
     words = {"GET", keys_[any_key(prng)]};
+    return;
+  }
+  if (commands_ != Commands::all) {
+    const std::size_t key = any_key(prng);
+    words = {"SET", keys_[key], fresh_value(client, key, values)};
     return;
   }
   if (happens(values, options_.any_ppm)) return draw_any(client, values, words);

@@ -18,9 +18,13 @@ namespace snowflk::sim {
 
 class Workload {
  public:
+  /// Protocol nodes take only GET and SET, and a user's Raft only SET.
+  enum class Commands : u8 { all, get_and_set, set };
+
   Workload() = default;
   /// `type`: a user's; null: the key-value store.
-  explicit Workload(const WorkloadOptions& options, const AnyType* type = nullptr);
+  explicit Workload(const WorkloadOptions& options, const AnyType* type = nullptr,
+                    Commands commands = Commands::all);
 
   /// Replaces `words` by the next command of `client`. Three quarters of the keys hold strings
   /// ("k0", "k1" …), the rest counters ("n0" …); few commands use the wrong kind. `values` decides
@@ -44,13 +48,14 @@ class Workload {
   std::string any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long);
 
   const AnyType* type_ = nullptr;
+  Commands commands_ = Commands::all;
   WorkloadOptions options_;
   std::vector<std::string> keys_;         // for strings, then for counters, then odd ones
   std::size_t string_keys_ = 0;           // how many hold strings
   std::size_t counter_keys_ = 0;          // how many hold counters
   std::vector<std::string> last_values_;  // by key: the last value of any command, for IFEQ
   u64 written_ = 0;
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_), options_, keys_, string_keys_, counter_keys_,
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_, commands_), options_, keys_, string_keys_, counter_keys_,
                 last_values_, written_);
 };
 

@@ -256,6 +256,7 @@ void Disk::write_part(DiskTask& task, u64 bytes) {
 }
 
 std::optional<DiskError> Disk::sync(DiskTask& task) {
+  if (last_inode_ == 0) return std::nullopt;  // A protocol node has no files: its sync is a delay.
   Content* content = find(task.file);
   SNOWFLK_ASSERT(content != nullptr);
   counters_.syncs += 1;

@@ -10,6 +10,15 @@
 
 namespace snowflk::sim {
 
+std::vector<std::byte> starting_command(LogIndex index) {
+  std::vector<std::byte> command;
+  const std::string value = std::to_string(index.value);
+  const std::array<std::string_view, 3> words{"SET", "x", value};
+  const auto encoded = kv::encode_command(words, command);
+  SNOWFLK_ASSERT(encoded.has_value());
+  return command;
+}
+
 void put_files(NodeId node, const StartingLog& start, const WorldOptions& options, Disk& disk) {
   std::vector<std::vector<std::byte>> payloads(start.entry_terms.size());
   std::vector<bitcask::ImageEntry> entries;
@@ -22,10 +31,7 @@ void put_files(NodeId node, const StartingLog& start, const WorldOptions& option
                          .payload = payloads[i]});
       continue;
     }
-    const std::string value = std::to_string(i + 1);
-    const std::array<std::string_view, 3> words{"SET", "x", value};
-    const auto encoded = kv::encode_command(words, payloads[i]);
-    SNOWFLK_ASSERT(encoded.has_value());
+    payloads[i] = starting_command(LogIndex{i + 1});
     entries.push_back(bitcask::ImageEntry{.term = start.entry_terms[i],
                                           .kind = static_cast<u8>(raft::EntryKind::command),
                                           .time = {},

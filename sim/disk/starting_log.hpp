@@ -7,7 +7,10 @@
 
 namespace snowflk::sim {
 
-/// Puts the files on `disk`, durable. Entry i is a SET of "x" to i. REQUIRES: !invalid(options).
+/// The command of that entry of a starting log: a SET of "x" to its index.
+std::vector<std::byte> starting_command(LogIndex index);
+
+/// Puts the files on `disk`, durable. REQUIRES: !invalid(options).
 void put_files(NodeId node, const StartingLog& start, const WorldOptions& options, Disk& disk);
 
 }  // namespace snowflk::sim

@@ -8,6 +8,7 @@
 
 #include "core/base/state.hpp"
 #include "core/wire/frame.hpp"
+#include "sim/base/user_frame.hpp"
 #include "sim/network/network.hpp"
 
 namespace snowflk::sim {
@@ -81,7 +82,7 @@ class Cuts {
   [[nodiscard]] bool loses(NodeId from, NodeId to, Bytes frame) const {
     return std::ranges::any_of(cuts_, [&](const Numbered& numbered) {
       const Cut& cut = numbered.cut;
-      return cut.only && covers(cut, from, to) && wire::frame_kind(frame) == cut.only;
+      return cut.only && covers(cut, from, to) && frame_name(frame) == name_of(*cut.only);
     });
   }
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/wire/frame.hpp"
+#include "sim/base/user_frame.hpp"
 
 namespace snowflk::sim {
 
@@ -12,10 +12,7 @@ constexpr i64 kTailFactor = 100;
 constexpr Duration kBacklogMax = milliseconds(500);
 
 /// Whether the frame is an answer. A late one may reach a node that has asked again since.
-bool is_answer(Bytes frame) {
-  const auto kind = wire::frame_kind(frame);
-  return kind && name_of(*kind).ends_with("_reply");
-}
+bool is_answer(Bytes frame) { return frame_name(frame).ends_with("_reply"); }
 
 }  // namespace
 

@@ -6,6 +6,7 @@
 
 #include "sim/base/frames_seen.hpp"
 #include "sim/page/event_text.hpp"
+#include "sim/protocol/protocol_node.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/phrases.hpp"
@@ -25,7 +26,12 @@ constexpr std::array<std::string_view, sizeof...(T)> names_of(
   return {T::kName...};
 }
 
-u8 place_of(wire::FrameKind kind) {
+/// The messages of a user's Raft come after all of ours.
+u8 place_of(Bytes frame) {
+  if (const auto message = user_message_in(frame)) {
+    return static_cast<u8>(1 + wire::kFrameKinds.size() + message->place);
+  }
+  const wire::FrameKind kind = peek_kind(frame).value_or(wire::FrameKind{});
   const auto found = std::ranges::find(wire::kFrameKinds, kind);
   return found == wire::kFrameKinds.end() ? u8{0}
                                           : static_cast<u8>(found - wire::kFrameKinds.begin() + 1);
@@ -58,11 +64,33 @@ u8 work_of(const node::Node& node) {
                          bit(node.is_repairing(), Work::repair) | bit(node.is_full(), Work::full));
 }
 
+NodeRow row_of_raft(const std::optional<RaftView>& raft, story::Standing standing) {
+  NodeRow row;
+  row.standing = static_cast<u8>(standing);
+  if (!raft) return row;
+  row.term = number(raft->term.value);
+  row.vote = static_cast<u8>(raft->vote.value);
+  row.leader = static_cast<u8>(raft->leader.value);
+  row.commit = number(raft->commit.value);
+  row.first = number(raft->log->first_index().value);
+  row.last = number(raft->log->last_index().value);
+  return row;
+}
+
+NodeRow row_of_protocol(const ProtocolNode& node, story::Standing standing) {
+  NodeRow row = row_of_raft(node.view(), standing);
+  row.applied = number(node.registers().applied().value);
+  row.durable = std::min(row.last, number(node.storage().durable_index().value));
+  row.keys = number(node.registers().values().size());
+  return row;
+}
+
 }  // namespace
 
 void read_message(Bytes bytes, Event& event) {
   const wire::FrameKind kind = peek_kind(bytes).value_or(wire::FrameKind{});
-  event.message = place_of(kind);
+  event.message = place_of(bytes);
+  if (event.message > wire::kFrameKinds.size()) event.answer = Answer::opaque;
   wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
     if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
       const auto message = fields_in<raft::AppendEntries>(bytes);
@@ -90,21 +118,13 @@ std::vector<std::string_view> message_names() {
 }
 
 NodeRow row_of(const node::Node& state, story::Standing standing) {
-  NodeRow row;
-  row.standing = static_cast<u8>(standing);
+  NodeRow row = row_of_raft(view_of(state.raft()), standing);
   row.work = work_of(state);
-  if (const raft::Raft* raft = state.raft()) {
-    row.term = number(raft->hard_state().current_term.value);
-    row.vote = static_cast<u8>(raft->hard_state().voted_for.value);
-    row.leader = static_cast<u8>(raft->leader().value);
-    row.commit = number(raft->commit_index().value);
-    row.first = number(raft->log().first_index().value);
-    row.snapshot = number(state.store().snapshot().value);
-    row.last = number(raft->log().last_index().value);
-    row.applied = number(state.applied_index().value);
-    row.durable = number(state.durable_index().value);
-    row.keys = number(state.replica().records().size());
-  }
+  if (state.raft() == nullptr) return row;
+  row.snapshot = number(state.store().snapshot().value);
+  row.applied = number(state.applied_index().value);
+  row.durable = number(state.durable_index().value);
+  row.keys = number(state.replica().records().size());
   return row;
 }
 
@@ -161,9 +181,10 @@ void Columns::note_world(const World& world) {
 
 void Columns::note_timer(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  const raft::Raft* raft = host.node.raft();
-  const bool waits = host.running && raft != nullptr && raft->role() != raft::Role::leader;
-  const Instant election = waits ? raft->deadline() : kNever;
+  const auto raft = host.node.view();
+  const bool waits = host.running && raft && raft->role != raft::Role::leader;
+  const Instant timer = host.node.raft() != nullptr ? host.node.raft()->deadline() : host.deadline;
+  const Instant election = waits ? timer : kNever;
   if (std::exchange(seen_[node.value].election, election) == election) return;
   const Duration left = host.clock.when(election, world.now()) - world.now();
   data_.set_timer(node.value, election == kNever ? 0 : static_cast<u64>(left.value) / 1000);
@@ -175,16 +196,17 @@ void Columns::note_files(const World& world, NodeId node) {
 
 void Columns::note_node(const World& world, NodeId node) {
   const story::Actor actor = story::actor_of(world, node);
-  NodeRow row = row_of(world.node(node), actor.standing);
+  NodeRow row = actor.state != nullptr ? row_of(*actor.state, actor.standing)
+                                       : row_of_protocol(*actor.protocol, actor.standing);
   if (!world.is_up(node)) row.work = 0;
   data_.set_node(node.value, row);
   note_timer(world, node);
 }
 
 void Columns::note_log(const World& world, const StepRecord& record) {
-  const raft::Raft* raft = world.node(record.node).raft();
-  if (raft == nullptr) return;
-  const raft::Log& log = raft->log();
+  const auto raft = world.raft(record.node);
+  if (!raft) return;
+  const raft::Log& log = *raft->log;
   const auto note = [&](LogIndex first, LogIndex last) {
     for (LogIndex index = first; index <= last && index <= log.last_index(); index = index.next()) {
       const u32 term = number(log.term_at(index).value);
@@ -219,7 +241,7 @@ void Columns::note_messages(const StepRecord& record, const Event& event) {
     Sent sent;
     sent.event = data_.events();
     sent.to = static_cast<u8>(send.to.value);
-    sent.message = place_of(peek_kind(send.frame).value_or(wire::FrameKind{}));
+    sent.message = place_of(send.frame);
     sent.fate = static_cast<u8>(record.notes[at].fate);
     sent_.push_back(sent);
   }
@@ -270,7 +292,11 @@ std::string Columns::finish(std::string_view about) {
   }
   data_.set_calls(std::move(calls_));
   static constexpr auto kKinds = names_of(std::type_identity<Happening>{});
-  return data_.pack(about, {.kinds = kKinds, .messages = message_names()});
+  std::vector<std::string_view> messages = message_names();
+  if (const AnyProtocol* raft = scenario_.raft) {
+    messages.insert(messages.end(), raft->messages.begin(), raft->messages.end());
+  }
+  return data_.pack(about, {.kinds = kKinds, .messages = messages});
 }
 
 }  // namespace snowflk::sim::page

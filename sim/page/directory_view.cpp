@@ -54,7 +54,8 @@ bool DirectoryView::observe(const Host& host, const StepRecord& record) {
            (done->action != DiskActionKind::sync && done->action != DiskActionKind::sync_directory);
   }
   // Only a repair writes over the bytes of a numbered file.
-  const bool overwrites = host.node.is_repairing() || !bitcask::is_numbered(done->file.kind);
+  const bool overwrites =
+      host.node.whole().is_repairing() || !bitcask::is_numbered(done->file.kind);
   return (overwrites && mend(done->file)) || changed;
 }
 
@@ -63,7 +64,7 @@ std::vector<FileSeen> DirectoryView::files(const Host& host) {
     if (damage.bytes == 0 || std::ranges::find(known_, damage, &Known::damage) != known_.end()) {
       continue;
     }
-    known_.push_back({.damage = damage, .entry = entry_hit_by(damage, host.node)});
+    known_.push_back({.damage = damage, .entry = entry_hit_by(damage, host.node.whole())});
   }
   std::vector<bitcask::FoundFile> found;
   host.disk.list(found);

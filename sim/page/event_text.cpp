@@ -5,8 +5,11 @@
 #include <fmt/format.h>
 
 #include "sim/base/frames_seen.hpp"
+#include "sim/base/user_hook.hpp"
 #include "sim/story/phrases.hpp"
 #include "sim/world/world.hpp"
+#include "snowflk/protocol.hpp"
+#include "snowflk/replicated.hpp"
 
 namespace snowflk::sim::page {
 namespace {
@@ -89,6 +92,16 @@ std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
   return text;
 }
 
+std::string described(const AnyProtocol& raft, const UserMessage& message) {
+  constexpr std::size_t kBytesMax = 300;
+  const UserHook hook{"describe()"};
+  std::string text;
+  const auto thrown =
+      snowflk::detail::text_thrown_by([&] { text = raft.describe(message.name, message.bytes); });
+  if (thrown) text = "describe() throws: " + *thrown;
+  return story::printable(text.substr(0, kBytesMax));
+}
+
 /// The story's phrase, unless that would repeat the event's title.
 std::string text_of_happening(const Happening& what) {
   if (const auto* crash = std::get_if<NodeCrashed>(&what)) {
@@ -145,7 +158,8 @@ std::string frame_text(NodeId from, Bytes bytes) {
 std::string event_title(const StepRecord& record) {
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     const auto kind = peek_kind(record.bytes);
-    const std::string_view name = kind ? name_of(*kind) : "?";
+    std::string_view name = kind ? name_of(*kind) : "?";
+    if (const auto message = user_message_in(record.bytes)) name = message->name;
     return fmt::format("{} from n{}", name == "?" ? "message" : name, frame->from.value);
   }
   std::string title{std::visit([](const auto& what) { return what.kName; }, record.what)};
@@ -157,7 +171,9 @@ std::string event_text(const World& world, const StepRecord& record) {
   std::string text = text_of_call(world, record);
   bool names_sender = false;
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
-    text = text_of_frame(*frame, record.bytes);
+    const AnyProtocol* raft = world.options().raft;
+    const auto message = raft != nullptr ? user_message_in(record.bytes) : std::nullopt;
+    text = message ? described(*raft, *message) : text_of_frame(*frame, record.bytes);
     names_sender = text.starts_with(story::n(frame->from));
   }
   add(text, text_of_happening(record.what));
@@ -170,7 +186,7 @@ std::string event_text(const World& world, const StepRecord& record) {
   for (const node::Event& event : record.effects->events) {
     if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
       // Its log is gone if the node halted in this step.
-      if (actor.state == nullptr || actor.state->raft() == nullptr) continue;
+      if (!actor.raft) continue;
       if (const auto* commit = std::get_if<raft::CommitAdvanced>(of_raft)) {
         tell(fmt::format("its commit index is {}", commit->commit_index.value));
         continue;

@@ -20,8 +20,8 @@ namespace snowflk::sim::page {
 /// Added to the kind of an event that is a fault.
 inline constexpr u8 kFault = 0x80;
 
-/// What a message answers.
-enum class Answer : u8 { none, granted, refused };
+/// What a message answers. One of a user's Raft is `opaque`, and so are its entries.
+enum class Answer : u8 { none, granted, refused, opaque };
 
 /// How much an event tells. The stage hides routine, and plays quiet events quickly.
 enum class Weight : u8 { notable, quiet, routine };

@@ -9,6 +9,7 @@
 #include "core/base/assert.hpp"
 #include "core/bitcask/format/record.hpp"
 #include "core/node/membership/member_directories.hpp"
+#include "sim/protocol/protocol_node.hpp"
 #include "sim/scenario/expected_value.hpp"
 #include "sim/scenario/write.hpp"
 #include "snowflk/any_machine.hpp"
@@ -56,51 +57,44 @@ NodeId other_of(const Claim& claim, const Bindings& bindings) {
 bool names_a_node(const Claim& claim) { return claim.node.number != 0 || !claim.node.name.empty(); }
 
 /// Claims about the Raft state of one node.
-Mistake broken_of_raft(const Claim& claim, const raft::Raft& raft, const std::string& who,
+Mistake broken_of_raft(const Claim& claim, const RaftView& raft, const std::string& who,
                        const Bindings& bindings) {
   switch (claim.subject) {
     case Subject::term:
-      return unequal(fmt::format("the term of {}", who), claim.number,
-                     raft.hard_state().current_term.value);
+      return unequal(fmt::format("the term of {}", who), claim.number, raft.term.value);
     case Subject::term_min:
-      return less(fmt::format("the term of {}", who), claim.number,
-                  raft.hard_state().current_term.value);
+      return less(fmt::format("the term of {}", who), claim.number, raft.term.value);
     case Subject::term_max:
-      return more(fmt::format("the term of {}", who), claim.number,
-                  raft.hard_state().current_term.value);
+      return more(fmt::format("the term of {}", who), claim.number, raft.term.value);
     case Subject::follows: {
       const NodeId expected = other_of(claim, bindings);
-      const NodeId found = raft.role() == raft::Role::leader ? NodeId{} : raft.leader();
+      const NodeId found = raft.role == raft::Role::leader ? NodeId{} : raft.leader;
       if (expected == found) return std::nullopt;
       return fmt::format("{} follows {}, expected {}", who, node_or_nobody(found),
                          node_or_nobody(expected));
     }
     case Subject::vote: {
       const NodeId expected = other_of(claim, bindings);
-      const NodeId found = raft.hard_state().voted_for;
+      const NodeId found = raft.vote;
       if (expected == found) return std::nullopt;
-      return fmt::format("the vote of {} in term {} went to {}, expected {}", who,
-                         raft.hard_state().current_term.value, node_or_nobody(found),
-                         node_or_nobody(expected));
+      return fmt::format("the vote of {} in term {} went to {}, expected {}", who, raft.term.value,
+                         node_or_nobody(found), node_or_nobody(expected));
     }
     case Subject::log: {
-      const std::vector<u64> found = terms_of(raft.log());
+      const std::vector<u64> found = terms_of(*raft.log);
       if (found == claim.terms) return std::nullopt;
       return fmt::format("the log of {} has the terms [{}], expected [{}]", who,
                          fmt::join(found, " "), fmt::join(claim.terms, " "));
     }
     case Subject::last_index:
       return unequal(fmt::format("the last index of {}", who), claim.number,
-                     raft.log().last_index().value);
+                     raft.log->last_index().value);
     case Subject::commit:
-      return unequal(fmt::format("the commit index of {}", who), claim.number,
-                     raft.commit_index().value);
+      return unequal(fmt::format("the commit index of {}", who), claim.number, raft.commit.value);
     case Subject::commit_min:
-      return less(fmt::format("the commit index of {}", who), claim.number,
-                  raft.commit_index().value);
+      return less(fmt::format("the commit index of {}", who), claim.number, raft.commit.value);
     case Subject::commit_max:
-      return more(fmt::format("the commit index of {}", who), claim.number,
-                  raft.commit_index().value);
+      return more(fmt::format("the commit index of {}", who), claim.number, raft.commit.value);
     case Subject::role:
     case Subject::role_not:
     case Subject::applied:
@@ -173,10 +167,10 @@ Mistake broken_at_node(const Claim& claim, const World& world, const Bindings& b
   }
   if (claim.subject == Subject::applied) {
     return unequal(fmt::format("the applied index of {}", who), claim.number,
-                   world.node(node).applied_index().value);
+                   world.host(node).node.applied_index().value);
   }
-  const raft::Raft* raft = world.node(node).raft();
-  if (raft == nullptr) return fmt::format("{} has not recovered its directory", who);
+  const auto raft = world.raft(node);
+  if (!raft) return fmt::format("{} has not recovered its directory", who);
   return broken_of_raft(claim, *raft, who, bindings);
 }
 
@@ -261,13 +255,13 @@ Mistake broken_logs_equal(const Claim& claim, const World& world, const Bindings
   NodeId first;
   Mistake difference;
   for_each_up(world, [&](NodeId node) {
-    const raft::Raft* raft = world.node(node).raft();
+    const auto raft = world.raft(node);
     if (!world.members().has(node)) return;
-    if (raft == nullptr) {
+    if (!raft) {
       difference = fmt::format("{} has not recovered its log", bindings.print(node));
     } else if (first.nobody()) {
       first = node;
-    } else if (terms_of(raft->log()) != terms_of(world.node(first).raft()->log())) {
+    } else if (terms_of(*raft->log) != terms_of(*world.raft(first)->log)) {
       difference =
           fmt::format("the logs of {} and {} differ", bindings.print(first), bindings.print(node));
     }
@@ -279,10 +273,10 @@ Mistake broken_logs_equal(const Claim& claim, const World& world, const Bindings
 Mistake broken_term_max(const Claim& claim, const World& world, const Bindings& bindings) {
   Mistake wrong;
   for_each_up(world, [&](NodeId node) {
-    const raft::Raft* raft = world.node(node).raft();
-    if (raft == nullptr || raft->hard_state().current_term.value <= claim.number) return;
+    const auto raft = world.raft(node);
+    if (!raft || raft->term.value <= claim.number) return;
     wrong = fmt::format("{} is in term {}, expected {} at most", bindings.print(node),
-                        raft->hard_state().current_term.value, claim.number);
+                        raft->term.value, claim.number);
   });
   return wrong;
 }
@@ -333,16 +327,21 @@ std::string Bindings::print(NodeId node) const {
 
 std::string_view role_of(const World& world, NodeId node) {
   if (!world.is_up(node)) {
-    return world.node(node).phase() == node::Phase::refusing ? "refusing" : "down";
+    return world.host(node).node.phase() == node::Phase::refusing ? "refusing" : "down";
   }
   if (world.is_paused(node)) return "paused";
-  if (world.node(node).phase() == node::Phase::refusing) return "refusing";
-  if (world.node(node).phase() == node::Phase::waiting) return "waiting";
-  const raft::Raft* raft = world.node(node).raft();
-  return raft == nullptr ? "booting" : raft::name_of(raft->role());
+  if (world.host(node).node.phase() == node::Phase::refusing) return "refusing";
+  if (world.host(node).node.phase() == node::Phase::waiting) return "waiting";
+  const auto raft = world.raft(node);
+  return !raft ? "booting" : raft::name_of(raft->role);
 }
 
 std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_view key) {
+  if (const ProtocolNode* protocol = world.host(node).node.protocol()) {
+    const auto& values = protocol->registers().values();
+    const auto value = values.find(std::string{key});
+    return value == values.end() ? Scalar{} : Scalar{value->second};
+  }
   const bitcask::Found found = world.node(node).replica().records().find(as_bytes(key));
   if (found.where == bitcask::Found::Where::absent) return Scalar{};
   if (found.where == bitcask::Found::Where::memory) {

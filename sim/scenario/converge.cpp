@@ -15,15 +15,14 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
-#include "core/node/audit/comparison.hpp"
-#include "core/node/membership/member_directories.hpp"
 #include "sim/check/certificate.hpp"
 #include "sim/check/keydir_matches_map.hpp"
-#include "sim/check/refusals.hpp"
 #include "sim/check/rest.hpp"
 #include "sim/check/type_switch.hpp"
 #include "sim/scenario/dispute.hpp"
 #include "sim/scenario/run_state.hpp"
+#include "sim/scenario/stable_leader.hpp"
+#include "sim/scenario/unrest.hpp"
 #include "sim/world/replacement.hpp"
 #include "sim/world/tampering.hpp"
 
@@ -35,148 +34,15 @@ constexpr u32 kOperationsAfterHealing = 5;
 /// An answer takes a fraction of this: a client that waits this long gets it if there is one.
 constexpr Duration kAnswerTimeout = seconds(3);
 
-bool is_able(const World& world, NodeId node) {
-  return !refuses(world, node) && !world.is_left_out(node);
-}
-
-bool is_in_core(const World& world, NodeId node) {
-  return world.members().has(node) && is_able(world, node);
-}
-
-/// How many nodes take part now. A node may still find that it cannot.
-u32 core_size(const World& world) {
-  u32 core = 0;
-  for (const NodeId node : world.nodes()) core += is_in_core(world, node) ? 1U : 0U;
-  return core;
-}
-
-/// Fewer than half of the voters refuse or are left out.
-bool majority_is_possible(const World& world) {
-  u32 able = 0;
-  for (const NodeId node : world.nodes()) able |= is_able(world, node) ? 1U << (node.value - 1) : 0;
-  return world.is_majority(able);
-}
-
-/// Whether the node was removed, runs, and can be told so, but does not know it.
-bool misses_its_removal(const World& world, NodeId node) {
-  if (world.members().has(node) || !is_able(world, node) || !world.is_up(node)) return false;
-  const node::Node& former = world.node(node);
-  return former.phase() == node::Phase::running && !former.directories().is_removed() &&
-         former.options().introduces && former.options().version >= raft::kWholeRaftSince;
-}
-
-/// Every node that takes part is up and has read its directory. Before that it may still find rot.
-bool all_have_started(const World& world) {
-  return std::ranges::all_of(world.nodes(), [&](NodeId node) {
-    return !is_in_core(world, node) || (world.is_up(node) && world.node(node).raft() != nullptr);
-  });
-}
-
-/// What `node` lacks that the leader has, in a sentence; empty: nothing.
-std::string behind(const World& world, NodeId node, const raft::Raft& leader) {
-  const raft::Raft* raft = world.node(node).raft();
-  if (!world.is_up(node) || raft == nullptr) return fmt::format("n{} is not up", node.value);
-  if (world.host(node).comes_back) return fmt::format("n{} is about to stop", node.value);
-  if (raft->hard_state().current_term != leader.hard_state().current_term) {
-    return fmt::format("n{} is in term {}, the leader in {}", node.value,
-                       raft->hard_state().current_term.value,
-                       leader.hard_state().current_term.value);
-  }
-  if (raft->log().last_index() != leader.log().last_index() ||
-      raft->log().last_term() != leader.log().last_term()) {
-    return fmt::format("the log of n{} ends at {}, the leader's at {}", node.value,
-                       raft->log().last_index().value, leader.log().last_index().value);
-  }
-  if (raft->commit_index() != raft->log().last_index()) {
-    return fmt::format("n{} has committed up to {}, its log ends at {}", node.value,
-                       raft->commit_index().value, raft->log().last_index().value);
-  }
-  if (world.node(node).applied_index() != raft->commit_index()) {
-    return fmt::format("n{} has applied up to {} of {}", node.value,
-                       world.node(node).applied_index().value, raft->commit_index().value);
-  }
-  return {};
-}
-
-/// A node whose disk keeps a fault may lead as long as nothing needs its disk. serves_writes()
-/// checks that the cluster works all the same.
-bool can_lead(const World& world, NodeId leader) {
-  const LastingFault lasting = world.host(leader).lasting;
-  return lasting == LastingFault::none || lasting == LastingFault::disk_full ||
-         lasting == LastingFault::disk_stalled;
-}
-
-/// Whether nothing keeps `leader` from repairing the node.
-bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
-  const Host& host = world.host(node);
-  if (!world.members().has(node)) return false;
-  if (!host.node.is_repairing() || host.misled || world.is_left_out(node)) return false;
-  if (world.is_left_out(leader) || !world.node(leader).can_compact()) return false;
-  return !host.node.directories().refuses(leader) &&
-         !world.node(leader).directories().refuses(node);
-}
-
-/// Why the cluster is not at rest yet; empty: it is.
-std::string unrest(const RunState& run) {
-  const World& world = run.world;
-  const NodeId leader = world.leader();
-  if (leader.nobody()) return "there is no leader";
-  if (!can_lead(world, leader)) {
-    return fmt::format("the leader, n{}, {}", leader.value, phrase_of(world.host(leader).lasting));
-  }
-  if (!world.members().votes(leader)) {
-    return fmt::format("n{} leads, and is no voter", leader.value);
-  }
-  const raft::Raft& leading = *world.node(leader).raft();
-  if (leading.is_changing()) return "a change of the members is under way";
-  if (!leading.transferee().nobody()) return "the leader hands over";
-  for (u32 id = 1; id <= world.size(); ++id) {
-    if (misses_its_removal(world, NodeId{id})) {
-      return fmt::format("n{} does not know of its removal", id);
-    }
-    if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
-    if (!is_in_core(world, NodeId{id})) continue;
-    if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;
-    if (is_split(world)) {
-      if (world.node(NodeId{id}).comparison().is_in_doubt()) continue;
-      return fmt::format("no state has a majority, but n{} does not say so", id);
-    }
-    if (planted_in(world.host(NodeId{id})) != planted_in(world.host(leader))) {
-      return fmt::format("n{} and the leader have different states", id);
-    }
-  }
-  if (!world.clients().done()) return "clients still wait for answers";
-  if (!all_answered(run)) return "a proposal of the script has no answer";
-  return {};
-}
-
-bool find_rest(RunState& run, VirtualTime limit) {
-  // unrest() looks at every node and log, which costs too much to do after each event.
-  constexpr Duration kPause = milliseconds(20);
-  while (!unrest(run).empty()) {
-    const bool possible = majority_is_possible(run.world);
-    if (!possible && all_have_started(run.world)) return true;
-    if (run.world.now() >= limit) {
-      if (!possible || run.world.options().safety_only) return true;
-      run.fail(ViolationKind::liveness, "convergence",
-               fmt::format("{} after the healing, {}", print(run.world.options().converge_within),
-                           unrest(run)));
-      return false;
-    }
-    if (!run.run_for(kPause) || !end_dispute(run)) return false;
-  }
-  return true;
-}
-
 void say_rest(RunState& run) {
   const NodeId leader = run.world.leader();
-  const raft::Raft& raft = *run.world.node(leader).raft();
+  const RaftView raft = *run.world.raft(leader);
   const u32 core = core_size(run.world);
   const std::string whose =
       core == run.world.member_ids().size() ? "all" : fmt::format("the other {}", core);
   run.say(fmt::format("all is at rest: {} leads term {}, {} logs end at {} and are committed",
-                      run.bindings.print(leader), raft.hard_state().current_term.value, whose,
-                      raft.log().last_index().value));
+                      run.bindings.print(leader), raft.term.value, whose,
+                      raft.log->last_index().value));
 }
 
 /// For a cluster in which no majority takes part. False: nothing proves that none can, and the run
@@ -306,7 +172,7 @@ bool serves_writes(RunState& run, VirtualTime limit) {
 
 /// Whether the read names a key whose value the only node has lost.
 bool reads_a_lost_value(const World& world, const Clients::FinalRead& read) {
-  if (!world.members().is_only_voter(world.leader())) return false;
+  if (world.options().protocol || !world.members().is_only_voter(world.leader())) return false;
   std::vector<std::string_view> words;
   world.history().words(world.history().operation(read.operation), words);
   return std::any_of(words.begin() + 1, words.end(), [&](std::string_view key) {
@@ -337,13 +203,13 @@ std::optional<Clients::FinalRead> unanswered(const World& world) {
 /// The term of the leader; 0: there is none.
 Term leading_term(const World& world) {
   const NodeId leader = world.leader();
-  return leader.nobody() ? Term{} : world.node(leader).raft()->hard_state().current_term;
+  return leader.nobody() ? Term{} : world.raft(leader)->term;
 }
 
 bool all_follow(const World& world, NodeId leader) {
   return std::ranges::all_of(world.nodes(), [&](NodeId node) {
-    const raft::Raft* raft = world.node(node).raft();
-    return !is_in_core(world, node) || (raft != nullptr && raft->leader() == leader);
+    const auto raft = world.raft(node);
+    return !is_in_core(world, node) || (raft && raft->leader == leader);
   });
 }
 
@@ -369,7 +235,7 @@ bool final_reads(RunState& run, VirtualTime limit) {
     const NodeId leader = run.world.leader();
     const bool core_leads = leader.value != 0 && is_in_core(run.world, leader);
     const Term term = leading_term(run.world);
-    const u64 started = incarnations(run.world);
+    const u64 started = options.node.repairs ? incarnations(run.world) : 0;
     const bool soon = run.world.now() < settled;
     const bool followed = all_follow(run.world, leader);
     run.change().begin_final_reads(std::max(Duration{0}, limit - run.world.now()));
@@ -408,6 +274,41 @@ bool rests_well(RunState& run) {
   return !run.violation;
 }
 
+/// Waits until a leader has committed a new write, and the cluster is at rest under it. A Raft
+/// without no-ops needs that write to commit the entries of earlier terms.
+bool rests_after_write(RunState& run, VirtualTime limit) {
+  constexpr Duration kPause = milliseconds(20);
+  const World& world = run.world;
+  Term written;
+  while (written != leading_term(world) || !unrest(run).empty()) {
+    const NodeId leader = world.leader();
+    const Term term = leading_term(world);
+    const bool is_new = !leader.nobody() && is_in_core(world, leader) && term != written;
+    if (world.now() >= limit) {
+      const std::string idle =
+          fmt::format("n{} leads term {} and has committed no new write", leader.value, term.value);
+      return fails_to_converge(run, is_new ? idle : unrest(run));
+    }
+    if (is_new && try_to_write(run, leader) == Outcome::ok) written = term;
+    if (run.violation || !run.run_for(kPause)) return false;
+  }
+  return true;
+}
+
+bool protocol_converges(RunState& run, VirtualTime limit) {
+  const WorldOptions& options = run.world.options();
+  run.change().hasten();
+  run.change().hurry_clients(options.node.heartbeat_interval);
+  const EventId calm_since{run.world.counters().events};
+  if (!majority_is_possible(run.world)) return find_rest(run, limit) && is_excused(run);
+  const bool needs_write = options.raft != nullptr || anybody_is_left_out(run.world);
+  if (!(needs_write ? rests_after_write : find_rest)(run, limit)) return false;
+  const bool reads = options.raft == nullptr && options.workload.clients > 0;
+  if (reads && !final_reads(run, limit)) return false;
+  say_rest(run);
+  return leader_stays(run, calm_since);
+}
+
 }  // namespace
 
 bool converge(RunState& run) {
@@ -420,6 +321,7 @@ bool converge(RunState& run) {
   run.change().hurry_clients(run.world.options().converge_within / (8 * kOperationsAfterHealing));
   const VirtualTime limit = run.world.now() + run.world.options().converge_within;
   if (!run.settle()) return false;  // nodes that read wrong data from their disks start again
+  if (run.world.options().protocol) return protocol_converges(run, limit);
   if (!admit_new_directories(run, limit)) return false;
   if (!find_rest(run, limit)) return false;
   const auto waits_as_copy = [&](NodeId node) {

@@ -1,6 +1,7 @@
 #include "sim/scenario/form.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +11,9 @@
 #include "core/bitcask/io/disk.hpp"
 #include "sim/scenario/quantity.hpp"
 #include "sim/scenario/reference.hpp"
+#include "sim/scenario/words.hpp"
 #include "snowflk/any_machine.hpp"
+#include "snowflk/protocol.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -83,6 +86,26 @@ Result check_word(const Value& value, const ValueShape& shape, const std::string
   ParseError wrong = unexpected(value, path, expected);
   if (value.kind == ValueKind::text) wrong.text += hint(value.text, shape.words);
   return wrong;
+}
+
+/// The messages of a user's Raft take the place of ours.
+Result check_word_of(const AnyProtocol* raft, const Value& value, const ValueShape& shape,
+                     const std::string& path) {
+  const bool is_message = shape.words.data() == kMessageWords.data();
+  const bool is_moment = shape.words.data() == moment_words().data();
+  if (raft == nullptr || (!is_message && !is_moment)) return check_word(value, shape, path);
+  std::vector<std::string> texts = raft->messages;
+  if (is_message) {
+    texts.emplace_back("any");
+  } else {
+    texts.insert(texts.end(), {"sync", "reply"});
+    for (const std::string& effect : std::exchange(texts, {})) {
+      texts.insert(texts.end(), {"before " + effect, "after " + effect});
+    }
+  }
+  if (value.kind == ValueKind::text && std::ranges::count(texts, value.text) != 0)
+    return std::nullopt;
+  return unexpected(value, path, fmt::format("one of {}", fmt::join(texts, ", ")));
 }
 
 /// Why `text` names no node, or nothing.
@@ -210,7 +233,7 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
       if (value.kind == ValueKind::text && parse_duration(value.text)) return std::nullopt;
       return unexpected(value, path, "a duration such as \"500ms\" or \"1.5s\"");
     case Kind::share: return check_share(value, path);
-    case Kind::word: return check_word(value, shape, path);
+    case Kind::word: return check_word_of(names.raft, value, shape, path);
     case Kind::scalar: return check_scalar(value, path);
     case Kind::any: return std::nullopt;
     case Kind::node:

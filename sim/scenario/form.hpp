@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/kv/service.hpp"
+#include "sim/base/options.hpp"
 #include "sim/scenario/json.hpp"
 
 namespace snowflk::sim::scenario {
@@ -76,6 +77,7 @@ struct Names {
   std::vector<std::string> of_nodes;
   std::vector<std::string> of_replies;
   const machine::Type* type = &kv::key_value_type();  // whose commands a script proposes
+  const AnyProtocol* raft = nullptr;                  // whose messages it names; null: ours
 };
 
 /// The first error in `value`, which is at `path`; nothing if it fits `shape`.

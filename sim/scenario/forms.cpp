@@ -216,7 +216,8 @@ const Form& scenario_form() {
           {"mode", word_shape(kModeWords),
            "What a swarm draws: few and mild faults in small clusters (lite); all faults that a "
            "cluster must recover from (swarm); or more than that, where only safety is checked "
-           "(beyond). swarm if left out"},
+           "(beyond). With protocol, the nodes run Raft alone, also without a swarm. swarm if left "
+           "out"},
           {"generator", ValueShape{.kind = Kind::integer, .low = 1, .high = i64{kGeneratorVersion}},
            "The version of the generator that draws a swarm; the newest if left out"},
           {"by_hand", kByHand, "What happens only when the script says so"},

@@ -43,32 +43,33 @@ bool is_making_files(const World& world, NodeId id) {
 /// Adds the phases of one node. `committed`: the leader's commit index.
 void add_phases(const World& world, NodeId id, LogIndex committed, Phases& phases) {
   if (!world.is_up(id)) return;
-  const node::Node& node = world.node(id);
+  const HostedNode& node = world.host(id).node;
   if (node.phase() == node::Phase::booting) set(phases, LedgerPhase::recovery);
   if (!world.disk_tasks(id, bitcask::Lane::log).empty()) set(phases, LedgerPhase::durability);
   if (is_making_files(world, id)) set(phases, LedgerPhase::rotation);
-  if (node.is_snapshotting()) set(phases, LedgerPhase::snapshot);
-  if (node.is_merging()) set(phases, LedgerPhase::merge);
-  if (node.is_installing()) set(phases, LedgerPhase::install);
-  if (node.is_repairing()) set(phases, LedgerPhase::repair);
-  const raft::Raft* raft = node.raft();
-  if (raft == nullptr) return;
-  const raft::Role role = raft->role();
+  if (node.is_whole()) {
+    if (node.whole().is_snapshotting()) set(phases, LedgerPhase::snapshot);
+    if (node.whole().is_merging()) set(phases, LedgerPhase::merge);
+    if (node.whole().is_installing()) set(phases, LedgerPhase::install);
+    if (node.whole().is_repairing()) set(phases, LedgerPhase::repair);
+  }
+  const auto raft = node.view();
+  if (!raft) return;
+  const raft::Role role = raft->role;
   if (role != raft::Role::follower && role != raft::Role::leader) {
     set(phases, LedgerPhase::election);
   }
-  if (role == raft::Role::leader && raft->log().last_index() > raft->commit_index()) {
+  if (role == raft::Role::leader && raft->log->last_index() > raft->commit) {
     set(phases, LedgerPhase::replication);
   }
-  if (raft->commit_index() < committed) set(phases, LedgerPhase::commit);
-  if (node.applied_index() < raft->commit_index()) set(phases, LedgerPhase::apply);
+  if (raft->commit < committed) set(phases, LedgerPhase::commit);
+  if (node.applied_index() < raft->commit) set(phases, LedgerPhase::apply);
 }
 
 Phases phases_of(const World& world, NodeId id, NodeId leader) {
   Phases phases{};
   if (leader.nobody()) set(phases, LedgerPhase::election);
-  const LogIndex committed =
-      leader.nobody() ? LogIndex{} : world.node(leader).raft()->commit_index();
+  const LogIndex committed = leader.nobody() ? LogIndex{} : world.raft(leader)->commit;
   add_phases(world, id, committed, phases);
   return phases;
 }

@@ -81,7 +81,7 @@ bool has_traits(Bytes frame, const Step& step) {
 
 std::optional<ParseError> wrong_traits(const StepText& text) {
   for (const std::string_view key : kTraitKeys) {
-    if (!text.has(key) || may_have(text.step.word, key)) continue;
+    if (!text.has(key) || text.names.raft != nullptr || may_have(text.step.word, key)) continue;
     return text.error(key, fmt::format("no {} has \"{}\"", text.step.word, key));
   }
   return std::nullopt;

@@ -4,6 +4,7 @@
 #include <type_traits>
 
 #include "core/base/assert.hpp"
+#include "sim/base/protocol_options.hpp"
 #include "sim/scenario/forms.hpp"
 #include "sim/scenario/quantity.hpp"
 #include "sim/scenario/reference.hpp"
@@ -164,6 +165,7 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   const Value& file = scenario.file;
   if (!scenario.swarm || file.find("nodes") != nullptr) base.nodes = scenario.nodes;
   if (names_nodes(scenario)) base.nodes = std::max(base.nodes, scenario.nodes);
+  if (scenario.mode == Mode::protocol) base = with_protocol_nodes(base, scenario.raft);
   base.type = scenario.type;
   base.start = scenario.start;
   if (!scenario.versions.empty()) base.versions = scenario.versions;

@@ -12,7 +12,9 @@
 #include "sim/scenario/forms.hpp"
 #include "sim/scenario/parse_parts.hpp"
 #include "sim/scenario/parse_step.hpp"
+#include "sim/scenario/protocol_limits.hpp"
 #include "sim/scenario/reference.hpp"
+#include "snowflk/protocol.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -88,7 +90,7 @@ void add_head(const Value& file, Scenario& scenario) {
        {ViolationKind::safety, ViolationKind::liveness, ViolationKind::linearizability}) {
     if (text_of(file, "verdict") == name_of(kind)) scenario.verdict = kind;
   }
-  for (const Mode mode : {Mode::lite, Mode::swarm, Mode::beyond}) {
+  for (const Mode mode : kModes) {
     if (text_of(file, "mode") == name_of(mode)) scenario.mode = mode;
   }
   scenario.heal = flag_of(file, "heal", true);
@@ -102,9 +104,15 @@ void add_head(const Value& file, Scenario& scenario) {
 
 /// Checks that "swarm", "mode" and "generator" fit together.
 std::optional<ParseError> wrong_draw(const Value& file, const Scenario& scenario) {
+  if (scenario.raft != nullptr && scenario.mode != Mode::protocol) {
+    return ParseError{.line = file.find("mode")->line,
+                      .path = "$.mode",
+                      .text = scenario.raft->name + " runs only in the mode \"protocol\""};
+  }
   for (const std::string_view key : {"mode", "generator"}) {
     const Value* value = file.find(key);
     if (value == nullptr || scenario.swarm) continue;
+    if (key == "mode" && scenario.mode == Mode::protocol) continue;
     return ParseError{.line = value->line,
                       .path = fmt::format("$.{}", key),
                       .text = fmt::format("\"{}\" needs \"swarm\": true", key)};
@@ -158,6 +166,8 @@ ParseError wrong_together(const Scenario& scenario, const WorldOptions& options,
   const auto wrong_alone = [&](auto group) {
     WorldOptions alone;
     alone.nodes = options.nodes;
+    alone.protocol = options.protocol;
+    alone.raft = options.raft;
     alone.*group = options.*group;
     return invalid(alone).has_value();
   };
@@ -177,12 +187,15 @@ ParseError wrong_together(const Scenario& scenario, const WorldOptions& options,
 
 }  // namespace
 
-std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine::Type& type) {
+std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine::Type& type,
+                                          const AnyProtocol* raft) {
   auto file = parse_json(bytes);
   if (!file) return std::unexpected(file.error());
   Names names;
   Scenario scenario;
   scenario.type = names.type = &type;
+  scenario.raft = names.raft = raft;
+  if (raft != nullptr) scenario.mode = Mode::protocol;
   if (auto wrong = check_head(*file, names)) return std::unexpected(*wrong);
   add_head(*file, scenario);
   if (auto wrong = wrong_draw(*file, scenario)) return std::unexpected(*wrong);
@@ -197,6 +210,9 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   scenario.deviations = *std::move(deviations);
   if (auto wrong = add_script(*file, names, scenario)) return std::unexpected(*wrong);
   if (auto wrong = add_expect(*file, names, scenario)) return std::unexpected(*wrong);
+  if (auto wrong = scenario.mode == Mode::protocol ? beyond_protocol(scenario) : std::nullopt) {
+    return std::unexpected(*wrong);
+  }
   scenario.file = *std::move(file);
   scenario.hash = hash64(as_bytes(bytes), kHashKey);
   const WorldOptions options = options_of(scenario, quiet_options(scenario));

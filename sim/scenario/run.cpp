@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/protocol_options.hpp"
 #include "sim/scenario/run_state.hpp"
 #include "sim/swarm/swarm.hpp"
 #include "sim/world/state.hpp"
@@ -144,6 +145,11 @@ bool RunState::take_in(const StepRecord& record) {
     fail(ViolationKind::mistake, std::string{kStopped}, "the watcher ended the run");
     return false;
   }
+  // A user's Raft takes no step after it has broken the interface, so that ends any run.
+  if (world.options().raft != nullptr && world.violation()) {
+    violation = world.violation();
+    return false;
+  }
   if (!scenario->checked) return true;
   if (record.stepped) {
     checks.observe(world.view(record));
@@ -232,7 +238,7 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                  Explorer* explorer, const RunManner& manner) {
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
-  run.copied_every = manner.copied_every;
+  run.copied_every = can_fork(options) ? manner.copied_every : 0;
   if (scenario.deviations.priorities) run.change().prioritize(*scenario.deviations.priorities);
   static_cast<void>(do_script(run));
   finish(run);

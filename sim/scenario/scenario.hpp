@@ -224,11 +224,12 @@ bool is_fault(const Step& step);
 
 struct Scenario {
   const machine::Type* type = &kv::key_value_type();  // what the nodes replicate
+  const AnyProtocol* raft = nullptr;                  // a user's; then the mode is `protocol`
   std::string story;
   u32 nodes = 3;
   u64 seed = 1;
   bool swarm = false;       // the seed draws the options that the file does not set
-  Mode mode = Mode::swarm;  // what a swarm draws
+  Mode mode = Mode::swarm;  // what a swarm draws; `protocol` holds without a swarm too
   u32 generator = kGeneratorVersion;
   bool heal = true;                  // in the end all faults stop, and the cluster must converge
   bool recorded = false;             // the script is a recorded schedule, or a part of one
@@ -252,7 +253,8 @@ struct Scenario {
 
 /// Reads a scenario from any bytes, or returns the first error in them.
 std::expected<Scenario, ParseError> parse(std::string_view bytes,
-                                          const machine::Type& type = kv::key_value_type());
+                                          const machine::Type& type = kv::key_value_type(),
+                                          const AnyProtocol* raft = nullptr);
 
 /// The defaults of a scenario that is no swarm: no faults, and no clients unless the file has a
 /// workload.

@@ -61,8 +61,8 @@ void take_over(RunState& run, const std::vector<std::string>& words) {
 void say_logs(RunState& run, std::span<const NodeId> nodes) {
   std::vector<std::pair<std::string, std::string>> rows;  // a log, and the nodes that have it
   for (const NodeId node : nodes) {
-    const raft::Raft* raft = run.world.node(node).raft();
-    if (!run.world.is_up(node) || raft == nullptr) continue;
+    const auto raft = run.world.raft(node);
+    if (!run.world.is_up(node) || !raft) continue;
     const std::string row = story::log_line(*raft);
     const auto found = std::ranges::find(rows, row, &decltype(rows)::value_type::first);
     if (found == rows.end()) {

@@ -215,7 +215,10 @@ bool do_campaign(RunState& run, const Step& step) {
   }
   // Other deadlines of the node may come first.
   const bool leads = role == "leader";
-  const auto heartbeat = [&] { return run.world.node(node).raft()->heartbeat_deadline(); };
+  const auto heartbeat = [&] {
+    const Host& host = run.world.host(node);
+    return host.node.raft() != nullptr ? host.node.raft()->heartbeat_deadline() : host.deadline;
+  };
   const Instant next = heartbeat();
   const u64 before = run.tally.stood(node);
   for (int at = 0; at < kDeadlinesMax && run.tally.stood(node) == before; ++at) {

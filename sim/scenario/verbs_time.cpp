@@ -21,7 +21,7 @@ std::optional<std::string> first_broken(const RunState& run, const std::vector<C
 bool new_leader(const RunState& run) {
   const NodeId leader = run.world.leader();
   if (leader.nobody()) return false;
-  return run.world.node(leader).raft()->hard_state().current_term > run.named;
+  return run.world.raft(leader)->term > run.named;
 }
 
 // A disk operation, like a message, is not under way while it waits for the script.
@@ -66,7 +66,7 @@ bool do_until(RunState& run, const Step& step) {
   if (step.as.empty()) return true;
   const NodeId leader = run.world.leader();
   run.bindings.name_node(step.as, leader);
-  run.named = run.world.node(leader).raft()->hard_state().current_term;
+  run.named = run.world.raft(leader)->term;
   run.say(fmt::format("n{}, the leader of term {}, is called \"{}\"", leader.value, run.named.value,
                       step.as));
   return true;

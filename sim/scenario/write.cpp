@@ -160,7 +160,8 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
   add("story", json_text(scenario.story));
   add("swarm", draws ? "true" : "");
   add("generator", draws ? fmt::format("{}", scenario.generator) : "");
-  add("mode", draws ? json_text(name_of(scenario.mode)) : "");
+  const Mode mode = options.protocol ? Mode::protocol : scenario.mode;
+  add("mode", draws || options.protocol ? json_text(name_of(mode)) : "");
   add("nodes", fmt::format("{}", options.nodes));
   add("seed", fmt::format("{}", options.seed));
   add("duration", value_text("duration", options.chaos));
@@ -215,6 +216,7 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
     if (!text.empty()) add(std::remove_cvref_t<decltype(group)>::kName, text);
   };
   add("story", json_text(scenario.story));
+  if (options.protocol) add("mode", json_text(name_of(Mode::protocol)));
   add("nodes", fmt::format("{}", options.nodes));
   add("seed", fmt::format("{}", options.seed));
   if (scenario.recorded) add("recorded", "true");

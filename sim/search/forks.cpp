@@ -26,12 +26,12 @@ struct Highest {
 Highest highest_of(const World& world) {
   Highest highest;
   for (u32 id = 1; id <= world.size(); ++id) {
-    const raft::Raft* raft = world.node(NodeId{id}).raft();
-    if (raft == nullptr) continue;
-    highest.term = std::max(highest.term, raft->hard_state().current_term.value);
-    highest.last_term = std::max(highest.last_term, raft->log().last_term().value);
-    highest.last_index = std::max(highest.last_index, raft->log().last_index().value);
-    highest.commit = std::max(highest.commit, raft->commit_index().value);
+    const auto raft = world.raft(NodeId{id});
+    if (!raft) continue;
+    highest.term = std::max(highest.term, raft->term.value);
+    highest.last_term = std::max(highest.last_term, raft->log->last_term().value);
+    highest.last_index = std::max(highest.last_index, raft->log->last_index().value);
+    highest.commit = std::max(highest.commit, raft->commit.value);
   }
   return highest;
 }
@@ -54,14 +54,14 @@ u64 look_of(const World& world, NodeId node, const Highest& highest) {
   add(host.running ? host.paused ? 1 : 0 : host.given_up ? 3 : 2);
   add(links_of(world, node));
   add(world.disk_tasks(node, bitcask::Lane::log).empty() ? 0 : 1);
-  const raft::Raft* raft = host.node.raft();
-  if (raft == nullptr) return look;
-  const u64 last = raft->log().last_index().value;
-  const u64 commit = raft->commit_index().value;
-  add(static_cast<u64>(raft->role()));
-  add(roughly(highest.term - raft->hard_state().current_term.value));
-  add(raft->hard_state().voted_for.nobody() ? 0 : 1);
-  add(roughly(highest.last_term - raft->log().last_term().value));
+  const auto raft = host.node.view();
+  if (!raft) return look;
+  const u64 last = raft->log->last_index().value;
+  const u64 commit = raft->commit.value;
+  add(static_cast<u64>(raft->role));
+  add(roughly(highest.term - raft->term.value));
+  add(raft->vote.nobody() ? 0 : 1);
+  add(roughly(highest.last_term - raft->log->last_term().value));
   add(roughly(highest.last_index - last));
   add(roughly(highest.commit - commit));
   add(last == commit ? 0 : 1);

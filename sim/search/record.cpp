@@ -105,6 +105,7 @@ class NextSteps final : public UntilStopped {
  private:
   void collect(const World& world) {
     steps_.clear();
+    const bool are_whole = !world.options().protocol;
     const auto held = world.held_messages();
     for (auto message = held.rbegin(); message != held.rend(); ++message) {
       if (steps_.size() == kMessagesTried) break;
@@ -119,11 +120,11 @@ class NextSteps final : public UntilStopped {
     }
     for (const NodeId node : world.nodes()) {
       steps_.push_back(step_at(Verb::finish, node, world.now()));
-      steps_.push_back(step_at(Verb::finish_read, node, world.now()));
+      if (are_whole) steps_.push_back(step_at(Verb::finish_read, node, world.now()));
       steps_.push_back(step_at(Verb::wake, node, world.now()));
       steps_.push_back(step_at(Verb::restart, node, world.now()));
       for (const NodeId peer : world.nodes()) {
-        if (peer == node) continue;
+        if (peer == node || !are_whole) continue;
         steps_.push_back(news_at(Verb::stream_up, peer, node, world.now()));
         steps_.push_back(news_at(Verb::stream_down, peer, node, world.now()));
       }
@@ -306,7 +307,7 @@ std::expected<Recording, std::string> record_failure(const scenario::Scenario& s
   // Most runs fail without the exact duration of their reads.
   for (const Reads reads : {Reads::by_themselves, Reads::by_hand}) {
     std::vector<Recording> tellings{record(scenario, options, reads, limit, until_healing, effort)};
-    if (until_healing && options.workload.clients > 0) {
+    if (until_healing && options.workload.clients > 0 && options.raft == nullptr) {
       tellings.push_back(with_final_reads(tellings.front(), options));
     }
     for (const Recording& told : tellings) {

@@ -76,6 +76,7 @@ void Recorder::say(const World& world, std::string_view) { note_healing(world); 
 void Recorder::note_healing(const World& world) {
   if (!world.healed() || before_healing_ != SIZE_MAX) return;
   before_healing_ = steps_.size();
+  if (world.options().protocol) return;
   const EventId last = steps_.empty() ? EventId{} : steps_.back().event;
   for (const Verb verb : {Verb::free, Verb::mend}) {
     Step step;
@@ -177,7 +178,7 @@ void Recorder::add_to_clock(const StepRecord& record) {
 void Recorder::count_sends(const StepRecord& record) {
   for (const node::Send& send : record.effects->sends) {
     std::vector<std::byte> frame{send.frame.begin(), send.frame.end()};
-    const u64 count = counts_[{record.node, send.to, frame_name(send.frame)}] += 1;
+    const u64 count = counts_[{record.node, send.to, std::string{frame_name(send.frame)}}] += 1;
     const Sent sent{
         .by = record.event, .from = record.node, .to = send.to, .frame = frame_hash(frame)};
     ordinals_.try_emplace(sent, count);
@@ -305,7 +306,8 @@ Recording Recorder::recording(const scenario::Scenario& of, const WorldOptions& 
   scenario.recorded = true;
   scenario.under_way = true;
   scenario.heal = until_healing;
-  scenario.by_hand = {"timers", "messages", "disks", "streams"};
+  scenario.by_hand = {"timers", "messages", "disks"};
+  if (!options.protocol) scenario.by_hand.emplace_back("streams");
   if (reads_ == Reads::by_hand) scenario.by_hand.emplace_back("reads");
   const std::size_t end = until_healing ? std::min(before_healing_, steps_.size()) : steps_.size();
   auto fork = of.deviations.forks.begin();

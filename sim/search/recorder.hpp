@@ -91,7 +91,7 @@ class Recorder final : public scenario::Watcher {
   struct Kind {
     NodeId from;
     NodeId to;
-    std::string_view name;
+    std::string name;
     friend auto operator<=>(const Kind&, const Kind&) = default;
   };
   std::map<Kind, u64> counts_;

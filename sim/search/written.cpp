@@ -45,10 +45,9 @@ class Leaders final : public scenario::Watcher {
   void say(const World&, std::string_view) override {}
   void ended(const World& world) override {
     for (const NodeId node : world.nodes()) {
-      const raft::Raft* raft = world.is_up(node) ? world.node(node).raft() : nullptr;
-      if (raft == nullptr || raft->role() != raft::Role::leader) continue;
-      said_ +=
-          fmt::format("n{} leads term {}\n", node.value, raft->hard_state().current_term.value);
+      const auto raft = world.is_up(node) ? world.raft(node) : std::nullopt;
+      if (!raft || raft->role != raft::Role::leader) continue;
+      said_ += fmt::format("n{} leads term {}\n", node.value, raft->term.value);
     }
   }
   [[nodiscard]] std::string take() { return std::move(said_); }

@@ -173,6 +173,8 @@ void walk(Visitor& visitor, const T& value) {
     if (!saved.empty()) visitor.bytes(saved);
   } else if constexpr (std::is_same_v<T, node::Node>) {
     walk_node(visitor, value);
+  } else if constexpr (requires { value.walk(visitor); }) {
+    value.walk(visitor);
   } else if constexpr (std::is_same_v<T, PageBytes>) {
     visitor.page(value);
   } else if constexpr (std::is_convertible_v<const T&, std::span<const std::byte>>) {

@@ -4,6 +4,19 @@
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim::story {
+namespace {
+
+Standing standing_in(raft::Role role) {
+  switch (role) {
+    case raft::Role::follower: return Standing::follower;
+    case raft::Role::pre_candidate: return Standing::pre_candidate;
+    case raft::Role::candidate: return Standing::candidate;
+    case raft::Role::leader: return Standing::leader;
+  }
+  return Standing::down;
+}
+
+}  // namespace
 
 Standing standing_of(const node::Node& node) {
   if (node.phase() == node::Phase::waiting) return Standing::waiting;
@@ -12,15 +25,9 @@ Standing standing_of(const node::Node& node) {
   // A newcomer is not listed until it has the entry that added it.
   const bool learns =
       self == nullptr ? node.options().self > node.members().highest() : !self->votes();
-  switch (node.raft()->role()) {
-    case raft::Role::follower:
-      if (node.directories().is_removed()) return Standing::removed;
-      return learns ? Standing::learner : Standing::follower;
-    case raft::Role::pre_candidate: return Standing::pre_candidate;
-    case raft::Role::candidate: return Standing::candidate;
-    case raft::Role::leader: return Standing::leader;
-  }
-  return Standing::down;
+  if (node.raft()->role() != raft::Role::follower) return standing_in(node.raft()->role());
+  if (node.directories().is_removed()) return Standing::removed;
+  return learns ? Standing::learner : Standing::follower;
 }
 
 std::string_view name_of(Standing standing) {
@@ -44,11 +51,12 @@ Actor actor_of(const World& world, NodeId node) {
   Actor actor;
   actor.node = node;
   if (node.nobody()) return actor;
-  const node::Node& state = world.node(node);
-  actor.state = &state;
+  const HostedNode& state = world.host(node).node;
+  if (state.is_whole()) actor.state = &state.whole();
+  actor.protocol = state.protocol();
   actor.disk = &world.host(node).disk;
-  const raft::Raft* raft = state.raft();
-  if (raft != nullptr) actor.term = raft->hard_state().current_term;
+  actor.raft = state.view();
+  if (actor.raft) actor.term = actor.raft->term;
   if (state.phase() == node::Phase::refusing) {
     actor.standing = Standing::refusing;
   } else if (!world.is_up(node)) {
@@ -56,7 +64,7 @@ Actor actor_of(const World& world, NodeId node) {
   } else if (world.is_paused(node)) {
     actor.standing = Standing::paused;
   } else {
-    actor.standing = standing_of(state);
+    actor.standing = state.is_whole() ? standing_of(state.whole()) : standing_in(actor.raft->role);
   }
   return actor;
 }

@@ -4,11 +4,13 @@
 #include <string_view>
 
 #include "core/node/node.hpp"
+#include "sim/base/raft_view.hpp"
 #include "sim/disk/disk.hpp"
 
 namespace snowflk::sim {
+class ProtocolNode;
 class World;
-}
+}  // namespace snowflk::sim
 
 namespace snowflk::sim::story {
 
@@ -35,8 +37,11 @@ struct Actor {
   NodeId node;  // nobody: the world, a client or the script
   Standing standing = Standing::down;
   Term term;
-  const node::Node* state = nullptr;  // of `node`; null: nobody
-  const Disk* disk = nullptr;         // likewise
+  std::optional<RaftView> raft{};
+  // A node has one of these two.
+  const node::Node* state = nullptr;
+  const ProtocolNode* protocol = nullptr;
+  const Disk* disk = nullptr;  // null: nobody
 };
 
 /// As it is now. Borrows from `world`.

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/command_text.hpp"
+#include "sim/protocol/protocol_node.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -41,7 +42,7 @@ std::string term_row(const raft::Log& log, LogIndex first, LogIndex last) {
 std::vector<std::byte> payload_of(const Actor& actor, LogIndex index) {
   const bitcask::Store& store = actor.state->store();
   if (const auto payload = store.payload(index)) return {payload->begin(), payload->end()};
-  const u32 size = actor.state->raft()->log().entry(index).size;
+  const u32 size = actor.raft->log->entry(index).size;
   const bitcask::RecordLocation location = store.record_location(index, 0, size);
   std::vector<std::byte> bytes(size);
   bytes.resize(actor.disk->peek(bitcask::data_file(location.segment), location.offset, bytes));
@@ -56,8 +57,8 @@ std::string log_row(const raft::Log& log) {
   return term_row(log, log.first_index(), log.last_index());
 }
 
-std::string log_line(const raft::Raft& raft) {
-  return fmt::format("log {} | commit {}", log_row(raft.log()), raft.commit_index().value);
+std::string log_line(const RaftView& raft) {
+  return fmt::format("log {} | commit {}", log_row(*raft.log), raft.commit.value);
 }
 
 std::string phrase_terms(const raft::Log& log, LogIndex first, LogIndex last) {
@@ -69,12 +70,15 @@ std::string phrase_terms(const raft::Log& log, LogIndex first, LogIndex last) {
 }
 
 std::string phrase_entry(const Actor& actor, LogIndex index) {
-  SNOWFLK_ASSERT(actor.state->raft() != nullptr);
-  const raft::EntryKind kind = actor.state->raft()->log().entry(index).kind;
+  SNOWFLK_ASSERT(actor.raft.has_value());
+  const raft::EntryKind kind = actor.raft->log->entry(index).kind;
   if (kind == raft::EntryKind::no_op) return "no-op";
   if (kind == raft::EntryKind::configuration) return "configuration";
   if (const u16 version = raft::version_of(kind); version != 0) {
     return fmt::format("use version {}", version);
+  }
+  if (actor.protocol != nullptr) {
+    return phrase_payload(&kv::key_value_type(), actor.protocol->command(index));
   }
   return phrase_payload(actor.state->options().type, payload_of(actor, index));
 }

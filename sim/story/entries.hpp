@@ -11,7 +11,7 @@ namespace snowflk::sim::story {
 /// "1 1 1 4 4 5". A long row has each term with its count: "1x200 2x31". An empty log is "empty".
 std::string log_row(const raft::Log& log);
 /// "log 1 1 4 | commit 2".
-std::string log_line(const raft::Raft& raft);
+std::string log_line(const RaftView& raft);
 
 /// "term 4" if all these entries have it, else "terms 4 5 5 6". REQUIRES: they are in the log.
 std::string phrase_terms(const raft::Log& log, LogIndex first, LogIndex last);

@@ -111,11 +111,11 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
           },
           [&](const raft::EntriesAppended& e) {
             const LogIndex last{e.first.value + e.count - 1};
-            if (actor.state->raft() == nullptr) {  // It has stopped in the same step.
+            if (!actor.raft) {  // It has stopped in the same step.
               return fmt::format("appends entries up to {}", last.value);
             }
             return fmt::format("appends {} ({})", phrase_entries(actor, e.first, last),
-                               phrase_terms(actor.state->raft()->log(), e.first, last));
+                               phrase_terms(*actor.raft->log, e.first, last));
           },
           [](const raft::LogTruncated& e) {
             return fmt::format("removes its entries from {} on: they conflict with the leader's",
@@ -187,7 +187,7 @@ auto storage_phrases() {
   };
 }
 
-std::string of_node(const node::NodeEvent& event, const node::Node& node) {
+std::string of_node(const node::NodeEvent& event, const Actor& actor) {
   return std::visit(
       Overloaded{
           [&](const node::Started& e) {
@@ -195,16 +195,16 @@ std::string of_node(const node::NodeEvent& event, const node::Node& node) {
               return std::string{"is up, with an empty log"};
             }
             return fmt::format("is up: start {}, term {}, {}", e.incarnation.value, e.term.value,
-                               log_line(*node.raft()));
+                               log_line(*actor.raft));
           },
           [](const node::Applied&) { return std::string{}; },
           [](const node::FrameRejected& e) {
             return fmt::format("refuses a message from {}: {}", n(e.from), why(e.fault));
           },
           [&](const node::Refusing&) {
-            return fmt::format("refuses to vote, stand or serve: {}", node.directories().differs()
-                                                                          ? "its state differs"
-                                                                          : "its log is damaged");
+            return fmt::format(
+                "refuses to vote, stand or serve: {}",
+                actor.state->directories().differs() ? "its state differs" : "its log is damaged");
           },
           [](const node::StatesCompared& e) {
             const char* found = e.differing == 0 ? "all that have answered agree again"
@@ -411,7 +411,7 @@ std::string phrase(const Happening& happening) {
 std::string phrase(const node::Event& event, const Actor& actor,
                    std::span<const node::Event> step) {
   return std::visit(Overloaded{[&](const raft::Event& e) { return of_raft(e, actor, step); },
-                               [&](const node::NodeEvent& e) { return of_node(e, *actor.state); },
+                               [&](const node::NodeEvent& e) { return of_node(e, actor); },
                                [](const bitcask::Event& e) { return of_store(e); }},
                     event);
 }

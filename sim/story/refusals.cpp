@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/frames_seen.hpp"
+#include "sim/protocol/protocol_node.hpp"
 #include "sim/story/phrases.hpp"
 
 namespace snowflk::sim::story {
@@ -78,13 +79,15 @@ std::string on(NodeId from, const raft::PreVote& m, const raft::Raft& raft,
 
 }  // namespace
 
-std::string Refusals::phrase(const StepRecord& record, const node::Node& node, Told told) {
+std::string Refusals::phrase(const StepRecord& record, const Actor& actor, Told told) {
   const auto* delivered = std::get_if<FrameDelivered>(&record.what);
   if (delivered == nullptr || !record.stepped || delivered->damaged) return {};
-  if (node.raft() != nullptr && node.directories().refuses(delivered->from)) return {};
-  const raft::Raft* raft = node.raft();
+  const node::Node* whole = actor.state;
+  const raft::Raft* raft = whole != nullptr ? whole->raft() : actor.protocol->raft();
   if (raft == nullptr || std::ranges::any_of(record.effects->events, is_rejected)) return {};
-  const auto frame = wire::decode(node.options().cluster, record.bytes, node.options().version);
+  if (whole != nullptr && whole->directories().refuses(delivered->from)) return {};
+  const node::Options& options = whole != nullptr ? whole->options() : actor.protocol->options();
+  const auto frame = wire::decode(options.cluster, record.bytes, options.version);
   if (!frame) return {};
   const NodeId from = frame->from;
   return std::visit(

@@ -10,6 +10,7 @@
 #include "core/node/node.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
+#include "sim/story/actor.hpp"
 
 namespace snowflk::sim::story {
 
@@ -23,7 +24,7 @@ class Refusals {
  public:
   /// What `node` refuses in this step, or what a leader does about a refusal; empty: nothing.
   /// `node` is as it is after the step. REQUIRES: called for every step of a run, in order.
-  std::string phrase(const StepRecord& record, const node::Node& node, Told told);
+  std::string phrase(const StepRecord& record, const Actor& actor, Told told);
 
  private:
   struct Try {

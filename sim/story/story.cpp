@@ -78,8 +78,8 @@ void Story::observe_events(const StepRecord& record, const Actor& actor, Sentenc
     }
   }
   const Told wanted = style_.every_operation ? Told::all : Told::decisive;
-  add(told, refusals_.phrase(record, *actor.state, wanted));
-  if (log && actor.state->raft() != nullptr) add(told, log_line(*actor.state->raft()));
+  add(told, refusals_.phrase(record, actor, wanted));
+  if (log && actor.raft) add(told, log_line(*actor.raft));
   for (const node::Halt& halt : record.effects->halt) {
     add(told, fmt::format("halts: {}", halt.reason), Tone::fault);
   }
@@ -94,7 +94,7 @@ void Story::observe_event(const StepRecord& record, const Actor& actor, const no
     }
     if (begins_term(event)) {
       tone = Tone::success;
-      commit_told_ = std::max(commit_told_, actor.state->raft()->commit_index().value);
+      commit_told_ = std::max(commit_told_, actor.raft->commit.value);
     }
     if (!is_told(record, actor, event)) {
       return observe_append(record.at, actor, std::get<raft::EntriesAppended>(*of_raft));

@@ -385,6 +385,7 @@ void upgrade_type(u64 seed, WorldOptions& options) {
 }  // namespace
 
 bool draws(u32 generator, Mode mode) {
+  if (mode == Mode::protocol && generator < 11) return false;
   return generator <= kGeneratorVersion && generator >= (mode == Mode::swarm ? 1U : 2U);
 }
 
@@ -392,6 +393,7 @@ WorldOptions swarm_options(u64 seed, u32 generator, Mode mode, const machine::Ty
   SNOWFLK_ASSERT(draws(generator, mode));
   WorldOptions options = [&] {
     if (mode == Mode::lite) return draw_lite(seed, generator);
+    if (mode == Mode::protocol) return draw_protocol(seed);
     if (mode == Mode::beyond) return draw_beyond(seed, generator, type);
     return draw_of(seed, generator, type);
   }();

@@ -76,4 +76,6 @@ WorldOptions draw_eleventh(u64 seed, WorldOptions options);
 /// Few and mild faults in a small world that is soon over.
 WorldOptions draw_lite(u64 seed, u32 generator);
 
+WorldOptions draw_protocol(u64 seed);
+
 }  // namespace snowflk::sim

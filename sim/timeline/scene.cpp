@@ -42,21 +42,26 @@ NodeScene node_scene(const World& world, NodeId id) {
   scene.standing = story::name_of(story::actor_of(world, id).standing);
   scene.starts = host.starts;
   scene.version = host.version;
-  if (const raft::Raft* raft = host.node.raft(); raft != nullptr) {
-    scene.term = raft->hard_state().current_term;
-    scene.vote = raft->hard_state().voted_for;
-    scene.leader = raft->leader();
-    scene.log_first = raft->log().first_index();
-    scene.log_last = raft->log().last_index();
-    scene.last_term = raft->log().last_term();
-    scene.commit = raft->commit_index();
-    if (raft->configuration_index() != LogIndex{}) scene.members = text_of(raft->configuration());
+  if (const auto raft = host.node.view()) {
+    scene.term = raft->term;
+    scene.vote = raft->vote;
+    scene.leader = raft->leader;
+    scene.log_first = raft->log->first_index();
+    scene.log_last = raft->log->last_index();
+    scene.last_term = raft->log->last_term();
+    scene.commit = raft->commit;
     scene.durable = host.node.durable_index();
   }
   scene.applied = host.node.applied_index();
-  scene.refuses = host.node.refusing_reason();
-  scene.snapshot = host.node.store().snapshot();
-  if (host.running) scene.chores = chores_of(host.node);
+  if (host.node.is_whole()) {
+    const raft::Raft* raft = host.node.raft();
+    if (raft != nullptr && raft->configuration_index() != LogIndex{}) {
+      scene.members = text_of(raft->configuration());
+    }
+    scene.refuses = host.node.whole().refusing_reason();
+    scene.snapshot = host.node.whole().store().snapshot();
+    if (host.running) scene.chores = chores_of(host.node.whole());
+  }
   scene.clock = host.clock.monotonic(world.now());
   scene.deadline = host.running ? host.deadline : kNever;
   scene.drift_ppm = host.clock.drift_ppm();

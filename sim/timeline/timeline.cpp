@@ -4,16 +4,45 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/protocol_options.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::timeline {
+namespace {
+
+std::unexpected<std::string> differs_at(u64 event) {
+  return std::unexpected(
+      fmt::format("event {} differs when it is repeated: the run is not deterministic "
+                  "(snowflk sim bisect names the field that differs)",
+                  event));
+}
+
+/// Ends a run after one event, and keeps that moment.
+class MomentTaker final : public scenario::Watcher {
+ public:
+  explicit MomentTaker(u64 event) : event_(event) {}
+  void event(const World& world, const StepRecord& record) override {
+    if (record.event.value != event_) return;
+    moment_ = Moment{.world = world, .line = {}};
+    trace_file::append_event(moment_->line, record, world.digest());
+  }
+  void say(const World&, std::string_view) override {}
+  [[nodiscard]] bool goes_on() const override { return !moment_; }
+  std::optional<Moment> take() { return std::move(moment_); }
+
+ private:
+  u64 event_;
+  std::optional<Moment> moment_;
+};
+
+}  // namespace
 
 void Timeline::event(const World& world, const StepRecord& record) {
   digests_.push_back(world.digest());
   times_.push_back(record.at);
   SNOWFLK_ASSERT(record.event.value == events());
   if (events() == 1) trace_file::append_event(first_line_, record, world.digest());
-  if (events() != 1 && events() % events_per_copy_ != 0) return;
+  if (events() != 1 && (events() % events_per_copy_ != 0 || !can_fork(world.options()))) return;
   copies_.push_back(Copy{.event = events(), .by_hand = false, .world = world});
   regular_copies_ += 1;
   if (regular_copies_ > kCopiesMax) thin_out();
@@ -21,6 +50,7 @@ void Timeline::event(const World& world, const StepRecord& record) {
 
 void Timeline::touched(const World& world) {
   if (events() == 0) return;  // The moment after the first event has a copy of its own.
+  if (!can_fork(world.options())) return;
   copies_.push_back(Copy{.event = events(), .by_hand = true, .world = world});
 }
 
@@ -36,10 +66,20 @@ u64 Timeline::event_at(VirtualTime at) const {
   return static_cast<u64>(std::ranges::upper_bound(times_, at) - times_.begin());
 }
 
+std::expected<Moment, std::string> Timeline::from_seed(u64 event) const {
+  SNOWFLK_ASSERT(scenario_ != nullptr);
+  MomentTaker taker{event};
+  static_cast<void>(scenario::run_in(*scenario_, copies_.front().world.options(), &taker));
+  std::optional<Moment> moment = taker.take();
+  if (!moment || moment->world.digest() != digests_[event - 1]) return differs_at(event);
+  return *std::move(moment);
+}
+
 std::expected<Moment, std::string> Timeline::at(u64 event) const {
   SNOWFLK_ASSERT(event >= 1);
   SNOWFLK_ASSERT(event <= events());
   if (event == 1) return Moment{.world = copies_.front().world, .line = first_line_};
+  if (!can_fork(copies_.front().world.options())) return from_seed(event);
   // The last copy before the event. It includes what a script changed before the event.
   const auto after =
       std::ranges::partition_point(copies_, [&](const Copy& copy) { return copy.event < event; });
@@ -48,10 +88,7 @@ std::expected<Moment, std::string> Timeline::at(u64 event) const {
   for (u64 next = std::prev(after)->event + 1; next <= event; ++next) {
     const auto record = moment.world.step();
     if (!record || moment.world.digest() != digests_[next - 1]) {
-      return std::unexpected(
-          fmt::format("event {} differs when it is repeated: the run is not deterministic "
-                      "(snowflk sim bisect names the field that differs)",
-                      next));
+      return differs_at(next);
     }
     if (next == event) trace_file::append_event(moment.line, *record, moment.world.digest());
   }

@@ -4,6 +4,8 @@
 // A copy is cheap, because it shares all memory that neither side changes. Their number is bounded,
 // however long the run is. There is also a copy wherever a script changed the world by hand, so
 // that the world's own steps lead from each copy to the next.
+//
+// If the world cannot fork, the timeline keeps no copies and repeats the run from its seed.
 #pragma once
 
 #include <expected>
@@ -26,6 +28,10 @@ class Timeline final : public scenario::Watcher {
   static constexpr std::size_t kCopiesMax = 256;
   static constexpr u64 kEventsPerCopyMin = 512;
 
+  Timeline() = default;
+  /// For a run whose world may be unable to fork. `scenario` must outlive it.
+  explicit Timeline(const scenario::Scenario& scenario) : scenario_(&scenario) {}
+
   void event(const World& world, const StepRecord& record) override;
   void say(const World&, std::string_view) override {}
   void touched(const World& world) override;
@@ -46,7 +52,9 @@ class Timeline final : public scenario::Watcher {
     World world;
   };
   void thin_out();
+  [[nodiscard]] std::expected<Moment, std::string> from_seed(u64 event) const;
 
+  const scenario::Scenario* scenario_ = nullptr;
   std::vector<Copy> copies_;
   std::size_t regular_copies_ = 0;  // how many of them are not `by_hand`
   u64 events_per_copy_ = kEventsPerCopyMin;

@@ -9,6 +9,7 @@
 
 #include "core/trace/json.hpp"
 #include "core/wire/frame.hpp"
+#include "sim/base/user_frame.hpp"
 #include "sim/network/network.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
@@ -24,6 +25,10 @@ std::string_view name_of_unread(wire::FrameFault fault) {
 }
 
 void write_message(JsonWriter& json, Bytes frame) {
+  if (const auto message = user_message_in(frame)) {
+    json.member("m", message->name).member("content", fmt::format("{:016x}", frame_hash(frame)));
+    return;
+  }
   const u16 minor = wire::frame_minor(frame).value_or(wire::kFrameMinor);
   const auto decoded = wire::decode(ClusterId{kClusterIdOfWorlds}, frame, minor);
   if (!decoded) {

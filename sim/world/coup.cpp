@@ -37,15 +37,15 @@ void Coup::look_later() {
 bool Coup::is_over() const {
   const NodeId first = fault_.node;
   const Host& host = world_.host(first);
-  const raft::Raft* raft = host.running ? host.node.raft() : nullptr;
-  if (raft == nullptr) return false;
+  const auto raft = host.running ? host.node.view() : std::nullopt;
+  if (!raft) return false;
   const NodeId leader = world_.leader();
   switch (part()) {
-    case waits: return leader == first && raft->log().last_index() > raft->commit_index();
+    case waits: return leader == first && raft->log->last_index() > raft->commit;
     case deposed: return !leader.nobody() && leader != first;
     case back:
       return !leader.nobody() && leader != first &&
-             raft->log().last_term() == world_.node(leader).raft()->log().last_term();
+             raft->log->last_term() == world_.raft(leader)->log->last_term();
     case again: return leader == first;
   }
   return false;

@@ -20,7 +20,7 @@ void WorldDriver::record(std::span<const node::Event> events) {
     // A node that waits with a reused directory counts as new: it will start in a term of which it
     // has not heard.
     const bool waits = std::holds_alternative<node::Waiting>(*own);
-    if (waits && host_.node.directories().is_reused()) host_.forgot = true;
+    if (waits && host_.node.whole().directories().is_reused()) host_.forgot = true;
     if (!std::holds_alternative<node::Started>(*own)) continue;
     host_.has_started = true;
     host_.began_anew = std::exchange(host_.forgot, false);
@@ -30,9 +30,12 @@ void WorldDriver::record(std::span<const node::Event> events) {
 // A trap on an operation fires when it is done (world_inputs.cpp), not when it is issued.
 void WorldDriver::perform(const bitcask::DiskOp& op) {
   if (dead()) return;
-  if (!world_.violation_) world_.violation_ = metadata_in_turn(host_, op);
-  if (!world_.violation_) world_.violation_ = id_stored_twice(host_, op);
-  if (!world_.violation_) world_.violation_ = patch_restores(host_, op);
+  if (host_.node.is_whole()) {
+    for (const auto check : {metadata_in_turn, id_stored_twice, patch_restores}) {
+      if (world_.violation_) break;
+      if (Finding finding = check(host_, op)) world_.violation_ = std::move(finding);
+    }
+  }
   host_.disk.issue(op, world_.schedule_, host_.starts, world_.current());
 }
 
@@ -66,7 +69,7 @@ SendNote WorldDriver::put_on_wire(const node::Send& send) {
                                    .to = send.to,
                                    .channel = send.channel,
                                    .epoch = send.epoch,
-                                   .kind = frame_name(send.frame),
+                                   .kind = std::string{frame_name(send.frame)},
                                    .bytes = {send.frame.begin(), send.frame.end()},
                                    .cause = world_.current()});
     return SendNote{.fate = Fate::held};

@@ -9,7 +9,7 @@ namespace {
 
 /// A page of a hint or of a merged file reads as before it was written. Nothing: there is none.
 std::optional<DiskBlemished> stale_snapshot(Host& at, Prng& prng) {
-  const bitcask::Manifest& manifest = at.node.store().counted();
+  const bitcask::Manifest& manifest = at.node.whole().store().counted();
   const bool of_hint = prng.chance({1, 2});
   const auto& files = of_hint ? manifest.hints : manifest.merged;
   if (files.empty()) return std::nullopt;
@@ -176,7 +176,7 @@ bool FaultInjector::would_notice_copy(const Host& at) const {
   const raft::Raft& leader = *world_.node(world_.leader()).raft();
   const bool same_term = at.copy->term == leader.hard_state().current_term;
   if (!same_term && world_.options().network.straggler_ppm != 0) return false;
-  const bool was_replaced = at.copy->id != at.node.directories().own();
+  const bool was_replaced = at.copy->id != at.node.whole().directories().own();
   if (was_replaced) return at.node.options().introduces;
   return at.copy->last_index < leader.progress(at.id).match_index;
 }

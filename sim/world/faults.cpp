@@ -4,13 +4,15 @@
 #include <utility>
 
 #include "sim/base/clock.hpp"
+#include "sim/base/protocol_options.hpp"
 #include "sim/world/script_hooks.hpp"
 
 namespace snowflk::sim {
 
-Faults::Faults(u64 seed, u32 nodes, const FaultOptions& options)
+Faults::Faults(u64 seed, u32 nodes, const FaultOptions& options, bool protocol)
     : options_(options),
       nodes_(nodes),
+      protocol_(protocol),
       rot_(stream_of(seed, 0, Stream::rot)),
       healing_(stream_of(seed, 0, Stream::healing)) {
   for (unsigned kind = 0; kind < kFaultClassCount; ++kind) {
@@ -72,6 +74,7 @@ std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedul
 }
 
 u32 Faults::aimed_weight(const FaultRow& row, NodeId target) const {
+  if (protocol_ && !hits_protocol_nodes(row.kind)) return 0;
   if (row.aimed != 0) return row.aimed;
   if (row.kind == FaultClass::aimed || !enabled(row.kind)) return 0;
   return row.hits != Hits::damaged_node || std::ranges::count(rotten_, target) != 0 ? 1 : 0;
@@ -206,7 +209,13 @@ void Faults::draw_swizzle(Class& of, Fault& fault) const {
 // of many syncs.
 void Faults::draw_effect_crash(Class& of, Fault& fault) const {
   constexpr Duration kWaitMean = seconds(1);
-  fault.effect = static_cast<u32>(of.place.below(kEffectCount));
+  const auto is_of_raft = [](std::string_view effect) {
+    return effect == "sync" || effect.starts_with("request_vote") ||
+           effect.starts_with("append_entries");
+  };
+  do {
+    fault.effect = static_cast<u32>(of.place.below(kEffectCount));
+  } while (protocol_ && !is_of_raft(effect_name(fault.effect)));
   fault.nth = static_cast<u32>(1 + of.place.below(8));
   fault.before = of.place.chance({1, 2});
   fault.crash = of.place.chance({1, 2}) ? CrashKind::machine : CrashKind::process;

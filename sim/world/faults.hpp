@@ -51,7 +51,8 @@ struct OngoingFault {
 class Faults {
  public:
   Faults() = default;
-  Faults(u64 seed, u32 nodes, const FaultOptions& options);
+  /// `protocol`: the nodes are protocol nodes.
+  Faults(u64 seed, u32 nodes, const FaultOptions& options, bool protocol = false);
 
   /// Schedules the first fault of each class that is on.
   void begin(Schedule& schedule);
@@ -108,6 +109,7 @@ class Faults {
 
   FaultOptions options_;
   u32 nodes_ = 0;
+  bool protocol_ = false;
   bool stopped_ = false;
   Class classes_[kFaultClassCount];
   u64 counts_[kFaultClassCount] = {};
@@ -115,8 +117,8 @@ class Faults {
   std::vector<NodeId> rotten_;    // the nodes whose disks may be damaged, drawn at the start
   Prng rot_;
   Prng healing_;
-  SNOWFLK_STATE(options_, nodes_, stopped_, classes_, counts_, down_times_, rotten_, rot_,
-                healing_);
+  SNOWFLK_STATE(options_, nodes_, SNOWFLK_NOT_STATE(protocol_), stopped_, classes_, counts_,
+                down_times_, rotten_, rot_, healing_);
 };
 
 }  // namespace snowflk::sim

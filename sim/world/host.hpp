@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "core/node/node.hpp"
 #include "sim/base/clock.hpp"
 #include "sim/base/fault_words.hpp"
 #include "sim/base/schedule.hpp"
 #include "sim/disk/disk.hpp"
+#include "sim/world/hosted_node.hpp"
 
 namespace snowflk::sim {
 
@@ -25,7 +25,7 @@ struct DirectoryCopy {
 
 struct Host {
   NodeId id;
-  node::Node node;  // A stopped node keeps its last state here.
+  HostedNode node;  // A stopped node keeps its last state here.
   Clock clock;
   Disk disk;
   Prng entropy;

@@ -36,7 +36,7 @@ class ScriptControls {
   /// For sim/world/tampering.hpp.
   Host& host(NodeId id) { return world_.place(id); }
   /// `id` goes on as `node`. REQUIRES: its options are those of the node that is there.
-  void put_node(NodeId id, const node::Node& node) { world_.place(id).node = node; }
+  void put_node(NodeId id, const node::Node& node) { world_.place(id).node.whole() = node; }
   /// `id` stays in `fault` from now on, also when the others are healed. REQUIRES: `fault` is not
   /// none.
   void leave_out(NodeId id, LastingFault fault);

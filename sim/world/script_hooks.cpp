@@ -4,14 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "core/wire/frame.hpp"
-
 namespace snowflk::sim {
-
-std::string_view frame_name(Bytes frame) {
-  const auto kind = wire::frame_kind(frame);
-  return kind ? name_of(*kind) : kUnknownKind;
-}
 
 void Holds::release(const MessageFilter& filter) {
   std::erase_if(filters_, [&](const MessageFilter& armed) {

@@ -11,14 +11,10 @@
 
 #include "core/base/state.hpp"
 #include "sim/base/record.hpp"
+#include "sim/base/user_frame.hpp"
 #include "sim/network/network.hpp"
 
 namespace snowflk::sim {
-
-/// The name for frames of unknown kinds, and for bytes that are no frame.
-inline constexpr std::string_view kUnknownKind = "unknown";
-/// The name of the kind in the frame's header, or kUnknownKind.
-std::string_view frame_name(Bytes frame);
 
 /// Selects messages. An empty member matches all.
 struct MessageFilter {
@@ -40,7 +36,7 @@ struct HeldMessage {
   NodeId to;
   node::Channel channel = node::Channel::datagram;
   u64 epoch = 0;
-  std::string_view kind;
+  std::string kind;
   std::vector<std::byte> bytes;
   EventId cause;
   SNOWFLK_STATE(number, ordinal, from, to, channel, epoch, kind, bytes, cause);
@@ -68,7 +64,7 @@ class Holds {
   struct Count {
     NodeId from;
     NodeId to;
-    std::string_view kind;
+    std::string kind;
     u64 sent = 0;
     SNOWFLK_STATE(from, to, kind, sent);
   };

@@ -16,9 +16,9 @@ constexpr u32 kPlantedBytes = bitcask::record_bytes(kPlantedKey.size(), kRightVa
 void copy_directory(Host& at) {
   const raft::Raft* raft = at.node.raft();
   at.copy = DirectoryCopy{.disk = at.disk,
-                          .id = at.node.directories().own(),
+                          .id = at.node.whole().directories().own(),
                           .term = raft == nullptr ? Term{} : raft->hard_state().current_term,
-                          .last_index = at.node.store().last_index()};
+                          .last_index = at.node.whole().store().last_index()};
 }
 
 void roll_back(Host& at) {
@@ -28,7 +28,7 @@ void roll_back(Host& at) {
 }
 
 Planted planted_in(const Host& at) {
-  const bitcask::Found found = at.node.replica().records().find(as_bytes(kPlantedKey));
+  const bitcask::Found found = at.node.whole().replica().records().find(as_bytes(kPlantedKey));
   if (found.where == bitcask::Found::Where::absent) return Planted::absent;
   const bitcask::RecordLocation& place = found.location;
   std::array<std::byte, kPlantedBytes> bytes{};
@@ -41,10 +41,10 @@ Planted planted_in(const Host& at) {
 }
 
 bool diverge(Host& at) {
-  if (!at.running || at.node.raft() == nullptr || at.node.is_merging()) return false;
+  if (!at.running || at.node.raft() == nullptr || at.node.whole().is_merging()) return false;
   if (planted_in(at) != Planted::right) return false;
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): this fault corrupts the node's memory.
-  auto& records = const_cast<bitcask::Records&>(at.node.replica().records());
+  auto& records = const_cast<bitcask::Records&>(at.node.whole().replica().records());
   const Bytes key = as_bytes(kPlantedKey);
   const bitcask::RecordLocation right = records.find(key).location;
   bitcask::RecordLocation wrong = right;

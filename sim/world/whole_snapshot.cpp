@@ -69,7 +69,7 @@ std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
 
 Finding whole_snapshot(const Host& host) {
   if (host.disk.counters().lies != 0 || !host.disk.damages().empty()) return std::nullopt;
-  const bitcask::Manifest& manifest = host.node.store().counted();
+  const bitcask::Manifest& manifest = host.node.whole().store().counted();
   const std::string flaw = flaw_of(manifest, host.disk);
   if (flaw.empty()) return std::nullopt;
   return Violation{.property = "whole_snapshot",

@@ -4,6 +4,7 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "core/trace/digest.hpp"
+#include "sim/protocol/protocol_node.hpp"
 #include "sim/world/effects_digest.hpp"
 #include "sim/world/fault_injector.hpp"
 #include "sim/world/lost_vote.hpp"
@@ -27,9 +28,10 @@ World::World(const WorldOptions& options)
       network_(options.seed, options.nodes, options.network),
       streams_(options.seed, options.nodes, options.network),
       clients_(options),
-      faults_(options.seed, options.nodes, options.faults),
+      faults_(options.seed, options.nodes, options.faults, options.protocol),
       aim_(options.seed) {
   SNOWFLK_ASSERT(!invalid(options));
+  hosts_.reserve(options.nodes);
   for (u32 id = 1; id <= options.nodes; ++id) {
     Prng random = stream_of(options.seed, id, Stream::clock);
     const i64 drift_max = options.clock.drift_ppm_max;
@@ -38,7 +40,7 @@ World::World(const WorldOptions& options)
     const Duration wall = random.between(Duration{-options.clock.wall_offset_max.value},
                                          options.clock.wall_offset_max);
     hosts_.push_back(Host{.id = NodeId{id},
-                          .node = node::Node{node_options(options, NodeId{id})},
+                          .node = HostedNode{options, NodeId{id}},
                           .clock = Clock{origin, drift, wall},
                           .disk = Disk{options.seed, NodeId{id}, disk_options(options, NodeId{id})},
                           .entropy = stream_of(options.seed, id, Stream::entropy),
@@ -48,7 +50,7 @@ World::World(const WorldOptions& options)
                           .client_backlog = {}});
     const i64 version = id <= options.versions.size() ? options.versions[id - 1] : 0;
     hosts_.back().next_version = hosts_.back().newest_version = version;
-    if (id <= options.start.size() && id <= founders_of(options)) {
+    if (!options.protocol && id <= options.start.size() && id <= founders_of(options)) {
       put_starting_log(hosts_.back(), options.start[id - 1]);
     }
     schedule_.push(Pending{
@@ -60,13 +62,6 @@ World::World(const WorldOptions& options)
   faults_.begin(schedule_);
 }
 
-const Host& World::host(NodeId id) const {
-  SNOWFLK_ASSERT(id.value >= 1);
-  SNOWFLK_ASSERT(id.value <= hosts_.size());
-  return hosts_[id.value - 1];
-}
-Host& World::place(NodeId id) { return const_cast<Host&>(std::as_const(*this).host(id)); }
-
 std::vector<NodeId> World::nodes() const {
   std::vector<NodeId> ids;
   for (const Host& host : hosts_) ids.push_back(host.id);
@@ -77,10 +72,10 @@ NodeId World::leader() const {
   NodeId found;
   Term latest;
   for (const Host& host : hosts_) {
-    const raft::Raft* raft = host.running ? host.node.raft() : nullptr;
-    if (raft == nullptr || raft->role() != raft::Role::leader) continue;
-    if (raft->hard_state().current_term <= latest) continue;
-    latest = raft->hard_state().current_term;
+    const auto raft = host.running ? host.node.view() : std::nullopt;
+    if (!raft || raft->role != raft::Role::leader) continue;
+    if (raft->term <= latest) continue;
+    latest = raft->term;
     found = host.id;
   }
   return found;
@@ -150,6 +145,7 @@ void World::fork(u64 number) {
   for (Host& at : hosts_) {
     at.disk.fork(number);
     at.entropy.fork(number);
+    if (ProtocolNode* node = at.node.protocol()) node->storage().fork(number);
   }
 }
 
@@ -207,8 +203,10 @@ void World::fire(StepRecord& record) {
 
 StepView World::view(const StepRecord& record) const {
   SNOWFLK_ASSERT(record.stepped);
-  const node::Node& node = host(record.node).node;
+  const Host& at = host(record.node);
+  const HostedNode& node = at.node;
   StepView view;
+  if (node.is_whole()) view.state = &node.whole();
   view.node = record.node;
   view.at = Instant{record.at.value};
   view.event = record.event.value;
@@ -218,22 +216,23 @@ StepView World::view(const StepRecord& record) const {
   view.halt = effects_.halt;
   view.undisturbed = counters_.crashes == counters_.halts && cuts_.empty() &&
                      lasting_cuts_.empty() && !schedule_.has_priorities();
-  view.clock = host(record.node).clock.monotonic(record.at);
+  view.clock = at.clock.monotonic(record.at);
   view.deadline = effects_.deadline;
   view.client_events = clients_.history().events();
-  if (const raft::Raft* raft = node.raft(); raft != nullptr) {
-    view.term = raft->hard_state().current_term;
-    view.voted_for = raft->hard_state().voted_for;
-    view.role = raft->role();
-    view.commit = raft->commit_index();
-    view.log = &raft->log();
+  view.raft = node.raft();
+  if (const auto raft = view.raft != nullptr ? view_of(view.raft) : node.view()) {
+    view.term = raft->term;
+    view.voted_for = raft->vote;
+    view.role = raft->role;
+    view.commit = raft->commit;
+    view.log = raft->log;
   }
   view.applied = node.applied_index();
-  view.began_anew = host(record.node).began_anew;
-  view.rolled_back = host(record.node).rolled_back;
+  view.began_anew = at.began_anew;
+  view.rolled_back = at.rolled_back;
   view.any_diverged = !view.events.empty() && std::ranges::any_of(hosts_, &Host::diverged);
-  view.disk_harmed = host(record.node).disk.was_harmed();
-  view.disk_reads = host(record.node).disk.is_reading();
+  view.disk_harmed = at.disk.was_harmed();
+  view.disk_reads = at.disk.is_reading();
   view.reads = effects_.reads;
   view.woken_in_vain =
       std::holds_alternative<DeadlineReached>(record.what) && view.deadline <= view.clock;
@@ -245,12 +244,16 @@ StepView World::view(const StepRecord& record) const {
     view.heard_from = frame->from;
     // A node ignores frames from a member whose directory it refuses or lacks, so the checks do
     // too.
-    const bool counts = view.log == nullptr || takes_frames(node, frame->from, record.bytes);
+    const bool counts = view.log == nullptr || view.state == nullptr ||
+                        takes_frames(*view.state, frame->from, record.bytes);
     view.impossible = frame->impossible;
     if (counts && frame->impossible == Impossible::none) view.heard = record.bytes;
     view.heard_wrong = frame->damaged || frame->foreign;
   }
-  view.state = &node;
+  if (options_.raft != nullptr) {
+    const StableStorage& storage = node.protocol()->storage();
+    view.writes_pending = storage.synced_ticket() < storage.ticket();
+  }
   return view;
 }
 

@@ -112,15 +112,20 @@ class World {
   [[nodiscard]] u32 size() const { return static_cast<u32>(hosts_.size()); }
   /// The ids of all nodes, ascending.
   [[nodiscard]] std::vector<NodeId> nodes() const;
-  /// As it is, or last was. REQUIRES: 1 <= id <= size().
-  [[nodiscard]] const node::Node& node(NodeId id) const { return host(id).node; }
+  /// As it is, or last was. REQUIRES: 1 <= id <= size(); it is a whole node.
+  [[nodiscard]] const node::Node& node(NodeId id) const { return host(id).node.whole(); }
+  /// The Raft of any kind of node, likewise. Nothing while it takes no part.
+  [[nodiscard]] std::optional<RaftView> raft(NodeId id) const { return host(id).node.view(); }
   /// Whether the node was last started with an older version of a user's type.
   [[nodiscard]] bool runs_older_type(NodeId id) const {
-    return node(id).options().type != options_.type;
+    return host(id).node.options().type != options_.type;
   }
   [[nodiscard]] bool is_up(NodeId id) const { return host(id).running; }
   [[nodiscard]] bool is_paused(NodeId id) const { return host(id).paused; }
-  [[nodiscard]] const Host& host(NodeId id) const;
+  [[nodiscard]] const Host& host(NodeId id) const {
+    SNOWFLK_ASSERT(id.value - 1 < hosts_.size());
+    return hosts_[id.value - 1];
+  }
   /// The leader of the latest term among the nodes that are up; nobody: there is none.
   [[nodiscard]] NodeId leader() const;
   /// The latest configuration that a node has known to be committed.
@@ -153,7 +158,8 @@ class World {
   [[nodiscard]] const Streams& streams() const { return streams_; }
   /// A violation that the world itself saw: a node accepted a frame that it had to refuse, refused
   /// one that it had to accept, or closed a stream because of one that it had to ignore; or it
-  /// wrote its metadata too early; or it was elected during the lease of another node.
+  /// wrote its metadata too early; or it was elected during the lease of another node; or a
+  /// user's Raft broke the rules of snowflk/protocol.hpp.
   [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
 
   // ---- The workload --------------------------------------------------------------------------
@@ -224,6 +230,9 @@ class World {
 
   // world_nodes.cpp
   void boot(Host& at, StepRecord& record);
+  void renew_whole_node(Host& at);
+  void read_directory(const Host& at);
+  void watch_user_raft(const Host& at);
   void read_ids(const Host& at);
   void deliver_frame(Host& at, Message& message, StepRecord& record);
   void judge_reading(Host& at, const FrameDelivered& frame);
@@ -265,14 +274,14 @@ class World {
   void calm_network();
   void mend_node(Host& at, const DiskOptions& sound);
 
-  [[nodiscard]] Host& place(NodeId id);
+  [[nodiscard]] Host& place(NodeId id) { return const_cast<Host&>(host(id)); }
   [[nodiscard]] EventId current() const { return EventId{counters_.events + 1}; }
   [[nodiscard]] bool reach(NodeId from, NodeId to) const {
     return network_.link(from, to) == LinkState::open;
   }
-  /// A stream between the two can come up.
+  /// A stream between the two can come up. Protocol nodes have none.
   [[nodiscard]] bool can_connect(NodeId first, NodeId second) const {
-    return host(first).running && host(second).running &&
+    return !options_.protocol && host(first).running && host(second).running &&
            understand(host(first).version, host(second).version);
   }
 

@@ -36,7 +36,7 @@ void World::set_links(ReleaseOrder order) {
       if (before == after) continue;
       network_.set_link(from.id, to.id, after, schedule_, order);
       if (before == LinkState::open) streams_.watch_cut(from.id, to.id, schedule_, current());
-      if (after != LinkState::open) continue;
+      if (after != LinkState::open || options_.protocol) continue;
       streams_.reopen(from.id, to.id, schedule_);
       streams_.poke(to.id, schedule_, current());
     }

@@ -15,13 +15,22 @@ bool cuts_links(LastingFault fault) {
 /// Whether its disk is undamaged.
 bool is_sound(const Host& at) { return at.disk.damages().empty(); }
 
+/// Protocol nodes do not watch their disks. With the rules of Figure 2 alone, a node that is heard
+/// and hears nobody can stop a cluster for good.
+bool must_outlast(const WorldOptions& options, LastingFault fault) {
+  if (fault == LastingFault::disk_full || fault == LastingFault::disk_stalled) {
+    return !options.protocol;
+  }
+  return options.raft == nullptr || fault != LastingFault::deaf;
+}
+
 }  // namespace
 
 bool World::is_spared() const {
   if (!options_.faults.spares_new_cluster) return false;
   const u16 first = minor_of(options_.node.minor, first_version(options_));
   const auto uses_it = [&](const Host& at) {
-    return at.node.versions().in_use(at.node.applied_index()) >= first;
+    return at.node.whole().versions().in_use(at.node.applied_index()) >= first;
   };
   const auto founders = std::span{hosts_}.first(founders_of(options_));
   return !std::ranges::all_of(founders, &Host::has_started) ||
@@ -58,6 +67,7 @@ std::vector<LeftOut> World::draw_left_out() {
   for (const NodeId id : order) {
     LastingFault fault{static_cast<u8>(1 + prng.below(kLastingFaultCount))};
     if (happens(prng, options_.faults.left_out_stalled_ppm)) fault = LastingFault::disk_stalled;
+    if (!must_outlast(options_, fault)) fault = LastingFault::down;
     if (drawn.size() == wanted || is_left_out(id)) continue;
     const u32 stays = sound & ~(1U << (id.value - 1));
     if (!is_majority(stays)) continue;

@@ -1,4 +1,5 @@
 // How messages, deadlines, completions of the disk and requests reach their node.
+#include "sim/protocol/protocol_node.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -9,10 +10,21 @@ namespace {
 const AnyMachine* newest_state(std::span<const Host> hosts) {
   const node::Node* newest = nullptr;
   for (const Host& at : hosts) {
-    if (!at.running || at.node.phase() != node::Phase::running) continue;
-    if (newest == nullptr || at.node.applied_index() > newest->applied_index()) newest = &at.node;
+    if (!at.running || !at.node.is_whole() || at.node.phase() != node::Phase::running) continue;
+    if (newest == nullptr || at.node.applied_index() > newest->applied_index()) {
+      newest = &at.node.whole();
+    }
   }
   return newest == nullptr ? nullptr : newest->replica().machine().typed();
+}
+
+/// The nodes that take themselves for leaders, as bits.
+u32 leaders_among(std::span<const Host> hosts) {
+  u32 leaders = 0;
+  for (const Host& at : hosts) {
+    if (at.running && at.node.view()->role == raft::Role::leader) leaders |= set_of(at.id);
+  }
+  return leaders;
 }
 
 /// Whether the node's newer version knows the frame's kind and this build does not: the node
@@ -105,6 +117,7 @@ bool World::on_disk_done(const Pending& pending, StepRecord& record) {
   const auto done = at.disk.finish(lane, schedule_, at.starts);
   if (!done) return false;
   record.what = *done;
+  if (ProtocolNode* node = at.node.protocol()) node->storage().on_synced();
   if (fired_) {  // the operation is done, and the node never hears of it
     sprung_by_ = record.event;
     return true;
@@ -186,6 +199,7 @@ bool World::on_client(const Pending& pending, StepRecord& record) {
   }
   record.node = {};
   if (pending.kind == EventKind::client_think) {
+    if (options_.protocol) clients_.write_to(leaders_among(hosts_));
     const auto invoked =
         clients_.think(pending.argument, newest_state(hosts_), schedule_, current());
     if (invoked) record.what = *invoked;

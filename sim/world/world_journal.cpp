@@ -111,9 +111,9 @@ std::expected<World, std::string> World::repeating(
   world.schedule_ = Schedule{world.options_.seed};
   world.journal_ = std::move(journal);
   Host& at = world.place(options.self);
-  at.node = node::Node{options};
+  at.node.whole() = node::Node{options};
   if (const Bytes state = world.journal_->state(); !state.empty()) {
-    if (!journal::load(state, at.node)) return std::unexpected{"its state is damaged"};
+    if (!journal::load(state, at.node.whole())) return std::unexpected{"its state is damaged"};
     at.running = at.has_started = true;
     at.starts = 1;
   }

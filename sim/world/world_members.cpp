@@ -20,7 +20,8 @@ Violation wrong_at(VirtualTime now, const char* property, const std::string& wha
 bool keeps_promise(const Host& voter, const Host& leader, VirtualTime now) {
   const raft::Raft& raft = *leader.node.raft();
   if (!raft.configuration().votes(voter.id) || voter.rolled_back) return true;
-  if (leader.node.directories().table().id_of(voter.id) != voter.node.directories().own()) {
+  if (leader.node.whole().directories().table().id_of(voter.id) !=
+      voter.node.whole().directories().own()) {
     return true;
   }
   const VirtualTime end = leader.clock.when(raft.progress(voter.id).promised_until, now);
@@ -54,7 +55,7 @@ std::optional<Violation> judge_lease(const Host& holder, const Host& other, Virt
 
 void World::watch_members(const Host& at) {
   // A number is never used twice. So a member that is still listed later was not removed.
-  const node::MemberDirectories& directories = at.node.directories();
+  const node::MemberDirectories& directories = at.node.whole().directories();
   if (directories.is_removed() && directories.as_of() <= members_.index && members().has(at.id) &&
       !violation_) {
     violation_ = wrong_at(now(), "true_removal",

@@ -4,6 +4,7 @@
 #include "core/bitcask/format/directory_ids.hpp"
 #include "sim/base/step_marks.hpp"
 #include "sim/disk/starting_log.hpp"
+#include "sim/protocol/protocol_node.hpp"
 #include "sim/world/driver.hpp"
 #include "sim/world/world.hpp"
 
@@ -64,10 +65,18 @@ void mislead(node::Options& options) {
   if (std::erase(options.voters, other) == 0) options.voters.push_back(other);
 }
 
+/// Writes the impossible message that comes in place of `sent`. False: there is none.
+bool forge(const Message& sent, const HostedNode& hearer, std::vector<std::byte>& frame) {
+  if (hearer.is_whole()) {
+    return write_impossible(sent.impossible, hearer.whole(), sent.from, sent.bytes, frame);
+  }
+  return write_impossible(sent.impossible, hearer.raft(), hearer.options().version, sent.from,
+                          sent.bytes, frame);
+}
+
 }  // namespace
 
-void World::boot(Host& at, StepRecord& record) {
-  SNOWFLK_ASSERT(!at.running);
+void World::renew_whole_node(Host& at) {
   node::Options options = node_options(options_, at.id);
   // If the node has taken part before, an empty directory means lost data.
   options.bootstrap = !at.has_started || at.bootstraps;
@@ -84,7 +93,23 @@ void World::boot(Host& at, StepRecord& record) {
        at.starts % 2 == 0 && !healed_ && turn < options_.node.older_starts; ++turn) {
     if (const kv::Service* older = kv::service_of(options.type).older()) options.type = older;
   }
-  at.node = node::Node{options};
+  at.node.whole() = node::Node{options};
+}
+
+void World::read_directory(const Host& at) {
+  at.disk.list(files_);
+  // A real driver knows the files only by their names.
+  for (bitcask::FoundFile& found : files_) {
+    const auto parsed = bitcask::parse_file_name(bitcask::file_name(found.file));
+    SNOWFLK_ASSERT(parsed.has_value());
+    found.file = *parsed;
+  }
+  read_ids(at);
+}
+
+void World::boot(Host& at, StepRecord& record) {
+  SNOWFLK_ASSERT(!at.running);
+  if (at.node.is_whole()) renew_whole_node(at);
   at.running = true;
   at.paused = false;
   at.comes_back = false;
@@ -100,16 +125,11 @@ void World::boot(Host& at, StepRecord& record) {
   counters_.boots += 1;
   record.what = NodeBooted{.start = at.starts};
   record.booted = true;
-  at.disk.list(files_);
-  // A real driver knows the files only by their names.
-  for (bitcask::FoundFile& found : files_) {
-    const auto parsed = bitcask::parse_file_name(bitcask::file_name(found.file));
-    SNOWFLK_ASSERT(parsed.has_value());
-    found.file = *parsed;
-  }
   const u64 entropy = at.entropy.next();
-  streams_.poke(at.id, schedule_, current());
-  read_ids(at);
+  if (at.node.is_whole()) {
+    streams_.poke(at.id, schedule_, current());
+    read_directory(at);
+  }
   input(at, node::Booted{.entropy = entropy, .files = files_, .ids = ids_}, record);
   if (at.lasting == LastingFault::frozen && at.running) at.paused = true;
 }
@@ -150,7 +170,7 @@ void World::deliver_frame(Host& at, Message& message, StepRecord& record) {
                        .damaged = message.damaged};
   Bytes bytes = message.bytes;
   if (!frame.damaged && message.impossible != Impossible::none &&
-      write_impossible(message.impossible, at.node, message.from, bytes, forged_)) {
+      forge(message, at.node, forged_)) {
     frame.impossible = message.impossible;
     network_.count_impossible();
     bytes = forged_;
@@ -193,7 +213,8 @@ void World::input(Host& at, const node::Input& what, StepRecord& record) {
   step_marks() = step_marks() + 1;
   WorldDriver driver{*this, at};
   node::perform(effects_, driver);
-  watch_members(at);
+  if (at.node.is_whole()) watch_members(at);
+  if (options_.raft != nullptr && !violation_) watch_user_raft(at);
   if (options_.node.leases) judge_leases(at);
   const bool aims = options_.faults.aimed_every != Duration{0} && !healed_;
   if (aims && aim_.observe(at.id, at.node.phase(), at.node.raft(), effects_, schedule_.now())) {
@@ -203,6 +224,24 @@ void World::input(Host& at, const node::Input& what, StepRecord& record) {
                                  .kind = EventKind::fault});
   }
   after_step(at, record);
+}
+
+// If each message is answered by several, their number grows until the memory is full.
+void World::watch_user_raft(const Host& at) {
+  constexpr std::size_t kScheduledMax = 100'000;
+  if (const Violation* finding = at.node.protocol()->finding()) {
+    violation_ = *finding;
+  } else if (schedule_.size() > kScheduledMax && !effects_.sends.empty()) {
+    violation_ = Violation{.property = "message_storm",
+                           .kind = ViolationKind::liveness,
+                           .sentence = "sends " + std::string{frame_name(effects_.sends[0].frame)} +
+                                       ", while " + std::to_string(kScheduledMax) +
+                                       " messages are under way"};
+  } else {
+    return;
+  }
+  violation_->sentence = "node " + text_of(at.id) + " " + violation_->sentence + " (at " +
+                         text_of(Instant{now().value}) + ")";
 }
 
 // A Halt ends the incarnation, unless a trap does it already.
@@ -253,6 +292,11 @@ void World::end_incarnation(Host& at, CrashKind kind, Unsynced unsynced) {
   at.misled = false;
   counters_.crashes += 1;
   at.disk.crash(kind, unsynced);
+  if (ProtocolNode* node = at.node.protocol()) {
+    step_marks() = step_marks() + 1;  // A user's destructor runs.
+    node->crash(unsynced, at.disk.under_way_at_crash() != 0);
+    step_marks() = step_marks() + 1;
+  }
   const BreakKind heard = kind == CrashKind::process ? BreakKind::reset : BreakKind::silence;
   streams_.crash(at.id, heard, schedule_, current());
   clients_.crash(at.id, kind, schedule_, current());

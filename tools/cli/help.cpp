@@ -92,10 +92,11 @@ std::string as_typed(const CLI::App& command) {
 }
 
 std::string examples_text(const CommandHelp& help) {
-  const bool is_store = served().type() == nullptr;
+  Needs has = served().type() == nullptr ? Needs::store : Needs::our_raft;
+  if (tested_raft() != nullptr) has = Needs::any_raft;
   std::string text = "Examples:";
   for (const Example& example : help.examples) {
-    if (example.needs_store && !is_store) continue;
+    if (example.needs > has) continue;
     text += fmt::format("\n  {} {}\n      {}", program_name(), example.words, example.effect);
   }
   return text;

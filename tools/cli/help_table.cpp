@@ -8,8 +8,6 @@ namespace {
 
 using Codes = std::vector<ExitMeaning>;
 
-constexpr bool kNeedsStore = true;
-
 constexpr ExitMeaning kWrongLine{Exit::usage, "the command line is wrong"};
 constexpr ExitMeaning kWrongInput{Exit::usage, "the command line or an input file is wrong"};
 constexpr ExitMeaning kNoOutput{Exit::environment, "the output could not be written"};
@@ -59,13 +57,15 @@ std::vector<CommandHelp> help_of_program() {
   }
   return {
       {"",
-       {{"demo", "Starts a real cluster on this machine, with a page to watch it."},
-        {"sim run figure8", "Tells Figure 8 of the Raft paper as a story.", kNeedsStore},
+       {{"demo", "Starts a real cluster on this machine, with a page to watch it.",
+         Needs::our_raft},
+        {"sim run figure8", "Tells Figure 8 of the Raft paper as a story.", Needs::store},
         {"sim swarm --seeds 1..100", "Tests 100 random clusters with random faults."},
         {"help sim run", "Prints the options, examples and exit codes of one command."}},
        std::move(all)},
       {"help",
-       {{"help", "Lists all commands."}, {"help member add", "Explains one command."}},
+       {{"help", "Lists all commands."},
+        {"help member add", "Explains one command.", Needs::our_raft}},
        codes_of_printing()},
       {"completion",
        {{"completion", "Prints the script, which ~/.bashrc can load."}},
@@ -79,28 +79,30 @@ std::vector<CommandHelp> help_of_program() {
 std::vector<CommandHelp> help_of_runs() {
   return {
       {"sim",
-       {{"sim list", "Names the bundled scenarios."},
-        {"sim run figure8", "Runs one of them, and tells it as a story.", kNeedsStore},
+       {{"sim list", "Names the bundled scenarios.", Needs::our_raft},
+        {"sim run figure8", "Runs one of them, and tells it as a story.", Needs::store},
         {"sim swarm --seeds 1..100", "Tests 100 random clusters with random faults."}},
        codes_of_group()},
       {"sim list",
        {{"sim list", "Prints the names that sim run takes in place of a file."}},
        codes_of_printing()},
       {"sim run",
-       {{"sim run figure8", "Runs a bundled scenario, and tells it as a story.", kNeedsStore},
+       {{"sim run figure8", "Runs a bundled scenario, and tells it as a story.", Needs::store},
         {"sim run scenario.json --seed 7 --page run.html",
          "Runs one seed of a file, and writes a page that shows the run."},
         {"sim run scenario.json --seeds 1..50", "Runs 50 seeds, and prints a line for each."}},
        codes_of_runs("every seed passed", {kSignalled})},
       {"sim swarm",
        {{"sim swarm --seeds 1..100", "Tests 100 random clusters, and prints a line for each."},
-        {"sim swarm --seeds 1..100000 --jobs 4 --budget 10m --quiet",
-         "Runs on four cores for at most ten minutes, and prints only the failures."}},
+        {"sim swarm --seeds 1..100000 --jobs all --budget 10m --quiet",
+         "Runs on all cores for at most ten minutes, and prints only the failures."},
+        {"sim swarm --mode protocol --seeds 1..10000 --quiet",
+         "Tests Raft alone, without files, in many more elections a second.", Needs::store}},
        codes_of_runs("every seed passed",
                      {{Exit::unfinished, "--budget or a signal stopped it before the last seed"}})},
       {"sim explore",
        {{"sim explore --exhaustive --nodes 3 --terms 2 --entries 2",
-         "Visits every state that Raft can reach within these bounds."},
+         "Visits every state that Raft can reach within these bounds.", Needs::our_raft},
         {"sim explore --crash-points scenario.json --seed 1",
          "Tries a crash at every point of one run."},
         {"sim explore --priorities --budget 60s", "Tries unusual orders of events for a minute."}},
@@ -215,7 +217,7 @@ std::vector<CommandHelp> help_of_servers() {
         {"demo --nodes 5 --port 7400",
          "Starts five nodes that serve clients at ports 7400 to 7404."},
         {"demo --chaos 1 --for 30s", "Injects faults for 30 seconds, and checks what clients saw.",
-         kNeedsStore}},
+         Needs::store}},
        {{Exit::pass, "the demo has ended; with --chaos, the history is linearizable"},
         kWrongLine,
         {Exit::environment, "the cluster could not be started, or a file could not be written"},

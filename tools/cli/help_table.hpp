@@ -9,10 +9,13 @@
 
 namespace snowflk::tools {
 
+/// What a program must have for an example to work. Each level includes those before it.
+enum class Needs : unsigned char { any_raft, our_raft, store };
+
 struct Example {
   std::string_view words;  // they follow the program's name
   std::string_view effect;
-  bool needs_store = false;  // It does not work in a program that replicates a user's type.
+  Needs needs = Needs::any_raft;
 };
 
 struct ExitMeaning {

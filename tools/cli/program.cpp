@@ -18,6 +18,8 @@
 #include "core/base/assert.hpp"
 #include "core/kv/service.hpp"
 #include "core/typed/typed_service.hpp"
+#include "sim/base/protocol_options.hpp"
+#include "snowflk/protocol.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/current_run.hpp"
 #include "tools/cli/base/output.hpp"
@@ -31,8 +33,12 @@ namespace {
 void add_commands(CLI::App& root, Action& action) {
   auto& sim = *root.add_subcommand("sim", "Run clusters in the simulator");
   sim.require_subcommand(1);
-  for (AddCommand* add : kSimCommands) add(sim, action);
-  for (AddCommand* add : kCommands) add(root, action);
+  const auto offer = [&](AddCommand* add, CLI::App& parent) {
+    if (tested_raft() != nullptr && std::ranges::count(kCommandsForAnyRaft, add) == 0) return;
+    add(parent, action);
+  };
+  for (AddCommand* add : kSimCommands) offer(add, sim);
+  for (AddCommand* add : kCommands) offer(add, root);
   add_help(root, action);
 }
 
@@ -65,7 +71,10 @@ void end_on_assertion(const AssertInfo& info) {
 std::expected<Action, Exit> read_command_line(std::span<const std::string> words) {
   // An action may refer to its command, so it keeps them all alive.
   const auto root = std::make_shared<CLI::App>(
-      fmt::format("A cluster that replicates {}, and the simulator that tests it", served().name()),
+      tested_raft() != nullptr
+          ? fmt::format("A simulator that tests {}", tested_raft()->name)
+          : fmt::format("A cluster that replicates {}, and the simulator that tests it",
+                        served().name()),
       std::string{program_name()});
   root->require_subcommand(1);
   root->set_version_flag("--version", [] { return version_line(); });
@@ -109,6 +118,13 @@ int run_program(const AnyType& type, int argc, char** argv) {
   if (const auto wrong = typed::invalid(type)) return static_cast<int>(tools::refuse(*wrong));
   // One process may run the programs of several types, one after the other.
   const tools::ServedType served{type};
+  return tools::run_command(argc, argv);
+}
+
+int run_program(const AnyProtocol& raft, int argc, char** argv) {
+  if (argc > 0) tools::set_program_name(argv[0]);
+  if (const auto wrong = sim::invalid(raft)) return static_cast<int>(tools::refuse(*wrong));
+  const tools::TestedRaft tested{raft};
   return tools::run_command(argc, argv);
 }
 

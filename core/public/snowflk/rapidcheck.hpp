@@ -35,7 +35,7 @@ inline rc::Gen<SimWorld> worlds() {
 
 /// Fails the running case unless `property` holds after each event of `world`, as watch() runs it.
 /// The property may use RC_ASSERT and RC_FAIL. `State`: what the nodes replicate, if that is not
-/// the key-value store.
+/// the key-value store; or a Raft of yours.
 template <class State = void>
 void always(const SimWorld& world, const SimProperty& property, const SimOptions& options = {}) {
   const auto asserting = [&](const RunView& run) {
@@ -45,9 +45,12 @@ void always(const SimWorld& world, const SimProperty& property, const SimOptions
       throw std::runtime_error{failed.description};
     }
   };
-  const AnyType* type = nullptr;
-  if constexpr (!std::is_void_v<State>) type = &type_of<State>();
-  SimResult result = watch(type, world, asserting, options);
+  SimResult result;
+  if constexpr (std::is_void_v<State>) {
+    result = watch(nullptr, world, asserting, options);
+  } else {
+    result = watch<State>(world, asserting, options);
+  }
   if (result) return;
   result.scenario.clear();  // RapidCheck prints the world.
   std::ostringstream text;

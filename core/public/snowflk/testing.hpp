@@ -20,6 +20,7 @@
 #include <string>
 #include <vector>
 
+#include "snowflk/protocol.hpp"
 #include "snowflk/replicated.hpp"
 
 namespace snowflk {
@@ -178,6 +179,26 @@ template <class State>
 [[nodiscard]] SimResult watch(const SimWorld& world, const SimProperty& property,
                               const SimOptions& options = {}) {
   return watch(&type_of<State>(), world, property, options);
+}
+
+// The same three for a Raft of yours (protocol.hpp). watch() leaves out a world's faults of files.
+SimResult simulate(const AnyProtocol& raft, const SimOptions& options);
+SimResult replay(const AnyProtocol& raft, const std::string& file, const SimOptions& options);
+SimResult watch(const AnyProtocol& raft, const SimWorld& world, const SimProperty& property,
+                const SimOptions& options);
+
+template <detail::MeantAsProtocol Raft>
+[[nodiscard]] SimResult simulate(const SimOptions& options = {}) {
+  return simulate(protocol_of<Raft>(), options);
+}
+template <detail::MeantAsProtocol Raft>
+[[nodiscard]] SimResult replay(const std::string& file, const SimOptions& options = {}) {
+  return replay(protocol_of<Raft>(), file, options);
+}
+template <detail::MeantAsProtocol Raft>
+[[nodiscard]] SimResult watch(const SimWorld& world, const SimProperty& property,
+                              const SimOptions& options = {}) {
+  return watch(protocol_of<Raft>(), world, property, options);
 }
 
 }  // namespace snowflk

@@ -30,6 +30,7 @@ StepView view_of(const World& world, NodeId node) {
   view.node = node;
   view.at = Instant{world.now().value};
   view.state = &world.node(node);
+  view.raft = world.node(node).raft();
   view.term = world.node(node).raft()->hard_state().current_term;
   view.log = &world.node(node).raft()->log();
   return view;

@@ -37,6 +37,11 @@ inline constexpr AddCommand* kCommands[] = {add_serve,       add_demo,    add_st
                                             add_merge_files, add_inspect, add_backup, add_restore,
                                             add_completion,  add_version};
 
+/// A program with a user's Raft has no server, and the bundled scenarios expect our own Raft.
+inline constexpr AddCommand* kCommandsForAnyRaft[] = {
+    add_sim_run,    add_sim_swarm,   add_sim_campaign, add_sim_replay, add_sim_bisect,
+    add_sim_shrink, add_sim_explain, add_sim_explore,  add_completion, add_version};
+
 /// "snowflk 0.1.0+0123456789ab": which build this is.
 std::string version_line();
 

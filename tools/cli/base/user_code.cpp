@@ -15,6 +15,7 @@
 #include "core/kv/service.hpp"
 #include "core/typed/typed_service.hpp"
 #include "sim/base/user_hook.hpp"
+#include "snowflk/protocol.hpp"
 #include "tools/cli/base/current_run.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
@@ -27,6 +28,7 @@ constexpr int kTicksMax = 10;  // of the timer, within one call
 /// What the signal handlers read.
 struct Served {
   const kv::Service* service = &kv::key_value_type();
+  const AnyProtocol* raft = nullptr;
   typed::Running running;
   std::chrono::milliseconds time_max{10'000};
   bool for_library = false;
@@ -35,6 +37,10 @@ struct Served {
 Served& the_served() {
   static Served served;
   return served;
+}
+
+std::string_view user_name() {
+  return tested_raft() != nullptr ? std::string_view{tested_raft()->name} : served().name();
 }
 
 /// "add 5"
@@ -52,15 +58,15 @@ std::string running_place() {
   if (const u32 version = the_served().running.upgrades_to; version != 0) {
     return fmt::format("upgrade() to version {}", version);
   }
-  const std::string* const place = sim::UserHook::running().place;
-  return place != nullptr ? *place : "";
+  const char* const place = sim::UserHook::running().place;
+  return place != nullptr ? place : "";
 }
 
 /// Says at which command the program ends. Then the signal takes its default action.
 void on_crash(int signal) {
   if (const typed::Call* const call = the_served().running.call) {
     report_user_code(
-        fmt::format("{} ended the program at the command: {}", served().name(), phrase(*call)));
+        fmt::format("{} ended the program at the command: {}", user_name(), phrase(*call)));
     const u64 index = the_served().running.index;
     if (index != 0 && !the_served().for_library && CurrentRun::command().empty()) {
       complain(
@@ -69,10 +75,14 @@ void on_crash(int signal) {
                       index));
     }
   } else if (const std::string place = running_place(); !place.empty()) {
-    report_user_code(fmt::format("{} ended the program in {}", served().name(), place));
+    report_user_code(fmt::format("{} ended the program in {}", user_name(), place));
   }
   std::signal(signal, SIG_DFL);
   std::raise(signal);
+}
+
+void report_crashes() {
+  for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) std::signal(signal, on_crash);
 }
 
 /// Comes kTicksMax times in the processor time that one call may take.
@@ -91,9 +101,9 @@ void on_tick(int) {
       ms % 1000 == 0 && ms > 1000 ? fmt::format("{} seconds", ms / 1000) : fmt::format("{} ms", ms);
   report_user_code(call != nullptr
                        ? fmt::format("{} has been at the command for {} of processor time: {}",
-                                     served().name(), time, phrase(*call))
-                       : fmt::format("{} has spent {} of processor time in {}", served().name(),
-                                     time, running_place()));
+                                     user_name(), time, phrase(*call))
+                       : fmt::format("{} has spent {} of processor time in {}", user_name(), time,
+                                     running_place()));
   if (the_served().for_library) ::_exit(kEndlessStatus);
   if (!CurrentRun::command().empty()) ::_exit(static_cast<int>(Exit::assertion));
 }
@@ -105,13 +115,22 @@ const kv::Service& served() { return *the_served().service; }
 ServedType::ServedType(const AnyType& type)
     : service_(typed::make_service(type, &the_served().running)),
       before_(std::exchange(the_served().service, service_.get())) {
-  for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) std::signal(signal, on_crash);
+  report_crashes();
 }
 
 ServedType::~ServedType() { the_served().service = before_; }
 
+const AnyProtocol* tested_raft() { return the_served().raft; }
+
+TestedRaft::TestedRaft(const AnyProtocol& raft) {
+  the_served().raft = &raft;
+  report_crashes();
+}
+
+TestedRaft::~TestedRaft() { the_served().raft = nullptr; }
+
 void time_user_code() {
-  if (served().type() == nullptr && !the_served().for_library) return;
+  if (tested_raft() == nullptr && served().type() == nullptr && !the_served().for_library) return;
   std::signal(SIGVTALRM, on_tick);
   const auto tick = std::chrono::microseconds{the_served().time_max}.count() / kTicksMax;
   const timeval time{.tv_sec = tick / 1'000'000, .tv_usec = tick % 1'000'000};

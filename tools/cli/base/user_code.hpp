@@ -7,6 +7,10 @@
 
 #include "core/kv/service.hpp"
 
+namespace snowflk {
+struct AnyProtocol;
+}
+
 namespace snowflk::tools {
 
 /// The key-value store, unless a ServedType lives.
@@ -25,8 +29,20 @@ class ServedType {
   const kv::Service* before_;
 };
 
+/// The user's Raft that the program simulates. Null, unless a TestedRaft lives.
+const AnyProtocol* tested_raft();
+
+/// It handles signals as a ServedType does.
+class TestedRaft {
+ public:
+  explicit TestedRaft(const AnyProtocol& raft);
+  TestedRaft(const TestedRaft&) = delete;
+  TestedRaft& operator=(const TestedRaft&) = delete;
+  ~TestedRaft();
+};
+
 /// From now on, reports a command that has taken 10 seconds of processor time. A simulated run then
-/// ends. No effect in programs without a user's type. A child process needs a call of its own.
+/// ends. No effect in programs without a user's code. A child process needs a call of its own.
 void time_user_code();
 
 /// For a process that runs worlds for a library call, and for its children. They all time the

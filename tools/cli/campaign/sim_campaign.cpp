@@ -13,6 +13,7 @@
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/cores.hpp"
+#include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/campaign/campaign_report.hpp"
 #include "tools/cli/campaign/campaign_results.hpp"
@@ -201,8 +202,7 @@ void add_run(CLI::App& campaign, Action& action) {
       command->add_option("--max-failures", to.failures_max, "Stop after this many failures")
           ->check(at_least_one);
   command->add_flag("--fail-fast", to.fail_fast, "Stop after the first failure")->excludes(most);
-  command->add_option("--jobs", to.jobs, "How many seeds run at the same time [one for each core]")
-      ->check(CLI::Range(1U, 1024U));
+  add_jobs_option(*command, to.jobs, "How many seeds run at the same time [one for each core]");
   command->add_flag("--json", to.json, "Print JSON objects instead of text");
   command->add_flag("--print-directory", to.print_directory,
                     "Print the directory of this campaign's results, and run nothing");

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/explore/explore_crash_points.hpp"
 #include "tools/cli/explore/explore_forks.hpp"
 
@@ -63,9 +64,8 @@ void add_strategies(CLI::App& command, ExploreOptions& options) {
 }
 
 void add_search_options(CLI::App& command, SearchArguments& search) {
-  command
-      .add_option("--jobs", search.jobs, "How many cores to use; the result does not depend on it")
-      ->check(CLI::Range(1U, 64U));
+  add_jobs_option(command, search.jobs, "How many cores to use; the result does not depend on it",
+                  64);
   command.add_option("--budget", search.budget,
                      "Stop after this much CPU time of all cores together, such as 60s");
   command.add_option("--save", search.save,

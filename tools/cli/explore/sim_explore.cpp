@@ -4,8 +4,10 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "snowflk/protocol.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/explore/explore_crash_points.hpp"
 #include "tools/cli/explore/explore_forks.hpp"
 #include "tools/cli/explore/explore_options.hpp"
@@ -32,6 +34,16 @@ Exit run(ExploreOptions options) {
         "--help)");
   }
   if (const std::string why = misplaced_option(options); !why.empty()) return refuse(why);
+  if (const AnyProtocol* raft = tested_raft(); raft != nullptr && options.strategy != kPriorities) {
+    if (options.strategy == kExhaustive) {
+      return refuse("--exhaustive: this search cannot see the states of " + raft->name);
+    }
+    if (!raft->copyable) {
+      return refuse(fmt::format(
+          "{}: this search copies runs, so {} needs `static constexpr bool copyable = true`",
+          flags_of(options.strategy), raft->name));
+    }
+  }
   if (options.search.save.empty()) options.search.save = default_save(options);
   if (options.strategy == kExhaustive) {
     return explore_exhaustive(options.exhaustive, options.search);

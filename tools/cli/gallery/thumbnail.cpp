@@ -38,8 +38,8 @@ std::string draw_link(const sim::World& world, NodeId a, NodeId b, Point from, P
     return world.network().link(one, other) == sim::LinkState::open;
   };
   const auto backs = [&](NodeId voter, NodeId other) {
-    const raft::Raft* raft = world.node(voter).raft();
-    return raft != nullptr && raft->hard_state().voted_for == other;
+    const auto raft = world.raft(voter);
+    return raft && raft->vote == other;
   };
   const bool is_cut = !is_open(a, b) || !is_open(b, a);
   const std::string_view open = backs(a, b) || backs(b, a) ? "vote" : "link";
@@ -156,14 +156,14 @@ Thumbnail::Thumbnail(const sim::scenario::Scenario& scenario, const Motif& motif
 
 void Thumbnail::event(const sim::World& world, const sim::StepRecord& record) {
   if (!svg_.empty() || record.node.nobody()) return;
-  const raft::Raft* raft = world.node(record.node).raft();
-  if (raft == nullptr) return;
+  const auto raft = world.raft(record.node);
+  if (!raft) return;
   Log& log = logs_[record.node.value - 1];
-  log.compacted = raft->log().first_index().value - 1;
-  log.commit = raft->commit_index().value;
+  log.compacted = raft->log->first_index().value - 1;
+  log.commit = raft->commit.value;
   log.terms.clear();
-  for (LogIndex index{1}; index <= raft->log().last_index(); index = index.next()) {
-    log.terms.push_back(raft->log().term_at(index).value);
+  for (LogIndex index{1}; index <= raft->log->last_index(); index = index.next()) {
+    log.terms.push_back(raft->log->term_at(index).value);
   }
 }
 

@@ -144,7 +144,7 @@ bool show_moments(const Timeline& timeline, const ReplayAt& wanted, Output& out,
 }
 
 Exit replay_at(const FailedRun& run, const ReplayAt& wanted) {
-  Timeline timeline;
+  Timeline timeline{run.loaded.scenario};
   Finished finished;
   // In a thread, so that an assertion stops only the run, and the events before it can be shown.
   const auto lost =

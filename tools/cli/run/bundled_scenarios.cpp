@@ -38,7 +38,7 @@ bool can_run(const BundledScenario& bundled) {
 
 std::expected<std::string, FileProblem> read_file_or_bundled(const std::string& name) {
   auto text = read_file(name);
-  if (text) return text;
+  if (text || tested_raft() != nullptr) return text;
   std::error_code ignored;
   const std::filesystem::path path{name};
   const bool is_missing = status(path, ignored).type() == std::filesystem::file_type::not_found;

@@ -52,7 +52,7 @@ std::expected<sim::SeedRange, std::string> parse_seeds(std::string_view text) {
 }
 
 OrExit<Loaded> load_text(const std::string& name, std::string text) {
-  auto scenario = sim::scenario::parse(text, served());
+  auto scenario = sim::scenario::parse(text, served(), tested_raft());
   if (!scenario) return std::unexpected(refuse(sim::scenario::describe(name, scenario.error())));
   return Loaded{.name = name, .text = std::move(text), .scenario = *std::move(scenario)};
 }
@@ -75,6 +75,7 @@ OrExit<Loaded> load_scenario(const std::string& file) {
 // Defaults are left out of the text, because the hash of the text is part of a run's identity.
 Loaded swarm_scenario(sim::Mode mode, u32 generator) {
   std::string text = R"({"story": "A random world.", "swarm": true)";
+  if (tested_raft() != nullptr) mode = sim::Mode::protocol;
   if (mode != sim::Mode::swarm) text += fmt::format(R"(, "mode": "{}")", name_of(mode));
   if (generator != sim::kGeneratorVersion) text += fmt::format(R"(, "generator": {})", generator);
   auto loaded = load_text("swarm", text + "}");

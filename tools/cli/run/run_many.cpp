@@ -9,6 +9,8 @@
 
 #include "sim/scenario/quantity.hpp"
 #include "snowflk/any_machine.hpp"
+#include "snowflk/protocol.hpp"
+#include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/progress.hpp"
 #include "tools/cli/base/stop_signals.hpp"
@@ -58,8 +60,9 @@ std::unexpected<Exit> refuse_value(std::string_view option, std::string_view wan
 }
 
 sim::Mode mode_of(std::string_view word) {
-  if (word == name_of(sim::Mode::lite)) return sim::Mode::lite;
-  if (word == name_of(sim::Mode::beyond)) return sim::Mode::beyond;
+  for (const sim::Mode mode : sim::kModes) {
+    if (word == name_of(mode)) return mode;
+  }
   return sim::Mode::swarm;
 }
 
@@ -77,8 +80,7 @@ OrExit<JudgeOptions> options_of(const SeedsArguments& arguments, const sim::Seed
 }  // namespace
 
 void add_seeds_options(CLI::App& command, SeedsArguments& arguments) {
-  command.add_option("--jobs", arguments.jobs, "How many seeds run at the same time [1]")
-      ->check(CLI::Range(1U, 1024U));
+  add_jobs_option(command, arguments.jobs, "How many seeds run at the same time [1]");
   command.add_option("--failures", arguments.failures,
                      "The directory for the traces of seeds that fail, or none [.]");
   command.add_option("--twice", arguments.twice,
@@ -92,18 +94,28 @@ void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
       .add_option(
           "--mode", arguments.mode,
           "lite: small worlds, mild faults; swarm: all faults that a cluster must survive; beyond: "
-          "more faults, checks safety only [swarm]")
-      ->check(CLI::IsMember({"lite", "swarm", "beyond"}));
+          "more faults, checks safety only; protocol: Raft alone, without files [swarm]")
+      ->check(CLI::IsMember({"lite", "swarm", "beyond", "protocol"}));
   command
       .add_option("--generator", arguments.generator, "The version of the random worlds [newest]")
       ->check(CLI::Range(1U, sim::kGeneratorVersion));
 }
 
 OrExit<Loaded> swarm_of(const SwarmArguments& arguments) {
-  const sim::Mode mode = mode_of(arguments.mode);
+  sim::Mode mode = mode_of(arguments.mode);
+  if (const AnyProtocol* raft = tested_raft()) {
+    if (mode == sim::Mode::swarm) mode = sim::Mode::protocol;
+    if (mode != sim::Mode::protocol) {
+      return std::unexpected(refuse("--mode: " + raft->name + " runs only in the mode protocol"));
+    }
+  }
+  if (mode == sim::Mode::protocol && served().type() != nullptr) {
+    return std::unexpected(
+        refuse(fmt::format("--mode: protocol nodes cannot replicate {}", served().name())));
+  }
   if (sim::draws(arguments.generator, mode)) return swarm_scenario(mode, arguments.generator);
   return std::unexpected(refuse(fmt::format("--generator: version {} has no mode \"{}\"",
-                                            arguments.generator, arguments.mode)));
+                                            arguments.generator, name_of(mode))));
 }
 
 OrExit<u32> twice_ppm_of(const std::string& text) {

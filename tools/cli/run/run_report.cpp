@@ -91,7 +91,7 @@ std::string repeat_command(const Loaded& loaded, u64 seed) {
   if (loaded.name == "swarm") {
     std::string command = fmt::format("{} sim swarm --seeds {}..{}", program_name(), seed, seed);
     const sim::scenario::Scenario& scenario = loaded.scenario;
-    if (scenario.mode != sim::Mode::swarm) {
+    if (scenario.mode != sim::Mode::swarm && scenario.raft == nullptr) {
       command += fmt::format(" --mode {}", name_of(scenario.mode));
     }
     if (scenario.generator != sim::kGeneratorVersion) {

@@ -8,6 +8,7 @@
 #include "sim/base/random.hpp"
 #include "sim/story/phrases.hpp"
 #include "sim/story/story.hpp"
+#include "snowflk/protocol.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/current_run.hpp"
@@ -156,6 +157,9 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
     return refuse(
         "--tla: the members of this world may change, and the TLA+ specification has a fixed set "
         "of servers");
+  }
+  if (!arguments.tla.empty() && loaded.scenario.raft != nullptr) {
+    return refuse("--tla: the simulator cannot read the messages of " + loaded.scenario.raft->name);
   }
   // In a process of its own, so that a crash becomes a JSON object too.
   if (arguments.json && !wants_files(arguments)) {

@@ -50,7 +50,8 @@ struct StepPhrases {
 };
 
 StepPhrases phrases_of(const node::Node& node, const node::Effects& effects) {
-  const sim::story::Actor actor{.node = node.options().self, .term = {}, .state = &node};
+  const sim::story::Actor actor{
+      .node = node.options().self, .term = {}, .raft = sim::view_of(node.raft()), .state = &node};
   StepPhrases phrases;
   for (const node::Event& event : effects.events) {
     if (is_one_of<raft::Event, raft::EntriesAppended>(event)) {

@@ -12,6 +12,7 @@
 #include "sim/search/explain_drawn.hpp"
 #include "sim/search/shrink.hpp"
 #include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/overwriting.hpp"
 #include "tools/cli/run/failed_run.hpp"
@@ -210,8 +211,7 @@ void add_sim_explain(CLI::App& sim, Action& action) {
                    "The trace that a failed run left, or a scenario that fails")
       ->required();
   command->add_option("--seed", arguments->seed, "The seed that fails, if FILE is a scenario");
-  command->add_option("--jobs", arguments->jobs, "How many processes try runs with random faults")
-      ->check(CLI::Range(1U, 1024U));
+  add_jobs_option(*command, arguments->jobs, "How many processes try runs with random faults");
   command->add_option("--page", arguments->page,
                       "Write a page that shows the run and what it needs to this file");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");

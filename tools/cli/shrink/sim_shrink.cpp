@@ -9,6 +9,7 @@
 #include "sim/search/shrink.hpp"
 #include "sim/search/shrink_script.hpp"
 #include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/overwriting.hpp"
 #include "tools/cli/run/failed_run.hpp"
@@ -157,8 +158,7 @@ void add_sim_shrink(CLI::App& sim, Action& action) {
   command->add_option(
       "--runs", arguments->runs,
       "How many smaller worlds, and how many shorter schedules, to try at most [20000]");
-  command->add_option("--jobs", arguments->jobs, "How many processes try runs")
-      ->check(CLI::Range(1U, 1024U));
+  add_jobs_option(*command, arguments->jobs, "How many processes try runs");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
   command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
 }

@@ -43,13 +43,14 @@ SimResult result_of(std::string verdict, std::string sentence) {
   return result;
 }
 
-SimResult apart(const AnyType* type, const SimOptions& options,
-                const std::function<SimResult()>& work) {
+SimResult apart(const TestCall& call, const std::function<SimResult()>& work) {
   const auto in_child = [&](u64) {
     forget_the_caller();
     std::optional<ServedType> served;
-    if (type != nullptr) served.emplace(*type);
-    watch_user_code_for_library(options.endless_after);
+    if (call.type != nullptr) served.emplace(*call.type);
+    std::optional<TestedRaft> tested;
+    if (call.raft != nullptr) tested.emplace(*call.raft);
+    watch_user_code_for_library(call.options.endless_after);
     return encode(work());
   };
   SimResult result = result_of("environment", "no process could be started");

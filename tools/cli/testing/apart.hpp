@@ -5,14 +5,13 @@
 #include <functional>
 #include <string>
 
-#include "snowflk/testing.hpp"
+#include "tools/cli/testing/test_call.hpp"
 
 namespace snowflk::tools {
 
-/// Returns what `work` returns in a child process that serves `type`; null: the key-value store. If
+/// Returns what `work` returns in a child process that runs the user's code of `call`. If
 /// that process does not finish, the verdict is "environment".
-SimResult apart(const AnyType* type, const SimOptions& options,
-                const std::function<SimResult()>& work);
+SimResult apart(const TestCall& call, const std::function<SimResult()>& work);
 
 /// A result with nothing else in it.
 SimResult result_of(std::string verdict, std::string sentence);

@@ -13,6 +13,7 @@ namespace snowflk::tools {
 /// What a call of snowflk/testing.hpp asks for.
 struct TestCall {
   const AnyType* type = nullptr;            // null: the key-value store
+  const AnyProtocol* raft = nullptr;        // null: whole nodes, or core/raft
   std::function<OrExit<FailedRun>()> load;  // It prints what is wrong with the scenario.
   std::optional<sim::SeedRange> seeds;      // nothing: the one that is loaded
   const SimProperty* property = nullptr;    // It judges alone. Null: the simulator's checks judge.

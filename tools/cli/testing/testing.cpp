@@ -9,6 +9,7 @@
 
 #include "core/typed/typed_service.hpp"
 #include "real/node/running_nodes.hpp"
+#include "sim/base/protocol_options.hpp"
 #include "sim/scenario/write.hpp"
 #include "sim/swarm/chosen_world.hpp"
 #include "tools/cli/base/files.hpp"
@@ -27,18 +28,28 @@ std::optional<std::string> mistake_in(const TestCall& call) {
   const auto ms = options.endless_after.count();
   if (ms < 10 || ms > 10'000) return "endless_after: expected 10 ms to 10 seconds";
   if (call.property != nullptr && !*call.property) return "the property is an empty function";
+  if (call.raft != nullptr) return sim::invalid(*call.raft);
   return call.type == nullptr ? std::nullopt : typed::invalid(*call.type);
 }
 
 /// Loads `text`, or the scenario of the swarm if that is empty. Its name is that of the type, so
 /// that the files of two types differ.
-OrExit<FailedRun> load_as(const AnyType* type, const std::string& text) {
-  std::string name{type == nullptr ? "world" : type->name()};
+OrExit<FailedRun> load_as(std::string_view type, const std::string& text) {
+  std::string name{type};
   for (char& c : name) c = std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
   const auto loaded = load_text(
       name, text.empty() ? swarm_scenario(sim::Mode::swarm, sim::kGeneratorVersion).text : text);
   if (!loaded) return std::unexpected{loaded.error()};
   return FailedRun{.loaded = *loaded, .seed = loaded->scenario.seed};
+}
+
+/// A generator draws worlds for whole nodes. This leaves out what a user's Raft cannot have.
+std::string world_for(const AnyProtocol& raft, const std::string& text) {
+  if (sim::scenario::parse(text, kv::key_value_type(), &raft)) return text;
+  const auto whole = sim::scenario::parse(text);
+  if (!whole || whole->swarm) return text;
+  const sim::WorldOptions options = sim::scenario::run_options(*whole, whole->seed);
+  return sim::scenario::write_world(*whole, sim::with_protocol_nodes(options, &raft));
 }
 
 /// Writes the scenario and the page, and replaces the name in `scenario_file` by their paths.
@@ -64,10 +75,10 @@ bool is_judged(const SimResult& result) {
 SimResult carry_out(const TestCall& call) {
   if (auto mistake = mistake_in(call)) return result_of("mistake", *std::move(mistake));
   const SimOptions& options = call.options;
-  SimResult found = apart(call.type, options, [&] { return first_failure(call); });
+  SimResult found = apart(call, [&] { return first_failure(call); });
   if (found || !is_judged(found)) return found;
   const auto explain = [&](bool shrinks) {
-    return apart(call.type, options, [&] { return explained(call, found, shrinks); });
+    return apart(call, [&] { return explained(call, found, shrinks); });
   };
   // Whatever happens from here on, the verdict is not lost.
   const bool shrinks = call.property == nullptr && options.shrink_runs > 0 && !is_endless(found);
@@ -93,7 +104,7 @@ namespace snowflk {
 SimResult simulate(const AnyType& type, const SimOptions& options) {
   return tools::carry_out(
       {.type = &type,
-       .load = [&] { return tools::load_as(&type, options.scenario); },
+       .load = [&] { return tools::load_as(type.name(), options.scenario); },
        .seeds = sim::SeedRange{.first = options.seeds.first, .last = options.seeds.last},
        .options = options});
 }
@@ -107,11 +118,38 @@ SimResult replay(const AnyType& type, const std::string& file, const SimOptions&
 
 SimResult watch(const AnyType* type, const SimWorld& world, const SimProperty& property,
                 const SimOptions& options) {
-  return tools::carry_out({.type = type,
-                           .load = [&] { return tools::load_as(type, world.scenario); },
+  return tools::carry_out(
+      {.type = type,
+       .load =
+           [&] { return tools::load_as(type == nullptr ? "world" : type->name(), world.scenario); },
+       .seeds = std::nullopt,
+       .property = &property,
+       .options = options});
+}
+
+SimResult simulate(const AnyProtocol& raft, const SimOptions& options) {
+  return tools::carry_out(
+      {.raft = &raft,
+       .load = [&] { return tools::load_as(raft.name, options.scenario); },
+       .seeds = sim::SeedRange{.first = options.seeds.first, .last = options.seeds.last},
+       .options = options});
+}
+
+SimResult replay(const AnyProtocol& raft, const std::string& file, const SimOptions& options) {
+  return tools::carry_out({.raft = &raft,
+                           .load = [&] { return tools::load_failed_run(file, ""); },
                            .seeds = std::nullopt,
-                           .property = &property,
                            .options = options});
+}
+
+SimResult watch(const AnyProtocol& raft, const SimWorld& world, const SimProperty& property,
+                const SimOptions& options) {
+  return tools::carry_out(
+      {.raft = &raft,
+       .load = [&] { return tools::load_as(raft.name, tools::world_for(raft, world.scenario)); },
+       .seeds = std::nullopt,
+       .property = &property,
+       .options = options});
 }
 
 SimWorld choose_world(u64 seed, const std::function<u64(u64, u64)>& choose) {

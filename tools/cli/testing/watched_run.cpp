@@ -30,7 +30,7 @@ class HostLog final : public RunView::Log {
   }
 
  private:
-  [[nodiscard]] const raft::Log& log() const { return host_->node.raft()->log(); }
+  [[nodiscard]] const raft::Log& log() const { return *host_->node.view()->log; }
   const sim::World* world_ = nullptr;
   const sim::Host* host_ = nullptr;
 };
@@ -46,18 +46,19 @@ RunView::Role role_in_view(raft::Role role) {
 }
 
 RunView::Node node_in_view(const sim::World& world, const sim::Host& host, HostLog& log) {
-  const raft::Raft* const raft = host.running ? host.node.raft() : nullptr;
-  log.show(world, raft == nullptr ? nullptr : &host);
-  if (raft == nullptr) return {.id = host.id.value, .log = &log};
-  return {.id = host.id.value,
-          .role = role_in_view(raft->role()),
-          .term = raft->hard_state().current_term.value,
-          .vote = raft->hard_state().voted_for.value,
-          .commit_index = raft->commit_index().value,
-          .applied_index = host.node.applied_index().value,
-          .state_digest = host.node.state_digest(),
-          .log = &log,
-          .machine = host.node.replica().machine().typed()};
+  const auto raft = host.running ? host.node.view() : std::nullopt;
+  log.show(world, !raft ? nullptr : &host);
+  if (!raft) return {.id = host.id.value, .log = &log};
+  return {
+      .id = host.id.value,
+      .role = role_in_view(raft->role),
+      .term = raft->term.value,
+      .vote = raft->vote.value,
+      .commit_index = raft->commit.value,
+      .applied_index = host.node.applied_index().value,
+      .state_digest = host.node.state_digest(),
+      .log = &log,
+      .machine = host.node.is_whole() ? host.node.whole().replica().machine().typed() : nullptr};
 }
 
 class PropertyWatcher final : public sim::scenario::Watcher {

@@ -55,7 +55,7 @@ export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float64Array;
 
 const FORMAT = 'snowflk.page/1';
 export const FAULT = 0x80; // a bit of `kind`
-export const [GRANTED, REFUSED] = [1, 2]; // in the column `answer`
+export const [GRANTED, REFUSED, OPAQUE] = [1, 2, 3]; // in the column `answer`
 export const [NOTABLE, ROUTINE] = [0, 2]; // in the column `weight`
 
 /** The first place in `sorted`, between `from` and `to`, whose number is above `limit`. */

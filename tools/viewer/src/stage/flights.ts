@@ -1,6 +1,6 @@
 // The messages that are under way at a place of a run, and what the stage calls them.
 import type { Cursor } from '../cursor.ts';
-import { after, GRANTED, REFUSED, ROUTINE, type Run } from '../run.ts';
+import { after, GRANTED, OPAQUE, REFUSED, ROUTINE, type Run } from '../run.ts';
 
 export interface Flight {
   from: number; // a node; 0: a client
@@ -28,6 +28,7 @@ function looksOf(name: string, answer: number, entries: number): Pick<Flight, 'l
   const vote = name.startsWith('pre_vote') ? 'pre-vote' : name.includes('vote') ? 'vote' : '';
   if (answer === GRANTED) return { label: `✓ ${vote || 'ok'}`, kind: 'granted' };
   if (answer === REFUSED) return { label: `✗ ${vote ? `no ${vote}` : 'refused'}`, kind: 'refused' };
+  if (answer === OPAQUE) return { label: name.replaceAll('_', ' '), kind: vote ? 'vote' : 'other' };
   if (vote) return { label: name.endsWith('reply') ? vote : `${vote}?`, kind: 'vote' };
   if (name !== 'append_entries') return { label: name.replaceAll('_', ' '), kind: 'other' };
   if (entries === 0) return { label: 'heartbeat', kind: 'heartbeat' };

@@ -1,0 +1,220 @@
+// Runs your own Raft in the simulator (docs/test/YOUR_RAFT.md).
+//
+//   int main(int argc, char** argv) { return snowflk::main<MyRaft>(argc, argv); }
+//
+// One object of your class is one server, from its start to its crash. It does no I/O: its Host
+// gives it time, random numbers, a network and a disk.
+#pragma once
+
+#include <chrono>
+#include <concepts>
+#include <cstdint>
+#include <iterator>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "snowflk/fields.hpp"
+
+namespace snowflk {
+namespace protocol {
+
+/// A reading of a server's own monotonic clock, or the span between two readings.
+using Time = std::chrono::nanoseconds;
+
+enum class Role : std::uint8_t { follower, pre_candidate, candidate, leader };
+
+struct Entry {
+  std::uint64_t term = 0;
+  /// The bytes of a proposal. They are empty in an entry that no client proposed, such as a no-op.
+  std::string command{};
+};
+
+/// What is durable on a server's disk.
+struct Stored {
+  std::uint64_t term = 0;
+  std::uint32_t vote = 0;    // for whom it voted in that term; 0: nobody
+  std::vector<Entry> log{};  // log[0] has the index 1
+};
+
+/// What a server has in memory, whether or not that is durable.
+struct Status {
+  Role role = Role::follower;
+  std::uint64_t term = 0;
+  std::uint32_t vote = 0;
+  std::uint64_t last_index = 0;  // of its log; 0: the log is empty
+  std::uint64_t commit_index = 0;
+  std::uint32_t leader = 0;  // whom it follows, for stories and pages; 0: it does not say
+};
+
+/// These stay the same during a run.
+struct Settings {
+  std::uint32_t id = 0;     // of this server
+  std::uint32_t nodes = 0;  // The servers have the ids 1 to `nodes`, and all of them vote.
+  Time election_timeout_min{};
+  Time election_timeout_max{};
+  Time heartbeat_interval{};
+};
+
+/// The machine of one server. It outlives the server. A wrong argument ends the run with the
+/// property `interface`.
+class Host {
+ public:
+  Host& operator=(const Host&) = delete;
+
+  [[nodiscard]] virtual const Settings& settings() const = 0;
+  /// No time passes during a call. The clocks of two servers differ in origin and rate.
+  [[nodiscard]] virtual Time now() const = 0;
+  /// A number below `bound`, which must not be 0.
+  virtual std::uint64_t random(std::uint64_t bound) = 0;
+  /// Draws a span between the shortest and the longest election timeout.
+  Time election_timeout() {
+    const Time spread = settings().election_timeout_max - settings().election_timeout_min;
+    const std::uint64_t drawn = random(static_cast<std::uint64_t>(spread.count()) + 1);
+    return settings().election_timeout_min + Time{static_cast<Time::rep>(drawn)};
+  }
+  /// on_timeout() comes once, at `deadline` or later. There is one timer, so this replaces the
+  /// previous deadline. Time::max() stops the timer.
+  virtual void wake_at(Time deadline) = 0;
+
+  /// `to` is another server, and `name` one of the class's `messages`. The message may be lost,
+  /// delayed, reordered or duplicated, but its bytes never change.
+  virtual void send(std::uint32_t to, std::string_view name, std::string_view bytes) = 0;
+
+  /// These two are durable when they return. `entries` replace all entries from the index `first`
+  /// on, so a call without entries truncates the log.
+  virtual void store_vote(std::uint64_t term, std::uint32_t vote) = 0;
+  virtual void store_entries(std::uint64_t first, std::span<const Entry> entries) = 0;
+  /// These two complete later, in the order of the calls. Each returns a number, counted from 1 at
+  /// each start, and on_written() then gets it. A crash before that may or may not lose the write.
+  virtual std::uint64_t write_vote(std::uint64_t term, std::uint32_t vote) = 0;
+  virtual std::uint64_t write_entries(std::uint64_t first, std::span<const Entry> entries) = 0;
+
+ protected:
+  Host() = default;
+  Host(const Host&) = default;
+  ~Host() = default;
+};
+
+}  // namespace protocol
+
+/// A Raft that the simulator can run. These members are optional:
+///
+///   void on_written(protocol::Host&, std::uint64_t number);  // needed if a write completes later
+///   static std::string describe(std::string_view name, std::string_view bytes);  // for pages
+///   static constexpr bool copyable = true;  // A copy shares nothing with the original, and the
+///                                           // class keeps no Host. Then a run can fork.
+template <class Raft>
+concept Protocol = requires(Raft& raft, const Raft& seen, protocol::Host& host,
+                            const protocol::Stored& stored, std::uint32_t from, std::uint64_t index,
+                            std::string_view name, std::string_view bytes) {
+  { *std::begin(Raft::messages) } -> std::convertible_to<std::string_view>;
+  Raft(host, stored);
+  raft.on_message(host, from, name, bytes);
+  raft.on_timeout(host);
+  raft.on_proposal(host, bytes);  // Only a server that says that it leads gets one.
+  { seen.status() } -> std::convertible_to<protocol::Status>;
+  { seen.entry(index) } -> std::convertible_to<protocol::Entry>;  // 1 <= index <= last_index
+};
+
+// ---- The same without templates, as snowflk's library sees it ---------------------------------
+
+class AnyServer {
+ public:
+  AnyServer() = default;
+  AnyServer(const AnyServer&) = delete;
+  AnyServer& operator=(const AnyServer&) = delete;
+  virtual ~AnyServer() = default;
+  virtual void on_message(protocol::Host& host, std::uint32_t from, std::string_view name,
+                          std::string_view bytes) = 0;
+  virtual void on_timeout(protocol::Host& host) = 0;
+  virtual void on_proposal(protocol::Host& host, std::string_view command) = 0;
+  /// False: the class has no on_written().
+  virtual bool on_written(protocol::Host& host, std::uint64_t number) = 0;
+  [[nodiscard]] virtual protocol::Status status() const = 0;
+  virtual void read_entry(std::uint64_t index, protocol::Entry& into) const = 0;
+  /// Null: the class is not copyable.
+  [[nodiscard]] virtual std::unique_ptr<AnyServer> copy() const = 0;
+};
+
+struct AnyProtocol {
+  std::string name;
+  std::vector<std::string> messages;
+  bool copyable = false;
+  std::unique_ptr<AnyServer> (*start)(protocol::Host&, const protocol::Stored&) = nullptr;
+  std::string (*describe)(std::string_view name, std::string_view bytes) = nullptr;
+};
+
+int run_program(const AnyProtocol& raft, int argc, char** argv);
+
+namespace detail {
+
+/// Such a class is meant as a Protocol, so the compiler says what it lacks to be one.
+template <class Raft>
+concept MeantAsProtocol = !requires { typename Raft::commands; } &&
+                          (requires { Raft::messages; } || requires { &Raft::on_message; });
+
+template <class Raft>
+concept SaysCopyable = requires { requires Raft::copyable; };
+
+template <Protocol Raft>
+class ServerOf final : public AnyServer {
+ public:
+  ServerOf(protocol::Host& host, const protocol::Stored& stored) : raft_(host, stored) {}
+  explicit ServerOf(const Raft& raft) : raft_(raft) {}
+
+  static std::unique_ptr<AnyServer> start(protocol::Host& host, const protocol::Stored& stored) {
+    return std::make_unique<ServerOf>(host, stored);
+  }
+  static std::string describe(std::string_view name, std::string_view bytes) {
+    if constexpr (requires { Raft::describe(name, bytes); }) return Raft::describe(name, bytes);
+    return {};
+  }
+  void on_message(protocol::Host& host, std::uint32_t from, std::string_view name,
+                  std::string_view bytes) override {
+    raft_.on_message(host, from, name, bytes);
+  }
+  void on_timeout(protocol::Host& host) override { raft_.on_timeout(host); }
+  void on_proposal(protocol::Host& host, std::string_view command) override {
+    raft_.on_proposal(host, command);
+  }
+  bool on_written(protocol::Host& host, std::uint64_t number) override {
+    constexpr bool kHasIt = requires { raft_.on_written(host, number); };
+    if constexpr (kHasIt) raft_.on_written(host, number);
+    return kHasIt;
+  }
+  [[nodiscard]] protocol::Status status() const override { return raft_.status(); }
+  void read_entry(std::uint64_t index, protocol::Entry& into) const override {
+    into = raft_.entry(index);
+  }
+  [[nodiscard]] std::unique_ptr<AnyServer> copy() const override {
+    if constexpr (SaysCopyable<Raft>) return std::make_unique<ServerOf>(raft_);
+    return nullptr;
+  }
+
+ private:
+  Raft raft_;
+};
+
+}  // namespace detail
+
+template <Protocol Raft>
+const AnyProtocol& protocol_of() {
+  static const AnyProtocol kProtocol{
+      .name = std::string{type_name<Raft>()},
+      .messages = std::vector<std::string>(std::begin(Raft::messages), std::end(Raft::messages)),
+      .copyable = detail::SaysCopyable<Raft>,
+      .start = detail::ServerOf<Raft>::start,
+      .describe = detail::ServerOf<Raft>::describe};
+  return kProtocol;
+}
+
+/// The simulator's commands, for your Raft. Returns the exit code.
+template <detail::MeantAsProtocol Raft>
+int main(int argc, char** argv) {
+  return run_program(protocol_of<Raft>(), argc, argv);
+}
+
+}  // namespace snowflk

@@ -1,0 +1,31 @@
+// What every kind of node shows of its Raft. Stories, pages, faults and convergence read this.
+#pragma once
+
+#include <optional>
+
+#include "core/raft/raft.hpp"
+
+namespace snowflk::sim {
+
+/// It borrows the log until the node's next step.
+struct RaftView {
+  raft::Role role = raft::Role::follower;
+  Term term;
+  NodeId vote;
+  NodeId leader;  // nobody: not known
+  LogIndex commit;
+  const raft::Log* log = nullptr;  // never null
+};
+
+/// Nothing for null.
+inline std::optional<RaftView> view_of(const raft::Raft* raft) {
+  if (raft == nullptr) return std::nullopt;
+  return RaftView{.role = raft->role(),
+                  .term = raft->hard_state().current_term,
+                  .vote = raft->hard_state().voted_for,
+                  .leader = raft->leader(),
+                  .commit = raft->commit_index(),
+                  .log = &raft->log()};
+}
+
+}  // namespace snowflk::sim

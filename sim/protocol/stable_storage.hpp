@@ -1,0 +1,85 @@
+// The stable storage of a protocol node: a term, a vote and a log, and the writes that are not
+// durable yet. It has no files. The host's disk only decides how long a sync takes.
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/base/ring.hpp"
+#include "core/node/api/boundary.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/random.hpp"
+#include "sim/base/record.hpp"
+
+namespace snowflk::sim {
+
+struct StoredEntry {
+  Term term;
+  std::string command;  // empty: a no-op
+  SNOWFLK_STATE(term, command);
+};
+
+inline raft::EntryInfo info_of(Term term, std::string_view command) {
+  return {.term = term,
+          .size = static_cast<u32>(command.size()),
+          .kind = command.empty() ? raft::EntryKind::no_op : raft::EntryKind::command};
+}
+
+class StableStorage {
+ public:
+  StableStorage(const WorldOptions& world, NodeId node);
+
+  /// A change of the hard state, or of the log.
+  struct Write {
+    raft::HardState hard_state{};
+    LogIndex first{};  // `entries` replace the log from here on; 0: it changes the hard state.
+    std::vector<StoredEntry> entries{};
+    SNOWFLK_STATE(hard_state, first, entries);
+  };
+  /// Returns its ticket. Tickets count from 1 in each incarnation. REQUIRES: it leaves no gap after
+  /// last_written().
+  u64 begin(Write write);
+  /// The write is durable at once. It overtakes only writes that change something else.
+  void store(Write write);
+  /// Asks for a sync of all writes so far, unless one is under way.
+  void sync(node::Effects& effects);
+  void on_synced();
+  /// Some first writes survive. Only a sync that was `under_way` leaves a drawn number of them.
+  void crash(Unsynced unsynced, bool under_way);
+  void fork(u64 number) { crashes_.fork(number); }
+
+  [[nodiscard]] u64 ticket() const { return ticket_; }
+  /// The last ticket whose sync has ended.
+  [[nodiscard]] u64 synced_ticket() const { return synced_; }
+  /// Where the log ends once all writes are durable.
+  [[nodiscard]] LogIndex last_written() const { return last_written_; }
+  /// The last entry that is durable, and that no write will replace.
+  [[nodiscard]] LogIndex durable_index() const;
+
+  // What a start finds.
+  [[nodiscard]] const raft::HardState& hard_state() const { return hard_state_; }
+  [[nodiscard]] std::span<const StoredEntry> log() const { return log_; }
+  /// That of a scenario's starting log. No node stores a later one.
+  [[nodiscard]] LogIndex commit_index() const { return commit_index_; }
+
+ private:
+  void note_end(const Write& write);
+  void keep(Write& write);
+  void keep_up_to(u64 ticket);
+
+  raft::HardState hard_state_;
+  std::vector<StoredEntry> log_;
+  LogIndex commit_index_;
+  Ring<Write> pending_;  // The last has the ticket `ticket_`.
+  LogIndex last_written_;
+  u64 ticket_ = 0;
+  u64 syncing_ = 0;  // the last ticket of the latest sync
+  u64 synced_ = 0;
+  u64 syncs_ = 0;
+  Prng crashes_;
+  SNOWFLK_STATE(hard_state_, log_, commit_index_, pending_, last_written_, ticket_, syncing_,
+                synced_, syncs_, crashes_);
+};
+
+}  // namespace snowflk::sim

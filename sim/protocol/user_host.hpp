@@ -1,0 +1,59 @@
+// The protocol::Host that a user's Raft calls. It validates each call, and turns it into an effect
+// or a write.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "sim/protocol/protocol_step.hpp"
+#include "snowflk/protocol.hpp"
+
+namespace snowflk::sim {
+
+class UserHost final : public protocol::Host {
+ public:
+  /// What outlasts a step.
+  struct State {
+    Instant now;
+    Instant deadline = kNever;
+    Prng random;
+    SNOWFLK_STATE(now, deadline, random);
+  };
+
+  UserHost(const AnyProtocol& raft, const node::Options& options, u64 entropy);
+
+  /// Null: the step is over. Calls then have no effect, like those of a process that has crashed.
+  void lend(const ProtocolStep* step);
+  /// Whether the timer is due. Then it is stopped.
+  bool take_timeout();
+  /// The first index that was written since the last call; 0: none.
+  LogIndex take_first_written() { return std::exchange(first_written_, {}); }
+  /// The first wrong call, in words that follow "node 2"; empty: there was none.
+  [[nodiscard]] const std::string& misuse() const { return misuse_; }
+  [[nodiscard]] const State& state() const { return state_; }
+
+  [[nodiscard]] const protocol::Settings& settings() const override { return settings_; }
+  [[nodiscard]] protocol::Time now() const override { return protocol::Time{state_.now.value}; }
+  u64 random(u64 bound) override;
+  void wake_at(protocol::Time deadline) override;
+  void send(u32 to, std::string_view name, std::string_view bytes) override;
+  void store_vote(u64 term, u32 vote) override;
+  void store_entries(u64 first, std::span<const protocol::Entry> entries) override;
+  u64 write_vote(u64 term, u32 vote) override;
+  u64 write_entries(u64 first, std::span<const protocol::Entry> entries) override;
+
+ private:
+  void object(std::string what);
+  [[nodiscard]] bool takes_call();
+  std::optional<StableStorage::Write> write_of(u64 first, std::span<const protocol::Entry> entries);
+
+  const AnyProtocol* raft_;
+  protocol::Settings settings_;
+  State state_;
+  const ProtocolStep* step_ = nullptr;
+  u64 calls_ = 0;  // in this step
+  LogIndex first_written_;
+  std::string misuse_;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,88 @@
+// The worlds of protocol nodes. Faults come about as often as election timeouts, because a leader
+// that stays tests little.
+#include "sim/base/protocol_options.hpp"
+#include "sim/swarm/swarm_draws.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+void draw_links(Prng& prng, NetworkOptions& network) {
+  network.delay_min = octaves(prng, microseconds(100), milliseconds(10));
+  network.delay_mean = octaves(prng, microseconds(500), milliseconds(40));
+  network.loss_ppm = maybe_ppm(prng, 10'000, 300'000);
+  network.duplicate_ppm = maybe_ppm(prng, 5'000, 200'000);
+  network.reorder_ppm = maybe_ppm(prng, 20'000, 1'000'000);
+  network.tail_ppm = maybe_ppm(prng, 1'000, 30'000);
+  network.flip_ppm = maybe_ppm(prng, 100, 1'000);
+  network.straggler_ppm = maybe_ppm(prng, 5'000, 100'000);
+  network.straggler_delay = octaves(prng, milliseconds(50), seconds(1));
+  network.late_answer_ppm = maybe_ppm(prng, 10'000, 200'000);
+  network.late_answer_delay = octaves(prng, milliseconds(20), seconds(1));
+  if (prng.chance({1, 4})) network.queue_max = static_cast<u32>(octaves(prng, 2, 16));
+  if (prng.chance({1, 2})) network.impossible_ppm = maybe_ppm(prng, 500, 20'000);
+}
+
+/// A world has few classes or many, and shares one rate of faults among them.
+void draw_classes(Prng& prng, u32 nodes, FaultOptions& faults) {
+  const u64 eighths = 1 + prng.below(4);
+  const Duration every =
+      octaves(prng, milliseconds(150), milliseconds(1200)) * static_cast<i64>(eighths);
+  for (const FaultRow& row : kFaultRows) {
+    // No protocol node reads its wall clock.
+    if (!hits_protocol_nodes(row.kind) || row.kind == FaultClass::clock_jump) continue;
+    const Duration drawn = octaves(prng, every, every * 4);
+    if (!prng.chance({eighths, 8})) continue;
+    faults.*row.every = row.hits == Hits::each_node ? drawn * i64{nodes} : drawn;
+  }
+  faults.down_mean = octaves(prng, milliseconds(5), milliseconds(500));
+  faults.pause_mean = octaves(prng, milliseconds(50), milliseconds(800));
+  faults.cut_mean = octaves(prng, milliseconds(100), seconds(1));
+  faults.stall_mean = octaves(prng, milliseconds(50), milliseconds(800));
+  faults.relapse_mean = octaves(prng, milliseconds(20), milliseconds(300));
+  if (prng.chance({1, 4})) faults.left_out_max = (nodes - 1) / 2;
+}
+
+void draw_proposals(Prng& prng, Duration chaos, WorkloadOptions& workload) {
+  workload.clients = static_cast<u32>(1 + prng.below(6));
+  workload.readers = static_cast<u32>(prng.below(workload.clients));
+  workload.loyal_ppm = maybe_ppm(prng, 250'000, 1'000'000);
+  workload.operations = static_cast<u32>(octaves(prng, 12, 191));
+  workload.keys = static_cast<u32>(1 + prng.below(2));
+  workload.value_bytes = 0;
+  const i64 each = workload.operations / workload.clients;
+  workload.think_mean = octaves(prng, chaos / (each * 2), chaos / each);
+  workload.timeout = octaves(prng, milliseconds(100), seconds(1));
+  if (prng.chance({1, 4})) workload.pipeline = static_cast<u32>(octaves(prng, 2, 8));
+}
+
+}  // namespace
+
+// The shortest election timeout and the heartbeat are the same in all worlds, so a user's Raft may
+// have them as constants.
+WorldOptions draw_protocol(u64 seed) {
+  Prng prng = stream_of(seed, 0, Stream::swarm_protocol);
+  WorldOptions options;
+  options.seed = seed;
+  options.protocol = true;
+  constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 7};
+  options.nodes = kSizes[prng.below(std::size(kSizes))];
+  options.chaos = octaves(prng, seconds(4), seconds(15));
+  options.converge_within = seconds(60);
+  draw_links(prng, options.network);
+  draw_classes(prng, options.nodes, options.faults);
+  draw_proposals(prng, options.chaos, options.workload);
+  options.disk.sync_mean = octaves(prng, microseconds(500), milliseconds(40));
+  options.clock.drift_ppm_max = static_cast<u32>(octaves(prng, 200, 50'000));
+  NodeTimes& node = options.node;
+  if (prng.chance({1, 3})) node.election_timeout_max = milliseconds(200);
+  if (prng.chance({1, 2})) node.entries_per_message_max = octaves(prng, 1, 4);
+  if (prng.chance({1, 4})) node.inflight_messages_max = octaves(prng, 1, 4);
+  // A leader that cannot hear may then lead for ever, so the healing must reach all nodes.
+  if (prng.chance({1, 4})) {
+    node.check_quorum = node.leader_stickiness = false;
+    options.faults.left_out_max = 0;
+  }
+  return prng.chance({1, 32}) ? calmed(options) : options;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,14 @@
+// The option --jobs.
+#pragma once
+
+#include <string>
+
+#include "core/base/types.hpp"
+#include "tools/cli/base/commands.hpp"
+
+namespace snowflk::tools {
+
+/// It takes 1 to `most`, or "all" for the cores that this process may use.
+void add_jobs_option(CLI::App& command, u32& jobs, const std::string& help, u32 most = 1024);
+
+}  // namespace snowflk::tools
