@@ -23,6 +23,13 @@ constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
 /// The hash does not give each table the same number of keys.
 constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
 
+/// g++ removes the calls of a function that only prefetches. The fence prevents that, and is no
+/// instruction.
+void prefetch_line(const void* at) {
+  __builtin_prefetch(at);
+  __atomic_signal_fence(__ATOMIC_SEQ_CST);
+}
+
 }  // namespace
 
 u64 KeydirTable::probe(u64 hash, Bytes key) const {
@@ -36,7 +43,7 @@ u64 KeydirTable::probe(u64 hash, Bytes key) const {
 }
 
 void KeydirTable::prefetch_slot(u64 hash) const {
-  if (!slots_.empty()) __builtin_prefetch(&slots_[wrapped(hash)]);
+  if (!slots_.empty()) prefetch_line(&slots_[wrapped(hash)]);
 }
 
 void KeydirTable::prefetch_entry(u64 hash) const {
@@ -44,8 +51,8 @@ void KeydirTable::prefetch_entry(u64 hash) const {
   u64 at = wrapped(hash);
   while (slots_[at] != kNoEntry && tag_of(slots_[at]) != tag_of(hash)) at = wrapped(at + 1);
   const u64 place = slots_[at] == kNoEntry ? used_ : place_in(slots_[at]);
-  __builtin_prefetch(arena_.data() + place);
-  __builtin_prefetch(arena_.data() + std::min<u64>(place + 32, arena_.size()));
+  prefetch_line(arena_.data() + place);
+  prefetch_line(arena_.data() + std::min<u64>(place + 32, arena_.size()));
 }
 
 std::optional<u64> KeydirTable::find(u64 hash, Bytes key) const {
