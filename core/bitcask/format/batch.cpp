@@ -102,8 +102,9 @@ void encode_batch(BatchHeader& header, const BatchBody& body, const BatchPlace& 
   const BatchShape shape = shape_of_body(header.body_bytes());
   SNOWFLK_ASSERT(shape.checksums <= kChecksumUnitsMax);
   header.blocks = static_cast<u32>(shape.units / kUnitsPerBlock);
-  out.clear();
+  // The body overwrites what `out` had, so only the bytes around it are zeroed.
   out.resize(shape.bytes());
+  std::memset(out.data(), 0, shape.body_offset());
   encode_header(header, out.data());
   std::byte* at = encode_entries(body.entries, out.data() + shape.body_offset());
   at = encode_derived(body.derived, at);
@@ -111,6 +112,7 @@ void encode_batch(BatchHeader& header, const BatchBody& body, const BatchPlace& 
   at = put(body.records, at);
   SNOWFLK_ASSERT(at == out.data() + shape.body_offset() + header.body_bytes());
   SNOWFLK_ASSERT(at <= out.data() + shape.trailer_offset());
+  std::memset(at, 0, shape.trailer_offset() - shape.body_offset() - header.body_bytes());
   mask_batch(header, body.entries, place, out);
   seal(shape, header.body_bytes(), place.seed, out);
 }

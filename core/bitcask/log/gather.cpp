@@ -23,9 +23,8 @@ void Gather::append(LogIndex index, const EntryRow& row, Bytes payload, u64 tick
   SNOWFLK_ASSERT(index.value == first_index_ + entries_.size());
   entries_.push_back(row);
   tickets_.push_back(ticket);
-  const std::size_t at = payloads_.size();
-  payloads_.resize(at + align_up(payload.size(), kPayloadAlign));
-  if (!payload.empty()) std::memcpy(payloads_.data() + at, payload.data(), payload.size());
+  payloads_.insert(payloads_.end(), payload.begin(), payload.end());
+  payloads_.resize(align_up(payloads_.size(), kPayloadAlign));
 }
 
 void Gather::truncate(LogIndex from, bool recorded, u64 ticket) {
