@@ -9,7 +9,7 @@ std::optional<ManifestFile> CopyCheck::go_on(const Store& store, Output out) {
   while (!hints_.empty() && !hint_.busy() && !copy_.busy()) {
     const ManifestFile hint = hints_.back();
     const bool counts = store.manifest().lists(hint);
-    const bool differs = length_ != 0 && !std::ranges::equal(hint_.bytes(), copy_.bytes());
+    const bool differs = length_ != 0 && as_text(hint_.bytes()) != as_text(copy_.bytes());
     offset_ += length_;
     if (counts && !differs && offset_ < hint.bytes) {
       length_ = std::min(store.portion_bytes(), hint.bytes - offset_);
