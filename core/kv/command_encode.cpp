@@ -71,28 +71,28 @@ std::expected<Size, CommandError> measure(const Draft& draft) {
   return size;
 }
 
-void append_header(const Draft& draft, u32 records, std::vector<std::byte>& out) {
-  const std::size_t start = out.size();
-  out.resize(start + kCommandHeaderBytes);
-  std::byte* at = out.data() + start;
-  at[0] = std::byte{kCommandVersion};
-  at[1] = static_cast<std::byte>(draft.op);
-  bitcask::store_le<u16>(at + 2, draft.flags);
-  bitcask::store_le<u32>(at + 4, records);
-  bitcask::store_le<i64>(at + 8, draft.operands[0]);
-}
-
 std::expected<Op, CommandError> encode(const Draft& draft, std::vector<std::byte>& out) {
   const auto size = measure(draft);
   if (!size) return std::unexpected(size.error());
   const std::size_t start = out.size();
-  append_header(draft, size->records, out);
+  out.resize(start + kCommandHeaderBytes);
+  store_header(draft, size->records, MutableBytes{out}.subspan(start));
   for_each_record(draft, [&](Bytes key, Bytes value) { bitcask::encode_record(key, value, out); });
   SNOWFLK_ASSERT(out.size() - start == size->bytes);
   return draft.op;
 }
 
 }  // namespace
+
+void store_header(const Draft& draft, u32 records, MutableBytes command) {
+  SNOWFLK_ASSERT(command.size() >= kCommandHeaderBytes);
+  std::byte* at = command.data();
+  at[0] = std::byte{kCommandVersion};
+  at[1] = static_cast<std::byte>(draft.op);
+  bitcask::store_le<u16>(at + 2, draft.flags);
+  bitcask::store_le<u32>(at + 4, records);
+  bitcask::store_le<i64>(at + 8, draft.operands[0]);
+}
 
 std::expected<void, CommandError> read_words(std::span<const Bytes> words, Draft& draft) {
   const std::size_t operands = spec_of(draft.op).operands;

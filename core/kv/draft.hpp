@@ -25,4 +25,7 @@ struct Draft {
 /// word for each operand. REQUIRES: at least as many words as operands.
 std::expected<void, CommandError> read_words(std::span<const Bytes> words, Draft& draft);
 
+/// Writes the header of a command with so many records to the start of `command`.
+void store_header(const Draft& draft, u32 records, MutableBytes command);
+
 }  // namespace snowflk::kv

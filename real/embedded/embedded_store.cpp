@@ -8,6 +8,7 @@
 #include "core/kv/service.hpp"
 #include "core/trace/text.hpp"
 #include "real/disk/type_file.hpp"
+#include "real/embedded/gathered.hpp"
 #include "real/embedded/inline_driver.hpp"
 #include "real/embedded/store_error.hpp"
 #include "real/os/clock.hpp"
@@ -21,12 +22,9 @@ constexpr ClusterId kCluster{1};
 constexpr NodeId kSelf{1};
 constexpr node::ClientId kCaller{1};
 
-/// The keys and values of one command.
-constexpr std::size_t kGatheredBytesMax = 1U << 20;
-constexpr std::size_t kGatheredMax = 16384;
 /// With this many commands or bytes in flight, the caller waits for all but the last command.
 constexpr u64 kUnderWayMax = 256;
-constexpr u64 kBytesUnderWayMax = kGatheredBytesMax / 2;
+constexpr u64 kBytesUnderWayMax = real::Gathered::kBytesMax / 2;
 
 static_assert(Bitcask::Batch::kChangeBytes >= bitcask::kRecordHeaderBytes + bitcask::kRecordAlign);
 static_assert(Bitcask::Batch::kBytesMax + kv::kCommandHeaderBytes <= machine::kCommandBytesMax);
@@ -47,7 +45,7 @@ node::Options node_options(const Bitcask::Options& wanted) {
   options.bootstrap = options.compacts = options.reserves = !wanted.read_only;
   options.segment_bytes = wanted.read_only ? bitcask::kSegmentBytesMin : wanted.segment_bytes;
   options.batch_bytes_max = std::min(options.batch_bytes_max, options.segment_bytes / 4);
-  options.value_cache_bytes = 8 * kGatheredBytesMax;               // Gets use the page cache.
+  options.value_cache_bytes = 8 * real::Gathered::kBytesMax;       // Gets use the page cache.
   options.park_timeout = options.request_timeout = seconds(3600);  // The caller waits for the disk.
   return options;
 }
@@ -87,9 +85,7 @@ BitcaskError damage_of(std::string_view key, const bitcask::RecordLocation& loca
 }  // namespace
 
 struct Bitcask::State {
-  State(const std::string& path, const Options& options) : driver(opened(path, options)) {
-    text.reserve(machine::kKeyBytesMax + machine::kValueBytesMax);
-  }
+  State(const std::string& path, const Options& options) : driver(opened(path, options)) {}
 
   void check_writable() const {
     if (driver.is_read_only()) throw BitcaskError{"the store is open for reading only"};
@@ -99,46 +95,29 @@ struct Bitcask::State {
   void gather(std::string_view key, std::optional<std::string_view> value) {
     check_writable();
     check_sizes(key, value.value_or(""));
-    const std::size_t value_bytes = value ? value->size() : 0;
-    const bool is_full = text.size() + key.size() + value_bytes > kGatheredBytesMax ||
-                         words.size() > 2 * kGatheredMax;
-    if (!words.empty() && (is_full || erases == value.has_value())) {
+    const real::Gathered::Change change{
+        .key = as_bytes(key), .value = value ? std::optional{as_bytes(*value)} : std::nullopt};
+    if (!gathered.takes(change)) {
       submit();
       keep_up();
     }
-    erases = !value;
-    if (words.empty()) words.push_back(as_bytes(erases ? "DEL" : "MSET"));
-    add_word(key);
-    if (value) add_word(*value);
-  }
-
-  void add_word(std::string_view word) {
-    SNOWFLK_ASSERT(text.size() + word.size() <= text.capacity());  // The words stay in place.
-    text.append(word);
-    words.push_back(as_bytes(text).last(word.size()));
+    gathered.add(change);
   }
 
   /// Hands the gathered changes to the node, as one command.
   void submit() {
-    if (words.empty()) return;
-    command.clear();
-    const auto encoded = kv::encode_command(words, command);
-    SNOWFLK_ASSERT(encoded.has_value());
-    words.clear();
-    text.clear();
-    if (std::exchange(indexed, 0) != 0) index.clear();
-    ask_to_write();
+    if (!gathered.empty()) ask_to_write(gathered.take_command());
   }
 
-  void ask_to_write() {
+  void ask_to_write(Bytes encoded) {
     if (driver.node().is_full()) driver.tend(real::monotonic_now());  // There may be room again.
-    bytes_under_way += command.size();
-    ask();
+    bytes_under_way += encoded.size();
+    ask(encoded);
   }
 
-  void ask() {
+  void ask(Bytes encoded) {
     asked += 1;
-    driver.step(node::ClientRequest{.client = kCaller, .request = {asked}, .command = command});
+    driver.step(node::ClientRequest{.client = kCaller, .request = {asked}, .command = encoded});
   }
 
   void keep_up() {
@@ -164,15 +143,6 @@ struct Bitcask::State {
     if (!error.empty()) throw real::store_error(error);
   }
 
-  /// The last of the words that is this key. Only a caller who reads pays for the index.
-  std::optional<u64> find_gathered(Bytes key) {
-    if (words.empty()) return std::nullopt;
-    for (; 1 + indexed < words.size(); indexed += erases ? 1 : 2) {
-      index.put(words[1 + indexed], 1 + indexed);
-    }
-    return index.find(key);
-  }
-
   [[nodiscard]] const bitcask::Records& records() const {
     return driver.node().replica().records();
   }
@@ -192,7 +162,7 @@ struct Bitcask::State {
     command.clear();
     const auto encoded = kv::encode_command(std::array{std::string_view{"STRLEN"}, key}, command);
     SNOWFLK_ASSERT(encoded.has_value());
-    ask();
+    ask(command);
     const node::Node& node = driver.node();
     driver.wait_until([&] {
       if (driver.answered() != asked || node.phase() != node::Phase::running) return false;
@@ -204,13 +174,8 @@ struct Bitcask::State {
   real::InlineDriver driver;
   u64 asked = 0;
   u64 bytes_under_way = 0;
-  std::vector<std::byte> command;
-  // The changes that are gathered: all puts, or all erases.
-  bool erases = false;
-  std::vector<Bytes> words;  // the command's name, then keys and values in `text`
-  std::string text;
-  bitcask::Keydir index;
-  std::size_t indexed = 0;  // of the words after the name
+  std::vector<std::byte> command;  // of a batch or a read
+  real::Gathered gathered;
 };
 
 void Bitcask::Batch::change(std::string_view key, std::optional<std::string> value) {
@@ -272,16 +237,16 @@ void Bitcask::write(const Batch& batch) {
   state_->command.clear();
   const auto encoded = kv::encode_del_mset(erased, pairs, state_->command);
   SNOWFLK_ASSERT(encoded.has_value());
-  state_->ask_to_write();
+  state_->ask_to_write(state_->command);
   state_->finish();
 }
 
 void Bitcask::sync() { state_->finish(); }
 
 std::optional<std::string> Bitcask::get(std::string_view key) {
-  if (const auto word = state_->find_gathered(as_bytes(key))) {
-    if (state_->erases) return std::nullopt;
-    return std::string{as_text(state_->words[*word + 1])};
+  if (const auto change = state_->gathered.find(as_bytes(key))) {
+    if (!change->value) return std::nullopt;
+    return std::string{as_text(*change->value)};
   }
   state_->wait_for(state_->asked);
   const bitcask::Found found = state_->records().find(as_bytes(key));

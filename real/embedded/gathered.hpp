@@ -1,0 +1,50 @@
+// The changes that the node does not have yet: all puts, or all erases. Each is encoded at once, as
+// a record of the command that they become.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "core/bitcask/keys/keydir.hpp"
+
+namespace snowflk::real {
+
+class Gathered {
+ public:
+  /// The keys and values of one command, unless a single change is larger.
+  static constexpr std::size_t kBytesMax = 1U << 20;
+  static constexpr std::size_t kPutsMax = 16384;
+  static constexpr std::size_t kErasesMax = 2 * kPutsMax;
+
+  struct Change {
+    Bytes key;
+    std::optional<Bytes> value;  // nothing: the key is erased
+  };
+
+  [[nodiscard]] bool empty() const { return places_.empty(); }
+  /// Whether `change` can be part of the same command.
+  [[nodiscard]] bool takes(const Change& change) const;
+  /// REQUIRES: takes(change); its key and value are within the machine's limits.
+  void add(const Change& change);
+  /// The last change of `key`; borrowed until the next add().
+  std::optional<Change> find(Bytes key);
+  /// Gives all changes away as one command; borrowed until the next add(). REQUIRES: !empty().
+  Bytes take_command();
+
+ private:
+  struct Place {
+    std::size_t key_at = 0;  // in command_; the value follows the key
+    u32 key_bytes = 0;
+    u32 value_bytes = 0;
+  };
+  [[nodiscard]] Change change_at(const Place& place) const;
+
+  bool erases_ = false;
+  std::size_t bytes_ = 0;  // of keys and values
+  std::vector<std::byte> command_;
+  std::vector<Place> places_;
+  bitcask::Keydir index_;  // into places_. Only a caller who reads pays for it.
+  std::size_t indexed_ = 0;
+};
+
+}  // namespace snowflk::real
