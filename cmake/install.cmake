@@ -14,7 +14,8 @@ endfunction()
 # These are flags, not names: a user's own target `fmt` would take the place of the name.
 set(program_needs -lfmt -lyaml-cpp -lz)
 snowflk_install(snowflk_raft snowflk-raft "Raft without I/O" -lsnowflk_raft)
-snowflk_install(snowflk_bitcask snowflk-bitcask "Keys and values on disk" -lsnowflk_bitcask)
+snowflk_install(snowflk_bitcask snowflk-bitcask "Keys and values on disk"
+  -lsnowflk_bitcask -pthread)
 if(TARGET snowflk_program)
   snowflk_install(snowflk_program snowflk "Replicates a C++ type, and simulates clusters of it"
     -lsnowflk ${program_needs} -pthread)

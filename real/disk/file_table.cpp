@@ -176,6 +176,15 @@ void FileTable::forget(const bitcask::DiskAction& action) {
       action);
 }
 
+std::optional<FileTable> FileTable::share(bitcask::FileId file) {
+  const auto known = open_.find(file);
+  if (known == open_.end() || open_.size() <= bitcask::kLaneCount) return std::nullopt;
+  FileTable shared{directory_};
+  shared.open_.insert(*known);
+  known->second.unsynced = false;  // The other table keeps it open.
+  return shared;
+}
+
 bool FileTable::create(const bitcask::Create& create) {
   forget(create);
   const OpenFile* const file = take(create.file, O_CREAT | O_TRUNC);

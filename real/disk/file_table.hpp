@@ -56,6 +56,10 @@ class FileTable {
   std::shared_ptr<Fd> open(bitcask::FileId file);
   /// Closes the files that `action` renames or replaces. For a table that only reads.
   void forget(const bitcask::DiskAction& action);
+  /// A table with which another thread can sync `file`, through the same descriptor. Nothing if the
+  /// file is not open, or if this table would be left without a descriptor that it can close.
+  /// REQUIRES: at most one such table exists for each lane.
+  std::optional<FileTable> share(bitcask::FileId file);
 
  private:
   struct OpenFile {

@@ -1,4 +1,5 @@
 # The embedded store, and the files of real/ that it shares with the server. They need no library.
+find_package(Threads REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 foreach(name disk/directory disk/file_table disk/mapped_files disk/type_file os/clock)
   list(APPEND sources ${PROJECT_SOURCE_DIR}/real/${name}.cpp)
@@ -7,7 +8,8 @@ if(SNOWFLK_SANITIZE)
   add_compile_options(${SNOWFLK_COLD_OPTIONS})
 endif()
 add_library(snowflk_embedded STATIC ${sources})
-target_link_libraries(snowflk_embedded PUBLIC snowflk_core PRIVATE snowflk_image snowflk_warnings)
+target_link_libraries(snowflk_embedded
+  PUBLIC snowflk_core PRIVATE snowflk_image snowflk_warnings Threads::Threads)
 snowflk_distrust_string_warnings(snowflk_embedded)
 snowflk_join(snowflk_embedded 20)
 
@@ -17,6 +19,7 @@ foreach(target snowflk_embedded snowflk_raft_objects snowflk_core snowflk_image)
   target_sources(snowflk_bitcask PRIVATE $<TARGET_OBJECTS:${target}>)
 endforeach()
 set_target_properties(snowflk_bitcask PROPERTIES LINKER_LANGUAGE CXX)
+target_link_libraries(snowflk_bitcask PRIVATE Threads::Threads)
 target_compile_features(snowflk_bitcask PUBLIC cxx_std_20)
 target_include_directories(snowflk_bitcask SYSTEM INTERFACE ${PROJECT_SOURCE_DIR}/core/public)
 add_library(snowflk::bitcask ALIAS snowflk_bitcask)

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 
@@ -15,11 +16,43 @@ namespace {
 constexpr u64 kRefusedFilesMax = 40;
 /// The least time that a call gives to merges and snapshots that are under way.
 constexpr Duration kTendingMin = microseconds(500);
+/// For a smaller batch, a thread costs about as much time as it saves.
+constexpr std::size_t kErrandBatchBytesMin = 64U << 10;
+/// Smaller files are synced and removed quickly.
+constexpr off_t kErrandFileBytesMin = 1 << 20;
+/// While errands work in the background, the caller may write tens of megabytes. A store with
+/// smaller segments is meant to stay small, so it waits instead.
+constexpr u64 kErrandSegmentBytesMin = 32U << 20;
+/// The errand of each lane may keep another file open.
+constexpr std::size_t kOwnFilesMax = FileTable::kOpenMax - bitcask::kLaneCount;
+
+bool is_large(const Directory& directory, bitcask::FileId file) {
+  struct stat status{};
+  return ::fstatat(directory.fd(), bitcask::file_name(file).c_str(), &status, 0) == 0 &&
+         status.st_size >= kErrandFileBytesMin;
+}
+
+bool needs_no_file(const bitcask::DiskOp& op) {
+  return std::holds_alternative<bitcask::Unlink>(op.action) ||
+         std::holds_alternative<bitcask::SyncDirectory>(op.action);
+}
 
 }  // namespace
 
+InlineDriver::Away::Away(FileTable files, std::span<const bitcask::DiskOp> operations)
+    : errand([this, table = std::move(files),
+              all = std::vector(operations.begin(), operations.end())]() mutable {
+        for (; done < all.size(); ++done) {
+          failure = table.perform(all[done].action);
+          if (failure) return;
+        }
+      }) {}
+
 InlineDriver::InlineDriver(const node::Options& options, Directory directory, const BootFiles& boot)
-    : directory_(std::move(directory)), files_(directory_), overlay_(directory_), node_(options) {
+    : directory_(std::move(directory)),
+      files_(directory_, kOwnFilesMax),
+      overlay_(directory_),
+      node_(options) {
   step(node::Booted{.entropy = entropy(), .files = boot.files, .ids = boot.ids});
   wait_until([this] {
     const raft::Raft* raft = node_.raft();
@@ -41,6 +74,10 @@ void InlineDriver::check_node() const {
 void InlineDriver::step(const node::Input& input) {
   check_node();
   node_.step(now(), input, effects_);
+  take_effects();
+}
+
+void InlineDriver::take_effects() {
   for (const auto& op : effects_.disk) waiting_in(op.lane).push_back(op);
   reads_.insert(reads_.end(), effects_.reads.begin(), effects_.reads.end());
   for (const auto& reply : effects_.replies) {
@@ -65,11 +102,24 @@ bool InlineDriver::operate(bitcask::Lane lane) {
   check_node();
   auto& waiting = waiting_in(lane);
   if (waiting.empty()) return false;
+  const bool of_log = lane == bitcask::Lane::log;
+  if (of_log ? batch_sync_ : background_) {
+    of_log ? end_batch_sync() : end_background_errand();
+    return true;
+  }
+  const bitcask::DiskAction action = waiting.front().action;
+  let_go(action);
+  report(lane, is_read_only() ? overlay_.perform(action) : files_.perform(action));
+  const auto* write = std::get_if<bitcask::Write>(&action);
+  if (of_log && write != nullptr && write->bytes.size() >= kErrandBatchBytesMin) begin_batch_sync();
+  return true;
+}
+
+/// Tells the node how the first operation of a lane has ended.
+void InlineDriver::report(bitcask::Lane lane, const std::optional<Failure>& failure) {
+  auto& waiting = waiting_in(lane);
   const bitcask::DiskOp op = waiting.front();
   waiting.erase(waiting.begin());
-  if (const auto* unlink = std::get_if<bitcask::Unlink>(&op.action)) mapped_.forget(unlink->file);
-  const auto failure =
-      directory_.is_read_only() ? overlay_.perform(op.action) : files_.perform(op.action);
   if (failure) {
     refusals_ += 1;
     last_refusal_ = failure->text;
@@ -79,18 +129,81 @@ bool InlineDriver::operate(bitcask::Lane lane) {
   } else {
     step(node::DiskDone{.lane = lane, .up_to = op.sequence});
   }
+}
+
+void InlineDriver::begin_batch_sync() {
+  const auto& waiting = waiting_in(bitcask::Lane::log);
+  if (waiting.empty() || is_read_only() || !halted_.empty()) return;
+  const auto* sync = std::get_if<bitcask::Sync>(&waiting.front().action);
+  if (sync == nullptr) return;
+  if (auto files = files_.share(sync->file)) {
+    batch_sync_.emplace(*std::move(files), std::span{waiting}.first(1));
+  }
+}
+
+/// The node hears of the sync before it has ended, and applies the batch meanwhile. Nobody can
+/// tell: the effects of that step wait for the sync, and a failed sync of the log ends the node in
+/// any case.
+void InlineDriver::end_batch_sync() {
+  SNOWFLK_ASSERT(batch_sync_.has_value());
+  auto& waiting = waiting_in(bitcask::Lane::log);
+  const node::DiskDone synced{.lane = bitcask::Lane::log, .up_to = waiting.front().sequence};
+  halted_ = machine::kDiskErrorText;  // An exception must not let the node go on without the sync.
+  node_.step(now(), synced, effects_);
+  batch_sync_->errand.wait();
+  halted_ = batch_sync_->failure ? batch_sync_->failure->text : "";
+  batch_sync_.reset();
+  check_node();
+  waiting.erase(waiting.begin());
+  take_effects();
+}
+
+/// Begins an errand if the next operation in the background takes long. Returns whether an errand
+/// is at work there.
+bool InlineDriver::keeps_background_away() {
+  check_node();
+  if (background_) return !background_->errand.is_done();
+  const auto& waiting = waiting_in(bitcask::Lane::background);
+  if (waiting.empty() || is_read_only()) return false;
+  if (node_.options().segment_bytes < kErrandSegmentBytesMin) return false;
+  const auto* sync = std::get_if<bitcask::Sync>(&waiting.front().action);
+  const auto* unlink = std::get_if<bitcask::Unlink>(&waiting.front().action);
+  if (sync == nullptr && unlink == nullptr) return false;
+  if (!is_large(directory_, sync != nullptr ? sync->file : unlink->file)) return false;
+  auto files = sync != nullptr ? files_.share(sync->file) : FileTable{directory_};
+  if (!files) return false;
+  const std::span operations{waiting.begin(),
+                             std::find_if_not(waiting.begin() + 1, waiting.end(), needs_no_file)};
+  for (const bitcask::DiskOp& op : operations) let_go(op.action);
+  background_.emplace(*std::move(files), operations);
   return true;
+}
+
+void InlineDriver::end_background_errand() {
+  SNOWFLK_ASSERT(background_.has_value());
+  background_->errand.wait();
+  const std::size_t done = background_->done;
+  const std::optional<Failure> failure = background_->failure;
+  background_.reset();
+  for (std::size_t at = 0; at < done; ++at) {
+    let_go(waiting_in(bitcask::Lane::background).front().action);  // It may have been read since.
+    report(bitcask::Lane::background, std::nullopt);
+  }
+  if (failure) report(bitcask::Lane::background, failure);
+}
+
+/// A removed file keeps its space while it is open or mapped.
+void InlineDriver::let_go(const bitcask::DiskAction& action) {
+  const auto* unlink = std::get_if<bitcask::Unlink>(&action);
+  if (unlink == nullptr) return;
+  mapped_.forget(unlink->file);
+  files_.forget(action);
 }
 
 void InlineDriver::begin_write() {
   const auto& waiting = waiting_in(bitcask::Lane::log);
   if (waiting.empty() || !std::holds_alternative<bitcask::Write>(waiting.front().action)) return;
-  const auto write = std::get<bitcask::Write>(waiting.front().action);
   operate(bitcask::Lane::log);
-  if (const auto file = files_.open(write.file)) {  // The sync reports any error.
-    ::sync_file_range(file->get(), static_cast<off_t>(write.offset),
-                      static_cast<off_t>(write.bytes.size()), SYNC_FILE_RANGE_WRITE);
-  }
 }
 
 /// Fewer bytes than asked for, if the file ends before.
@@ -119,16 +232,17 @@ void InlineDriver::answer(const bitcask::DiskRead& wanted) {
       bytes.error());
 }
 
-bool InlineDriver::advance() { return operate(bitcask::Lane::log) || advance_besides_log(); }
+bool InlineDriver::advance() { return operate(bitcask::Lane::log) || advance_besides_log(true); }
 
-bool InlineDriver::advance_besides_log() {
+/// `waits`: also for operations that take long.
+bool InlineDriver::advance_besides_log(bool waits) {
   if (!reads_.empty()) {
     const bitcask::DiskRead next = reads_.front();
     reads_.erase(reads_.begin());
     answer(next);
     return true;
   }
-  if (operate(bitcask::Lane::background)) return true;
+  if ((waits || !keeps_background_away()) && operate(bitcask::Lane::background)) return true;
   if (effects_.deadline > monotonic_now()) return false;
   step(node::DeadlinePassed{});
   return true;
@@ -149,7 +263,8 @@ void InlineDriver::wait_until(const std::function<bool()>& done) {
 void InlineDriver::tend(Instant begun) {
   const Instant now = monotonic_now();
   const Instant end = now + std::max(now - begun, kTendingMin);
-  while (advance_besides_log() && monotonic_now() < end) {
+  // On a full disk, the caller needs the room of removed files at once.
+  while (advance_besides_log(node_.is_full()) && monotonic_now() < end) {
   }
 }
 

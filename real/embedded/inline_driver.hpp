@@ -1,5 +1,6 @@
-// Drives a node without peers on the caller's thread, for snowflk::Bitcask. Its disk works only
-// within these calls. Each step throws BitcaskError once the node has halted or refuses.
+// Drives a node without peers on the caller's thread, for snowflk::Bitcask. Each disk operation
+// begins within these calls; long syncs and removals go on as errands. Each step throws
+// BitcaskError once the node has halted or refuses.
 #pragma once
 
 #include <functional>
@@ -11,6 +12,7 @@
 #include "core/node/node.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/disk/mapped_files.hpp"
+#include "real/embedded/errand.hpp"
 #include "real/embedded/overlay.hpp"
 
 namespace snowflk::real {
@@ -27,7 +29,7 @@ class InlineDriver {
   bool advance();
   /// Throws if the disk stays full for a few seconds.
   void wait_until(const std::function<bool()>& done);
-  /// Writes the batch that waits, but does not sync it. The device works while the caller goes on.
+  /// Writes the batch that waits. A large one is synced while the caller goes on.
   void begin_write();
   /// Runs merges and snapshots for as long as the log's work has taken since `begun`. With less
   /// time they would fall ever further behind.
@@ -45,12 +47,28 @@ class InlineDriver {
   [[nodiscard]] u64 refusals() const { return refusals_; }
 
  private:
+  /// The first operations of a lane, done by an errand. It stops at a failure.
+  struct Away {
+    Away(FileTable files, std::span<const bitcask::DiskOp> operations);
+
+    std::size_t done = 0;
+    std::optional<Failure> failure;  // of the operation after those
+    Errand errand;
+  };
+
   std::vector<bitcask::DiskOp>& waiting_in(bitcask::Lane lane) {
     return lanes_[static_cast<unsigned>(lane)];
   }
   void check_node() const;
+  void take_effects();
   bool operate(bitcask::Lane lane);
-  bool advance_besides_log();
+  void report(bitcask::Lane lane, const std::optional<Failure>& failure);
+  void begin_batch_sync();
+  void end_batch_sync();
+  bool keeps_background_away();
+  void end_background_errand();
+  void let_go(const bitcask::DiskAction& action);
+  bool advance_besides_log(bool waits);
   void step_after_failure(const node::Input& input, const Failure& failure);
   Result<Bytes> read(const bitcask::DiskRead& read);
   void answer(const bitcask::DiskRead& wanted);
@@ -69,6 +87,9 @@ class InlineDriver {
   u64 answered_ = 0;
   u64 refusals_ = 0;
   std::string last_refusal_;
+  // These come last, so that they end while the directory is still locked.
+  std::optional<Away> batch_sync_;
+  std::optional<Away> background_;
 };
 
 }  // namespace snowflk::real

@@ -91,7 +91,9 @@ void overwrite(const std::string& directory) {
     if (round == 1 || round == 2) continue;
     double used = 0;
     for (const auto& file : std::filesystem::directory_iterator{directory}) {
-      used += static_cast<double>(file.file_size());
+      std::error_code removed;  // The store may be removing the file.
+      const u64 size = file.file_size(removed);
+      if (!removed) used += static_cast<double>(size);
     }
     std::ranges::sort(pauses);
     fmt::print(

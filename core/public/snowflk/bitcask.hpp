@@ -7,7 +7,7 @@
 //
 // It is the engine of a node without its cluster: each value is written once, in the log; an index
 // in memory says where (24 bytes a key, besides the key); files that are mostly dead are merged.
-// Both happen within your calls, in small pieces: there is no thread.
+// Both happen within your calls, in small pieces. Short-lived threads only wait for the disk.
 //
 // A directory has one writer or any number of readers at a time. One thread can use a Bitcask.
 // A program links snowflk::bitcask, which needs no other library.

@@ -27,7 +27,9 @@ inline Content content_of(Bitcask& store) {
 inline u64 bytes_in(const std::string& directory) {
   u64 bytes = 0;
   for (const auto& entry : std::filesystem::directory_iterator{directory}) {
-    bytes += entry.file_size();
+    std::error_code removed;  // An open store may be removing the file.
+    const u64 size = entry.file_size(removed);
+    if (!removed) bytes += size;
   }
   return bytes;
 }
