@@ -26,7 +26,7 @@ endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g")
 # Users may link the libraries into a shared library. Calls inside them stay direct.
-add_compile_options(-fPIC -fno-semantic-interposition -fvisibility-inlines-hidden)
+add_compile_options(-fPIC -fno-plt -fno-semantic-interposition -fvisibility-inlines-hidden)
 # GCC clears small structs with "rep stos", which is slow to start: a twentieth of a simulation.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-mstringop-strategy=libcall)

@@ -16,7 +16,8 @@ AssertHandler set_assert_handler(AssertHandler handler) {
   return std::exchange(assert_handler, handler);
 }
 
-void assert_failed(const AssertInfo& info) {
+void assert_failed(const char* expression, const char* file, int line) {
+  const AssertInfo info{expression, file, line};
   if (assert_handler != nullptr) assert_handler(info);
   std::abort();
 }

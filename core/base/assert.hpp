@@ -19,10 +19,10 @@ using AssertHandler = void (*)(const AssertInfo&);
 /// end the process itself. Null removes it. Returns the previous handler.
 AssertHandler set_assert_handler(AssertHandler handler);
 
-[[noreturn]] void assert_failed(const AssertInfo& info);
+/// It is cold, so that compilers keep the calls out of the code that runs.
+[[noreturn, gnu::cold]] void assert_failed(const char* expression, const char* file, int line);
 
 }  // namespace snowflk
 
-#define SNOWFLK_ASSERT(condition)     \
-  ((condition) ? static_cast<void>(0) \
-               : ::snowflk::assert_failed(::snowflk::AssertInfo{#condition, __FILE__, __LINE__}))
+#define SNOWFLK_ASSERT(condition) \
+  ((condition) ? static_cast<void>(0) : ::snowflk::assert_failed(#condition, __FILE__, __LINE__))

@@ -240,10 +240,10 @@ bool has_crc32c_vectors() { return false; }
 u32 crc32c(Bytes bytes, u32 seed) { return crc32c_by_table(bytes, seed); }
 
 u32 crc32c_by_instruction(Bytes, u32) {
-  assert_failed({"this machine has a CRC32C instruction", __FILE__, __LINE__});
+  assert_failed("this machine has a CRC32C instruction", __FILE__, __LINE__);
 }
 u32 crc32c_by_vectors(Bytes, u32) {
-  assert_failed({"this machine has the vector instructions for CRC32C", __FILE__, __LINE__});
+  assert_failed("this machine has the vector instructions for CRC32C", __FILE__, __LINE__);
 }
 
 }  // namespace snowflk

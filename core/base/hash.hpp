@@ -27,18 +27,24 @@ inline u64 load_le64(const std::byte* at) {
   return word;
 }
 
+/// The bytes after the last whole word, as a little-endian number.
+inline u64 load_tail(Bytes bytes) {
+  if (bytes.size() >= 8) {
+    return load_le64(bytes.data() + bytes.size() - 8) >> 8 >> (56 - 8 * (bytes.size() % 8));
+  }
+  u64 tail = 0;
+  for (std::size_t at = 0; at < bytes.size(); ++at)
+    tail |= std::to_integer<u64>(bytes[at]) << (8 * at);
+  return tail;
+}
+
 /// A hash of `bytes` under `key`.
 inline u64 hash64(Bytes bytes, u64 key) {
   u64 state = mix64(key + 0x9e3779b97f4a7c15ULL) ^ bytes.size();
-  std::size_t at = 0;
-  for (; at + 8 <= bytes.size(); at += 8) {
+  for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) {
     state = std::rotl((state ^ load_le64(bytes.data() + at)) * 0x9fb21c651e98df25ULL, 29);
   }
-  u64 tail = 0;
-  for (unsigned shift = 0; at < bytes.size(); ++at, shift += 8) {
-    tail |= std::to_integer<u64>(bytes[at]) << shift;
-  }
-  return mix64((state ^ tail) * 0x9fb21c651e98df25ULL);
+  return mix64((state ^ load_tail(bytes)) * 0x9fb21c651e98df25ULL);
 }
 
 /// A 128-bit hash of a chain of words: the digest of a run. The order of the words matters.
@@ -52,13 +58,8 @@ struct Digest {
   }
   void add(Bytes bytes) {
     add(bytes.size());
-    std::size_t at = 0;
-    for (; at + 8 <= bytes.size(); at += 8) add(load_le64(bytes.data() + at));
-    u64 tail = 0;
-    for (unsigned shift = 0; at < bytes.size(); ++at, shift += 8) {
-      tail |= std::to_integer<u64>(bytes[at]) << shift;
-    }
-    add(tail);
+    for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) add(load_le64(bytes.data() + at));
+    add(load_tail(bytes));
   }
   /// The chain's value with all bits mixed, for printing and comparing.
   [[nodiscard]] constexpr Digest finished() const {

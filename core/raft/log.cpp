@@ -28,6 +28,7 @@ LogIndex Log::agreement_bound(LogIndex index, Term term) const {
 
 Term Log::compacted_term_at(LogIndex index) const {
   if (index == LogIndex{}) return Term{};
+  if (index == floor_index_) return compacted_.back().term;
   return std::ranges::lower_bound(compacted_, index, {}, &TermRun::last)->term;
 }
 

@@ -147,7 +147,10 @@ void Raft::send(NodeId to, Gate gate, const Message& message, Output& out) {
 }
 
 std::size_t Raft::position(NodeId member) const {
-  const std::size_t at = configuration().position(member);
+  // In most clusters the ids are 1, 2, 3 and so on.
+  const std::vector<NodeId>& ids = configuration().ids();
+  std::size_t at = member.value - 1;
+  if (at >= ids.size() || ids[at] != member) at = configuration().position(member);
   SNOWFLK_ASSERT(at < progress_.size());
   return at;
 }

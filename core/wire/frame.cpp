@@ -23,7 +23,7 @@ static_assert(
     }(std::type_identity<Body>{}),
     "two kinds of frames have the same number");
 
-FrameHeader read_header(Bytes bytes) {
+[[gnu::always_inline]] inline FrameHeader read_header(Bytes bytes) {
   SNOWFLK_ASSERT(bytes.size() >= kFrameHeaderBytes);
   trace::Reader reader(bytes);
   FrameHeader header;
@@ -64,7 +64,7 @@ bool countable(const T& body) {
 
 /// Decodes a T that must fill `bytes`. False if it does not, or if its fields are impossible.
 template <Described T>
-bool decode_whole(Bytes bytes, T& into) {
+[[gnu::flatten]] bool decode_whole(Bytes bytes, T& into) {
   trace::Reader reader(bytes);
   reader.read(into);
   return reader.ok() && reader.rest().empty() && countable(into) && into.is_possible();

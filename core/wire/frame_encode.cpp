@@ -64,6 +64,7 @@ void encode(Sender sender, const raft::AppendEntries& message, std::span<const E
             std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(message.entry_count == entries.size());
   SNOWFLK_ASSERT(entries.size() <= kEntriesPerMessageMax);
+  if (entries.empty()) return encode_plain(sender, message, out);
   u64 payload_bytes = 0;
   for (const Entry& entry : entries) payload_bytes += entry.payload.size();
   const u64 frame_bytes = append_entries_frame_bytes(entries.size(), payload_bytes);

@@ -41,7 +41,7 @@ std::optional<T> message_in(Bytes bytes) {
 /// The fields of a message as they stand in its frame, without validation: for frames that have
 /// been validated elsewhere or have just been made. Nothing: the frame is too short.
 template <class T>
-std::optional<T> fields_in(Bytes frame) {
+[[gnu::flatten]] std::optional<T> fields_in(Bytes frame) {
   if (frame.size() < wire::kFrameHeaderBytes) return std::nullopt;
   trace::Reader reader(frame.subspan(wire::kFrameHeaderBytes));
   T message;

@@ -1,9 +1,14 @@
 #include "sim/base/history.hpp"
 
+#include <algorithm>
 #include <cstring>
+#include <utility>
 
 namespace snowflk::sim {
 namespace {
+
+constexpr std::size_t kChunkBytes = 16 << 10;
+constexpr unsigned kChunkShift = 36;  // An offset has the number of its chunk above these bits.
 
 u32 load_size(const char* at) {
   u32 size = 0;
@@ -17,6 +22,21 @@ void append(std::vector<char>& arena, std::string_view text) {
 
 }  // namespace
 
+u64 History::make_room(std::size_t bytes) {
+  SNOWFLK_ASSERT(bytes >> kChunkShift == 0);
+  if (arena_.size() + bytes > kChunkBytes) {
+    if (arena_.size() < kChunkBytes / 2) arena_.shrink_to_fit();
+    full_.push_back(std::make_shared<const std::vector<char>>(std::exchange(arena_, {})));
+    arena_.reserve(std::max(bytes, kChunkBytes));
+  }
+  return u64{full_.size()} << kChunkShift | arena_.size();
+}
+
+const char* History::bytes_at(u64 offset) const {
+  const u64 chunk = offset >> kChunkShift;
+  return (chunk < full_.size() ? *full_[chunk] : arena_).data() + (offset - (chunk << kChunkShift));
+}
+
 OperationId History::invoke(u64 process, Instant at, std::span<const std::string_view> words) {
   SNOWFLK_ASSERT(!words.empty());
   SNOWFLK_ASSERT(operations_.size() < UINT32_MAX);
@@ -24,7 +44,9 @@ OperationId History::invoke(u64 process, Instant at, std::span<const std::string
   operation.process = process;
   operation.invoked_at = at;
   operation.invoked_event = events_++;
-  operation.words_offset = arena_.size();
+  std::size_t needed = 0;
+  for (const std::string_view word : words) needed += sizeof(u32) + word.size();
+  operation.words_offset = make_room(needed);
   operation.word_count = static_cast<u32>(words.size());
   for (const std::string_view word : words) {
     SNOWFLK_ASSERT(word.size() <= UINT32_MAX);
@@ -48,7 +70,7 @@ void History::complete(OperationId id, Instant at, Outcome outcome, std::string_
   operation.returned_at = at;
   const u64 event = events_++;
   if (outcome != Outcome::unknown) operation.returned_event = event;
-  operation.reply_offset = arena_.size();
+  operation.reply_offset = make_room(reply.size());
   operation.reply_size = static_cast<u32>(reply.size());
   append(arena_, reply);
 }
@@ -58,8 +80,9 @@ void History::rewrite(OperationId id, u32 words, const Operation& end) {
   Operation& operation = operations_[id.value];
   SNOWFLK_ASSERT(words < operation.word_count);
   for (; words > 0; --words) {
-    operation.words_offset += sizeof(u32) + load_size(arena_.data() + operation.words_offset);
+    operation.words_offset += sizeof(u32) + load_size(bytes_at(operation.words_offset));
     operation.word_count -= 1;
+    operation.payload_hash = 0;
   }
   operation.outcome = ending.outcome;
   operation.returned_at = ending.returned_at;
@@ -70,14 +93,14 @@ void History::rewrite(OperationId id, u32 words, const Operation& end) {
 
 std::string_view History::word(const Operation& operation, u32 at) const {
   SNOWFLK_ASSERT(at < operation.word_count);
-  const char* cursor = arena_.data() + operation.words_offset;
+  const char* cursor = bytes_at(operation.words_offset);
   for (u32 skipped = 0; skipped < at; ++skipped) cursor += sizeof(u32) + load_size(cursor);
   return {cursor + sizeof(u32), load_size(cursor)};
 }
 
 void History::words(const Operation& operation, std::vector<std::string_view>& out) const {
   out.clear();
-  const char* cursor = arena_.data() + operation.words_offset;
+  const char* cursor = bytes_at(operation.words_offset);
   for (u32 at = 0; at < operation.word_count; ++at) {
     const u32 size = load_size(cursor);
     out.emplace_back(cursor + sizeof(u32), size);
@@ -86,7 +109,7 @@ void History::words(const Operation& operation, std::vector<std::string_view>& o
 }
 
 std::string_view History::reply(const Operation& operation) const {
-  return {arena_.data() + operation.reply_offset, operation.reply_size};
+  return {bytes_at(operation.reply_offset), operation.reply_size};
 }
 
 }  // namespace snowflk::sim

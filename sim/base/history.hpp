@@ -1,12 +1,14 @@
 // The operations of clients and their replies, in order. Linearizability is checked on this record.
 //
-// Owns the bytes of all words and replies in one arena, so that a history is a value: cheap to
-// copy, compare and append to. Order is by event number (an invocation and a return are an event
-// each), never by time: two events at one instant still have an order. Times are for people.
+// Owns the bytes of all words and replies in chunks that copies share once they are full, so a
+// history is a value: cheap to copy, compare and append to. Order is by event number (an invocation
+// and a return are an event each), never by time: two events at one instant still have an order.
+// Times are for people.
 //
 // A reply is kept as RESP2 writes it ("$1\r\nx\r\n"): one canonical text for equal replies.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -44,11 +46,12 @@ struct Operation {
   u64 returned_event = kNoEvent;  // of ok and failed only: an unknown outcome never returns
   u64 words_offset = 0;
   u64 reply_offset = 0;
+  u64 payload_hash = 0;  // of the command that the words encode to; 0: not known
   u32 word_count = 0;
   u32 reply_size = 0;
   Outcome outcome = Outcome::pending;
   SNOWFLK_STATE(process, invoked_at, returned_at, invoked_event, returned_event, words_offset,
-                reply_offset, word_count, reply_size, outcome);
+                reply_offset, SNOWFLK_NOT_STATE(payload_hash), word_count, reply_size, outcome);
 };
 
 class History {
@@ -58,6 +61,7 @@ class History {
   /// `reply` in RESP2; empty unless `outcome` is ok. REQUIRES: `id` is pending; `outcome` is not.
   void complete(OperationId id, Instant at, Outcome outcome, std::string_view reply);
 
+  void set_payload_hash(OperationId id, u64 hash) { operations_[id.value].payload_hash = hash; }
   /// Lets an operation lose its first `words`, and end as `end` does.
   void rewrite(OperationId id, u32 words, const Operation& end);
 
@@ -73,10 +77,15 @@ class History {
   [[nodiscard]] std::string_view reply(const Operation& operation) const;
 
  private:
+  /// Returns the offset of the next `bytes`, which stay in one chunk.
+  u64 make_room(std::size_t bytes);
+  [[nodiscard]] const char* bytes_at(u64 offset) const;
+
   std::vector<Operation> operations_;
-  std::vector<char> arena_;  // words as {u32 size, bytes}; replies as bytes
+  std::vector<std::shared_ptr<const std::vector<char>>> full_;
+  std::vector<char> arena_;  // the last chunk: words as {u32 size, bytes}; replies as bytes
   u64 events_ = 0;
-  SNOWFLK_STATE(operations_, arena_, events_);
+  SNOWFLK_STATE(operations_, full_, arena_, events_);
 };
 
 }  // namespace snowflk::sim

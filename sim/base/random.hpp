@@ -73,14 +73,14 @@ constexpr Prng stream_of(u64 seed, u64 who, Stream purpose) {
 inline constexpr u64 kMillion = 1'000'000;
 
 /// True for `ppm` of a million draws. Draws nothing when `ppm` is 0: a class that is off costs
-/// nothing.
-constexpr bool happens(Prng& prng, u32 ppm) {
+/// nothing. With the draw inlined, the division is one by a constant.
+[[gnu::flatten]] constexpr bool happens(Prng& prng, u32 ppm) {
   return ppm != 0 && prng.chance(Ratio{.numerator = ppm, .denominator = kMillion});
 }
 
 /// A random waiting time around `mean`, at most 44 times as long: the number of tails before the
 /// first head, plus a uniform part of one more toss. Only integers decide. REQUIRES: 0 <= mean.
-constexpr Duration geometric(Prng& prng, Duration mean) {
+[[gnu::flatten]] constexpr Duration geometric(Prng& prng, Duration mean) {
   SNOWFLK_ASSERT(mean.value >= 0);
   if (mean.value == 0) return Duration{0};
   const u64 tosses = prng.next();

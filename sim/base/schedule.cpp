@@ -4,6 +4,39 @@
 
 namespace snowflk::sim {
 
+void Schedule::push_to_heap(const Pending& pending) {
+  heap_.push_back(pending);
+  std::push_heap(heap_.begin(), heap_.end(), Later{});
+}
+
+void Schedule::move_row_to_heap() {
+  for (const Pending& pending : row_) push_to_heap(pending);
+  row_.clear();
+}
+
+void Schedule::fill_row() {
+  const auto count = static_cast<std::ptrdiff_t>(std::min(kRowMin, heap_.size()));
+  for (std::ptrdiff_t taken = 0; taken < count; ++taken)
+    std::pop_heap(heap_.begin(), heap_.end() - taken, Later{});
+  row_.insert(row_.begin(), heap_.end() - count, heap_.end());
+  heap_.erase(heap_.end() - count, heap_.end());
+}
+
+void Schedule::insert(Pending& pending) {
+  SNOWFLK_ASSERT(pending.at >= now_);
+  pending.sequence = ++sequence_;
+  if (row_.size() == kRowMax) {
+    for (std::size_t at = 0; at < kRowMin; ++at) push_to_heap(row_[at]);
+    row_.erase(row_.begin(), row_.begin() + kRowMin);
+  }
+  if (priorities_ || (!heap_.empty() && Later{}(pending, heap_.front())))
+    return push_to_heap(pending);
+  std::size_t at = row_.size();
+  row_.emplace_back();
+  for (; at > 0 && Later{}(pending, row_[at - 1]); --at) row_[at] = row_[at - 1];
+  row_[at] = pending;
+}
+
 // The index of the next event in the heap. Events of push_first() that are due go first; then the
 // first event of the lane with the highest priority, among those with an event due by `latest`.
 std::size_t Schedule::choose(VirtualTime latest) const {

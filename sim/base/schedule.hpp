@@ -3,6 +3,8 @@
 //
 // An entry is a small plain value; its payload lies with whoever scheduled it. The tie key puts
 // events of one instant in a random order, so that no code comes to rely on one.
+//
+// The next few events wait in a sorted row. Most new ones belong there, and skip the heap.
 #pragma once
 
 #include <algorithm>
@@ -72,22 +74,25 @@ class Schedule {
     insert(pending);
   }
   /// From now on priorities decide which event is next (sim/base/priorities.hpp).
-  void set_priorities(const Priorities& priorities) { priorities_ = priorities; }
+  void set_priorities(const Priorities& priorities) {
+    move_row_to_heap();
+    priorities_ = priorities;
+  }
   /// From now on times decide again; late events come at once.
   void end_priorities() { priorities_.reset(); }
   [[nodiscard]] bool has_priorities() const { return priorities_.has_value(); }
 
   /// REQUIRES: next().at <= limit. now() becomes its time, if that is later.
   Pending pop(VirtualTime limit = kEndOfTime) {
-    SNOWFLK_ASSERT(!heap_.empty());
+    SNOWFLK_ASSERT(!empty());
     if (priorities_) return pop_by_priority(limit);
-    std::pop_heap(heap_.begin(), heap_.end(), Later{});
-    const Pending pending = heap_.back();
-    heap_.pop_back();
+    if (row_.size() < kRowMin) fill_row();
+    const Pending pending = row_.back();
+    row_.pop_back();
     now_ = std::max(now_, pending.at);
     return pending;
   }
-  [[nodiscard]] bool empty() const { return heap_.empty(); }
+  [[nodiscard]] bool empty() const { return row_.empty() && heap_.empty(); }
   /// Whether an event that push_first() scheduled for this instant is still to come.
   [[nodiscard]] bool first_is_due() const {
     if (priorities_) {
@@ -96,12 +101,13 @@ class Schedule {
     return !empty() && next().at == now_ && next().tie == 0;
   }
   /// REQUIRES: !empty().
-  [[nodiscard]] const Pending& next() const { return heap_.front(); }
+  [[nodiscard]] const Pending& next() const { return row_.empty() ? heap_.front() : row_.back(); }
   [[nodiscard]] VirtualTime now() const { return now_; }
-  [[nodiscard]] std::size_t size() const { return heap_.size(); }
+  [[nodiscard]] std::size_t size() const { return row_.size() + heap_.size(); }
   /// All events that are scheduled now, in their order.
   [[nodiscard]] std::vector<Pending> in_order() const {
     std::vector<Pending> pending = heap_;
+    pending.insert(pending.end(), row_.begin(), row_.end());
     std::ranges::sort(pending, [](const Pending& a, const Pending& b) { return Later{}(b, a); });
     return pending;
   }
@@ -110,12 +116,14 @@ class Schedule {
   /// Whether an event of such a kind is scheduled.
   template <class Predicate>
   [[nodiscard]] bool any(Predicate of_kind) const {
-    return std::ranges::any_of(heap_, [&](const Pending& p) { return of_kind(p.kind); });
+    return std::ranges::any_of(row_, of_kind, &Pending::kind) ||
+           std::ranges::any_of(heap_, of_kind, &Pending::kind);
   }
   /// Each event that `which` selects comes later by `by`, or earlier if that is negative.
   /// REQUIRES: no event comes before now().
   template <class Predicate>
   void shift(Duration by, Predicate which) {
+    move_row_to_heap();
     for (Pending& pending : heap_) {
       if (!which(pending)) continue;
       pending.at = pending.at + by;
@@ -123,10 +131,19 @@ class Schedule {
     }
     std::ranges::make_heap(heap_, Later{});
   }
+  /// Each event that `which` selects is due now.
+  template <class Predicate>
+  void bring_forward(Predicate which) {
+    move_row_to_heap();
+    for (Pending& pending : heap_) {
+      if (which(pending)) pending.at = now_;
+    }
+    std::ranges::make_heap(heap_, Later{});
+  }
   /// Time passes without an event. REQUIRES: none is due before `at`.
   void advance_to(VirtualTime at) {
     SNOWFLK_ASSERT(at >= now_);
-    SNOWFLK_ASSERT(heap_.empty() || heap_.front().at >= at);
+    SNOWFLK_ASSERT(empty() || next().at >= at);
     now_ = at;
   }
 
@@ -138,12 +155,12 @@ class Schedule {
   Pending pop_by_priority(VirtualTime limit);
   [[nodiscard]] std::size_t choose(VirtualTime latest) const;
 
-  void insert(Pending pending) {
-    SNOWFLK_ASSERT(pending.at >= now_);
-    pending.sequence = ++sequence_;
-    heap_.push_back(pending);
-    std::push_heap(heap_.begin(), heap_.end(), Later{});
-  }
+  static constexpr std::size_t kRowMin = 12;
+  static constexpr std::size_t kRowMax = 48;
+  void fill_row();
+  void insert(Pending& pending);
+  void push_to_heap(const Pending& pending);
+  void move_row_to_heap();
   /// A type, not a function, so that the loops of the heap inline it.
   struct Later {
     bool operator()(const Pending& a, const Pending& b) const {
@@ -153,13 +170,14 @@ class Schedule {
     }
   };
 
+  std::vector<Pending> row_;  // before all of the heap, the next one last; empty with priorities
   std::vector<Pending> heap_;
   std::optional<Priorities> priorities_;
   Prng ties_;
   u64 sequence_ = 0;
   VirtualTime now_;
   // The state has in_order() in place of the heap, whose layout depends on the standard library.
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(heap_), priorities_, ties_, sequence_, now_);
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(row_, heap_), priorities_, ties_, sequence_, now_);
 };
 
 }  // namespace snowflk::sim

@@ -62,23 +62,31 @@ struct StepView {
 /// What observe() returns: nothing, or the promise that this step broke.
 using Finding = std::optional<Violation>;
 
+/// As std::visit, but with no table of functions. So an alternative that `visit` ignores costs
+/// nothing, and a check ignores nearly all.
+template <class Visit, class... Ts>
+[[gnu::always_inline]] inline void visit_inline(const std::variant<Ts...>& value, Visit&& visit) {
+  ((std::holds_alternative<Ts>(value) ? void(visit(*std::get_if<Ts>(&value))) : void()), ...);
+}
+
 /// Calls visit(event) for each event of the step, with the event's own type.
 template <class Visit>
 void for_each_event(const StepView& view, Visit&& visit) {
   for (const node::Event& joined : view.events) {
-    std::visit([&](const auto& module) { std::visit(visit, module); }, joined);
+    visit_inline(joined, [&](const auto& module) { visit_inline(module, visit); });
   }
 }
 
 /// Whether the node took in an AppendEntries of its current leader.
 bool hears_leader(const StepView& view);
 
+// These are cold, so that compilers keep the making of a violation out of the code that runs.
 /// "3" for node 3.
-inline std::string text_of(NodeId node) { return std::to_string(node.value); }
-inline std::string entry_text(LogIndex index, Term term) {
+[[gnu::cold]] inline std::string text_of(NodeId node) { return std::to_string(node.value); }
+[[gnu::cold]] inline std::string entry_text(LogIndex index, Term term) {
   return "entry " + std::to_string(index.value) + " of term " + std::to_string(term.value);
 }
 /// "1.234567 s"
-std::string text_of(Instant at);
+[[gnu::cold]] std::string text_of(Instant at);
 
 }  // namespace snowflk::sim

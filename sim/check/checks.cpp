@@ -24,7 +24,8 @@ constexpr LinearLimits kSearchLimits{.steps_max = 500'000, .memo_slots_max = 1UL
 }  // namespace
 
 Checks::Checks(const WorldOptions& options)
-    : bounded_steps_(options.node),
+    : election_safety_(options.raft != nullptr),
+      bounded_steps_(options.node),
       election_patience_(options.node.election_timeout_min),
       undisturbed_leader_(options.node.election_timeout_min),
       clean_stops_(options),
@@ -37,8 +38,12 @@ Checks::Checks(const WorldOptions& options)
   }
 }
 
+void Checks::keep_violation(Violation&& violation) {
+  if (!violation_) violation_ = std::move(violation);
+}
+
 inline void Checks::keep(Finding&& finding) {
-  if (finding && !violation_) violation_ = std::move(finding);
+  if (finding) keep_violation(*std::move(finding));
 }
 
 void Checks::observe(const StepView& view) {

@@ -59,6 +59,7 @@ class Checks {
 
  private:
   void keep(Finding&& finding);
+  [[gnu::cold]] void keep_violation(Violation&& violation);
   void observe_user_raft(const StepView& view);
   void observe_figure3(const StepView& view);
   void compare_states(const World& world, const PlainRun& plain);

@@ -12,6 +12,7 @@ Finding ElectionSafety::observe(const StepView& view) {
                   const auto [at, first] =
                       leaders_.try_emplace(elected.term, Elected{.node = view.node, .at = view.at});
                   if (first || finding) return;
+                  if (may_lead_again_ && at->second.node == view.node) return;
                   finding = Violation{
                       .property = "election_safety",
                       .kind = ViolationKind::safety,

@@ -3,8 +3,7 @@
 // leaders, a lost entry, or a log that is repaired one entry per message.
 #pragma once
 
-#include <map>
-
+#include "sim/base/flat_map.hpp"
 #include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
@@ -28,7 +27,7 @@ class ElectionRestriction {
   };
   Finding granted(const StepView& view, const Candidacy& candidacy) const;
 
-  std::map<Candidacy, LogEnd> candidacies_;
+  FlatMap<Candidacy, LogEnd> candidacies_;
 };
 
 /// §5.4.2: "Only log entries from the leader's current term are committed by counting replicas",
@@ -38,7 +37,7 @@ class CommitRestriction {
   Finding observe(const StepView& view);
 
  private:
-  std::map<NodeId, Term> leading_;
+  FlatMap<NodeId, Term> leading_;
 };
 
 /// §5.3: "the leader can decrement nextIndex to bypass all of the conflicting entries in that term;
@@ -61,7 +60,7 @@ class WholeTermsSkipped {
   };
   [[nodiscard]] Finding judge(const StepView& view) const;
 
-  std::map<Link, Probe> probes_;  // the last one sent
+  FlatMap<Link, Probe> probes_;  // the last one sent
 };
 
 }  // namespace snowflk::sim

@@ -2,8 +2,7 @@
 // new entries." (Figure 3)
 #pragma once
 
-#include <map>
-
+#include "sim/base/flat_map.hpp"
 #include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
@@ -21,7 +20,7 @@ class LeaderAppendOnly {
   };
   Finding check_log(const StepView& view, const Leading& before) const;
 
-  std::map<NodeId, Leading> leading_;
+  FlatMap<NodeId, Leading> leading_;
 };
 
 }  // namespace snowflk::sim

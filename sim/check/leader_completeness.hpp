@@ -6,8 +6,7 @@
 // votes. It need not have entries of higher terms.
 #pragma once
 
-#include <map>
-
+#include "sim/base/flat_map.hpp"
 #include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
@@ -25,8 +24,8 @@ class LeaderCompleteness {
   void committed(const StepView& view, LogIndex commit_index);
   [[nodiscard]] Finding elected(const StepView& view, Term term) const;
 
-  std::map<NodeId, Term> leading_;
-  std::map<Term, Committed> last_committed_;  // by the term in which a leader committed it
+  FlatMap<NodeId, Term> leading_;
+  FlatMap<Term, Committed> last_committed_;  // by the term in which a leader committed it
 };
 
 }  // namespace snowflk::sim

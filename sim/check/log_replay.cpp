@@ -38,7 +38,8 @@ void LogReplay::add_operation(const History& history, OperationId id) {
   history.words(history.operation(id), words_);
   const auto command = parse_command(words_);
   if (!command || command->reads_only()) return;
-  const std::optional<u64> hash = payload_hash(words_, scratch_);
+  const u64 known = history.operation(id).payload_hash;
+  const std::optional<u64> hash = known != 0 ? known : payload_hash(words_, scratch_);
   if (!hash) return;
   classes_[class_with(*hash, *command)].operations.push_back(id);
 }

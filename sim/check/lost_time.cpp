@@ -65,7 +65,7 @@ Finding PreVoteRules::observe(const StepView& view) {
                 },
                 [](const auto&) {},
             });
-  if (!finding) finding = promised(view, state);
+  if (!finding && !view.sends.empty()) finding = promised(view, state);
   const raft::Raft* raft = view.raft;
   state.deadline = raft == nullptr ? kNever : raft->deadline();
   return finding;

@@ -82,6 +82,10 @@ Finding StandsAtTimeout::observe(const StepView& view) {
   if (!was_passed_over || !view.heard.empty() || timer.stops || view.disk_reads) {
     return std::nullopt;
   }
+  bool starts = false;  // Then the timer was that of its last incarnation.
+  for_each_event(view,
+                 Overloaded{[&](const node::Started&) { starts = true; }, [](const auto&) {}});
+  if (starts) return std::nullopt;
   if (view.state != nullptr && !must_stand(*view.state, view.clock)) return std::nullopt;
   return disturbs(view, "stands_at_timeout", "lets its election timer end, and does not stand");
 }

@@ -10,6 +10,7 @@
 #include <map>
 #include <vector>
 
+#include "sim/base/flat_map.hpp"
 #include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
@@ -51,8 +52,8 @@ class AcknowledgedEntries {
   void received(NodeId node, const node::SnapshotReceived& event);
   Finding started(const StepView& view);
 
-  std::map<NodeId, std::vector<Term>> terms_;  // of acknowledged entries; index 1 first
-  std::map<NodeId, LogIndex> received_;        // the last entry of a leader's snapshot
+  FlatMap<NodeId, std::vector<Term>> terms_;  // of acknowledged entries; index 1 first
+  FlatMap<NodeId, LogIndex> received_;        // the last entry of a leader's snapshot
 };
 
 }  // namespace snowflk::sim

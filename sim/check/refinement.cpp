@@ -15,7 +15,7 @@ using spec::Objection;
 using spec::Server;
 using spec::TermRuns;
 
-std::string number(auto quantity) { return std::to_string(quantity.value); }
+[[gnu::cold]] std::string number(auto quantity) { return std::to_string(quantity.value); }
 
 /// The specification has no pre-candidates: a node that asks for pre-votes still follows.
 spec::Role role_of(const StepView& view) {
@@ -75,23 +75,22 @@ class Reading {
   void start(bool first, bool installed);
   void hear();
   void act();
-  void compare();
+  void compare(bool log_changed);
   void speak();
 
   [[nodiscard]] const Objection& objection() const { return objection_; }
 
  private:
   /// Reports an action that was allowed, or keeps the objection to it.
-  void take(Action action, NodeId peer, Objection why) {
-    if (objection_) return;
-    objection_ = std::move(why);
+  void take(Action action, NodeId peer, Objection&& why) {
+    check(std::move(why));
     if (!objection_ && listener_ != nullptr) listener_->taken(view_, action, peer, server_);
   }
-  void object(std::string what) {
+  [[gnu::cold]] void object(std::string what) {
     if (!objection_) objection_ = std::move(what);
   }
-  void check(Objection why) {
-    if (!objection_) objection_ = std::move(why);
+  void check(Objection&& why) {
+    if (why && !objection_) objection_ = std::move(why);
   }
 
   /// The received message. If its term is newer, the server first updates its own.
@@ -303,7 +302,7 @@ void Reading::act() {
   }
 }
 
-void Reading::compare() {
+void Reading::compare(bool log_changed) {
   if (objection_) return;
   if (view_.term != server_.current_term()) {
     return object("went back to term " + number(view_.term) + " from term " +
@@ -325,11 +324,12 @@ void Reading::compare() {
                   number(end.term) + ", but it should end with entry " +
                   number(server_.last_index()) + " of term " + number(server_.last_term()));
   }
-  // By the rules, only the newest runs can change. is_quiet() compares the others, a few in each
-  // quiet step, because a long simulation has a run for each leader.
+  // By the rules, only the newest runs can change. has_its_runs() compares the others, a few in
+  // each quiet step, because a long simulation has a run for each leader.
   constexpr std::size_t kRunsCompared = 8;
   const auto runs = server_.runs();
-  for (const TermRuns::Run& run : runs.last(std::min(kRunsCompared, runs.size()))) {
+  for (const TermRuns::Run& run :
+       runs.last(log_changed ? std::min(kRunsCompared, runs.size()) : 0)) {
     if (!has_run(*view_.log, run)) {
       const LogIndex index = view_.log->contains(run.first, run.term) ? run.last : run.first;
       return object("has entry " + number(index) + " with a wrong term, which should be " +
@@ -376,10 +376,12 @@ void Reading::say(const node::Send& send) {
   }
 }
 
-/// Whether the log's runs match the specification. Each step compares a few of them, in turn.
-bool has_its_runs(const raft::Log& log, std::span<const TermRuns::Run> runs, std::size_t& next) {
+/// Whether the log's runs match the specification. Each step compares a few of them, in turn,
+/// until all were `compared` since the log last changed.
+bool has_its_runs(const raft::Log& log, std::span<const TermRuns::Run> runs, std::size_t& next,
+                  std::size_t& compared) {
   constexpr std::size_t kRunsAStep = 4;
-  for (std::size_t i = 0; i < std::min(kRunsAStep, runs.size()); ++i) {
+  for (std::size_t i = 0; i < kRunsAStep && compared < runs.size(); ++i, ++compared) {
     if (next >= runs.size()) next = 0;
     if (!has_run(log, runs[next])) return false;
     next += 1;
@@ -389,12 +391,11 @@ bool has_its_runs(const raft::Log& log, std::span<const TermRuns::Run> runs, std
 
 /// Whether nothing was received or sent and nothing has changed. Most steps serve the disk or a
 /// client.
-bool is_quiet(const StepView& view, const Server& server, std::size_t& next_run) {
+bool is_quiet(const StepView& view, const Server& server) {
   return view.heard.empty() && view.sends.empty() && view.term == server.current_term() &&
          view.voted_for == server.voted_for() && view.commit == server.commit_index() &&
          role_of(view) == server.role() && view.log->last_index() == server.last_index() &&
-         view.log->last_term() == server.last_term() &&
-         has_its_runs(*view.log, server.runs(), next_run);
+         view.log->last_term() == server.last_term();
 }
 
 }  // namespace
@@ -414,7 +415,15 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   // The node is booting, or this step was its last. Then its changes are not durable, and no
   // message mentions them.
   if (view.log == nullptr) return std::nullopt;
-  if (!events.started && is_quiet(view, node.server, node.next_run)) return std::nullopt;
+  // Only the log of one Raft counts its changes reliably.
+  bool log_changed = std::exchange(node.log_changes, view.log->changes()) != view.log->changes() ||
+                     events.started || view.raft == nullptr;
+  if (log_changed) node.runs_compared = 0;
+  if (!events.started && is_quiet(view, node.server)) {
+    if (has_its_runs(*view.log, node.server.runs(), node.next_run, node.runs_compared))
+      return std::nullopt;
+    log_changed = true;
+  }
 
   if (events.started && view.began_anew) {
     node.server = Server{view.node, static_cast<u32>(nodes_.size()), founders_};
@@ -430,7 +439,7 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
     reading.hear();
   }
   reading.act();
-  reading.compare();
+  reading.compare(log_changed);
   reading.speak();
   if (!reading.objection()) return std::nullopt;
   return Violation{.property = "refinement",

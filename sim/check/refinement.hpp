@@ -46,6 +46,8 @@ class Refinement {
     bool has_started = false;
     LogIndex received{};  // the last entry of a leader's snapshot, from which it may start next
     std::size_t next_run = 0;  // the run of its log to compare first in a quiet step
+    std::size_t runs_compared = 0;
+    u64 log_changes = 0;
   };
   u32 founders_;
   std::vector<NodeState> nodes_;

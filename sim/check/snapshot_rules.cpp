@@ -76,8 +76,8 @@ Finding SnapshotRules::observe(const StepView& view) {
   }
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   SinceStart& since = nodes_[view.node.value - 1];
-  Finding finding = after_events(view, since);
-  if (!finding) finding = keeps_log_for_followers(view, since);
+  if (Finding found = view.events.empty() ? std::nullopt : after_events(view, since)) return found;
+  Finding finding = keeps_log_for_followers(view, since);
   if (!node.raft()->leader().nobody() || node.is_full() || node.was_told_to_merge()) {
     since.may_drop = true;
   }

@@ -6,9 +6,9 @@
 // applied in order and only once they are committed, and each committed index has one entry.
 #pragma once
 
-#include <map>
 #include <vector>
 
+#include "sim/base/flat_map.hpp"
 #include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
@@ -37,7 +37,7 @@ class StateMachineSafety {
   Entry& at(LogIndex index);
 
   std::vector<Entry> entries_;  // by index
-  std::map<NodeId, Progress> progress_;
+  FlatMap<NodeId, Progress> progress_;
 };
 
 }  // namespace snowflk::sim

@@ -14,7 +14,9 @@ namespace snowflk::sim {
 
 class WatchedWorld {
  public:
-  WatchedWorld(const World& world, const Checks& checks) : world_(world), checks_(checks) {}
+  WatchedWorld(const World& world, const Checks& checks) : world_(world), checks_(checks) {
+    world_.end_digest();
+  }
 
   [[nodiscard]] const World& world() const { return world_; }
   [[nodiscard]] ScriptControls controls() { return ScriptControls{world_}; }

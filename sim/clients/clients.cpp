@@ -25,6 +25,7 @@ std::expected<void, kv::CommandError> encode(const kv::Service& service,
                                              std::span<const std::string_view> words,
                                              std::vector<std::byte>& out) {
   std::vector<Bytes> args;
+  args.reserve(words.size());
   for (const std::string_view word : words) args.push_back(as_bytes(word));
   return service.encode(args, out);
 }
@@ -113,6 +114,15 @@ void Clients::think_later(u32 client_id, Schedule& schedule, EventId cause) {
                         .cause = cause,
                         .argument = client_id,
                         .kind = EventKind::client_think});
+}
+
+void Clients::greet_leader(Schedule& schedule) {
+  for (u32 id = options_.readers + 1; id <= options_.clients && left_ > 0; ++id) {
+    if (!client_of(id).think.chance({1, 2})) continue;
+    schedule.bring_forward([id](const Pending& pending) {
+      return pending.kind == EventKind::client_think && pending.argument == id;
+    });
+  }
 }
 
 void Clients::begin_final_reads(Duration within, Schedule& schedule) {
@@ -265,6 +275,7 @@ OperationId Clients::send(u32 client_id, std::span<const std::string_view> words
     return operation;
   }
   Connection& connection = connection_of(client.connection);
+  if (!client.scripted) history_.set_payload_hash(operation, hash64(parcel.bytes, 0));
   connection.requests += 1;
   parcel.connection = client.connection;
   parcel.request = connection.requests;

@@ -46,6 +46,8 @@ class Clients {
   /// Protocol nodes forward nothing. So clients that write go to one of these nodes, unless there
   /// is none.
   void write_to(u32 leaders) { leaders_ = leaders & ~avoided_; }
+  /// Nor do they park a write until there is a leader. So some clients ask a new leader at once.
+  void greet_leader(Schedule& schedule);
   /// No operation is left to begin, and no client waits.
   [[nodiscard]] bool done() const;
   /// For scripts: a new client asks `node` and waits for `timeout`. An unknown command is answered

@@ -8,22 +8,6 @@ namespace snowflk::sim {
 using bitcask::DiskError;
 using bitcask::Lane;
 
-namespace {
-
-/// Like map.find(key), but looks from the end: nearly all writes go to the newest files, and a node
-/// that never merges has a thousand older ones.
-auto find_newest_first(auto& map, const auto& key) {
-  constexpr int kNewest = 3;
-  auto at = map.end();
-  for (int i = 0; i < kNewest && at != map.begin(); ++i) {
-    --at;
-    if (at->first == key) return at;
-  }
-  return map.find(key);
-}
-
-}  // namespace
-
 Disk::Disk(const Disk& other) = default;
 Disk::Disk(Disk&& other) noexcept = default;
 Disk& Disk::operator=(const Disk& other) = default;
@@ -43,13 +27,8 @@ Disk::Disk(u64 seed, NodeId node, const DiskOptions& options)
 void Disk::issue(const bitcask::DiskOp& op, Schedule& schedule, u32 incarnation, EventId cause) {
   LaneState& lane = lane_of(op.lane);
   SNOWFLK_ASSERT(lane.queue.empty() || lane.queue.back().sequence + 1 == op.sequence);
-  DiskTask task;
-  if (!lane.spare.empty()) {
-    task = std::move(lane.spare.back());
-    lane.spare.pop_back();
-  }
+  DiskTask& task = lane.queue.emplace_back();
   task.sequence = op.sequence;
-  task.done = 0;
   task.cause = cause;
   std::visit(Overloaded{[&](const bitcask::Create& create) {
                           task.action = DiskActionKind::create;
@@ -60,6 +39,10 @@ void Disk::issue(const bitcask::DiskOp& op, Schedule& schedule, u32 incarnation,
                           task.action = DiskActionKind::write;
                           task.file = write.file;
                           task.offset = write.offset;
+                          if (!lane.spare.empty()) {
+                            task.bytes = std::move(lane.spare.back());
+                            lane.spare.pop_back();
+                          }
                           task.bytes.assign(write.bytes.begin(), write.bytes.end());
                         },
                         [&](const bitcask::Sync& sync) {
@@ -80,7 +63,6 @@ void Disk::issue(const bitcask::DiskOp& op, Schedule& schedule, u32 incarnation,
                           task.file = unlink.file;
                         }},
              op.action);
-  lane.queue.push_back(std::move(task));
   start(op.lane, schedule, incarnation);
 }
 
@@ -197,7 +179,10 @@ void Disk::retire_front(LaneState& lane) {
   lane.executing = false;
   lane.ordered = false;
   lane.ordered_error.reset();
-  lane.spare.push_back(std::move(lane.queue.front()));
+  if (DiskTask& task = lane.queue.front(); task.action == DiskActionKind::write) {
+    task.bytes.clear();  // A copy of the world then has nothing to copy.
+    lane.spare.push_back(std::move(task.bytes));
+  }
   lane.queue.erase(lane.queue.begin());
 }
 
@@ -224,7 +209,7 @@ std::optional<DiskError> Disk::create(const DiskTask& task) {
     return DiskError::no_space;
   }
   last_inode_ += 1;
-  inodes_.emplace(last_inode_, Inode{.content = std::make_shared<Content>(task.size)});
+  inodes_.try_emplace(last_inode_, Inode{.content = std::make_shared<Content>(task.size)});
   change_name({.kind = NameChange::Kind::link, .name = task.file, .to = {}, .inode = last_inode_});
   return std::nullopt;
 }
@@ -335,7 +320,7 @@ void Disk::apply(const NameChange& change, Directory& directory) {
       const bool moves = old != directory.end() && old->second == change.inode;
       set_name(directory, change.to, change.inode);
       if (!moves) return;
-      directory.erase(old);
+      directory.erase(change.name);
       unnamed(change.inode);
       return;
     }
@@ -391,9 +376,9 @@ Content& Disk::own(Inode& inode) {
 }
 
 Content* Disk::find(bitcask::FileId file) {
-  const auto found = find_newest_first(names_, file);
+  const auto found = names_.find(file);
   if (found == names_.end()) return nullptr;
-  return &own(find_newest_first(inodes_, found->second)->second);
+  return &own(inodes_.at(found->second));
 }
 
 }  // namespace snowflk::sim

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <expected>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,6 +15,7 @@
 
 #include "core/base/state.hpp"
 #include "core/bitcask/io/disk.hpp"
+#include "sim/base/flat_map.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
 #include "sim/base/schedule.hpp"
@@ -102,6 +102,7 @@ class Disk {
   void drop_read(u64 slot) { reads_.give_back(slot); }
   /// For checks: what a read without faults would return now. Returns how many bytes.
   u64 peek(bitcask::FileId file, u64 offset, MutableBytes out) const;
+  [[nodiscard]] bool has(bitcask::FileId file) const { return names_.contains(file); }
   /// For checks: whether a power cut may change the sector at `offset`.
   [[nodiscard]] bool is_unsynced(bitcask::FileId file, u64 offset) const;
 
@@ -239,8 +240,8 @@ class Disk {
 
  private:
   struct LaneState {
-    std::vector<DiskTask> queue;  // in order; front: in execution, when `executing`
-    std::vector<DiskTask> spare;  // done ones, for their buffers
+    std::vector<DiskTask> queue;                // in order; front: in execution, when `executing`
+    std::vector<std::vector<std::byte>> spare;  // the buffers of writes that are done
     bool executing = false;
     bool held = false;
     std::optional<bitcask::DiskError> ordered_error;  // with which a script fails the front
@@ -267,7 +268,7 @@ class Disk {
     u64 inode = 0;
     SNOWFLK_STATE(kind, name, to, inode);
   };
-  using Directory = std::map<bitcask::FileId, u64>;  // name -> inode
+  using Directory = FlatMap<bitcask::FileId, u64>;  // name -> inode
   /// Shared by copies of a world until one of them writes: most files of a node are sealed.
   struct Inode {
     std::shared_ptr<Content> content;
@@ -346,7 +347,7 @@ class Disk {
   Slots<Job> reads_;
   bool reads_are_held_ = false;
   std::vector<HeldRead> held_reads_;  // the oldest first
-  std::map<u64, Inode> inodes_;
+  FlatMap<u64, Inode> inodes_;
   Directory names_;  // as a running process sees them
   Directory durable_names_;
   std::vector<NameChange> unsynced_names_;

@@ -38,7 +38,8 @@ Disk::Read Disk::finish_read(u64 slot) {
   Job& job = reads_[slot];
   Read read{.asked = job.asked, .bytes = std::unexpected(DiskError::io)};
   counters_.reads += 1;
-  const Content* content = find(job.asked.file);
+  const auto name = names_.find(job.asked.file);  // find() would copy a file that worlds share.
+  const Content* content = name == names_.end() ? nullptr : inodes_.at(name->second).content.get();
   const auto order = take_order(job.asked);
   if (order && order->bytes == 0) {
     counters_.ordered_errors += 1;
@@ -142,7 +143,7 @@ void Disk::put(bitcask::FileId file, Bytes bytes) {
   const auto content = std::make_shared<Content>(bytes.size());
   content->write(0, bytes, writeback_, 0);
   content->sync();
-  inodes_.emplace(last_inode_, Inode{.content = content});
+  inodes_.try_emplace(last_inode_, Inode{.content = content});
   set_name(names_, file, last_inode_);
   set_name(durable_names_, file, last_inode_);
 }

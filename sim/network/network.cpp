@@ -201,7 +201,7 @@ void Network::put_under_way(Link& link, u64 slot, VirtualTime when, Schedule& sc
 Message* Network::arrive(u64 slot) {
   Message& message = messages_[slot];
   Link& link = at(message.from, message.to);
-  std::erase(link.under_way, slot);
+  if (!link.under_way.empty()) std::erase(link.under_way, slot);
   if (message.lost) {
     release(slot);
     return nullptr;

@@ -129,22 +129,26 @@ std::vector<DrawnFault> drawn_faults(const WorldOptions& options) {
 std::string phrase_drawn(const WorldOptions& options) {
   const auto& [network, disk, workload, node] =
       std::tie(options.network, options.disk, options.workload, options.node);
-  std::string text = fmt::format(
-      "nodes={} chaos={} delay={}+{} write={} sync={} read={} down={} pause={} cut={} stall={}",
-      options.nodes, rounded(options.chaos), rounded(network.delay_min),
-      rounded(network.delay_mean), rounded(disk.write_mean), rounded(disk.sync_mean),
-      rounded(disk.read_mean), rounded(options.faults.down_mean),
-      rounded(options.faults.pause_mean), rounded(options.faults.cut_mean),
-      rounded(options.faults.stall_mean));
-  text += fmt::format(
-      " full={} clients={} operations={} keys={} value_bytes={} think={} patience={}",
-      rounded(options.faults.disk_full_mean), workload.clients, workload.operations, workload.keys,
-      workload.value_bytes, rounded(workload.think_mean), rounded(workload.timeout));
-  text += fmt::format(
-      " election={}..{} heartbeat={} park={} request={} segment={} batch={} cache={}",
-      rounded(node.election_timeout_min), rounded(node.election_timeout_max),
-      rounded(node.heartbeat_interval), rounded(node.park_timeout), rounded(node.request_timeout),
-      node.segment_bytes, node.batch_bytes_max, node.value_cache_bytes);
+  const auto& faults = options.faults;
+  std::string text =
+      fmt::format("nodes={} chaos={} delay={}+{} write={} sync={}", options.nodes,
+                  rounded(options.chaos), rounded(network.delay_min), rounded(network.delay_mean),
+                  rounded(disk.write_mean), rounded(disk.sync_mean));
+  if (!options.protocol) text += " read=" + rounded(disk.read_mean);
+  text +=
+      fmt::format(" down={} pause={} cut={} stall={}", rounded(faults.down_mean),
+                  rounded(faults.pause_mean), rounded(faults.cut_mean), rounded(faults.stall_mean));
+  if (!options.protocol) text += " full=" + rounded(faults.disk_full_mean);
+  text += fmt::format(" clients={} operations={} keys={} value_bytes={} think={} patience={}",
+                      workload.clients, workload.operations, workload.keys, workload.value_bytes,
+                      rounded(workload.think_mean), rounded(workload.timeout));
+  text += fmt::format(" election={}..{} heartbeat={}", rounded(node.election_timeout_min),
+                      rounded(node.election_timeout_max), rounded(node.heartbeat_interval));
+  if (!options.protocol) {
+    text += fmt::format(" park={} request={} segment={} batch={} cache={}",
+                        rounded(node.park_timeout), rounded(node.request_timeout),
+                        node.segment_bytes, node.batch_bytes_max, node.value_cache_bytes);
+  }
   text += " with";
   for (const DrawnFault& fault : drawn_faults(options)) {
     text += fmt::format(" {}={}", fault.name, fault.strength);

@@ -42,10 +42,13 @@ std::string behind(const World& world, NodeId node, const RaftView& leader) {
     return fmt::format("n{} is in term {}, the leader in {}", node.value, raft->term.value,
                        leader.term.value);
   }
-  if (raft->log->last_index() != leader.log->last_index() ||
-      raft->log->last_term() != leader.log->last_term()) {
+  if (raft->log->last_index() != leader.log->last_index()) {
     return fmt::format("the log of n{} ends at {}, the leader's at {}", node.value,
                        raft->log->last_index().value, leader.log->last_index().value);
+  }
+  if (raft->log->last_term() != leader.log->last_term()) {
+    return fmt::format("the last entry of n{} is of term {}, the leader's of term {}", node.value,
+                       raft->log->last_term().value, leader.log->last_term().value);
   }
   if (raft->commit != raft->log->last_index()) {
     return fmt::format("n{} has committed up to {}, its log ends at {}", node.value,

@@ -285,6 +285,8 @@ class Shrinker {
   /// by themselves.
   void release_timers() {
     constexpr u64 kWakesMany = 16;
+    // Without pre-votes, free timers fill the run with elections that nobody hears.
+    if (best_.options.raft != nullptr && failure_.kind != ViolationKind::liveness) return;
     if (count_wakes(best_) < kWakesMany) return;
     std::vector<Recording> candidates{with_timers_from(best_, 0)};
     for (std::size_t from = 1; from < size(); from *= 2) {

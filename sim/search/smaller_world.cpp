@@ -10,6 +10,7 @@ namespace snowflk::sim::search {
 namespace {
 
 constexpr u64 kSeedsPerCut = 24;
+constexpr u64 kProtocolSeedsPerCut = 400;  // Their runs are that much cheaper.
 constexpr int kRoundsMax = 3;
 
 template <class Number>
@@ -74,7 +75,8 @@ class WorldShrinker {
   /// Forks and crash points name events of one run, and so belong to its seed.
   [[nodiscard]] u64 seeds() const {
     const scenario::Deviations& deviations = scenario_.deviations;
-    return deviations.forks.empty() && !deviations.crash_point ? kSeedsPerCut : 1;
+    if (!deviations.forks.empty() || deviations.crash_point) return 1;
+    return scenario_.mode == Mode::protocol ? kProtocolSeedsPerCut : kSeedsPerCut;
   }
 
   bool take(const WorldOptions& next, u64 seeds, WorldOptions& best) {

@@ -130,8 +130,9 @@ void walk_kind(Visitor& visitor, const std::variant<Ts...>& value) {
   visitor.value(u64{value.index()});
   std::visit([&](const auto& held) { walk(visitor, held); }, value);
 }
-template <class Key, class T>
-void walk_kind(Visitor& visitor, const std::map<Key, T>& value) {
+template <class Map>
+  requires requires { typename Map::mapped_type; }
+void walk_kind(Visitor& visitor, const Map& value) {
   visitor.enter("size");
   visitor.value(u64{value.size()});
   visitor.leave();

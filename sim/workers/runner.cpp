@@ -1,5 +1,6 @@
 #include "sim/workers/runner.hpp"
 
+#include <malloc.h>
 #include <poll.h>
 #include <signal.h>
 #include <sys/socket.h>
@@ -103,6 +104,14 @@ void watch_steps() {
   ::setitimer(ITIMER_PROF, &every, nullptr);
 }
 
+/// The next run needs as much as the last one, and a new page costs a fault.
+void keep_freed_memory() {
+  // NOLINTBEGIN(concurrency-mt-unsafe): a worker has one thread.
+  ::mallopt(M_TRIM_THRESHOLD, 256 << 20);
+  ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
+  // NOLINTEND(concurrency-mt-unsafe)
+}
+
 /// An exception must not leave a worker: it would go on as a second copy of its parent.
 void do_work(const std::function<std::string(u64)>& work, u64 seed) {
   try {
@@ -121,6 +130,7 @@ void do_work(const std::function<std::string(u64)>& work, u64 seed) {
   assignment().results = results;
   set_assert_handler(on_assertion);
   watch_steps();
+  keep_freed_memory();
   while (read_all(seeds, &seed, sizeof seed)) do_work(work, seed);
   ::_exit(0);
 }

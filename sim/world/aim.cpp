@@ -71,8 +71,9 @@ bool Aim::observe(NodeId node, node::Phase phase, const raft::Raft* raft,
 void Aim::see(std::size_t cue, NodeId node, VirtualTime now) {
   if (seen_.size() <= cue) seen_.resize(cue + 1);
   const Duration pause = std::min(now - std::exchange(seen_[cue], now), kRareAfter);
+  if (loaded_ == 0 || !target_.nobody()) return;
   const auto hundredths = static_cast<u32>(pause.value * 100 / kRareAfter.value);
-  if (loaded_ == 0 || !target_.nobody() || hundredths == 0) return;
+  if (hundredths == 0) return;
   if (!happens(random_, hundredths * hundredths * 25)) return;  // at most one in four
   loaded_ -= 1;
   target_ = node;

@@ -7,12 +7,17 @@
 namespace snowflk::sim {
 
 bool WorldDriver::fires(std::string_view effect) {
-  return world_.fires(host_.id, effect, world_.current());
+  return !world_.traps_.empty() && world_.fires(host_.id, effect, world_.current());
 }
 
 void WorldDriver::record(std::span<const node::Event> events) {
   for (const node::Event& event : events) {
     const auto* own = std::get_if<node::NodeEvent>(&event);
+    const auto* of_raft = std::get_if<raft::Event>(&event);
+    if (of_raft != nullptr && std::holds_alternative<raft::BecameLeader>(*of_raft) &&
+        !host_.node.is_whole()) {
+      world_.clients_.greet_leader(world_.schedule_);
+    }
     if (own == nullptr) continue;
     if (std::holds_alternative<node::SnapshotTaken>(*own) && !world_.violation_) {
       world_.violation_ = whole_snapshot(host_);

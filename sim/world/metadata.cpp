@@ -39,15 +39,15 @@ Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
   const Disk& disk = host.disk;
+  const bitcask::FileId first{bitcask::FileKind::ids, 0};
+  const bitcask::FileId second{bitcask::FileKind::ids, 1};
+  if (disk.has(first) == disk.has(second)) return std::nullopt;
   if (host.node.raft() == nullptr || disk.counters().lies != 0 || !disk.damages().empty()) {
     return std::nullopt;
   }
-  std::vector<bitcask::FoundFile> files;
-  disk.list(files);
-  std::erase_if(files, [](const auto& found) { return found.file.kind != bitcask::FileKind::ids; });
-  if (files.size() != 1 || !node::knows_ids(host.node.options())) return std::nullopt;
-  std::vector<std::byte> bytes(files.front().size);
-  disk.peek(files.front().file, 0, bytes);
+  if (!node::knows_ids(host.node.options())) return std::nullopt;
+  std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
+  bytes.resize(disk.peek(disk.has(first) ? first : second, 0, bytes));
   const auto ids = bitcask::decode_ids(bytes);
   if (!ids || !ids->early) return std::nullopt;
   // The world keeps the ids with which it began, without a file (World::read_ids).

@@ -121,18 +121,22 @@ bool World::is_due(NodeId id) const {
 // ---- Events ---------------------------------------------------------------------------------
 
 std::optional<StepRecord> World::step(VirtualTime limit) {
+  std::optional<StepRecord> record;
   while (fired_ || (!schedule_.empty() && schedule_.next().at <= limit)) {
-    if (auto record = take_next(limit)) return record;
+    if (take_next(limit, record.emplace())) return record;
   }
   if (limit != kEndOfTime) schedule_.advance_to(limit);
-  return std::nullopt;
+  record.reset();
+  return record;
 }
 
 std::optional<StepRecord> World::step_ordered() {
+  std::optional<StepRecord> record;
   while (fired_ || schedule_.first_is_due()) {
-    if (auto record = take_next(schedule_.now())) return record;
+    if (take_next(schedule_.now(), record.emplace())) return record;
   }
-  return std::nullopt;
+  record.reset();
+  return record;
 }
 
 void World::fork(u64 number) {
@@ -149,8 +153,7 @@ void World::fork(u64 number) {
   }
 }
 
-std::optional<StepRecord> World::take_next(VirtualTime limit) {
-  StepRecord record;
+bool World::take_next(VirtualTime limit, StepRecord& record) {
   record.event = current();
   notes_.clear();
   if (fired_) {
@@ -160,14 +163,14 @@ std::optional<StepRecord> World::take_next(VirtualTime limit) {
     record.cause = pending.cause;
     record.at = schedule_.now();
     record.node = NodeId{pending.node};
-    if (!happen(pending, record)) return std::nullopt;
+    if (!happen(pending, record)) return false;
   }
   static const node::Effects kNone;
   record.effects = record.stepped ? &effects_ : &kNone;
   record.notes = notes_;
   counters_.events += 1;
-  add_to_digest(record);
-  return record;
+  if (keeps_digest_) add_to_digest(record);
+  return true;
 }
 
 // Fires a trap that waits for this effect. True: the node crashes before it.

@@ -92,6 +92,8 @@ class World {
   void heal();
   /// From now on messages, requests and disk operations are fast, and have no random delay.
   void hasten();
+  /// Later events are not added to the digest. That saves time in a copy that a check tries out.
+  void end_digest() { keeps_digest_ = false; }
   /// Draws which nodes the healing leaves in which fault. A majority of nodes with undamaged disks
   /// always remains. None, if the options say so.
   [[nodiscard]] std::vector<LeftOut> draw_left_out();
@@ -202,7 +204,7 @@ class World {
   friend class Operator;
 
   // world.cpp
-  std::optional<StepRecord> take_next(VirtualTime limit);
+  bool take_next(VirtualTime limit, StepRecord& record);
   bool fires(NodeId node, std::string_view effect, EventId by);
   void fire(StepRecord& record);
   static std::string_view kept_by(const Host& at, Unsynced unsynced) {
@@ -304,6 +306,8 @@ class World {
   bool gave_up_ = false;  // see may_have_given_up()
   WorldCounters counters_;
   Digest digest_;
+  bool keeps_digest_ = true;
+  u32 may_lead_ = 0;  // with leases: the nodes that led after their last step, as bits
   std::optional<Violation> violation_;
 
   // Reused from step to step.
@@ -318,7 +322,7 @@ class World {
   Digest repeated_;                                    // of all effects since its beginning
   SNOWFLK_STATE(options_, schedule_, hosts_, members_, network_, streams_, clients_, faults_, aim_,
                 cuts_, lasting_cuts_, ongoing_, holds_, traps_, healed_, restarts_, gave_up_,
-                counters_, SNOWFLK_NOT_STATE(digest_), violation_,
+                counters_, SNOWFLK_NOT_STATE(digest_, keeps_digest_, may_lead_), violation_,
                 SNOWFLK_NOT_STATE(effects_, notes_, files_, ids_, forged_), fired_, sprung_by_,
                 SNOWFLK_NOT_STATE(journal_, repeated_));
 };

@@ -10,7 +10,7 @@ namespace {
 const AnyMachine* newest_state(std::span<const Host> hosts) {
   const node::Node* newest = nullptr;
   for (const Host& at : hosts) {
-    if (!at.running || !at.node.is_whole() || at.node.phase() != node::Phase::running) continue;
+    if (!at.running || at.node.phase() != node::Phase::running) continue;
     if (newest == nullptr || at.node.applied_index() > newest->applied_index()) {
       newest = &at.node.whole();
     }
@@ -79,7 +79,7 @@ bool World::on_wake(const Pending& pending, StepRecord& record) {
   if (pending.argument != at.wake_number) return false;  // an earlier one took its place
   at.wake_at = kEndOfTime;
   if (at.timers_held) return false;
-  if (at.clock.when(at.deadline, schedule_.now()) > schedule_.now()) {
+  if (!is_due(at.id)) {
     set_deadline(at, at.deadline);  // the deadline has moved to a later time
     return false;
   }
@@ -200,8 +200,9 @@ bool World::on_client(const Pending& pending, StepRecord& record) {
   record.node = {};
   if (pending.kind == EventKind::client_think) {
     if (options_.protocol) clients_.write_to(leaders_among(hosts_));
-    const auto invoked =
-        clients_.think(pending.argument, newest_state(hosts_), schedule_, current());
+    const bool is_typed = kv::service_of(options_.type).type() != nullptr;
+    const auto invoked = clients_.think(pending.argument, is_typed ? newest_state(hosts_) : nullptr,
+                                        schedule_, current());
     if (invoked) record.what = *invoked;
     return invoked.has_value();
   }

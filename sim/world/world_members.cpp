@@ -28,12 +28,11 @@ bool keeps_promise(const Host& voter, const Host& leader, VirtualTime now) {
   return end == now || voter.node.raft()->is_promised(voter.clock.monotonic({end.value - 1}));
 }
 
-/// What a lease of `holder` needs of `other`, whether or not a client reads now. Both run Raft.
+/// What the lease of `holder` needs of `other`, whether or not a client reads now. Both run Raft.
 std::optional<Violation> judge_lease(const Host& holder, const Host& other, VirtualTime now,
                                      i64 drift_ppm_max) {
   const raft::Raft& held = *holder.node.raft();
   const raft::Raft& raft = *other.node.raft();
-  if (!held.has_lease(holder.clock.monotonic(now))) return std::nullopt;
   const auto wrong = [&](const char* property, const std::string& what) {
     return wrong_at(now, property,
                     fmt::format("node {} {}, while node {} has a lease in term {}", other.id.value,
@@ -103,12 +102,21 @@ bool World::is_majority(u32 nodes) const {
 }
 
 void World::judge_leases(const Host& at) {
-  for (const Host& other : hosts_) {
+  const raft::Raft* raft = at.node.raft();
+  const bool leads = raft != nullptr && raft->role() == raft::Role::leader;
+  may_lead_ = leads ? may_lead_ | set_of(at.id) : may_lead_ & ~set_of(at.id);
+  if (raft == nullptr) return;
+  const bool holds = leads && raft->has_lease(at.clock.monotonic(now()));
+  for (u32 id = 1; id <= size(); ++id) {
+    const bool may_hold = (may_lead_ & set_of(NodeId{id})) != 0;
+    if (id == at.id.value || (!holds && !may_hold)) continue;
+    const Host& other = host(NodeId{id});
     if (violation_ || !other.running || other.node.raft() == nullptr) continue;
-    if (at.node.raft() == nullptr || other.id == at.id) continue;
     const i64 bound = options_.node.lease_drift_ppm;
-    violation_ = judge_lease(other, at, now(), bound);
-    if (!violation_) violation_ = judge_lease(at, other, now(), bound);
+    if (may_hold && other.node.raft()->has_lease(other.clock.monotonic(now()))) {
+      violation_ = judge_lease(other, at, now(), bound);
+    }
+    if (holds && !violation_) violation_ = judge_lease(at, other, now(), bound);
   }
 }
 

@@ -28,6 +28,7 @@ std::string text_of_fault(std::optional<wire::FrameFault> fault) {
 /// The violation, if the node accepted or refused the frame wrongly.
 std::optional<Violation> misread(NodeId node, const FrameDelivered& frame,
                                  std::optional<wire::FrameFault> fault) {
+  if (!frame.damaged && !frame.foreign && !fault) return std::nullopt;
   const std::string reader = "node " + std::to_string(node.value);
   const std::string sender = "node " + std::to_string(frame.from.value);
   if (frame.damaged) {

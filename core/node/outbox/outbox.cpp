@@ -23,8 +23,8 @@ void Outbox::begin_step(const Options& options, Effects& effects) {
 
 void Outbox::end_step(Effects& effects) {
   SNOWFLK_ASSERT(effects.halt.size() <= 1);
-  effects.disk.assign(disk_.operations().begin(), disk_.operations().end());
-  effects.reads.assign(disk_.reads().begin(), disk_.reads().end());
+  for (const bitcask::DiskOp& op : disk_.operations()) effects.disk.push_back(op);
+  for (const bitcask::DiskRead& read : disk_.reads()) effects.reads.push_back(read);
   for (const bitcask::Event& event : store_events_) effects.events.emplace_back(event);
   store_events_.clear();
   writer_.finish(effects);

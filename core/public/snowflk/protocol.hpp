@@ -3,7 +3,8 @@
 //   int main(int argc, char** argv) { return snowflk::main<MyRaft>(argc, argv); }
 //
 // One object of your class is one server, from its start to its crash. It does no I/O: its Host
-// gives it time, random numbers, a network and a disk.
+// gives it time, random numbers, a network and a disk. An exception ends the run with the
+// property `no_exception`.
 #pragma once
 
 #include <chrono>
@@ -32,7 +33,7 @@ struct Entry {
   std::string command{};
 };
 
-/// What is durable on a server's disk.
+/// What is durable on a server's disk. The simulator only keeps it: the checks read entry().
 struct Stored {
   std::uint64_t term = 0;
   std::uint32_t vote = 0;    // for whom it voted in that term; 0: nobody

@@ -8,9 +8,9 @@
 namespace snowflk::sim::spec {
 namespace {
 
-std::string number(auto quantity) { return std::to_string(quantity.value); }
+[[gnu::cold]] std::string number(auto quantity) { return std::to_string(quantity.value); }
 
-std::string end_text(const LogEnd& end) {
+[[gnu::cold]] std::string end_text(const LogEnd& end) {
   if (end.index == LogIndex{}) return "was empty";
   return "ended with entry " + number(end.index) + " of term " + number(end.term);
 }
@@ -18,7 +18,7 @@ std::string end_text(const LogEnd& end) {
 u32 bit(NodeId node) { return 1U << (node.value - 1); }
 
 /// "2 of 5"; while joint, "2 of 3 new and 1 of 3 old".
-std::string share_text(u32 servers, const Config& config) {
+[[gnu::cold]] std::string share_text(u32 servers, const Config& config) {
   const auto of = [&](u32 set) {
     return std::to_string(std::popcount(servers & set)) + " of " +
            std::to_string(std::popcount(set));

@@ -25,8 +25,8 @@ using sim::search::Shrunk;
 /// classes of faults as the failure needs. If that gives a long schedule or none, its world is made
 /// smaller first. If no run can be recorded, the result is that world, and is not `recorded`.
 Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max, Effort& effort) {
-  constexpr std::size_t kLongSchedule = 3'000;  // steps
   const auto& scenario = failed.loaded.scenario;
+  const std::size_t long_schedule = scenario.mode == sim::Mode::protocol ? 300 : 3'000;  // steps
   const sim::WorldOptions drawn = sim::scenario::run_options(scenario, failed.seed);
   if (auto before = sim::search::recorded_before(scenario, drawn, failure, effort)) {
     return *std::move(before);
@@ -36,7 +36,7 @@ Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max
   };
   const auto simpler = sim::search::simpler_options(scenario, drawn, failure, effort);
   auto first = record(simpler);
-  if (first && first->scenario.script.size() < kLongSchedule) return *std::move(first);
+  if (first && first->scenario.script.size() < long_schedule) return *std::move(first);
   const auto smaller = sim::search::smaller_world(scenario, simpler, failure, runs_max, effort);
   if (auto second = record(smaller)) return *std::move(second);
   if (!first) first = record(drawn);
