@@ -33,7 +33,7 @@ Exit run(bool verbose) {
 std::string version_line() {
   std::string line = fmt::format("snowflk {}", build_id());
   if (program_name() == "snowflk") return line;
-  return fmt::format("{}: {} in {}", program_name(), served().name(), line);
+  return fmt::format("{}: {} in {}", program_name(), user_name(), line);
 }
 
 void add_version(CLI::App& root, Action& action) {

@@ -39,10 +39,6 @@ Served& the_served() {
   return served;
 }
 
-std::string_view user_name() {
-  return tested_raft() != nullptr ? std::string_view{tested_raft()->name} : served().name();
-}
-
 /// "add 5"
 std::string phrase(const typed::Call& call) { return typed::phrase(*served().type(), call); }
 
@@ -121,6 +117,10 @@ ServedType::ServedType(const AnyType& type)
 ServedType::~ServedType() { the_served().service = before_; }
 
 const AnyProtocol* tested_raft() { return the_served().raft; }
+
+std::string_view user_name() {
+  return tested_raft() != nullptr ? std::string_view{tested_raft()->name} : served().name();
+}
 
 TestedRaft::TestedRaft(const AnyProtocol& raft) {
   the_served().raft = &raft;

@@ -32,6 +32,9 @@ class ServedType {
 /// The user's Raft that the program simulates. Null, unless a TestedRaft lives.
 const AnyProtocol* tested_raft();
 
+/// The name of that Raft, or else of what the program replicates.
+std::string_view user_name();
+
 /// It handles signals as a ServedType does.
 class TestedRaft {
  public:

@@ -10,11 +10,11 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/cores.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/program_id.hpp"
 #include "tools/cli/campaign/campaign_report.hpp"
 #include "tools/cli/campaign/campaign_results.hpp"
 #include "tools/cli/campaign/campaign_run.hpp"
@@ -105,7 +105,7 @@ OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& l
   if (!twice) return std::unexpected(twice.error());
   ShardIdentity identity{
       .campaign = arguments.name,
-      .build = std::string{build_id()},
+      .build = program_id(),
       .generator = loaded.scenario.generator,
       .scenario = loaded.name,
       .mode = loaded.scenario.swarm ? std::string{name_of(loaded.scenario.mode)} : "scenario",

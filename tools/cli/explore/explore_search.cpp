@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/quantity.hpp"
-#include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/program_id.hpp"
 
 namespace snowflk::tools {
 
@@ -73,7 +73,7 @@ void KeptMembers::expect(bool holds, std::string_view key, std::string_view what
 
 Json identity_of_search(std::string_view strategy, const Loaded& loaded) {
   return Json{{"strategy", strategy},
-              {"build", build_id()},
+              {"build", program_id()},
               {"scenario", loaded.name},
               {"scenario_text", loaded.text}};
 }
@@ -130,9 +130,9 @@ OrExit<Json> load_kept_search(const std::string& path, std::string_view strategy
     return std::unexpected(
         refuse(fmt::format("{}: this file does not hold a search by --{}", path, strategy)));
   }
-  if (const std::string build = text_of("build"); build != build_id()) {
-    return std::unexpected(refuse(
-        fmt::format("{}: it was saved by build {:.60}, and this is {}", path, build, build_id())));
+  if (const std::string build = text_of("build"); build != program_id()) {
+    return std::unexpected(refuse(fmt::format("{}: it was saved by build {:.100}, and this is {}",
+                                              path, build, program_id())));
   }
   return state;
 }

@@ -8,11 +8,11 @@
 
 #include "sim/base/random.hpp"
 #include "sim/chain/compare.hpp"
-#include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/base/program_id.hpp"
 #include "tools/cli/replay/event_finder.hpp"
 #include "tools/cli/replay/replay_at.hpp"
 #include "tools/cli/replay/replay_journal.hpp"
@@ -71,8 +71,8 @@ class Comparer final : public sim::scenario::Watcher {
 };
 
 std::string note_on_identity(const RunIdentity& identity) {
-  if (identity.build == build_id()) return {};
-  return fmt::format("recorded by build {}, replayed by build {}", identity.build, build_id());
+  if (identity.build == program_id()) return {};
+  return fmt::format("recorded by build {}, replayed by build {}", identity.build, program_id());
 }
 
 /// Compares the first line with the one that this build writes for the same run. Returns why they
@@ -84,7 +84,7 @@ std::optional<std::string> wrong_header(const Loaded& loaded, const RunIdentity&
                                  sim::scenario::run_options(loaded.scenario, identity.seed));
   expected.pop_back();
   if (line == expected) return std::nullopt;
-  if (identity.build != build_id()) {  // which may have had fewer options
+  if (identity.build != program_id()) {  // which may have had fewer options
     return not_comparable(*sim::chain::read_recording(line), *sim::chain::read_recording(expected));
   }
   std::size_t at = 0;
@@ -98,7 +98,7 @@ std::optional<std::string> wrong_header(const Loaded& loaded, const RunIdentity&
 /// Whether the run ended as recorded. Another build may describe a failure in other words.
 bool ended_alike(const RunIdentity& identity, Ending recorded, const Finished& run) {
   const Ending ending = ending_of(run);
-  if (identity.build != build_id()) recorded.sentence = ending.sentence;
+  if (identity.build != program_id()) recorded.sentence = ending.sentence;
   return recorded == ending;
 }
 
@@ -161,8 +161,8 @@ Exit replay_chain(const std::string& file, std::string_view text, bool json) {
   Output out;
   const auto parting =
       parting_of(*recorded, *sim::chain::read_recording(again),
-                 identity.build == build_id() ? sim::chain::Compared::effects_and_state
-                                              : sim::chain::Compared::effects);
+                 identity.build == program_id() ? sim::chain::Compared::effects_and_state
+                                                : sim::chain::Compared::effects);
   if (parting) {
     return diverged(identity,
                     fmt::format("equal before event {}, not after event {}: {} sim bisect names "
@@ -198,7 +198,7 @@ Exit replay(const std::string& file, bool json) {
   const auto loaded = load_recorded(file, *identity);
   if (!loaded) return loaded.error();
   if (const auto why = wrong_header(*loaded, *identity, header)) {
-    if (identity->build == build_id()) return refuse(fmt::format("{}: {}", file, *why));
+    if (identity->build == program_id()) return refuse(fmt::format("{}: {}", file, *why));
     Output out;
     return diverged(*identity, *why, out);
   }

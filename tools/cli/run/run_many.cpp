@@ -96,8 +96,8 @@ void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
           tested_raft() != nullptr
               ? "This program has only the mode protocol"
               : "lite: small worlds, mild faults; swarm: all faults that a cluster must survive; "
-                "beyond: "
-                "more faults, checks safety only; protocol: Raft alone, without files [swarm]")
+                "beyond: more faults, checks safety only; protocol: Raft alone, without files "
+                "[swarm]")
       ->check(CLI::IsMember({"lite", "swarm", "beyond", "protocol"}));
   command
       .add_option("--generator", arguments.generator, "The version of the random worlds [newest]")

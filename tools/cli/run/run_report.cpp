@@ -8,6 +8,8 @@
 #include "sim/base/random.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/program_id.hpp"
+#include "tools/cli/base/user_code.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -74,9 +76,11 @@ std::string property_of(const Finished& run) {
 std::string sentence_of(const Finished& run) {
   if (!run.crash.empty()) return run.crash;
   if (run.other_digest) {
-    return fmt::format("seed {}, run twice, gave two digests: {} and {}", run.result.seed,
-                       sim::trace_file::print(run.result.digest),
-                       sim::trace_file::print(*run.other_digest));
+    return fmt::format(
+        "seed {}, run twice, gave two digests: {} and {}{}", run.result.seed,
+        sim::trace_file::print(run.result.digest), sim::trace_file::print(*run.other_digest),
+        tested_raft() != nullptr ? ". Does the class use rand(), a real clock or a static variable?"
+                                 : "");
   }
   if (run.copies_differ) {
     return fmt::format(
@@ -203,7 +207,7 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
 }
 
 sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed) {
-  return sim::trace_file::Identity{.build = std::string{build_id()},
+  return sim::trace_file::Identity{.build = program_id(),
                                    .generator = loaded.scenario.generator,
                                    .scenario = loaded.name,
                                    .scenario_text = loaded.text,
