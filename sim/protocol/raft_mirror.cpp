@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/protocol/registers.hpp"
+
 namespace snowflk::sim {
 namespace {
 
@@ -160,6 +162,12 @@ Finding RaftMirror::read_up_to(const ProtocolStep& step, const AnyServer& server
       return impossible_state("terms_rise", ViolationKind::safety,
                               "has " + entry_text(index, term) + " after " +
                                   entry_text(log_.last_index(), log_.last_term()));
+    }
+    if (!entry_.command.empty() && !register_call_in(as_bytes(entry_.command))) {
+      return impossible_state("interface", ViolationKind::safety,
+                              "has " + entry_text(index, term) +
+                                  ", which no client proposed: a no-op must be empty, and a "
+                                  "command must keep all its bytes");
     }
     log_.append(info_of(term, entry_.command));
     step.commands.push_back(entry_.command);

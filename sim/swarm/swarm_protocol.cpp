@@ -82,7 +82,10 @@ WorldOptions draw_protocol(u64 seed) {
     node.check_quorum = node.leader_stickiness = false;
     options.faults.left_out_max = 0;
   }
-  return prng.chance({1, 32}) ? calmed(options) : options;
+  const bool is_calm = prng.chance({1, 32});
+  // Nodes on one machine share a clock, so no drift ends a tie between their timers.
+  if (prng.chance({1, is_calm ? 2U : 8U})) options.clock.drift_ppm_max = 0;
+  return is_calm ? calmed(options) : options;
 }
 
 }  // namespace snowflk::sim
