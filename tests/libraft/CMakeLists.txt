@@ -1,0 +1,24 @@
+# libraft in the simulator. Its interface and its faults are those of version 0.15, so the tests are
+# skipped with another one.
+find_package(PkgConfig QUIET)
+if(PkgConfig_FOUND)
+  pkg_check_modules(LIBRAFT QUIET IMPORTED_TARGET raft)
+endif()
+if(NOT LIBRAFT_VERSION MATCHES "^0\\.15\\.")
+  add_test(NAME libraft COMMAND sh -c "echo 'libraft 0.15 is not installed'; exit 77")
+  set_tests_properties(libraft PROPERTIES SKIP_RETURN_CODE 77)
+  return()
+endif()
+
+add_executable(libraft libraft.cpp)
+target_link_libraries(libraft
+  PRIVATE snowflk::snowflk snowflk_core_options snowflk_warnings PkgConfig::LIBRAFT)
+target_compile_options(libraft PRIVATE -O2)
+set_target_properties(libraft PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+
+add_test(NAME libraft/swarm COMMAND libraft sim swarm --seeds 1..50 --twice 100% --failures none)
+file(GLOB findings CONFIGURE_DEPENDS *.json)
+foreach(finding IN LISTS findings)
+  get_filename_component(name ${finding} NAME_WE)
+  add_test(NAME libraft/${name} COMMAND libraft sim run ${finding})
+endforeach()
