@@ -172,7 +172,7 @@ set(example_seeds 1..200)
 if(SNOWFLK_SANITIZE)
   set(example_seeds 1..20)
 endif()
-foreach(example counter locks profiles stock)
+foreach(example counter locks my_raft profiles stock)
   add_test(NAME examples/${example} COMMAND ${example} sim swarm --seeds ${example_seeds} --jobs 2)
   add_test(NAME examples/${example}/long CONFIGURATIONS long
     COMMAND ${example} sim swarm --seeds 1..20000 --jobs 2)
@@ -231,6 +231,13 @@ if(NOT SNOWFLK_SANITIZE)
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_type.sh ${PROJECT_BINARY_DIR})
   set_tests_properties(examples/your_type PROPERTIES TIMEOUT 300)
 endif()
+# The same for docs/test/YOUR_RAFT.md, and a Raft that others wrote.
+if(NOT SNOWFLK_SANITIZE)
+  add_test(NAME examples/your_raft
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_raft.sh ${PROJECT_BINARY_DIR})
+  set_tests_properties(examples/your_raft PROPERTIES TIMEOUT 600)
+  add_subdirectory(libraft)
+endif()
 
 # The example of docs/build-on/NODE.md runs as a program, and from a shared library.
 if(NOT SNOWFLK_SANITIZE)
@@ -287,6 +294,10 @@ if(scenarios)
   add_test(NAME swarm/lite COMMAND snowflk sim swarm --mode lite --seeds ${lite_seeds} --jobs 2)
   add_test(NAME swarm/lite/long CONFIGURATIONS long
     COMMAND snowflk sim swarm --mode lite --seeds 1..100000 --jobs 2)
+  add_test(NAME swarm/protocol
+    COMMAND snowflk sim swarm --mode protocol --seeds ${lite_seeds} --jobs 2)
+  add_test(NAME swarm/protocol/long CONFIGURATIONS long
+    COMMAND snowflk sim swarm --mode protocol --seeds 1..300000 --jobs 2)
   add_test(NAME swarm/beyond
     COMMAND snowflk sim swarm --mode beyond --seeds ${swarm_seeds} --jobs 2)
   add_test(NAME swarm/beyond/long CONFIGURATIONS long
@@ -295,7 +306,7 @@ if(scenarios)
   add_test(NAME swarm/ledger/long CONFIGURATIONS long
     COMMAND snowflk sim swarm --seeds 1..5000 --jobs 2 --ledger ${PROJECT_BINARY_DIR}/ledger.json)
   set_tests_properties(swarm/ledger/long PROPERTIES FAIL_REGULAR_EXPRESSION "never hit: ")
-  set_tests_properties(swarm swarm/lite swarm/beyond PROPERTIES PROCESSORS 2)
+  set_tests_properties(swarm swarm/lite swarm/protocol swarm/beyond PROPERTIES PROCESSORS 2)
 endif()
 # With the bounds of docs/test/EXPLORE.md.
 add_test(NAME explore/exhaustive/long CONFIGURATIONS long

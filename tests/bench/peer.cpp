@@ -3,14 +3,15 @@
 //
 // The peer simulates no clients and no faults, and its disks are only a delay. A message is two
 // events to it, sent and arrived, and one to us. It checks Election Safety and Leader Append-Only,
-// and copies the leader's log at each event for that. Ours runs as always: with disks sector by
-// sector and with all checks.
+// and copies the leader's log at each event for that. Ours runs with all checks, once with
+// whole nodes and once with protocol nodes.
 #include "tests/bench/peer.hpp"
 
 #include <cinttypes>
 #include <cstdio>
 #include <cstdlib>
 
+#include "sim/base/protocol_options.hpp"
 #include "sim/check/checks.hpp"
 #include "sim/world/world.hpp"
 #include "tests/bench/bench.hpp"
@@ -29,13 +30,14 @@ struct Ours {
 
 /// `think`: the mean time that `clients` wait between requests. It sets the number of events per
 /// proposal.
-Ours ours(u32 clients, Duration think) {
+Ours ours(bool protocol, u32 clients, Duration think) {
   sim::WorldOptions options;
   options.nodes = 5;
   options.chaos = seconds(1'000'000);
   options.workload.clients = clients;
   options.workload.operations = 1'000'000'000;
   options.workload.think_mean = think;
+  if (protocol) options = sim::with_protocol_nodes(options, nullptr);
   sim::World world{options};
   sim::Checks checks{options};
   const auto run_to = [&](u64 inputs) {
@@ -46,7 +48,7 @@ Ours ours(u32 clients, Duration think) {
   };
   run_to(kEvents / 10);
   const u64 from = world.counters().inputs;
-  const u64 entries = world.node(NodeId{1}).applied_index().value;
+  const u64 entries = world.raft(NodeId{1})->commit.value;
   const double begin = cpu_seconds();
   run_to(from + kEvents);
   const double cpu = cpu_seconds() - begin;
@@ -55,29 +57,33 @@ Ours ours(u32 clients, Duration think) {
     std::exit(2);
   }
   const auto events = static_cast<double>(world.counters().inputs - from);
-  const auto more = static_cast<double>(world.node(NodeId{1}).applied_index().value - entries);
+  const auto more = static_cast<double>(world.raft(NodeId{1})->commit.value - entries);
   return {.events_per_second = events / cpu, .entry_every = more == 0 ? 0 : events / more};
 }
 
 void compare(const char* what, u64 proposal_every, u32 clients, Duration think) {
   std::vector<double> mine;
+  std::vector<double> protocol;
   std::vector<double> theirs;
   double every = 0;
   for (int round = 0; round < kRounds; ++round) {
-    const Ours run = ours(clients, think);
+    const Ours run = ours(false, clients, think);
+    protocol.push_back(ours(true, clients, think).events_per_second);
     mine.push_back(run.events_per_second);
     every = run.entry_every;
     if (const auto peer = peer_events_per_second(kEvents, proposal_every)) theirs.push_back(*peer);
   }
-  std::printf("  %s events=%" PRIu64 " events_per_s=%.0f events_per_entry=%.0f\n", what, kEvents,
-              median(mine), every);
+  std::printf("  %s events=%" PRIu64
+              " events_per_s=%.0f protocol_events_per_s=%.0f events_per_entry=%.0f\n",
+              what, kEvents, median(mine), median(protocol), every);
   if (theirs.empty()) {
     std::printf("  %s libraft=absent\n", what);
     return;
   }
   std::printf("  %s libraft_events_per_s=%.0f events_per_proposal=%" PRIu64
-              " ratio_to_libraft=%.2f\n",
-              what, median(theirs), proposal_every, median(mine) / median(theirs));
+              " ratio_to_libraft=%.2f protocol_ratio_to_libraft=%.2f\n",
+              what, median(theirs), proposal_every, median(mine) / median(theirs),
+              median(protocol) / median(theirs));
   std::fflush(stdout);
 }
 

@@ -1,5 +1,5 @@
-// What the simulator costs: the design's workload, the cost of an event as a run gets longer, and
-// copies of a world.
+// What the simulator costs: the design's workload, random worlds, the cost of an event as a run
+// gets longer, and copies of a world.
 //
 // An event is one input to one node. Whatever else happens in a world (a lost message, a thinking
 // client) costs time but does not count as an event. Times are CPU time on one core, with all
@@ -101,6 +101,36 @@ void bench_workload() {
   }
   std::printf("  workload times_real_time=%.0f ratio_to_goal=%.2f\n", virtual_s / cpu,
               virtual_s / cpu / kTimesRealTime);
+}
+
+// ---- Random worlds with each kind of node -------------------------------------------------------
+
+class Elections final : public sim::scenario::Watcher {
+ public:
+  void event(const sim::World&, const sim::StepRecord& record) override {
+    inputs += record.stepped ? 1 : 0;
+    for (const node::Event& joined : record.effects->events) {
+      const auto* event = std::get_if<raft::Event>(&joined);
+      won += event != nullptr && std::holds_alternative<raft::BecameLeader>(*event) ? 1U : 0U;
+    }
+  }
+  void say(const sim::World&, std::string_view) override {}
+  u64 inputs = 0;
+  u64 won = 0;
+};
+
+void bench_mode(const std::string& mode, u64 seeds) {
+  const auto scenario =
+      sim::scenario::parse(R"({"story": "s", "swarm": true, "mode": ")" + mode + "\"}");
+  Elections counts;
+  const double begin = cpu_seconds();
+  for (u64 seed = 1; seed <= seeds; ++seed) {
+    SNOWFLK_ASSERT(!sim::scenario::run(scenario.value(), seed, &counts).violation);
+  }
+  const double cpu = cpu_seconds() - begin;
+  std::printf("  mode=%s seeds_per_s=%.0f events_per_s=%.0f elections_per_cpu_minute=%.0f\n",
+              mode.c_str(), static_cast<double>(seeds) / cpu,
+              static_cast<double>(counts.inputs) / cpu, static_cast<double>(counts.won) * 60 / cpu);
 }
 
 // ---- The cost of an event as the run gets longer -----------------------------------------------
@@ -213,6 +243,8 @@ void bench_forks() {
 
 void bench_simulator() {
   bench_workload();
+  bench_mode("swarm", 150);
+  bench_mode("protocol", 2000);
   std::fflush(stdout);
   bench_forks();
   std::fflush(stdout);

@@ -15,19 +15,8 @@ top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 page=$top/docs/build-on/TESTING.md
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-
-# block PAGE LANGUAGE [NUMBER]: the page's first block in this language, or another one.
-block() {
-  awk -v language="$2" -v number="${3:-1}" '
-    $0 == "```" { inside = 0 }
-    inside { print }
-    $0 == "```" language && ++count == number { inside = 1 }' "$1"
-}
-fail() { cat out >&2; echo "your_tests.sh: $1" >&2; exit 1; }
-green() { "$@" >out 2>&1 || fail "$* has failed"; }
-red() { ! "$@" >out 2>&1 || fail "$* has passed"; }
-# Catch2 breaks long lines, so spaces do not count.
-says() { tr -d ' \n' <out | grep -qF -- "${1// /}" || fail "it does not say: $1"; echo "$1"; }
+# shellcheck source=tests/examples/pages.sh
+. "$top/tests/examples/pages.sh"
 
 export HOME=$work  # The page finds the package in ~/snowflk.
 cmake --install "$build" --prefix ~/snowflk >"$work/install.log"

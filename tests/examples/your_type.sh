@@ -12,25 +12,19 @@ top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 page=$top/docs/build-on/YOUR_TYPE.md
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-
-# block LANGUAGE [NUMBER]: the page's first block in this language, or another one.
-block() {
-  awk -v language="$1" -v number="${2:-1}" '
-    $0 == "```" { inside = 0 }
-    inside { print }
-    $0 == "```" language && ++count == number { inside = 1 }' "$page"
-}
+# shellcheck source=tests/examples/pages.sh
+. "$top/tests/examples/pages.sh"
 
 export HOME=$work  # The page installs to ~/snowflk.
 cd "$top"
-install=$(block sh 1 | grep '^cmake --install')
+install=$(block "$page" sh 1 | grep '^cmake --install')
 eval "${install/build\/release/\"$build\"}" >"$work/install.log"
 
 mkdir "$work/counter"
 cd "$work/counter"
-block cpp >counter.cpp
-block cmake >CMakeLists.txt
-block sh 2 >commands
+block "$page" cpp >counter.cpp
+block "$page" cmake >CMakeLists.txt
+block "$page" sh 2 >commands
 bash -eu commands >"$work/out" 2>&1 || { cat "$work/out" >&2; exit 1; }
 grep -q 'seeds=200 passed=200 failed=0' "$work/out"
 

@@ -35,6 +35,21 @@ TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
   }
 }
 
+TEST_CASE("protocol nodes find a mutant of Raft, and the shrunk failure passes without it") {
+  const Scratch scratch;
+  const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B43";
+  const Ran found =
+      run_program(scratch, mutant, "sim swarm --mode protocol --seeds 1..20 --jobs all");
+  CHECK(found.exit == 3);
+  std::smatch command;
+  const std::regex to_shrink{"to make it small: snowflk (sim shrink [^\\n]+)"};
+  REQUIRE(std::regex_search(found.out, command, to_shrink));
+  CHECK(run_program(scratch, mutant, command[1].str() + " --runs 200 --out small.json").exit == 0);
+  CHECK(contains(read_whole(scratch.path("small.json")), R"("mode": "protocol")"));
+  CHECK(run_program(scratch, mutant, "sim run small.json").exit == 3);
+  CHECK(snowflk(scratch, "sim run small.json").exit == 0);
+}
+
 TEST_CASE("sim explain says which classes of faults a failing seed needs, and until when") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";

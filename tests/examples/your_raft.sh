@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# Types what docs/test/YOUR_RAFT.md tells to type, and expects what the page shows. Then each
+# mistake of the page's table must break its property.
+#
+# usage: your_raft.sh BUILD
+#   BUILD   where snowflk was built
+#
+# Exit: 0 all of it works, 1 it does not.
+set -eu
+build=$(readlink -f "${1:?usage: your_raft.sh BUILD}")
+top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
+page=$top/docs/test/YOUR_RAFT.md
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+# shellcheck source=tests/examples/pages.sh
+. "$top/tests/examples/pages.sh"
+
+# The commands of a block, joined so that the first failure ends them.
+commands() { block "$page" sh "$1" | sed '/^tools\/build/d; $!s/$/ \&\&/'; }
+shows() {
+  local line
+  while read -r line; do says "$line"; done < <(block "$page" text "$1")
+}
+
+export HOME=$work  # The page installs to ~/snowflk.
+cd "$top"
+install=$(commands 1)
+eval "${install/build\/release/\"$build\"}" >"$work/install.log"
+
+red eval "$(commands 2)"
+shows 1
+red eval "$(commands 3)"
+shows 2
+grep -q '<html' fight.html
+red ./my_raft sim campaign run --count 5
+green eval "$(commands 4)"
+shows 3
+green ./my_raft sim campaign run --count 5  # The results of the earlier program do not count.
+
+for MISTAKE in vote length truncate commit; do
+  property=$(sed -n "s/^| .$MISTAKE. |.* .\([a-z_]*\). |$/\1/p" "$page")
+  red ./my_raft sim swarm --seeds 1..100 --jobs all --failures none
+  says "${property:?} does not hold"
+done
+
+block "$page" cpp >outline.cpp
+green g++ -std=c++20 -fsyntax-only -I "$work/snowflk/include" outline.cpp

@@ -1,0 +1,46 @@
+// Scenarios with protocol nodes.
+#include <fstream>
+#include <sstream>
+
+#include "tests/sim/scenario/scenario_of.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+TEST_CASE("a scenario without storage holds for protocol nodes too") {
+  const std::string name = GENERATE("replication/figure8", "election/isolated_leader");
+  std::ostringstream text;
+  text << std::ifstream{SNOWFLK_SOURCE_DIR "/scenarios/" + name + ".json"}.rdbuf();
+  const auto scenario = parse(R"({"mode": "protocol",)" + text.str().substr(1));
+  if (!scenario) FAIL(describe(name, scenario.error()));
+  REQUIRE(run_options(*scenario, 1).protocol);
+  const RunResult result = run(*scenario, 1, nullptr);
+  if (result.violation) FAIL(result.violation->sentence);
+  CHECK(result.steps_done == scenario->script.size());
+}
+
+TEST_CASE("a scenario with protocol nodes is refused if it needs whole ones") {
+  const auto why_not = [](const std::string& members) {
+    const auto scenario = parse(R"({"story": "s", "mode": "protocol", )" + members + "}");
+    return scenario ? "" : scenario.error().text;
+  };
+  using Catch::Contains;
+  CHECK_THAT(why_not(R"("script": [{"wipe": 1}])"), Contains("\"wipe\" needs whole nodes"));
+  CHECK_THAT(why_not(R"("script": [{"propose": ["INCR", "k"]}])"), Contains("takes only GET"));
+  CHECK_THAT(why_not(R"("faults": {"disk_full_every": "1s"})"),
+             Contains("disk_full_every\" is not for"));
+  CHECK_THAT(why_not(R"("node": {"compacts": true})"), Contains("\"node.compacts\" is not for"));
+}
+
+TEST_CASE("a world of protocol nodes goes on from a copy as it does itself") {
+  const Scenario scenario = scenario_of(R"("swarm": true, "mode": "protocol")");
+  for (u64 seed = 1; seed <= 10; ++seed) {
+    const RunResult plain = run(scenario, seed, nullptr, {.with_state = true});
+    const RunResult copied = run(scenario, seed, nullptr, {.copied_every = 37, .with_state = true});
+    CHECK(plain.digest == copied.digest);
+    CHECK(plain.state == copied.state);
+  }
+}
+
+}  // namespace
+}  // namespace snowflk::sim::scenario
