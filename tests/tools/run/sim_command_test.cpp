@@ -408,7 +408,7 @@ TEST_CASE("--help lists the exit codes, and docs/try/COMMANDS.md the same ones")
   const Ran help = snowflk(scratch, "sim run --help");
   CHECK(help.exit == 0);
   CHECK(contains(help.out, "--seed SEED "));
-  CHECK(contains(help.out, "--jobs N "));
+  CHECK(contains(help.out, "--jobs N|all "));
   CHECK(contains(help.out, "--json "));
   CHECK_FALSE(contains(help.out, "--json VALUE"));  // a flag
 }
