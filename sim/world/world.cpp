@@ -20,6 +20,14 @@ bool takes_frames(const node::Node& node, NodeId from, Bytes frame) {
   return !node.directories().refuses(from);
 }
 
+/// Whether both are requests of one connection, in this order.
+bool is_sent_before(const Clients& clients, const Pending& a, const Pending& b) {
+  if (a.kind != EventKind::client_request || b.kind != a.kind) return false;
+  const Clients::Parcel& first = clients.parcel(a.argument);
+  const Clients::Parcel& second = clients.parcel(b.argument);
+  return first.connection == second.connection && first.request < second.request;
+}
+
 }  // namespace
 
 World::World(const WorldOptions& options)
@@ -332,7 +340,11 @@ bool World::defer(const Pending& pending) {
     case EventKind::client_request:
     case EventKind::client_gone:
       if (at.clients_cut) {
-        at.client_backlog.push_back(pending);
+        // A request that has waited for a pause can find later ones of its connection here.
+        const auto is_later = [&](const Pending& other) {
+          return is_sent_before(clients_, pending, other);
+        };
+        at.client_backlog.insert(std::ranges::find_if(at.client_backlog, is_later), pending);
         return true;
       }
       break;
