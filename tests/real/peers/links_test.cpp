@@ -314,9 +314,13 @@ TEST_CASE("datagrams are dropped while a peer does not read, and sent once it do
   REQUIRE(turn_until(turn, [&] { return plain.got.size() > 2 * frame.size(); }));
   const std::size_t before = plain.got.size();
   const std::vector<std::byte> later(frame.size(), std::byte{'x'});
-  one.links->send({.to = NodeId{2}, .channel = node::Channel::datagram, .frame = later});
-  REQUIRE(
-      turn_until(turn, [&] { return plain.got.find("xxxxxxxx", before) != std::string::npos; }));
+  // Those bytes may all have come from the kernel's buffer, so the queue can still be full.
+  const auto send_again = [&] {
+    one.links->send({.to = NodeId{2}, .channel = node::Channel::datagram, .frame = later});
+    turn();
+  };
+  REQUIRE(turn_until(send_again,
+                     [&] { return plain.got.find("xxxxxxxx", before) != std::string::npos; }));
   CHECK(plain.got.size() < 40U << 20);
 }
 
