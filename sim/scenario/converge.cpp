@@ -302,6 +302,9 @@ bool protocol_converges(RunState& run, VirtualTime limit) {
   const EventId calm_since{run.world.counters().events};
   if (!majority_is_possible(run.world)) return find_rest(run, limit) && is_excused(run);
   const bool needs_write = options.raft != nullptr || anybody_is_left_out(run.world);
+  // Logs can be equal while election timers still run from before the healing. A write resets them,
+  // and so does a round of heartbeats.
+  if (!needs_write && !run.run_for(options.node.heartbeat_interval * 2)) return false;
   if (!(needs_write ? rests_after_write : find_rest)(run, limit)) return false;
   const bool reads = options.raft == nullptr && options.workload.clients > 0;
   if (reads && !final_reads(run, limit)) return false;

@@ -32,6 +32,11 @@ TEST_CASE("a scenario with protocol nodes is refused if it needs whole ones") {
   CHECK_THAT(why_not(R"("node": {"compacts": true})"), Contains("\"node.compacts\" is not for"));
 }
 
+TEST_CASE("an election timer from before the healing does not count against the leader") {
+  const Scenario scenario = scenario_of(R"("swarm": true, "mode": "protocol", "generator": 11)");
+  for (const u64 seed : {6907U, 8390U, 90910U}) CHECK_FALSE(run(scenario, seed, nullptr).violation);
+}
+
 TEST_CASE("a world of protocol nodes goes on from a copy as it does itself") {
   const Scenario scenario = scenario_of(R"("swarm": true, "mode": "protocol")");
   for (u64 seed = 1; seed <= 10; ++seed) {
