@@ -33,8 +33,9 @@ inline u64 load_tail(Bytes bytes) {
     return load_le64(bytes.data() + bytes.size() - 8) >> 8 >> (56 - 8 * (bytes.size() % 8));
   }
   u64 tail = 0;
-  for (std::size_t at = 0; at < bytes.size(); ++at)
+  for (std::size_t at = 0; at < bytes.size(); ++at) {
     tail |= std::to_integer<u64>(bytes[at]) << (8 * at);
+  }
   return tail;
 }
 

@@ -16,8 +16,9 @@ void Schedule::move_row_to_heap() {
 
 void Schedule::fill_row() {
   const auto count = static_cast<std::ptrdiff_t>(std::min(kRowMin, heap_.size()));
-  for (std::ptrdiff_t taken = 0; taken < count; ++taken)
+  for (std::ptrdiff_t taken = 0; taken < count; ++taken) {
     std::pop_heap(heap_.begin(), heap_.end() - taken, Later{});
+  }
   row_.insert(row_.begin(), heap_.end() - count, heap_.end());
   heap_.erase(heap_.end() - count, heap_.end());
 }
@@ -29,8 +30,9 @@ void Schedule::insert(Pending& pending) {
     for (std::size_t at = 0; at < kRowMin; ++at) push_to_heap(row_[at]);
     row_.erase(row_.begin(), row_.begin() + kRowMin);
   }
-  if (priorities_ || (!heap_.empty() && Later{}(pending, heap_.front())))
+  if (priorities_ || (!heap_.empty() && Later{}(pending, heap_.front()))) {
     return push_to_heap(pending);
+  }
   std::size_t at = row_.size();
   row_.emplace_back();
   for (; at > 0 && Later{}(pending, row_[at - 1]); --at) row_[at] = row_[at - 1];

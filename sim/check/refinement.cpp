@@ -420,8 +420,9 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
                      events.started || view.raft == nullptr;
   if (log_changed) node.runs_compared = 0;
   if (!events.started && is_quiet(view, node.server)) {
-    if (has_its_runs(*view.log, node.server.runs(), node.next_run, node.runs_compared))
+    if (has_its_runs(*view.log, node.server.runs(), node.next_run, node.runs_compared)) {
       return std::nullopt;
+    }
     log_changed = true;
   }
 

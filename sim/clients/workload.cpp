@@ -164,6 +164,10 @@ void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::strin
     return;
   }
   if (happens(values, options_.any_ppm)) return draw_any(client, values, words);
+  draw_usual(client, prng, values, words);
+}
+
+void Workload::draw_usual(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words) {
   const auto fresh = [&](std::size_t key) { return fresh_value(client, key, values); };
   const u64 die = prng.below(100);
   words.clear();

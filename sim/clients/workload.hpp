@@ -45,6 +45,7 @@ class Workload {
   std::size_t any_key(Prng& prng) const { return prng.below(keys_.size()); }
   std::string fresh_value(u32 client, std::size_t key, Prng& values);
   void draw_any(u32 client, Prng& prng, std::vector<std::string>& words);
+  void draw_usual(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
   std::string any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long);
 
   const AnyType* type_ = nullptr;

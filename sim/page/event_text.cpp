@@ -173,7 +173,8 @@ std::string event_text(const World& world, const StepRecord& record) {
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     const AnyProtocol* raft = world.options().raft;
     const auto message = raft != nullptr ? user_message_in(record.bytes) : std::nullopt;
-    text = message ? described(*raft, *message) : text_of_frame(*frame, record.bytes);
+    text = message && raft != nullptr ? described(*raft, *message)
+                                      : text_of_frame(*frame, record.bytes);
     names_sender = text.starts_with(story::n(frame->from));
   }
   add(text, text_of_happening(record.what));

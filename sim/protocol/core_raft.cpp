@@ -22,7 +22,7 @@ CoreRaft::CoreRaft(const ProtocolStep& step, Incarnation incarnation, u64 entrop
     : raft_(node::raft_options(step.options), step.storage.hard_state(), stored_log(step),
             step.storage.commit_index(), Prng{entropy, step.options.self.value, 0}, step.now),
       written_(step.storage.hard_state()),
-      last_read_{u64{step.options.self.value} << 56 | u64{incarnation.value} << 32} {
+      last_read_{u64{step.options.self.value} << 56 | incarnation.value << 32} {
   step.emit(node::Started{.incarnation = incarnation,
                           .term = written_.current_term,
                           .last_index = raft_.log().last_index(),

@@ -103,8 +103,9 @@ Result check_word_of(const AnyProtocol* raft, const Value& value, const ValueSha
       texts.insert(texts.end(), {"before " + effect, "after " + effect});
     }
   }
-  if (value.kind == ValueKind::text && std::ranges::count(texts, value.text) != 0)
+  if (value.kind == ValueKind::text && std::ranges::count(texts, value.text) != 0) {
     return std::nullopt;
+  }
   return unexpected(value, path, fmt::format("one of {}", fmt::join(texts, ", ")));
 }
 

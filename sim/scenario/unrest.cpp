@@ -79,6 +79,17 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
          !world.node(leader).directories().refuses(node);
 }
 
+/// What is wrong with the state of `node`, in a sentence; empty: nothing.
+std::string state_apart(const World& world, NodeId node, NodeId leader) {
+  if (world.options().protocol) return {};
+  if (is_split(world)) {
+    if (world.node(node).comparison().is_in_doubt()) return {};
+    return fmt::format("no state has a majority, but n{} does not say so", node.value);
+  }
+  if (planted_in(world.host(node)) == planted_in(world.host(leader))) return {};
+  return fmt::format("n{} and the leader have different states", node.value);
+}
+
 }  // namespace
 
 bool is_in_core(const World& world, NodeId node) {
@@ -119,14 +130,7 @@ std::string unrest(const RunState& run) {
     if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
     if (!is_in_core(world, NodeId{id})) continue;
     if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;
-    if (world.options().protocol) continue;
-    if (is_split(world)) {
-      if (world.node(NodeId{id}).comparison().is_in_doubt()) continue;
-      return fmt::format("no state has a majority, but n{} does not say so", id);
-    }
-    if (planted_in(world.host(NodeId{id})) != planted_in(world.host(leader))) {
-      return fmt::format("n{} and the leader have different states", id);
-    }
+    if (auto why = state_apart(world, NodeId{id}, leader); !why.empty()) return why;
   }
   if (!world.clients().done()) return "clients still wait for answers";
   if (!all_answered(run)) return "a proposal of the script has no answer";

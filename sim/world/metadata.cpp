@@ -51,8 +51,9 @@ Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op) {
   const auto ids = bitcask::decode_ids(bytes);
   if (!ids || !ids->early) return std::nullopt;
   // The world keeps the ids with which it began, without a file (World::read_ids).
-  if (host.node.whole().directories().own() == bitcask::directory_id(host.id.value))
+  if (host.node.whole().directories().own() == bitcask::directory_id(host.id.value)) {
     return std::nullopt;
+  }
   return Violation{
       .property = "id_stored_twice",
       .kind = ViolationKind::liveness,

@@ -5,8 +5,9 @@
 namespace snowflk::sim {
 
 Finding patch_restores(const Host& host, const bitcask::DiskOp& op) {
-  if (host.node.whole().store().survey() == nullptr || op.lane != bitcask::Lane::log)
+  if (host.node.whole().store().survey() == nullptr || op.lane != bitcask::Lane::log) {
     return std::nullopt;
+  }
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind == bitcask::FileKind::meta) return std::nullopt;
   std::vector<std::byte> held(write->bytes.size());
