@@ -299,7 +299,7 @@ TEST_CASE("a vote overtakes the entries that wait, and these keep their order") 
 }
 
 TEST_CASE("datagrams are dropped while a peer does not read, and sent once it does") {
-  Station one{NodeId{1}, three_ports()};
+  Station one{NodeId{1}, three_ports(), seconds(600)};  // This peer answers no ping.
   Plain plain{one.config.listen_peers.port};
   plain.send(hello(kCluster, NodeId{2}, NodeId{1}));
   REQUIRE(turn_until([&] { one.turn(); }, [&] { return one.core.told.size() == 1; }));
@@ -314,13 +314,9 @@ TEST_CASE("datagrams are dropped while a peer does not read, and sent once it do
   REQUIRE(turn_until(turn, [&] { return plain.got.size() > 2 * frame.size(); }));
   const std::size_t before = plain.got.size();
   const std::vector<std::byte> later(frame.size(), std::byte{'x'});
-  // Those bytes may all have come from the kernel's buffer, so the queue can still be full.
-  const auto send_again = [&] {
-    one.links->send({.to = NodeId{2}, .channel = node::Channel::datagram, .frame = later});
-    turn();
-  };
-  REQUIRE(turn_until(send_again,
-                     [&] { return plain.got.find("xxxxxxxx", before) != std::string::npos; }));
+  one.links->send({.to = NodeId{2}, .channel = node::Channel::datagram, .frame = later});
+  REQUIRE(
+      turn_until(turn, [&] { return plain.got.find("xxxxxxxx", before) != std::string::npos; }));
   CHECK(plain.got.size() < 40U << 20);
 }
 
