@@ -2,7 +2,7 @@
 # If the sources differ from that commit, a hash follows, made of the changes to tracked files and
 # of the untracked ones. Each build runs this; OUTPUT is only written if the name has changed.
 #
-#   cmake -D OUTPUT=FILE -D VERSION=0.1.0 -D SOURCE=DIRECTORY [-D ID=NAME] -P build_id.cmake
+#   cmake -D OUTPUT=FILE -D VERSION=0.2.0 -D SOURCE=DIRECTORY [-D ID=NAME] -P build_id.cmake
 function(git result)
   execute_process(COMMAND git ${ARGN} WORKING_DIRECTORY ${SOURCE}
     OUTPUT_VARIABLE printed OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)

@@ -5,7 +5,7 @@
 
 namespace snowflk::tools {
 
-/// The version, and the commit if it is known: "0.1.0+1a2b3c4d5e6f". If the sources differ from
+/// The version, and the commit if it is known: "0.2.0+1a2b3c4d5e6f". If the sources differ from
 /// that commit, "-dirty." and a hash of the difference follow.
 std::string_view build_id();
 

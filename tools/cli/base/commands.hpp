@@ -42,7 +42,7 @@ inline constexpr AddCommand* kCommandsForAnyRaft[] = {
     add_sim_run,    add_sim_swarm,   add_sim_campaign, add_sim_replay, add_sim_bisect,
     add_sim_shrink, add_sim_explain, add_sim_explore,  add_completion, add_version};
 
-/// "snowflk 0.1.0+0123456789ab": which build this is.
+/// "snowflk 0.2.0+0123456789ab": which build this is.
 std::string version_line();
 
 }  // namespace snowflk::tools

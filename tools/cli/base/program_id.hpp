@@ -6,7 +6,7 @@
 namespace snowflk::tools {
 
 /// build_id(). In a program with a user's type or Raft, its name and a hash of the program's file
-/// follow: "0.1.0+1a2b3c4d5e6f.MyRaft.9f3c01d2". So results from before an edit do not count after
+/// follow: "0.2.0+1a2b3c4d5e6f.MyRaft.9f3c01d2". So results from before an edit do not count after
 /// it.
 std::string program_id();
 
