@@ -1,5 +1,8 @@
-// `snowflk completion`: the completion script for bash, made from the options that CLI11 knows.
+// `snowflk completion`: the completion scripts for shells, made from the options that CLI11 knows.
+#include <algorithm>
+#include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -16,16 +19,80 @@ std::vector<const CLI::App*> children_of(const CLI::App& command) {
   return command.get_subcommands([](const CLI::App*) { return true; });
 }
 
-/// The words that may follow `command`: its commands and its long options.
-std::vector<std::string> words_after(const CLI::App& command) {
-  std::vector<std::string> words;
+/// The pieces of a script, as formats. The script joins the words before the cursor that are no
+/// options, and takes the first branch whose command they begin with.
+struct ShellSyntax {
+  std::string_view name;
+  std::string_view offer;   // {0}: a word, {1}: its description
+  std::string_view branch;  // {0}: a command, {1}: its offers
+  std::string_view script;  // {0}: the program, {1}: the branches
+};
+
+constexpr ShellSyntax kShells[] = {
+    {"bash", "{0}", "    \"{0} \"*) words=\"{1}\" ;;\n", R"(_{0}() {{
+  local path="" word words
+  for word in "${{COMP_WORDS[@]:1:COMP_CWORD-1}}"; do
+    case "$word" in -*) ;; *) path="$path $word" ;; esac
+  done
+  case "$path " in
+{1}  esac
+  COMPREPLY=($(compgen -W "$words" -- "${{COMP_WORDS[COMP_CWORD]}}"))
+}}
+complete -o default -F _{0} {0}
+)"},
+    {"zsh", "\\\n      {0}:{1}", "    \"{0} \"*) offers=({1}) ;;\n", R"(#compdef {0}
+_{0}() {{
+  local -a offers typed=(${{${{words[2,CURRENT-1]}}:#-*}})
+  case " $typed " in
+{1}  esac
+  [[ $PREFIX = -* ]] || offers=(${{offers:#-*}})
+  _describe {0} offers || _files
+}}
+if [[ $zsh_eval_context[-1] = loadautofunc ]]; then _{0}; else compdef _{0} {0}; fi
+)"},
+    {"fish", "\\\n        {0} {1}", "    case \"{0} *\"\n      set offers {1}\n",
+     R"(function __{0}_offers
+  set -l typed (string match -v -- '-*' (commandline -opc)[2..])
+  set -l offers
+  switch " $typed "
+{1}  end
+  set -l invert -v
+  string match -q -- '-*' (commandline -ct); and set invert
+  printf '%s\t%s\n' $offers | string match $invert -- '-*'
+end
+complete -c {0} -n '__{0}_offers >/dev/null' -f -a '(__{0}_offers)'
+)"},
+};
+
+/// One word on one line, for zsh and for fish.
+std::string quoted_description(std::string_view text) {
+  std::string word = "'";
+  for (const char each : text) {
+    if (each == '\'' || each == '\\') {
+      word += fmt::format("'\\{}'", each);
+    } else {
+      word += each == '\n' ? ' ' : each;
+    }
+  }
+  return word + "'";
+}
+
+/// What may follow `command`: its commands, and the long options that its help shows.
+std::vector<std::string> offers_after(const CLI::App& command, const ShellSyntax& shell) {
+  std::vector<std::string> offers;
+  const auto offer = [&](const std::string& word, const std::string& description) {
+    offers.push_back(fmt::format(fmt::runtime(shell.offer), word, quoted_description(description)));
+  };
   for (const CLI::App* child : children_of(command)) {
-    words.push_back(child->get_name());
+    offer(child->get_name(), child->get_description());
   }
   for (const CLI::Option* option : command.get_options()) {
-    for (const std::string& name : option->get_lnames()) words.push_back("--" + name);
+    if (option->get_group().empty()) continue;
+    for (const std::string& name : option->get_lnames()) {
+      offer("--" + name, option->get_description());
+    }
   }
-  return words;
+  return offers;
 }
 
 struct Placed {
@@ -45,33 +112,25 @@ std::vector<Placed> all_commands(const CLI::App& root) {
   return all;
 }
 
-/// A `case` branch for each command. The shell takes the first that matches, so longer paths come
-/// first.
-std::string cases_of(const CLI::App& root) {
+/// A branch for each command. The shell takes the first that matches, so longer paths come first.
+std::string cases_of(const CLI::App& root, const ShellSyntax& shell) {
   std::string cases;
   const std::vector<Placed> all = all_commands(root);
   for (std::size_t at = all.size(); at > 0; --at) {
     const auto& [command, path] = all[at - 1];
-    cases +=
-        fmt::format("    \"{}\"*) words=\"{}\" ;;\n", path, fmt::join(words_after(*command), " "));
+    cases += fmt::format(fmt::runtime(shell.branch), path,
+                         fmt::join(offers_after(*command, shell), " "));
   }
   return cases;
 }
 
-Exit run(const CLI::App& root) {
+Exit print_completion(const CLI::App& root, std::string_view name) {
+  const auto* shell = std::ranges::find(kShells, name, &ShellSyntax::name);
+  if (shell == std::end(kShells)) {
+    return refuse(fmt::format("expected bash, zsh or fish, found '{}'", name.substr(0, 40)));
+  }
   Output out;
-  out.write(fmt::format(R"(_{0}() {{
-  local path="" word words
-  for word in "${{COMP_WORDS[@]:1:COMP_CWORD-1}}"; do
-    case "$word" in -*) ;; *) path="$path $word" ;; esac
-  done
-  case "$path" in
-{1}  esac
-  COMPREPLY=($(compgen -W "$words" -- "${{COMP_WORDS[COMP_CWORD]}}"))
-}}
-complete -o default -F _{0} {0}
-)",
-                        program_name(), cases_of(root)));
+  out.write(fmt::format(fmt::runtime(shell->script), program_name(), cases_of(root, *shell)));
   return out.finish(Exit::pass);
 }
 
@@ -80,8 +139,12 @@ complete -o default -F _{0} {0}
 void add_completion(CLI::App& root, Action& action) {
   auto* command = root.add_subcommand(
       "completion",
-      fmt::format("Print the completion script for bash: source <({} completion)", program_name()));
-  command->callback([&root, &action] { action = [&root] { return run(root); }; });
+      fmt::format("Print a shell's completion script: source <({} completion)", program_name()));
+  const auto shell = std::make_shared<std::string>("bash");
+  command->add_option("SHELL", *shell, "bash, zsh or fish")->capture_default_str();
+  command->callback([&root, &action, shell] {
+    action = [&root, shell] { return print_completion(root, *shell); };
+  });
 }
 
 }  // namespace snowflk::tools

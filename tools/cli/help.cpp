@@ -1,6 +1,7 @@
 #include "tools/cli/help.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 #include <sstream>
 #include <string_view>
@@ -12,9 +13,11 @@
 
 #include "core/kv/service.hpp"
 #include "sim/scenario/form.hpp"
+#include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/help_table.hpp"
+#include "tools/cli/man_page.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -167,14 +170,47 @@ Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words) 
   return print_help(*command, Exit::pass);
 }
 
+std::string help_text(const CLI::App& command) {
+  return command.get_formatter()->make_help(&command, as_typed(command),
+                                            CLI::AppFormatMode::Normal);
+}
+
+Exit write_man_pages(const CLI::App& root, const std::string& directory) {
+  std::error_code error;
+  std::filesystem::create_directories(directory, error);
+  if (error) return refuse(fmt::format("{}: {}", directory, error.message()));
+  for (std::vector<const CLI::App*> left{&root}; !left.empty();) {
+    const CLI::App& command = *left.back();
+    left.pop_back();
+    std::vector<std::string> related;
+    if (&command != &root) related.push_back(as_typed(*command.get_parent()));
+    for (const CLI::App* each : subcommands_of(command)) {
+      related.push_back(as_typed(*each));
+      left.push_back(each);
+    }
+    const std::string name = as_typed(command);
+    const auto problem = write_file(fmt::format("{}/{}.1", directory, man_name(name)),
+                                    man_page(name, help_text(command), related));
+    if (problem) return refuse(*problem);
+  }
+  return Exit::pass;
+}
+
 }  // namespace
 
 void add_help(CLI::App& root, Action& action) {
   auto& help = *root.add_subcommand("help", "Print the help of a command");
   const auto words = std::make_shared<std::vector<std::string>>();
-  help.add_option("COMMAND", *words, "The command, such as sim run [the program itself]");
-  help.callback(
-      [&root, &action, words] { action = [&root, words] { return print_help_of(root, *words); }; });
+  auto* named =
+      help.add_option("COMMAND", *words, "The command, such as sim run [the program itself]");
+  auto* man = help.add_option("--man", "Write a man page for each command into this directory");
+  man->option_text("DIR")->excludes(named);
+  help.callback([&root, &action, words, man] {
+    action = [&root, words, man] {
+      return man->empty() ? print_help_of(root, *words)
+                          : write_man_pages(root, man->results().front());
+    };
+  });
 
   const auto formatter = std::make_shared<HelpFormatter>();
   for (std::vector<CLI::App*> left{&root}; !left.empty();) {
@@ -190,8 +226,7 @@ void add_help(CLI::App& root, Action& action) {
 
 Exit print_help(const CLI::App& command, Exit verdict) {
   Output out;
-  out.write(
-      command.get_formatter()->make_help(&command, as_typed(command), CLI::AppFormatMode::Normal));
+  out.write(help_text(command));
   return out.finish(verdict);
 }
 

@@ -1,0 +1,98 @@
+#include "tools/cli/man_page.hpp"
+
+#include <algorithm>
+#include <sstream>
+#include <string_view>
+
+#include <fmt/format.h>
+
+#include "tools/cli/base/commands.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// Without its indentation. roff prints it as it is, so that a reader can copy it into a shell.
+std::string roff_text(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
+  std::string result = text.starts_with('.') ? "\\&" : "";
+  for (const char each : text) {
+    switch (each) {
+      case '\\': result += "\\e"; break;
+      case '-': result += "\\-"; break;
+      case '\'': result += "\\(aq"; break;
+      case '~': result += "\\(ti"; break;
+      default: result += each;
+    }
+  }
+  return result;
+}
+
+std::string in_capitals(std::string text) {
+  for (char& each : text) {
+    if (each >= 'a' && each <= 'z') each = static_cast<char>(each - 'a' + 'A');
+  }
+  return text;
+}
+
+/// The usual name of the section that the help begins with `title`.
+std::string man_section(const std::string& title) {
+  if (title == "Positionals:") return "ARGUMENTS";
+  if (title == "Exit codes:") return "EXIT STATUS";
+  return in_capitals(title.substr(0, title.size() - 1));
+}
+
+/// `line` has a name and, behind `gap`, the beginning of its description.
+std::string man_item(std::string_view line, std::string_view gap) {
+  const std::size_t end = std::min(line.find(gap), line.size());
+  const std::string description = roff_text(line.substr(end));
+  return fmt::format(".TP\n\\fB{}\\fR\n{}{}", roff_text(line.substr(0, end)), description,
+                     description.empty() ? "" : "\n");
+}
+
+/// What follows the usage. A list has a title and indented lines; all other text is description.
+std::string man_sections(std::istringstream& help) {
+  std::string description;
+  std::string lists;
+  std::string section;
+  for (std::string line; std::getline(help, line);) {
+    if (line.empty()) continue;
+    if (line.starts_with("   ")) {
+      lists += roff_text(line) + "\n";
+    } else if (line.starts_with("  ")) {
+      lists += man_item(line.substr(2), section == "EXIT STATUS" ? " " : "  ");
+    } else if (help.peek() == ' ') {
+      section = man_section(line);
+      lists += fmt::format(".SH {}\n", section);
+    } else {
+      description += roff_text(line) + "\n";
+    }
+  }
+  return description.empty() ? lists : fmt::format(".SH DESCRIPTION\n{}{}", description, lists);
+}
+
+}  // namespace
+
+std::string man_name(std::string command) {
+  std::ranges::replace(command, ' ', '-');
+  return command;
+}
+
+std::string man_page(const std::string& command, const std::string& help,
+                     std::span<const std::string> related) {
+  constexpr std::string_view kUsage = "Usage: ";
+  const std::string name = man_name(command);
+  std::string page = fmt::format(".TH {} 1 \"\" \"{}\"\n.nh\n.ad l\n.SH NAME\n{} \\-",
+                                 in_capitals(name), version_line(), roff_text(name));
+  std::istringstream lines{help};
+  std::string line;
+  while (std::getline(lines, line) && !line.starts_with(kUsage)) page += " " + roff_text(line);
+  page += fmt::format("\n.SH SYNOPSIS\n{}\n", roff_text(line.erase(0, kUsage.size())));
+  page += man_sections(lines) + ".SH SEE ALSO\n";
+  for (const std::string& each : related) {
+    page +=
+        fmt::format(".BR {} (1){}\n", roff_text(man_name(each)), each == related.back() ? "" : ",");
+  }
+  return page + ".PP\nThe manual is in share/doc/snowflk of the installation, such as /usr.\n";
+}
+
+}  // namespace snowflk::tools
