@@ -2,6 +2,7 @@
 include(GNUInstallDirs)
 file(RELATIVE_PATH include_from_lib /${CMAKE_INSTALL_LIBDIR} /${CMAKE_INSTALL_INCLUDEDIR})
 set(made ${PROJECT_BINARY_DIR}/install)
+set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME development)
 
 # Installs TARGET, and NAME.pc for it. The other arguments are the flags that it links with.
 function(snowflk_install target name description)
@@ -12,14 +13,17 @@ function(snowflk_install target name description)
 endfunction()
 
 # These are flags, not names: a user's own target `fmt` would take the place of the name.
-set(program_needs -lfmt -lyaml-cpp -lz)
+set(program_needs -lfmt -lyaml-cpp -lz -lssl -lcrypto)
 snowflk_install(snowflk_raft snowflk-raft "Raft without I/O" -lsnowflk_raft)
 snowflk_install(snowflk_bitcask snowflk-bitcask "Keys and values on disk"
   -lsnowflk_bitcask -pthread)
 if(TARGET snowflk_program)
   snowflk_install(snowflk_program snowflk "Replicates a C++ type, and simulates clusters of it"
     -lsnowflk ${program_needs} -pthread)
-  install(TARGETS snowflk OPTIONAL)
+  install(TARGETS snowflk OPTIONAL COMPONENT program)
+  configure_file(${PROJECT_SOURCE_DIR}/cmake/install/program.cmake.in ${made}/program.cmake @ONLY)
+  install(CODE "set(executable [[$<TARGET_FILE:snowflk>]])" COMPONENT program)
+  install(SCRIPT ${made}/program.cmake COMPONENT program)
   # A build of this library is all that an installation needs.
   add_dependencies(snowflk_program snowflk_raft snowflk_bitcask)
 endif()

@@ -378,6 +378,10 @@ if(NOT SNOWFLK_SANITIZE)
   # The tables of the manual name what the code has, and its links lead somewhere.
   add_test(NAME tools/manual
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/manual.sh $<TARGET_FILE:snowflk>)
+  # An installation has man pages, completions that work in each shell, and a service.
+  add_test(NAME tools/installed
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/installed.sh ${PROJECT_BINARY_DIR})
+  set_tests_properties(tools/installed PROPERTIES SKIP_RETURN_CODE 77)
   # A mutant proves nothing if it no longer applies.
   add_test(NAME mutants/check COMMAND ${PROJECT_SOURCE_DIR}/tools/mutants --check)
   set_tests_properties(mutants/check PROPERTIES ENVIRONMENT PLANT=$<TARGET_FILE:snowflk_plant>)
