@@ -1,0 +1,73 @@
+#!/usr/bin/env bash
+# Installs the packages in a new root of this machine's release, uses them, and purges them.
+#
+# usage: fresh_root.sh PACKAGES
+#   PACKAGES   the directory that tools/package has filled
+#
+# It needs root, and `tools/setup fresh-root`. $MIRROR replaces the default mirror of debootstrap.
+#
+# Exit: 0 all of it works, 1 something does not.
+set -euo pipefail
+packages=$(readlink -f "${1:?usage: fresh_root.sh PACKAGES}")
+[ "$(id -u)" = 0 ] || { echo "fresh_root.sh: debootstrap needs root" >&2; exit 1; }
+work=$(mktemp -d)
+root=$work/root
+trap 'rm -rf --one-file-system "$work"' EXIT
+trap 'echo "line $LINENO fails" >&2; exit 1' ERR
+
+quietly() { "$@" >"$work/log" 2>&1 || { tail -n 30 "$work/log" >&2; return 1; }; }
+# Mounts and processes end with the command.
+inside() {
+  unshare --fork --pid --kill-child --mount-proc="$root/proc" chroot "$root" \
+    env -i PATH=/usr/sbin:/usr/bin LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
+    bash -e -o pipefail -c "cd /tmp; $1"
+}
+show() { echo "\$ $1"; inside "$1"; }
+install() {
+  echo "\$ apt-get install $1"
+  quietly inside "apt-get install -y --no-install-recommends $1"
+}
+
+echo '$ lintian'
+lintian --allow-root --fail-on error "$packages"/*.deb
+
+release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+components=main
+! grep -qx ID=ubuntu /etc/os-release || components=main,universe
+echo "\$ debootstrap $release"
+quietly debootstrap --variant=minbase --components=$components "$release" "$root" \
+  ${MIRROR:+"$MIRROR"}
+cp /etc/hosts "$root/etc"
+cp "$packages"/*.deb "$root/tmp"
+
+# Nothing else is installed yet, so a missing dependency shows.
+install './snowflk_*.deb'
+show 'snowflk version'
+show 'snowflk sim run figure8 | tail -n 1'
+show 'snowflk sim run /usr/share/doc/snowflk/scenarios/replication/figure8.json | tail -n 1'
+show 'timeout --foreground --preserve-status -s INT 8 snowflk demo'
+show 'snowflk demo --chaos 1 --for 3s | tail -n 1'
+
+install 'man-db systemd'
+show 'man snowflk | sed -n 1,8p'
+show 'man -w snowflk-sim-campaign-run'
+# It only warns of an unknown setting, so it must print nothing.
+show 'systemd-analyze verify snowflk.service snowflk-bootstrap.service 2>&1 | diff /dev/null -'
+show 'systemd-analyze security --offline=true --threshold=20 snowflk.service | tail -n 1'
+
+install './libsnowflk-dev_*.deb g++ pkgconf'
+# shellcheck disable=SC2016  # The shell in the root expands it.
+show 'g++ -o counter /usr/share/doc/snowflk/examples/counter.cpp \
+  $(pkg-config --cflags --libs snowflk)'
+show './counter sim swarm --seeds 1..2 | tail -n 1'
+
+# No systemd runs in the root, so this does what the service would do. The ports of the sample
+# configuration may be in use on the machine, so the node gets a network of its own.
+inside 'install -d -o snowflk -g snowflk -m 700 /var/lib/snowflk'
+echo '$ snowflk serve --config /etc/snowflk/node.yml --bootstrap'
+quietly unshare --net sh -c 'ip link set lo up && exec "$@"' - chroot --userspec=snowflk "$root" \
+  timeout --foreground --preserve-status 3 snowflk serve --config /etc/snowflk/node.yml --bootstrap
+inside 'find /var/lib/snowflk -type f -exec sha256sum {} + >sums'
+show 'dpkg --purge snowflk libsnowflk-dev >/dev/null'
+show 'test ! -e /usr/bin/snowflk; test ! -e /etc/snowflk; sha256sum --check sums'
+echo "the packages work in a fresh root"
