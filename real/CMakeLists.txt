@@ -1,6 +1,8 @@
 # The server's driver: a thin layer of threads, sockets and files around the core.
 include(${PROJECT_SOURCE_DIR}/cmake/deps.cmake)
 snowflk_need_fmt()
+snowflk_need_json()
+snowflk_need_openssl()
 snowflk_need_spdlog()
 snowflk_need_yaml()
 find_package(Threads REQUIRED)
@@ -18,7 +20,8 @@ list(REMOVE_ITEM real_sources ${cluster_sources})
 add_library(snowflk_real STATIC ${real_sources})
 target_link_libraries(snowflk_real
   PUBLIC snowflk_core
-  PRIVATE snowflk_warnings snowflk::dep::spdlog snowflk::dep::yaml Threads::Threads)
+  PRIVATE snowflk_warnings snowflk::dep::json snowflk::dep::openssl snowflk::dep::spdlog
+    snowflk::dep::yaml Threads::Threads)
 target_compile_definitions(snowflk_real PRIVATE SNOWFLK_VERSION="${PROJECT_VERSION}")
 target_link_libraries(snowflk_real PRIVATE snowflk_embedded)
 snowflk_distrust_string_warnings(snowflk_real)

@@ -160,6 +160,10 @@ add_test(NAME cluster/named_nodes
 set_tests_properties(cluster/named_nodes PROPERTIES
   TIMEOUT 300 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
 
+add_test(NAME cluster/operations
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster/operations.sh $<TARGET_FILE:snowflk>)
+set_tests_properties(cluster/operations PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
+
 # The page that shows a run, in a browser. A sanitizer would see nothing new there.
 if(NOT SNOWFLK_SANITIZE)
   add_test(NAME viewer/page

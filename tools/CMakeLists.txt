@@ -103,7 +103,8 @@ set_target_properties(snowflk_program PROPERTIES OUTPUT_NAME snowflk LINKER_LANG
 target_compile_features(snowflk_program PUBLIC cxx_std_20)
 target_include_directories(snowflk_program SYSTEM INTERFACE ${PROJECT_SOURCE_DIR}/core/public)
 target_link_libraries(snowflk_program
-  PRIVATE snowflk::dep::fmt snowflk::dep::yaml snowflk::dep::zlib Threads::Threads)
+  PRIVATE snowflk::dep::fmt snowflk::dep::openssl snowflk::dep::yaml snowflk::dep::zlib
+    Threads::Threads)
 add_library(snowflk::snowflk ALIAS snowflk_program)
 
 add_executable(snowflk cli/main.cpp)

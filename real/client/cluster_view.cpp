@@ -97,10 +97,11 @@ Result<wire::RespValue> ClusterContact::call(std::span<const std::string> words)
   if (direct_) return direct_(words);
   const auto failed = [&](const Failure& failure) {
     client_.reset();
-    return std::unexpected{Failure{text_of(addresses_[at_]) + ": " + failure.text}};
+    return std::unexpected{
+        Failure{text_of(addresses_[at_]) + ": " + failure.text, failure.lasting}};
   };
   if (!client_) {
-    auto connected = RespClient::connect(addresses_[at_], kContactTimeout);
+    auto connected = RespClient::connect(addresses_[at_], kContactTimeout, access_);
     if (!connected) return failed(connected.error());
     client_ = std::move(*connected);
   }
@@ -108,6 +109,9 @@ Result<wire::RespValue> ClusterContact::call(std::span<const std::string> words)
   // A node answers this one at once, and the others only when a majority has.
   auto answer = client_->call(views, words[0] == "RAFT.STATUS" ? kContactTimeout : kCallTimeout);
   if (!answer) return failed(answer.error());
+  if (answer->is_error() && is_denial(answer->text)) {
+    return failed({.text = answer->text.substr(0, 200), .lasting = true});
+  }
   return answer;
 }
 

@@ -37,7 +37,8 @@ struct ClusterView {
 class ClusterContact {
  public:
   /// `first`: a node's address for clients.
-  explicit ClusterContact(Address first) : addresses_{std::move(first)} {}
+  explicit ClusterContact(Address first, Access access = {})
+      : addresses_{std::move(first)}, access_(std::move(access)) {}
   /// Asks a node in this process, and never another one.
   using Direct = std::function<Result<wire::RespValue>(std::span<const std::string> words)>;
   explicit ClusterContact(Direct direct) : addresses_(1), direct_(std::move(direct)) {}
@@ -46,8 +47,11 @@ class ClusterContact {
   Result<ClusterView> look();
   /// A number that no other newcomer gets from this node for a while.
   Result<NodeId> take_number();
-  /// After a failure, the outcome is unknown.
+  /// After a failure, the outcome is unknown. It is lasting if the node denies the access.
   Result<wire::RespValue> call(std::span<const std::string> words);
+  Result<wire::RespValue> call(std::initializer_list<std::string> words) {
+    return call(std::span{words.begin(), words.size()});
+  }
   void turn_to_another();
 
  private:
@@ -55,6 +59,7 @@ class ClusterContact {
   void learn_addresses(const ClusterView& view);
 
   std::vector<Address> addresses_;
+  Access access_;
   Direct direct_;  // may be null
   std::size_t at_ = 0;
   std::optional<RespClient> client_;

@@ -28,6 +28,14 @@ void take_identity(Config& config, const bitcask::Identity& identity) {
   if (!config.given("node_id")) config.options.self = identity.node;
 }
 
+/// The name in the node's certificate counts as given.
+void take_name(Config& config, PeerName name) {
+  if (config.options.cluster.value == 0) config.options.cluster = name.cluster;
+  if (!config.options.self.nobody()) return;
+  config.options.self = name.node;
+  config.origins.emplace("node_id", config.tls.cert);
+}
+
 Learned check_own_address(const Config& config) {
   const Address own = own_addresses(config).address;
   if (own.can_be_dialled()) return {};
@@ -99,8 +107,8 @@ Learned take_number(Config& config, const ClusterView& view, ClusterContact& con
 }
 
 /// While a newcomer is down, another one may get its number.
-Learned check_number(const Config& config, u64 directory) {
-  const auto view = ClusterContact{config.join}.look();
+Learned check_number(const Config& config, const Access& access, u64 directory) {
+  const auto view = ClusterContact{config.join, access}.look();
   const u64 shown = view ? view->of(config.options.self).number("directory") : 0;
   if (shown == 0 || shown == directory) return {};
   return cannot_join(fmt::format(
@@ -108,8 +116,8 @@ Learned check_number(const Config& config, u64 directory) {
       config.options.self.value));
 }
 
-Learned ask_cluster(Config& config, bool is_new) {
-  ClusterContact contact{config.join};
+Learned ask_cluster(Config& config, const Access& access, bool is_new) {
+  ClusterContact contact{config.join, access};
   const auto view = contact.look();
   if (!view) return std::unexpected{view.error()};
   Learned learned = take_cluster(config, *view);
@@ -118,10 +126,10 @@ Learned ask_cluster(Config& config, bool is_new) {
   return learned;
 }
 
-Learned ask_for_new_directory(Config& config) {
+Learned ask_for_new_directory(Config& config, const Access& access) {
   const Instant end = monotonic_now() + kJoinPatience;
   for (;;) {
-    Learned learned = ask_cluster(config, true);
+    Learned learned = ask_cluster(config, access, true);
     if (learned) return learned;
     if (learned.error().lasting || monotonic_now() >= end) {
       return cannot_join("cannot join " + learned.error().text, learned.error().lasting);
@@ -131,6 +139,23 @@ Learned ask_for_new_directory(Config& config) {
 }
 
 }  // namespace
+
+Result<Access> prepare_to_join(Config& config) {
+  if (auto settled = settle_tls(config); !settled) return lasting_failure(settled.error().text);
+  Access access{.user = config.join_user};
+  if (config.tls_clients != TlsMode::off || config.tls_peers != TlsMode::off) {
+    const auto context = TlsContext::load(config.tls);
+    if (!context) return std::unexpected{context.error()};
+    if (config.tls_clients != TlsMode::off) access.tls = *context;
+    if (const auto name = context->name()) take_name(config, *name);
+  }
+  if (auto reached = check_own_address(config); !reached) return std::unexpected{reached.error()};
+  if (config.join_password_file.empty()) return access;
+  auto password = read_password_file(config.join_password_file);
+  if (!password) return std::unexpected{password.error()};
+  access.password = std::move(*password);
+  return access;
+}
 
 std::expected<void, Failure> learn_of_cluster(Config& config, std::string& warning) {
   const bool joins = config.join.given();
@@ -149,13 +174,14 @@ std::expected<void, Failure> learn_of_cluster(Config& config, std::string& warni
       config.founders = found->members;
     }
   }
-  if (auto reached = check_own_address(config); !reached) return reached;
+  const auto access = prepare_to_join(config);
+  if (!access) return std::unexpected{access.error()};
   if (!ids) config.options.bootstrap = true;
-  if (!ids && config.founders.empty()) return ask_for_new_directory(config);
+  if (!ids && config.founders.empty()) return ask_for_new_directory(config, *access);
   if (ids && !ids->begun && !ids->founders.empty()) {
-    if (auto is_free = check_number(config, ids->ids.front()); !is_free) return is_free;
+    if (auto is_free = check_number(config, *access, ids->ids.front()); !is_free) return is_free;
   }
-  Learned learned = ask_cluster(config, false);
+  Learned learned = ask_cluster(config, *access, false);
   if (learned || config.founders.empty()) return learned;
   warning = learned.error().text + ". The node starts with what it knows";
   return {};

@@ -4,6 +4,7 @@
 #include <expected>
 #include <string>
 
+#include "real/client/access.hpp"
 #include "real/config/config.hpp"
 
 namespace snowflk::real {
@@ -12,5 +13,9 @@ namespace snowflk::real {
 /// does not know the members. It changes nothing on the disk. Sets `warning` if the node starts
 /// although it could not ask.
 std::expected<void, Failure> learn_of_cluster(Config& config, std::string& warning);
+
+/// The part of that which needs no other node: checks the node's address, takes its number from its
+/// certificate, and reads what it shows at `config.join`.
+Result<Access> prepare_to_join(Config& config);
 
 }  // namespace snowflk::real

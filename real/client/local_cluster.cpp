@@ -14,6 +14,7 @@
 #include <fstream>
 
 #include "core/base/hash.hpp"
+#include "real/access/authority.hpp"
 #include "real/net/socket.hpp"
 #include "real/os/clock.hpp"
 
@@ -181,7 +182,20 @@ std::expected<void, Failure> LocalCluster::take_ports() {
   return {};
 }
 
-std::expected<void, Failure> LocalCluster::write_config(const LocalNode& node, u16 join_at) const {
+Result<TlsFiles> LocalCluster::certify(LocalNode& node) const {
+  if (auto made = make_authority(certificates()); !made) return std::unexpected{made.error()};
+  auto files =
+      issue_certificate(certificates(), CertificateRequest::for_node({{cluster_id_}, node.id}));
+  if (!files) return files;
+  node.authority = files->ca;
+  if (auto used = node.access.use_tls(true, {.ca = files->ca}); !used)
+    return std::unexpected{used.error()};
+  return files;
+}
+
+std::expected<void, Failure> LocalCluster::write_config(LocalNode& node, u16 join_at) const {
+  const auto tls = options_.tls ? certify(node) : TlsFiles{};
+  if (!tls) return std::unexpected{tls.error()};
   std::ofstream file{node.config, std::ios::trunc};
   file << kClusterId << cluster_id_ << "\nnode_id: " << node.id.value << "\npeers:\n";
   for (const auto& peer : nodes_) {
@@ -192,6 +206,10 @@ std::expected<void, Failure> LocalCluster::write_config(const LocalNode& node, u
   if (node.joins) file << kJoin << "127.0.0.1:" << join_at << "\n";
   file << "data_dir: " << yaml_quoted(node.data) << "\n";
   if (options_.journals) file << "journal: " << yaml_quoted(node.journal) << "\n";
+  if (options_.tls) {
+    file << "tls_cert: " << yaml_quoted(tls->cert) << "\ntls_key: " << yaml_quoted(tls->key)
+         << "\ntls_ca: " << yaml_quoted(tls->ca) << "\n";
+  }
   for (const auto& line : options_.extra_lines) file << line << "\n";
   file.close();
   if (!file) return std::unexpected{system_failure("write " + node.config)};
@@ -201,6 +219,8 @@ std::expected<void, Failure> LocalCluster::write_config(const LocalNode& node, u
 Result<LocalNode*> LocalCluster::add() {
   LocalNode node = node_in(options_.directory, nodes_.size() + 1);
   node.joins = true;
+  node.authority = nodes_.front().authority;
+  node.access = nodes_.front().access;
   if (auto taken = take_port(node.port); !taken) return std::unexpected{taken.error()};
   if (auto taken = take_port(node.peer_port); !taken) return std::unexpected{taken.error()};
   return &nodes_.emplace_back(std::move(node));
@@ -261,6 +281,7 @@ void LocalCluster::remove_files() {
     }
     std::filesystem::remove_all(node.data, ignored);
   }
+  if (options_.tls) std::filesystem::remove_all(certificates(), ignored);
 }
 
 LocalNode* LocalCluster::find(u64 id) {
@@ -276,7 +297,7 @@ std::size_t LocalCluster::majority() const {
 
 std::optional<LocalStatus> LocalCluster::status(LocalNode& node, Duration timeout) {
   if (!node.running()) return std::nullopt;
-  auto client = RespClient::connect({.host = "127.0.0.1", .port = node.port}, timeout);
+  auto client = RespClient::connect({.host = "127.0.0.1", .port = node.port}, timeout, node.access);
   if (!client) return std::nullopt;
   const auto info = client->call({"INFO", "replication", "raft"}, timeout);
   if (!info || info->is_error()) return std::nullopt;

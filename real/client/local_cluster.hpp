@@ -23,6 +23,7 @@ struct LocalOptions {
   bool journals = false;                 // whether each node keeps one
   bool exact_ports = false;              // the first nodes' ports for clients follow first_port
   std::vector<std::string> extra_words = {};  // for every node's command line
+  bool tls = false;  // The cluster makes certificates, and takes nothing but TLS.
 };
 
 /// The status that a node reports.
@@ -46,12 +47,14 @@ struct LocalNode {
   NodeId id;
   u16 port = 0;
   u16 peer_port = 0;
-  std::string config;    // path
-  std::string log;       // path
-  std::string data;      // path
-  std::string journal;   // path
-  bool joins = false;    // It asks a member for its cluster, and never founds one.
-  bool removed = false;  // from the members
+  std::string config;     // path
+  std::string log;        // path
+  std::string data;       // path
+  std::string journal;    // path
+  bool joins = false;     // It asks a member for its cluster, and never founds one.
+  bool removed = false;   // from the members
+  std::string authority;  // the path of its certificate; empty without TLS
+  Access access;          // for its clients
   std::optional<Process> process;
 
   [[nodiscard]] bool running() { return process && process->running(); }
@@ -93,7 +96,9 @@ class LocalCluster {
       : options_(std::move(options)), lock_(std::move(lock)) {}
   std::expected<void, Failure> take_port(u16& port);
   std::expected<void, Failure> take_ports();
-  [[nodiscard]] std::expected<void, Failure> write_config(const LocalNode& node, u16 join_at) const;
+  [[nodiscard]] std::expected<void, Failure> write_config(LocalNode& node, u16 join_at) const;
+  [[nodiscard]] Result<TlsFiles> certify(LocalNode& node) const;
+  [[nodiscard]] std::string certificates() const { return options_.directory + "/demo-certs"; }
 
   LocalOptions options_;
   Fd lock_;  // on the directory; the kernel releases it when we exit

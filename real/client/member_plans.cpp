@@ -33,7 +33,8 @@ NextStep step_after_error(const std::string& error, ClusterContact& contact) {
 
 NextStep send_step(NextStep step, ClusterContact& contact) {
   const auto answer = contact.call(step.words);
-  if (!answer) return {StepKind::wait, answer.error().text};
+  if (!answer)
+    return {answer.error().lasting ? StepKind::refuse : StepKind::wait, answer.error().text};
   return answer->is_error() ? step_after_error(answer->text, contact) : step;
 }
 

@@ -16,58 +16,63 @@ std::unexpected<Failure> fail(std::string text) {
 
 }  // namespace
 
-Result<RespClient> RespClient::connect(const Address& address, Duration timeout) {
+Result<RespClient> RespClient::connect(const Address& address, Duration timeout,
+                                       const Access& access) {
   const auto endpoints = Endpoint::find(address);
   if (!endpoints) return std::unexpected{endpoints.error()};
-  return dial_any(*endpoints, timeout);
+  return dial_any(*endpoints, timeout, access);
 }
 
-Result<RespClient> RespClient::dial_any(std::span<const Endpoint> endpoints, Duration timeout) {
+Result<RespClient> RespClient::dial_any(std::span<const Endpoint> endpoints, Duration timeout,
+                                        const Access& access) {
   const Instant end = monotonic_now() + timeout;
   Result<RespClient> client = fail("the host has no address");
   for (; !client && !endpoints.empty(); endpoints = endpoints.subspan(1)) {
     const Duration left = end - monotonic_now();
-    client = dial(endpoints.front(), left / std::ssize(endpoints));
+    client = dial(endpoints.front(), left / std::ssize(endpoints), access);
+    if (!client && client.error().lasting) break;
   }
   return client;
 }
 
-Result<RespClient> RespClient::dial(const Endpoint& endpoint, Duration timeout) {
+Result<RespClient> RespClient::dial(const Endpoint& endpoint, Duration timeout,
+                                    const Access& access) {
   auto fd = endpoint.dial();
   if (!fd) return std::unexpected{fd.error()};
   RespClient client{std::move(*fd)};
-  const auto writable = client.wait_for(POLLOUT, monotonic_now() + timeout);
+  const Instant end = monotonic_now() + timeout;
+  const auto writable = wait_for(client.fd_.get(), POLLOUT, end);
   if (!writable) return std::unexpected{writable.error()};
   int error = 0;
   socklen_t size = sizeof error;
   ::getsockopt(client.fd_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
   if (error != 0) return std::unexpected{system_failure("connect", error)};
+  Result<void> admitted;
+  if (access.tls) admitted = client.shake_hands(*access.tls, endpoint.host(), end);
+  if (admitted && !access.password.empty()) admitted = client.log_in(access, end - monotonic_now());
+  if (!admitted) return std::unexpected{admitted.error()};
   return client;
 }
 
-std::expected<void, Failure> RespClient::wait_for(short events, Instant end) {
-  for (;;) {
-    const Duration left = end - monotonic_now();
-    if (left <= Duration{0}) return fail("no answer in time");
-    pollfd state{.fd = fd_.get(), .events = events, .revents = 0};
-    const int ready = ::poll(&state, 1, static_cast<int>(left.value / 1'000'000) + 1);
-    if (ready > 0) return {};
-    if (ready < 0 && errno != EINTR) return std::unexpected{system_failure("wait")};
-  }
+Result<void> RespClient::shake_hands(const TlsContext& context, const std::string& host,
+                                     Instant end) {
+  tls_ = std::make_unique<TlsSession>(context, TlsRole{.is_client = true, .host = host});
+  Result<void> step = decrypt({}, end);
+  while (step && !tls_->is_established()) step = receive(end);
+  if (!step && !step.error().text.contains("certificate"))
+    step.error().text += "; does the node use TLS?";
+  return step;
 }
 
-std::expected<void, Failure> RespClient::send_all(Bytes bytes, Instant end) {
-  while (!bytes.empty()) {
-    const ssize_t took = ::send(fd_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (took >= 0) {
-      bytes = bytes.subspan(static_cast<std::size_t>(took));
-    } else if (errno == EAGAIN) {
-      if (auto room = wait_for(POLLOUT, end); !room) return room;
-    } else if (errno != EINTR) {
-      return std::unexpected{system_failure("send")};
-    }
+Result<void> RespClient::log_in(const Access& access, Duration timeout) {
+  const auto answer = call({"AUTH", access.user, access.password}, timeout);
+  if (!answer) return std::unexpected{answer.error()};
+  if (!answer->is_error()) return {};
+  // Another kind of server may quote the command in its error.
+  if (answer->text.starts_with("WRONGPASS") || is_denial(answer->text)) {
+    return lasting_failure(answer->text.substr(0, 200));
   }
-  return {};
+  return fail("the server takes no login now");
 }
 
 Result<wire::RespValue> RespClient::call(std::span<const std::string_view> words,
@@ -75,23 +80,36 @@ Result<wire::RespValue> RespClient::call(std::span<const std::string_view> words
   const Instant end = monotonic_now() + timeout;
   std::vector<std::byte> request;
   wire::append_request(request, words);
-  if (auto sent = send_all(request, end); !sent) return std::unexpected{sent.error()};
+  if (tls_ && !tls_->encrypt(std::exchange(request, {}), request)) return fail(tls_->failure());
+  if (auto sent = send_all(fd_.get(), request, end); !sent) return std::unexpected{sent.error()};
   for (;;) {
     const auto status = parser_.parse(unread_);
     unread_.erase(unread_.begin(),
                   unread_.begin() + static_cast<std::ptrdiff_t>(parser_.consumed()));
     if (status == wire::ReplyParser::Status::reply) return parser_.take();
     if (status == wire::ReplyParser::Status::fault) return fail(std::string{parser_.fault()});
-    if (auto came = wait_for(POLLIN, end); !came) return std::unexpected{came.error()};
-    // Only the bytes that recv wrote are read.  NOLINTNEXTLINE(*-pro-type-member-init)
-    std::array<std::byte, 16384> buffer;
-    const ssize_t got = ::recv(fd_.get(), buffer.data(), buffer.size(), 0);
-    if (got == 0) return fail("the server closed the connection");
-    if (got < 0 && errno != EAGAIN && errno != EINTR) {
-      return std::unexpected{system_failure("receive")};
-    }
-    if (got > 0) unread_.insert(unread_.end(), buffer.begin(), buffer.begin() + got);
+    if (auto came = receive(end); !came) return std::unexpected{came.error()};
   }
+}
+
+Result<void> RespClient::receive(Instant end) {
+  // Only the bytes that recv wrote are read.  NOLINTNEXTLINE(*-pro-type-member-init)
+  std::array<std::byte, 16384> buffer;
+  const auto got = receive_some(fd_.get(), buffer, end);
+  if (!got) return std::unexpected{got.error()};
+  if (got->empty()) return fail("the server closed the connection");
+  if (tls_) return decrypt(*got, end);
+  unread_.insert(unread_.end(), got->begin(), got->end());
+  return {};
+}
+
+/// If the server has closed the session, the next receive() finds that.
+Result<void> RespClient::decrypt(Bytes received, Instant end) {
+  std::vector<std::byte> records;
+  tls_->decrypt(received, unread_, records);
+  Result<void> sent = send_all(fd_.get(), records, end);
+  if (!tls_->failure().empty()) return lasting_failure(tls_->failure());
+  return sent;
 }
 
 }  // namespace snowflk::real

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <initializer_list>
+#include <memory>
 #include <span>
 #include <string_view>
 #include <vector>
 
 #include "core/wire/resp_reply.hpp"
+#include "real/client/access.hpp"
 #include "real/config/config.hpp"
 #include "real/net/socket.hpp"
 #include "real/os/fd.hpp"
@@ -15,11 +17,15 @@ namespace snowflk::real {
 
 class RespClient {
  public:
-  /// Connects to the first address of the host that accepts.
-  static Result<RespClient> connect(const Address& address, Duration timeout);
+  /// Connects to the first address of the host that accepts, and logs in. The failure is lasting
+  /// if a certificate or the password is refused.
+  static Result<RespClient> connect(const Address& address, Duration timeout,
+                                    const Access& access = {});
   /// Tries `endpoints` in their order, each with an equal share of the time that is left.
-  static Result<RespClient> dial_any(std::span<const Endpoint> endpoints, Duration timeout);
-  static Result<RespClient> dial(const Endpoint& endpoint, Duration timeout);
+  static Result<RespClient> dial_any(std::span<const Endpoint> endpoints, Duration timeout,
+                                     const Access& access = {});
+  static Result<RespClient> dial(const Endpoint& endpoint, Duration timeout,
+                                 const Access& access = {});
 
   /// Sends a request and waits for its reply. After a failure, the outcome of the request is
   /// unknown and the connection can no longer be used.
@@ -30,10 +36,13 @@ class RespClient {
 
  private:
   explicit RespClient(Fd fd) : fd_(std::move(fd)) {}
-  std::expected<void, Failure> send_all(Bytes bytes, Instant end);
-  std::expected<void, Failure> wait_for(short events, Instant end);
+  Result<void> shake_hands(const TlsContext& context, const std::string& host, Instant end);
+  Result<void> log_in(const Access& access, Duration timeout);
+  Result<void> receive(Instant end);
+  Result<void> decrypt(Bytes received, Instant end);
 
   Fd fd_;
+  std::unique_ptr<TlsSession> tls_;  // may be null
   wire::ReplyParser parser_;
   std::vector<std::byte> unread_;
 };

@@ -51,6 +51,14 @@ real::Address address_of(const std::string& text) {
   throw std::invalid_argument{"'" + text + "' is no address: HOST:PORT is expected"};
 }
 
+real::Access access_with(const Credentials& given) {
+  real::Access access{.user = given.user, .password = given.password};
+  const auto loaded =
+      access.use_tls(given.tls, {.cert = given.tls_cert, .key = given.tls_key, .ca = given.tls_ca});
+  if (!loaded) throw std::invalid_argument{loaded.error().text};
+  return access;
+}
+
 /// The type that a server names in INFO, as core/typed/description.hpp has it: in the newest
 /// version that `own` has too, or else in the oldest.
 std::string type_in(const std::string& info, const AnyType& own) {
@@ -147,6 +155,7 @@ struct AnyClient::State {
   const AnyType& type;
   NodeRound nodes;
   Duration timeout;
+  real::Access access;
   std::optional<real::RespClient> connection;
   bool reserves_codes = false;  // as the node of `connection` has said
   ClientSession session{};
@@ -160,9 +169,13 @@ struct AnyClient::State {
   NodeAnswer connect(const CallTime& time) {
     const auto endpoint = nodes.current();
     if (!endpoint) return std::unexpected{endpoint.error()};
-    auto made = real::RespClient::dial(*endpoint, wait(time));
-    if (!made) return std::unexpected{made.error()};
-    auto info = without_error(made->call({"INFO", "server"}, wait(time)));
+    auto made = real::RespClient::dial(*endpoint, wait(time), access);
+    NodeAnswer info = made ? without_error(made->call({"INFO", "server"}, wait(time)))
+                           : std::unexpected{made.error()};
+    if (!info &&
+        (info.error().text.starts_with("WRONGPASS") || real::is_denial(info.error().text))) {
+      throw CommandError{endpoint->text() + ": " + info.error().text};
+    }
     if (!info) return info;
     const auto other =
         typed::program_difference(&type, type_in(info->text, type), typed::Growth::refused);
@@ -235,6 +248,8 @@ struct AnyClient::State {
     }
     const ErrorKind kind = reply ? machine::kind_told_by(why) : ErrorKind::unknown;
     if (kind == ErrorKind::unknown) doubt = why;
+    // The user may have lost the right since an attempt that was carried out.
+    if (!doubt.empty() && real::is_denial(why)) return std::unexpected{real::Failure{why}};
     if (reply && ends_session(why)) {
       session = {};
       if (!doubt.empty()) throw OutcomeUnknown{std::string{request.front()} + ": " + why};
@@ -264,7 +279,7 @@ struct AnyClient::State {
       const Instant begun = real::monotonic_now();
       NodeAnswer reply = shape.reads ? read(request, time) : write(request, time, doubt);
       if (reply) return std::move(*reply);
-      if (connection) why = reply.error().text;
+      if (connection || reply.error().lasting) why = reply.error().text;
       if (ends_session(reply.error().text)) continue;
       time.end_turn(begun);
       leave();
@@ -289,10 +304,11 @@ struct AnyClient::State {
 };
 
 AnyClient::AnyClient(const AnyType& type, const std::vector<std::string>& addresses,
-                     std::chrono::milliseconds patience)
+                     std::chrono::milliseconds patience, const Credentials& credentials)
     : state_(new State{.type = type,
                        .nodes = NodeRound{addresses},
                        .timeout = milliseconds(patience.count()),
+                       .access = access_with(credentials),
                        .connection = {}}) {}
 AnyClient::~AnyClient() {
   if (state_) state_->close_session();

@@ -41,6 +41,9 @@ struct Member {
   friend bool operator==(const Member&, const Member&) = default;
 };
 
+inline constexpr std::size_t kHostBytesMax = 255;
+/// Whether `host` is an address, not a name to look up.
+bool is_numeric(const std::string& host);
 /// Reads "host:port".
 Result<Address> parse_address(std::string_view text);
 std::string text_of(const Address& address);
@@ -58,6 +61,7 @@ struct Limits {
   Duration slow_client_timeout = seconds(10);  // for a client that reads none of its replies
   Duration client_idle_timeout = Duration{0};  // zero: no limit
   Duration peer_timeout = seconds(3);          // of silence; also the time for the first hello
+  Duration login_timeout = seconds(10);        // for a client's TLS handshake and login
   u64 strangers_max = 64;                      // connections to the peer port that are of no member
 };
 
@@ -73,6 +77,18 @@ inline node::Options server_options() {
   return options;
 }
 
+/// What a port takes. `optional`: TLS and plain. `mutual`: only TLS with a certificate, as `on`
+/// does between peers.
+SNOWFLK_ENUM(TlsMode, off, optional, on, mutual);
+constexpr bool requires_tls(TlsMode mode) { return mode >= TlsMode::on; }
+
+/// Paths of PEM files; empty: not given.
+struct TlsFiles {
+  std::string cert{};
+  std::string key{};
+  std::string ca{};
+};
+
 struct Config {
   /// What the node replicates.
   [[nodiscard]] const kv::Service& service() const { return kv::service_of(options.type); }
@@ -85,10 +101,18 @@ struct Config {
   std::vector<NodeId> founders;
   std::vector<Member> told;  // the present members, as the node at `join` has told them
   Address listen_clients{.host = "127.0.0.1", .port = 6379};  // not given: no port for clients
-  Address listen_peers;  // not given: this node's own address in `peers`
+  Address listen_peers;    // not given: this node's own address in `peers`
+  Address listen_metrics;  // not given: no port for metrics
+  std::string users_file;  // empty: everybody has all rights
+  TlsFiles tls;
+  TlsMode tls_clients = TlsMode::off;
+  TlsMode tls_peers = TlsMode::off;
+  std::string join_user = "default";
+  std::string join_password_file;
   std::string data_dir;
   std::string file;  // its path; empty: there are only flags and variables
   std::string log_level = "info";
+  std::string log_format = "text";
   std::string journal;  // empty: none
   u64 journal_bytes = 64ULL << 20;
   bool cut_signals = true;
@@ -108,7 +132,7 @@ struct CountSlot {
   u64* count;
 };
 using Slot = std::variant<ClusterId*, NodeId*, std::vector<Member>*, Address*, std::string*,
-                          Duration*, SizeSlot, CountSlot, bool*>;
+                          Duration*, SizeSlot, CountSlot, bool*, TlsMode*>;
 
 struct Key {
   std::string_view name;
@@ -138,12 +162,21 @@ std::string variable_of(const Key& key);
 /// Sets the keys that the YAML `text` gives. The failure says "NAME:LINE:COLUMN: what is wrong".
 std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
                                        std::string_view name);
-/// The file at `path`, whole, for read_yaml.
-Result<std::string> read_config_file(const std::string& path);
+/// The same for the file at `path`.
+std::expected<void, Failure> read_config_file(Config& config, const std::string& path);
+/// A whole file that a configuration names, without a byte order mark.
+Result<std::string> read_text_file(const std::string& path);
+/// Refuses UTF-16. `origin` names the text in a failure.
+Result<std::string_view> without_byte_order_mark(std::string_view text, const std::string& origin);
 
 /// Where others reach this node.
 Member own_addresses(const Config& config);
 
+/// Whether `peers` has `host` in an address of this node.
+bool is_own_name(const Config& config, const std::string& host);
+
+/// The part of settle() that is about TLS. A newcomer needs it before it knows its cluster.
+std::expected<void, Failure> settle_tls(Config& config);
 /// Derives the values that follow from others (the voters, the addresses to listen at, some times
 /// and sizes), and checks all values. A failure names the key, the place where it was read, and
 /// what was expected. If it succeeds, the configuration can start a node.

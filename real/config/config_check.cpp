@@ -118,6 +118,12 @@ constexpr std::array kRules{
     Rule{"peers", wrong_peers},
     Rule{"node_id", wrong_node_id},
     Rule{"log_level", wrong_log_level},
+    Rule{"log_format",
+         [](const Config& c) {
+           return expected_unless(c.log_format == "text" || c.log_format == "json", "text or json");
+         }},
+    Rule{"login_timeout",
+         [](const Config& c) { return longer_than_nothing(c.limits.login_timeout); }},
     Rule{"journal_size",
          [](const Config& c) {
            return expected_unless(c.journal_bytes >= 1ULL << 20 && c.journal_bytes <= 1ULL << 30,
@@ -255,7 +261,33 @@ Member own_addresses(const Config& config) {
   return own;
 }
 
+bool is_own_name(const Config& config, const std::string& host) {
+  const auto self = std::ranges::find(config.peers, config.options.self, &Member::id);
+  return self != config.peers.end() && (self->address.host == host || self->clients.host == host);
+}
+
+std::expected<void, Failure> settle_tls(Config& config) {
+  // An unset variable in a script must not leave a node open.
+  for (const std::string key : {"users_file", "tls_cert", "tls_key", "tls_ca"}) {
+    if (!config.given(key) || !shown(config, key).empty()) continue;
+    return fail(config.origins.at(key) + ": " + key + ": expected a path, found nothing");
+  }
+  const TlsFiles& files = config.tls;
+  const bool has_file = !files.cert.empty() || !files.key.empty() || !files.ca.empty();
+  if (has_file && !config.given("tls_clients")) config.tls_clients = TlsMode::on;
+  if (has_file && !config.given("tls_peers")) config.tls_peers = TlsMode::on;
+  if (config.tls_clients == TlsMode::off && config.tls_peers == TlsMode::off) return {};
+  if (files.cert.empty()) return fail("tls_cert is missing: snowflk certs makes a certificate");
+  if (files.key.empty()) return fail("tls_key is missing: which file has the key of tls_cert?");
+  const bool verifies = config.tls_peers != TlsMode::off || config.tls_clients == TlsMode::mutual;
+  if (verifies && files.ca.empty()) {
+    return fail("tls_ca is missing: which authority has signed the certificates of the others?");
+  }
+  return {};
+}
+
 std::expected<void, Failure> settle(Config& config) {
+  if (auto settled = settle_tls(config); !settled) return settled;
   if (auto missing = find_missing(config); !missing) return missing;
   std::ranges::sort(config.peers, {}, &Member::id);
   give_way(config);

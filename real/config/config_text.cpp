@@ -1,4 +1,6 @@
 // Reads and shows configuration values as text; each kind of value is handled once.
+#include <arpa/inet.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -19,7 +21,6 @@ constexpr std::array<Unit, 4> kSizes{
     {{"GiB", 1ULL << 30}, {"MiB", 1ULL << 20}, {"KiB", 1024}, {"B", 1}}};
 constexpr Duration kLongestTime = seconds(24 * 3600);
 constexpr u64 kLargestSize = 1ULL << 40;
-constexpr std::size_t kHostBytesMax = 255;
 
 std::unexpected<Failure> expected_text(std::string_view what, std::string_view got) {
   constexpr std::size_t kShownMax = 60;
@@ -78,6 +79,14 @@ Result<bool> parse_switch(std::string_view text) {
   return expected_text("on or off", text);
 }
 
+Result<TlsMode> parse_tls_mode(std::string_view text) {
+  if (const auto on = parse_switch(text)) return *on ? TlsMode::on : TlsMode::off;
+  for (const TlsMode mode : {TlsMode::optional, TlsMode::mutual}) {
+    if (text == name_of(mode)) return mode;
+  }
+  return expected_text("off, optional, on or mutual", text);
+}
+
 template <class T>
 std::expected<void, Failure> assign(T& to, Result<T> value) {
   if (!value) return std::unexpected{value.error()};
@@ -93,6 +102,12 @@ std::expected<void, Failure> assign_number(u64& to, std::optional<u64> value, st
 }
 
 }  // namespace
+
+bool is_numeric(const std::string& host) {
+  in6_addr address{};  // large enough for both
+  return ::inet_pton(AF_INET, host.c_str(), &address) == 1 ||
+         ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
+}
 
 Result<Address> parse_address(std::string_view text) {
   const auto colon = text.rfind(':');
@@ -164,6 +179,7 @@ std::expected<void, Failure> set(Config& config, const Key& key, std::string_vie
           [&](CountSlot slot) {
             return assign_number(*slot.count, whole_number(text), "a whole number", text);
           },
+          [&](TlsMode* mode) { return assign(*mode, parse_tls_mode(text)); },
           [&](bool* on) { return assign(*on, parse_switch(text)); }},
       key.slot(config));
 }
@@ -186,6 +202,7 @@ std::string show(const Config& config, const Key& key) {
                                [](Duration* span) { return print(*span); },
                                [](SizeSlot slot) { return in_units(*slot.bytes, kSizes); },
                                [](CountSlot slot) { return std::to_string(*slot.count); },
+                               [](TlsMode* mode) { return std::string{name_of(*mode)}; },
                                [](bool* on) { return std::string{*on ? "on" : "off"}; }},
                     key.slot(copy));
 }

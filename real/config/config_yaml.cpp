@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <optional>
 #include <set>
 #include <sstream>
@@ -15,8 +14,6 @@
 
 namespace snowflk::real {
 namespace {
-
-constexpr std::size_t kFileBytesMax = 1 << 20;
 
 /// A configuration nests no deeper than this: a list of maps of values.
 constexpr std::size_t kDepthMax = 8;
@@ -199,22 +196,6 @@ std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
   } catch (const YAML::Exception& error) {
     return complain(name, error.mark, error.msg);
   }
-}
-
-Result<std::string> read_config_file(const std::string& path) {
-  std::ifstream file{path, std::ios::binary};
-  if (!file) return std::unexpected{system_failure("open " + path)};
-  std::string text;
-  text.resize(kFileBytesMax + 1);
-  file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (file.bad() || (file.gcount() == 0 && !file.eof())) {
-    return std::unexpected{system_failure("read " + path)};
-  }
-  text.resize(static_cast<std::size_t>(file.gcount()));
-  if (text.size() > kFileBytesMax) {
-    return std::unexpected{Failure{path + " is larger than 1MiB, so it is no configuration"}};
-  }
-  return text;
 }
 
 }  // namespace snowflk::real

@@ -9,6 +9,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/bitcask/io/reserve.hpp"
+#include "real/os/clock.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -123,6 +124,11 @@ void FileDisk::collect(std::vector<DiskResult>& results) {
   }
 }
 
+Histogram FileDisk::sync_latency() {
+  const std::lock_guard lock{mutex_};
+  return sync_latency_;
+}
+
 void FileDisk::run_operations() {
   FileTable files{directory_, operations_open_max_};
   std::unique_lock lock{mutex_};
@@ -135,8 +141,11 @@ void FileDisk::run_operations() {
     const bitcask::DiskOp op = lane.front();
     lane.erase(lane.begin());
     lock.unlock();
+    const Instant begun = monotonic_now();
     const auto why_not = files.perform(op.action);
+    const Duration took = monotonic_now() - begun;
     lock.lock();
+    if (std::holds_alternative<bitcask::Sync>(op.action)) sync_latency_.add(took);
     if (why_not) {
       post(FailedOperation{
           .refused = {.lane = op.lane, .sequence = op.sequence, .error = disk_error_of(*why_not)},

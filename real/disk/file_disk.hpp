@@ -15,6 +15,7 @@
 #include "core/node/api/boundary.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/os/fd.hpp"
+#include "real/os/histogram.hpp"
 
 namespace snowflk::real {
 
@@ -57,6 +58,8 @@ class FileDisk {
   void kick();
   /// Appends all results so far to `results`, for each lane in its order.
   void collect(std::vector<DiskResult>& results);
+  /// How long the syncs of files have taken.
+  [[nodiscard]] Histogram sync_latency();
 
  private:
   FileDisk(const Directory& directory, Fd ready, std::size_t open_max);
@@ -92,6 +95,7 @@ class FileDisk {
   std::condition_variable read_work_;
   // Under mutex_:
   bool stopping_ = false;
+  Histogram sync_latency_;
   Queue<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
   Queue<PendingRead> reads_;
   std::vector<DiskResult> results_;

@@ -6,10 +6,15 @@
 
 namespace snowflk::real {
 
-Result<ListeningPort> ListeningPort::start(const Address& address, Source source, Poller& poller) {
+Result<ListeningPort> ListeningPort::start(const Address& address, Source source, Poller& poller,
+                                           bool may_widen) {
   ListeningPort port{address, source, poller};
   if (!address.given()) return port;
   const auto endpoints = Endpoint::find(address);
+  if (!endpoints && !may_widen) {
+    return std::unexpected{
+        Failure{"cannot listen at " + text_of(address) + ": " + endpoints.error().text}};
+  }
   if (!endpoints) {
     // The name may resolve later, on this machine or on others, so listen at all addresses.
     log(LogLevel::warn, "{}; listens at all addresses of this machine", endpoints.error().text);
@@ -48,6 +53,7 @@ std::expected<void, Failure> ListeningPort::listen(const std::vector<Endpoint>& 
     if (auto added = poller_->add(fd.get(), {.source = source_}); !added) return added;
   }
   sockets_ = std::move(sockets);
+  exposed_ = !std::ranges::all_of(endpoints, &Endpoint::is_loopback);
   watch();
   return {};
 }

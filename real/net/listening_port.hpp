@@ -24,8 +24,10 @@ class ListeningPort {
 
   /// Listens at all addresses of `address`. Fails if that is possible at none, or if a port is in
   /// use. The poller reports connections with `source`. `poller` outlives the value. If no
-  /// address is given, the port stays closed.
-  static Result<ListeningPort> start(const Address& address, Source source, Poller& poller);
+  /// address is given, the port stays closed. If the name does not resolve, it listens at all
+  /// addresses of the machine if it `may_widen`, and fails otherwise.
+  static Result<ListeningPort> start(const Address& address, Source source, Poller& poller,
+                                     bool may_widen = false);
 
   /// Whether to take connections; true at the start.
   void set_open(bool open);
@@ -40,6 +42,8 @@ class ListeningPort {
 
   /// Whether the host is a name that leads only to the loopback.
   [[nodiscard]] bool is_narrow() const { return narrow_; }
+  /// Whether it listens beyond the loopback.
+  [[nodiscard]] bool is_exposed() const { return exposed_; }
   /// Listens at all addresses of the machine instead. If that fails, it goes on as before.
   std::expected<void, Failure> widen();
 
@@ -57,6 +61,7 @@ class ListeningPort {
   Source source_;
   std::vector<Fd> sockets_;
   bool open_ = true;
+  bool exposed_ = false;
   bool narrow_ = false;
   Instant rests_until_ = kNever;
   bool told_ = false;  // that accepting fails; once, until it succeeds again

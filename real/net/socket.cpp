@@ -4,10 +4,13 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <cstring>
+
+#include "real/os/clock.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -122,12 +125,6 @@ std::string Endpoint::numbers() const {
   return name_of_address(address, static_cast<socklen_t>(bytes_.size()));
 }
 
-bool is_numeric(const std::string& host) {
-  in6_addr address{};  // large enough for both
-  return ::inet_pton(AF_INET, host.c_str(), &address) == 1 ||
-         ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
-}
-
 std::optional<Fd> accept_one(int listener, int& error) {
   error = 0;
   Fd fd{::accept4(listener, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
@@ -154,6 +151,40 @@ void keep_alive(int fd) {
   set(IPPROTO_TCP, TCP_KEEPIDLE, 60);   // seconds of silence before the first probe
   set(IPPROTO_TCP, TCP_KEEPINTVL, 20);  // seconds between two probes
   set(IPPROTO_TCP, TCP_KEEPCNT, 3);     // probes without an answer
+}
+
+Result<void> wait_for(int fd, short events, Instant end) {
+  for (;;) {
+    const Duration left = end - monotonic_now();
+    if (left <= Duration{0}) return std::unexpected{Failure{"no answer in time"}};
+    pollfd state{.fd = fd, .events = events, .revents = 0};
+    const int ready = ::poll(&state, 1, static_cast<int>(left.value / 1'000'000) + 1);
+    if (ready > 0) return {};
+    if (ready < 0 && errno != EINTR) return std::unexpected{system_failure("wait")};
+  }
+}
+
+Result<void> send_all(int fd, Bytes bytes, Instant end) {
+  while (!bytes.empty()) {
+    const ssize_t took = ::send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (took >= 0) {
+      bytes = bytes.subspan(static_cast<std::size_t>(took));
+    } else if (errno == EAGAIN) {
+      if (auto room = wait_for(fd, POLLOUT, end); !room) return room;
+    } else if (errno != EINTR) {
+      return std::unexpected{system_failure("send")};
+    }
+  }
+  return {};
+}
+
+Result<Bytes> receive_some(int fd, std::span<std::byte> buffer, Instant end) {
+  for (;;) {
+    if (auto came = wait_for(fd, POLLIN, end); !came) return std::unexpected{came.error()};
+    const ssize_t got = ::recv(fd, buffer.data(), buffer.size(), 0);
+    if (got >= 0) return buffer.first(static_cast<std::size_t>(got));
+    if (errno != EAGAIN && errno != EINTR) return std::unexpected{system_failure("receive")};
+  }
 }
 
 std::string remote_name(int fd) {

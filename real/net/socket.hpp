@@ -1,4 +1,4 @@
-// Makes sockets: resolves names, listens, dials, accepts. No socket ever blocks.
+// Makes sockets: resolves names, listens, dials, accepts. No socket blocks by itself.
 #pragma once
 
 #include <optional>
@@ -30,15 +30,13 @@ class Endpoint {
   [[nodiscard]] std::string numbers() const;
   /// As it was given: "n1.example:7001".
   [[nodiscard]] const std::string& text() const { return text_; }
+  [[nodiscard]] std::string host() const { return text_.substr(0, text_.rfind(':')); }
 
  private:
   int family_ = 0;
   std::string bytes_;  // a sockaddr
   std::string text_;
 };
-
-/// Whether `host` is an address, not a name to look up.
-bool is_numeric(const std::string& host);
 
 /// Accepts the next connection at `listener`; nothing if there is none. Sets `error` if accepting
 /// has failed.
@@ -51,6 +49,13 @@ void keep_unsent_few(int fd);
 /// Makes the kernel ask a silent connection for a sign of life: it breaks about two minutes after
 /// the other machine has vanished.
 void keep_alive(int fd);
+
+/// Blocks until `fd` has one of poll's `events`, at most until `end`.
+Result<void> wait_for(int fd, short events, Instant end);
+/// Blocks until all is sent, at most until `end`.
+Result<void> send_all(int fd, Bytes bytes, Instant end);
+/// Blocks until some bytes have come, at most until `end`. None: the other end has closed.
+Result<Bytes> receive_some(int fd, std::span<std::byte> buffer, Instant end);
 
 /// The address of the other end, or of this one: "127.0.0.1:7001".
 std::string remote_name(int fd);

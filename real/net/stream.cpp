@@ -10,9 +10,10 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kReceiveBytes = 64 << 10;  // at most, in one call
-constexpr std::size_t kReceivesPerTurn = 4;      // then it is the turn of other streams
-constexpr std::size_t kKeptBytes = 256 << 10;    // memory that an empty buffer may keep
+constexpr std::size_t kReceiveBytes = 64 << 10;    // at most, in one call
+constexpr std::size_t kReceivesPerTurn = 4;        // then it is the turn of other streams
+constexpr std::size_t kKeptBytes = 256 << 10;      // memory that an empty buffer may keep
+constexpr std::size_t kEncryptedBytes = 64 << 10;  // at most, at a time
 
 bool try_again() { return errno == EAGAIN || errno == EINTR; }
 
@@ -41,6 +42,39 @@ Result<Stream> Stream::adopt(Fd fd, Poller& poller, Token token, bool connecting
   return stream;
 }
 
+void Stream::start_tls(const TlsContext& context) {
+  context_ = &context;
+  tls_ = std::make_unique<TlsSession>(context, TlsRole{.is_client = true});
+  take({});
+}
+
+void Stream::offer_tls(const TlsContext& context, bool needs_certificate) {
+  context_ = &context;
+  needs_certificate_ = needs_certificate;
+}
+
+void Stream::end_tls() {
+  if (!tls_) return;
+  tls_->close(records_.back());
+  send_from(records_);
+}
+
+/// False: no more bytes can follow.
+bool Stream::take(Bytes received) {
+  if (!tls_ && (is_plain() || received.front() != kTlsFirstByte)) {
+    context_ = nullptr;
+    input.append(received);
+    return true;
+  }
+  if (!tls_) {
+    tls_ =
+        std::make_unique<TlsSession>(*context_, TlsRole{.needs_certificate = needs_certificate_});
+  }
+  // TLS answers some records itself. Those answers must not pile up for somebody who reads nothing.
+  return tls_->decrypt(received, input.back(), records_.back()) &&
+         records_.size() < 2 * kEncryptedBytes;
+}
+
 Stream::Health Stream::receive(std::size_t most) {
   // Only the bytes that recv wrote are read.  NOLINTNEXTLINE(*-pro-type-member-init)
   std::array<std::byte, kReceiveBytes> scratch;
@@ -50,25 +84,42 @@ Stream::Health Stream::receive(std::size_t most) {
     if (got == 0) return Health::closed;
     if (got < 0) return try_again() ? Health::open : fail();
     const auto count = static_cast<std::size_t>(got);
-    input.append(std::span{scratch}.first(count));
     received_ += count;
+    if (!take(std::span{scratch}.first(count))) return Health::closed;
     if (count < room) break;
   }
   return Health::open;
 }
 
-Stream::Health Stream::flush() {
-  while (!output.empty()) {
-    const Bytes waiting = output.unread();
+Stream::Health Stream::send_from(ByteQueue& queue) {
+  while (!queue.empty()) {
+    const Bytes waiting = queue.unread();
     const ssize_t took = ::send(fd_.get(), waiting.data(), waiting.size(), MSG_NOSIGNAL);
     if (took < 0 && errno == EINTR) continue;
     if (took < 0 && !try_again()) return fail();
     if (took < 0) break;
     sent_ += static_cast<u64>(took);
-    output.consume(static_cast<std::size_t>(took));
+    queue.consume(static_cast<std::size_t>(took));
   }
+  return Health::open;
+}
+
+Stream::Health Stream::flush_tls() {
+  while (tls_) {
+    if (send_from(records_) == Health::closed || !tls_->failure().empty()) return Health::closed;
+    if (!records_.empty()) break;
+    output.consume(std::exchange(encrypted_, 0));
+    if (output.empty() || !tls_->is_established()) break;
+    encrypted_ = std::min(output.size(), kEncryptedBytes);
+    if (!tls_->encrypt(output.unread().first(encrypted_), records_.back())) return Health::closed;
+  }
+  return Health::open;
+}
+
+Stream::Health Stream::flush() {
+  if ((is_plain() ? send_from(output) : flush_tls()) == Health::closed) return Health::closed;
   output.shrink_if_empty();
-  watch(watches_input_, !output.empty());
+  watch(watches_input_, !(is_plain() ? output : records_).empty());
   return Health::open;
 }
 
@@ -78,6 +129,8 @@ Stream::Health Stream::fail() {
 }
 
 std::string Stream::why_closed() const {
+  if (tls_ && !tls_->failure().empty()) return tls_->failure();
+  if (tls_ && !tls_->is_established()) return "it closed the connection in the TLS handshake";
   if (error_ == 0 || error_ == ECONNRESET || error_ == EPIPE) return "it closed the connection";
   return system_failure("use the connection", error_).text;
 }

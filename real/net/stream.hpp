@@ -1,11 +1,14 @@
 // One TCP connection that never blocks, with buffers for unparsed input and unsent output.
 //
-// It knows no protocol. It sends only in flush(), so that all output of a turn leaves in one call.
+// It knows no protocol but TLS. It sends only in flush(), so that all output of a turn leaves in
+// one call.
 #pragma once
 
+#include <memory>
 #include <vector>
 
 #include "core/base/types.hpp"
+#include "real/access/tls.hpp"
 #include "real/net/poller.hpp"
 #include "real/os/fd.hpp"
 
@@ -30,6 +33,8 @@ class ByteQueue {
   std::size_t from_ = 0;
 };
 
+inline constexpr std::string_view kDistrustedText = "its certificate's authority has left tls_ca";
+
 class Stream {
  public:
   enum class Health : u8 { open, closed };
@@ -38,7 +43,25 @@ class Stream {
   /// outlives the stream. `connecting`: waits for the end of a connect first.
   static Result<Stream> adopt(Fd fd, Poller& poller, Token token, bool connecting);
 
-  /// Reads into `input` until that has `most` bytes. Returns closed if the other end has closed.
+  // Call one of these before any bytes move. `context` outlives the stream, and may change.
+  /// Begins a handshake as the client. `output` waits for its end.
+  void start_tls(const TlsContext& context);
+  /// The first byte that comes decides whether the stream uses TLS. The owner checks is_plain().
+  void offer_tls(const TlsContext& context, bool needs_certificate);
+
+  [[nodiscard]] bool is_plain() const { return context_ == nullptr; }
+  /// Whether it waits for that first byte, or for the end of the handshake.
+  [[nodiscard]] bool is_shaking_hands() const {
+    return !is_plain() && !(tls_ && tls_->is_established());
+  }
+  /// Null until a handshake has begun.
+  [[nodiscard]] const TlsSession* tls() const { return tls_.get(); }
+  [[nodiscard]] bool is_distrusted() const { return tls_ && tls_->is_distrusted_by(*context_); }
+  /// Tells a client of TLS that no more bytes follow, if that takes no waiting.
+  void end_tls();
+
+  /// Reads into `input` until that has `most` bytes, or a TLS record more. Returns closed if the
+  /// other end has closed.
   Health receive(std::size_t most);
   /// Sends as much of `output` as the other end takes. The poller reports when it takes more.
   Health flush();
@@ -62,10 +85,19 @@ class Stream {
       : fd_(std::move(fd)), poller_(&poller), token_(token) {}
   void watch(bool readable, bool writable);
   Health fail();
+  bool take(Bytes received);
+  Health send_from(ByteQueue& queue);
+  Health flush_tls();
 
   Fd fd_;
   Poller* poller_;
   Token token_;
+  const TlsContext* context_ = nullptr;
+  bool needs_certificate_ = false;
+  std::unique_ptr<TlsSession> tls_;
+  ByteQueue records_;  // that TLS has made, and that are not sent yet
+  std::size_t encrypted_ =
+      0;  // So many bytes of `output` are in records_, and stay until those are sent.
   u64 sent_ = 0;
   u64 received_ = 0;
   int error_ = 0;  // of the call that has failed

@@ -163,6 +163,8 @@ AnyNode::AnyNode(const AnyType& type, const NodeConfig& config, detail::AnyCallb
 // The callbacks that still run may call the node.
 AnyNode::~AnyNode() { stop(); }
 
+void AnyNode::reload() { state_->thread.reload(); }
+
 void AnyNode::stop() { state_->stop(); }
 
 void AnyNode::call(std::size_t command, const std::vector<std::string>& words,

@@ -96,12 +96,7 @@ real::Config real::read_node_config(const NodeConfig& given, const kv::Service& 
   config.options.bootstrap = given.bootstrap;
   config.options.trusts_state = given.trust_state;
   config.listen_clients = {};
-  if (!given.file.empty()) {
-    const auto text = read_config_file(given.file);
-    if (!text) throw std::invalid_argument{text.error().text};
-    require(read_yaml(config, *text, given.file));
-    config.file = std::filesystem::absolute(given.file);
-  }
+  if (!given.file.empty()) require(read_config_file(config, given.file));
   for (const auto& [name, text] : given.settings) {
     require(set_named(config, name, text, "settings"));
   }
@@ -110,7 +105,10 @@ real::Config real::read_node_config(const NodeConfig& given, const kv::Service& 
   }
   require(config.journal.empty(), "journal: only the command serve keeps one, not a Node");
   // The program may change its working directory while the node runs.
-  if (!config.data_dir.empty()) config.data_dir = std::filesystem::absolute(config.data_dir);
+  for (std::string* path :
+       {&config.data_dir, &config.users_file, &config.tls.cert, &config.tls.key, &config.tls.ca}) {
+    if (!path->empty()) *path = std::filesystem::absolute(*path);
+  }
   return config;
 }
 

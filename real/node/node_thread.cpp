@@ -114,6 +114,14 @@ std::vector<Report> NodeThread::survey() {
   throw Unavailable{std::string{kStoppedText}};
 }
 
+void NodeThread::reload() {
+  Result<void> read;
+  if (!look_at_server([&](Server& server) { read = server.reload(); })) {
+    throw Unavailable{std::string{kStoppedText}};
+  }
+  if (!read) throw std::runtime_error{read.error().text};
+}
+
 // ---- On its own thread -------------------------------------------------------------------------
 
 void NodeThread::run() {

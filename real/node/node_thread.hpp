@@ -40,6 +40,8 @@ class NodeThread final : private Resident {
   snowflk::NodeStatus status();
   /// As StatusSource::survey(). Throws Unavailable if the node has stopped.
   std::vector<Report> survey();
+  /// As AnyNode::reload().
+  void reload();
 
  private:
   using Task = std::move_only_function<void(Server&)>;

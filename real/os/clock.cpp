@@ -3,7 +3,9 @@
 #include <sys/random.h>
 #include <time.h>
 
+#include <array>
 #include <cstdlib>
+#include <ctime>
 
 namespace snowflk::real {
 namespace {
@@ -29,6 +31,13 @@ WallTime wall_now() {
 }
 
 node::Now now() { return node::Now{.monotonic = monotonic_now(), .wall = wall_now()}; }
+
+std::string utc_text(i64 time) {
+  std::tm parts{};
+  ::gmtime_r(&time, &parts);
+  std::array<char, 40> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%FT%T", &parts)};
+}
 
 u64 entropy() {
   u64 bits = 0;

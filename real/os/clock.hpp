@@ -1,6 +1,8 @@
 // The machine's clocks and entropy. No other part of the server reads them.
 #pragma once
 
+#include <string>
+
 #include "core/node/api/boundary.hpp"
 
 namespace snowflk::real {
@@ -11,5 +13,8 @@ node::Now now();
 
 /// 64 unpredictable bits from the kernel. Ends the process if there are none.
 u64 entropy();
+
+/// "2030-01-31T12:00:00". `time`: in seconds since 1970.
+std::string utc_text(i64 time);
 
 }  // namespace snowflk::real

@@ -22,6 +22,10 @@ struct Failure {
 template <class T>
 using Result = std::expected<T, Failure>;
 
+inline std::unexpected<Failure> lasting_failure(std::string text) {
+  return std::unexpected{Failure{.text = std::move(text), .lasting = true}};
+}
+
 /// "cannot WHAT: ", and the system's text for `error`.
 inline Failure system_failure(std::string_view what, int error = errno) {
   return {.text = "cannot " + std::string{what} + ": " + std::generic_category().message(error),

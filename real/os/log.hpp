@@ -17,7 +17,9 @@ namespace snowflk::real {
 enum class LogLevel : u8 { trace, debug, info, warn, error };
 
 /// Starts the log for lines of `level` ("trace" to "error", or "off") and above. Lines show `self`.
-void start_log(std::string_view level, NodeId self);
+void start_log(std::string_view level, NodeId self, bool as_json = false);
+/// A line of a log in JSON, with the present time, and without its end.
+std::string json_log_line(LogLevel level, NodeId self, std::string_view message);
 
 /// While it lives, the lines of the thread that has made it go to `write` and nowhere else.
 class ThreadLog {

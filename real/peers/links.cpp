@@ -12,9 +12,10 @@ constexpr u64 kOwnLinks = 8;  // Further ones share the descriptors of strangers
 
 }  // namespace
 
-Links::Links(const Config& config, Poller& poller, StepTarget& target, ListeningPort port,
-             Resolver resolver)
+Links::Links(const Config& config, const Secrets& secrets, Poller& poller, StepTarget& target,
+             ListeningPort port, Resolver resolver)
     : config_(config),
+      secrets_(secrets),
       poller_(poller),
       target_(target),
       self_(config.options.self),
@@ -25,14 +26,14 @@ Links::Links(const Config& config, Poller& poller, StepTarget& target, Listening
   port_.set_open(false);
 }
 
-Result<std::unique_ptr<Links>> Links::start(const Config& config, Poller& poller,
-                                            StepTarget& target) {
-  auto port = ListeningPort::start(config.listen_peers, Source::peer_listener, poller);
+Result<std::unique_ptr<Links>> Links::start(const Config& config, const Secrets& secrets,
+                                            Poller& poller, StepTarget& target) {
+  auto port = ListeningPort::start(config.listen_peers, Source::peer_listener, poller, true);
   if (!port) return std::unexpected{port.error()};
   auto resolver = Resolver::start(poller);
   if (!resolver) return std::unexpected{resolver.error()};
   return std::unique_ptr<Links>{
-      new Links{config, poller, target, std::move(*port), std::move(*resolver)}};
+      new Links{config, secrets, poller, target, std::move(*port), std::move(*resolver)}};
 }
 
 void Links::open() {
@@ -44,6 +45,12 @@ void Links::cut_off(bool cut) {
   cut_off_ = cut;
   if (!cut) return;
   for (auto& [number, link] : links_) end(link, "this node is cut off");
+}
+
+void Links::follow_secrets() {
+  for (auto& [number, link] : links_) {
+    if (link.stream.is_distrusted()) end(link, kDistrustedText);
+  }
 }
 
 void Links::end(Link& link, std::string_view why) {
@@ -132,6 +139,7 @@ bool Links::close(u64 number, Instant now) {
   const NodeId id = link.peer;
   const u64 epoch = link.epoch;
   const bool was_up = link.state == LinkState::up;
+  const bool has_failed_tls = !was_up && link.dialled && !link.stream.is_plain();
   links_.erase(found);
   Peer* peer = find_peer(id);
   if (peer == nullptr) {
@@ -142,7 +150,9 @@ bool Links::close(u64 number, Instant now) {
     (peer->link == number ? peer->link : peer->dialled) = 0;
     dial_later(*peer, now);
   }
-  if (was_up) peer->failures = 0;
+  if (has_failed_tls) peer->tries_plain = config_.tls_peers == TlsMode::optional;
+  // The log tells of a peer that is back but refused, once for each reason.
+  if (was_up || (has_failed_tls && std::exchange(peer->refusal, why) != why)) peer->failures = 0;
   if (peer->link == 0) log_failure(*peer, why);
   if (epoch == 0) return false;
   target_.step(node::PeerDown{.peer = id, .epoch = epoch});

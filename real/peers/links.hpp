@@ -10,6 +10,9 @@
 // node that is not listed may connect: it may be a newcomer, or a member that this node does not
 // know yet.
 //
+// With TLS, the certificate of each end must name the cluster and the node of its hello. Where TLS
+// is optional, a node dials with it, and once without after each handshake that has failed.
+//
 // links.cpp makes, watches and closes links. links_dialling.cpp, links_greeting.cpp and
 // links_frames.cpp have the rest.
 #pragma once
@@ -22,11 +25,13 @@
 
 #include "core/kv/service.hpp"
 #include "core/wire/frame.hpp"
+#include "real/access/secrets.hpp"
 #include "real/config/config.hpp"
 #include "real/net/listening_port.hpp"
 #include "real/net/poller.hpp"
 #include "real/net/resolver.hpp"
 #include "real/net/step_target.hpp"
+#include "real/os/refusals.hpp"
 #include "real/peers/link.hpp"
 
 namespace snowflk::real {
@@ -41,9 +46,9 @@ enum class Dialling : u8 { lower_ids, all, none };
 class Links {
  public:
   /// Takes the port. No peer is accepted or dialled until open().
-  /// `config`, `poller` and `target` outlive the value.
-  static Result<std::unique_ptr<Links>> start(const Config& config, Poller& poller,
-                                              StepTarget& target);
+  /// All arguments outlive the value.
+  static Result<std::unique_ptr<Links>> start(const Config& config, const Secrets& secrets,
+                                              Poller& poller, StepTarget& target);
 
   void open();
   /// Later connections name this version of a user's type.
@@ -51,6 +56,8 @@ class Links {
   /// From now on these are the listed peers, instead of those in `config`. No link is closed: a
   /// member that was removed learns that on its link.
   void follow(std::span<const Member> listed, Dialling dialling, Instant now);
+  /// The secrets were read again. Closes the links that they no longer allow.
+  void follow_secrets();
   /// As if the network around this node were cut: no peer reaches it, and it reaches none.
   void cut_off(bool cut);
   [[nodiscard]] bool is_cut_off() const { return cut_off_; }
@@ -89,6 +96,9 @@ class Links {
 
   /// How many frames of unknown kinds were skipped. Newer versions send them.
   [[nodiscard]] u64 frames_passed_over() const { return frames_passed_over_; }
+  /// How many connections were refused for their TLS, or for the lack of it.
+  [[nodiscard]] u64 handshakes_refused() const { return handshakes_refused_; }
+  [[nodiscard]] bool is_exposed() const { return port_.is_exposed(); }
   [[nodiscard]] bool is_up(NodeId peer) const { return link_to(peer) != nullptr; }
   [[nodiscard]] std::string listening_at() const { return port_.text(); }
   /// Whether the node's own name leads to the loopback, but another member's does not. The port is
@@ -98,20 +108,22 @@ class Links {
  private:
   struct Peer {
     NodeId id;
-    Address address{};      // not given: it is not known
-    bool listed = false;    // if not, it is forgotten when its link ends
-    bool asked = false;     // its address is being looked up
-    std::size_t tries = 0;  // how often it was dialled
-    u64 link = 0;           // the number of its link that is up; 0: it has none
-    u64 dialled = 0;        // the same for the link that we have dialled, until that is up
-    u64 epochs = 0;         // that of its last link
-    Instant dial_at{0};     // only if we dial it
-    Duration backoff{0};    // before the next dial
-    u64 failures = 0;       // since it was last up
+    Address address{};         // not given: it is not known
+    bool listed = false;       // if not, it is forgotten when its link ends
+    bool asked = false;        // its address is being looked up
+    std::size_t tries = 0;     // how often it was dialled
+    u64 link = 0;              // the number of its link that is up; 0: it has none
+    u64 dialled = 0;           // the same for the link that we have dialled, until that is up
+    u64 epochs = 0;            // that of its last link
+    Instant dial_at{0};        // only if we dial it
+    Duration backoff{0};       // before the next dial
+    bool tries_plain = false;  // Its last handshake has failed, and TLS is optional.
+    std::string refusal{};     // what was last logged about its TLS
+    u64 failures = 0;          // since it was last up
   };
 
-  Links(const Config& config, Poller& poller, StepTarget& target, ListeningPort port,
-        Resolver resolver);
+  Links(const Config& config, const Secrets& secrets, Poller& poller, StepTarget& target,
+        ListeningPort port, Resolver resolver);
   Link* find_link(NodeId id) { return const_cast<Link*>(link_to(id)); }
   Peer* find_peer(NodeId id);
   Peer& find_or_add(NodeId id);
@@ -129,6 +141,10 @@ class Links {
   void widen(const Peer& peer, const Endpoint& endpoint);
   void dial_later(Peer& peer, Instant now) const;
   Link* adopt(Fd fd, bool connecting, Instant now);
+  bool make_room_for_stranger(Instant now);
+  void check_tls(Link& link);
+  void check_certificate(Link& link, NodeId from);
+  void refuse_tls(Link& link, std::string_view why);
   void on_connected(Link& link);
   void say_hello(Link& link, NodeId to);
   void read_frames(Link& link, Instant now);
@@ -144,6 +160,7 @@ class Links {
   static std::string fault_text(wire::FrameFault fault);
 
   const Config& config_;
+  const Secrets& secrets_;
   Poller& poller_;
   StepTarget& target_;
   NodeId self_;
@@ -155,6 +172,8 @@ class Links {
   bool widened_ = false;
   bool cut_off_ = false;
   u64 frames_passed_over_ = 0;
+  u64 handshakes_refused_ = 0;
+  Refusals crowding_;
   u64 last_number_ = 0;
   u64 forgotten_epochs_ = 0;  // the highest of a forgotten peer, because the core may remember it
   Dialling dialling_ = Dialling::lower_ids;

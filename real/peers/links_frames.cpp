@@ -34,6 +34,7 @@ void Links::on_ready(const Ready& ready, Instant now) {
   }
   if (!ready.readable) return;  // There is room to write: settle() sends.
   const auto health = link.stream.receive(kInputMax);
+  if (link.state != LinkState::up) check_tls(link);
   read_frames(link, now);
   if (health == Stream::Health::closed) end(link, link.stream.why_closed());
 }

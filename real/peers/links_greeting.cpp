@@ -1,4 +1,4 @@
-// How a connection becomes the link to a peer: the hello, the type, and which of two links stays.
+// How a connection becomes the link to a peer: TLS, the hello, the type, and which link stays.
 #include <algorithm>
 #include <system_error>
 
@@ -9,14 +9,52 @@
 namespace snowflk::real {
 
 void Links::on_listener(Instant now) {
-  while (auto fd = port_.accept(now)) {
-    if (cut_off_) continue;  // This closes it.
-    const auto greeting = std::ranges::count_if(links_, [](const auto& entry) {
-      return !entry.second.dialled && entry.second.state != LinkState::up;
-    });
-    if (static_cast<u64>(greeting) + count_unlisted() >= config_.limits.strangers_max) continue;
-    adopt(std::move(*fd), false, now);
-  }
+  // One in each turn, so that a member can end its greeting before a crowd pushes it out.
+  auto fd = port_.accept(now);
+  if (!fd || cut_off_ || !make_room_for_stranger(now)) return;  // This closes it.
+  Link* const link = adopt(std::move(*fd), false, now);
+  if (link != nullptr && config_.tls_peers != TlsMode::off)
+    link->stream.offer_tls(*secrets_.tls, true);
+}
+
+/// Connections that say nothing must not keep members out, so the oldest one gives way.
+bool Links::make_room_for_stranger(Instant now) {
+  const auto is_greeting = [](const auto& entry) {
+    return !entry.second.dialled && entry.second.state != LinkState::up;
+  };
+  const auto greeting = static_cast<u64>(std::ranges::count_if(links_, is_greeting));
+  if (greeting + count_unlisted() < config_.limits.strangers_max) return true;
+  if (greeting == 0) return false;
+  links_.erase(std::ranges::find_if(links_, is_greeting));
+  const auto line =
+      crowding_.tell(now, "the peer port is crowded: a connection without a hello is closed");
+  if (line) log(LogLevel::warn, "{}", *line);
+  return true;
+}
+
+/// Before any frame of a link that is not up is read.
+void Links::check_tls(Link& link) {
+  const TlsSession* const tls = link.stream.tls();
+  const Bytes unread = link.stream.input.unread();
+  if (tls != nullptr && !tls->failure().empty()) return refuse_tls(link, tls->failure());
+  if (!link.stream.is_plain() || unread.empty()) return;
+  if (requires_tls(config_.tls_peers)) return refuse_tls(link, "it does not use TLS");
+  if (unread.front() == kTlsFirstByte) end(link, "it uses TLS, but tls_peers is off at this node");
+}
+
+void Links::check_certificate(Link& link, NodeId from) {
+  if (link.stream.is_plain()) return;
+  if (link.stream.is_distrusted()) return refuse_tls(link, kDistrustedText);
+  const PeerName claimed{sender_.cluster, from};
+  const auto named = link.stream.tls()->peer();
+  if (named == claimed) return;
+  refuse_tls(link, fmt::format("it says that it is {}, but its certificate names {}",
+                               text_of(claimed), text_of(named)));
+}
+
+void Links::refuse_tls(Link& link, std::string_view why) {
+  handshakes_refused_ += 1;
+  end(link, why);
 }
 
 void Links::on_connected(Link& link) {
@@ -25,6 +63,8 @@ void Links::on_connected(Link& link) {
     return;
   }
   link.state = LinkState::greeting;
+  const bool tries_plain = std::exchange(find_peer(link.peer)->tries_plain, false);
+  if (config_.tls_peers != TlsMode::off && !tries_plain) link.stream.start_tls(*secrets_.tls);
   say_hello(link, link.peer);
 }
 
@@ -44,6 +84,8 @@ void Links::on_hello(Link& link, Bytes bytes) {
     return end(link, "it sent a second hello");
   }
   const NodeId from = frame->from;
+  check_certificate(link, from);
+  if (!link.ending.empty()) return;
   if (from.nobody() || from == self_) return end(link, "it has no node id, or the id of this node");
   const auto& hello = std::get<wire::Hello>(frame->body);
   if (hello.to != self_) return end(link, "its hello is for another node");
@@ -103,7 +145,10 @@ void Links::come_up(Link& link) {
   peer.link = link.number;
   peer.backoff = Duration{0};
   peer.failures = 0;
-  log(LogLevel::info, "peer {} is up ({})", peer.id.value, remote_name(link.stream.fd()));
+  peer.refusal.clear();
+  peer.tries_plain = false;
+  log(LogLevel::info, "peer {} is up ({}){}", peer.id.value, remote_name(link.stream.fd()),
+      link.stream.is_plain() ? "" : " with TLS");
   target_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});
 }
 

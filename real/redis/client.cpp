@@ -6,9 +6,13 @@
 
 namespace snowflk::real {
 
-node::RequestId Client::enter_line(bool muted, Weight weight) {
-  line_.push_back(
-      Place{.answered = false, .muted = muted, .kind = waiting_kind, .weight = weight, .resp = {}});
+node::RequestId Client::enter_line(bool muted, Weight weight, Instant now) {
+  line_.push_back(Place{.answered = false,
+                        .muted = muted,
+                        .kind = waiting_kind,
+                        .weight = weight,
+                        .begun = now,
+                        .resp = {}});
   weight_.request_bytes += weight.request_bytes;
   weight_.reply_bytes += weight.reply_bytes;
   return node::RequestId{first_request_ + unanswered() - 1};

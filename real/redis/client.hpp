@@ -5,6 +5,7 @@
 #pragma once
 
 #include <array>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,7 +37,11 @@ class Client {
 
   /// Adds a request to the end of the queue and returns the id that the core will use for it.
   /// `muted`: its reply is dropped.
-  node::RequestId enter_line(bool muted, Weight weight);
+  node::RequestId enter_line(bool muted, Weight weight, Instant now);
+  /// When `request` entered the queue. REQUIRES: awaits(request).
+  [[nodiscard]] Instant begun(node::RequestId request) const {
+    return line_[front_ + (request.value - first_request_)].begun;
+  }
   /// Takes the reply to `request`, as RESP. Sends it at once if it is at the front of the queue.
   void answer(node::RequestId request, Bytes resp);
   /// Takes a reply that did not need the core. It leaves after those of all requests in the queue.
@@ -63,18 +68,25 @@ class Client {
     if (ending.empty()) ending = why;
   }
 
+  /// Whether its handshake or its login is still to come (clients_access.cpp).
+  [[nodiscard]] bool is_stranger() const { return stranger_since != kNever; }
+
   Session& session;
   Stream stream;
   wire::RequestParser parser;
   RequestKind waiting_kind = RequestKind::read;  // of the requests that wait for the core
   u32 waiting = 0;                               // how many they are
   bool held = false;                             // a parsed request waits (Clients::must_wait)
-  bool starved = false;      // The client is at a limit, so its input is not parsed for now.
-  bool leaving = false;      // read no more; close when all replies are sent
-  bool input_ended = false;  // the client sends no more
-  bool broken = false;       // the connection is dead in both directions
-  bool touched = false;      // it is in the list of clients with work to do
-  bool crowded_out = false;  // it waits until other clients use less memory
+  bool starved = false;           // The client is at a limit, so its input is not parsed for now.
+  bool leaving = false;           // read no more; close when all replies are sent
+  bool input_ended = false;       // the client sends no more
+  bool broken = false;            // the connection is dead in both directions
+  bool touched = false;           // it is in the list of clients with work to do
+  bool crowded_out = false;       // it waits until other clients use less memory
+  bool awaits_handshake = false;  // It has bytes of a handshake, which wait for their turn.
+  bool awaits_verdict = false;    // The password in its held request is being checked.
+  std::optional<SharedUser> verdict;  // on that password; null: it is wrong
+  Instant stranger_since = kNever;
   Instant stalled = kNever;  // The client has read none of its pending replies since then.
   Instant moved;             // when it last read some of a reply, or its last request began
   u64 input_counted = 0;     // These three are the client's share of the byte totals in Clients.
@@ -88,6 +100,7 @@ class Client {
     bool muted = false;
     RequestKind kind = RequestKind::read;
     Weight weight;
+    Instant begun{};
     std::vector<std::byte> resp;
   };
   void learn(RequestKind kind, u64 reply_bytes);

@@ -17,6 +17,10 @@ bool is_plain(Bytes name) {
 
 i64 whole_seconds(Duration span) { return span.value / 1'000'000'000; }
 
+std::string_view user_name_of(const Session& session) {
+  return session.user ? session.user->name : kDefaultUser;
+}
+
 std::string line_of(const Session& session, Instant now) {
   std::string line = "id=" + std::to_string(session.id);
   line += " addr=" + session.address + " laddr=" + session.local_address;
@@ -24,7 +28,8 @@ std::string line_of(const Session& session, Instant now) {
   line += " age=" + std::to_string(whole_seconds(now - session.since));
   line += " idle=" + std::to_string(whole_seconds(now - session.asked));
   line += " flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 cmd=" + std::string{session.last};
-  line += " user=default redir=-1 resp=" + std::to_string(static_cast<int>(session.protocol));
+  line += " user=" + std::string{user_name_of(session)} +
+          " redir=-1 resp=" + std::to_string(static_cast<int>(session.protocol));
   line += " lib-name=" + session.library_name + " lib-ver=" + session.library_version + "\n";
   return line;
 }
@@ -121,7 +126,7 @@ void set_caching(Call& call) { answer_error(call, "ERR client-side caching is no
 std::expected<bool, std::string> has(const Session& session, Bytes name, Bytes wanted) {
   if (is_word(name, "addr")) return session.address == as_text(wanted);
   if (is_word(name, "laddr")) return session.local_address == as_text(wanted);
-  if (is_word(name, "user")) return as_text(wanted) == "default";
+  if (is_word(name, "user")) return as_text(wanted) == user_name_of(session);
   if (is_word(name, "id")) {
     const auto id = integer_of(wanted);
     if (!id || *id < 1) return std::unexpected{"ERR client-id should be greater than 0"};

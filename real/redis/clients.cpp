@@ -7,13 +7,10 @@
 #include <cstdio>
 
 #include "core/base/assert.hpp"
-#include "core/kv/service.hpp"
+#include "core/machine/error_codes.hpp"
 #include "core/machine/reply.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
-#include "real/redis/connection_commands.hpp"
-#include "real/redis/member_addresses.hpp"
-#include "real/redis/transactions.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -22,12 +19,10 @@ constexpr u32 kWaitingMax = 256;                    // requests of one client th
 constexpr u64 kWaitingBytesMax = 4 << 20;           // their bytes; the last one may exceed it
 constexpr std::size_t kReadAheadBytes = 256 << 10;  // from a client whose requests wait
 constexpr u64 kReplyRoomBytes = 1 << 20;            // replies of one client, present or expected
+constexpr u64 kStrangerReplyBytes = 1 << 10;        // the same before its login
+constexpr int kAcceptsPerTurn = 64;
 constexpr Duration kLookInterval = milliseconds(100);
 constexpr Duration kBacklogPatience = seconds(1);
-
-/// Whether this is a line of HTTP. A web page can make a browser send one here, and the page
-/// chooses the lines that follow: they must not be executed.
-bool is_of_http(Bytes word) { return kv::is_word(word, "post") || kv::is_word(word, "host:"); }
 
 /// 40 digits of hexadecimal.
 std::string random_id() {
@@ -38,28 +33,12 @@ std::string random_id() {
   return std::string{text.data()}.substr(0, 40);
 }
 
-/// A read in a session is still a read: the core does not order it with writes.
-auto spec_of(const kv::CommandTable& commands, std::span<const Bytes> args) {
-  auto spec = commands.check(args);
-  if (!spec || ((*spec)->flags & kv::kOfNode) == 0) return spec;
-  const kv::CommandSpec* inner = commands.find(kv::without_session(args)[0]);
-  if (inner != nullptr && (inner->flags & kv::kReadOnly) != 0) spec = inner;
-  return spec;
-}
-
-bool takes_reply(Session& session) {
-  if (session.replies == ReplyMode::skip_next) {
-    session.replies = ReplyMode::on;
-    return false;
-  }
-  return session.replies == ReplyMode::on;
-}
-
 }  // namespace
 
-Clients::Clients(const Config& config, Poller& poller, StepTarget& target, StatusSource& status,
-                 ListeningPort port, node::Now now)
+Clients::Clients(const Config& config, const Secrets& secrets, Poller& poller, StepTarget& target,
+                 StatusSource& status, ListeningPort port, node::Now now)
     : config_(config),
+      secrets_(secrets),
       poller_(poller),
       target_(target),
       status_(status),
@@ -69,13 +48,14 @@ Clients::Clients(const Config& config, Poller& poller, StepTarget& target, Statu
   if (config.limits.client_idle_timeout > Duration{0}) look_at_ = started_ + kLookInterval;
 }
 
-Result<std::unique_ptr<Clients>> Clients::start(const Config& config, Poller& poller,
-                                                StepTarget& target, StatusSource& status,
-                                                node::Now now) {
-  auto port = ListeningPort::start(config.listen_clients, Source::client_listener, poller);
+Result<std::unique_ptr<Clients>> Clients::start(const Config& config, const Secrets& secrets,
+                                                Poller& poller, StepTarget& target,
+                                                StatusSource& status, node::Now now) {
+  auto port = ListeningPort::start(config.listen_clients, Source::client_listener, poller,
+                                   is_own_name(config, config.listen_clients.host));
   if (!port) return std::unexpected{port.error()};
   return std::unique_ptr<Clients>{
-      new Clients{config, poller, target, status, std::move(*port), now}};
+      new Clients{config, secrets, poller, target, status, std::move(*port), now}};
 }
 
 void Clients::widen() {
@@ -100,7 +80,12 @@ void Clients::leave() {
 // ---- Coming and going ------------------------------------------------------------------------
 
 void Clients::on_listener(Instant now) {
-  while (auto fd = port_.accept(now)) {
+  for (int taken = 0; taken < kAcceptsPerTurn; ++taken) {
+    auto fd = port_.accept(now);
+    if (!fd) return;
+    if (clients_.size() >= config_.limits.connections_max && !strangers_.empty()) {
+      drop_oldest_stranger("it has not logged in, and all connections are in use", now);
+    }
     if (clients_.size() >= config_.limits.connections_max) {
       turn_away(std::move(*fd));
     } else {
@@ -134,18 +119,29 @@ void Clients::adopt(Fd fd, Instant now) {
   session.fd = number;
   session.since = now;
   session.asked = now;
-  clients_.try_emplace(id, session, std::move(*stream), now);
+  session.user = secrets_.users.anonymous();
+  if (config_.tls_clients != TlsMode::off) {
+    stream->offer_tls(*secrets_.tls, config_.tls_clients == TlsMode::mutual);
+  }
+  review(clients_.try_emplace(id, session, std::move(*stream), now).first->second, now);
 }
 
-void Clients::close(u64 id) {
+void Clients::close(u64 id, Instant now) {
   const auto found = clients_.find(id);
   Client& client = found->second;
   const bool known_to_core = client.waiting > 0;
-  if (!client.ending.empty()) {
-    counters_.connections_cut += 1;
+  if (!client.ending.empty()) counters_.connections_cut += 1;
+  if (client.ending.empty()) {
+    client.stream.end_tls();
+  } else if (client.is_stranger()) {
+    log_refusal(client, client.ending, now);
+  } else {
     log(LogLevel::info, "client {} ({}) is cut off: {}", id, client.session.address, client.ending);
   }
   count_out(client);
+  strangers_.erase({client.stranger_since, id});
+  handshakes_.erase(id);
+  logins_.forget(id);
   clients_.erase(found);
   sessions_.erase(id);
   if (known_to_core) target_.step(node::ClientGone{.client = node::ClientId{id}});
@@ -173,8 +169,16 @@ void Clients::on_ready(const Ready& ready, Instant now) {
     return;
   }
   if (!ready.readable || client.leaving || client.input_ended) return;
+  if (!client.stream.is_shaking_hands()) return receive(client, now);
+  client.awaits_handshake = true;
+  handshakes_.insert(client.session.id);
+}
+
+void Clients::receive(Client& client, Instant now) {
+  touch(client);
   const u64 before = client.stream.received();
-  const std::size_t most = has_room(client) ? config_.limits.query_bytes_max : kReadAheadBytes;
+  const std::size_t most =
+      has_room(client) && !client.is_stranger() ? config_.limits.query_bytes_max : kReadAheadBytes;
   if (client.stream.receive(most) == Stream::Health::closed) client.input_ended = true;
   counters_.input_bytes += client.stream.received() - before;
   client.session.asked = now;
@@ -185,146 +189,8 @@ void Clients::on_ready(const Ready& ready, Instant now) {
 bool Clients::has_room(const Client& client) const {
   const Weight waiting = client.waiting_weight();
   return client.waiting < kWaitingMax && waiting.request_bytes < kWaitingBytesMax &&
-         client.unsent() + waiting.reply_bytes < kReplyRoomBytes;
-}
-
-/// Whether the next request of `client` must wait: for those before it, or for memory.
-bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
-  const u16 kind = spec.flags & (kv::kConnection | kv::kReadOnly | kv::kWrite);
-  // A command about the connection, such as one that sets its protocol, must affect only later
-  // requests. Reads and writes never wait together, so a read sees exactly the writes before it.
-  if (client.waiting > 0) {
-    const u16 waiting = client.waiting_kind == RequestKind::read ? kv::kReadOnly : kv::kWrite;
-    if (kind != waiting) return true;
-  }
-  if ((kind & kv::kConnection) != 0 || !is_crowded()) return false;
-  if (!client.crowded_out) crowded_out_.push_back(client.session.id);
-  client.crowded_out = true;
-  return true;
-}
-
-void Clients::go_on(Client& client, node::Now now) {
-  client.starved = false;
-  while (!client.leaving && client.ending.empty()) {
-    client.starved = !has_room(client);
-    if (client.starved) return;
-    if (!client.held && !next_request(client)) return;
-    const auto args = client.parser.args(client.stream.input.unread());
-    if (is_of_http(args[0])) {
-      client.end("it speaks HTTP: a page in a browser may have sent it (cross-protocol scripting)");
-      return;
-    }
-    const auto refused = refuse_transaction(client.session, args);
-    const auto spec = spec_of(config_.service().commands(), args);
-    client.held = !refused && spec && must_wait(client, **spec);
-    if (client.held) return;
-    client.moved = now.monotonic;
-    counters_.commands += 1;
-    if (refused) {
-      refuse(client, *refused);
-    } else if (!spec) {
-      fail(client, spec.error().text);
-    } else {
-      carry_out_next(client, **spec, args, now);
-    }
-    if (!client.leaving) client.stream.input.consume(client.parser.consumed());
-  }
-}
-
-/// Parses a request. False: it is not complete, or it is malformed.
-bool Clients::next_request(Client& client) {
-  using Status = wire::RequestParser::Status;
-  auto& input = client.stream.input;
-  switch (client.parser.parse(input.unread())) {
-    case Status::request: return true;
-    case Status::fault:
-      fail(client, client.parser.fault());
-      client.leaving = true;
-      return false;
-    case Status::need_more: break;
-  }
-  input.consume(client.parser.consumed());
-  if (input.size() >= config_.limits.query_bytes_max) {
-    fail(client, "ERR Protocol error: the request is larger than query_buffer_max");
-    client.leaving = true;
-  }
-  return false;
-}
-
-// ---- Requests --------------------------------------------------------------------------------
-
-void Clients::carry_out_next(Client& client, const kv::CommandSpec& spec,
-                             std::span<const Bytes> args, node::Now now) {
-  client.session.last = spec.name;
-  if ((spec.flags & kv::kConnection) != 0) return carry_out_here(client, spec, args, now);
-  const bool reads = (spec.flags & kv::kReadOnly) != 0;
-  ask_core(client, reads ? RequestKind::read : RequestKind::write, args);
-}
-
-void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
-                             std::span<const Bytes> args, node::Now now) {
-  const NodeStatus status = status_.status();
-  const ServerView view{.config = config_,
-                        .node = status,
-                        .source = status_,
-                        .sessions = sessions_,
-                        .counters = counters_,
-                        .now = now,
-                        .started = started_,
-                        .run_id = run_id_};
-  resp_.clear();
-  ReplyMode& replies = client.session.replies;
-  if (replies == ReplyMode::skip_next) replies = ReplyMode::skip_this;
-  Call call{.args = args, .session = client.session, .server = view, .out = resp_, .ended = {}};
-  // Redis refuses some commands while it loads. Scripts wait for the PONG of a node that is ready.
-  if (status.loading && (spec.flags & kv::kLoading) == 0) {
-    answer_error(call, machine::kLoadingText);
-  } else {
-    carry_out(spec, call);
-  }
-  // The mode that CLIENT REPLY sets applies to its own reply as well.
-  const bool muted = replies != ReplyMode::on;
-  if (replies == ReplyMode::skip_this) replies = ReplyMode::on;
-  client.answer_in_turn(resp_, muted);
-  client.leaving = client.leaving || call.closes;
-  if (call.merges) target_.step(node::Compact{});
-  for (const u64 id : call.ended) {
-    Client& other = clients_.find(id)->second;  // Each session has a client.
-    other.end("a client asked to close it (CLIENT KILL)");
-    touch(other);
-  }
-}
-
-void Clients::ask_core(Client& client, RequestKind kind, std::span<const Bytes> args) {
-  command_.clear();
-  const auto encoded = config_.service().encode(args, command_);
-  if (!encoded) return fail(client, encoded.error().text);
-  if (const auto error = wrong_address_in(command_)) return fail(client, *error);
-  client.waiting += 1;
-  client.waiting_kind = kind;
-  const auto request = client.enter_line(
-      !takes_reply(client.session),
-      {.request_bytes = command_.size(), .reply_bytes = client.expected_reply_bytes(kind)});
-  const u64 promised = client.expected_reply_bytes(kind);
-  promised_bytes_ += promised;
-  client.promised_counted += promised;
-  target_.step(node::ClientRequest{
-      .client = node::ClientId{client.session.id}, .request = request, .command = command_});
-}
-
-/// The answer to a command of a transaction.
-void Clients::refuse(Client& client, std::string_view error) {
-  if (!error.empty()) return fail(client, error);
-  resp_.clear();
-  wire::append_simple(resp_, "OK");
-  client.answer_in_turn(resp_, !takes_reply(client.session));
-}
-
-void Clients::fail(Client& client, std::string_view error) {
-  counters_.errors += 1;
-  resp_.clear();
-  wire::append_error(resp_, error);
-  client.answer_in_turn(resp_, !takes_reply(client.session));
+         client.unsent() + waiting.reply_bytes <
+             (client.session.user ? kReplyRoomBytes : kStrangerReplyBytes);
 }
 
 // ---- Replies ---------------------------------------------------------------------------------
@@ -336,15 +202,28 @@ void Clients::reply(const node::Reply& reply) {
   resp_.clear();
   const bool written = machine::write_resp(reply.reply, client.session.protocol, resp_);
   SNOWFLK_ASSERT(written);  // The core has validated each reply, also those from peers.
-  const char first = resp_.empty() ? '-' : static_cast<char>(resp_[0]);
-  if (first == '-') counters_.errors += 1;
-  if (client.waiting_kind == RequestKind::read && (first == '$' || first == '_')) {
-    const bool none = first == '_' || static_cast<char>(resp_[1]) == '-';
-    (none ? counters_.keyspace_misses : counters_.keyspace_hits) += 1;
-  }
+  measure_reply(client, reply.request);
   client.waiting -= 1;
   client.answer(reply.request, resp_);
   touch(client);
+}
+
+/// Counts the reply in resp_.
+void Clients::measure_reply(const Client& client, node::RequestId request) {
+  const bool reads = client.waiting_kind == RequestKind::read;
+  const char first = resp_.empty() ? '-' : static_cast<char>(resp_[0]);
+  if (first == '-') counters_.errors += 1;
+  if (reads && (first == '$' || first == '_')) {
+    const bool none = first == '_' || static_cast<char>(resp_[1]) == '-';
+    (none ? counters_.keyspace_misses : counters_.keyspace_hits) += 1;
+  }
+  if (!config_.listen_metrics.given()) return;
+  (reads ? counters_.read_latency : counters_.write_latency)
+      .add(monotonic_now() - client.begun(request));
+  if (!reads && as_text(resp_).starts_with('-') &&
+      machine::kind_told_by(as_text(resp_).substr(1)) != machine::ErrorKind::command) {
+    counters_.writes_failed += 1;
+  }
 }
 
 void Clients::send(Client& client, Instant now) {
@@ -364,8 +243,9 @@ void Clients::send(Client& client, Instant now) {
 /// Reads from `client` only while there is room for more requests.
 void Clients::watch(Client& client) {
   const bool full = client.stream.input.size() >= kReadAheadBytes;
-  const bool stuck = full && (client.held || !has_room(client));
-  client.stream.want_input(!client.leaving && !client.input_ended && !stuck);
+  const bool stuck = full && (client.held || !has_room(client) || client.is_stranger());
+  client.stream.want_input(!client.leaving && !client.input_ended && !stuck &&
+                           !client.awaits_handshake);
 }
 
 /// Whether `client` sends no more requests and has all its replies.
@@ -389,7 +269,7 @@ bool Clients::settle(node::Now now) {
     client.stream.input.shrink_if_empty();
     count(client);
     if (client.broken || !client.ending.empty() || is_through(client)) {
-      close(id);
+      close(id, now.monotonic);
       continue;
     }
     watch(client);
@@ -411,8 +291,16 @@ void Clients::measure_rate(Instant now) {
   measured_commands_ = counters_.commands;
 }
 
+Instant Clients::deadline() const {
+  if (!handshakes_.empty()) return started_;
+  const Instant late =
+      strangers_.empty() ? kNever : strangers_.begin()->first + config_.limits.login_timeout;
+  return std::min({look_at_, port_.deadline(), logins_.deadline(), late});
+}
+
 void Clients::on_time(Instant now) {
   port_.on_time(now);
+  admit(now);
   if (now < look_at_) return;
   const Duration idle_max = config_.limits.client_idle_timeout;
   look_at_ = idle_max > Duration{0} ? now + kLookInterval : kNever;

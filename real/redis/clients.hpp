@@ -8,14 +8,18 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "core/kv/command_table.hpp"
+#include "real/access/secrets.hpp"
 #include "real/config/config.hpp"
 #include "real/net/listening_port.hpp"
 #include "real/net/poller.hpp"
 #include "real/net/step_target.hpp"
+#include "real/os/refusals.hpp"
 #include "real/redis/client.hpp"
+#include "real/redis/logins.hpp"
 #include "real/redis/server_view.hpp"
 
 namespace snowflk::real {
@@ -23,16 +27,16 @@ namespace snowflk::real {
 class Clients {
  public:
   /// Starts to listen. All arguments outlive the value.
-  static Result<std::unique_ptr<Clients>> start(const Config& config, Poller& poller,
-                                                StepTarget& target, StatusSource& status,
-                                                node::Now now);
+  static Result<std::unique_ptr<Clients>> start(const Config& config, const Secrets& secrets,
+                                                Poller& poller, StepTarget& target,
+                                                StatusSource& status, node::Now now);
 
   // ---- Events of the poller -----------------------------------------------------------------
   void on_listener(Instant now);
   void on_ready(const Ready& ready, Instant now);
-  /// Cuts off slow and idle clients.
+  /// Goes on with handshakes and logins, and cuts off slow and idle clients.
   void on_time(Instant now);
-  [[nodiscard]] Instant deadline() const { return std::min(look_at_, port_.deadline()); }
+  [[nodiscard]] Instant deadline() const;
 
   // ---- Effects of the core -------------------------------------------------------------------
   void reply(const node::Reply& reply);
@@ -43,6 +47,12 @@ class Clients {
   bool settle(node::Now now);
 
   [[nodiscard]] std::string listening_at() const { return port_.text(); }
+  [[nodiscard]] bool is_exposed() const { return port_.is_exposed(); }
+  [[nodiscard]] u64 connected() const { return clients_.size(); }
+  [[nodiscard]] const Counters& counters() const { return counters_; }
+  /// The secrets were read again. Connections get their new rights. One whose user, password or
+  /// authority is gone closes once its requests are answered.
+  void follow_secrets();
   /// Takes no more connections and requests. Each connection closes once its requests are answered.
   void leave();
   /// Other members are on other machines. If clients use the same name for this node as its peers,
@@ -52,20 +62,31 @@ class Clients {
   void hold_until(Instant end) { port_.rest_until(end); }
 
  private:
-  Clients(const Config& config, Poller& poller, StepTarget& target, StatusSource& status,
-          ListeningPort port, node::Now now);
+  Clients(const Config& config, const Secrets& secrets, Poller& poller, StepTarget& target,
+          StatusSource& status, ListeningPort port, node::Now now);
   void turn_away(Fd fd);
   void adopt(Fd fd, Instant now);
   void touch(Client& client);
+  void receive(Client& client, Instant now);
 
+  // ---- Handshakes and logins (clients_access.cpp) -------------------------------------------
+  void review(Client& client, Instant now);
+  void drop_oldest_stranger(std::string_view why, Instant now);
+  void admit(Instant now);
+  void shake_hands(Client& client, Instant now);
+  void log_refusal(const Client& client, std::string_view why, Instant now);
+  bool deny(Client& client, const kv::CommandSpec* spec, std::span<const Bytes> args);
+
+  // ---- Requests (clients_requests.cpp) ------------------------------------------------------
   /// Parses and carries out the requests of `client`, as far as its bounds allow.
   void go_on(Client& client, node::Now now);
   bool next_request(Client& client);
+  void take_request(Client& client, std::span<const Bytes> args, node::Now now);
   void carry_out_next(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
                       node::Now now);
   void carry_out_here(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
                       node::Now now);
-  void ask_core(Client& client, RequestKind kind, std::span<const Bytes> args);
+  void ask_core(Client& client, RequestKind kind, std::span<const Bytes> args, Instant now);
   void refuse(Client& client, std::string_view error);
   void fail(Client& client, std::string_view error);
   [[nodiscard]] bool has_room(const Client& client) const;
@@ -81,11 +102,13 @@ class Clients {
   void make_room(Instant now);
   void end_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&), u64 goal);
 
+  void measure_reply(const Client& client, node::RequestId request);
   void send(Client& client, Instant now);
   void watch(Client& client);
-  void close(u64 id);
+  void close(u64 id, Instant now);
 
   const Config& config_;
+  const Secrets& secrets_;
   Poller& poller_;
   StepTarget& target_;
   StatusSource& status_;
@@ -95,6 +118,10 @@ class Clients {
   u64 last_id_ = 0;
   Sessions sessions_;
   std::map<u64, Client> clients_;
+  Logins logins_{secrets_.users};
+  std::set<std::pair<Instant, u64>> strangers_;  // since when, and the id
+  std::set<u64> handshakes_;                     // the clients that await one
+  std::map<std::string, Refusals> refusals_;     // by reason; there are few
   Counters counters_;
   Instant measured_at_{0};
   u64 measured_commands_ = 0;

@@ -3,8 +3,8 @@
 // While replies, present or expected, fill half of it, no further request goes to the core, and
 // clients that have read nothing for a second are cut off. That is enough, unless requests fill the
 // memory or many replies are much longer than those before them. So when all of it is full, clients
-// without progress for 100 ms are cut off; at twice the bound, also those that still read. The
-// largest go first.
+// without progress for 100 ms are cut off; at twice the bound, also those that still read.
+// Those that have not logged in go first, and then the largest.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -82,6 +82,7 @@ void Clients::end_largest(Instant now, Duration timeout, u64 (*bytes_of)(const C
     candidates.push_back(&client);
   }
   std::ranges::sort(candidates, [&](const Client* a, const Client* b) {
+    if (a->is_stranger() != b->is_stranger()) return a->is_stranger();
     if (bytes_of(*a) != bytes_of(*b)) return bytes_of(*a) > bytes_of(*b);
     return a->session.id < b->session.id;
   });

@@ -17,11 +17,30 @@ namespace {
 using kv::is_word;
 using wire::Protocol;
 
-/// There is one user, without a password.
-bool is_known_user(Bytes user) { return as_text(user) == "default"; }
-
 constexpr std::string_view kWrongPass =
     "WRONGPASS invalid username-password pair or user is disabled.";
+constexpr std::string_view kHelloNeedsAuth =
+    "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH "
+    "<user> <pass> option can be used to authenticate the client and select the RESP protocol "
+    "version at the same time";
+
+/// `words`: a password, behind a name or alone. False: the call is answered, or must be repeated.
+bool log_in(Call& call, std::span<const Bytes> words) {
+  SharedUser user = user_named_in(words) == kDefaultUser ? call.server.users.anonymous() : nullptr;
+  if (!user && !call.server.config.users_file.empty()) {
+    if (!call.verdict) {
+      call.login = words;
+      return false;
+    }
+    user = *call.verdict;
+  }
+  if (!user) {
+    answer_error(call, kWrongPass);
+    return false;
+  }
+  call.session.user = std::move(user);
+  return true;
+}
 
 /// Proxies use it as a health check, so a node that refuses all commands refuses this one too.
 void ping(Call& call) {
@@ -38,13 +57,12 @@ void ping(Call& call) {
 
 void auth(Call& call) {
   if (call.args.size() > 3) return answer_error(call, kv::syntax_error().text);
-  if (call.args.size() == 2) {
+  if (call.args.size() == 2 && call.server.users.anonymous()) {
     return answer_error(call,
                         "ERR AUTH <password> called without any password configured for the "
                         "default user. Are you sure your configuration is correct?");
   }
-  if (!is_known_user(call.args[1])) return answer_error(call, kWrongPass);
-  answer_ok(call);
+  if (log_in(call, call.args.subspan(1))) answer_ok(call);
 }
 
 void select(Call& call) {
@@ -58,6 +76,7 @@ void reset(Call& call) {
   Session& session = call.session;
   session.protocol = Protocol::resp2;
   if (session.replies != ReplyMode::skip_this) session.replies = ReplyMode::on;
+  session.user = call.server.users.anonymous();
   session.name.clear();
   session.no_evict = false;
   session.no_touch = false;
@@ -99,10 +118,11 @@ void hello(Call& call) {
     protocol = *version == 2 ? Protocol::resp2 : Protocol::resp3;
   }
   std::optional<std::string> name;
+  std::span<const Bytes> login;
   for (std::size_t i = 2; i < call.args.size();) {
     const std::size_t left = call.args.size() - i - 1;
     if (is_word(call.args[i], "auth") && left >= 2) {
-      if (!is_known_user(call.args[i + 1])) return answer_error(call, kWrongPass);
+      login = call.args.subspan(i + 1, 2);
       i += 3;
     } else if (is_word(call.args[i], "setname") && left >= 1) {
       name = as_text(call.args[i + 1]);
@@ -116,6 +136,8 @@ void hello(Call& call) {
     return answer_error(call,
                         "ERR Client names cannot contain spaces, newlines or special characters.");
   }
+  if (!login.empty() && !log_in(call, login)) return;
+  if (!call.session.user) return answer_error(call, kHelloNeedsAuth);
   call.session.protocol = protocol;
   if (name) call.session.name = *name;
   answer_hello(call);

@@ -28,7 +28,16 @@ struct Call {
   bool closes = false;          // close the connection after the reply
   bool merges = false;          // tell the node to merge its files
   std::vector<u64> ended;       // other sessions to close (CLIENT KILL)
+  /// A password to check, behind a name or alone. There is no reply yet: the call is repeated with
+  /// the verdict.
+  std::span<const Bytes> login{};
+  std::optional<SharedUser> verdict{};  // null: the password is wrong
 };
+
+/// `login`: as Call has it.
+inline std::string_view user_named_in(std::span<const Bytes> login) {
+  return login.size() == 2 ? as_text(login[0]) : kDefaultUser;
+}
 
 /// Carries out `call` of a command with the flag kConnection.
 void carry_out(const kv::CommandSpec& spec, Call& call);

@@ -89,6 +89,9 @@ void server_section(const ServerView& server, std::string& text) {
 
 void clients_section(const ServerView& server, std::string& text) {
   add(text, "connected_clients", u64{server.sessions.size()});
+  const auto has_tls = [](const auto& entry) { return entry.second.has_tls; };
+  add(text, "connected_clients_with_tls",
+      static_cast<u64>(std::ranges::count_if(server.sessions, has_tls)));
   add(text, "maxclients", server.config.limits.connections_max);
   add(text, "blocked_clients", u64{0});
 }
@@ -119,6 +122,8 @@ void stats_section(const ServerView& server, std::string& text) {
   add(text, "rejected_connections", server.counters.connections_rejected);
   add(text, "evicted_clients", server.counters.connections_cut);
   add(text, "total_error_replies", server.counters.errors);
+  add(text, "acl_access_denied_auth", server.counters.logins_refused);
+  add(text, "acl_access_denied_cmd", server.counters.commands_denied);
   add(text, "keyspace_hits", server.counters.keyspace_hits);
   add(text, "keyspace_misses", server.counters.keyspace_misses);
   add(text, "expired_keys", u64{0});
@@ -185,6 +190,7 @@ void raft_section(const ServerView& server, std::string& text) {
   add(text, "raft_sessions", node.sessions);
   add(text, "raft_has_lease", node.has_lease ? "1" : "0");
   add(text, "raft_peers_up", node.peers_up);
+  add(text, "raft_peers_with_tls", node.peers_with_tls);
   add(text, "raft_frames_passed_over", node.frames_passed_over);
   add(text, "raft_last_log_index", node.last_index.value);
   add(text, "raft_commit_index", node.commit_index.value);

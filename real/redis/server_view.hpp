@@ -37,9 +37,11 @@ struct FilesStatus {
 /// What the node has done since the process started.
 struct Upkeep {
   u64 snapshots = 0;
+  u64 merges = 0;
   u64 merged_files = 0;  // that merges have emptied
   u64 installs = 0;
   u64 repairs = 0;
+  u64 leaders = 0;  // of different terms, that it has known
 };
 
 /// The state of the node between two steps.
@@ -80,6 +82,7 @@ struct NodeStatus {
   bool installing = false;  // it sends or receives a snapshot
   bool disk_full = false;
   u64 peers_up = 0;
+  u64 peers_with_tls = 0;
   u64 frames_passed_over = 0;             // frames of unknown kinds that were skipped
   std::vector<FollowerStatus> followers;  // only if this node leads
 
@@ -108,6 +111,7 @@ class StatusSource {
 /// Borrowed for one command.
 struct ServerView {
   const Config& config;
+  const Users& users;
   const NodeStatus& node;
   StatusSource& source;
   const Sessions& sessions;

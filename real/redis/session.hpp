@@ -9,6 +9,8 @@
 
 #include "core/base/types.hpp"
 #include "core/wire/resp_reply.hpp"
+#include "real/access/users.hpp"
+#include "real/os/histogram.hpp"
 
 namespace snowflk::real {
 
@@ -29,6 +31,9 @@ struct Session {
   Instant asked;                   // when it last sent something
   std::string_view last = "NULL";  // its last command, from the command table
 
+  SharedUser user;       // null: it has not logged in
+  bool has_tls = false;  // Its handshake has ended.
+
   wire::Protocol protocol = wire::Protocol::resp2;
   ReplyMode replies = ReplyMode::on;
   std::string name;
@@ -47,8 +52,15 @@ struct Counters {
   u64 connections = 0;
   u64 connections_rejected = 0;
   u64 connections_cut = 0;  // closed by the server: slow, idle, or of unknown outcome
+  u64 handshakes_refused = 0;
+  u64 logins_refused = 0;
+  u64 commands_denied = 0;  // for the lack of a right
   u64 commands = 0;
   u64 errors = 0;
+  u64 writes = 0;          // that went to the core
+  u64 writes_failed = 0;   // of those: refused by a node, or of unknown outcome
+  Histogram read_latency;  // only with listen_metrics
+  Histogram write_latency;
   u64 input_bytes = 0;
   u64 output_bytes = 0;
   u64 keyspace_hits = 0;  // reads that found a value

@@ -32,4 +32,9 @@ std::optional<std::string_view> refuse_transaction(Session& session, std::span<c
   return "ERR not carried out: MULTI was refused. Send EXEC or DISCARD to go on";
 }
 
+bool is_of_transaction(Bytes command) {
+  return kv::is_word(command, "multi") || kv::is_word(command, "exec") ||
+         kv::is_word(command, "discard");
+}
+
 }  // namespace snowflk::real

@@ -15,4 +15,7 @@ namespace snowflk::real {
 /// part of one, and is carried out. REQUIRES: args is not empty.
 std::optional<std::string_view> refuse_transaction(Session& session, std::span<const Bytes> args);
 
+/// Whether `command` is MULTI, EXEC or DISCARD.
+bool is_of_transaction(Bytes command);
+
 }  // namespace snowflk::real

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "real/disk/file_disk.hpp"
+#include "real/http/http_server.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -13,9 +14,11 @@ constexpr u64 kStrangersMin = 4;
 
 }  // namespace
 
-Result<DescriptorShares> reserve_descriptors(const Limits& limits) {
+Result<DescriptorShares> reserve_descriptors(const Config& config) {
+  const Limits& limits = config.limits;
   constexpr u64 kOwn = 24;  // standard streams, the directory, the journal, listeners, links
-  const u64 fixed = limits.connections_max + kOwn;
+  const u64 fixed = limits.connections_max + kOwn +
+                    (config.listen_metrics.given() ? HttpServer::kDescriptors : 0);
   const u64 needed = fixed + FileDisk::kOpenMin + kStrangersMin;
   const u64 wanted = fixed + FileDisk::kOpenMax + limits.strangers_max;
   rlimit limit{};

@@ -15,7 +15,7 @@ struct DescriptorShares {
 
 /// Raises the limit of open files as far as needed. If it cannot be raised so far, the shares are
 /// smaller.
-Result<DescriptorShares> reserve_descriptors(const Limits& limits);
+Result<DescriptorShares> reserve_descriptors(const Config& config);
 
 /// For a server in a user's process. It takes a part of the limit as it is, and leaves most to the
 /// program and to its other servers.

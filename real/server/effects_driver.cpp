@@ -4,6 +4,9 @@ namespace snowflk::real {
 
 void EffectsDriver::record(std::span<const node::Event> events) {
   log_events(events);
+  const auto count_leader = [&](Term term) {
+    if (std::exchange(led_term, term) != term) upkeep.leaders += 1;
+  };
   const Overloaded mind{
       [&](const node::FrameRejected& e) { links.refuse_frame(e.from, e.fault); },
       // The peer breaks the protocol, or has lost state that it had promised to keep.
@@ -12,7 +15,12 @@ void EffectsDriver::record(std::span<const node::Event> events) {
                                  std::string{name_of(e.contradiction)} + ")");
       },
       [&](const node::SnapshotTaken&) { upkeep.snapshots += 1; },
-      [&](const node::FilesMerged& e) { upkeep.merged_files += e.files; },
+      [&](const node::FilesMerged& e) {
+        upkeep.merges += 1;
+        upkeep.merged_files += e.files;
+      },
+      [&](const raft::BecameLeader& e) { count_leader(e.term); },
+      [&](const raft::LeaderFollowed& e) { count_leader(e.term); },
       [&](const node::SnapshotReceived&) { upkeep.installs += 1; },
       [&](const node::Repaired&) { upkeep.repairs += 1; },
       [](const auto&) {},

@@ -22,6 +22,7 @@ struct EffectsDriver {
   Instant deadline = kNever;
   std::optional<node::Halt> halted = std::nullopt;
   Upkeep upkeep{};
+  Term led_term{};  // the last one whose leader it has known
 
   void perform(const node::Send& send) { links.send(send); }
   void perform(const node::Reply& reply) { clients.reply(reply); }

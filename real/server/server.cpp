@@ -50,6 +50,7 @@ Result<std::unique_ptr<Server>> Server::start(Config config, Surroundings around
   server->watcher_ = std::move(around.watcher);
   server->resident_ = around.resident;
   server->on_control_ = std::move(around.on_control);
+  server->on_loaded_ = std::move(around.on_loaded);
   if (auto opened = server->open_all(around.control, around.descriptors.files); !opened) {
     server->undo_start();
     return std::unexpected{opened.error()};
@@ -59,6 +60,7 @@ Result<std::unique_ptr<Server>> Server::start(Config config, Surroundings around
 
 /// The type is claimed last, because undo_start() cannot take that back.
 std::expected<void, Failure> Server::open_all(int control, u64 files) {
+  if (auto read = secrets_.read(config_); !read) return read;
   if (auto added = poller_.add(control, {.source = Source::control}); !added) return added;
 
   auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryTimeout,
@@ -74,7 +76,6 @@ std::expected<void, Failure> Server::open_all(int control, u64 files) {
   if (auto added = poller_.add(disk_->ready_fd(), {.source = Source::disk}); !added) return added;
 
   if (auto opened = open_ports(); !opened) return opened;
-  driver_.emplace(EffectsDriver{.links = *links_, .clients = *clients_, .disk = *disk_});
   if (watcher_) {
     if (auto opened = watcher_->open(); !opened) return opened;
   }
@@ -84,13 +85,18 @@ std::expected<void, Failure> Server::open_all(int control, u64 files) {
 }
 
 std::expected<void, Failure> Server::open_ports() {
-  auto links = Links::start(config_, poller_, *this);
+  auto links = Links::start(config_, secrets_, poller_, *this);
   if (!links) return std::unexpected{links.error()};
   links_ = std::move(*links);
   links_->answer_with([this] { return report(); });
-  auto clients = Clients::start(config_, poller_, *this, *this, now_);
+  auto clients = Clients::start(config_, secrets_, poller_, *this, *this, now_);
   if (!clients) return std::unexpected{clients.error()};
   clients_ = std::move(*clients);
+  driver_.emplace(EffectsDriver{.links = *links_, .clients = *clients_, .disk = *disk_});
+  if (!config_.listen_metrics.given()) return {};
+  auto monitor = Monitor::start(config_, readings());
+  if (!monitor) return std::unexpected{monitor.error()};
+  monitor_ = std::move(*monitor);
   return {};
 }
 
@@ -136,13 +142,26 @@ void Server::join_once_judged() {
   log(LogLevel::info, "serves clients at {} and peers at {}",
       config_.listen_clients.given() ? clients_->listening_at() : "no port",
       links_->listening_at());
+  if (monitor_) log(LogLevel::info, "serves metrics at {}", monitor_->http().listening_at());
+  if (const auto has = secrets_.summary(config_); !has.empty()) log(LogLevel::info, "has {}", has);
+  log_open_ports();
   links_->open();
+  if (on_loaded_) on_loaded_();
   if (founds_alone(config_.options)) hold_clients(kFounderDial * 4);
 }
 
 void Server::hold_clients(Duration span) {
   clients_->hold_until(now_.monotonic + span);
   if (resident_ != nullptr) resident_->hold_until(now_.monotonic + span);
+}
+
+void Server::log_open_ports() {
+  const OpenPorts open{.clients = clients_->is_exposed(),
+                       .peers = links_->is_exposed(),
+                       .metrics = monitor_ && monitor_->http().is_exposed()};
+  for (const std::string& warning : warnings_of(open, config_, secrets_.users)) {
+    if (warned_.insert(warning).second) log(LogLevel::warn, "{}", warning);
+  }
 }
 
 /// Logs why the node refuses, when that changes.
@@ -178,10 +197,12 @@ void Server::turn() {
   links_->on_time(now_.monotonic);
   clients_->on_time(now_.monotonic);
   finish_turn();
+  if (monitor_ && monitor_->deadline() <= now_.monotonic) monitor_->publish(readings(), node_);
 }
 
 Instant Server::wakes_at() const {
   return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), look_at_,
+                   monitor_ ? monitor_->deadline() : kNever,
                    resident_ != nullptr ? resident_->deadline() : kNever});
 }
 
@@ -194,7 +215,7 @@ void Server::dispatch(const Ready& ready) {
     case Source::names:
       links_->on_names(now_.monotonic);
       if (links_->is_widened()) clients_->widen();
-      return;
+      return log_open_ports();
     case Source::peer: return links_->on_ready(ready, now_.monotonic);
     case Source::client: return clients_->on_ready(ready, now_.monotonic);
   }
@@ -254,6 +275,22 @@ void Server::stop() {
   log(LogLevel::info, "asked to stop");
   clients_->leave();
   step(node::Stop{});
+}
+
+Result<void> Server::reload() {
+  Result<void> read = secrets_.read(config_);
+  reload_failed_ = !read;
+  links_->follow_secrets();
+  clients_->follow_secrets();
+  const std::string has = secrets_.summary(config_);
+  if (read) {
+    log(LogLevel::info, "has reloaded {}",
+        has.empty() ? "nothing: it has no users and no TLS" : has);
+  } else {
+    log(LogLevel::error, "cannot reload: {}. It goes on with {}", read.error().text, has);
+  }
+  log_open_ports();
+  return read;
 }
 
 void Server::on_disk() {

@@ -8,17 +8,19 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "core/node/node.hpp"
 #include "real/config/config.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/net/poller.hpp"
+#include "real/os/refusals.hpp"
 #include "real/server/descriptors.hpp"
 #include "real/server/effects_driver.hpp"
-#include "real/server/refusals.hpp"
 #include "real/server/resident.hpp"
 #include "real/server/roster.hpp"
 #include "real/server/step_watcher.hpp"
+#include "real/watch/monitor.hpp"
 
 namespace snowflk::real {
 
@@ -39,11 +41,12 @@ struct Surroundings {
   std::function<void(Server&)> on_control;
   std::unique_ptr<StepWatcher> watcher;  // may be null
   Resident* resident = nullptr;          // may be null; it outlives the server
+  std::function<void()> on_loaded{};     // may be null; called once, when the directory is read
 };
 
 class Server final : private StepTarget, public StatusSource {
  public:
-  /// Opens the directory and both ports, or leaves all as it was. REQUIRES: settle(config) has
+  /// Opens the directory and the ports, or leaves all as it was. REQUIRES: settle(config) has
   /// succeeded.
   static Result<std::unique_ptr<Server>> start(Config config, Surroundings around);
 
@@ -53,6 +56,8 @@ class Server final : private StepTarget, public StatusSource {
   // The rest is for Surroundings::on_control.
   /// The node answers what it has accepted, and run() returns. A second call ends it at once.
   void stop();
+  /// Reads the users and the certificates again, and logs the outcome.
+  Result<void> reload();
   /// Cuts the node off from its peers, or joins it again.
   void cut_off(bool cut) { links_->cut_off(cut); }
 
@@ -66,6 +71,7 @@ class Server final : private StepTarget, public StatusSource {
   void step(const node::Input& input) override;
   [[nodiscard]] FilesStatus files() const;
   [[nodiscard]] Report report_of(NodeId id) const;
+  [[nodiscard]] Readings readings() const;
 
   std::expected<void, Failure> open_all(int control, u64 files);
   std::expected<void, Failure> open_ports();
@@ -76,6 +82,7 @@ class Server final : private StepTarget, public StatusSource {
   void log_membership();
   void log_divergence();
   void log_damage();
+  void log_open_ports();
   void turn();
   void dispatch(const Ready& ready);
   void on_disk();
@@ -87,7 +94,9 @@ class Server final : private StepTarget, public StatusSource {
   [[nodiscard]] Instant wakes_at() const;
 
   Config config_;
+  Secrets secrets_;
   Poller poller_;
+  std::function<void()> on_loaded_;
   std::function<void(Server&)> on_control_;
   node::Now now_;
   node::Node node_;
@@ -100,6 +109,7 @@ class Server final : private StepTarget, public StatusSource {
   std::unique_ptr<FileDisk> disk_;  // must end before node_: its thread reads node_'s bytes
   std::unique_ptr<Links> links_;
   std::unique_ptr<Clients> clients_;
+  std::unique_ptr<Monitor> monitor_;  // may be null
   std::optional<EffectsDriver> driver_;
   std::vector<DiskResult> disk_results_;
   bool unfinished_ = false;           // the last turn left work
@@ -109,10 +119,12 @@ class Server final : private StepTarget, public StatusSource {
   TypeRenewal type_renewal_;
   NodeId offered_;  // the last number that was offered to a newcomer
   Instant offered_until_ = kLongAgo;
-  std::string membership_note_;  // as it was logged last
-  std::string divergence_note_;  // likewise
-  std::string damage_;           // likewise
-  u64 stops_ = 0;                // how often it was asked to stop
+  std::string membership_note_;   // as it was logged last
+  std::string divergence_note_;   // likewise
+  std::string damage_;            // likewise
+  std::set<std::string> warned_;  // of open ports
+  bool reload_failed_ = false;
+  u64 stops_ = 0;  // how often it was asked to stop
 };
 
 }  // namespace snowflk::real

@@ -1,4 +1,4 @@
-// What a server says of itself and of its cluster: in INFO, to its peers, and in RAFT.STATUS.
+// What a server says of itself and of its cluster: in INFO, RAFT.STATUS, metrics and to its peers.
 #include <algorithm>
 
 #include "core/node/audit/comparison.hpp"
@@ -89,7 +89,12 @@ NodeStatus Server::status() const {
                                 node_.replica().machine().upgraded_at();
   status.digest = node_.state_digest();
   status.frames_passed_over = links_->frames_passed_over();
-  for (const auto& member : status.members) status.peers_up += links_->is_up(member.id) ? 1U : 0U;
+  for (const auto& member : status.members) {
+    const Link* const link = links_->link_to(member.id);
+    if (link == nullptr) continue;
+    status.peers_up += 1;
+    status.peers_with_tls += link->stream.is_plain() ? 0U : 1U;
+  }
   const raft::Raft* raft = node_.raft();
   if (raft != nullptr) status.files = files();
   status.files.bytes = node_.file_bytes();
@@ -119,6 +124,24 @@ NodeStatus Server::status() const {
                                 .lacks_since = node_.laggards().of(member.id).lacks_since});
   }
   return status;
+}
+
+Readings Server::readings() const {
+  Readings read{.taken = monotonic_now(),
+                .node = status(),
+                .counters = clients_->counters(),
+                .sync_latency = disk_->sync_latency(),
+                .clients = clients_->connected(),
+                .proposals_pending = node_.proposed(),
+                .peer_handshakes_refused = links_->handshakes_refused(),
+                .certificate_ends = secrets_.certificate_ends,
+                .reload_failed = reload_failed_,
+                .is_stopping = stops_ > 0};
+  for (const Member& member : std::exchange(read.node.members, {})) {
+    if (member.id != config_.options.self)
+      read.peers.emplace_back(member.id, links_->is_up(member.id));
+  }
+  return read;
 }
 
 Report Server::report() const {

@@ -9,7 +9,7 @@ inline constexpr Duration kEnough = seconds(20);
 
 /// The answer of `node` to one command, as text; empty: none came.
 inline std::string ask(const LocalNode& node, std::initializer_list<std::string_view> words) {
-  auto client = RespClient::connect({"127.0.0.1", node.port}, seconds(1));
+  auto client = RespClient::connect({"127.0.0.1", node.port}, seconds(1), node.access);
   if (!client) return {};
   const auto answer = client->call(words, seconds(5));
   return answer ? answer->text : std::string{};

@@ -7,8 +7,9 @@ namespace snowflk::testing {
 namespace {
 
 TEST_CASE("a sound cluster passes when it is broken by itself") {
+  const std::string tls = GENERATE("", " --tls");
   const Scratch scratch;
-  const Ran ran = snowflk(scratch, "demo --chaos 7 --for 2s", "</dev/null");
+  const Ran ran = snowflk(scratch, "demo --chaos 7 --for 2s" + tls, "</dev/null");
   INFO(ran.out << ran.err);
   CHECK(ran.exit == 0);
   CHECK(contains(ran.out, "\nverdict=pass seed=7 "));

@@ -14,7 +14,7 @@ TEST_CASE("SIGHUP does not end a node, and INFO shows that SIGUSR1 has cut it of
   REQUIRE(server.serves());
   LocalNode& node = server.node();
   node.process->signal(SIGHUP);
-  CHECK(server.logs("SIGHUP is ignored"));
+  CHECK(server.logs("has reloaded nothing"));
   node.process->signal(SIGUSR1);
   CHECK(tells(node, "raft_state:cut_off\r\nraft_cut_off:SIGUSR1"));
   node.process->signal(SIGUSR2);

@@ -40,13 +40,14 @@ constexpr std::string_view kNotConnected = "not connected";
 /// One client's connection, which moves to the next node when one fails it.
 class Caller {
  public:
-  Caller(const std::vector<u16>& ports, unsigned first) : ports_(ports), at_(first) {}
+  Caller(const std::vector<std::pair<u16, Access>>& ports, unsigned first)
+      : ports_(ports), at_(first) {}
 
   /// Nothing: the outcome is unknown.
   std::optional<wire::RespValue> call(std::initializer_list<std::string_view> words) {
     if (!client_) {
-      auto client =
-          RespClient::connect({"127.0.0.1", ports_[at_ % ports_.size()]}, kRequestTimeout);
+      const auto& [port, access] = ports_[at_ % ports_.size()];
+      auto client = RespClient::connect({"127.0.0.1", port}, kRequestTimeout, access);
       if (!client) {
         at_ += 1;
         ::usleep(5'000);
@@ -71,7 +72,7 @@ class Caller {
   }
 
  private:
-  const std::vector<u16>& ports_;
+  const std::vector<std::pair<u16, Access>>& ports_;
   unsigned at_;
   std::optional<RespClient> client_;
 };
@@ -89,7 +90,7 @@ std::string get(LocalNode& node, std::string_view key) {
   // A node that has just come back may need a moment.
   std::string last;
   for (int i = 0; i < 20; ++i) {
-    auto client = RespClient::connect({"127.0.0.1", node.port}, kRequestTimeout);
+    auto client = RespClient::connect({"127.0.0.1", node.port}, kRequestTimeout, node.access);
     if (client) {
       const auto answer = client->call({"GET", key}, kRequestTimeout);
       if (answer && !answer->is_error()) return answer->text;
@@ -156,7 +157,7 @@ std::string TestCluster::logs() {
   for (auto& node : cluster_.nodes()) {
     std::ifstream file{node.log};
     all.append(std::istreambuf_iterator<char>{file}, {});
-    auto client = RespClient::connect({"127.0.0.1", node.port}, milliseconds(500));
+    auto client = RespClient::connect({"127.0.0.1", node.port}, milliseconds(500), node.access);
     const auto info = client ? client->call({"INFO", "raft", "clients"}, milliseconds(500))
                              : std::unexpected{client.error()};
     all += info ? info->text : info.error().text + "\n";
@@ -165,7 +166,7 @@ std::string TestCluster::logs() {
 }
 
 Load::Load(const std::vector<LocalNode>& nodes, unsigned clients) {
-  for (const auto& node : nodes) ports_.push_back(node.port);
+  for (const auto& node : nodes) ports_.emplace_back(node.port, node.access);
   for (unsigned i = 0; i < clients; ++i) threads_.emplace_back([this, i] { run(i); });
 }
 
@@ -236,7 +237,7 @@ std::string judge(const Ledger& ledger, std::vector<LocalNode>& nodes) {
     }
   }
   auto& asked = nodes.front();
-  auto client = RespClient::connect({"127.0.0.1", asked.port}, kRequestTimeout);
+  auto client = RespClient::connect({"127.0.0.1", asked.port}, kRequestTimeout, asked.access);
   if (!client) return client.error().text;
   for (const auto& [key, value] : ledger.written) {
     const auto answer = client->call({"GET", key}, kRequestTimeout);

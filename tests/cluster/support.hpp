@@ -88,7 +88,7 @@ class Load {
  private:
   void run(unsigned number);
 
-  std::vector<u16> ports_;
+  std::vector<std::pair<u16, Access>> ports_;
   std::atomic<bool> ending_{false};
   std::atomic<u64> progress_{0};
   std::mutex mutex_;

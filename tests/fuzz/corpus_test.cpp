@@ -54,7 +54,7 @@ TEST_CASE("the corpora are small") {
       bytes += fs::file_size(file);
     }
   }
-  CHECK(files <= 50);
+  CHECK(files <= 5 * targets().size());
   CHECK(bytes <= 200UL << 10);
 }
 

@@ -75,6 +75,17 @@ settings() {
     "$("$snowflk" serve --help | grep -oP '\[SNOWFLK_\K\w+' | tr '[:upper:]' '[:lower:]')"
 }
 
+metrics() {
+  local page=docs/run/METRICS.md
+  compare $page metric "$(column $page '| metric |' 1 | quoted)" \
+    "$(grep -oP '"\K(snowflk|process)_\w+' real/watch/metrics.cpp)"
+  grep -oP 'snowflk_\w+' docs/run/alerts.yml | sed 's/_bucket$//' | grep -vxFf <(quoted <$page) |
+    sed 's/^/an alert uses the unknown metric /'
+  page=docs/OPERATIONS.md
+  compare $page alert "$(column $page '| alert |' 1 | quoted)" \
+    "$(grep -oP 'alert: \K\w+' docs/run/alerts.yml)"
+}
+
 prose() { awk '/^ *```/ { code = !code; next } !code' "$1"; }  # prose PAGE
 
 anchors() {  # anchors PAGE: as GitHub makes them from the headings
@@ -112,6 +123,6 @@ named_paths() {
   done
 }
 
-findings=$({ properties; subcommands; redis_commands; settings; links; named_paths; } 2>&1)
+findings=$({ properties; subcommands; redis_commands; settings; metrics; links; named_paths; } 2>&1)
 [ -z "$findings" ] || { echo "$findings"; exit 1; }
 echo "the manual agrees with the code"

@@ -44,9 +44,9 @@ const std::array kLayers{
     Layers{"core/node",
            {"api", "apply", "outbox", "membership", "disk", "replication", "audit", "snapshot",
             "requests", "repair"}},
-    Layers{
-        "real",
-        {"os", "config", "net", "disk", "peers", "redis", "server", "embedded", "client", "node"}},
+    Layers{"real",
+           {"os", "config", "access", "net", "http", "disk", "peers", "redis", "watch", "server",
+            "embedded", "client", "node"}},
     Layers{"sim",
            {"base", "workers", "swarm", "network", "disk", "history", "clients", "state", "journal",
             "protocol", "world", "check", "story", "trace_file", "scenario", "chain", "search",

@@ -18,7 +18,8 @@
 
 namespace snowflk {
 
-/// The command was answered with an error: apply() has thrown, or the cluster has another type.
+/// The command was answered with an error: apply() has thrown, the cluster has another type, or
+/// the credentials are refused.
 struct CommandError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -29,6 +30,16 @@ struct Unavailable : std::runtime_error {
 /// The answer is lost: the command may have been carried out, or may be later.
 struct OutcomeUnknown : std::runtime_error {
   using std::runtime_error::runtime_error;
+};
+
+/// For a cluster with users or TLS (docs/run/SECURITY.md). The files are read once.
+struct Credentials {
+  std::string user = "default";
+  std::string password{};  // empty: the client does not log in
+  bool tls = false;        // Each of the files turns it on too.
+  std::string tls_ca{};    // empty: it trusts the authorities of the machine
+  std::string tls_cert{};  // These two are for `tls_clients: mutual`.
+  std::string tls_key{};
 };
 
 /// An answer as it came over the wire.
@@ -44,9 +55,9 @@ struct Received {
 class AnyClient {
  public:
   /// `addresses`: HOST:PORT, the nodes' ports for clients. Throws std::invalid_argument for one
-  /// that is none.
+  /// that is none, and for a file of `credentials` that cannot be used.
   AnyClient(const AnyType& type, const std::vector<std::string>& addresses,
-            std::chrono::milliseconds patience);
+            std::chrono::milliseconds patience, const Credentials& credentials = {});
   ~AnyClient();
   AnyClient(const AnyClient&) = delete;
   AnyClient& operator=(const AnyClient&) = delete;
@@ -176,8 +187,9 @@ class Client {
  public:
   /// `patience`: how long a call may take.
   explicit Client(const std::vector<std::string>& addresses,
-                  std::chrono::milliseconds patience = std::chrono::seconds{5})
-      : client_(type_of<State>(), addresses, patience) {}
+                  std::chrono::milliseconds patience = std::chrono::seconds{5},
+                  const Credentials& credentials = {})
+      : client_(type_of<State>(), addresses, patience, credentials) {}
 
   /// Sends a command and returns what apply() or read() has returned. Throws one of the errors
   /// above.

@@ -130,6 +130,9 @@ class AnyNode {
   AnyNode& operator=(const AnyNode&) = delete;
 
   [[nodiscard]] NodeStatus status() const;
+  /// Reads the users and the certificates again, as SIGHUP does for `serve`. Throws
+  /// std::runtime_error if a file is wrong. Its old contents then stay in use.
+  void reload();
 
   // These wait for the end, as `snowflk member` does, and can be repeated. They throw CommandError
   // if the change is refused, and one of the other errors if nothing moves for `timeout`.

@@ -227,14 +227,14 @@ TEST_CASE("a key has a flag and an environment variable") {
 }
 
 TEST_CASE("the example file is good, and the documentation names every key and its default") {
-  const auto example = read_config_file(SNOWFLK_SOURCE_DIR "/docs/node.yml");
+  const auto example = read_text_file(SNOWFLK_SOURCE_DIR "/docs/node.yml");
   REQUIRE(example);
   Config config;
   const auto read = read_yaml(config, *example, "docs/node.yml");
   INFO((read ? "" : read.error().text));
   REQUIRE(read);
   REQUIRE(settle(config));
-  const auto manual = read_config_file(SNOWFLK_SOURCE_DIR "/docs/run/SERVER.md");
+  const auto manual = read_text_file(SNOWFLK_SOURCE_DIR "/docs/run/SERVER.md");
   REQUIRE(manual);
   for (const auto& each : keys()) {
     const std::string shown = show(Config{}, each);
@@ -248,9 +248,9 @@ TEST_CASE("the example file is good, and the documentation names every key and i
 }
 
 TEST_CASE("a missing file, or a directory in its place, is refused") {
-  CHECK(read_config_file("/no/such/file").error().text ==
+  CHECK(read_text_file("/no/such/file").error().text ==
         "cannot open /no/such/file: No such file or directory");
-  CHECK(!read_config_file("/tmp"));
+  CHECK(!read_text_file("/tmp"));
 }
 
 }  // namespace snowflk::real

@@ -3,54 +3,14 @@
 
 #include "core/wire/frame.hpp"
 #include "tests/catch.hpp"
+#include "tests/real/peers/station.hpp"
 #include "tests/real/support.hpp"
 
 namespace snowflk::real {
 namespace {
 
-using test::Listener;
 using test::Plain;
 using test::turn_until;
-
-constexpr ClusterId kCluster{7};
-
-/// The links of one node of a cluster of three, driven by turn().
-struct Station {
-  Config config;
-  Poller poller = std::move(*Poller::make());
-  Listener core;
-  std::unique_ptr<Links> links;
-
-  Station(NodeId self, const std::vector<u16>& ports, Duration peer_timeout = seconds(3)) {
-    config.options.cluster = kCluster;
-    config.options.self = self;
-    config.data_dir = "unused";
-    for (u32 i = 0; i < ports.size(); ++i) {
-      config.peers.push_back({.id = NodeId{i + 1}, .address = {"127.0.0.1", ports[i]}});
-    }
-    config.limits.peer_timeout = peer_timeout;
-    REQUIRE(settle(config));
-    start();
-  }
-  void start() {
-    links = std::move(*Links::start(config, poller, core));
-    links->open();
-  }
-  void turn(Duration timeout = milliseconds(1)) {
-    const auto ready = poller.wait(timeout);
-    const Instant now = monotonic_now();
-    for (const auto& each : ready) {
-      if (each.token.source == Source::peer_listener) links->on_listener(now);
-      if (each.token.source == Source::names) links->on_names(now);
-      if (each.token.source == Source::peer) links->on_ready(each, now);
-    }
-    links->on_time(now);
-    while (links->settle(now)) {
-    }
-  }
-};
-
-std::vector<u16> three_ports() { return {test::free_port(), test::free_port(), test::free_port()}; }
 
 std::vector<std::byte> hello(ClusterId cluster, NodeId from, NodeId to) {
   std::vector<std::byte> bytes;
@@ -107,7 +67,7 @@ TEST_CASE("before its links are opened, a node neither answers peers nor dials t
   Station two{NodeId{2}, ports};
   Station one{NodeId{1}, ports};
   one.links.reset();
-  one.links = std::move(*Links::start(one.config, one.poller, one.core));
+  one.links = std::move(*Links::start(one.config, one.secrets, one.poller, one.core));
   const auto turn = [&] {
     one.turn();
     two.turn();
@@ -402,7 +362,7 @@ TEST_CASE("a peer's report comes when it is asked for, and the core does not see
 TEST_CASE("a port in use is an error with a reason") {
   const auto ports = three_ports();
   Station one{NodeId{1}, ports};
-  const auto again = Links::start(one.config, one.poller, one.core);
+  const auto again = Links::start(one.config, one.secrets, one.poller, one.core);
   REQUIRE(!again);
   CHECK(again.error().text ==
         "cannot listen at 127.0.0.1:" + std::to_string(ports[0]) + ": Address already in use");

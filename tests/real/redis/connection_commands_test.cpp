@@ -29,6 +29,7 @@ struct Desk final : StatusSource {
     node.running = true;
     node.leader = NodeId{1};
     sessions[5].id = 5;
+    sessions[5].user = Users{}.anonymous();
     sessions[5].address = "127.0.0.1:40000";
   }
   [[nodiscard]] NodeStatus status() const override { return node; }
@@ -46,7 +47,9 @@ struct Desk final : StatusSource {
     const auto spec = kv::command_table().check(args);
     if (!spec) return "-" + spec.error().text;
     std::vector<std::byte> out;
+    const Users users;
     const ServerView view{.config = config,
+                          .users = users,
                           .node = node,
                           .source = *this,
                           .sessions = sessions,

@@ -116,7 +116,7 @@ void Chaos::ask(const std::stop_token& stop, unsigned client) {
     real::sleep_for(random.between(milliseconds(1), milliseconds(20)));
     if (!connection || random.chance({1, 50})) {
       const NodeView& node = nodes_[random.below(nodes_.size())];
-      auto made = connect_to_node(node.port);
+      auto made = connect_to_node(node);
       if (!made) continue;
       asked = node.id;
       connection.emplace(std::move(*made));

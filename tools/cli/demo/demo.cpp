@@ -43,6 +43,7 @@ struct DemoOptions {
   std::optional<u16> port;
   std::string directory;
   bool keep = false;
+  bool tls = false;
   bool as_json = false;
   std::optional<std::string> chaos;  // the seed
   std::string lasts = "30s";
@@ -89,14 +90,14 @@ class Demo {
   Witness witness_;
   NodeActions actions_;
   LivePage page_;
-  std::unique_ptr<HttpServer> server_;
+  PageServer server_;
   std::string typed_;
   bool input_open_ = true;
   bool quit_ = false;
 };
 
 bool Demo::start(u16 page_port) {
-  auto server = HttpServer::start(
+  auto server = PageServer::start(
       page_port, [this](const HttpRequest& request) { return page_.answer(request); });
   if (!server) {
     complain(server.error().text);
@@ -180,7 +181,7 @@ void Demo::on_line(const std::string& line) {
       complain(
           fmt::format("there is no command \"{}\"", sim::story::printable(word.substr(0, 40))));
     }
-    teller_.help(server_->address(), ground_.directory);
+    teller_.help(server_.address, ground_.directory);
   }
 }
 
@@ -202,7 +203,7 @@ Exit Demo::run(u16 page_port, Chaos* chaos) {
   if (!start(page_port)) return Exit::environment;
   if (!quit_) {
     teller_.cluster(cluster_, ground_.directory);
-    teller_.help(server_->address(), ground_.directory);
+    teller_.help(server_.address, ground_.directory);
     if (chaos != nullptr) chaos->begin();
   }
   while (!quit_ && !teller_.failed()) {
@@ -257,7 +258,7 @@ real::Result<Place> find_place(const std::string& wanted) {
 Exit run_on(const DemoGround& ground, const DemoOptions& options, u64 seed, Duration lasts) {
   for (const LocalNode& node : ground.cluster.nodes()) {
     if (!node.removed && node.id.value <= kDemoNodesMax) {
-      ground.recording.introduce(node.id, node.port);
+      ground.recording.introduce(node);
     }
   }
   std::optional<Chaos> chaos;
@@ -299,7 +300,8 @@ Exit demo(const DemoOptions& options) {
        .extra_lines = {},
        .journals = options.keep,
        .exact_ports = options.port.has_value(),
-       .extra_words = {kSamplesFlag, std::to_string((*recording)->socket_of_nodes())}});
+       .extra_words = {kSamplesFlag, std::to_string((*recording)->socket_of_nodes())},
+       .tls = options.tls});
   std::error_code ignored;
   if (!cluster) {
     if (place->made) std::filesystem::remove(place->path, ignored);  // Only if nothing is in it.
@@ -340,6 +342,7 @@ void add_demo(CLI::App& root, Action& action) {
   command.add_flag("--keep", options->keep,
                    "Keep data and logs, and journals for sim replay; the same --dir starts the "
                    "cluster with them again");
+  command.add_flag("--tls", options->tls, "Make certificates, and use TLS for clients and peers");
   auto* chaos = command.add_option(
       "--chaos", options->chaos,
       "Kill, pause and cut off nodes as this seed decides, and check what the clients saw");

@@ -28,8 +28,8 @@ KeyBox::Said said_in(const NodeAnswer& answer) {
   return said;
 }
 
-KeyBox::Said value_at(u16 port, const std::string& key) {
-  auto connection = connect_to_node(port);
+KeyBox::Said value_at(const NodeView& node, const std::string& key) {
+  auto connection = connect_to_node(node);
   if (!connection) return {.outcome = sim::Outcome::failed, .text = connection.error().text};
   return said_in(connection->call({"GET", key}, kValuePatience));
 }
@@ -44,7 +44,7 @@ KeyBox::~KeyBox() {
 
 KeyBox::Said KeyBox::ask(const NodeView& node, const std::string& key,
                          const std::optional<std::string>& value) {
-  auto connection = connect_to_node(node.port);
+  auto connection = connect_to_node(node);
   if (!connection) return {.outcome = sim::Outcome::failed, .text = connection.error().text};
   std::vector<std::string_view> words{value ? "SET" : "GET", key};
   if (value) {
@@ -89,7 +89,7 @@ void KeyBox::keep_reading(const std::stop_token& stop, NodeId id) {
       next = real::monotonic_now() + kValueGap;
       const std::string key = values_.key.value_or("");
       lock.unlock();
-      const Said said = value_at(node->port, key);
+      const Said said = value_at(*node, key);
       answered = said.outcome == sim::Outcome::ok;
       lock.lock();
       if (values_.key == key) values_.by_node[id.value] = said;

@@ -62,6 +62,7 @@ HttpResponse LivePage::state() {
   for (const NodeView& node : recording_.nodes()) {
     nodes.push_back({{"id", node.id.value},
                      {"port", node.port},
+                     {"redis_cli", node.redis_cli},
                      {"standing", name_of(node.standing)},
                      {"cut_off", node.cut_off}});
     const auto said = values.by_node.find(node.id.value);

@@ -1,9 +1,9 @@
 // What the live page of `snowflk demo` can ask for. docs/try/DEMO.md lists the requests.
 #pragma once
 
-#include "tools/cli/demo/http_server.hpp"
 #include "tools/cli/demo/key_box.hpp"
 #include "tools/cli/demo/order_queue.hpp"
+#include "tools/cli/demo/page_server.hpp"
 
 namespace snowflk::tools {
 
@@ -13,7 +13,7 @@ class LivePage {
   LivePage(Recording& recording, Witness& witness, OrderQueue& orders)
       : recording_(recording), witness_(witness), orders_(orders), box_(recording, witness) {}
 
-  /// For an HttpServer, which has checked who asks. Any thread may call it.
+  /// For a PageServer, which has checked who asks. Any thread may call it.
   HttpResponse answer(const HttpRequest& request);
 
  private:

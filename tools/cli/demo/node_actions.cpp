@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "tools/cli/demo/flip_byte.hpp"
+#include "tools/cli/demo/node_call.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -209,7 +210,7 @@ LocalNode* NodeActions::newcomer() {
     refuse(node.error().text);
     return nullptr;
   }
-  recording_.introduce((*node)->id, (*node)->port);
+  recording_.introduce(**node);
   return *node;
 }
 
@@ -235,7 +236,8 @@ void NodeActions::begin(Change change) {
   if (!member) return refuse("no member runs and reaches the others");
   auto process = real::Process::start(
       {program_, "member", std::string{change.verb}, std::to_string(change.node.value), "--at",
-       fmt::format("127.0.0.1:{}", member->port), "--timeout", "10s"},
+       fmt::format("127.0.0.1:{}", member->port), "--timeout", "10s", "--tls-ca",
+       cluster_.nodes().front().authority},
       change_log_);
   if (!process) return refuse(process.error().text);
   change.process = std::move(*process);
@@ -253,8 +255,7 @@ void NodeActions::end(Change change, real::ProcessEnd how) {
   }
   if (change.verb == "add") {
     added_ = node.id;
-    tell("added", node, "has caught up, and is a voter",
-         fmt::format("; redis-cli -p {}", node.port));
+    tell("added", node, "has caught up, and is a voter", "; " + redis_cli_for(node));
   } else if (change.verb == "remove") {
     cluster_.retire(node);
     note(node, Deed::removed, "was removed from the cluster");

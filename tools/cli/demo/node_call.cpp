@@ -4,11 +4,18 @@
 
 #include "core/machine/reply.hpp"
 #include "sim/base/command_text.hpp"
+#include "tools/cli/run/run_report.hpp"
 
 namespace snowflk::tools {
 
-real::Result<real::RespClient> connect_to_node(u16 port) {
-  return real::RespClient::connect({.host = "127.0.0.1", .port = port}, milliseconds(200));
+std::string redis_cli_for(const real::LocalNode& node) {
+  return fmt::format("redis-cli -p {}{}", node.port,
+                     node.authority.empty() ? "" : " --tls --cacert " + shell_word(node.authority));
+}
+
+real::Result<real::RespClient> connect_to_node(const NodeView& node) {
+  return real::RespClient::connect({.host = "127.0.0.1", .port = node.port}, milliseconds(200),
+                                   node.access);
 }
 
 /// All errors but one mean that the command had no effect and will have none (docs/run/SERVER.md).

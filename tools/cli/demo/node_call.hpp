@@ -11,8 +11,9 @@ namespace snowflk::tools {
 
 using NodeAnswer = real::Result<wire::RespValue>;
 
-/// `port`: on the loopback.
-real::Result<real::RespClient> connect_to_node(u16 port);
+/// "redis-cli -p 7001"
+std::string redis_cli_for(const real::LocalNode& node);
+real::Result<real::RespClient> connect_to_node(const NodeView& node);
 
 sim::Outcome outcome_of(const NodeAnswer& answer);
 

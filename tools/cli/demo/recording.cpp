@@ -11,6 +11,7 @@
 #include "real/os/clock.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/demo/node_call.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -129,9 +130,10 @@ void Recording::take_headline(const Sample& sample) {
 
 // ---- What the demo does -----------------------------------------------------------------------
 
-void Recording::introduce(NodeId id, u16 port) {
+void Recording::introduce(const real::LocalNode& node) {
   const std::lock_guard lock{mutex_};
-  nodes_[id.value].view = {.id = id, .port = port};
+  nodes_[node.id.value].view = {
+      .id = node.id, .port = node.port, .access = node.access, .redis_cli = redis_cli_for(node)};
 }
 
 void Recording::note(NodeId id, Deed deed, const std::string& phrase) {

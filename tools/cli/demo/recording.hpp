@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "real/os/fd.hpp"
+#include "real/client/local_cluster.hpp"
 #include "sim/story/actor.hpp"
 #include "tools/cli/demo/moments.hpp"
 
@@ -23,6 +23,8 @@ enum class Deed : u8 { started, ended, paused, resumed, cut_off, joined, removed
 struct NodeView {
   NodeId id;
   u16 port = 0;  // for clients
+  real::Access access{};
+  std::string redis_cli{};  // the command that connects to it
   sim::story::Standing standing = sim::story::Standing::down;
   u32 term = 0;
   u32 leader = 0;
@@ -48,7 +50,7 @@ class Recording {
   [[nodiscard]] int socket_of_nodes() const { return theirs_.get(); }
 
   /// REQUIRES: `id` is at most kDemoNodesMax.
-  void introduce(NodeId id, u16 port);
+  void introduce(const real::LocalNode& node);
   /// `phrase`: "was killed". A node's samples count only while it is known to run, so a start or a
   /// resumption is noted before it happens.
   void note(NodeId id, Deed deed, const std::string& phrase);

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "tools/cli/demo/node_call.hpp"
+
 namespace snowflk::tools {
 namespace {
 
@@ -52,8 +54,9 @@ void Teller::cluster(real::LocalCluster& cluster, const std::string& directory) 
                                              {"role", role},
                                              {"pid", pid},
                                              {"log", node.log}});
+    if (!node.authority.empty()) object["tls_ca"] = node.authority;
     if (!text.empty()) text += '\n';
-    text += fmt::format("node {}  redis-cli -p {}  {:<9}", node.id.value, node.port, role);
+    text += fmt::format("node {}  {}  {:<9}", node.id.value, redis_cli_for(node), role);
     if (pid != 0) text += fmt::format("  kill -9 {}", pid);
   }
   say(object, text);

@@ -135,7 +135,7 @@ bool Witness::connect(const std::optional<NodeView>& leader) {
   }
   asked_ = node->id;
   connection_.reset();
-  if (auto made = connect_to_node(node->port)) connection_.emplace(std::move(*made));
+  if (auto made = connect_to_node(*node)) connection_.emplace(std::move(*made));
   return connection_.has_value();
 }
 

@@ -1,28 +1,47 @@
 #include "tools/cli/server/ask_node.hpp"
 
-#include "real/config/config.hpp"
+#include <CLI/CLI.hpp>
+
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/server/password_prompt.hpp"
 
 namespace snowflk::tools {
 
-OrExit<real::Address> address_at(const std::string& at) {
-  auto address = real::parse_address(at);
+void add_node_options(CLI::App& command, NodeOptions& options, const std::string& about) {
+  command.add_option("--at", options.at, about)->capture_default_str();
+  command.add_option("--user", options.user,
+                     "Log in as this user; the password is asked for, or read from standard input");
+  command.add_option(
+      "--password-file", options.password_file,
+      "Read the password from this file instead; without --user, it is that of default");
+  command.add_flag("--tls", options.tls, "Connect with TLS; each of the next three implies it");
+  command.add_option("--tls-ca", options.files.ca,
+                     "The authorities to trust [those of this machine]");
+  command.add_option("--tls-cert", options.files.cert, "A certificate of this client");
+  command.add_option("--tls-key", options.files.key, "The private key of that certificate");
+}
+
+OrExit<real::ClusterContact> contact_for(const NodeOptions& options) {
+  const auto address = real::parse_address(options.at);
   if (!address) return std::unexpected{refuse("--at: " + address.error().text)};
-  return std::move(*address);
+  real::Access access;
+  if (auto used = access.use_tls(options.tls, options.files); !used) {
+    return std::unexpected{refuse_for(used.error())};
+  }
+  if (!options.user.empty()) access.user = options.user;
+  if (!options.user.empty() || !options.password_file.empty()) {
+    const auto password = options.password_file.empty()
+                              ? prompt_for_password("Password: ")
+                              : real::read_password_file(options.password_file);
+    if (!password) return std::unexpected{refuse_for(password.error())};
+    access.password = *password;
+  }
+  return real::ClusterContact{*address, std::move(access)};
 }
 
 Exit refuse_for(const real::Failure& failure) {
   complain(failure.text);
   return failure.lasting ? Exit::usage : Exit::environment;
-}
-
-OrExit<real::RespClient> connect_to(const std::string& at) {
-  constexpr Duration kConnectTimeout = seconds(2);
-  const auto address = address_at(at);
-  if (!address) return std::unexpected{address.error()};
-  auto client = real::RespClient::connect(*address, kConnectTimeout);
-  if (!client) return std::unexpected{refuse_for({at + ": " + client.error().text})};
-  return std::move(*client);
 }
 
 std::optional<std::string> field_of(const std::string& info, const std::string& name) {

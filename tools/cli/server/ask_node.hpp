@@ -4,18 +4,27 @@
 #include <optional>
 #include <string>
 
-#include "real/client/resp_client.hpp"
+#include "real/client/cluster_view.hpp"
+#include "tools/cli/base/commands.hpp"
 #include "tools/cli/run/load_scenario.hpp"
 
 namespace snowflk::tools {
 
-/// The address that --at gives. Else prints why it is none.
-OrExit<real::Address> address_at(const std::string& at);
+/// Which node to ask, and how to be admitted there.
+struct NodeOptions {
+  std::string at = "127.0.0.1:6379";
+  std::string user;
+  std::string password_file;
+  bool tls = false;
+  real::TlsFiles files;
+};
+/// `about`: the help of --at.
+void add_node_options(CLI::App& command, NodeOptions& options, const std::string& about);
+
+/// Reads the files, and may ask for the password. Else prints what is wrong.
+OrExit<real::ClusterContact> contact_for(const NodeOptions& options);
 /// Prints `failure`, and returns its exit code.
 Exit refuse_for(const real::Failure& failure);
-
-/// Connects to the node whose address for clients is `at`, as --at gives it. Else prints why not.
-OrExit<real::RespClient> connect_to(const std::string& at);
 
 /// The value of the line "name:value" in what INFO says.
 std::optional<std::string> field_of(const std::string& info, const std::string& name);

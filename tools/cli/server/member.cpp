@@ -22,7 +22,6 @@
 namespace snowflk::tools {
 namespace {
 
-constexpr Duration kAnswerPatience = seconds(10);
 constexpr int kGivenUpMax = 4;  // of 9 members
 constexpr int kChangedMax = 9;
 
@@ -30,7 +29,7 @@ struct MemberOptions {
   std::vector<unsigned> members;
   std::vector<unsigned> removed;  // of swap
   std::string address;
-  std::string at = "127.0.0.1:6379";
+  NodeOptions node;
   std::string timeout = "30s";
   bool learner = false;
   bool json = false;
@@ -42,13 +41,13 @@ Exit fail(Exit exit, const std::string& what) {
 }
 
 Exit give_up(const MemberOptions& options) {
-  auto client = connect_to(options.at);
-  if (!client) return client.error();
-  std::vector<std::string> members;
-  for (const unsigned member : options.members) members.push_back(std::to_string(member));
-  std::vector<std::string_view> words{"RAFT.GIVEUP"};
-  words.insert(words.end(), members.begin(), members.end());
-  const auto answer = client->call(words, kAnswerPatience);
+  auto contact = contact_for(options.node);
+  if (!contact) return contact.error();
+  if (const auto reached = contact->call({"PING"}); !reached) return refuse_for(reached.error());
+  std::vector<std::string> words{"RAFT.GIVEUP"};
+  for (const unsigned member : options.members) words.push_back(std::to_string(member));
+  const auto answer = contact->call(words);
+  if (!answer && answer.error().lasting) return refuse_for(answer.error());
   if (!answer) {
     return fail(Exit::environment,
                 "it is unknown whether the members were given up: " + answer.error().text);
@@ -66,9 +65,9 @@ Exit give_up(const MemberOptions& options) {
 }
 
 Exit list_members(const MemberOptions& options) {
-  const auto at = address_at(options.at);
-  if (!at) return at.error();
-  const auto view = ClusterContact{*at}.look();
+  auto contact = contact_for(options.node);
+  if (!contact) return contact.error();
+  const auto view = contact->look();
   if (!view) return refuse_for(view.error());
   Output out;
   out.line(options.json ? members_as_json(*view) : members_as_text(*view));
@@ -84,14 +83,14 @@ std::vector<NodeId> ascending(const std::vector<unsigned>& numbers) {
   return ids;
 }
 
-/// Calls run(at, timeout, wanted) if the options are right.
+/// Calls run(contact, timeout, wanted) if the options are right.
 template <class Run, class Wanted>
 Exit wait_for(Run run, const MemberOptions& options, const Wanted& wanted) {
-  const auto at = address_at(options.at);
-  if (!at) return at.error();
+  auto contact = contact_for(options.node);
+  if (!contact) return contact.error();
   const auto timeout = parse_duration(options.timeout, seconds(24 * 3600));
   if (!timeout) return refuse("--timeout: expected a time up to 24h such as 30s or 10m");
-  return run(*at, *timeout, wanted);
+  return run(*contact, *timeout, wanted);
 }
 
 Exit add_and_remove(const MemberOptions& options) {
@@ -121,24 +120,23 @@ Exit move_member(const MemberOptions& options) {
   return wait_for(change_members, options, WantedMembers{.moved = *moved});
 }
 
-Exit replace_at(const real::Address& at, Duration timeout, NodeId id) {
-  const std::string where = real::text_of(at);
-  auto client = connect_to(where);
-  if (!client) return client.error();
-  const auto info = client->call({"INFO", "raft"}, kAnswerPatience);
-  if (!info) return fail(Exit::environment, where + ": " + info.error().text);
+Exit replace_at(ClusterContact& contact, Duration timeout, const MemberOptions& options) {
+  const NodeId id{options.members.front()};
+  const auto info = contact.call({"INFO", "raft"});
+  if (!info) return refuse_for(info.error());
   const std::string member = std::to_string(id.value);
   const auto directory = field_of(info->text, "raft_refused_" + member);
-  const auto view = ClusterContact{at}.look();
+  const auto view = contact.look();
   const bool can_wait = view && view->best_informed().number("uses") >= raft::kWholeRaftSince;
   if (!directory) {
     return fail(Exit::usage,
                 fmt::format("the node at {} has seen no new disk of member {}, so there is nothing "
                             "to replace. If that member has lost its disk, start it with --join "
                             "and --node-id {}, and give --at the address of another member",
-                            where, member, member));
+                            options.node.at, member, member));
   }
-  const auto answer = client->call({"RAFT.REPLACE", member, *directory}, kAnswerPatience);
+  const auto answer = contact.call({"RAFT.REPLACE", member, *directory});
+  if (!answer && answer.error().lasting) return refuse_for(answer.error());
   if (!answer) {
     return fail(Exit::environment,
                 "it is unknown whether the member was replaced: " + answer.error().text);
@@ -151,15 +149,13 @@ Exit replace_at(const real::Address& at, Duration timeout, NodeId id) {
                     unknown ? "may or may not be replaced" : "is not replaced", answer->text));
   }
   const std::string done = "member " + member + " takes part again, with its new directory";
-  if (can_wait) return await_member(at, timeout, id, done);
+  if (can_wait) return await_member(contact, timeout, id, done);
   Output out;
   out.line(done);
   return out.finish(Exit::pass);
 }
 
-Exit replace(const MemberOptions& options) {
-  return wait_for(replace_at, options, NodeId{options.members.front()});
-}
+Exit replace(const MemberOptions& options) { return wait_for(replace_at, options, options); }
 
 Exit hand_over(const MemberOptions& options) {
   return wait_for(transfer_leadership, options,
@@ -174,8 +170,7 @@ struct MemberCommands {
 
   CLI::App& add(const char* name, const char* help, Exit (*run)(const MemberOptions&)) const {
     auto& command = *parent.add_subcommand(name, help);
-    command.add_option("--at", options->at, "The client address of any running member")
-        ->capture_default_str();
+    add_node_options(command, options->node, "The client address of any running member");
     command.callback([given = options, run, &chosen = action] {
       chosen = [given, run] { return run(*given); };
     });

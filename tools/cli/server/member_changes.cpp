@@ -16,8 +16,7 @@ namespace {
 using real::NextStep;
 using StepKind = NextStep::Kind;
 
-Exit print_plan(const real::Address& at, Duration timeout, const real::Planner& plan) {
-  ClusterContact contact{at};
+Exit print_plan(real::ClusterContact& contact, Duration timeout, const real::Planner& plan) {
   Output out;
   StatusLine status;
   const auto done = real::follow_plan(contact, timeout, plan, [&](const NextStep& step) {
@@ -34,15 +33,16 @@ Exit print_plan(const real::Address& at, Duration timeout, const real::Planner& 
 
 }  // namespace
 
-Exit change_members(const real::Address& at, Duration timeout, const WantedMembers& wanted) {
-  return print_plan(at, timeout, real::plan_members(wanted));
+Exit change_members(real::ClusterContact& contact, Duration timeout, const WantedMembers& wanted) {
+  return print_plan(contact, timeout, real::plan_members(wanted));
 }
 
-Exit transfer_leadership(const real::Address& at, Duration timeout, NodeId target) {
-  return print_plan(at, timeout, real::plan_transfer(target));
+Exit transfer_leadership(real::ClusterContact& contact, Duration timeout, NodeId target) {
+  return print_plan(contact, timeout, real::plan_transfer(target));
 }
 
-Exit await_member(const real::Address& at, Duration timeout, NodeId id, const std::string& done) {
+Exit await_member(real::ClusterContact& contact, Duration timeout, NodeId id,
+                  const std::string& done) {
   u64 committed = 0;
   Instant caught_up = kNever;
   const auto plan = [&](const ClusterView& view, const real::Report& leader, u64) -> NextStep {
@@ -58,7 +58,7 @@ Exit await_member(const real::Address& at, Duration timeout, NodeId id, const st
     }
     return {StepKind::done, done + "\nthe cluster is not healthy: " + problems.front()};
   };
-  return print_plan(at, timeout, plan);
+  return print_plan(contact, timeout, plan);
 }
 
 }  // namespace snowflk::tools

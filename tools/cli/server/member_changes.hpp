@@ -10,11 +10,12 @@ namespace snowflk::tools {
 
 using real::WantedMembers;
 
-// These print the outcome. `at`: a node's address for clients. `timeout`: without progress.
-Exit change_members(const real::Address& at, Duration timeout, const WantedMembers& wanted);
+// These print the outcome. `timeout`: without progress.
+Exit change_members(real::ClusterContact& contact, Duration timeout, const WantedMembers& wanted);
 /// `target`: nobody if any other voter will do.
-Exit transfer_leadership(const real::Address& at, Duration timeout, NodeId target);
+Exit transfer_leadership(real::ClusterContact& contact, Duration timeout, NodeId target);
 /// Waits until the replaced member `id` has caught up, and prints `done`.
-Exit await_member(const real::Address& at, Duration timeout, NodeId id, const std::string& done);
+Exit await_member(real::ClusterContact& contact, Duration timeout, NodeId id,
+                  const std::string& done);
 
 }  // namespace snowflk::tools

@@ -21,9 +21,9 @@
 #include "real/os/log.hpp"
 #include "real/server/server.hpp"
 #include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
-#include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/journal_file.hpp"
 #include "tools/cli/server/server_signals.hpp"
 #include "tools/cli/server/step_sampler.hpp"
@@ -46,16 +46,18 @@ struct ServeOptions {
 
 using Judged = std::expected<void, real::Failure>;
 
-Judged read_config_file(real::Config& config, const std::string& path) {
-  const auto text = real::read_config_file(path);
-  if (!text) return std::unexpected{text.error()};
-  return real::read_yaml(config, *text, path);
+/// Prints a sentence in the form of the log, whatever its level is set to.
+void tell_operator(const real::Config& config, real::LogLevel level, const std::string& text) {
+  if (config.log_format != "json") {
+    return complain(level == real::LogLevel::warn ? "warning: " + text : text);
+  }
+  write_all(STDERR_FILENO, real::json_log_line(level, config.options.self, text) + "\n");
 }
 
 /// Refuses a variable that looks like a mistyped key. Other variables with the prefix may belong to
 /// somebody else (Kubernetes sets SNOWFLK_PORT for a service named snowflk), so they only cause a
 /// message.
-Judged judge_unknown_variables() {
+Judged judge_unknown_variables(const real::Config& config) {
   constexpr std::string_view kPrefix = "SNOWFLK_";
   std::vector<std::string> known;
   for (const auto& key : real::keys()) known.push_back(real::variable_of(key));
@@ -73,7 +75,7 @@ Judged judge_unknown_variables() {
       return std::unexpected{
           real::Failure{fmt::format("{}; did you mean '{}{}'?", what, kPrefix, *near)}};
     }
-    complain(what + ": it is ignored");
+    tell_operator(config, real::LogLevel::info, what + ": it is ignored");
   }
   return {};
 }
@@ -86,7 +88,7 @@ Judged read_environment(real::Config& config) {
     if (text == nullptr) continue;
     if (auto done = real::set_from(config, key, text, variable); !done) return done;
   }
-  return judge_unknown_variables();
+  return {};
 }
 
 Judged read_flags(real::Config& config, const ServeOptions& options) {
@@ -102,27 +104,17 @@ Judged read_flags(real::Config& config, const ServeOptions& options) {
 Judged configure(real::Config& config, const ServeOptions& options) {
   if (!options.file.empty()) {
     if (auto done = read_config_file(config, options.file); !done) return done;
-    config.file = std::filesystem::absolute(options.file);
   }
   if (auto done = read_environment(config); !done) return done;
   if (auto done = read_flags(config, options); !done) return done;
   config.options.bootstrap = options.bootstrap;
   config.options.trusts_state = options.trusts_state;
-  return {};
-}
-
-Exit exit_of(node::HaltKind kind) {
-  switch (kind) {
-    case node::HaltKind::stopped: return Exit::pass;
-    case node::HaltKind::refused: return Exit::usage;
-    case node::HaltKind::disk_failed: return Exit::environment;
-  }
-  return Exit::assertion;
+  return judge_unknown_variables(config);
 }
 
 real::Result<std::unique_ptr<real::Server>> start_server(real::Config config, int signals,
                                                          int samples) {
-  const auto descriptors = real::reserve_descriptors(config.limits);
+  const auto descriptors = real::reserve_descriptors(config);
   if (!descriptors) return std::unexpected{descriptors.error()};
   std::unique_ptr<real::StepWatcher> watcher;
   if (!config.journal.empty()) {
@@ -135,42 +127,48 @@ real::Result<std::unique_ptr<real::Server>> start_server(real::Config config, in
   return real::Server::start(std::move(config), {.descriptors = *descriptors,
                                                  .control = signals,
                                                  .on_control = on_signal,
-                                                 .watcher = std::move(watcher)});
+                                                 .watcher = std::move(watcher),
+                                                 .on_loaded = [] { notify_systemd("READY=1"); }});
+}
+
+/// The failure is lasting if a restart does not help.
+Judged run_node(real::Config& config, const ServeOptions& options) {
+  using real::lasting_failure;
+  if (auto read = configure(config, options); !read) return lasting_failure(read.error().text);
+  std::string warning;
+  if (auto learned = real::learn_of_cluster(config, warning); !learned) return learned;
+  if (!warning.empty()) tell_operator(config, real::LogLevel::warn, warning);
+  if (auto settled = real::settle(config); !settled) return lasting_failure(settled.error().text);
+  std::error_code missing;  // if it cannot be reached either, opening it says why
+  const auto place = std::filesystem::status(config.data_dir, missing);
+  if (std::filesystem::exists(place) && !std::filesystem::is_directory(place)) {
+    return lasting_failure(fmt::format("{} is not a directory", config.data_dir));
+  }
+  if (!config.options.bootstrap && place.type() == std::filesystem::file_type::not_found) {
+    return lasting_failure(
+        fmt::format("there is no directory {}; {}", config.data_dir, kFirstStartAdvice));
+  }
+  real::start_log(config.log_level, config.options.self, config.log_format == "json");
+  const auto signals = take_server_signals();
+  if (!signals) return std::unexpected{signals.error()};
+  const auto server = start_server(config, signals->get(), options.samples);
+  if (!server) return std::unexpected{server.error()};
+  time_user_code();
+  real::ServerEnd end = (*server)->run();
+  if (end.kind == node::HaltKind::stopped) return {};
+  if (end.reason.ends_with("not told to bootstrap")) {
+    end.reason += fmt::format("; {}", kFirstStartAdvice);
+  }
+  return std::unexpected{real::Failure{end.reason, end.kind == node::HaltKind::refused}};
 }
 
 Exit serve(const ServeOptions& options) {
   real::Config config;
   config.options.type = &served();
-  if (auto configured = configure(config, options); !configured) {
-    return refuse(configured.error().text);
-  }
-  std::string warning;
-  const auto learned = real::learn_of_cluster(config, warning);
-  if (!learned) return refuse_for(learned.error());
-  if (!warning.empty()) complain("warning: " + warning);
-  if (auto settled = real::settle(config); !settled) return refuse(settled.error().text);
-  std::error_code missing;  // if it cannot be reached either, opening it says why
-  const auto place = std::filesystem::status(config.data_dir, missing);
-  if (std::filesystem::exists(place) && !std::filesystem::is_directory(place)) {
-    return refuse(fmt::format("{} is not a directory", config.data_dir));
-  }
-  if (!config.options.bootstrap && place.type() == std::filesystem::file_type::not_found) {
-    complain(fmt::format("there is no directory {}; {}", config.data_dir, kFirstStartAdvice));
-    return Exit::usage;
-  }
-  real::start_log(config.log_level, config.options.self);
-  const auto signals = take_server_signals();
-  const auto server = signals ? start_server(std::move(config), signals->get(), options.samples)
-                              : std::unexpected{signals.error()};
-  if (!server) return refuse_for(server.error());
-  time_user_code();
-  const real::ServerEnd end = (*server)->run();
-  if (end.reason.ends_with("not told to bootstrap")) {
-    complain(fmt::format("{}; {}", end.reason, kFirstStartAdvice));
-  } else if (end.kind != node::HaltKind::stopped) {
-    complain(end.reason);
-  }
-  return exit_of(end.kind);
+  const Judged ended = run_node(config, options);
+  if (ended) return Exit::pass;
+  tell_operator(config, real::LogLevel::error, ended.error().text);
+  return ended.error().lasting ? Exit::usage : Exit::environment;
 }
 
 /// Empty for a text, which tools/cli/help_table.cpp names.
@@ -179,7 +177,8 @@ std::string value_name_of(const real::Slot& slot) {
       Overloaded{[](std::vector<real::Member>*) { return "N=HOST:PORT,..."; },
                  [](real::Address*) { return "HOST:PORT"; }, [](std::string*) { return ""; },
                  [](Duration*) { return "DURATION"; }, [](real::SizeSlot) { return "SIZE"; },
-                 [](bool*) { return "on|off"; }, [](auto) { return "N"; }},
+                 [](real::TlsMode*) { return "MODE"; }, [](bool*) { return "on|off"; },
+                 [](auto) { return "N"; }},
       slot);
 }
 

@@ -1,4 +1,4 @@
-// What signals mean to `snowflk serve`.
+// What signals mean to `snowflk serve`, and what it tells systemd.
 #pragma once
 
 #include "real/os/fd.hpp"
@@ -15,5 +15,8 @@ real::Result<real::Fd> take_server_signals();
 
 /// Reads a signal from that descriptor, and acts on it. `may_cut`: the setting cut_signals.
 void on_server_signal(int signals, bool may_cut, real::Server& server);
+
+/// Sends `state` to the socket in NOTIFY_SOCKET, if that is set.
+void notify_systemd(std::string_view state);
 
 }  // namespace snowflk::tools

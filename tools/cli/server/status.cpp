@@ -14,7 +14,7 @@ namespace snowflk::tools {
 namespace {
 
 struct StatusOptions {
-  std::string at = "127.0.0.1:6379";
+  NodeOptions node;
   bool json = false;
   bool watch = false;
 };
@@ -42,12 +42,11 @@ Exit watch_cluster(ClusterContact& contact, const StatusOptions& options, Output
 }
 
 Exit run(const StatusOptions& options) {
-  const auto at = address_at(options.at);
-  if (!at) return at.error();
-  ClusterContact contact{*at};
+  auto contact = contact_for(options.node);
+  if (!contact) return contact.error();
   Output out;
-  if (options.watch) return out.finish(watch_cluster(contact, options, out));
-  return out.finish(show_cluster(contact, options, out));
+  if (options.watch) return out.finish(watch_cluster(*contact, options, out));
+  return out.finish(show_cluster(*contact, options, out));
 }
 
 }  // namespace
@@ -55,7 +54,7 @@ Exit run(const StatusOptions& options) {
 void add_status(CLI::App& root, Action& action) {
   auto& command = *root.add_subcommand("status", "Show all nodes of a cluster, and what is wrong");
   const auto options = std::make_shared<StatusOptions>();
-  command.add_option("--at", options->at, "The client address of any node")->capture_default_str();
+  add_node_options(command, options->node, "The client address of any node");
   command.add_flag("--json", options->json, "Print one JSON object instead of text");
   command.add_flag("--watch", options->watch, "Show it again each second, until Ctrl-C");
   command.callback([options, &action] { action = [options] { return run(*options); }; });

@@ -9,6 +9,7 @@ export interface Said {
 export interface Member {
   id: number;
   port: number;
+  redis_cli: string;
   standing: string;
   cut_off: boolean;
   value?: Said; // of State.key

@@ -74,7 +74,7 @@ export class Menu {
     this.member = member;
     this.place.setAttribute('aria-label', `Actions on n${member.id}`);
     setText(this.title, `n${member.id}`);
-    setText(this.address, `redis-cli -p ${member.port}`);
+    setText(this.address, member.redis_cli);
     offersOf(member).forEach(({ label, applies }, at) => {
       if (at === this.choices.children.length) this.choices.append(button('', () => this.act(at)));
       setText(this.choices.children[at] as HTMLElement, label);

@@ -1,5 +1,5 @@
 // A disk that refuses again and again is reported, but does not fill the log.
-#include "real/server/refusals.hpp"
+#include "real/os/refusals.hpp"
 
 #include "tests/catch.hpp"
 

@@ -1,4 +1,4 @@
-// Limits the log lines about a disk that fails again and again: one at once, then ever fewer.
+// Limits the log lines about a failure that repeats: one at once, then ever fewer.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-#include "real/server/refusals.hpp"
+#include "real/os/refusals.hpp"
 
 #include <algorithm>
 

@@ -1,0 +1,86 @@
+# Alert rules for Prometheus. The job must be named snowflk.
+# docs/OPERATIONS.md says what to do for each alert.
+groups:
+  - name: snowflk
+    rules:
+      - alert: SnowflkNodeDown
+        expr: up{job="snowflk"} == 0
+        for: 1m
+        labels: { severity: warning }
+        annotations: { summary: "Prometheus cannot reach the node." }
+      - alert: SnowflkNoLeader
+        expr: snowflk_raft_has_leader == 0
+        for: 15s
+        labels: { severity: critical }
+        annotations: { summary: "The node knows no leader, so it serves no command." }
+      - alert: SnowflkPeerDown
+        expr: snowflk_raft_peer_up == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations: { summary: "The node has no link to a member." }
+      - alert: SnowflkUnhealthy
+        expr: snowflk_healthy == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "The node is stuck, or refuses to take part." }
+      - alert: SnowflkLeaderChanges
+        expr: increase(snowflk_raft_leader_changes_total[15m]) > 4
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "The leader changes often." }
+      - alert: SnowflkFollowerLags
+        expr: snowflk_raft_follower_lag_entries > 10000
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "A member is far behind the leader." }
+      - alert: SnowflkProposalsFail
+        expr: rate(snowflk_raft_proposals_failed_total[5m]) >
+          0.01 * rate(snowflk_raft_proposals_total[5m])
+        for: 10m
+        labels: { severity: warning }
+        annotations: { summary: "More than one write in a hundred fails." }
+      - alert: SnowflkSlowDisk
+        expr: histogram_quantile(0.99, rate(snowflk_disk_fsync_duration_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations: { summary: "Syncs take longer than a quarter of a second." }
+      - alert: SnowflkDiskLow
+        expr: snowflk_disk_free_bytes < 0.1 * snowflk_disk_size_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "Less than a tenth of the disk is free." }
+      - alert: SnowflkDiskFull
+        expr: snowflk_disk_full == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "The disk is full." }
+      - alert: SnowflkDeadData
+        expr: snowflk_bitcask_dead_bytes > 3 * snowflk_bitcask_live_bytes + 2^30
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "Merges do not keep up." }
+      - alert: SnowflkRepaired
+        expr: increase(snowflk_bitcask_repairs_total[1h]) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations: { summary: "The node has repaired damaged data." }
+      - alert: SnowflkStatesDiffer
+        expr: snowflk_raft_states_differ == 1
+        for: 15s
+        labels: { severity: critical }
+        annotations: { summary: "The states of members differ." }
+      - alert: SnowflkLoginsRefused
+        expr: increase(snowflk_resp_logins_refused_total[5m]) > 20
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "Many logins are refused." }
+      - alert: SnowflkCertificateEnds
+        expr: snowflk_tls_certificate_end_timestamp_seconds - time() < 30 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "The certificate or its authority ends within 30 days." }
+      - alert: SnowflkReloadFailed
+        expr: snowflk_reload_failed == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "The users or certificates on disk are wrong." }

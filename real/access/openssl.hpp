@@ -1,0 +1,34 @@
+// Owned objects of OpenSSL, its errors as text, and its files. Only sources include this header.
+#pragma once
+
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "real/os/fd.hpp"
+
+namespace snowflk::real::openssl {
+
+struct Free {
+  void operator()(BIO* it) const { BIO_free(it); }
+  void operator()(EVP_PKEY* it) const { EVP_PKEY_free(it); }
+  void operator()(GENERAL_NAMES* it) const { GENERAL_NAMES_free(it); }
+  void operator()(X509* it) const { X509_free(it); }
+  void operator()(X509_EXTENSION* it) const { X509_EXTENSION_free(it); }
+  void operator()(X509_STORE_CTX* it) const { X509_STORE_CTX_free(it); }
+};
+template <class T>
+using Owned = std::unique_ptr<T, Free>;
+
+/// The cause of this thread's last failure. Clears the thread's errors.
+std::string take_error();
+
+/// All certificates in a PEM file, at least one.
+Result<std::vector<Owned<X509>>> read_certificates(const std::string& path);
+/// Never asks for a passphrase.
+Result<Owned<EVP_PKEY>> read_private_key(const std::string& path);
+
+}  // namespace snowflk::real::openssl

@@ -1,0 +1,105 @@
+#include "real/access/password.hpp"
+
+#include <openssl/hmac.h>
+#include <openssl/rand.h>
+
+#include <charconv>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/base/assert.hpp"
+#include "real/access/openssl.hpp"
+#include "real/config/config.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr std::string_view kHashScheme = "scrypt:";
+constexpr unsigned kHashCostMin = 10;
+constexpr unsigned kHashCostMax = 18;
+constexpr u64 kScryptBlocks = 8;
+
+/// Reads two digits for each byte, and returns the place behind them.
+const char* read_hex_digits(const char* at, std::span<u8> bytes) {
+  for (u8& byte : bytes) {
+    std::from_chars(at, at + 2, byte, 16);
+    at += 2;
+  }
+  return at;
+}
+
+}  // namespace
+
+bool are_equal(const PasswordDigest& one, const PasswordDigest& other) {
+  return CRYPTO_memcmp(one.data(), other.data(), one.size()) == 0;
+}
+
+Result<PasswordHash> PasswordHash::make(std::string_view password) {
+  PasswordHash hash;
+  const bool salted = RAND_bytes(hash.salt_.data(), static_cast<int>(hash.salt_.size())) == 1;
+  const auto digest = salted ? hash.derive(password) : std::nullopt;
+  if (!digest)
+    return std::unexpected{Failure{"cannot hash the password: " + openssl::take_error()}};
+  hash.digest_ = *digest;
+  return hash;
+}
+
+std::optional<PasswordHash> PasswordHash::parse(std::string_view text) {
+  PasswordHash hash;
+  if (text.size() != hash.text().size()) return std::nullopt;
+  const char* const cost = text.data() + kHashScheme.size();
+  std::from_chars(cost, cost + 2, hash.cost_);
+  read_hex_digits(read_hex_digits(cost + 3, hash.salt_) + 1, hash.digest_);
+  if (hash.cost_ < kHashCostMin || hash.cost_ > kHashCostMax || hash.text() != text) {
+    return std::nullopt;
+  }
+  return hash;
+}
+
+std::string PasswordHash::text() const {
+  return fmt::format("{}{}:{:02x}:{:02x}", kHashScheme, cost_, fmt::join(salt_, ""),
+                     fmt::join(digest_, ""));
+}
+
+std::optional<PasswordDigest> PasswordHash::derive(std::string_view password) const {
+  PasswordDigest digest{};
+  const int done =
+      EVP_PBE_scrypt(password.data(), password.size(), salt_.data(), salt_.size(), u64{1} << cost_,
+                     kScryptBlocks, 1, UINT32_MAX, digest.data(), digest.size());
+  return done == 1 ? std::optional{digest} : std::nullopt;
+}
+
+bool PasswordHash::accepts(std::string_view password) const {
+  const auto digest = derive(password);
+  return digest && are_equal(*digest, digest_);
+}
+
+// The password is the key of the HMAC, as it is in scrypt.
+PasswordDigest PasswordHash::quick_digest(std::string_view password) const {
+  PasswordDigest digest{};
+  const u8* const done = HMAC(EVP_sha256(), password.data(), static_cast<int>(password.size()),
+                              salt_.data(), salt_.size(), digest.data(), nullptr);
+  SNOWFLK_ASSERT(done != nullptr);
+  return digest;
+}
+
+Result<std::string> password_in(std::string_view text, const std::string& origin) {
+  const auto plain = without_byte_order_mark(text, origin);
+  if (!plain) return std::unexpected{plain.error()};
+  const std::string_view line = plain->substr(0, plain->find_first_of("\r\n"));
+  if (line.empty()) return lasting_failure(origin + " has no password in its first line");
+  if (line.size() > kPasswordBytesMax) {
+    return lasting_failure(
+        fmt::format("{}: a password has at most {} bytes", origin, kPasswordBytesMax));
+  }
+  return std::string{line};
+}
+
+Result<std::string> read_password_file(const std::string& path) {
+  const auto text = read_text_file(path);
+  if (!text) return text;
+  return password_in(*text, path);
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,88 @@
+#include "real/access/secrets.hpp"
+
+#include <ctime>
+
+#include <fmt/format.h>
+
+#include "real/os/clock.hpp"
+
+namespace snowflk::real {
+namespace {
+
+Result<Users> read_users(const std::string& path) {
+  const auto text = read_text_file(path);
+  if (!text) return std::unexpected{text.error()};
+  return Users::parse(*text, path);
+}
+
+/// Refuses a certificate that the others would refuse, so that the mistake shows at this node.
+Result<TlsContext> read_own_certificate(const Config& config) {
+  auto context = TlsContext::load(config.tls);
+  if (!context) return context;
+  const std::string& path = config.tls.cert;
+  if (const i64 end = context->ends(); end <= std::time(nullptr)) {
+    return lasting_failure(fmt::format("{} or its authority expired at {}Z", path, utc_text(end)));
+  }
+  if (config.tls_peers == TlsMode::off) return context;
+  const PeerName self{config.options.cluster, config.options.self};
+  if (context->name() != self) {
+    return lasting_failure(fmt::format("{} names {}, but this is {}, whose URI is {}", path,
+                                       text_of(context->name()), text_of(self), uri_of(self)));
+  }
+  if (const std::string why = context->why_untrusted(); !why.empty()) {
+    return lasting_failure(fmt::format("{} is not valid under {}: {}", path, config.tls.ca, why));
+  }
+  return context;
+}
+
+}  // namespace
+
+Result<void> Secrets::read(const Config& config) {
+  std::string wrong;
+  if (!config.users_file.empty()) {
+    if (auto next = read_users(config.users_file)) {
+      users = std::move(*next);
+    } else {
+      wrong = next.error().text;
+    }
+  }
+  if (config.tls_clients != TlsMode::off || config.tls_peers != TlsMode::off) {
+    if (auto next = read_own_certificate(config)) {
+      certificate_ends = next->ends();
+      tls = std::move(*next);
+    } else {
+      wrong += (wrong.empty() ? "" : "; ") + next.error().text;
+    }
+  }
+  if (!wrong.empty()) return lasting_failure(wrong);
+  return {};
+}
+
+std::string Secrets::summary(const Config& config) const {
+  std::string text;
+  if (!config.users_file.empty()) {
+    text =
+        fmt::format("{} user{}{}", users.size(), users.size() == 1 ? "" : "s", tls ? ", and " : "");
+  }
+  return tls ? text + "a certificate that ends at " + utc_text(certificate_ends) + "Z" : text;
+}
+
+std::vector<std::string> warnings_of(OpenPorts open, const Config& config, const Users& users) {
+  std::vector<std::string> warnings;
+  const auto warn = [&](std::string_view port, std::string_view what) {
+    warnings.push_back(fmt::format("other machines can reach the port for {}, and {}", port, what));
+  };
+  if (open.clients && users.anonymous() && config.tls_clients != TlsMode::mutual) {
+    warn("clients", config.users_file.empty() ? "it needs no password: set users_file"
+                                              : "the user default needs no password");
+  } else if (open.clients && !requires_tls(config.tls_clients)) {
+    warn("clients", "passwords may reach it unencrypted: set tls_cert, and tls_clients to on");
+  }
+  if (open.peers && !requires_tls(config.tls_peers)) {
+    warn("peers", "anybody can act as a member there: set tls_cert, and tls_peers to on");
+  }
+  if (open.metrics) warn("metrics", "it needs no password. It shows no keys or values");
+  return warnings;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,261 @@
+#include "real/access/tls.hpp"
+
+#include <openssl/err.h>
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+
+#include "core/base/assert.hpp"
+#include "real/access/openssl.hpp"
+
+namespace snowflk::real {
+namespace {
+
+using openssl::Owned;
+
+constexpr long kChainBytesMax = 32 << 10;
+
+/// Nothing unless it names exactly one node.
+std::optional<PeerName> peer_named_in(const X509* certificate) {
+  if (certificate == nullptr) return std::nullopt;
+  const Owned<GENERAL_NAMES> names{static_cast<GENERAL_NAMES*>(
+      X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr))};
+  std::optional<PeerName> found;
+  for (int at = 0; at < sk_GENERAL_NAME_num(names.get()); ++at) {
+    int type = 0;
+    const void* value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), at), &type);
+    if (type != GEN_URI) continue;
+    const auto* uri = static_cast<const ASN1_STRING*>(value);
+    const auto name = parse_peer_name({reinterpret_cast<const char*>(ASN1_STRING_get0_data(uri)),
+                                       static_cast<std::size_t>(ASN1_STRING_length(uri))});
+    if (name && std::exchange(found, name)) return std::nullopt;
+  }
+  return found;
+}
+
+i64 end_of_certificate(const X509* certificate) {
+  std::tm time{};
+  ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &time);
+  return ::timegm(&time);
+}
+
+/// Verifies the context's own certificate. The result has the error, and the chain that was found.
+Owned<X509_STORE_CTX> verify_own(SSL_CTX* context, int purpose) {
+  Owned<X509_STORE_CTX> check{X509_STORE_CTX_new()};
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(context, static_cast<void*>(&chain));
+  const bool ready = check && X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context),
+                                                  SSL_CTX_get0_certificate(context), chain) == 1;
+  SNOWFLK_ASSERT(ready);
+  X509_STORE_CTX_set_purpose(check.get(), purpose);
+  X509_verify_cert(check.get());
+  ERR_clear_error();
+  return check;
+}
+
+Result<void> use_authorities(SSL_CTX* context, const std::string& path) {
+  if (path.empty()) {
+    SSL_CTX_set_default_verify_dir(context);
+    return {};
+  }
+  const auto authorities = openssl::read_certificates(path);
+  if (!authorities) return std::unexpected{authorities.error()};
+  for (const auto& authority : *authorities) {
+    if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority.get()) != 1) {
+      return lasting_failure(path + ": " + openssl::take_error());
+    }
+  }
+  return {};
+}
+
+Result<void> use_certificate(SSL_CTX* context, const TlsFiles& files) {
+  if (files.cert.empty() != files.key.empty()) {
+    return lasting_failure("a certificate and its key must be given together");
+  }
+  if (files.cert.empty()) return {};
+  const auto chain = openssl::read_certificates(files.cert);
+  if (!chain) return std::unexpected{chain.error()};
+  const auto key = openssl::read_private_key(files.key);
+  if (!key) return std::unexpected{key.error()};
+  if (X509_check_private_key(chain->front().get(), key->get()) != 1) {
+    return lasting_failure(files.key + " is not the key of " + files.cert);
+  }
+  bool used = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
+              SSL_CTX_use_PrivateKey(context, key->get()) == 1;
+  for (const auto& above : std::span{*chain}.subspan(1)) {
+    used = used && SSL_CTX_add1_chain_cert(context, above.get()) == 1;
+  }
+  if (!used) return lasting_failure(files.cert + ": " + openssl::take_error());
+  return {};
+}
+
+bool expect_host(SSL* ssl, std::string host) {
+  if (host.empty()) return true;
+  if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), host.c_str()) == 1) return true;
+  // Else a client's certificate could pass for a host by its common name.
+  SSL_set_hostflags(ssl, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
+  return SSL_set1_host(ssl, host.c_str()) == 1 &&
+         SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data()) == 1;
+}
+
+}  // namespace
+
+Result<TlsContext> TlsContext::load(const TlsFiles& files) {
+  // Threads of a node or a client may still use OpenSSL while the program exits.
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
+  SSL_CTX* const context = SSL_CTX_new(TLS_method());
+  if (context == nullptr) return lasting_failure("cannot set TLS up: " + openssl::take_error());
+  TlsContext loaded;
+  loaded.context_.reset(context, SSL_CTX_free);
+  SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
+  SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20");
+  // No session is resumed, so each connection is judged by the present authorities.
+  SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET);
+  SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+  SSL_CTX_set_num_tickets(context, 0);
+  SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_NO_AUTO_CHAIN);
+  SSL_CTX_set_max_cert_list(context, kChainBytesMax);
+  if (auto used = use_authorities(context, files.ca); !used) return std::unexpected{used.error()};
+  if (auto used = use_certificate(context, files); !used) return std::unexpected{used.error()};
+  return loaded;
+}
+
+std::optional<PeerName> TlsContext::name() const {
+  return peer_named_in(SSL_CTX_get0_certificate(context_.get()));
+}
+
+i64 TlsContext::ends() const {
+  const auto check = verify_own(context_.get(), X509_PURPOSE_SSL_SERVER);
+  const auto* chain = X509_STORE_CTX_get0_chain(check.get());
+  i64 first = end_of_certificate(SSL_CTX_get0_certificate(context_.get()));
+  for (int at = 0; at < sk_X509_num(chain); ++at) {
+    first = std::min(first, end_of_certificate(sk_X509_value(chain, at)));
+  }
+  return first;
+}
+
+std::string TlsContext::why_untrusted() const {
+  for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
+    const int error = X509_STORE_CTX_get_error(verify_own(context_.get(), purpose).get());
+    if (error != X509_V_OK) return X509_verify_cert_error_string(error);
+  }
+  return {};
+}
+
+// ---- Sessions --------------------------------------------------------------------------------
+
+/// OpenSSL reads from received_ and writes to wire_ through this.
+BIO* TlsSession::make_pipe() {
+  static const BIO_METHOD* const kMethod = [] {
+    BIO_METHOD* method = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "snowflk");
+    SNOWFLK_ASSERT(method != nullptr);
+    BIO_meth_set_read_ex(method, [](BIO* pipe, char* to, std::size_t most, std::size_t* count) {
+      Bytes& received = static_cast<TlsSession*>(BIO_get_data(pipe))->received_;
+      *count = as_text(received).copy(to, most);
+      received = received.subspan(*count);
+      BIO_set_retry_read(pipe);
+      return *count > 0 ? 1 : 0;
+    });
+    BIO_meth_set_write_ex(method,
+                          [](BIO* pipe, const char* from, std::size_t size, std::size_t* count) {
+                            Buffer& wire = *static_cast<TlsSession*>(BIO_get_data(pipe))->wire_;
+                            const Bytes bytes = as_bytes(std::string_view{from, size});
+                            wire.insert(wire.end(), bytes.begin(), bytes.end());
+                            *count = size;
+                            return 1;
+                          });
+    BIO_meth_set_ctrl(method,
+                      [](BIO*, int what, long, void*) { return what == BIO_CTRL_FLUSH ? 1L : 0L; });
+    return method;
+  }();
+  BIO* const pipe = BIO_new(kMethod);
+  if (pipe != nullptr) BIO_set_data(pipe, this);
+  return pipe;
+}
+
+TlsSession::TlsSession(const TlsContext& context, const TlsRole& role)
+    : ssl_(SSL_new(context.context_.get())) {
+  BIO* const pipe = ssl_ != nullptr && expect_host(ssl_, role.host) ? make_pipe() : nullptr;
+  if (pipe == nullptr) {
+    failure_ = "TLS cannot begin: " + openssl::take_error();
+    return;
+  }
+  SSL_set_bio(ssl_, pipe, pipe);
+  if (role.needs_certificate) {
+    SSL_set_verify(ssl_, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+  }
+  (role.is_client ? SSL_set_connect_state : SSL_set_accept_state)(ssl_);
+}
+
+TlsSession::~TlsSession() { SSL_free(ssl_); }
+
+bool TlsSession::decrypt(Bytes received, Buffer& data, Buffer& wire) {
+  if (!failure_.empty()) return false;
+  received_ = received;
+  wire_ = &wire;
+  if (ERR_peek_error() != 0) ERR_clear_error();
+  // Only the bytes that OpenSSL wrote are read.  NOLINTNEXTLINE(*-pro-type-member-init)
+  std::array<std::byte, SSL3_RT_MAX_PLAIN_LENGTH> record;
+  for (;;) {
+    const int got = SSL_read(ssl_, record.data(), static_cast<int>(record.size()));
+    established_ = established_ || SSL_is_init_finished(ssl_) == 1;
+    if (got > 0) {
+      data.insert(data.end(), record.begin(), record.begin() + got);
+      if (received_.empty()) return true;
+      continue;
+    }
+    const int error = SSL_get_error(ssl_, got);
+    if (error == SSL_ERROR_ZERO_RETURN) return false;
+    if (error != SSL_ERROR_WANT_READ) return fail();
+    if (received_.empty()) return true;
+  }
+}
+
+bool TlsSession::encrypt(Bytes data, Buffer& wire) {
+  SNOWFLK_ASSERT(established_ && !data.empty());
+  if (!failure_.empty()) return false;
+  wire_ = &wire;
+  received_ = {};
+  std::size_t taken = 0;
+  return SSL_write_ex(ssl_, data.data(), data.size(), &taken) == 1 || fail();
+}
+
+void TlsSession::close(Buffer& wire) {
+  if (!established_ || !failure_.empty()) return;
+  wire_ = &wire;
+  received_ = {};
+  SSL_shutdown(ssl_);
+  ERR_clear_error();
+}
+
+bool TlsSession::fail() {
+  const std::string why = openssl::take_error();
+  if (const long verdict = SSL_get_verify_result(ssl_); verdict != X509_V_OK) {
+    failure_ = std::string{"its certificate is refused: "} + X509_verify_cert_error_string(verdict);
+  } else {
+    failure_ =
+        (why.contains("alert") ? "it has refused the TLS session: " : "TLS has failed: ") + why;
+  }
+  return false;
+}
+
+std::optional<PeerName> TlsSession::peer() const {
+  if (!established_ || SSL_get_verify_result(ssl_) != X509_V_OK) return std::nullopt;
+  return peer_named_in(SSL_get0_peer_certificate(ssl_));
+}
+
+// This checks no signature again, because the loop asks it for each of its connections.
+bool TlsSession::is_distrusted_by(const TlsContext& context) const {
+  const auto* chain = established_ ? SSL_get0_verified_chain(ssl_) : nullptr;
+  if (sk_X509_num(chain) <= 0) return false;
+  const X509* const root = sk_X509_value(chain, sk_X509_num(chain) - 1);
+  const auto* trusted = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context.context_.get()));
+  for (int at = 0; at < sk_X509_OBJECT_num(trusted); ++at) {
+    const X509* const authority = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(trusted, at));
+    if (authority != nullptr && X509_cmp(authority, root) == 0) return false;
+  }
+  return true;
+}
+
+}  // namespace snowflk::real

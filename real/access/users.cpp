@@ -1,0 +1,84 @@
+#include "real/access/users.hpp"
+
+#include <algorithm>
+#include <sstream>
+
+#include <fmt/format.h>
+
+namespace snowflk::real {
+namespace {
+
+constexpr std::string_view kNoPassword = "nopass";
+
+/// Nothing for an empty line or a comment.
+std::expected<std::optional<User>, std::string_view> user_in(const std::string& line) {
+  std::string name;
+  std::string rights;
+  std::string hash;
+  std::string more;
+  std::istringstream{line.substr(0, line.find('#'))} >> name >> rights >> hash >> more;
+  if (name.empty()) return std::nullopt;
+  if (hash.empty() || !more.empty()) {
+    return std::unexpected{"expected NAME RIGHTS HASH, as snowflk password prints it"};
+  }
+  if (!is_user_name(name)) return std::unexpected{kUserNameRule};
+  const auto granted = parse_rights(rights);
+  if (!granted) return std::unexpected{"the rights must be one word: read, write or admin"};
+  User user{.name = name, .rights = *granted, .password = PasswordHash::parse(hash)};
+  if (user.password || (hash == kNoPassword && name == kDefaultUser)) return user;
+  return std::unexpected{hash == kNoPassword ? "only the user default can have nopass"
+                                             : "the third word is no hash of snowflk password"};
+}
+
+}  // namespace
+
+std::optional<Rights> parse_rights(std::string_view word) {
+  for (const Rights rights : {Rights::read, Rights::write, Rights::admin}) {
+    if (word == name_of(rights)) return rights;
+  }
+  return std::nullopt;
+}
+
+bool is_user_name(std::string_view name) {
+  const auto fits = [](char c) {
+    return (c > ' ' && c < '~' && std::isalnum(c) != 0) || std::string_view{"-._@"}.contains(c);
+  };
+  return !name.empty() && name.size() <= kUserNameBytesMax && std::ranges::all_of(name, fits);
+}
+
+std::string User::line() const {
+  return fmt::format("{} {} {}", name, name_of(rights), password ? password->text() : kNoPassword);
+}
+
+Users::Users() { by_name_.emplace(kDefaultUser, std::make_shared<User>()); }
+
+Result<Users> Users::parse(std::string_view text, const std::string& path) {
+  Users users;
+  users.by_name_.clear();
+  for (u64 number = 1; !text.empty(); ++number) {
+    const std::string line{text.substr(0, text.find_first_of("\r\n"))};
+    text.remove_prefix(line.size());
+    if (text.starts_with('\r')) text.remove_prefix(1);
+    if (text.starts_with('\n')) text.remove_prefix(1);
+    const auto read = user_in(line);
+    if (!read) return lasting_failure(fmt::format("{}:{}: {}", path, number, read.error()));
+    const std::optional<User>& user = *read;
+    if (user && !users.by_name_.emplace(user->name, std::make_shared<User>(*user)).second) {
+      return lasting_failure(fmt::format("{}:{}: an earlier line has the same user", path, number));
+    }
+  }
+  if (users.size() == 0) return lasting_failure(path + " has no user: snowflk password makes one");
+  return users;
+}
+
+SharedUser Users::find(std::string_view name) const {
+  const auto found = by_name_.find(name);
+  return found == by_name_.end() ? nullptr : found->second;
+}
+
+SharedUser Users::anonymous() const {
+  SharedUser user = find(kDefaultUser);
+  return user && !user->password ? user : nullptr;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,34 @@
+// What a client shows to a node, and whom it trusts.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "real/access/tls.hpp"
+#include "real/access/users.hpp"
+
+namespace snowflk::real {
+
+struct Access {
+  std::string user{kDefaultUser};
+  std::string password{};           // empty: the client does not log in
+  std::optional<TlsContext> tls{};  // nothing: it connects without TLS
+  friend bool operator==(const Access&, const Access&) = default;
+
+  /// Turns TLS on if that is `wanted`, or if one of the files is given.
+  Result<void> use_tls(bool wanted, const TlsFiles& files) {
+    if (!wanted && files.cert.empty() && files.key.empty() && files.ca.empty()) return {};
+    auto context = TlsContext::load(files);
+    if (!context) return std::unexpected{context.error()};
+    tls = std::move(*context);
+    return {};
+  }
+};
+
+/// Whether this error says that the client lacks a password, a right, or TLS.
+inline bool is_denial(std::string_view error) {
+  return error.starts_with("NOAUTH ") || error.starts_with("NOPERM ") ||
+         error.starts_with("DENIED ");
+}
+
+}  // namespace snowflk::real

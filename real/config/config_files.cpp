@@ -1,0 +1,52 @@
+// Reads the configuration file, and the small files that it names.
+#include <filesystem>
+#include <fstream>
+
+#include "real/config/config.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr std::size_t kFileBytesMax = 1 << 20;
+
+Result<std::string> read_small_file(const std::string& path) {
+  std::ifstream file{path, std::ios::binary};
+  if (!file) return std::unexpected{system_failure("open " + path)};
+  std::string text;
+  text.resize(kFileBytesMax + 1);
+  file.read(text.data(), static_cast<std::streamsize>(text.size()));
+  if (file.bad() || (file.gcount() == 0 && !file.eof())) {
+    return std::unexpected{system_failure("read " + path)};
+  }
+  text.resize(static_cast<std::size_t>(file.gcount()));
+  if (text.size() > kFileBytesMax) {
+    return std::unexpected{Failure{path + " is larger than 1MiB, so it is no configuration"}};
+  }
+  return text;
+}
+
+}  // namespace
+
+std::expected<void, Failure> read_config_file(Config& config, const std::string& path) {
+  const auto text = read_small_file(path);
+  if (!text) return std::unexpected{text.error()};
+  config.file = std::filesystem::absolute(path);
+  return read_yaml(config, *text, path);
+}
+
+Result<std::string> read_text_file(const std::string& path) {
+  const auto bytes = read_small_file(path);
+  if (!bytes) return lasting_failure(bytes.error().text);
+  const auto text = without_byte_order_mark(*bytes, path);
+  if (!text) return std::unexpected{text.error()};
+  return std::string{*text};
+}
+
+Result<std::string_view> without_byte_order_mark(std::string_view text, const std::string& origin) {
+  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
+    return lasting_failure(origin + " is in UTF-16: save it as UTF-8");
+  }
+  return text.substr(text.starts_with("\xef\xbb\xbf") ? 3 : 0);
+}
+
+}  // namespace snowflk::real

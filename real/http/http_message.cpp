@@ -1,0 +1,88 @@
+#include "real/http/http_message.hpp"
+
+#include <charconv>
+
+#include <fmt/format.h>
+
+#include "core/kv/command_table.hpp"
+
+namespace snowflk::real {
+namespace {
+
+/// The text up to `end`, which is taken off `rest` with it.
+std::string_view take_until(std::string_view& rest, std::string_view end) {
+  const std::size_t at = rest.find(end);
+  const std::string_view taken = rest.substr(0, at);
+  rest.remove_prefix(at == rest.npos ? rest.size() : at + end.size());
+  return taken;
+}
+
+/// Nothing: a % is not followed by two hexadecimal digits.
+std::optional<std::string> percent_decoded(std::string_view text) {
+  std::string decoded;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] != '%') {
+      decoded += text[at] == '+' ? ' ' : text[at];
+      continue;
+    }
+    const std::string_view digits = text.substr(at + 1, 2);
+    u8 byte = 0;
+    const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
+    if (read.ptr - digits.data() != 2) return std::nullopt;
+    decoded += static_cast<char>(byte);
+    at += 2;
+  }
+  return decoded;
+}
+
+std::string_view reason_of(int status) {
+  switch (status) {
+    case 200: return "OK";
+    case 400: return "Bad Request";
+    case 403: return "Forbidden";
+    case 404: return "Not Found";
+    case 405: return "Method Not Allowed";
+    case 408: return "Request Timeout";
+    case 431: return "Request Header Fields Too Large";
+    case 503: return "Service Unavailable";
+    default: return "Error";
+  }
+}
+
+}  // namespace
+
+std::optional<HttpRequest> parse_http(std::string_view head) {
+  HttpRequest request;
+  std::string_view first = take_until(head, "\r\n");
+  request.method = take_until(first, " ");
+  std::string_view target = take_until(first, " ");
+  if (!first.starts_with("HTTP/1.") || !target.starts_with('/')) return std::nullopt;
+  request.path = take_until(target, "?");
+  while (!target.empty()) {
+    std::string_view pair = take_until(target, "&");
+    const std::string name{take_until(pair, "=")};
+    auto value = percent_decoded(pair);
+    if (!value) return std::nullopt;
+    request.query[name] = std::move(*value);
+  }
+  while (!head.empty()) {
+    std::string_view line = take_until(head, "\r\n");
+    if (line.empty()) break;
+    const Bytes name = as_bytes(take_until(line, ":"));
+    while (line.starts_with(' ')) line.remove_prefix(1);
+    if (kv::is_word(name, "host")) request.host = line;
+    if (kv::is_word(name, "origin")) request.origin = line;
+  }
+  return request;
+}
+
+std::string head_of(const HttpResponse& response) {
+  return fmt::format(
+      "HTTP/1.1 {} {}\r\nContent-Type: {}\r\nContent-Length: {}\r\n"
+      "Cache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\n"
+      "X-Frame-Options: DENY\r\nReferrer-Policy: no-referrer\r\n"
+      "Connection: close\r\n\r\n",
+      response.status, reason_of(response.status), response.type, response.body.size());
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,109 @@
+#include "real/http/http_server.hpp"
+
+#include <sys/eventfd.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+
+#include "real/os/clock.hpp"
+#include "real/os/log.hpp"
+
+namespace snowflk::real {
+namespace {
+
+/// The request, or the response that refuses it.
+std::expected<HttpRequest, HttpResponse> read_request(int fd, std::span<std::byte> buffer,
+                                                      Instant end) {
+  const auto refuse = [](int status, const char* why) {
+    return std::unexpected{HttpResponse{.status = status, .body = why}};
+  };
+  std::size_t size = 0;
+  while (!as_text(buffer.first(size)).contains("\r\n\r\n")) {
+    if (size == buffer.size()) return refuse(431, "A request has at most 8 KiB.\n");
+    const auto got = receive_some(fd, buffer.subspan(size), end);
+    if (!got) return refuse(408, "The request has not come in time.\n");
+    if (got->empty()) return refuse(400, "The request is incomplete.\n");
+    size += got->size();
+  }
+  auto request = parse_http(as_text(buffer.first(size)));
+  if (!request) return refuse(400, "This is no HTTP request.\n");
+  return std::move(*request);
+}
+
+}  // namespace
+
+HttpServer::HttpServer(Poller poller, Answer answer, Duration timeout)
+    : poller_(std::move(poller)),
+      answer_(std::move(answer)),
+      timeout_(timeout),
+      wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
+
+Result<std::unique_ptr<HttpServer>> HttpServer::start(const Address& address, Answer answer,
+                                                      Duration timeout) {
+  auto poller = Poller::make();
+  if (!poller) return std::unexpected{poller.error()};
+  std::unique_ptr<HttpServer> server{
+      new HttpServer{std::move(*poller), std::move(answer), timeout}};
+  if (auto added = server->poller_.add(server->wake_.get(), {}); !added) {
+    return std::unexpected{added.error()};
+  }
+  auto port = ListeningPort::start(address, Source::client_listener, server->poller_);
+  if (!port) return std::unexpected{port.error()};
+  server->port_ = std::make_unique<ListeningPort>(std::move(*port));
+  try {
+    server->thread_ = std::jthread{std::bind_front(&HttpServer::serve, server.get())};
+  } catch (const std::system_error& error) {
+    return std::unexpected{system_failure("start a thread", error.code().value())};
+  }
+  return server;
+}
+
+HttpServer::~HttpServer() {
+  thread_.request_stop();
+  ::eventfd_write(wake_.get(), 1);
+}
+
+/// This ends each wait of its thread.
+HttpServer::Connection::~Connection() { ::shutdown(fd.get(), SHUT_RDWR); }
+
+void HttpServer::serve(const std::stop_token& stop) {
+  const ThreadLog silence{"off", {}};  // The process may be a user's, with a log of its own.
+  while (!stop.stop_requested()) {
+    poller_.wait(ListeningPort::kRest);
+    port_->on_time(monotonic_now());
+    connections_.remove_if([](const Connection& it) { return it.stage == Stage::done; });
+    if (auto fd = port_->accept(monotonic_now())) adopt(std::move(*fd));
+  }
+}
+
+void HttpServer::adopt(Fd fd) {
+  if (connections_.size() == kConnectionsMax) {
+    const auto idle = std::ranges::find_if(
+        connections_, [](const Connection& it) { return it.stage != Stage::answering; });
+    connections_.erase(idle != connections_.end() ? idle : connections_.begin());
+  }
+  Connection& connection = connections_.emplace_back(std::move(fd));
+  try {
+    connection.thread = std::jthread{[this, &connection] { talk(connection); }};
+  } catch (const std::system_error&) {
+    connections_.pop_back();
+  }
+}
+
+void HttpServer::talk(Connection& connection) const {
+  const int fd = connection.fd.get();
+  std::array<std::byte, kHeadBytesMax> buffer{};
+  const auto request = read_request(fd, buffer, monotonic_now() + timeout_);
+  if (request) connection.stage = Stage::answering;
+  const HttpResponse response = request ? answer_(*request) : request.error();
+  std::string text = head_of(response);
+  if (!request || request->method != "HEAD") text += response.body;
+  const Instant end = monotonic_now() + timeout_;
+  bool is_open = send_all(fd, as_bytes(text), end) && ::shutdown(fd, SHUT_WR) == 0;
+  // Closing with unread bytes would reset the connection, and the response could be lost.
+  while (is_open) is_open = !receive_some(fd, buffer, end).value_or(Bytes{}).empty();
+  connection.stage = Stage::done;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,27 @@
+// Counts durations in buckets, from 125 microseconds to about 8 seconds.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <bit>
+
+#include "core/base/types.hpp"
+
+namespace snowflk::real {
+
+struct Histogram {
+  static constexpr std::size_t kBounds = 17;
+  /// The longest duration in `bucket`. The bucket kBounds has all longer ones.
+  static constexpr Duration bound(std::size_t bucket) { return Duration{i64{125'000} << bucket}; }
+
+  void add(Duration span) {
+    const auto units = static_cast<u64>(std::max<i64>(span.value - 1, 0) / bound(0).value);
+    counts[std::min(static_cast<std::size_t>(64 - std::countl_zero(units)), kBounds)] += 1;
+    sum_seconds += static_cast<double>(span.value) / 1e9;
+  }
+
+  std::array<u64, kBounds + 1> counts{};
+  double sum_seconds = 0;
+};
+
+}  // namespace snowflk::real

@@ -1,0 +1,109 @@
+// How a connection is admitted: its TLS handshake and its login.
+//
+// Until both are done it is a stranger. A stranger has login_timeout and small buffers, and is the
+// first to go when connections or memory are short.
+#include "real/os/clock.hpp"
+#include "real/os/log.hpp"
+#include "real/redis/clients.hpp"
+#include "real/redis/permissions.hpp"
+#include "real/redis/transactions.hpp"
+
+namespace snowflk::real {
+namespace {
+
+/// A handshake takes about a millisecond of the loop. So thousands at once take turns with peers.
+constexpr Duration kHandshakesPerTurn = milliseconds(1);
+
+}  // namespace
+
+/// Notes whether `client` is a stranger now.
+void Clients::review(Client& client, Instant now) {
+  const bool lacks_tls = requires_tls(config_.tls_clients) && !client.session.has_tls;
+  const bool is_stranger = !client.session.user || lacks_tls ||
+                           (client.stream.tls() != nullptr && !client.session.has_tls);
+  if (is_stranger == client.is_stranger()) return;
+  strangers_.erase({client.stranger_since, client.session.id});
+  client.stranger_since = is_stranger ? now : kNever;
+  if (is_stranger) strangers_.emplace(now, client.session.id);
+}
+
+void Clients::drop_oldest_stranger(std::string_view why, Instant now) {
+  const u64 id = strangers_.begin()->second;
+  clients_.at(id).end(why);
+  close(id, now);
+}
+
+void Clients::admit(Instant now) {
+  for (Logins::Verdict& verdict : logins_.settle(now)) {
+    const auto found = clients_.find(verdict.client);
+    if (!verdict.user) counters_.logins_refused += 1;
+    if (found == clients_.end()) continue;
+    Client& client = found->second;
+    // The name is not logged: people type their password there by mistake.
+    if (!verdict.user) log_refusal(client, "its name or its password is wrong", now);
+    client.awaits_verdict = false;
+    client.verdict = std::move(verdict.user);
+    touch(client);
+  }
+  while (!strangers_.empty() && now - strangers_.begin()->first >= config_.limits.login_timeout) {
+    drop_oldest_stranger("it has not finished its handshake and login (login_timeout)", now);
+  }
+  if (handshakes_.empty()) return;
+  const Instant end = monotonic_now() + kHandshakesPerTurn;
+  for (bool first = true; !handshakes_.empty() && (first || monotonic_now() < end); first = false) {
+    shake_hands(clients_.at(handshakes_.extract(handshakes_.begin()).value()), now);
+  }
+}
+
+void Clients::shake_hands(Client& client, Instant now) {
+  client.awaits_handshake = false;
+  receive(client, now);
+  const TlsSession* const tls = client.stream.tls();
+  client.session.has_tls = tls != nullptr && tls->is_established();
+  std::string why = tls != nullptr ? tls->failure() : "";
+  if (client.stream.is_plain() && requires_tls(config_.tls_clients)) {
+    why = "it does not use TLS";
+    fail(client, kOnlyTlsText);
+  }
+  if (client.stream.is_distrusted()) why = kDistrustedText;
+  if (why.empty()) return review(client, now);
+  client.leaving = true;
+  counters_.handshakes_refused += 1;
+  log_refusal(client, why, now);
+}
+
+void Clients::log_refusal(const Client& client, std::string_view why, Instant now) {
+  const std::string what =
+      fmt::format("the client at {} is refused: {}", client.session.address, why);
+  if (const auto line = refusals_[std::string{why}].tell(now, what))
+    log(LogLevel::warn, "{}", *line);
+}
+
+/// Answers a call that the client may not make. `spec`: null if the call is of no known command.
+bool Clients::deny(Client& client, const kv::CommandSpec* spec, std::span<const Bytes> args) {
+  const User* const user = client.session.user.get();
+  auto error = spec != nullptr ? why_denied(user, *spec, args) : std::nullopt;
+  if (user == nullptr && is_of_transaction(args[0])) error = kNoAuthText;
+  if (!error) return false;
+  if (user != nullptr) counters_.commands_denied += 1;
+  fail(client, *error);
+  return true;
+}
+
+void Clients::follow_secrets() {
+  const auto renewed = [&](const SharedUser& user) {
+    SharedUser next = user ? secrets_.users.find(user->name) : nullptr;
+    return next && next->password == user->password ? next : nullptr;
+  };
+  for (auto& [id, client] : clients_) {
+    if (client.verdict) client.verdict = renewed(*client.verdict);
+    const bool had_user = client.session.user != nullptr;
+    client.session.user = renewed(client.session.user);
+    if ((had_user && !client.session.user) || client.stream.is_distrusted()) {
+      client.leaving = true;
+      touch(client);
+    }
+  }
+}
+
+}  // namespace snowflk::real

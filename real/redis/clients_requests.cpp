@@ -1,0 +1,193 @@
+// Parses the requests of a client, and answers them or passes them to the core.
+#include <utility>
+
+#include "core/kv/service.hpp"
+#include "core/machine/reply.hpp"
+#include "real/redis/clients.hpp"
+#include "real/redis/connection_commands.hpp"
+#include "real/redis/member_addresses.hpp"
+#include "real/redis/transactions.hpp"
+
+namespace snowflk::real {
+namespace {
+
+/// Whether this is a line of HTTP. A web page can make a browser send one here, and the page
+/// chooses the lines that follow: they must not be executed.
+bool is_of_http(Bytes word) { return kv::is_word(word, "post") || kv::is_word(word, "host:"); }
+
+/// A read in a session is still a read: the core does not order it with writes.
+auto spec_of(const kv::CommandTable& commands, std::span<const Bytes> args) {
+  auto spec = commands.check(args);
+  if (!spec || ((*spec)->flags & kv::kOfNode) == 0) return spec;
+  const kv::CommandSpec* inner = commands.find(kv::without_session(args)[0]);
+  if (inner != nullptr && (inner->flags & kv::kReadOnly) != 0) spec = inner;
+  return spec;
+}
+
+bool takes_reply(Session& session) {
+  if (session.replies == ReplyMode::skip_next) {
+    session.replies = ReplyMode::on;
+    return false;
+  }
+  return session.replies == ReplyMode::on;
+}
+
+}  // namespace
+
+/// Whether the next request of `client` must wait: for those before it, or for memory.
+bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
+  const u16 kind = spec.flags & (kv::kConnection | kv::kReadOnly | kv::kWrite);
+  // A command about the connection, such as one that sets its protocol, must affect only later
+  // requests. Reads and writes never wait together, so a read sees exactly the writes before it.
+  if (client.waiting > 0) {
+    const u16 waiting = client.waiting_kind == RequestKind::read ? kv::kReadOnly : kv::kWrite;
+    if (kind != waiting) return true;
+  }
+  if ((kind & kv::kConnection) != 0 || !is_crowded()) return false;
+  if (!client.crowded_out) crowded_out_.push_back(client.session.id);
+  client.crowded_out = true;
+  return true;
+}
+
+void Clients::go_on(Client& client, node::Now now) {
+  client.starved = false;
+  while (!client.leaving && client.ending.empty() && !client.awaits_verdict) {
+    client.starved = !has_room(client);
+    if (client.starved) return;
+    if (!client.held && !next_request(client)) return;
+    const auto args = client.parser.args(client.stream.input.unread());
+    if (is_of_http(args[0])) {
+      client.end("it speaks HTTP: a page in a browser may have sent it (cross-protocol scripting)");
+      return;
+    }
+    take_request(client, args, now);
+    if (client.held) return;
+    client.moved = now.monotonic;
+    counters_.commands += 1;
+    if (!client.leaving) client.stream.input.consume(client.parser.consumed());
+  }
+}
+
+/// Answers or begins the request, or sets `client.held`.
+void Clients::take_request(Client& client, std::span<const Bytes> args, node::Now now) {
+  client.held = false;
+  const auto spec = spec_of(config_.service().commands(), args);
+  if (deny(client, spec.value_or(nullptr), args)) return;
+  if (const auto refused = refuse_transaction(client.session, args))
+    return refuse(client, *refused);
+  if (!spec) return fail(client, spec.error().text);
+  client.held = must_wait(client, **spec);
+  if (!client.held) carry_out_next(client, **spec, args, now);
+}
+
+/// Parses a request. False: it is not complete, or it is malformed.
+bool Clients::next_request(Client& client) {
+  using Status = wire::RequestParser::Status;
+  auto& input = client.stream.input;
+  switch (client.parser.parse(input.unread(), {.authenticated = client.session.user != nullptr})) {
+    case Status::request: return true;
+    case Status::fault:
+      fail(client, client.parser.fault());
+      client.leaving = true;
+      return false;
+    case Status::need_more: break;
+  }
+  input.consume(client.parser.consumed());
+  if (input.size() >= config_.limits.query_bytes_max) {
+    fail(client, "ERR Protocol error: the request is larger than query_buffer_max");
+    client.leaving = true;
+  }
+  return false;
+}
+
+void Clients::carry_out_next(Client& client, const kv::CommandSpec& spec,
+                             std::span<const Bytes> args, node::Now now) {
+  client.session.last = spec.name;
+  if ((spec.flags & kv::kConnection) != 0) return carry_out_here(client, spec, args, now);
+  const bool reads = (spec.flags & kv::kReadOnly) != 0;
+  ask_core(client, reads ? RequestKind::read : RequestKind::write, args, now.monotonic);
+}
+
+void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
+                             std::span<const Bytes> args, node::Now now) {
+  const NodeStatus status = status_.status();
+  const ServerView view{.config = config_,
+                        .users = secrets_.users,
+                        .node = status,
+                        .source = status_,
+                        .sessions = sessions_,
+                        .counters = counters_,
+                        .now = now,
+                        .started = started_,
+                        .run_id = run_id_};
+  resp_.clear();
+  ReplyMode& replies = client.session.replies;
+  if (replies == ReplyMode::skip_next) replies = ReplyMode::skip_this;
+  Call call{.args = args,
+            .session = client.session,
+            .server = view,
+            .out = resp_,
+            .ended = {},
+            .verdict = std::exchange(client.verdict, {})};
+  // Redis refuses some commands while it loads. Scripts wait for the PONG of a node that is ready.
+  if (status.loading && (spec.flags & kv::kLoading) == 0) {
+    answer_error(call, machine::kLoadingText);
+  } else {
+    carry_out(spec, call);
+  }
+  if (!call.login.empty()) {
+    const std::string& address = client.session.address;
+    logins_.ask(client.session.id, address.substr(0, address.rfind(':')), user_named_in(call.login),
+                as_text(call.login.back()));
+    client.held = true;
+    client.awaits_verdict = true;
+    return;
+  }
+  review(client, now.monotonic);
+  // The mode that CLIENT REPLY sets applies to its own reply as well.
+  const bool muted = replies != ReplyMode::on;
+  if (replies == ReplyMode::skip_this) replies = ReplyMode::on;
+  client.answer_in_turn(resp_, muted);
+  client.leaving = client.leaving || call.closes;
+  if (call.merges) target_.step(node::Compact{});
+  for (const u64 id : call.ended) {
+    Client& other = clients_.find(id)->second;  // Each session has a client.
+    other.end("a client asked to close it (CLIENT KILL)");
+    touch(other);
+  }
+}
+
+void Clients::ask_core(Client& client, RequestKind kind, std::span<const Bytes> args, Instant now) {
+  command_.clear();
+  const auto encoded = config_.service().encode(args, command_);
+  if (!encoded) return fail(client, encoded.error().text);
+  if (const auto error = wrong_address_in(command_)) return fail(client, *error);
+  if (kind == RequestKind::write) counters_.writes += 1;
+  client.waiting += 1;
+  client.waiting_kind = kind;
+  const auto request = client.enter_line(
+      !takes_reply(client.session),
+      {.request_bytes = command_.size(), .reply_bytes = client.expected_reply_bytes(kind)}, now);
+  const u64 promised = client.expected_reply_bytes(kind);
+  promised_bytes_ += promised;
+  client.promised_counted += promised;
+  target_.step(node::ClientRequest{
+      .client = node::ClientId{client.session.id}, .request = request, .command = command_});
+}
+
+/// The answer to a command of a transaction.
+void Clients::refuse(Client& client, std::string_view error) {
+  if (!error.empty()) return fail(client, error);
+  resp_.clear();
+  wire::append_simple(resp_, "OK");
+  client.answer_in_turn(resp_, !takes_reply(client.session));
+}
+
+void Clients::fail(Client& client, std::string_view error) {
+  counters_.errors += 1;
+  resp_.clear();
+  wire::append_error(resp_, error);
+  client.answer_in_turn(resp_, !takes_reply(client.session));
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,31 @@
+#include "real/redis/permissions.hpp"
+
+#include "real/peers/report.hpp"
+#include "real/redis/connection_commands.hpp"
+
+namespace snowflk::real {
+namespace {
+
+Rights rights_for(const kv::CommandSpec& spec, std::span<const Bytes> args) {
+  // These two only show what INFO shows, and clients find the leader by them.
+  if (spec.name == "role" || (spec.name == "raft.status" && args.size() == 1)) return Rights::read;
+  const bool is_about_others =
+      spec.name == "client" && (kv::is_word(args[1], "kill") || kv::is_word(args[1], "list"));
+  if (is_about_others || (spec.flags & kv::kAdmin) != 0) return Rights::admin;
+  return (spec.flags & (kv::kReadOnly | kv::kConnection)) != 0 ? Rights::read : Rights::write;
+}
+
+}  // namespace
+
+std::optional<std::string> why_denied(const User* user, const kv::CommandSpec& spec,
+                                      std::span<const Bytes> args) {
+  if ((spec.flags & kv::kNoAuth) != 0) return std::nullopt;
+  if (user == nullptr) return std::string{kNoAuthText};
+  if (user->rights == Rights::admin || user->rights >= rights_for(spec, args)) return std::nullopt;
+  std::string name{spec.name};
+  if (name == "client" || name == "config")
+    name += "|" + printable(lower_case(args[1]).substr(0, 32));
+  return "NOPERM this user has no permissions to run the '" + name + "' command";
+}
+
+}  // namespace snowflk::real

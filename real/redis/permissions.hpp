@@ -1,0 +1,20 @@
+// Which user may call which command.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+
+#include "core/kv/command_table.hpp"
+#include "real/access/users.hpp"
+
+namespace snowflk::real {
+
+inline constexpr std::string_view kNoAuthText = "NOAUTH Authentication required.";
+inline constexpr std::string_view kOnlyTlsText = "DENIED this port takes only TLS connections";
+
+/// The error of Redis 7 if `user` may not make this call. `user`: null before the login.
+std::optional<std::string> why_denied(const User* user, const kv::CommandSpec& spec,
+                                      std::span<const Bytes> args);
+
+}  // namespace snowflk::real

@@ -1,0 +1,175 @@
+#include "real/watch/metrics.hpp"
+
+#include <sys/statvfs.h>
+
+#include <algorithm>
+#include <ctime>
+#include <fstream>
+
+#include <fmt/format.h>
+
+namespace snowflk::real {
+namespace {
+
+constexpr Duration kLoopSilenceMax = seconds(5);
+
+/// No label has text of a user, so none needs escapes.
+class MetricsPage {
+ public:
+  /// A name that ends in _total is that of a counter.
+  void begin(std::string_view name, std::string_view help, std::string_view type = "gauge") {
+    name_ = name;
+    text += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help,
+                        name.ends_with("_total") ? "counter" : type);
+  }
+  template <class Number>
+  void row(std::string_view labels, Number value, std::string_view suffix = "") {
+    const std::string braced = labels.empty() ? "" : fmt::format("{{{}}}", labels);
+    text += fmt::format("{}{}{} {}\n", name_, suffix, braced, +value);
+  }
+  template <class Number>
+  void add(std::string_view name, std::string_view help, Number value) {
+    begin(name, help);
+    row("", value);
+  }
+  void buckets(std::string_view label, const Histogram& histogram) {
+    u64 count = 0;
+    for (std::size_t at = 0; at <= Histogram::kBounds; ++at) {
+      const double bound = static_cast<double>(Histogram::bound(at).value) / 1e9;
+      const std::string most = at < Histogram::kBounds ? fmt::to_string(bound) : "+Inf";
+      count += histogram.counts[at];
+      row(fmt::format(R"({}{}le="{}")", label, label.empty() ? "" : ",", most), count, "_bucket");
+    }
+    row(label, histogram.sum_seconds, "_sum");
+    row(label, count, "_count");
+  }
+
+  std::string text;
+
+ private:
+  std::string_view name_;
+};
+
+std::string member_label(NodeId id) { return fmt::format(R"(member="{}")", id.value); }
+u64 entries_between(LogIndex from, LogIndex to) { return to.value - std::min(from, to).value; }
+
+void add_node_metrics(MetricsPage& page, const Config& config, const Readings& read, Instant now) {
+  page.begin("snowflk_info", "The version, the cluster and the node, as labels.");
+  page.row(fmt::format(R"(version="{}",cluster_id="{}",node_id="{}")", SNOWFLK_VERSION,
+                       config.options.cluster.value, config.options.self.value),
+           1);
+  page.add("snowflk_healthy", "Whether /health answers 200.", read.why_unhealthy(now).empty());
+  page.add("snowflk_ready", "Whether /ready answers 200.", read.why_not_ready(now).empty());
+  page.add("process_cpu_seconds_total", "Processor time of the process.",
+           static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
+  long pages = 0;
+  std::ifstream{"/proc/self/statm"} >> pages >> pages;
+  page.add("process_resident_memory_bytes", "Resident memory of the process.",
+           pages * ::sysconf(_SC_PAGESIZE));
+}
+
+void add_raft_metrics(MetricsPage& page, const Readings& read) {
+  const NodeStatus& node = read.node;
+  page.add("snowflk_raft_has_leader", "Whether the node knows a leader.", !node.leader.nobody());
+  page.add("snowflk_raft_is_leader", "Whether the node leads.", node.role == raft::Role::leader);
+  page.add("snowflk_raft_leader_changes_total", "Terms whose leader the node has known.",
+           node.upkeep.leaders);
+  page.add("snowflk_raft_term", "The current term.", node.term.value);
+  page.add("snowflk_raft_voters", "Members that vote.", node.voters);
+  page.add("snowflk_raft_commit_index", "The last committed entry.", node.commit_index.value);
+  page.add("snowflk_raft_apply_lag_entries", "Committed entries that the node has not applied.",
+           entries_between(node.applied_index, node.commit_index));
+  page.begin("snowflk_raft_follower_lag_entries",
+             "At the leader: committed entries that a linked member lacks.");
+  for (const FollowerStatus& it : node.followers) {
+    page.row(member_label(it.id), entries_between(it.match, node.commit_index));
+  }
+  page.begin("snowflk_raft_peer_up", "Whether the node has a link to a member.");
+  for (const auto& [id, is_up] : read.peers) page.row(member_label(id), is_up);
+  page.add("snowflk_raft_proposals_total", "Writes that came to the node's port for clients.",
+           read.counters.writes);
+  page.add("snowflk_raft_proposals_failed_total",
+           "Those that the cluster refused, or whose outcome is unknown.",
+           read.counters.writes_failed);
+  page.add("snowflk_raft_proposals_pending", "Writes in the log that wait for their answer.",
+           read.proposals_pending);
+  page.add("snowflk_raft_states_differ", "Whether the states of members differ.",
+           !node.divergence_note.empty());
+}
+
+void add_client_metrics(MetricsPage& page, const Config& config, const Readings& read) {
+  const Counters& counters = read.counters;
+  page.add("snowflk_resp_connections", "Connections of clients.", read.clients);
+  page.add("snowflk_resp_connections_max", "The setting connections_max.",
+           config.limits.connections_max);
+  page.add("snowflk_resp_commands_total", "Commands of clients.", counters.commands);
+  page.begin("snowflk_resp_command_duration_seconds",
+             "Time from taking a command to its reply, by kind: read or write.", "histogram");
+  page.buckets(R"(kind="read")", counters.read_latency);
+  page.buckets(R"(kind="write")", counters.write_latency);
+  page.add("snowflk_resp_logins_refused_total", "Logins with a wrong name or password.",
+           counters.logins_refused);
+  page.add("snowflk_resp_commands_denied_total", "Commands for which the user lacked the right.",
+           counters.commands_denied);
+  page.begin("snowflk_tls_handshakes_refused_total",
+             "Connections with failed or missing TLS, by port: clients or peers.");
+  page.row(R"(port="clients")", counters.handshakes_refused);
+  page.row(R"(port="peers")", read.peer_handshakes_refused);
+  page.begin("snowflk_tls_certificate_end_timestamp_seconds",
+             "When the node's certificate or its authority ends.");
+  if (read.certificate_ends != 0) page.row("", read.certificate_ends);
+  page.add("snowflk_reload_failed", "Whether the last reload of users and certificates has failed.",
+           read.reload_failed);
+}
+
+void add_storage_metrics(MetricsPage& page, const Config& config, const Readings& read) {
+  const NodeStatus& node = read.node;
+  page.add("snowflk_bitcask_keys", "Keys in the store.", node.keys);
+  page.add("snowflk_bitcask_file_bytes", "Bytes of all files, with the log and the reserve.",
+           node.files.bytes);
+  page.add("snowflk_bitcask_live_bytes", "Bytes of the records with the present values.",
+           read.space.live);
+  page.add("snowflk_bitcask_dead_bytes", "Bytes that a merge could free.", read.space.dead);
+  page.add("snowflk_bitcask_merges_total", "Merges.", node.upkeep.merges);
+  page.add("snowflk_bitcask_snapshots_total", "Snapshots that the node has taken.",
+           node.upkeep.snapshots);
+  page.add("snowflk_bitcask_installs_total", "Snapshots that the node has received.",
+           node.upkeep.installs);
+  page.add("snowflk_bitcask_repairs_total", "Repairs of damaged data.", node.upkeep.repairs);
+  page.begin("snowflk_disk_fsync_duration_seconds", "Time of one sync of a file.", "histogram");
+  page.buckets("", read.sync_latency);
+  page.add("snowflk_disk_full", "Whether the disk has no room but the reserve.", node.disk_full);
+  struct statvfs disk{};
+  if (::statvfs(config.data_dir.c_str(), &disk) != 0) return;
+  page.add("snowflk_disk_free_bytes", "Room on the file system of data_dir.",
+           disk.f_bavail * disk.f_frsize);
+  page.add("snowflk_disk_size_bytes", "The size of that file system.",
+           disk.f_blocks * disk.f_frsize);
+}
+
+}  // namespace
+
+std::string Readings::why_unhealthy(Instant now) const {
+  if (now - taken >= kLoopSilenceMax) return "the node's loop stands still";
+  return node.repairing ? "" : node.refusing_reason;
+}
+
+std::string Readings::why_not_ready(Instant now) const {
+  if (std::string why = why_unhealthy(now); !why.empty()) return why;
+  if (is_stopping) return "the node stops";
+  if (node.state() != "running") return fmt::format("the node's state is {}", node.state());
+  if (!node.admitted) return "the node is not admitted to its cluster";
+  if (node.leader.nobody()) return "the node knows no leader";
+  return node.installing && node.role != raft::Role::leader ? "the node installs a snapshot" : "";
+}
+
+std::string metrics_text(const Config& config, const Readings& readings, Instant now) {
+  MetricsPage page;
+  add_node_metrics(page, config, readings, now);
+  add_raft_metrics(page, readings);
+  add_client_metrics(page, config, readings);
+  add_storage_metrics(page, config, readings);
+  return std::move(page.text);
+}
+
+}  // namespace snowflk::real

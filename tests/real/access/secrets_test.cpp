@@ -1,0 +1,103 @@
+// The files of users and certificates, and what is said of wrong ones.
+#include <fstream>
+
+#include "tests/real/access/samples.hpp"
+#include "tests/real/support.hpp"
+
+namespace snowflk::real::test {
+namespace {
+
+TEST_CASE("a hash has a salt of its own, and accepts only its password") {
+  const PasswordHash hash = PasswordHash::make("sesame").value();
+  CHECK(hash != PasswordHash::make("sesame").value());
+  CHECK(PasswordHash::parse(hash.text()) == hash);
+  CHECK(hash.accepts("sesame"));
+  CHECK(!hash.accepts("sesam"));
+  CHECK(!PasswordHash::parse("scrypt:40" + kSesame.substr(9)));
+  CHECK(password_in("\xef\xbb\xbf two words \r\nmore", "file") == std::string{" two words "});
+  CHECK(!password_in("\nsecond", "file"));
+  CHECK(!password_in(std::string(kPasswordBytesMax + 1, 'a'), "file"));
+}
+
+TEST_CASE("a wrong line of users is named by its number, and is not quoted") {
+  const std::string first = "# People\r\n\r\nann\tread  " + kSesame + " # since May\r\n";
+  CHECK(Users::parse(first, "users").value().find("ann")->rights == Rights::read);
+  CHECK(!Users::parse("# nobody\n", "users"));
+  for (const std::string& line : std::vector<std::string>{
+           "sesame", "bob read sesame", "bob sesame " + kOther, "bob read nopass",
+           "ann read " + kOther, "sesame! read " + kOther}) {
+    const auto read = Users::parse(first + line, "users");
+    REQUIRE(!read);
+    CHECK(read.error().text.starts_with("users:4: "));
+    CHECK(!read.error().text.contains("sesame"));
+  }
+}
+
+TEST_CASE("a node refuses a certificate that its peers would refuse, and keeps the old one") {
+  const Scratch own;
+  const Scratch foreign;
+  Config config;
+  config.options.cluster = {7};
+  config.options.self = {1};
+  config.tls = certify(own.path(), 7, 1, 9);
+  REQUIRE(settle_tls(config));
+  Secrets secrets;
+  REQUIRE(secrets.read(config));
+  const i64 ends = secrets.certificate_ends;
+  const auto refuses = [&](const TlsFiles& files, std::string_view why) {
+    config.tls = files;
+    const auto read = secrets.read(config);
+    return !read && read.error().text.contains(why) && secrets.tls.value().ends() == ends;
+  };
+  const TlsFiles good = config.tls;
+  const TlsFiles other = certify(foreign.path(), 7, 1);
+  CHECK(refuses({good.cert, other.key, good.ca}, "is not the key of"));
+  CHECK(refuses({good.cert, good.key, other.ca}, "is not valid under"));
+  CHECK(refuses({good.key, good.key, good.ca}, "has no certificate"));
+  CHECK(refuses({good.cert, good.cert, good.ca}, "has no private key"));
+  CHECK(refuses(certify(own.path(), 7, 2), "names node 2 of cluster 7"));
+  CHECK(refuses(certify(own.path(), 8, 1), "names node 1 of cluster 8"));
+  CHECK(refuses(certify(own.path(), 7, 1, -1), "expired at"));
+  std::ofstream{other.ca, std::ios::app} << "-----BEGIN CERTIFICATE-----\nMIIB";
+  CHECK(refuses(other, "has a damaged certificate"));
+}
+
+TEST_CASE("a client checks the host in the certificate of a node") {
+  const Scratch own;
+  const TlsContext context = TlsContext::load(certify(own.path(), 7, 1)).value();
+  const auto accepts = [&](const std::string& host) {
+    TlsSession client{context, {.is_client = true, .host = host}};
+    TlsSession server{context, {}};
+    TlsSession::Buffer wire;
+    TlsSession::Buffer data;
+    for (TlsSession* next : {&client, &server, &client})
+      next->decrypt(std::exchange(wire, {}), data, wire);
+    return client.is_established();
+  };
+  for (const char* host : {"localhost", "127.0.0.1", "::1"}) CHECK(accepts(host));
+  for (const char* host : {"node1", "127.0.0.2"}) CHECK(!accepts(host));
+}
+
+TEST_CASE("half a configuration of TLS or users is refused") {
+  for (const char* text :
+       {"tls_key: k", "tls_peers: optional", "{tls_cert: c, tls_key: k}", "users_file: ''"}) {
+    Config config;
+    REQUIRE(read_yaml(config, text, "node.yml"));
+    CHECK(!settle_tls(config));
+  }
+}
+
+TEST_CASE("each open port without protection gets a warning") {
+  Config config;
+  const Users known = Users::parse(kThreeUsers, "users").value();
+  CHECK(warnings_of({}, config, Users{}).empty());
+  CHECK(warnings_of({.clients = true}, config, Users{}).at(0).contains("needs no password"));
+  CHECK(warnings_of({.clients = true}, config, known).at(0).contains("unencrypted"));
+  config.tls_peers = TlsMode::optional;
+  CHECK(warnings_of({.peers = true}, config, known).size() == 1);
+  config.tls_peers = config.tls_clients = TlsMode::on;
+  CHECK(warnings_of({.clients = true, .peers = true}, config, known).empty());
+}
+
+}  // namespace
+}  // namespace snowflk::real::test

@@ -1,0 +1,156 @@
+// Logins and rights at the port for clients.
+#include "tests/real/access/samples.hpp"
+#include "tests/real/counter.hpp"
+
+namespace snowflk::real::test {
+namespace {
+
+struct GuardedCounter : Counter {
+  GuardedCounter() {
+    config.users_file = "users";
+    set_users(kThreeUsers);
+  }
+  void set_users(const std::string& text) {
+    secrets.users = Users::parse(text, "users").value();
+    clients->follow_secrets();
+  }
+  /// The replies to the pipelined `requests`, on a new connection.
+  std::string replies(const std::string& requests) {
+    Plain client{port()};
+    client.send(requests + "\r\n");
+    client.end_input();
+    REQUIRE(
+        turn_until([&] { turn(); }, [&] { return client.receive() || !core.requests.empty(); }));
+    return client.got;
+  }
+};
+
+const std::string kNoAuthReply = "-NOAUTH Authentication required.\r\n";
+
+TEST_CASE("before a login, each command but four is refused") {
+  GuardedCounter port;
+  for (const kv::CommandSpec& spec : kv::command_table().rows()) {
+    std::string request{spec.name};
+    if (request == "auth" || request == "hello" || request == "quit" || request == "reset")
+      continue;
+    for (int word = 1; word < std::abs(spec.arity); ++word) request += " 1";
+    CHECK(port.replies(request) == kNoAuthReply);
+  }
+  CHECK(port.replies("MULTI") == kNoAuthReply);
+  CHECK(port.replies("HELLO 3").starts_with("-NOAUTH HELLO must be called"));
+  CHECK(port.replies("*11") == "-ERR Protocol error: unauthenticated multibulk length\r\n");
+  CHECK(port.replies("*1\r\n$16385") == "-ERR Protocol error: unauthenticated bulk length\r\n");
+}
+
+TEST_CASE("a login counts for the requests behind it, and a wrong one changes nothing") {
+  GuardedCounter port;
+  const std::string wrong = "-WRONGPASS invalid username-password pair or user is disabled.\r\n";
+  CHECK(port.replies("AUTH reader other\nPING") == wrong + kNoAuthReply);
+  CHECK(port.replies("AUTH sesame\nPING") == wrong + kNoAuthReply);
+  CHECK(port.replies("AUTH reader sesame\nPING\nRESET\nPING") ==
+        "+OK\r\n+PONG\r\n+RESET\r\n" + kNoAuthReply);
+  CHECK(port.replies("HELLO 3 AUTH reader \"\"\nPING") == wrong + kNoAuthReply);
+  const std::string said =
+      port.replies("HELLO 3 AUTH reader sesame\nAUTH boss sesame\nCLIENT INFO");
+  CHECK(said.starts_with("%7\r\n"));
+  CHECK(said.contains(wrong));
+  CHECK(said.contains(" user=reader "));
+  CHECK(port.clients->counters().logins_refused == 4);
+}
+
+TEST_CASE("each command needs its right") {
+  const auto is_denied = [](const std::string& login, const std::string& request) {
+    GuardedCounter port;
+    const std::string said = port.replies("AUTH " + login + "\n" + request);
+    CHECK((said.starts_with("+OK") || !port.core.requests.empty()));
+    return said.contains("-NOPERM ") && port.core.requests.empty();
+  };
+  for (const char* read : {"GET k", "SNOWFLK.CALL 1 1 GET k", "ROLE", "RAFT.STATUS", "CLIENT ID"}) {
+    CHECK(!is_denied("reader sesame", read));
+  }
+  for (const char* write :
+       {"SET k v", "GETDEL k", "SNOWFLK.CALL 1 1 DEL k", "SNOWFLK.SESSION OPEN"}) {
+    CHECK(is_denied("reader sesame", write));
+    CHECK(!is_denied("writer sesame", write));
+  }
+  for (const char* admin : {"RAFT.CHANGE REMOVE 2", "RAFT.TRANSFER", "RAFT.GIVEUP 2",
+                            "RAFT.REPLACE 2 2", "RAFT.STATUS NEWCOMER", "BGREWRITEAOF",
+                            "CONFIG GET *", "CLIENT KILL ID 9", "CLIENT LIST"}) {
+    CHECK(is_denied("writer sesame", admin));
+    CHECK(!is_denied("boss other", admin));
+  }
+  CHECK(GuardedCounter{}
+            .replies("AUTH writer sesame\nSNOWFLK.CALL 1 1 RAFT.GIVEUP 2")
+            .contains("-ERR "));
+}
+
+TEST_CASE("new rights hold for open connections, and a new password closes them") {
+  GuardedCounter port;
+  Plain client{port.port()};
+  client.send("AUTH writer sesame\n");
+  REQUIRE(port.gets(client, "+OK\r\n"));
+  port.set_users("default read nopass\nwriter read " + kSesame);
+  client.send("DEL k\n");
+  CHECK(port.gets(client,
+                  "+OK\r\n-NOPERM this user has no permissions to run the 'del' command\r\n"));
+  CHECK(port.replies("PING\nDEL k").starts_with("+PONG\r\n-NOPERM"));
+  port.set_users("writer read " + kOther);
+  CHECK(port.closes(client));
+  CHECK(port.replies("AUTH writer sesame").starts_with("-WRONGPASS"));
+}
+
+TEST_CASE("a connection without a login gives way to a new one, and ends at login_timeout") {
+  GuardedCounter port;
+  port.config.limits.connections_max = 2;
+  port.config.limits.login_timeout = seconds(600);
+  Plain user{port.port()};
+  user.send("AUTH reader sesame\n");
+  REQUIRE(port.gets(user, "+OK\r\n"));
+  Plain first{port.port()};
+  Plain second{port.port()};
+  CHECK(port.closes(first));
+  CHECK(!second.receive());
+  port.config.limits.login_timeout = milliseconds(50);
+  CHECK(port.closes(second));
+  CHECK(!user.receive());
+}
+
+TEST_CASE("a guesser gains nothing by leaving, and delays only its own address and name") {
+  const Users users = Users::parse(kThreeUsers, "users").value();
+  Logins logins{users};
+  const auto admitted = [&](Duration since) {
+    std::vector<u64> clients;
+    for (const auto& verdict : logins.settle(Instant{0} + since)) {
+      if (verdict.user) clients.push_back(verdict.client);
+    }
+    return clients;
+  };
+  logins.ask(1, "a", "reader", "sesame");
+  CHECK(admitted({}).empty());  // The loop does not wait for the hash.
+  REQUIRE(turn_until([] { ::usleep(1000); }, [&] { return !admitted({}).empty(); }));
+  logins.ask(2, "a", "reader", "guess");
+  CHECK(admitted({}).empty());
+  logins.forget(2);
+  logins.ask(3, "a", "reader", "guess");
+  logins.ask(4, "a", "reader", "sesame");
+  logins.ask(5, "b", "reader", "sesame");
+  logins.ask(6, "a", "writer", "sesame");
+  CHECK(admitted({}) == std::vector<u64>{5, 6});
+  CHECK(admitted(Logins::kPause).empty());
+  CHECK(admitted(Logins::kPause * 2) == std::vector<u64>{4});
+  CHECK(logins.deadline() == kNever);
+}
+
+TEST_CASE("a name for clients that does not resolve opens no port, unless peers has it") {
+  Counter port;
+  port.config.listen_clients.host = "no..name";  // This needs no name service to fail.
+  const auto start = [&] {
+    return Clients::start(port.config, port.secrets, port.poller, port.core, port.healthy, now());
+  };
+  CHECK(!start());
+  port.config.peers.front().address.host = "no..name";
+  CHECK(start().value()->is_exposed());
+}
+
+}  // namespace
+}  // namespace snowflk::real::test

@@ -1,0 +1,138 @@
+// `snowflk certs`: makes an authority, and certificates for nodes and clients.
+#include <charconv>
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <sstream>
+#include <string>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "real/access/authority.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/server/ask_node.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+using real::CertificateRequest;
+
+struct CertsOptions {
+  std::string directory;
+  std::string config;
+  std::string cluster;
+  std::vector<std::string> nodes;
+  std::vector<std::string> clients;
+  int days = CertificateRequest{}.days;
+  bool renews = false;
+};
+using HostsOfNodes = std::map<NodeId, std::vector<std::string>>;
+
+/// Reads "N" or "N=HOST,...".
+bool add_hosts(std::string_view text, HostsOfNodes& hosts) {
+  NodeId id;
+  const char* const end = text.data() + text.size();
+  const char* const behind = std::from_chars(text.data(), end, id.value).ptr;
+  if (id.nobody() || (behind != end && *behind != '=')) return false;
+  std::vector<std::string>& own = hosts[id];
+  std::istringstream list{behind == end ? "" : std::string{behind + 1, end}};
+  for (std::string host; std::getline(list, host, ',');) own.push_back(host);
+  return true;
+}
+
+real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOptions& options) {
+  real::Config config;
+  real::Result<void> read;
+  if (!options.config.empty()) read = real::read_config_file(config, options.config);
+  if (read && !options.cluster.empty()) {
+    read = real::set_named(config, "cluster_id", options.cluster, "--cluster-id");
+  }
+  if (!read) return std::unexpected{read.error()};
+  HostsOfNodes hosts;
+  for (const real::Member& member : config.peers) {
+    hosts[member.id].push_back(member.address.host);
+    if (member.clients.given()) hosts[member.id].push_back(member.clients.host);
+  }
+  for (const std::string& text : options.nodes) {
+    if (add_hosts(text, hosts)) continue;
+    return real::lasting_failure(
+        fmt::format("--node: expected N=HOST,... such as 4=10.0.0.4, found '{:.60}'", text));
+  }
+  if (!hosts.empty() && config.options.cluster.value == 0) {
+    return real::lasting_failure("a node's certificate names its cluster: give --cluster-id");
+  }
+  std::vector<CertificateRequest> requests;
+  requests.reserve(hosts.size() + options.clients.size());
+  for (const auto& [id, own] : hosts) {
+    requests.emplace_back(CertificateRequest::for_node({config.options.cluster, id})).hosts = own;
+  }
+  for (const std::string& name : options.clients) requests.push_back({.name = "client-" + name});
+  for (CertificateRequest& request : requests) {
+    request.days = options.days;
+    if (auto checked = request.check(); !checked) return std::unexpected{checked.error()};
+  }
+  return requests;
+}
+
+Exit make_certificates(const CertsOptions& options) {
+  const auto requests = wanted_certificates(options);
+  if (!requests) return refuse(requests.error().text);
+  if (requests->empty())
+    return refuse("no certificate is asked for: give --config, --node or --client");
+  const auto is_new = real::make_authority(options.directory);
+  if (!is_new) return refuse_for(is_new.error());
+  Output out;
+  const real::TlsFiles ca = real::files_of_certificate(options.directory, "ca");
+  if (*is_new)
+    out.line(fmt::format("made the authority {}; keep {} off the nodes", ca.cert, ca.key));
+  for (const CertificateRequest& request : *requests) {
+    const real::TlsFiles files = real::files_of_certificate(options.directory, request.name);
+    std::error_code unknown;
+    if (!options.renews && std::filesystem::exists(files.cert, unknown)) {
+      out.line(fmt::format("kept {} as it is; --renew replaces it", files.cert));
+      continue;
+    }
+    const auto issued = real::issue_certificate(options.directory, request);
+    if (!issued) return out.finish(refuse_for(issued.error()));
+    out.line(fmt::format("made {} and {} for {}", files.cert, files.key,
+                         request.peer ? real::text_of(request.peer) : "a client"));
+  }
+  return out.finish(Exit::pass);
+}
+
+}  // namespace
+
+void add_certs(CLI::App& root, Action& action) {
+  auto& command = *root.add_subcommand("certs", "Make an authority, and certificates for TLS");
+  const auto options = std::make_shared<CertsOptions>();
+  command
+      .add_option("DIR", options->directory,
+                  "The directory of the authority; it is made if there is none")
+      ->required();
+  command.add_option("--config", options->config,
+                     "Take the cluster and its nodes from cluster_id and peers in this file");
+  command.add_option("--cluster-id", options->cluster, "The number of the cluster")
+      ->option_text("N");
+  command
+      .add_option("--node", options->nodes,
+                  "A node, with the names and addresses by which clients reach it; can be repeated")
+      ->option_text("N=HOST,...")
+      ->allow_extra_args(false);
+  command
+      .add_option("--client", options->clients,
+                  "A client, for tls_clients: mutual; can be repeated")
+      ->option_text("NAME")
+      ->allow_extra_args(false);
+  command.add_option("--days", options->days, "How long the certificates last")
+      ->check(CLI::Range(1, 3650))
+      ->capture_default_str();
+  command.add_flag("--renew", options->renews,
+                   "Replace certificates and keys that exist; the authority stays");
+  command.footer("A node's certificate also names the loopback. The authority lasts ten years.");
+  command.callback(
+      [options, &action] { action = [options] { return make_certificates(*options); }; });
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,64 @@
+// `snowflk config check`: judges a configuration and the files that it names, and starts nothing.
+#include <memory>
+#include <string>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "real/access/secrets.hpp"
+#include "real/client/join.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// It looks up no name, because the file may be for another machine.
+bool may_be_open(const real::Address& address) { return address.given() && !address.is_loopback(); }
+
+/// A newcomer learns some values from its cluster. Here any will do.
+real::Result<void> imagine_cluster(real::Config& config) {
+  if (auto prepared = real::prepare_to_join(config); !prepared)
+    return std::unexpected{prepared.error()};
+  if (!config.given("cluster_id") && config.options.cluster.value == 0)
+    config.options.cluster = {1};
+  if (!config.given("node_id")) config.options.self = NodeId{INT32_MAX};
+  config.founders = {NodeId{1}};
+  return {};
+}
+
+Exit check_config(const std::string& path) {
+  real::Config config;
+  real::Secrets secrets;
+  auto checked = real::read_config_file(config, path);
+  if (checked && config.join.given()) checked = imagine_cluster(config);
+  if (checked) checked = real::settle(config);
+  if (checked) checked = secrets.read(config);
+  if (!checked) return refuse(checked.error().text);
+  const real::OpenPorts open{.clients = may_be_open(config.listen_clients),
+                             .peers = may_be_open(config.listen_peers),
+                             .metrics = may_be_open(config.listen_metrics)};
+  for (const std::string& warning : real::warnings_of(open, config, secrets.users)) {
+    complain("warning: " + warning);
+  }
+  const std::string has = secrets.summary(config);
+  Output out;
+  out.line(fmt::format("{} is valid{}{}", path, has.empty() ? "" : ": it has ", has));
+  return out.finish(Exit::pass);
+}
+
+}  // namespace
+
+void add_config(CLI::App& root, Action& action) {
+  auto& group = *root.add_subcommand("config", "Check the configuration of a node");
+  group.require_subcommand(1);
+  auto& command = *group.add_subcommand("check", "Check a file, its users and its certificates");
+  const auto path = std::make_shared<std::string>();
+  command.add_option("FILE", *path, "The configuration, a YAML file")->required();
+  command.footer(
+      "It reads no environment variable and no data directory, opens no port, and looks up no "
+      "name.");
+  command.callback([path, &action] { action = [path] { return check_config(*path); }; });
+}
+
+}  // namespace snowflk::tools

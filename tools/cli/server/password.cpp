@@ -1,0 +1,58 @@
+// `snowflk password`: prints a line for the file of users.
+#include <unistd.h>
+
+#include <memory>
+#include <string>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "real/access/users.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/server/ask_node.hpp"
+#include "tools/cli/server/password_prompt.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct PasswordOptions {
+  std::string name{real::kDefaultUser};
+  std::string rights = "write";
+};
+
+Exit print_user(const PasswordOptions& options) {
+  if (!real::is_user_name(options.name))
+    return refuse(fmt::format("USER: {}", real::kUserNameRule));
+  const auto rights = real::parse_rights(options.rights);
+  if (!rights)
+    return refuse("--rights: expected read, write or admin; each includes those before it");
+  const auto password = prompt_for_password(fmt::format("New password of {}: ", options.name));
+  if (!password) return refuse_for(password.error());
+  if (::isatty(STDIN_FILENO) == 1 && prompt_for_password("Again: ") != *password) {
+    return refuse("the two passwords differ");
+  }
+  const auto hash = real::PasswordHash::make(*password);
+  if (!hash) return refuse_for(hash.error());
+  Output out;
+  out.line(real::User{.name = options.name, .rights = *rights, .password = *hash}.line());
+  return out.finish(Exit::pass);
+}
+
+}  // namespace
+
+void add_password(CLI::App& root, Action& action) {
+  auto& command = *root.add_subcommand("password", "Print a user's line for users_file");
+  const auto options = std::make_shared<PasswordOptions>();
+  command.add_option("USER", options->name, "The name of the user")->capture_default_str();
+  command
+      .add_option("--rights", options->rights,
+                  "read, write or admin; each includes those before it")
+      ->capture_default_str();
+  command.footer(
+      "The password is asked for, or is the first line of standard input. The printed line holds a "
+      "salted hash of it. Add that line to the file at each node, and send the nodes SIGHUP.");
+  command.callback([options, &action] { action = [options] { return print_user(*options); }; });
+}
+
+}  // namespace snowflk::tools

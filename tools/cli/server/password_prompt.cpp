@@ -1,0 +1,36 @@
+#include "tools/cli/server/password_prompt.hpp"
+
+#include <termios.h>
+#include <unistd.h>
+
+#include "real/access/password.hpp"
+#include "tools/cli/base/files.hpp"
+
+namespace snowflk::tools {
+
+real::Result<std::string> prompt_for_password(std::string_view prompt) {
+  termios before{};
+  const bool is_terminal = ::tcgetattr(STDIN_FILENO, &before) == 0;
+  if (is_terminal) {
+    // Ctrl-C ends the line instead of the process, so that the terminal is always restored.
+    termios hidden = before;
+    hidden.c_lflag &= ~static_cast<tcflag_t>(ECHO | ISIG);
+    hidden.c_cc[VEOL] = before.c_cc[VINTR];
+    ::tcsetattr(STDIN_FILENO, TCSANOW, &hidden);
+    write_all(STDERR_FILENO, prompt);
+  }
+  std::string line;
+  bool is_interrupted = false;
+  for (char next = 0; next != '\n' && !is_interrupted; line += next) {
+    if (line.size() > 8 * real::kPasswordBytesMax || ::read(STDIN_FILENO, &next, 1) != 1) break;
+    is_interrupted = is_terminal && static_cast<cc_t>(next) == before.c_cc[VINTR];
+  }
+  if (is_terminal) {
+    ::tcsetattr(STDIN_FILENO, TCSANOW, &before);
+    write_all(STDERR_FILENO, "\n");
+  }
+  if (is_interrupted) return real::lasting_failure("no password was given");
+  return real::password_in(line, "standard input");
+}
+
+}  // namespace snowflk::tools
