@@ -165,7 +165,8 @@ RequestParser::Step RequestParser::start(Bytes unread, RequestLimits limits) {
     scanned_ = 0;
     return Step::more;
   }
-  const Step step = unread[at_] == std::byte{'*'} ? count(unread, limits) : inline_command(unread);
+  const Step step =
+      unread[at_] == std::byte{'*'} ? count(unread, limits) : inline_command(unread, limits);
   if (step == Step::more && at_ > 0) {
     consumed_ = at_;  // Empty lines before the request: the caller drops them.
     scanned_ -= std::min(scanned_, at_);
@@ -194,15 +195,19 @@ bool RequestParser::line(Bytes unread, std::string_view& text, std::size_t& next
   return true;
 }
 
-RequestParser::Step RequestParser::inline_command(Bytes unread) {
+RequestParser::Step RequestParser::inline_command(Bytes unread, RequestLimits limits) {
   std::string_view text;
   std::size_t next = 0;
   const bool whole = line(unread, text, next);
-  if ((whole ? next : unread.size()) - at_ > kInlineBytesMax) {
+  if ((whole ? next : unread.size()) - at_ >
+      (limits.authenticated ? kInlineBytesMax : kUnauthenticatedBulkBytesMax)) {
     return fail("too big inline request");
   }
   if (!whole) return Step::more;
   if (!split_line(text, words_)) return fail("unbalanced quotes in request");
+  if (words_.size() > kUnauthenticatedArgumentsMax && !limits.authenticated) {
+    return fail("unauthenticated multibulk length");
+  }
   at_ = next;
   scanned_ = next;
   if (words_.size() == 0) return Step::done;

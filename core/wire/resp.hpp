@@ -70,7 +70,7 @@ class RequestParser {
   enum class Step : u8 { request, more, done, fault };
 
   Step start(Bytes unread, RequestLimits limits);
-  Step inline_command(Bytes unread);
+  Step inline_command(Bytes unread, RequestLimits limits);
   Step count(Bytes unread, RequestLimits limits);
   Step bulk(Bytes unread, RequestLimits limits);
   Step bulk_head(Bytes unread, RequestLimits limits);

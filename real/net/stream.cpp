@@ -29,7 +29,7 @@ void ByteQueue::consume(std::size_t count) {
 
 void ByteQueue::shrink_if_empty() {
   if (!empty() || bytes_.capacity() <= kKeptBytes) return;
-  bytes_ = {};
+  bytes_ = std::vector<std::byte>{};  // Empty braces alone would keep the memory.
   from_ = 0;
 }
 

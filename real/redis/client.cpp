@@ -67,7 +67,7 @@ void Client::move_on() {
     Place& place = line_[front_];
     if (!place.muted) stream.output.append(place.resp);
     bytes_in_line_ -= place.resp.size();
-    if (!place.resp.empty()) place.resp = {};  // Frees its memory now; the queue is cut below.
+    place.resp = std::vector<std::byte>{};  // Frees its memory now; the queue is cut below.
     front_ += 1;
     first_request_ += 1;
   }

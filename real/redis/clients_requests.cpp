@@ -11,6 +11,8 @@
 namespace snowflk::real {
 namespace {
 
+constexpr std::size_t kKeptWords = 1024;  // A parser keeps memory for so many.
+
 /// Whether this is a line of HTTP. A web page can make a browser send one here, and the page
 /// chooses the lines that follow: they must not be executed.
 bool is_of_http(Bytes word) { return kv::is_word(word, "post") || kv::is_word(word, "host:"); }
@@ -65,6 +67,7 @@ void Clients::go_on(Client& client, node::Now now) {
     client.moved = now.monotonic;
     counters_.commands += 1;
     if (!client.leaving) client.stream.input.consume(client.parser.consumed());
+    if (args.size() > kKeptWords) client.parser = wire::RequestParser{};
   }
 }
 

@@ -128,6 +128,10 @@ TEST_CASE("a request above the size limit is refused before all of it has arrive
 TEST_CASE("requests of a client that has not authenticated have lower limits") {
   const RequestLimits stranger{.authenticated = false};
   CHECK(fault_of("*11\r\n", stranger) == "ERR Protocol error: unauthenticated multibulk length");
+  CHECK(fault_of("a b c d e f g h i j k\n", stranger) == fault_of("*11\r\n", stranger));
+  CHECK(fault_of("a b c d e f g h i j\n", stranger).empty());
+  CHECK(fault_of(std::string(16385, 'a'), stranger) ==
+        "ERR Protocol error: too big inline request");
   CHECK(fault_of("*10\r\n", stranger).empty());
   CHECK(fault_of("*1\r\n$16385\r\n", stranger) ==
         "ERR Protocol error: unauthenticated bulk length");

@@ -236,4 +236,12 @@ TEST_CASE("a pipeline of many requests is answered completely and in order") {
   CHECK(client.got == expected);
 }
 
+TEST_CASE("an empty buffer gives back the memory of a large burst") {
+  ByteQueue queue;
+  queue.back().resize(4 << 20);
+  queue.consume(queue.size());
+  queue.shrink_if_empty();
+  CHECK(queue.back().capacity() == 0);
+}
+
 }  // namespace snowflk::real
