@@ -89,9 +89,9 @@ Result<std::string> password_in(std::string_view text, const std::string& origin
   if (!plain) return std::unexpected{plain.error()};
   const std::string_view line = plain->substr(0, plain->find_first_of("\r\n"));
   if (line.empty()) return lasting_failure(origin + " has no password in its first line");
-  if (line.size() > kPasswordBytesMax) {
-    return lasting_failure(
-        fmt::format("{}: a password has at most {} bytes", origin, kPasswordBytesMax));
+  if (!is_password(line)) {
+    return lasting_failure(fmt::format("{}: a password has at most {} bytes, and no zero byte",
+                                       origin, kPasswordBytesMax));
   }
   return std::string{line};
 }

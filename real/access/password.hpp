@@ -12,6 +12,10 @@
 namespace snowflk::real {
 
 inline constexpr std::size_t kPasswordBytesMax = 1024;
+/// A hash would ignore zero bytes at the end, so a password has none.
+inline bool is_password(std::string_view text) {
+  return !text.empty() && text.size() <= kPasswordBytesMax && !text.contains('\0');
+}
 
 using PasswordDigest = std::array<u8, 32>;
 /// Its time does not depend on where they differ.

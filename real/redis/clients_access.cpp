@@ -29,7 +29,13 @@ void Clients::review(Client& client, Instant now) {
 
 void Clients::drop_oldest_stranger(std::string_view why, Instant now) {
   const u64 id = strangers_.begin()->second;
-  clients_.at(id).end(why);
+  Client& client = clients_.at(id);
+  if (client.awaits_verdict) {
+    fail(client, "BUSY too many logins wait for their check");
+    send(client, now);
+    client.end("its login has waited too long behind others");
+  }
+  client.end(why);
   close(id, now);
 }
 

@@ -27,7 +27,8 @@ void Logins::forget(u64 client) {
   if (!known) return;
   const auto queue = known.mapped();
   std::erase_if(queue->second.waiting, [&](const Attempt& it) { return it.client == client; });
-  if (queue->second.waiting.empty() && std::erase(to_hash_, queue) > 0) queues_.erase(queue);
+  const auto is_it = [&](const auto& entry) { return entry.second == queue; };
+  if (queue->second.waiting.empty() && std::erase_if(to_hash_, is_it) > 0) queues_.erase(queue);
 }
 
 std::vector<Logins::Verdict> Logins::settle(Instant now) {
@@ -39,13 +40,12 @@ std::vector<Logins::Verdict> Logins::settle(Instant now) {
     end_hash(std::move(done), now);
   }
   while (!hashing_ && !to_hash_.empty()) {
-    const auto queue = to_hash_.front();
-    to_hash_.pop_front();
-    advance(queue, now);
+    const auto next = to_hash_.upper_bound(hashed_name_);
+    advance(to_hash_.extract(next != to_hash_.end() ? next : to_hash_.begin()).mapped(), now);
   }
   while (!paused_.empty() && paused_.begin()->first <= now) {
     const auto queue = paused_.extract(paused_.begin()).mapped();
-    answer(queue, nullptr);
+    refuse(queue->second);
     advance(queue, now);
   }
   for (const auto queue : std::exchange(new_, {})) advance(queue, now);
@@ -64,13 +64,17 @@ void Logins::advance(Queues::iterator queue, Instant now) {
   const auto hash = user ? user->password : std::nullopt;
   const auto proven = hash ? proven_.find(*hash) : proven_.end();
   const bool needs_hash = hash && proven == proven_.end();
-  for (auto& waiting = queue->second.waiting; !waiting.empty(); answer(queue, user)) {
-    if (needs_hash && hashing_) return to_hash_.push_back(queue);
-    Attempt attempt = std::move(waiting.front());
-    waiting.pop_front();
-    queue->second.current = attempt.client;
-    if (needs_hash) return begin_hash(queue, *hash, std::move(attempt.password), now);
-    if (!hash || !are_equal(hash->quick_digest(attempt.password), proven->second)) {
+  for (Queue& line = queue->second; !line.waiting.empty(); answer(line.current, user)) {
+    if (needs_hash && hashing_) {
+      to_hash_.emplace(user->name, queue);
+      return;
+    }
+    line.current = line.waiting.front().client;
+    line.password = std::move(line.waiting.front().password);
+    line.waiting.pop_front();
+    const bool may_be_right = is_password(line.password);
+    if (needs_hash && may_be_right) return begin_hash(queue, *hash, now);
+    if (!hash || !may_be_right || !are_equal(hash->quick_digest(line.password), proven->second)) {
       paused_.emplace(now + kPause, queue);
       return;
     }
@@ -78,13 +82,13 @@ void Logins::advance(Queues::iterator queue, Instant now) {
   queues_.erase(queue);
 }
 
-void Logins::begin_hash(Queues::iterator queue, const PasswordHash& hash, std::string password,
-                        Instant now) {
+void Logins::begin_hash(Queues::iterator queue, const PasswordHash& hash, Instant now) {
+  hashed_name_ = queue->first.second;
+  const std::string& password = queue->second.password;
   const PasswordDigest digest = hash.quick_digest(password);
   try {
-    hashing_ =
-        Hashing{queue, hash, digest, now,
-                std::async(std::launch::async, &PasswordHash::accepts, hash, std::move(password))};
+    hashing_ = Hashing{queue, hash, digest, now,
+                       std::async(std::launch::async, &PasswordHash::accepts, hash, password)};
   } catch (const std::system_error& error) {
     log(LogLevel::error, "cannot start a thread to check a password: {}", error.what());
     paused_.emplace(now + kPause, queue);
@@ -99,12 +103,21 @@ void Logins::end_hash(Hashing hashing, Instant now) {
     return;
   }
   proven_.emplace(hashing.hash, hashing.digest);
-  answer(hashing.queue, user);
+  answer(hashing.queue->second.current, user);
   advance(hashing.queue, now);
 }
 
-void Logins::answer(Queues::iterator queue, SharedUser user) {
-  const u64 client = std::exchange(queue->second.current, 0);
+/// A pool of connections with an old password makes only one guess.
+void Logins::refuse(Queue& queue) {
+  answer(queue.current, nullptr);
+  std::erase_if(queue.waiting, [&](const Attempt& attempt) {
+    if (attempt.password != queue.password) return false;
+    answer(attempt.client, nullptr);
+    return true;
+  });
+}
+
+void Logins::answer(u64 client, SharedUser user) {
   queue_of_.erase(client);
   verdicts_.push_back({client, std::move(user)});
 }

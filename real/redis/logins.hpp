@@ -1,11 +1,11 @@
 // Checks passwords without stalling the loop, and slows guessing down.
 //
 // The attempts of one address at one name form a queue. After a wrong password the queue pauses,
-// also if that client has gone. So more connections give no more guesses, and a guesser delays
-// nobody with another address or name.
+// also if that client has gone. So more connections give no more guesses, and other queues do not
+// pause. Waiting attempts with the same wrong password share one pause.
 //
-// A thread computes the slow hash, one at a time. Once a user has logged in, a quick digest
-// decides.
+// A thread computes the slow hash, one at a time, and the names take turns. Once a user has logged
+// in, a quick digest decides.
 #pragma once
 
 #include <deque>
@@ -46,7 +46,8 @@ class Logins {
   };
   struct Queue {
     std::deque<Attempt> waiting;
-    u64 current = 0;  // the client whose password is being hashed, or was wrong
+    u64 current = 0;       // the client whose password is being hashed, or was wrong
+    std::string password;  // that password
   };
   using Queues = std::map<std::pair<std::string, std::string>, Queue>;  // by host and name
   struct Hashing {
@@ -58,21 +59,22 @@ class Logins {
   };
 
   void advance(Queues::iterator queue, Instant now);
-  void begin_hash(Queues::iterator queue, const PasswordHash& hash, std::string password,
-                  Instant now);
+  void begin_hash(Queues::iterator queue, const PasswordHash& hash, Instant now);
   void end_hash(Hashing hashing, Instant now);
-  void answer(Queues::iterator queue, SharedUser user);
+  void refuse(Queue& queue);
+  void answer(u64 client, SharedUser user);
 
   const Users& users_;
   Queues queues_;
   std::map<u64, Queues::iterator> queue_of_;  // by client
   // Each queue is in one of these four.
   std::vector<Queues::iterator> new_;
-  std::deque<Queues::iterator> to_hash_;
+  std::multimap<std::string, Queues::iterator> to_hash_;  // by name
   std::optional<Hashing> hashing_;
   std::multimap<Instant, Queues::iterator> paused_;
 
   std::map<PasswordHash, PasswordDigest> proven_;
+  std::string hashed_name_;  // the last one
   std::vector<Verdict> verdicts_;
   Instant looked_{0};
 };

@@ -55,7 +55,8 @@ TEST_CASE("a login counts for the requests behind it, and a wrong one changes no
   CHECK(said.starts_with("%7\r\n"));
   CHECK(said.contains(wrong));
   CHECK(said.contains(" user=reader "));
-  CHECK(port.clients->counters().logins_refused == 4);
+  CHECK(port.replies(R"(AUTH reader "sesame\x00")") == wrong);
+  CHECK(port.clients->counters().logins_refused == 5);
 }
 
 TEST_CASE("each command needs its right") {
@@ -131,7 +132,7 @@ TEST_CASE("a guesser gains nothing by leaving, and delays only its own address a
   logins.ask(2, "a", "reader", "guess");
   CHECK(admitted({}).empty());
   logins.forget(2);
-  logins.ask(3, "a", "reader", "guess");
+  for (u64 pooled = 10; pooled < 70; ++pooled) logins.ask(pooled, "a", "reader", "old");
   logins.ask(4, "a", "reader", "sesame");
   logins.ask(5, "b", "reader", "sesame");
   logins.ask(6, "a", "writer", "sesame");
@@ -139,6 +140,24 @@ TEST_CASE("a guesser gains nothing by leaving, and delays only its own address a
   CHECK(admitted(Logins::kPause).empty());
   CHECK(admitted(Logins::kPause * 2) == std::vector<u64>{4});
   CHECK(logins.deadline() == kNever);
+}
+
+TEST_CASE("guesses at one name from many addresses do not hold up the first login of another") {
+  const Users users = Users::parse(kThreeUsers, "users").value();
+  Logins logins{users};
+  for (u64 client = 2; client < 50; ++client) {
+    logins.ask(client, std::to_string(client), "reader", "guess");
+  }
+  logins.ask(1, "a", "boss", "other");
+  std::vector<u64> answered;
+  Instant time{0};
+  const auto turn = [&] {
+    time = time + Logins::kPause;
+    for (const auto& verdict : logins.settle(time)) answered.push_back(verdict.client);
+    ::usleep(1000);
+  };
+  REQUIRE(turn_until(turn, [&] { return answered.size() >= 2; }));
+  CHECK(answered == std::vector<u64>{2, 1});
 }
 
 TEST_CASE("a name for clients that does not resolve opens no port, unless peers has it") {
