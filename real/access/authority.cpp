@@ -140,6 +140,13 @@ TlsFiles files_of_certificate(const std::string& directory, const std::string& n
   return {.cert = base / (name + ".crt"), .key = base / (name + ".key"), .ca = base / "ca.crt"};
 }
 
+std::optional<CertificateRequest> issued_as(const std::string& directory, const std::string& name) {
+  const auto read = openssl::read_certificates(files_of_certificate(directory, name).cert);
+  if (!read) return std::nullopt;
+  auto names = openssl::names_in(read->front().get());
+  return CertificateRequest{.name = name, .peer = names.peer, .hosts = std::move(names.hosts)};
+}
+
 Result<bool> make_authority(const std::string& directory) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);

@@ -25,6 +25,9 @@ struct CertificateRequest {
 /// The paths of the certificate `name`, of its key, and of the authority's certificate.
 TlsFiles files_of_certificate(const std::string& directory, const std::string& name);
 
+/// What the certificate `name` was issued for; nothing if it cannot be read.
+std::optional<CertificateRequest> issued_as(const std::string& directory, const std::string& name);
+
 /// Makes the directory and the authority, unless they exist. Returns whether the authority is new.
 Result<bool> make_authority(const std::string& directory);
 /// Makes a key and a certificate. They replace earlier ones of that name.

@@ -1,7 +1,10 @@
 #include "real/access/openssl.hpp"
 
+#include <arpa/inet.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+
+#include <array>
 
 #include "real/config/config.hpp"
 
@@ -15,7 +18,36 @@ Owned<BIO> reader_of(const std::string& text) {
   return Owned<BIO>{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))};
 }
 
+std::string address_text(const std::string& bytes) {
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  if (bytes.size() == 4) ::inet_ntop(AF_INET, bytes.data(), text.data(), text.size());
+  if (bytes.size() == 16) ::inet_ntop(AF_INET6, bytes.data(), text.data(), text.size());
+  return text.data();
+}
+
 }  // namespace
+
+AlternativeNames names_in(const X509* certificate) {
+  if (certificate == nullptr) return {};
+  const Owned<GENERAL_NAMES> names{static_cast<GENERAL_NAMES*>(
+      X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr))};
+  AlternativeNames found;
+  int peers = 0;
+  for (int at = 0; at < sk_GENERAL_NAME_num(names.get()); ++at) {
+    int type = 0;
+    const void* value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), at), &type);
+    if (type != GEN_URI && type != GEN_DNS && type != GEN_IPADD) continue;
+    const auto* string = static_cast<const ASN1_STRING*>(value);
+    const std::string text{reinterpret_cast<const char*>(ASN1_STRING_get0_data(string)),
+                           static_cast<std::size_t>(ASN1_STRING_length(string))};
+    if (type != GEN_URI) {
+      found.hosts.push_back(type == GEN_DNS ? text : address_text(text));
+    } else if (const auto peer = parse_peer_name(text)) {
+      found.peer = ++peers == 1 ? peer : std::nullopt;
+    }
+  }
+  return found;
+}
 
 std::string take_error() {
   const char* const reason = ERR_reason_error_string(ERR_peek_error());

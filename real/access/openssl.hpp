@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "real/access/peer_name.hpp"
 #include "real/os/fd.hpp"
 
 namespace snowflk::real::openssl {
@@ -22,6 +23,13 @@ struct Free {
 };
 template <class T>
 using Owned = std::unique_ptr<T, Free>;
+
+struct AlternativeNames {
+  std::optional<PeerName> peer;  // nothing unless exactly one node is named
+  std::vector<std::string> hosts;
+};
+/// `certificate` may be null.
+AlternativeNames names_in(const X509* certificate);
 
 /// The cause of this thread's last failure. Clears the thread's errors.
 std::string take_error();

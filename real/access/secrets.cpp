@@ -1,6 +1,7 @@
 #include "real/access/secrets.hpp"
 
 #include <ctime>
+#include <filesystem>
 
 #include <fmt/format.h>
 
@@ -38,6 +39,13 @@ Result<TlsContext> read_own_certificate(const Config& config) {
 }  // namespace
 
 Result<void> Secrets::read(const Config& config) {
+  // A pipe could stall the loop, and could not be read again.
+  for (const std::string& path :
+       {config.users_file, config.tls.cert, config.tls.key, config.tls.ca}) {
+    std::error_code unknown;
+    if (std::filesystem::is_other(path, unknown))
+      return lasting_failure(path + " is not a regular file");
+  }
   std::string wrong;
   if (!config.users_file.empty()) {
     if (auto next = read_users(config.users_file)) {

@@ -16,24 +16,6 @@ using openssl::Owned;
 
 constexpr long kChainBytesMax = 32 << 10;
 
-/// Nothing unless it names exactly one node.
-std::optional<PeerName> peer_named_in(const X509* certificate) {
-  if (certificate == nullptr) return std::nullopt;
-  const Owned<GENERAL_NAMES> names{static_cast<GENERAL_NAMES*>(
-      X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr))};
-  std::optional<PeerName> found;
-  for (int at = 0; at < sk_GENERAL_NAME_num(names.get()); ++at) {
-    int type = 0;
-    const void* value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), at), &type);
-    if (type != GEN_URI) continue;
-    const auto* uri = static_cast<const ASN1_STRING*>(value);
-    const auto name = parse_peer_name({reinterpret_cast<const char*>(ASN1_STRING_get0_data(uri)),
-                                       static_cast<std::size_t>(ASN1_STRING_length(uri))});
-    if (name && std::exchange(found, name)) return std::nullopt;
-  }
-  return found;
-}
-
 i64 end_of_certificate(const X509* certificate) {
   std::tm time{};
   ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &time);
@@ -79,7 +61,7 @@ Result<void> use_certificate(SSL_CTX* context, const TlsFiles& files) {
   const auto key = openssl::read_private_key(files.key);
   if (!key) return std::unexpected{key.error()};
   if (X509_check_private_key(chain->front().get(), key->get()) != 1) {
-    return lasting_failure(files.key + " is not the key of " + files.cert);
+    return lasting_failure(files.key + " is not the key of the first certificate in " + files.cert);
   }
   bool used = SSL_CTX_use_certificate(context, chain->front().get()) == 1 &&
               SSL_CTX_use_PrivateKey(context, key->get()) == 1;
@@ -122,7 +104,7 @@ Result<TlsContext> TlsContext::load(const TlsFiles& files) {
 }
 
 std::optional<PeerName> TlsContext::name() const {
-  return peer_named_in(SSL_CTX_get0_certificate(context_.get()));
+  return openssl::names_in(SSL_CTX_get0_certificate(context_.get())).peer;
 }
 
 i64 TlsContext::ends() const {
@@ -138,6 +120,7 @@ i64 TlsContext::ends() const {
 std::string TlsContext::why_untrusted() const {
   for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     const int error = X509_STORE_CTX_get_error(verify_own(context_.get(), purpose).get());
+    if (error == X509_V_ERR_INVALID_PURPOSE) return "it needs the usages serverAuth and clientAuth";
     if (error != X509_V_OK) return X509_verify_cert_error_string(error);
   }
   return {};
@@ -242,7 +225,7 @@ bool TlsSession::fail() {
 
 std::optional<PeerName> TlsSession::peer() const {
   if (!established_ || SSL_get_verify_result(ssl_) != X509_V_OK) return std::nullopt;
-  return peer_named_in(SSL_get0_peer_certificate(ssl_));
+  return openssl::names_in(SSL_get0_peer_certificate(ssl_)).peer;
 }
 
 // This checks no signature again, because the loop asks it for each of its connections.

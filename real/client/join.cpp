@@ -81,7 +81,10 @@ Learned take_number(Config& config, const ClusterView& view, ClusterContact& con
   NodeId& self = config.options.self;
   if (view.of(self).number("connected") != 0) {
     return cannot_join(
-        fmt::format("node {} runs already: stop it, or leave node_id out", self.value), false);
+        fmt::format(
+            "node {} runs already: stop it, or {}", self.value,
+            config.tls.cert.empty() ? "leave node_id out" : "make a certificate with a new number"),
+        false);
   }
   const Report& known = view.best_informed();
   if (known.lists("members", self)) return {};
@@ -119,6 +122,10 @@ Learned check_number(const Config& config, const Access& access, u64 directory) 
 Learned ask_cluster(Config& config, const Access& access, bool is_new) {
   ClusterContact contact{config.join, access};
   const auto view = contact.look();
+  if (!view && view.error().text.contains(": NOAUTH ")) {
+    return cannot_join(text_of(config.join) +
+                       ": it needs a login: set join_user and join_password_file");
+  }
   if (!view) return std::unexpected{view.error()};
   Learned learned = take_cluster(config, *view);
   if (learned && is_new) learned = take_number(config, *view, contact);
@@ -150,7 +157,14 @@ Result<Access> prepare_to_join(Config& config) {
     if (const auto name = context->name()) take_name(config, *name);
   }
   if (auto reached = check_own_address(config); !reached) return std::unexpected{reached.error()};
-  if (config.join_password_file.empty()) return access;
+  if (config.join_password_file.empty()) {
+    if (!config.given("join_user")) return access;
+    return lasting_failure("join_password_file is missing: what is the password of join_user?");
+  }
+  if (config.users_file.empty()) {
+    return lasting_failure(
+        "users_file is missing: without it, this node would open its cluster to everybody");
+  }
   auto password = read_password_file(config.join_password_file);
   if (!password) return std::unexpected{password.error()};
   access.password = std::move(*password);

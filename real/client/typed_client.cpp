@@ -176,6 +176,7 @@ struct AnyClient::State {
         (info.error().text.starts_with("WRONGPASS") || real::is_denial(info.error().text))) {
       throw CommandError{endpoint->text() + ": " + info.error().text};
     }
+    if (!info && info.error().lasting) info.error().text.insert(0, endpoint->text() + ": ");
     if (!info) return info;
     const auto other =
         typed::program_difference(&type, type_in(info->text, type), typed::Growth::refused);

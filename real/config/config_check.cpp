@@ -304,6 +304,11 @@ std::expected<void, Failure> settle(Config& config) {
   if (!config.listen_peers.given()) {
     return fail("listen_peers is missing: at which address do the other members reach this node?");
   }
+  const Address& metrics = config.listen_metrics;
+  if (metrics.port != 0 && (metrics == config.listen_clients || metrics == config.listen_peers)) {
+    return fail("listen_metrics needs a port of its own, but " + text_of(metrics) +
+                " has another use");
+  }
   // The core checks its own options too.
   if (const auto why = node::invalid(config.options)) return fail(*why);
   return {};

@@ -78,6 +78,14 @@ done >users
 "$snowflk" certs certs --config 1.yml --client a
 says 'kept certs/node1.crt' "$snowflk" certs certs --config 1.yml --node "4=$host"
 says 'not a host name.* exit=1' "$snowflk" certs certs --cluster-id 7 --node 5=URI:x
+says 'names node 1 of cluster 7.* exit=1' "$snowflk" certs certs --cluster-id 8 --node 1
+says 'does not name n1.* exit=1' "$snowflk" certs certs --cluster-id 7 --node 1=n1
+# The clients below check the host, which this must keep.
+says 'made certs/node1.crt' "$snowflk" certs certs --cluster-id 7 --node 1=n1 --renew
+says 'users_file is missing' "$snowflk" config check <(grep -v users_file 4.yml)
+says 'a port of its own' "$snowflk" config check <(sed s/:9301/:6301/ 1.yml)
+mkfifo pipe
+says 'pipe is not a regular file' "$snowflk" config check <(sed 's/ users$/ pipe/' 1.yml)
 says '^600 ' stat -c %a certs/ca.key
 for id in 1 4; do says 'is valid: it has 3 users.* exit=0' "$snowflk" config check $id.yml; done
 

@@ -40,7 +40,10 @@ OrExit<real::ClusterContact> contact_for(const NodeOptions& options) {
 }
 
 Exit refuse_for(const real::Failure& failure) {
-  complain(failure.text);
+  std::string text = failure.text;
+  if (text.contains(": NOAUTH ")) text += " Give --user.";
+  if (text.contains(": DENIED ")) text += ": give --tls-ca";
+  complain(text);
   return failure.lasting ? Exit::usage : Exit::environment;
 }
 

@@ -1,6 +1,6 @@
 // `snowflk certs`: makes an authority, and certificates for nodes and clients.
+#include <algorithm>
 #include <charconv>
-#include <filesystem>
 #include <map>
 #include <memory>
 #include <sstream>
@@ -76,6 +76,28 @@ real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOpt
   return requests;
 }
 
+/// Returns what it has done.
+real::Result<std::string> provide_certificate(CertificateRequest request,
+                                              const CertsOptions& options) {
+  const real::TlsFiles files = real::files_of_certificate(options.directory, request.name);
+  const auto old = real::issued_as(options.directory, request.name);
+  if (old && !options.renews) {
+    const auto unfit = [&](const std::string& why) {
+      return real::lasting_failure(fmt::format("{} {}: --renew replaces it", files.cert, why));
+    };
+    if (old->peer != request.peer) return unfit("names " + real::text_of(old->peer));
+    for (const std::string& host : request.hosts) {
+      if (std::ranges::count(old->hosts, host) == 0) return unfit("does not name " + host);
+    }
+    return fmt::format("kept {} as it is; --renew replaces it", files.cert);
+  }
+  if (old) request.hosts.insert(request.hosts.end(), old->hosts.begin(), old->hosts.end());
+  const auto issued = real::issue_certificate(options.directory, request);
+  if (!issued) return std::unexpected{issued.error()};
+  return fmt::format("made {} and {} for {}", files.cert, files.key,
+                     request.peer ? real::text_of(request.peer) : "a client");
+}
+
 Exit make_certificates(const CertsOptions& options) {
   const auto requests = wanted_certificates(options);
   if (!requests) return refuse(requests.error().text);
@@ -88,16 +110,9 @@ Exit make_certificates(const CertsOptions& options) {
   if (*is_new)
     out.line(fmt::format("made the authority {}; keep {} off the nodes", ca.cert, ca.key));
   for (const CertificateRequest& request : *requests) {
-    const real::TlsFiles files = real::files_of_certificate(options.directory, request.name);
-    std::error_code unknown;
-    if (!options.renews && std::filesystem::exists(files.cert, unknown)) {
-      out.line(fmt::format("kept {} as it is; --renew replaces it", files.cert));
-      continue;
-    }
-    const auto issued = real::issue_certificate(options.directory, request);
-    if (!issued) return out.finish(refuse_for(issued.error()));
-    out.line(fmt::format("made {} and {} for {}", files.cert, files.key,
-                         request.peer ? real::text_of(request.peer) : "a client"));
+    const auto done = provide_certificate(request, options);
+    if (!done) return out.finish(refuse_for(done.error()));
+    out.line(*done);
   }
   return out.finish(Exit::pass);
 }
@@ -129,7 +144,7 @@ void add_certs(CLI::App& root, Action& action) {
       ->check(CLI::Range(1, 3650))
       ->capture_default_str();
   command.add_flag("--renew", options->renews,
-                   "Replace certificates and keys that exist; the authority stays");
+                   "Replace certificates and keys that exist; their hosts and the authority stay");
   command.footer("A node's certificate also names the loopback. The authority lasts ten years.");
   command.callback(
       [options, &action] { action = [options] { return make_certificates(*options); }; });
