@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/build_id.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -81,8 +81,9 @@ std::string man_page(const std::string& command, const std::string& help,
                      std::span<const std::string> related) {
   constexpr std::string_view kUsage = "Usage: ";
   const std::string name = man_name(command);
-  std::string page = fmt::format(".TH {} 1 \"\" \"{}\"\n.nh\n.ad l\n.SH NAME\n{} \\-",
-                                 in_capitals(name), version_line(), roff_text(name));
+  std::string page = fmt::format(
+      ".TH {} 1 \"\" \"{}\"\n.nh\n.ad l\n.SH NAME\n{} \\-", in_capitals(name),
+      command.substr(0, command.find(' ')) + " " + std::string{build_id()}, roff_text(name));
   std::istringstream lines{help};
   std::string line;
   while (std::getline(lines, line) && !line.starts_with(kUsage)) page += " " + roff_text(line);

@@ -1,25 +1,9 @@
 #include "tools/cli/server/ask_node.hpp"
 
-#include <CLI/CLI.hpp>
-
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/server/password_prompt.hpp"
 
 namespace snowflk::tools {
-
-void add_node_options(CLI::App& command, NodeOptions& options, const std::string& about) {
-  command.add_option("--at", options.at, about)->capture_default_str();
-  command.add_option("--user", options.user,
-                     "Log in as this user; the password is asked for, or read from standard input");
-  command.add_option(
-      "--password-file", options.password_file,
-      "Read the password from this file instead; without --user, it is that of default");
-  command.add_flag("--tls", options.tls, "Connect with TLS; each of the next three implies it");
-  command.add_option("--tls-ca", options.files.ca,
-                     "The authorities to trust [those of this machine]");
-  command.add_option("--tls-cert", options.files.cert, "A certificate of this client");
-  command.add_option("--tls-key", options.files.key, "The private key of that certificate");
-}
 
 OrExit<real::ClusterContact> contact_for(const NodeOptions& options) {
   const auto address = real::parse_address(options.at);
