@@ -61,8 +61,9 @@ Result<std::string> write_beside(const std::string& path, mode_t mode, Write wri
   const Fd fd{::mkostemp(name.data(), O_CLOEXEC)};
   if (!fd.open()) return std::unexpected{system_failure("write " + path)};
   const openssl::Owned<BIO> file{BIO_new_fd(fd.get(), BIO_NOCLOSE)};
-  if (write(file.get()) == 1 && ::fchmod(fd.get(), mode) == 0 && ::fsync(fd.get()) == 0)
+  if (write(file.get()) == 1 && ::fchmod(fd.get(), mode) == 0 && ::fsync(fd.get()) == 0) {
     return name;
+  }
   const Failure failure = system_failure("write " + path);
   ::unlink(name.c_str());
   return std::unexpected{failure};

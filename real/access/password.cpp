@@ -39,8 +39,9 @@ Result<PasswordHash> PasswordHash::make(std::string_view password) {
   PasswordHash hash;
   const bool salted = RAND_bytes(hash.salt_.data(), static_cast<int>(hash.salt_.size())) == 1;
   const auto digest = salted ? hash.derive(password) : std::nullopt;
-  if (!digest)
+  if (!digest) {
     return std::unexpected{Failure{"cannot hash the password: " + openssl::take_error()}};
+  }
   hash.digest_ = *digest;
   return hash;
 }

@@ -43,8 +43,9 @@ Result<void> Secrets::read(const Config& config) {
   for (const std::string& path :
        {config.users_file, config.tls.cert, config.tls.key, config.tls.ca}) {
     std::error_code unknown;
-    if (std::filesystem::is_other(path, unknown))
+    if (std::filesystem::is_other(path, unknown)) {
       return lasting_failure(path + " is not a regular file");
+    }
   }
   std::string wrong;
   if (!config.users_file.empty()) {

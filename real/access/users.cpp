@@ -77,7 +77,7 @@ SharedUser Users::find(std::string_view name) const {
 }
 
 SharedUser Users::anonymous() const {
-  SharedUser user = find(kDefaultUser);
+  const SharedUser user = find(kDefaultUser);
   return user && !user->password ? user : nullptr;
 }
 

@@ -188,8 +188,9 @@ Result<TlsFiles> LocalCluster::certify(LocalNode& node) const {
       issue_certificate(certificates(), CertificateRequest::for_node({{cluster_id_}, node.id}));
   if (!files) return files;
   node.authority = files->ca;
-  if (auto used = node.access.use_tls(true, {.ca = files->ca}); !used)
+  if (auto used = node.access.use_tls(true, {.ca = files->ca}); !used) {
     return std::unexpected{used.error()};
+  }
   return files;
 }
 

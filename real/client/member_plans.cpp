@@ -33,8 +33,9 @@ NextStep step_after_error(const std::string& error, ClusterContact& contact) {
 
 NextStep send_step(NextStep step, ClusterContact& contact) {
   const auto answer = contact.call(step.words);
-  if (!answer)
+  if (!answer) {
     return {answer.error().lasting ? StepKind::refuse : StepKind::wait, answer.error().text};
+  }
   return answer->is_error() ? step_after_error(answer->text, contact) : step;
 }
 

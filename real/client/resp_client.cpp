@@ -59,8 +59,9 @@ Result<void> RespClient::shake_hands(const TlsContext& context, const std::strin
   tls_ = std::make_unique<TlsSession>(context, TlsRole{.is_client = true, .host = host});
   Result<void> step = decrypt({}, end);
   while (step && !tls_->is_established()) step = receive(end);
-  if (!step && !step.error().text.contains("certificate"))
+  if (!step && !step.error().text.contains("certificate")) {
     step.error().text += "; does the node use TLS?";
+  }
   return step;
 }
 

@@ -13,8 +13,9 @@ void Links::on_listener(Instant now) {
   auto fd = port_.accept(now);
   if (!fd || cut_off_ || !make_room_for_stranger(now)) return;  // This closes it.
   Link* const link = adopt(std::move(*fd), false, now);
-  if (link != nullptr && config_.tls_peers != TlsMode::off)
+  if (link != nullptr && config_.tls_peers != TlsMode::off) {
     link->stream.offer_tls(*secrets_.tls, true);
+  }
 }
 
 /// Connections that say nothing must not keep members out, so the oldest one gives way.

@@ -36,13 +36,13 @@ std::string random_id() {
 }  // namespace
 
 Clients::Clients(const Config& config, const Secrets& secrets, Poller& poller, StepTarget& target,
-                 StatusSource& status, ListeningPort port, node::Now now)
+                 StatusSource& status, ListeningPort port)
     : config_(config),
       secrets_(secrets),
       poller_(poller),
       target_(target),
       status_(status),
-      started_(now.monotonic),
+      started_(monotonic_now()),
       run_id_(random_id()),
       port_(std::move(port)) {
   if (config.limits.client_idle_timeout > Duration{0}) look_at_ = started_ + kLookInterval;
@@ -50,12 +50,12 @@ Clients::Clients(const Config& config, const Secrets& secrets, Poller& poller, S
 
 Result<std::unique_ptr<Clients>> Clients::start(const Config& config, const Secrets& secrets,
                                                 Poller& poller, StepTarget& target,
-                                                StatusSource& status, node::Now now) {
+                                                StatusSource& status) {
   auto port = ListeningPort::start(config.listen_clients, Source::client_listener, poller,
                                    is_own_name(config, config.listen_clients.host));
   if (!port) return std::unexpected{port.error()};
   return std::unique_ptr<Clients>{
-      new Clients{config, secrets, poller, target, status, std::move(*port), now}};
+      new Clients{config, secrets, poller, target, status, std::move(*port)}};
 }
 
 void Clients::widen() {

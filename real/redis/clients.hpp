@@ -29,7 +29,7 @@ class Clients {
   /// Starts to listen. All arguments outlive the value.
   static Result<std::unique_ptr<Clients>> start(const Config& config, const Secrets& secrets,
                                                 Poller& poller, StepTarget& target,
-                                                StatusSource& status, node::Now now);
+                                                StatusSource& status);
 
   // ---- Events of the poller -----------------------------------------------------------------
   void on_listener(Instant now);
@@ -63,7 +63,7 @@ class Clients {
 
  private:
   Clients(const Config& config, const Secrets& secrets, Poller& poller, StepTarget& target,
-          StatusSource& status, ListeningPort port, node::Now now);
+          StatusSource& status, ListeningPort port);
   void turn_away(Fd fd);
   void adopt(Fd fd, Instant now);
   void touch(Client& client);

@@ -81,8 +81,9 @@ void Clients::shake_hands(Client& client, Instant now) {
 void Clients::log_refusal(const Client& client, std::string_view why, Instant now) {
   const std::string what =
       fmt::format("the client at {} is refused: {}", client.session.address, why);
-  if (const auto line = refusals_[std::string{why}].tell(now, what))
+  if (const auto line = refusals_[std::string{why}].tell(now, what)) {
     log(LogLevel::warn, "{}", *line);
+  }
 }
 
 /// Answers a call that the client may not make. `spec`: null if the call is of no known command.
@@ -98,7 +99,7 @@ bool Clients::deny(Client& client, const kv::CommandSpec* spec, std::span<const 
 
 void Clients::follow_secrets() {
   const auto renewed = [&](const SharedUser& user) {
-    SharedUser next = user ? secrets_.users.find(user->name) : nullptr;
+    const SharedUser next = user ? secrets_.users.find(user->name) : nullptr;
     return next && next->password == user->password ? next : nullptr;
   };
   for (auto& [id, client] : clients_) {

@@ -76,8 +76,9 @@ void Clients::take_request(Client& client, std::span<const Bytes> args, node::No
   client.held = false;
   const auto spec = spec_of(config_.service().commands(), args);
   if (deny(client, spec.value_or(nullptr), args)) return;
-  if (const auto refused = refuse_transaction(client.session, args))
+  if (const auto refused = refuse_transaction(client.session, args)) {
     return refuse(client, *refused);
+  }
   if (!spec) return fail(client, spec.error().text);
   client.held = must_wait(client, **spec);
   if (!client.held) carry_out_next(client, **spec, args, now);

@@ -23,8 +23,9 @@ std::optional<std::string> why_denied(const User* user, const kv::CommandSpec& s
   if (user == nullptr) return std::string{kNoAuthText};
   if (user->rights == Rights::admin || user->rights >= rights_for(spec, args)) return std::nullopt;
   std::string name{spec.name};
-  if (name == "client" || name == "config")
+  if (name == "client" || name == "config") {
     name += "|" + printable(lower_case(args[1]).substr(0, 32));
+  }
   return "NOPERM this user has no permissions to run the '" + name + "' command";
 }
 

@@ -89,7 +89,7 @@ std::expected<void, Failure> Server::open_ports() {
   if (!links) return std::unexpected{links.error()};
   links_ = std::move(*links);
   links_->answer_with([this] { return report(); });
-  auto clients = Clients::start(config_, secrets_, poller_, *this, *this, now_);
+  auto clients = Clients::start(config_, secrets_, poller_, *this, *this);
   if (!clients) return std::unexpected{clients.error()};
   clients_ = std::move(*clients);
   driver_.emplace(EffectsDriver{.links = *links_, .clients = *clients_, .disk = *disk_});

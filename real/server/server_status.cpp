@@ -138,8 +138,9 @@ Readings Server::readings() const {
                 .reload_failed = reload_failed_,
                 .is_stopping = stops_ > 0};
   for (const Member& member : std::exchange(read.node.members, {})) {
-    if (member.id != config_.options.self)
+    if (member.id != config_.options.self) {
       read.peers.emplace_back(member.id, links_->is_up(member.id));
+    }
   }
   return read;
 }

@@ -40,8 +40,9 @@ void LiveBytes::finish(const bitcask::Manifest& manifest) {
     use_.dead += bytes - std::min(bytes, live_[file]);
   };
   for (const auto& row : manifest.segments) {
-    if (row.compacted && !row.doomed && row.segment < next_file_)
+    if (row.compacted && !row.doomed && row.segment < next_file_) {
       count_dead(row.segment, row.bytes);
+    }
   }
   for (const auto& file : manifest.merged) {
     if (file.number < next_file_) count_dead(file.number | bitcask::kMergedBit, file.bytes);

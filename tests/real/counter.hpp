@@ -41,7 +41,7 @@ struct Counter {
     config.listen_clients = {"127.0.0.1", 0};
     config.limits = limits;
     REQUIRE(settle(config));
-    clients = std::move(*Clients::start(config, secrets, poller, core, healthy, now()));
+    clients = std::move(*Clients::start(config, secrets, poller, core, healthy));
   }
   [[nodiscard]] u16 port() const {
     const std::string name = clients->listening_at();

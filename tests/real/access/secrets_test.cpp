@@ -70,8 +70,9 @@ TEST_CASE("a client checks the host in the certificate of a node") {
     TlsSession server{context, {}};
     TlsSession::Buffer wire;
     TlsSession::Buffer data;
-    for (TlsSession* next : {&client, &server, &client})
+    for (TlsSession* next : {&client, &server, &client}) {
       next->decrypt(std::exchange(wire, {}), data, wire);
+    }
     return client.is_established();
   };
   for (const char* host : {"localhost", "127.0.0.1", "::1"}) CHECK(accepts(host));

@@ -94,8 +94,9 @@ TEST_CASE("a link outlasts a new certificate, but not the removal of its authori
 TEST_CASE("silent connections at the peer port keep no member out") {
   TwoStations both;
   std::list<Plain> silent;
-  while (silent.size() < 2 * both.one.config.limits.strangers_max)
+  while (silent.size() < 2 * both.one.config.limits.strangers_max) {
     silent.emplace_back(both.ports[0]);
+  }
   CHECK(both.link());
   CHECK(silent.front().receive());
 }

@@ -31,8 +31,9 @@ TEST_CASE("before a login, each command but four is refused") {
   GuardedCounter port;
   for (const kv::CommandSpec& spec : kv::command_table().rows()) {
     std::string request{spec.name};
-    if (request == "auth" || request == "hello" || request == "quit" || request == "reset")
+    if (request == "auth" || request == "hello" || request == "quit" || request == "reset") {
       continue;
+    }
     for (int word = 1; word < std::abs(spec.arity); ++word) request += " 1";
     CHECK(port.replies(request) == kNoAuthReply);
   }
@@ -164,7 +165,7 @@ TEST_CASE("a name for clients that does not resolve opens no port, unless peers 
   Counter port;
   port.config.listen_clients.host = "no..name";  // This needs no name service to fail.
   const auto start = [&] {
-    return Clients::start(port.config, port.secrets, port.poller, port.core, port.healthy, now());
+    return Clients::start(port.config, port.secrets, port.poller, port.core, port.healthy);
   };
   CHECK(!start());
   port.config.peers.front().address.host = "no..name";

@@ -31,7 +31,7 @@ struct CertsOptions {
 using HostsOfNodes = std::map<NodeId, std::vector<std::string>>;
 
 /// Reads "N" or "N=HOST,...".
-bool add_hosts(std::string_view text, HostsOfNodes& hosts) {
+bool add_hosts(const std::string& text, HostsOfNodes& hosts) {
   NodeId id;
   const char* const end = text.data() + text.size();
   const char* const behind = std::from_chars(text.data(), end, id.value).ptr;
@@ -101,14 +101,16 @@ real::Result<std::string> provide_certificate(CertificateRequest request,
 Exit make_certificates(const CertsOptions& options) {
   const auto requests = wanted_certificates(options);
   if (!requests) return refuse(requests.error().text);
-  if (requests->empty())
+  if (requests->empty()) {
     return refuse("no certificate is asked for: give --config, --node or --client");
+  }
   const auto is_new = real::make_authority(options.directory);
   if (!is_new) return refuse_for(is_new.error());
   Output out;
   const real::TlsFiles ca = real::files_of_certificate(options.directory, "ca");
-  if (*is_new)
+  if (*is_new) {
     out.line(fmt::format("made the authority {}; keep {} off the nodes", ca.cert, ca.key));
+  }
   for (const CertificateRequest& request : *requests) {
     const auto done = provide_certificate(request, options);
     if (!done) return out.finish(refuse_for(done.error()));

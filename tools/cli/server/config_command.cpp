@@ -18,10 +18,12 @@ bool may_be_open(const real::Address& address) { return address.given() && !addr
 
 /// A newcomer learns some values from its cluster. Here any will do.
 real::Result<void> imagine_cluster(real::Config& config) {
-  if (auto prepared = real::prepare_to_join(config); !prepared)
+  if (auto prepared = real::prepare_to_join(config); !prepared) {
     return std::unexpected{prepared.error()};
-  if (!config.given("cluster_id") && config.options.cluster.value == 0)
+  }
+  if (!config.given("cluster_id") && config.options.cluster.value == 0) {
     config.options.cluster = {1};
+  }
   if (!config.given("node_id")) config.options.self = NodeId{INT32_MAX};
   config.founders = {NodeId{1}};
   return {};

@@ -22,11 +22,13 @@ struct PasswordOptions {
 };
 
 Exit print_user(const PasswordOptions& options) {
-  if (!real::is_user_name(options.name))
+  if (!real::is_user_name(options.name)) {
     return refuse(fmt::format("USER: {}", real::kUserNameRule));
+  }
   const auto rights = real::parse_rights(options.rights);
-  if (!rights)
+  if (!rights) {
     return refuse("--rights: expected read, write or admin; each includes those before it");
+  }
   const auto password = prompt_for_password(fmt::format("New password of {}: ", options.name));
   if (!password) return refuse_for(password.error());
   if (::isatty(STDIN_FILENO) == 1 && prompt_for_password("Again: ") != *password) {
