@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/swarm/swarm.hpp"
+#include "sim/swarm/swarm_draws.hpp"
 #include "sim/world/state.hpp"
 #include "tests/catch.hpp"
 
