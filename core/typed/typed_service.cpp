@@ -239,7 +239,10 @@ class TypedService final : public kv::Service {
         name_(type_.name()) {
     const AnyType& type = type_;
     for (const kv::CommandSpec& spec : kv::command_table().rows()) {
-      if (is_of_server(spec)) rows_.push_back(spec);
+      if (is_of_server(spec) &&
+          std::ranges::count(type.commands(), spec.name, &CommandShape::name) == 0) {
+        rows_.push_back(spec);
+      }
     }
     synopses_.reserve(type.commands().size());  // The rows borrow them.
     for (const CommandShape& shape : type.commands()) {
@@ -468,7 +471,10 @@ std::optional<std::string> invalid(const AnyType& type) {
     });
     if (!plain) return what + " needs a name of lower-case letters, digits, '_', '.' and '-'";
     const kv::CommandSpec* const known = kv::command_table().find(as_bytes(shape.name));
-    if (known != nullptr && TypedService::is_of_server(*known)) {
+    // Types had these names before the server did, so a type keeps them.
+    const bool gives_way =
+        known != nullptr && (known->group == "pubsub" || known->group == "sentinel");
+    if (known != nullptr && TypedService::is_of_server(*known) && !gives_way) {
       return what + " has the name of a command of the server: give it a command_name";
     }
     if (std::ranges::count(commands, shape.name, &CommandShape::name) > 1) {

@@ -115,6 +115,8 @@ struct Config {
   std::string log_format = "text";
   std::string journal;  // empty: none
   u64 journal_bytes = 64ULL << 20;
+  std::string sentinel_name = "snowflk";
+  bool close_without_leader = false;
   bool cut_signals = true;
   u64 drift_ppm = options.drift_ppm_max;
   Limits limits;

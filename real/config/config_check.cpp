@@ -118,6 +118,13 @@ constexpr std::array kRules{
     Rule{"peers", wrong_peers},
     Rule{"node_id", wrong_node_id},
     Rule{"log_level", wrong_log_level},
+    Rule{"sentinel_name",
+         [](const Config& c) {
+           const auto is_plain = [](char it) { return it > ' ' && it <= '~'; };
+           return expected_unless(
+               !c.sentinel_name.empty() && std::ranges::all_of(c.sentinel_name, is_plain),
+               "one word");
+         }},
     Rule{"log_format",
          [](const Config& c) {
            return expected_unless(c.log_format == "text" || c.log_format == "json", "text or json");

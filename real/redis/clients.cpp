@@ -11,6 +11,7 @@
 #include "core/machine/reply.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
+#include "real/redis/subscriptions.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -73,6 +74,25 @@ void Clients::leave() {
   port_.close();
   for (auto& [id, client] : clients_) {
     client.leaving = true;
+    touch(client);
+  }
+}
+
+Instant Clients::sends_away_at() const {
+  return std::max(sentinel_.gives_up_at(), sent_away_ + kLookInterval);
+}
+
+void Clients::follow_leader(NodeId leader, std::span<const Member> members, Instant now) {
+  const std::vector<Notification> all = sentinel_.follow(leader, members, now);
+  const bool sends_away = now >= sends_away_at();
+  if (all.empty() && !sends_away) return;
+  if (sends_away) sent_away_ = now;
+  for (auto& [id, client] : clients_) {
+    if (!client.session.follows_leader || client.leaving) continue;
+    resp_.clear();
+    for (const Notification& news : all) append_messages(client.session, news, resp_);
+    client.answer_in_turn(resp_, false);
+    client.leaving = sends_away;
     touch(client);
   }
 }
@@ -295,7 +315,7 @@ Instant Clients::deadline() const {
   if (!handshakes_.empty()) return started_;
   const Instant late =
       strangers_.empty() ? kNever : strangers_.begin()->first + config_.limits.login_timeout;
-  return std::min({look_at_, port_.deadline(), logins_.deadline(), late});
+  return std::min({look_at_, port_.deadline(), logins_.deadline(), late, sends_away_at()});
 }
 
 void Clients::on_time(Instant now) {
@@ -316,7 +336,8 @@ void Clients::on_time(Instant now) {
         client.end("it does not read its replies (slow_client_timeout)");
       }
     }
-    const bool idle = client.unanswered() == 0 && now - client.session.asked >= idle_max;
+    const bool idle = client.unanswered() == 0 && client.session.subscriptions() == 0 &&
+                      now - client.session.asked >= idle_max;
     if (idle_max > Duration{0} && idle) {
       client.end("it has sent nothing for too long (client_idle_timeout)");
     }

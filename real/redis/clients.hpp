@@ -53,6 +53,8 @@ class Clients {
   /// The secrets were read again. Connections get their new rights. One whose user, password or
   /// authority is gone closes once its requests are answered.
   void follow_secrets();
+  /// Tells the subscribers of a new leader. The arguments are those of Sentinel::follow().
+  void follow_leader(NodeId leader, std::span<const Member> members, Instant now);
   /// Takes no more connections and requests. Each connection closes once its requests are answered.
   void leave();
   /// Other members are on other machines. If clients use the same name for this node as its peers,
@@ -104,6 +106,7 @@ class Clients {
 
   void measure_reply(const Client& client, node::RequestId request);
   void send(Client& client, Instant now);
+  [[nodiscard]] Instant sends_away_at() const;
   void watch(Client& client);
   void close(u64 id, Instant now);
 
@@ -118,6 +121,8 @@ class Clients {
   u64 last_id_ = 0;
   Sessions sessions_;
   std::map<u64, Client> clients_;
+  Sentinel sentinel_{config_};
+  Instant sent_away_{0};  // when it last looked for clients that follow the leader
   Logins logins_{secrets_.users};
   std::set<std::pair<Instant, u64>> strangers_;  // since when, and the id
   std::set<u64> handshakes_;                     // the clients that await one

@@ -6,6 +6,7 @@
 #include "real/redis/clients.hpp"
 #include "real/redis/connection_commands.hpp"
 #include "real/redis/member_addresses.hpp"
+#include "real/redis/subscriptions.hpp"
 #include "real/redis/transactions.hpp"
 
 namespace snowflk::real {
@@ -80,6 +81,7 @@ void Clients::take_request(Client& client, std::span<const Bytes> args, node::No
     return refuse(client, *refused);
   }
   if (!spec) return fail(client, spec.error().text);
+  if (const auto error = refuse_for_subscriber(client.session, **spec)) return fail(client, *error);
   client.held = must_wait(client, **spec);
   if (!client.held) carry_out_next(client, **spec, args, now);
 }
@@ -117,6 +119,7 @@ void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
   const NodeStatus status = status_.status();
   const ServerView view{.config = config_,
                         .users = secrets_.users,
+                        .sentinel = sentinel_,
                         .node = status,
                         .source = status_,
                         .sessions = sessions_,
@@ -167,6 +170,7 @@ void Clients::ask_core(Client& client, RequestKind kind, std::span<const Bytes> 
   if (!encoded) return fail(client, encoded.error().text);
   if (const auto error = wrong_address_in(command_)) return fail(client, *error);
   if (kind == RequestKind::write) counters_.writes += 1;
+  if (config_.close_without_leader) client.session.follows_leader = true;
   client.waiting += 1;
   client.waiting_kind = kind;
   const auto request = client.enter_line(

@@ -10,6 +10,7 @@
 #include "core/machine/reply.hpp"
 #include "core/typed/description.hpp"
 #include "core/wire/resp_reply.hpp"
+#include "real/redis/subscriptions.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -51,6 +52,11 @@ void ping(Call& call) {
   if (!node.running || !node.admitted) {
     return answer_error(call, "CLUSTERDOWN this node does not count: see INFO raft");
   }
+  if (call.session.only_listens()) {
+    wire::append_array(call.out, 2);
+    wire::append_bulk(call.out, "pong");
+    return wire::append_bulk(call.out, call.args.size() == 2 ? as_text(call.args[1]) : "");
+  }
   if (call.args.size() == 1) return wire::append_simple(call.out, "PONG");
   wire::append_bulk(call.out, call.args[1]);
 }
@@ -78,6 +84,8 @@ void reset(Call& call) {
   if (session.replies != ReplyMode::skip_this) session.replies = ReplyMode::on;
   session.user = call.server.users.anonymous();
   session.name.clear();
+  session.channels.clear();
+  session.patterns.clear();
   session.no_evict = false;
   session.no_touch = false;
   wire::append_simple(call.out, "RESET");
@@ -234,6 +242,8 @@ constexpr std::array kHandlers{
     Handler{"hello", hello},
     Handler{"info", carry_out_info},
     Handler{"ping", ping},
+    Handler{"psubscribe", carry_out_subscribe},
+    Handler{"punsubscribe", carry_out_unsubscribe},
     Handler{"quit", quit},
     Handler{"raft.status", tell_status},
     Handler{"readonly", answer_ok},
@@ -241,7 +251,10 @@ constexpr std::array kHandlers{
     Handler{"reset", reset},
     Handler{"role", role},
     Handler{"select", select},
+    Handler{"sentinel", carry_out_sentinel},
+    Handler{"subscribe", carry_out_subscribe},
     Handler{"time", tell_time},
+    Handler{"unsubscribe", carry_out_unsubscribe},
 };
 
 }  // namespace

@@ -2,8 +2,8 @@
 // once, without the core.
 //
 // There is a file for each family: connection_commands.cpp, client_command.cpp, config_command.cpp,
-// info.cpp. Their names and arities are in the core's table of commands, and were checked before a
-// call comes here.
+// info.cpp, sentinel_command.cpp, subscriptions.cpp. Their names and arities are in the core's
+// table of commands, and were checked before a call comes here.
 #pragma once
 
 #include <optional>
@@ -46,6 +46,7 @@ void carry_out(const kv::CommandSpec& spec, Call& call);
 void carry_out_client(Call& call);
 void carry_out_config(Call& call);
 void carry_out_info(Call& call);
+void carry_out_sentinel(Call& call);
 
 /// The text of INFO: the sections that `wanted` names, in lower case; all if it is empty.
 std::string info_text(const ServerView& server, std::span<const std::string> wanted);

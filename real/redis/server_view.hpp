@@ -11,6 +11,7 @@
 #include "core/raft/events.hpp"
 #include "real/config/config.hpp"
 #include "real/peers/report.hpp"
+#include "real/redis/sentinel.hpp"
 #include "real/redis/session.hpp"
 
 namespace snowflk::real {
@@ -112,6 +113,7 @@ class StatusSource {
 struct ServerView {
   const Config& config;
   const Users& users;
+  const Sentinel& sentinel;
   const NodeStatus& node;
   StatusSource& source;
   const Sessions& sessions;

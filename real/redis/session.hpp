@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -42,6 +43,15 @@ struct Session {
   bool no_evict = false;
   bool no_touch = false;
   bool in_transaction = false;  // it has sent MULTI, and neither EXEC nor DISCARD since
+  bool follows_leader = false;  // A node without a leader closes the connection.
+  std::set<std::string> channels;
+  std::set<std::string> patterns;
+
+  [[nodiscard]] std::size_t subscriptions() const { return channels.size() + patterns.size(); }
+  /// In RESP2, a subscriber could not tell a reply from a message.
+  [[nodiscard]] bool only_listens() const {
+    return subscriptions() > 0 && protocol == wire::Protocol::resp2;
+  }
 };
 
 /// All sessions by id. A session does not move while its connection lasts.

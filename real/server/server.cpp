@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/assert.hpp"
+#include "core/node/membership/member_directories.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
@@ -228,6 +229,10 @@ void Server::dispatch(const Ready& ready) {
 void Server::finish_turn() {
   log_damage();
   if (roster_.follow(node_)) links_->follow(roster_.listed(), roster_.dialling(), now_.monotonic);
+  const bool serves =
+      node_.raft() != nullptr && !node_.is_refused() && !node_.directories().is_removed();
+  clients_->follow_leader(serves ? node_.raft()->leader() : NodeId{}, roster_.members(),
+                          now_.monotonic);
   join_once_judged();
   log_membership();
   log_divergence();

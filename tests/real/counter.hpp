@@ -20,9 +20,11 @@ struct Healthy final : StatusSource {
     status.phase = loading ? "booting" : "running";
     status.loading = loading;
     status.running = !loading;
+    status.members = members;
     return status;
   }
   std::vector<Report> survey(bool /*offers_number*/) override { return {}; }
+  std::vector<Member> members;
 };
 
 struct Counter {

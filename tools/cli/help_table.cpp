@@ -378,6 +378,7 @@ constexpr ValueName kValueNames[] = {
     {"--tls-ca", "FILE"},
     {"--tls-cert", "FILE"},
     {"--tls-key", "FILE"},
+    {"--sentinel-name", "NAME"},
     {"--user", "NAME"},
     {"--users-file", "FILE"},
 };

@@ -221,6 +221,20 @@ TEST_CASE("a type whose command has the name of one of the server's is refused")
         "command_name");
 }
 
+struct Subscribe {};
+struct Newsletter {
+  using commands = Commands<Subscribe>;
+  int readers = 0;
+  void apply(const Subscribe&) { readers += 1; }
+};
+
+TEST_CASE("a type keeps a command that Sentinel has too") {
+  REQUIRE(invalid(type_of<Newsletter>()) == std::nullopt);
+  const auto service = make_service(type_of<Newsletter>(), nullptr);
+  CHECK(std::ranges::count(service->commands().rows(), "subscribe", &kv::CommandSpec::name) == 1);
+  CHECK(service->commands().find(as_bytes("subscribe"))->flags == kv::kWrite);
+}
+
 TEST_CASE("types that differ are told apart by name, command and field") {
   const std::string counter = "Counter\nadd by=whole number of 64 bits\nget\n";
   const auto why = [&](std::string_view other, Growth growth) {

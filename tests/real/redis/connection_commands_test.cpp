@@ -48,8 +48,10 @@ struct Desk final : StatusSource {
     if (!spec) return "-" + spec.error().text;
     std::vector<std::byte> out;
     const Users users;
+    const Sentinel sentinel{config};
     const ServerView view{.config = config,
                           .users = users,
+                          .sentinel = sentinel,
                           .node = node,
                           .source = *this,
                           .sessions = sessions,

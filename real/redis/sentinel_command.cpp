@@ -1,0 +1,111 @@
+// SENTINEL: names the leader as the master, and the other members as further Sentinels.
+#include <algorithm>
+#include <array>
+
+#include "real/redis/connection_commands.hpp"
+
+namespace snowflk::real {
+namespace {
+
+using SentinelFields = std::initializer_list<std::pair<std::string_view, std::string>>;
+
+void answer_fields(Call& call, SentinelFields fields) {
+  wire::append_map(call.out, fields.size(), call.session.protocol);
+  for (const auto& [name, value] : fields) {
+    wire::append_bulk(call.out, name);
+    wire::append_bulk(call.out, value);
+  }
+}
+
+std::vector<Address> other_sentinels(const ServerView& server) {
+  std::vector<Address> others;
+  for (const Member& member : server.node.members) {
+    if (member.id != server.config.options.self && member.clients.can_be_dialled()) {
+      others.push_back(member.clients);
+    }
+  }
+  return others;
+}
+
+void answer_address(Call& call, const Address& leader) {
+  wire::append_array(call.out, 2);
+  wire::append_bulk(call.out, leader.host);
+  wire::append_bulk(call.out, std::to_string(leader.port));
+}
+
+void answer_master(Call& call, const Address& leader) {
+  answer_fields(call, {{"name", call.server.config.sentinel_name},
+                       {"ip", leader.host},
+                       {"port", std::to_string(leader.port)},
+                       {"flags", "master"},
+                       {"num-other-sentinels", std::to_string(other_sentinels(call.server).size())},
+                       {"config-epoch", std::to_string(call.server.node.term.value)}});
+}
+
+void answer_masters(Call& call, const Address& leader) {
+  wire::append_array(call.out, 1);
+  answer_master(call, leader);
+}
+
+void answer_sentinels(Call& call, const Address& /*leader*/) {
+  const std::vector<Address> others = other_sentinels(call.server);
+  wire::append_array(call.out, others.size());
+  for (const Address& it : others) {
+    answer_fields(call, {{"name", text_of(it)},
+                         {"ip", it.host},
+                         {"port", std::to_string(it.port)},
+                         {"flags", "sentinel"}});
+  }
+}
+
+/// A follower asks the leader before each read, so clients would gain nothing there.
+void answer_replicas(Call& call, const Address& /*leader*/) { wire::append_array(call.out, 0); }
+
+struct SentinelQuestion {
+  std::string_view name;
+  void (*answer)(Call&, const Address& leader);
+  std::size_t words = 3;
+};
+constexpr auto kSentinelQuestions = std::to_array<SentinelQuestion>({
+    {"get-master-addr-by-name", answer_address},
+    {"master", answer_master},
+    {"masters", answer_masters, 2},
+    {"replicas", answer_replicas},
+    {"sentinels", answer_sentinels},
+    {"slaves", answer_replicas},
+});
+
+constexpr std::array<std::string_view, 5> kSentinelHelp{
+    "SENTINEL <subcommand> [<name>]. Subcommands are:",
+    "GET-MASTER-ADDR-BY-NAME <name> | MASTER <name> | MASTERS", "    Name the leader.",
+    "SENTINELS <name> | REPLICAS <name> | SLAVES <name>",
+    "    List the other members as Sentinels. The list of replicas is empty."};
+
+}  // namespace
+
+void carry_out_sentinel(Call& call) {
+  const std::string name = lower_case(call.args[1]);
+  if (name == "help") return answer_lines(call, kSentinelHelp);
+  const auto question = std::ranges::find(kSentinelQuestions, name, &SentinelQuestion::name);
+  if (question == kSentinelQuestions.end()) {
+    return answer_error(call, kv::unknown_subcommand("sentinel", call.args[1]).text);
+  }
+  if (call.args.size() != question->words) return answer_wrong_arity(call, name);
+  if (question->words == 3 && as_text(call.args[2]) != call.server.config.sentinel_name) {
+    if (question->answer == answer_address) {
+      return wire::append_null(call.out, call.session.protocol);
+    }
+    return answer_error(call, "ERR No such master with that name");
+  }
+  call.session.follows_leader = true;
+  const Sentinel& sentinel = call.server.sentinel;
+  // Only a closed connection makes all clients ask the next node.
+  call.closes = sentinel.leader().nobody() || call.server.now.monotonic >= sentinel.gives_up_at();
+  if (call.closes) return;
+  const Address leader = sentinel.address_of(sentinel.leader());
+  if (leader.given()) return question->answer(call, leader);
+  answer_error(call,
+               "ERR the leader's address for clients is unknown: add it to the setting peers");
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,20 @@
+// Subscriptions to Sentinel's notifications. Clients cannot publish.
+#pragma once
+
+#include "real/redis/connection_commands.hpp"
+
+namespace snowflk::real {
+
+/// SUBSCRIBE or PSUBSCRIBE.
+void carry_out_subscribe(Call& call);
+/// UNSUBSCRIBE or PUNSUBSCRIBE.
+void carry_out_unsubscribe(Call& call);
+
+/// The error for a command that a subscriber may not call in RESP2.
+std::optional<std::string> refuse_for_subscriber(const Session& session,
+                                                 const kv::CommandSpec& spec);
+
+/// Appends a message for each subscription of `session` that fits.
+void append_messages(const Session& session, const Notification& news, std::vector<std::byte>& out);
+
+}  // namespace snowflk::real

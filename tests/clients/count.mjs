@@ -1,0 +1,14 @@
+// This follows the code of docs/CLIENTS.md. It counts in its session, and prints each error.
+import assert from "node:assert";
+
+for (let count = 1; ; count++) {
+  const begun = Date.now();
+  const words = ["SNOWFLK.CALL", session, count + 1, "INCR", process.argv[2]];
+  const reply = await send(...words).catch((error) => {
+    console.log("error", error.message);
+    return retry(...words);
+  });
+  assert.equal(reply, count);
+  console.log("took", Date.now() - begun);
+  await new Promise((wake) => setTimeout(wake, 10));
+}
