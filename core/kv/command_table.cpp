@@ -201,11 +201,6 @@ static_assert(std::ranges::is_sorted(kCommands, {}, &CommandSpec::name));
 char lower(char letter) {
   return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
 }
-/// Whether `name`, in any case, comes after `known`, which is in lower case.
-bool comes_after(std::string_view name, std::string_view known) {
-  return std::lexicographical_compare(known.begin(), known.end(), name.begin(), name.end(),
-                                      [](char a, char b) { return lower(a) < lower(b); });
-}
 char upper(char letter) {
   return letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 'a' + 'A') : letter;
 }
@@ -250,10 +245,14 @@ const CommandTable& command_table() {
 }
 
 const CommandSpec* CommandTable::find(Bytes name) const {
-  const auto found = std::partition_point(rows_.begin(), rows_.end(), [&](const CommandSpec& spec) {
-    return comes_after(as_text(name), spec.name);
-  });
-  return found != rows_.end() && is_word(name, found->name) ? &*found : nullptr;
+  if (name.empty()) return nullptr;
+  const char initial = lower(as_text(name).front());
+  const auto initial_of = [](const CommandSpec& spec) { return spec.name.front(); };
+  auto row = std::ranges::lower_bound(rows_, initial, {}, initial_of);
+  for (; row != rows_.end() && initial_of(*row) == initial; ++row) {
+    if (row->name.size() == name.size() && is_word(name, row->name)) return &*row;
+  }
+  return nullptr;
 }
 
 std::expected<const CommandSpec*, CommandError> CommandTable::check(

@@ -57,6 +57,8 @@ u64 Gather::first_ticket() const {
 }
 
 Gather::Portion Gather::portion(u64 load) const {
+  // Each proposal asks this, so the usual case must not walk the batch.
+  if (entry_load() + derived_load() <= load) return all();
   Portion portion;
   u64 taken = 0;
   // If there are many derived records, half of the batch is theirs, so that neither kind starves.
