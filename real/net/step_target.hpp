@@ -10,6 +10,8 @@ namespace snowflk::real {
 class StepTarget {
  public:
   virtual void step(const node::Input& input) = 0;
+  /// A hint: the requests in these bytes of a client will come soon.
+  virtual void expect(Bytes /*requests*/) const {}
 
  protected:
   StepTarget() = default;

@@ -12,7 +12,8 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kKeptWords = 1024;  // A parser keeps memory for so many.
+constexpr std::size_t kPipelineBytes = 128;  // Less input is too few requests for a prefetch.
+constexpr std::size_t kKeptWords = 1024;     // A parser keeps memory for so many.
 
 /// Whether this is a line of HTTP. A web page can make a browser send one here, and the page
 /// chooses the lines that follow: they must not be executed.
@@ -54,6 +55,9 @@ bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
 
 void Clients::go_on(Client& client, node::Now now) {
   client.starved = false;
+  if (client.session.user && client.waiting == 0 && client.stream.input.size() >= kPipelineBytes) {
+    target_.expect(client.stream.input.unread());
+  }
   while (!client.leaving && client.ending.empty() && !client.awaits_verdict) {
     client.starved = !has_room(client);
     if (client.starved) return;

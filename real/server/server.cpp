@@ -1,6 +1,7 @@
 #include "real/server/server.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "core/base/assert.hpp"
 #include "core/node/membership/member_directories.hpp"
@@ -267,6 +268,12 @@ void Server::step(const node::Input& input) {
   links_->set_type_version(type_renewal_.version());
   node::perform(effects_, *driver_);
   if (resident_ != nullptr) resident_->after(node_, effects_);
+}
+
+void Server::expect(Bytes requests) const {
+  std::array<Bytes, bitcask::Records::kPrefetchMax> room;
+  const auto keys = wire::guess_keys(requests, room);
+  if (keys.size() > 1) node_.replica().records().prefetch(keys);
 }
 
 // ---- Inputs ----------------------------------------------------------------------------------

@@ -69,6 +69,7 @@ class Server final : private StepTarget, public StatusSource {
  private:
   explicit Server(Config config, Poller poller);
   void step(const node::Input& input) override;
+  void expect(Bytes requests) const override;
   [[nodiscard]] FilesStatus files() const;
   [[nodiscard]] Report report_of(NodeId id) const;
   [[nodiscard]] Readings readings() const;

@@ -7,6 +7,7 @@
 #include <bit>
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
+#include "core/bitcask/keys/prefetch.hpp"
 
 namespace snowflk::bitcask {
 namespace {
@@ -22,13 +23,6 @@ constexpr u64 place_in(u32 slot) { return slot & kPlaceMask; }
 constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
 /// The hash does not give each table the same number of keys.
 constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
-
-/// g++ removes the calls of a function that only prefetches. The fence prevents that, and is no
-/// instruction.
-void prefetch_line(const void* at) {
-  __builtin_prefetch(at);
-  __atomic_signal_fence(__ATOMIC_SEQ_CST);
-}
 
 }  // namespace
 

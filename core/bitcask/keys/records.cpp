@@ -33,6 +33,17 @@ Found Records::find(Bytes key) const {
   return slot ? resolve(*slot) : Found{};
 }
 
+void Records::prefetch(std::span<const Bytes> keys) const {
+  SNOWFLK_ASSERT(keys.size() <= kPrefetchMax);
+  std::array<u64, kPrefetchMax> room{};
+  const auto words = std::span{room}.first(keys.size());
+  for (std::size_t at = 0; at < keys.size(); ++at) words[at] = keydir_.hash_of(keys[at]);
+  keydir_.prefetch(words);
+  changes_.prefetch(words);
+  for (std::size_t at = 0; at < keys.size(); ++at) words[at] = keydir_.find(keys[at]).value_or(0);
+  cache_.prefetch(words);
+}
+
 std::optional<Bytes> Records::value_of(Bytes key, const Operands& operands) const {
   const Found found = find(key);
   switch (found.where) {

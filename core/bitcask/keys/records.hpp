@@ -57,6 +57,9 @@ class Records {
   /// memory or in `operands`.
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key, const Operands& operands) const;
   [[nodiscard]] u64 size() const { return keydir_.size(); }
+  /// Prefetches these keys and their values. REQUIRES: there are at most kPrefetchMax.
+  void prefetch(std::span<const Bytes> keys) const;
+  static constexpr std::size_t kPrefetchMax = 32;
 
   /// Points the key at its record in the log.
   void put(Bytes key, Bytes value, RecordLocation location);

@@ -6,6 +6,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
+#include "core/bitcask/keys/prefetch.hpp"
 
 namespace snowflk::bitcask {
 
@@ -83,6 +84,21 @@ u64 ValueCache::slot_of(u64 location) const {
     const Slot slot = table_[at];
     if (slot.place == 0) return at;
     if (slot.hash == hash && word_at(u64{slot.place - 1} * 8) == location) return at;
+  }
+}
+
+void ValueCache::prefetch(std::span<const u64> locations) const {
+  if (count_ == 0) return;
+  const u64 mask = table_.size() - 1;
+  for (const u64 location : locations) prefetch_line(&table_[hash_of(location) & mask]);
+  for (const u64 location : locations) {
+    const u32 hash = hash_of(location);
+    u64 at = hash & mask;
+    while (table_[at].place != 0 && table_[at].hash != hash) at = (at + 1) & mask;
+    if (table_[at].place == 0) continue;
+    const u64 place = u64{table_[at].place - 1} * 8;
+    prefetch_line(bytes_.data() + place);
+    prefetch_line(bytes_.data() + std::min<u64>(place + 64, bytes_.size()));
   }
 }
 

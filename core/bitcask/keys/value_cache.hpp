@@ -23,6 +23,8 @@ class ValueCache {
   [[nodiscard]] std::optional<Bytes> find(RecordLocation location) const;
   /// Keeps a copy of `value`, unless that takes more than a quarter of the cache.
   void put(RecordLocation location, Bytes value);
+  /// Prefetches the values at these packed locations, so that their cache misses overlap.
+  void prefetch(std::span<const u64> locations) const;
 
   [[nodiscard]] u64 size() const { return count_; }
   [[nodiscard]] u64 bytes_max() const { return bytes_max_; }
