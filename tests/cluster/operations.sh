@@ -160,12 +160,12 @@ says ^users_file cat shown
 says '^ exit=1' grep -rlE 'secret-|scrypt' shown ./*.log journal? data?
 
 echo "== Prometheus"
-get 9301 /metrics | sed '$d' >metrics
-says '^ exit=0' promtool check metrics <metrics
+get 9301 /metrics | sed '$d' >scraped
+says '^ exit=0' promtool check metrics <scraped
 for name in resp_logins_refused_total resp_commands_denied_total raft_leader_changes_total \
   raft_proposals_total disk_fsync_duration_seconds_count disk_free_bytes bitcask_merges_total \
   'resp_command_duration_seconds_count.kind="write".' tls_certificate_end_timestamp_seconds; do
-  says "^snowflk_$name [1-9]" cat metrics
+  says "^snowflk_$name [1-9]" cat scraped
 done
 promtool test rules "$top/tests/cluster/alerts_test.yml"
 cat >prometheus.yml <<END

@@ -1,0 +1,122 @@
+#!/usr/bin/env bash
+# Compares one node and three nodes with one Redis that syncs each write, and with three of etcd.
+#
+# usage: server.sh PLOT SNOWFLK [OTHER]
+#   PLOT    an SVG file, for the throughput of writes against their p99
+#   OTHER   another build of snowflk, which is measured in the same run
+#
+# All servers run on the loopback, with their data in TMPDIR, and take turns for ROUNDS rounds [5].
+# Each figure is a median, and each ratio the median of the rounds' ratios. cpu_us is the leader's
+# processor time for a command. Values have 64 bytes. redis-benchmark uses 100,000 keys, and h2load
+# puts one key of etcd by gRPC.
+set -euo pipefail
+export LC_ALL=C
+plot=$(realpath "${1:?usage: server.sh PLOT SNOWFLK [OTHER]}")
+here=$(dirname "$(readlink -f "$0")")
+snowflk=$(realpath "${2:?}")
+other=${3:+$(realpath "$3")}
+scratch=$(mktemp -d)
+pids=()
+trap '{ kill -9 "${pids[@]}" || true; wait; } 2>/dev/null; rm -rf "$scratch"' EXIT
+cd "$scratch"
+host=127.37.$(($$ / 250 % 250)).$(($$ % 250 + 1))
+servers=()
+declare -A port leader
+
+start() { "$@" >>log 2>&1 & pids+=($!); }
+soon() {
+  local end=$((SECONDS + 30))
+  until "$@" >/dev/null 2>&1; do
+    ((SECONDS < end)) || { tail log >&2; echo "bench: this keeps failing: $*" >&2; exit 2; }
+    sleep 0.2
+  done
+}
+enter() { servers+=("$1"); port[$1]=$2; leader[$1]=$3; }  # enter NAME PORT PID
+
+start_redis() {
+  start redis-server --bind "$host" --port 6300 --appendonly yes --appendfsync always --save '' \
+    --protected-mode no
+  soon redis-cli -h "$host" -p 6300 ping
+  enter redis 6300 $!
+}
+
+start_snowflk() {  # start_snowflk NAME PROGRAM NODES
+  local id peers=() tens=$((630 + ${#servers[@]}))
+  for id in $(seq "$3"); do peers+=("$id=$host:1$tens$id@$host:$tens$id"); done
+  for id in $(seq "$3" -1 1); do
+    start "$2" serve --bootstrap --cluster-id 1 --node-id "$id" --data-dir "$1/$id" \
+      --peers "$(IFS=,; echo "${peers[*]}")"
+  done
+  soon "$snowflk" member transfer 1 --at "$host:${tens}1"
+  enter "$1" "${tens}1" $!
+}
+
+etcd_metric() {  # etcd_metric PORT NAME
+  curl -s --noproxy '*' "http://$host:$1/metrics" |
+    awk -v name="$2" '$1 == name { printf "%d", $2 }'
+}
+find_etcd_leader() {
+  local id
+  for id in 1 2 3; do
+    [ "$(etcd_metric 640$id etcd_server_is_leader)" = 1 ] || continue
+    enter etcd_3 640$id "${pids[id - 4]}"
+    return 0
+  done
+  return 1
+}
+start_etcd() {
+  local id url=http://$host
+  for id in 1 2 3; do
+    start etcd --name "e$id" --initial-cluster "e1=$url:6411,e2=$url:6412,e3=$url:6413" \
+      --{listen,advertise}-client-urls="$url:640$id" \
+      --{listen,initial-advertise}-peer-urls="$url:641$id"
+  done
+  soon find_etcd_leader
+  # This is a PutRequest of 84 bytes in its gRPC frame.
+  printf '\0\0\0\0\x54\x0a\x10key:000000000001\x12\x40%064d' 0 >put
+}
+
+# These two take SERVER COMMAND CLIENTS PIPELINE COUNT, and print the rate and the p99 in ms.
+load_redis() {
+  redis-benchmark -h "$host" -p "${port[$1]}" -t "$2" -c "$3" -P "$4" -n "$5" -r 100000 -d 64 \
+    --csv | awk -F '"' 'NR == 2 { print $4, $14 }'
+}
+load_etcd() {
+  local before rate
+  before=$(etcd_metric "${port[$1]}" etcd_mvcc_put_total)
+  rm -f times
+  rate=$(h2load -c "$3" -m "$4" -n "$5" -d put -H content-type:application/grpc -H te:trailers \
+    --log-file times "http://$host:${port[$1]}/etcdserverpb.KV/Put" |
+    awk '/^finished/ { print $4 }')
+  (($(etcd_metric "${port[$1]}" etcd_mvcc_put_total) == before + $5)) ||
+    { echo "bench: etcd has refused writes" >&2; exit 2; }
+  echo "$rate" "$(sort -n -k 3 times | awk -v at=$(($5 * 99 / 100)) 'NR == at { print $3 / 1e3 }')"
+}
+
+ticks() { awk '{ print $14 + $15 }' "/proc/${leader[$1]}/stat"; }
+measure() {  # measure SERVER COMMAND CLIENTS PIPELINE COUNT
+  local before load=load_redis count=$5 figures
+  if [ "$1" = etcd_3 ]; then
+    [ "$2" = set ] || return 0
+    load=load_etcd count=$((count / 8 / ($4 > 1 ? 4 : 1)))
+  fi
+  before=$(ticks "$1")
+  figures=$($load "${@:1:4}" "$count")
+  echo "${*:1:4} $figures $((($(ticks "$1") - before) * 10 ** 9 / $(getconf CLK_TCK) / count))"
+}
+
+start_redis
+for nodes in 1 3; do
+  start_snowflk snowflk_$nodes "$snowflk" $nodes
+  [ -z "$other" ] || start_snowflk other_$nodes "$other" $nodes
+done
+for server in "${servers[@]}"; do load_redis "$server" set 50 16 400000 >/dev/null; done
+start_etcd
+for shape in 'set 1 1 2000' 'set 50 1 24000' 'set 50 16 192000' \
+  'get 1 1 8000' 'get 50 1 40000' 'get 50 16 400000'; do
+  for _ in $(seq "${ROUNDS:-5}"); do
+    # shellcheck disable=SC2086  # four words
+    for server in "${servers[@]}"; do measure "$server" $shape; done
+  done
+done >figures
+awk -v plot="$plot" -f "$here/server.awk" figures
