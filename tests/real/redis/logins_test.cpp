@@ -161,6 +161,47 @@ TEST_CASE("guesses at one name from many addresses do not hold up the first logi
   CHECK(answered == std::vector<u64>{2, 1});
 }
 
+TEST_CASE("a password that is replaced during its check is refused") {
+  Users users = Users::parse("ann read " + kSesame, "users").value();
+  Logins logins{users};
+  logins.ask(1, "a", "ann", "sesame");
+  auto verdicts = logins.settle(Instant{0});
+  users = Users::parse("ann read " + kOther, "users").value();
+  REQUIRE(turn_until([&] { verdicts = logins.settle(Instant{0} + Logins::kPause); },
+                     [&] { return !verdicts.empty(); }));
+  CHECK(!verdicts.front().user);
+}
+
+TEST_CASE("a mutual port serves a client only while it trusts the client's certificate") {
+  const Scratch own;
+  const Scratch next;
+  GuardedCounter port;
+  port.set_users("default admin nopass");
+  port.config.tls_clients = TlsMode::mutual;
+  const TlsFiles files = certify(own.path(), 1, 1);
+  port.secrets.tls = TlsContext::load(files).value();
+  CHECK(port.replies("DEL k") == "-DENIED this port takes only TLS connections\r\n");
+
+  const bool has_certificate = GENERATE(true, false);
+  TlsSession tls{TlsContext::load(has_certificate ? files : TlsFiles{.ca = files.ca}).value(),
+                 {.is_client = true}};
+  Plain client{port.port()};
+  TlsSession::Buffer said;
+  const auto talk = [&] {
+    TlsSession::Buffer wire;
+    const bool was_established = tls.is_established();
+    tls.decrypt(as_bytes(std::exchange(client.got, {})), said, wire);
+    if (tls.is_established() && !was_established) tls.encrypt(as_bytes("PING\n"), wire);
+    if (!wire.empty()) client.send(wire);
+    port.turn();
+  };
+  REQUIRE(turn_until(talk, [&] { return client.receive() || !said.empty(); }));
+  CHECK(as_text(said) == (has_certificate ? "+PONG\r\n" : ""));
+  port.secrets.tls = TlsContext::load(certify(next.path(), 1, 1)).value();
+  port.clients->follow_secrets();
+  CHECK(port.closes(client));
+}
+
 TEST_CASE("a name for clients that does not resolve opens no port, unless peers has it") {
   Counter port;
   port.config.listen_clients.host = "no..name";  // This needs no name service to fail.
