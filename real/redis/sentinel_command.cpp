@@ -33,6 +33,11 @@ void answer_address(Call& call, const Address& leader) {
   wire::append_bulk(call.out, std::to_string(leader.port));
 }
 
+void answer_no_address(Call& call) {
+  const Bytes null = as_bytes(call.session.protocol == wire::Protocol::resp2 ? "*-1\r\n" : "_\r\n");
+  call.out.insert(call.out.end(), null.begin(), null.end());
+}
+
 void answer_master(Call& call, const Address& leader) {
   answer_fields(call, {{"name", call.server.config.sentinel_name},
                        {"ip", leader.host},
@@ -93,7 +98,7 @@ void carry_out_sentinel(Call& call) {
   if (call.args.size() != question->words) return answer_wrong_arity(call, name);
   if (question->words == 3 && as_text(call.args[2]) != call.server.config.sentinel_name) {
     if (question->answer == answer_address) {
-      return wire::append_null(call.out, call.session.protocol);
+      return answer_no_address(call);
     }
     return answer_error(call, "ERR No such master with that name");
   }

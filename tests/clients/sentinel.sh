@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the code of docs/CLIENTS.md while the leader is killed, cut off and removed. Each library
-# must go on, and count each write once. Prints the longest pauses and the errors.
+# Runs the code of docs/CLIENTS.md while the leader is paused, cut off, killed and replaced. Each
+# library must go on, and count each write once. Prints the longest pauses and the errors.
 #
 # usage: sentinel.sh SNOWFLK
 #
@@ -67,15 +67,22 @@ for name in "${libraries[@]}"; do
 done
 go_on start
 
+lead_again() {
+  soon run member transfer 1
+  # redis-py stays with a node that serves it, so this sends it to the leader.
+  for id in 2 3; do
+    REDISCLI_AUTH=sesame redis-cli -h "$net.$id" -p 6301 --user shop client kill user shop
+  done
+  go_on transfer
+}
+kill -STOP "${pids[1]}"
+go_on paused
+kill -CONT "${pids[1]}"
+lead_again
 kill -USR1 "${pids[1]}"
 go_on "cut off"
 kill -USR2 "${pids[1]}"
-soon run member transfer 1
-# redis-py stays with a node that serves it, so this sends it to the leader.
-for id in 2 3; do
-  REDISCLI_AUTH=sesame redis-cli -h "$net.$id" -p 6301 --user shop client kill user shop >/dev/null
-done
-go_on transfer
+lead_again
 kill -9 "${pids[1]}"
 go_on killed
 

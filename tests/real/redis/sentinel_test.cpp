@@ -36,7 +36,7 @@ TEST_CASE("SENTINEL names the leader and the present members") {
   CHECK(node.answers(client, "SENTINEL MASTER snowflk", master));
   CHECK(node.answers(client, "SENTINEL MASTERS", "*1\r\n" + master));
   CHECK(node.answers(client, "SENTINEL MASTER other", "-ERR No such master with that name\r\n"));
-  CHECK(node.answers(client, "SENTINEL GET-MASTER-ADDR-BY-NAME other", "$-1\r\n"));
+  CHECK(node.answers(client, "SENTINEL GET-MASTER-ADDR-BY-NAME other", "*-1\r\n"));
   CHECK(node.answers(client, "SENTINEL REPLICAS snowflk\nSENTINEL SLAVES snowflk", "*0\r\n*0\r\n"));
   node.healthy.members.erase(node.healthy.members.begin() + 1);
   node.lead(3);
