@@ -1,6 +1,7 @@
 #include "sim/scenario/plain_json.hpp"
 
 #include <algorithm>
+#include <optional>
 
 #include <fmt/format.h>
 #include "sim/base/encoding.hpp"
