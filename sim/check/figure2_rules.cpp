@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/describe.hpp"
+#include "core/node/membership/versions.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/frames_seen.hpp"
 

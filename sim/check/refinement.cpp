@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/base/describe.hpp"
+#include "core/node/node.hpp"
 #include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {

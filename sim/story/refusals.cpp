@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/node/membership/member_directories.hpp"
 #include "sim/base/frames_seen.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/story/phrases.hpp"
