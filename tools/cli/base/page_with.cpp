@@ -1,6 +1,7 @@
 #include <zlib.h>
 
 #include "core/base/assert.hpp"
+#include "core/base/types.hpp"
 #include "tools/cli/base/viewer_page.hpp"
 
 namespace snowflk::tools {

@@ -10,6 +10,7 @@
 #include "core/typed/typed_service.hpp"
 #include "real/node/running_nodes.hpp"
 #include "sim/base/protocol_options.hpp"
+#include "sim/scenario/run.hpp"
 #include "sim/scenario/write.hpp"
 #include "sim/swarm/chosen_world.hpp"
 #include "tools/cli/base/files.hpp"
