@@ -17,10 +17,11 @@ namespace {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(kCannotStart);  // The parent ended before prctl.
   ::setpgid(0, 0);  // Ctrl-C reaches only the parent, which decides.
+  // A handler of the parent would swallow a signal that is meant for the new program.
+  for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGPIPE}) ::signal(signal, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
   ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
-  ::signal(SIGPIPE, SIG_DFL);
   const int nothing = ::open("/dev/null", O_RDONLY);
   if (nothing < 0) ::_exit(kCannotStart);
   ::dup2(nothing, STDIN_FILENO);
@@ -59,7 +60,12 @@ Result<Process> Process::start(const std::vector<std::string>& words, const std:
   for (auto& word : copies) pointers.push_back(word.data());
   pointers.push_back(nullptr);
   const pid_t parent = ::getpid();
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, &before);
   const pid_t id = ::fork();
+  if (id != 0) ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   if (id < 0) return std::unexpected{system_failure("start a process")};
   if (id == 0) become(pointers.data(), variables.data(), file.get(), error_file.get(), parent);
   return Process{id};

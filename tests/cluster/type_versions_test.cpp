@@ -29,7 +29,7 @@ class Tills : public TestCluster {
   void run(LocalNode& node, std::string_view program) {
     if (node.running()) {
       node.process->signal(SIGTERM);
-      REQUIRE(node.process->wait(20'000));
+      if (!node.process->wait(20'000)) FAIL("a node does not stop:\n" << logs());
     }
     std::ofstream{node.config + ".program"} << program;
     start(node);
@@ -177,6 +177,7 @@ TEST_CASE("a command that ends every node is got past with a program that throws
       return named;
     }));
   }
+  for (LocalNode& node : nodes) node.process.reset();  // The supervisor kills them.
   for (LocalNode& node : nodes) tills.run(node, "mended");
   INFO(tills.logs());
   CHECK(client(till::v1::Sell{"tea", 1}) == 4);
