@@ -84,6 +84,8 @@ void FileDisk::kick() {
   if (!gathered_.empty() || !gathered_reads_.empty()) {
     const std::lock_guard lock{mutex_};
     for (const auto& op : gathered_) {
+      // The last close of a removed file frees its blocks, which must not stall the loop.
+      if (std::holds_alternative<bitcask::Unlink>(op.action)) reading_.forget(op.action);
       lanes_[at(op.lane)].push_back(op);
       unfinished_[at(op.lane)].push_back(op);
     }
