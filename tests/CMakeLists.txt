@@ -164,11 +164,13 @@ add_test(NAME cluster/operations
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster/operations.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(cluster/operations PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
 
-# Redis' libraries follow the leader. With sanitizers, real/redis/sentinel_test runs the same code.
+# Redis' libraries use a cluster. With sanitizers, the tests of real/redis run the same code.
 if(NOT SNOWFLK_SANITIZE)
   add_test(NAME clients/sentinel
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clients/sentinel.sh $<TARGET_FILE:snowflk>)
-  set_tests_properties(clients/sentinel PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
+  add_test(NAME clients/everyday
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clients/everyday.sh $<TARGET_FILE:snowflk>)
+  set_tests_properties(clients/sentinel clients/everyday PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
 endif()
 
 # The page that shows a run, in a browser. A sanitizer would see nothing new there.

@@ -17,6 +17,8 @@ bool flags_fit(const OpSpec& spec, u16 flags) {
   if ((flags & ~spec.flags) != 0) return false;
   const u16 condition = flags & (kIfAbsent | kIfPresent | kIfEqual);
   if ((condition & (condition - 1)) != 0) return false;  // More than one.
+  const u16 deadline = flags & (kTimed | kKeepsDeadline);
+  if ((deadline & (deadline - 1)) != 0) return false;
   return (flags & kReturnInteger) == 0 || flags == (kIfAbsent | kReturnInteger);
 }
 
@@ -24,6 +26,7 @@ bool key_count_fits(const OpSpec& spec, u32 count) {
   switch (spec.keys) {
     case Keys::none: return count == 0;
     case Keys::one: return count == 1;
+    case Keys::two: return count == 2;
     case Keys::many: return count >= 1;
   }
   return false;
@@ -49,7 +52,7 @@ class Records {
     if (!record->key.empty()) return std::unexpected(CommandFault::shape);
     return record->value;
   }
-  [[nodiscard]] bool empty() const { return rest_.empty(); }
+  [[nodiscard]] std::size_t left() const { return rest_.size(); }
 
  private:
   std::expected<bitcask::RecordView, CommandFault> take() {
@@ -103,20 +106,60 @@ u32 CommandView::next_record(const CommandRecord& record) { return record.offset
 std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 version) {
   if (payload.size() < kCommandHeaderBytes) return std::unexpected(CommandFault::too_short);
   if (payload.size() > machine::kCommandBytesMax) return std::unexpected(CommandFault::too_long);
-  const std::byte* at = payload.data();
-  if (machine::version_in(at[0]) != kCommandVersion) return std::unexpected(CommandFault::version);
-  const OpSpec* const spec = find_op(static_cast<Op>(at[1]));
-  if (spec == nullptr || spec->since > version) return std::unexpected(CommandFault::op);
   CommandView view;
-  view.payload_ = payload;
-  view.op_ = spec->op;
-  view.flags_ = bitcask::load_le<u16>(at + 2);
-  view.count_ = bitcask::load_le<u32>(at + 4);
-  view.operand_ = bitcask::load_le<i64>(at + 8);
-  if (!flags_fit(*spec, view.flags_)) return std::unexpected(CommandFault::flags);
-  if (spec->operands == 0 && view.operand_ != 0) return std::unexpected(CommandFault::shape);
-  if (const auto fault = view.read_records(*spec)) return std::unexpected(*fault);
+  if (const auto fault = view.read_header(payload, 0, version)) return std::unexpected(*fault);
+  if (view.spec().has(kOnlyPart)) return std::unexpected(CommandFault::op);
+  if (view.op_ == Op::exec) {
+    std::vector<CommandView> parts;
+    if (const auto fault = view.read_parts(parts)) return std::unexpected(*fault);
+    return view;
+  }
+  if (const auto fault = view.read_records(view.spec())) return std::unexpected(*fault);
+  if (view.end_ != payload.size()) return std::unexpected(CommandFault::shape);
   return view;
+}
+
+std::optional<CommandFault> CommandView::read_header(Bytes payload, u32 offset, u16 version) {
+  const std::byte* at = payload.data() + offset;
+  if (machine::version_in(at[0]) != kCommandVersion) return CommandFault::version;
+  const OpSpec* const spec = find_op(static_cast<Op>(at[1]));
+  if (spec == nullptr || spec->since > version) return CommandFault::op;
+  payload_ = payload;
+  records_at_ = offset + kCommandHeaderBytes;
+  op_ = spec->op;
+  flags_ = bitcask::load_le<u16>(at + 2);
+  count_ = bitcask::load_le<u32>(at + 4);
+  operand_ = bitcask::load_le<i64>(at + 8);
+  if (!flags_fit(*spec, flags_) || since() > version) return CommandFault::flags;
+  if (spec->operands == 0 && !has(kTimed) && operand_ != 0) return CommandFault::shape;
+  return std::nullopt;
+}
+
+std::optional<CommandFault> CommandView::read_parts(std::vector<CommandView>& parts) const {
+  u64 records = 0;
+  for (u32 at = records_at_; at < payload_.size(); at = parts.back().end_) {
+    const auto header = Records{payload_.subspan(at)}.take_value();
+    if (!header) return header.error();
+    if (header->size() != kCommandHeaderBytes) return CommandFault::shape;
+    CommandView& part = parts.emplace_back();
+    // A part that came with a later version would need a since() that knows of it.
+    if (const auto fault = part.read_header(payload_, at + bitcask::kRecordHeaderBytes, since())) {
+      return fault;
+    }
+    if (part.spec().has(kOnlyAlone)) return CommandFault::op;
+    if (const auto fault = part.read_records(part.spec())) return fault;
+    records += 1 + u64{part.count_};
+  }
+  if (records != count_) return CommandFault::shape;
+  return std::nullopt;
+}
+
+std::vector<CommandView> CommandView::parts() const {
+  if (op_ != Op::exec) return {*this};
+  std::vector<CommandView> parts;
+  const auto fault = read_parts(parts);
+  SNOWFLK_ASSERT(!fault);
+  return parts;
 }
 
 std::optional<machine::AdminCommand> order_of(const CommandView& command) {
@@ -128,7 +171,7 @@ std::optional<machine::AdminCommand> order_of(const CommandView& command) {
   return order;
 }
 
-/// Checks the records, which must be all that follows the header.
+/// Checks the records, and finds their end.
 std::optional<CommandFault> CommandView::read_records(const OpSpec& spec) {
   const bool compares = has(kIfEqual);
   const u32 further_operands = spec.operands > 1 ? spec.operands - 1 : 0;
@@ -137,7 +180,7 @@ std::optional<CommandFault> CommandView::read_records(const OpSpec& spec) {
   key_count_ = count_ - without_key;
   if (!key_count_fits(spec, key_count_)) return CommandFault::shape;
 
-  Records records(payload_.subspan(kCommandHeaderBytes));
+  Records records(payload_.subspan(records_at_));
   const i64 deletions = op_ == Op::del_mset ? operand_ : 0;
   if (deletions < 0 || deletions > key_count_) return CommandFault::shape;
   if (const auto fault = records.take_keys(static_cast<u32>(deletions), false)) return fault;
@@ -152,7 +195,7 @@ std::optional<CommandFault> CommandView::read_records(const OpSpec& spec) {
     if (operands->size() != further_operands * sizeof(i64)) return CommandFault::shape;
     further_operands_ = *operands;
   }
-  if (!records.empty()) return CommandFault::shape;
+  end_ = static_cast<u32>(payload_.size() - records.left());
   return std::nullopt;
 }
 

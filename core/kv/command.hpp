@@ -7,10 +7,13 @@
 //   1  op u8
 //   2  flags u16
 //   4  count u32     of records
-//   8  operand i64   the first operand; 0 if the op has none
+//   8  operand i64   the first operand; 0 if the op has none, but the time of a set with kTimed
 //  16  records       the keys, each with its value if the op brings values;
 //                    then, without a key: of a set with kIfEqual, the value to compare with;
 //                    then, without a key: the second and further operands, an i64 each
+//
+// The records of a transaction are those of its parts. Each part begins with a record without a
+// key, whose value is the header of that part.
 #pragma once
 
 #include <expected>
@@ -83,6 +86,16 @@ class CommandView {
   /// REQUIRES: at < spec().operands, or at == 0.
   [[nodiscard]] i64 operand(u32 at = 0) const;
   [[nodiscard]] Bytes payload() const { return payload_; }
+  /// The first version that knows the op with these flags.
+  [[nodiscard]] u16 since() const {
+    return has(kTimed | kKeepsDeadline) ? kDeadlinesSince : spec().since;
+  }
+  /// Whether the machine must know which values its keys have now.
+  [[nodiscard]] bool sees_values() const {
+    return spec().has(kSeesValues) || has(kReturnOld | kIfEqual);
+  }
+  /// The commands and preconditions of a transaction; any other command is its own only part.
+  [[nodiscard]] std::vector<CommandView> parts() const;
 
   /// Calls visit(CommandRecord) for each record, in order.
   template <class Visit>
@@ -94,19 +107,28 @@ class CommandView {
   void for_each_key(Visit&& visit) const {
     visit_records(key_count_, visit);
   }
+  /// Calls visit(Bytes key) for each key whose value it sees.
+  template <class Visit>
+  void for_each_seen_key(Visit&& visit) const {
+    if (!sees_values()) return;
+    visit_records(spec().keys == Keys::two ? 1 : key_count_,
+                  [&](const CommandRecord& record) { visit(record.key); });
+  }
   /// REQUIRES: count() > 0.
-  [[nodiscard]] CommandRecord first() const { return record_at(kCommandHeaderBytes); }
+  [[nodiscard]] CommandRecord first() const { return record_at(records_at_); }
   /// REQUIRES: count() > 1.
   [[nodiscard]] CommandRecord second() const { return record_at(next_record(first())); }
 
  private:
   friend std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 version);
+  std::optional<CommandFault> read_header(Bytes payload, u32 offset, u16 version);
   std::optional<CommandFault> read_records(const OpSpec& spec);
+  std::optional<CommandFault> read_parts(std::vector<CommandView>& parts) const;
   [[nodiscard]] CommandRecord record_at(u32 offset) const;
   [[nodiscard]] static u32 next_record(const CommandRecord& record);
   template <class Visit>
   void visit_records(u32 count, Visit&& visit) const {
-    u32 at = kCommandHeaderBytes;
+    u32 at = records_at_;
     for (u32 i = 0; i < count; ++i) {
       const CommandRecord record = record_at(at);
       visit(record);
@@ -117,6 +139,8 @@ class CommandView {
   Bytes payload_;
   Bytes further_operands_;
   i64 operand_ = 0;
+  u32 records_at_ = 0;  // in the payload
+  u32 end_ = 0;
   u32 count_ = 0;
   u32 key_count_ = 0;
   u16 flags_ = 0;
@@ -135,10 +159,5 @@ std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 versi
 
 /// What `command` orders the node to do; nothing if it is an ordinary command.
 std::optional<machine::AdminCommand> order_of(const CommandView& command);
-
-/// Whether the machine must know which values the keys of `command` have now.
-[[nodiscard]] inline bool sees_values(const CommandView& command) {
-  return command.spec().has(kSeesValues) || command.has(kReturnOld | kIfEqual);
-}
 
 }  // namespace snowflk::kv

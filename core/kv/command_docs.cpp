@@ -59,7 +59,11 @@ std::string_view type_of(const Described& argument, const CommandSpec& spec) {
     if (!argument.parts.empty()) return "block";
   }
   if (argument.name == argument.token) return "pure-token";
-  if (argument.name == "key") return "key";
+  if (argument.name == "key" || argument.name == "newkey") return "key";
+  if (argument.name == "value" || argument.name == "pattern" || argument.name == "type") {
+    return "string";
+  }
+  if (argument.name.ends_with("seconds") && spec.op == Op::set) return "integer";
   const OpSpec* const op = find_op(spec.op);
   return op != nullptr && op->operands > 0 ? "integer" : "string";
 }
@@ -180,8 +184,10 @@ class Answer {
     }
     if ((spec.flags & kFast) == 0) all.push_back("@slow");
     if ((spec.flags & (kWrite | kReadOnly)) != 0) {
-      all.push_back(spec.group == "string" ? "@string" : "@keyspace");
+      const std::string_view other = spec.group == "bitmap" ? "@bitmap" : "@keyspace";
+      all.push_back(spec.group == "string" ? "@string" : other);
     }
+    if (spec.op == Op::flush || spec.op == Op::keys) all.push_back("@dangerous");
     names(all, out_);
   }
   void doc(const CommandSpec& spec) {

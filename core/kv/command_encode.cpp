@@ -6,6 +6,7 @@
 #include "core/bitcask/io/layout.hpp"
 #include "core/kv/command.hpp"
 #include "core/kv/draft.hpp"
+#include "core/kv/transaction_encode.hpp"
 #include "core/wire/number.hpp"
 
 namespace snowflk::kv {
@@ -71,7 +72,9 @@ std::expected<Size, CommandError> measure(const Draft& draft) {
   return size;
 }
 
-std::expected<Op, CommandError> encode(const Draft& draft, std::vector<std::byte>& out) {
+}  // namespace
+
+std::expected<Op, CommandError> encode_draft(const Draft& draft, std::vector<std::byte>& out) {
   const auto size = measure(draft);
   if (!size) return std::unexpected(size.error());
   const std::size_t start = out.size();
@@ -81,8 +84,6 @@ std::expected<Op, CommandError> encode(const Draft& draft, std::vector<std::byte
   SNOWFLK_ASSERT(out.size() - start == size->bytes);
   return draft.op;
 }
-
-}  // namespace
 
 void store_header(const Draft& draft, u32 records, MutableBytes command) {
   SNOWFLK_ASSERT(command.size() >= kCommandHeaderBytes);
@@ -116,13 +117,30 @@ std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
     return std::unexpected(
         CommandError{"ERR '" + std::string(spec.name) + "' is a command of the connection"});
   }
-  Draft draft{.op = spec.op, .flags = spec.op_flags, .keys = {}};
+  if (spec.op == Op::exec) {
+    if (const auto done = encode_exec(args.subspan(1), out); !done) {
+      return std::unexpected(done.error());
+    }
+    return spec.op;
+  }
+  Draft draft;
+  if (const auto done = read_call(spec, args.subspan(1), draft); !done) {
+    return std::unexpected(done.error());
+  }
+  return encode_draft(draft, out);
+}
+
+std::expected<void, CommandError> read_call(const CommandSpec& spec, std::span<const Bytes> words,
+                                            Draft& draft) {
+  draft.op = spec.op;
+  draft.flags = spec.op_flags;
+  draft.name = spec.name;
   const ReadWords read = spec.read != nullptr ? spec.read : read_words;
-  if (const auto done = read(args.subspan(1), draft); !done) return std::unexpected(done.error());
+  if (auto done = read(words, draft); !done) return done;
   if (spec_of(draft.op).has(kBringsValues) && draft.keys.size() % 2 != 0) {
     return std::unexpected(wrong_arity(spec.name));  // A key has no value: MSET a 1 b.
   }
-  return encode(draft, out);
+  return {};
 }
 
 std::expected<Op, CommandError> encode_del_mset(std::span<const Bytes> deleted,
@@ -131,12 +149,12 @@ std::expected<Op, CommandError> encode_del_mset(std::span<const Bytes> deleted,
   SNOWFLK_ASSERT(out.size() % bitcask::kRecordAlign == 0);
   SNOWFLK_ASSERT(pairs.size() % 2 == 0 && deleted.size() + pairs.size() > 0);
   // A full disk still takes a del, and an mset is faster.
-  if (pairs.empty()) return encode({.op = Op::del, .keys = deleted}, out);
-  if (deleted.empty()) return encode({.op = Op::mset, .keys = pairs}, out);
+  if (pairs.empty()) return encode_draft({.op = Op::del, .keys = deleted}, out);
+  if (deleted.empty()) return encode_draft({.op = Op::mset, .keys = pairs}, out);
   std::vector<Bytes> words;
   for (const Bytes key : deleted) words.insert(words.end(), {key, Bytes{}});
   words.insert(words.end(), pairs.begin(), pairs.end());
-  return encode({.op = Op::del_mset, .keys = words, .operands = {std::ssize(deleted)}}, out);
+  return encode_draft({.op = Op::del_mset, .keys = words, .operands = {std::ssize(deleted)}}, out);
 }
 
 std::expected<Op, CommandError> encode_command(std::span<const std::string_view> args,

@@ -5,94 +5,23 @@
 #include <array>
 
 #include "core/base/assert.hpp"
-#include "core/kv/draft.hpp"
+#include "core/kv/readers.hpp"
 #include "core/kv/synopsis.hpp"
-#include "core/wire/number.hpp"
 
 namespace snowflk::kv {
 namespace {
-
-using Words = std::span<const Bytes>;
-using Read = std::expected<void, CommandError>;
-
-// ---- Commands with a reader of their own ----------------------------------------------------
-
-Read read_step_of(i64 step, Words words, Draft& draft) {
-  draft.keys = words;
-  draft.operands[0] = step;
-  return {};
-}
-Read read_incr(Words words, Draft& draft) { return read_step_of(1, words, draft); }
-Read read_decr(Words words, Draft& draft) { return read_step_of(-1, words, draft); }
-
-Read read_decrby(Words words, Draft& draft) {
-  if (const auto read = read_words(words, draft); !read) return read;
-  i64& step = draft.operands[0];
-  if (step == INT64_MIN) {
-    return std::unexpected(CommandError{"ERR decrement would overflow"});
-  }
-  step = -step;
-  return {};
-}
-
-Read read_members(Words words, Draft& draft) {
-  if (words.size() > kOperandsMax) {
-    return std::unexpected(CommandError{"ERR a majority of the members must be left"});
-  }
-  for (std::size_t at = 0; at < words.size(); ++at) {
-    const auto number = wire::parse_integer(as_text(words[at]));
-    if (!number) return std::unexpected(CommandError{std::string(kNotAnIntegerText)});
-    draft.operands[at] = *number;
-  }
-  return {};
-}
-
-bool is_expiry(Bytes word) {
-  return is_word(word, "ex") || is_word(word, "px") || is_word(word, "exat") ||
-         is_word(word, "pxat");
-}
-
-Read read_set(Words words, Draft& draft) {
-  draft.keys = words.first(2);
-  const Words options = words.subspan(2);
-  int conditions = 0;
-  for (std::size_t i = 0; i < options.size(); ++i) {
-    if (is_word(options[i], "nx")) {
-      draft.flags |= kIfAbsent;
-    } else if (is_word(options[i], "xx")) {
-      draft.flags |= kIfPresent;
-    } else if (is_word(options[i], "get")) {
-      draft.flags |= kReturnOld;
-    } else if (is_word(options[i], "ifeq") && i + 1 < options.size()) {
-      draft.flags |= kIfEqual;
-      draft.equal_to = &options[++i];
-    } else if (is_expiry(options[i]) && i + 1 < options.size()) {
-      return std::unexpected(
-          CommandError{"ERR expiry is not supported yet: SET takes NX, XX, GET and IFEQ"});
-    } else if (!is_word(options[i], "keepttl")) {  // No key has a time to live to keep.
-      return std::unexpected(syntax_error());
-    }
-  }
-  for (const u16 condition : {kIfAbsent, kIfPresent, kIfEqual}) {
-    conditions += (draft.flags & condition) != 0 ? 1 : 0;
-  }
-  if (conditions > 1) return std::unexpected(syntax_error());
-  return {};
-}
-
-// ---- The table -----------------------------------------------------------------------------
 
 constexpr u16 kServer = kConnection | kStale | kLoading | kFast;
 
 /// Fills in what follows from the synopsis and from the op.
 constexpr CommandSpec completed(CommandSpec spec) {
   spec.arity = arity_of(spec.synopsis);
-  const OpSpec* const op = find_op(spec.op);
+  const OpSpec* const op = find_op(spec.name == "watch" ? Op::watch : spec.op);
   if (op == nullptr) return spec;
-  spec.flags |= op->has(kChanges) ? kWrite : kReadOnly;
-  if (op->keys == Keys::none) return spec;
+  if (op->op == spec.op) spec.flags |= op->has(kChanges) ? kWrite : kReadOnly;
+  if (!spec.synopsis.starts_with("key")) return spec;
   spec.first_key = 1;
-  spec.last_key = op->keys == Keys::one ? 1 : -1;
+  spec.last_key = op->keys == Keys::many ? -1 : static_cast<i32>(op->keys);
   spec.key_step = op->keys == Keys::many && op->has(kBringsValues) ? 2 : 1;
   return spec;
 }
@@ -108,6 +37,8 @@ constexpr std::array kCommands = [] {
        "Authenticates the connection."},
       {"bgrewriteaof", "", kServer | kAdmin, "server", "1.0.0",
        "Takes a snapshot and merges files in the background."},
+      {"bitcount", "key [start] [end] [BYTE | BIT]", 0, "bitmap", "2.6.0",
+       "Counts the bits of a value that are 1.", Op::bitcount, 0, read_bitcount},
       {"client", "subcommand [argument ...]", kServer, "connection", "2.4.0",
        "Names and shows client connections."},
       {"cluster", "subcommand [argument ...]", kServer, "cluster", "3.0.0",
@@ -116,18 +47,46 @@ constexpr std::array kCommands = [] {
        "Describes the commands."},
       {"config", "subcommand [argument ...]", kServer | kAdmin, "server", "2.0.0",
        "Shows configuration."},
+      {"copy", "key newkey [DB index] [REPLACE]", kDenyOom, "generic", "6.2.0",
+       "Copies a value and its deadline to another key.", Op::copy, kIfAbsent, read_copy},
       {"dbsize", "", kFast, "server", "1.0.0", "Returns the number of keys.", Op::dbsize},
       {"decr", "key", kDenyOom | kFast, "string", "1.0.0",
        "Subtracts one from the integer value of a key.", Op::incr_by, 0, read_decr},
       {"decrby", "key decrement", kDenyOom | kFast, "string", "1.0.0",
        "Subtracts a number from the integer value of a key.", Op::incr_by, 0, read_decrby},
       {"del", "key [key ...]", 0, "generic", "1.0.0", "Deletes one or more keys.", Op::del},
+      {"delifeq", "key comparison", kFast, "string", "7.2.0", "Deletes a key if it has this value.",
+       Op::delifeq},
+      {"discard", "", kServer | kGivesWay, "transactions", "2.0.0",
+       "Drops the commands since MULTI."},
       {"echo", "message", kServer, "connection", "1.0.0", "Returns the given string."},
+      {"exec", "", kServer | kGivesWay, "transactions", "1.2.0",
+       "Carries out the commands since MULTI, all at once."},
       {"exists", "key [key ...]", kFast, "generic", "1.0.0", "Counts the given keys that exist.",
        Op::exists},
+      {"expire", "key seconds [NX | XX | GT | LT]", kFast, "generic", "1.0.0",
+       "Lets a key expire in so many seconds.", Op::expire, kFromNow | kInSeconds, read_expire},
+      {"expireat", "key unix-seconds [NX | XX | GT | LT]", kFast, "generic", "1.2.0",
+       "Lets a key expire at a Unix time in seconds.", Op::expire, kFromEpoch | kInSeconds,
+       read_expire},
+      {"expiretime", "key", kFast, "generic", "7.0.0",
+       "Returns the deadline of a key as a Unix time in seconds.", Op::ttl,
+       kFromEpoch | kInSeconds},
+      {"flushall", "[ASYNC | SYNC]", 0, "server", "1.0.0", "Deletes all keys.", Op::flush, 0,
+       read_flush},
+      {"flushdb", "[ASYNC | SYNC]", 0, "server", "1.0.0", "Deletes all keys.", Op::flush, 0,
+       read_flush},
+      {"function", "subcommand [argument ...]", kServer | kGivesWay, "scripting", "7.0.0",
+       "Accepts FLUSH: there are no functions."},
       {"get", "key", kFast, "string", "1.0.0", "Returns the value of a key.", Op::get},
+      {"getbit", "key offset", kFast, "bitmap", "2.2.0", "Returns one bit of a value.", Op::getbit,
+       0, read_bit},
       {"getdel", "key", kFast, "string", "6.2.0", "Returns the value of a key and deletes the key.",
        Op::getdel},
+      {"getex",
+       "key [EX seconds | PX milliseconds | EXAT unix-seconds | PXAT unix-milliseconds | PERSIST]",
+       kFast, "string", "6.2.0", "Returns the value of a key and changes its deadline.", Op::getex,
+       0, read_getex},
       {"getrange", "key start end", 0, "string", "2.4.0", "Returns a part of the value of a key.",
        Op::getrange},
       {"getset", "key value", kDenyOom | kFast, "string", "1.0.0",
@@ -139,18 +98,34 @@ constexpr std::array kCommands = [] {
        "Adds one to the integer value of a key.", Op::incr_by, 0, read_incr},
       {"incrby", "key increment", kDenyOom | kFast, "string", "1.0.0",
        "Adds a number to the integer value of a key.", Op::incr_by},
+      {"incrbyfloat", "key amount", kDenyOom | kFast, "string", "2.6.0",
+       "Adds a decimal number to the value of a key.", Op::incrbyfloat},
       {"info", "[section ...]", kServer, "server", "1.0.0", "Shows the state of the server."},
+      {"keys", "pattern", 0, "generic", "1.0.0", "Returns all keys that fit a pattern.", Op::keys},
       {"mget", "key [key ...]", kFast, "string", "1.0.0", "Returns the values of one or more keys.",
        Op::mget},
       {"mset", "key value [key value ...]", kDenyOom, "string", "1.0.1",
        "Sets the values of one or more keys, all at once.", Op::mset},
       {"msetnx", "key value [key value ...]", kDenyOom, "string", "1.0.1",
        "Sets the values of one or more keys if none of them exists.", Op::msetnx},
+      {"multi", "", kServer | kGivesWay, "transactions", "1.2.0", "Begins a transaction."},
+      {"persist", "key", kFast, "generic", "2.2.0", "Removes the deadline of a key.", Op::persist},
+      {"pexpire", "key milliseconds [NX | XX | GT | LT]", kFast, "generic", "2.6.0",
+       "Lets a key expire in so many milliseconds.", Op::expire, kFromNow, read_expire},
+      {"pexpireat", "key unix-milliseconds [NX | XX | GT | LT]", kFast, "generic", "2.6.0",
+       "Lets a key expire at a Unix time in milliseconds.", Op::expire, kFromEpoch, read_expire},
+      {"pexpiretime", "key", kFast, "generic", "7.0.0",
+       "Returns the deadline of a key as a Unix time in milliseconds.", Op::ttl, kFromEpoch},
       {"ping", "[message]", kConnection | kStale | kFast, "connection", "1.0.0",
        "Returns PONG, or the given string."},
-      {"psubscribe", "pattern [pattern ...]", kServer, "pubsub", "2.0.0",
+      {"psetex", "key milliseconds value", kDenyOom, "string", "2.6.0",
+       "Sets a value that expires in so many milliseconds.", Op::set, kFromNow, read_setex},
+      {"psubscribe", "pattern [pattern ...]", kServer | kGivesWay, "pubsub", "2.0.0",
        "Listens to Sentinel's channels that fit a pattern."},
-      {"punsubscribe", "[pattern ...]", kServer, "pubsub", "2.0.0", "Stops listening to patterns."},
+      {"pttl", "key", kFast, "generic", "2.6.0", "Returns how many milliseconds a key has left.",
+       Op::ttl, kFromNow},
+      {"punsubscribe", "[pattern ...]", kServer | kGivesWay, "pubsub", "2.0.0",
+       "Stops listening to patterns."},
       {"quit", "[argument ...]", kServer | kNoAuth, "connection", "1.0.0",
        "Closes the connection."},
       {"raft.change", "verb member [argument ...]", kAdmin | kOfNode, "server", "7.0.0",
@@ -165,32 +140,62 @@ constexpr std::array kCommands = [] {
        "Shows the members, and what each of them has last said of itself."},
       {"raft.transfer", "[member]", kAdmin | kOfNode, "server", "7.0.0",
        "Lets the leader hand over to another voter."},
+      {"randomkey", "", 0, "generic", "1.0.0", "Returns any key.", Op::randomkey},
       {"readonly", "", kServer, "cluster", "3.0.0", "Accepted, for clients of a cluster."},
       {"readwrite", "", kServer, "cluster", "3.0.0", "Accepted, for clients of a cluster."},
+      {"rename", "key newkey", 0, "generic", "1.0.0",
+       "Moves a value and its deadline to another key.", Op::rename},
+      {"renamenx", "key newkey", kFast, "generic", "1.0.0",
+       "Moves a value and its deadline to a key that does not exist.", Op::rename, kIfAbsent},
       {"reset", "", kServer | kNoAuth, "connection", "6.2.0", "Resets the connection."},
       {"role", "", kServer | kAdmin, "server", "2.8.12", "Shows the node's role."},
+      {"scan", "cursor [MATCH pattern] [COUNT count] [TYPE type]", 0, "generic", "2.8.0",
+       "Returns some keys, and the cursor for the next ones.", Op::scan, 0, read_scan},
       {"select", "index", kServer, "connection", "1.0.0", "Accepts database 0."},
-      {"sentinel", "subcommand [name]", kServer, "sentinel", "2.8.4",
+      {"sentinel", "subcommand [name]", kServer | kGivesWay, "sentinel", "2.8.4",
        "Names the leader and the other members."},
-      {"set", "key value [NX | XX | IFEQ comparison] [GET] [KEEPTTL]", kDenyOom, "string", "1.0.0",
-       "Sets the value of a key, optionally on a condition.", Op::set, 0, read_set},
+      {"set",
+       "key value [NX | XX | IFEQ comparison] [GET] [EX seconds | PX milliseconds | EXAT "
+       "unix-seconds | PXAT unix-milliseconds | KEEPTTL]",
+       kDenyOom, "string", "1.0.0", "Sets the value of a key, optionally on a condition.", Op::set,
+       0, read_set},
+      {"setbit", "key offset bit", kDenyOom, "bitmap", "2.2.0",
+       "Sets one bit of a value and returns the old one.", Op::setbit, 0, read_bit},
+      {"setex", "key seconds value", kDenyOom, "string", "2.0.0",
+       "Sets a value that expires in so many seconds.", Op::set, kFromNow | kInSeconds, read_setex},
       {"setnx", "key value", kDenyOom | kFast, "string", "1.0.0",
        "Sets the value of a key that does not exist.", Op::set, kIfAbsent | kReturnInteger},
+      {"setrange", "key offset value", kDenyOom, "string", "2.2.0",
+       "Overwrites a part of the value of a key.", Op::setrange, 0, read_setrange},
       {"snowflk.call", "session sequence command [argument ...]", kOfNode | kWrite, "generic",
        "7.0.0", "Carries out a command once, however often it is sent."},
+      {"snowflk.exec", "[word ...]", 0, "transactions", "7.0.0",
+       "Carries out a whole transaction in one call.", Op::exec},
       {"snowflk.session", "subcommand [session]", kOfNode | kWrite, "generic", "7.0.0",
        "Opens or closes a session."},
+      {"snowflk.watch", "key [key ...]", kFast, "transactions", "7.0.0",
+       "Returns a token for each key, for a precondition of SNOWFLK.EXEC.", Op::watch},
       {"strlen", "key", kFast, "string", "2.2.0", "Returns the length of the value of a key.",
        Op::strlen},
-      {"subscribe", "channel [channel ...]", kServer, "pubsub", "2.0.0",
+      {"subscribe", "channel [channel ...]", kServer | kGivesWay, "pubsub", "2.0.0",
        "Listens to Sentinel's channels."},
       {"substr", "key start end", 0, "string", "1.0.0", "Returns a part of the value of a key.",
        Op::getrange, 0, nullptr, "2.0.0", "`GETRANGE`"},
       {"time", "", kServer, "server", "2.6.0", "Returns the time of the server's clock."},
+      {"touch", "key [key ...]", kFast, "generic", "3.2.1", "Counts the given keys that exist.",
+       Op::exists},
+      {"ttl", "key", kFast, "generic", "1.0.0", "Returns how many seconds a key has left.", Op::ttl,
+       kFromNow | kInSeconds},
       {"type", "key", kFast, "generic", "1.0.0", "Returns the type of the value of a key.",
        Op::type},
       {"unlink", "key [key ...]", kFast, "generic", "4.0.0", "Deletes one or more keys.", Op::del},
-      {"unsubscribe", "[channel ...]", kServer, "pubsub", "2.0.0", "Stops listening to channels."},
+      {"unsubscribe", "[channel ...]", kServer | kGivesWay, "pubsub", "2.0.0",
+       "Stops listening to channels."},
+      {"unwatch", "", kServer | kGivesWay, "transactions", "2.2.0", "Forgets all watched keys."},
+      {"wait", "replicas timeout", kServer | kGivesWay, "generic", "3.0.0",
+       "Returns how many followers have all acknowledged writes."},
+      {"watch", "key [key ...]", kServer | kGivesWay, "transactions", "2.2.0",
+       "Lets the next transaction fail if one of these keys changes."},
   });
   for (CommandSpec& row : rows) row = completed(row);
   return rows;
@@ -216,21 +221,6 @@ void append_sent(std::string& text, Bytes sent, std::size_t shown) {
 
 // Redis 7 shows 128 bytes of the name, and arguments up to 128 bytes in all.
 constexpr std::size_t kShownMax = 128;
-
-CommandError unknown_command(std::span<const Bytes> args) {
-  std::string text = "ERR unknown command '";
-  append_sent(text, args[0], kShownMax);
-  text += "', with args beginning with: ";
-  const std::size_t before = text.size();
-  for (const Bytes arg : args.subspan(1)) {
-    const std::size_t used = text.size() - before;
-    if (used >= kShownMax) break;
-    text += '\'';
-    append_sent(text, arg, kShownMax - used);
-    text += "' ";
-  }
-  return CommandError{std::move(text)};
-}
 
 bool arity_fits(const CommandSpec& spec, std::size_t words) {
   return spec.arity >= 0 ? words == static_cast<std::size_t>(spec.arity)
@@ -264,6 +254,21 @@ std::expected<const CommandSpec*, CommandError> CommandTable::check(
   return spec;
 }
 
+CommandError unknown_command(std::span<const Bytes> args) {
+  std::string text = "ERR unknown command '";
+  append_sent(text, args[0], kShownMax);
+  text += "', with args beginning with: ";
+  const std::size_t before = text.size();
+  for (const Bytes arg : args.subspan(1)) {
+    const std::size_t used = text.size() - before;
+    if (used >= kShownMax) break;
+    text += '\'';
+    append_sent(text, arg, kShownMax - used);
+    text += "' ";
+  }
+  return CommandError{std::move(text)};
+}
+
 CommandError wrong_arity(std::string_view name) {
   return CommandError{"ERR wrong number of arguments for '" + std::string(name) + "' command"};
 }
@@ -274,6 +279,12 @@ CommandError unknown_subcommand(std::string_view command, Bytes subcommand) {
   text += "'. Try ";
   for (const char letter : command) text += upper(letter);
   text += " HELP.";
+  return CommandError{std::move(text)};
+}
+
+CommandError unsupported_option(Bytes option) {
+  std::string text = "ERR Unsupported option ";
+  append_sent(text, option, kShownMax);
   return CommandError{std::move(text)};
 }
 

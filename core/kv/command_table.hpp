@@ -29,8 +29,9 @@ inline constexpr u16 kFast = 16;
 inline constexpr u16 kStale = 32;    // answered while there is no leader
 inline constexpr u16 kLoading = 64;  // answered while the node starts
 inline constexpr u16 kAdmin = 128;
-inline constexpr u16 kNoAuth = 256;  // answered before the client has logged in
-inline constexpr u16 kOfNode = 512;  // no machine carries it out (machine/node_command.hpp)
+inline constexpr u16 kNoAuth = 256;     // answered before the client has logged in
+inline constexpr u16 kOfNode = 512;     // no machine carries it out (machine/node_command.hpp)
+inline constexpr u16 kGivesWay = 1024;  // a user's type may have a command of this name instead
 
 struct Draft;
 /// Reads the words behind a command's name into `draft`.
@@ -87,7 +88,10 @@ const CommandTable& command_table();
 CommandError wrong_arity(std::string_view name);
 /// "ERR unknown subcommand 'X'. Try CLIENT HELP." `command` is shown in upper case.
 CommandError unknown_subcommand(std::string_view command, Bytes subcommand);
+CommandError unknown_command(std::span<const Bytes> args);
+CommandError unsupported_option(Bytes option);
 CommandError syntax_error();
+inline constexpr std::string_view kInvalidCursorText = "ERR invalid cursor";
 inline constexpr std::string_view kNotAnIntegerText = "ERR value is not an integer or out of range";
 
 /// Whether `word` is `lower_word`, in any case. REQUIRES: `lower_word` is in lower case.

@@ -1,9 +1,13 @@
-// The key-value store as a state machine: the commands of command_table.hpp. All its state is in
+// The key-value store as a state machine: the commands of command_table.hpp. Its keys are in
 // the node's records. ops.cpp has what each command does.
+#include <algorithm>
+
 #include "core/base/assert.hpp"
 #include "core/kv/command.hpp"
+#include "core/kv/damage.hpp"
 #include "core/kv/ops.hpp"
 #include "core/kv/service.hpp"
+#include "core/kv/transaction.hpp"
 #include "core/machine/limits.hpp"
 
 namespace snowflk::kv {
@@ -13,46 +17,108 @@ using machine::ApplyStatus;
 
 static_assert(kOperandsMax == machine::AdminCommand::kOperandsMax);
 
+/// Whether all values that the command sees can be had at once. If not, they will be read.
+bool has_values(const Call& call) {
+  if (call.command.op() == Op::mget && call.values_exceed_reply()) return true;
+  bool all = true;
+  call.command.for_each_seen_key([&](Bytes key) { all = call.state.at_hand(key) && all; });
+  return all;
+}
+
+bool needs_damaged_value(const Call& call) {
+  return std::ranges::any_of(needs_of({&call.command, 1}, call.state.records()),
+                             [&](Bytes key) { return call.state.is_damaged(key); });
+}
+
+bool stores_nothing(const CommandView& command) {
+  if (command.op() == Op::exec) return std::ranges::all_of(command.parts(), stores_nothing);
+  return is_read_only(command) || command.spec().has(kFrees);
+}
+
+/// Whether these bytes, which are not validated yet, name `op`.
+bool names_op(Bytes command, Op op) {
+  return command.size() > 1 && static_cast<Op>(command[1]) == op;
+}
+
 class KeyValue final : public machine::Machine {
  public:
   [[nodiscard]] machine::CommandInfo judge(Bytes command, u16 version) const override {
     const auto view = decode_command(command, version);
     if (!view) return {};
-    const bool reads = is_read_only(*view);
+    const bool reads = is_read_only(*view) && (view->op() != Op::watch || watches_.has_begun());
     return {
         .access = reads ? machine::Access::read : machine::Access::write,
-        .since = view->spec().since,
+        .since = view->since(),
         .order = order_of(*view),
-        .frees = view->spec().has(kFrees),
-        .needs = !reads && sees_values(*view) ? std::optional{view->first().key} : std::nullopt};
+        .frees = !reads && stores_nothing(*view),
+        .needs = !reads && view->sees_values() ? std::optional{view->first().key} : std::nullopt,
+        .needs_time = view->op() == Op::ttl && view->has(kFromNow)};
+  }
+
+  [[nodiscard]] std::vector<Bytes> all_needs(Bytes command,
+                                             const bitcask::Records& records) const override {
+    if (!names_op(command, Op::exec) && !may_have_doubts(records)) return {};
+    const auto view = decode_command(command);
+    SNOWFLK_ASSERT(view.has_value());
+    std::vector<Bytes> needs = needs_of(view->parts(), records);
+    u64 bytes = 0;
+    for (const Bytes key : needs) bytes += records.find(key).location.length;
+    // A transaction that is far too large will fail without reading.
+    if (needs.size() > kTransactionNeedsMax || bytes > 2 * kTransactionBytesMax) needs.clear();
+    return needs;
+  }
+
+  /// KEEPTTL is older than deadlines, and had no flag.
+  [[nodiscard]] std::vector<std::byte> older_form(Bytes command, u16 version) const override {
+    if (version >= kDeadlinesSince || !names_op(command, Op::set)) return {};
+    const auto view = decode_command(command);
+    if (!view || !view->has(kKeepsDeadline)) return {};
+    std::vector<std::byte> older{command.begin(), command.end()};
+    bitcask::store_le(older.data() + 2, static_cast<u16>(view->flags() - kKeepsDeadline));
+    return older;
   }
 
   ApplyStatus apply(Bytes command, u16 version, machine::Change& state) override {
     const auto view = decode_command(command, version);
     if (!view) return ApplyStatus::malformed;
-    Change change{*view, state};
-    if (change.has_values()) {
-      run(change);
-    } else if (change.needs_damaged_value()) {
-      run_without_value(change);
-    } else {
-      return ApplyStatus::waits;
+    const Op op = view->op();
+    if (op == Op::scan || op == Op::keys || op == Op::randomkey) return ApplyStatus::malformed;
+    if (op == Op::exec) return run_transaction(view->parts(), state, watches_);
+    if (op == Op::watch) watches_.begin();
+    if (op == Op::replace_member) state.order(*order_of(*view));
+    StoredKeys keys{state, watches_};
+    const Call call{*view, keys, state};
+    const bool is_ready = has_values(call);
+    if ((!is_ready || may_have_doubts(state.records())) && needs_damaged_value(call)) {
+      run_without_value(*view, state, watches_);
+      return ApplyStatus::done;
     }
+    if (!is_ready) return ApplyStatus::waits;
+    run(call);
     return ApplyStatus::done;
   }
 
   [[nodiscard]] ApplyStatus read(Bytes command, const machine::Query& state) const override {
     const auto view = decode_command(command);
     SNOWFLK_ASSERT(view && is_read_only(*view));
-    const Query query{*view, state};
-    if (!query.has_values()) return ApplyStatus::waits;
-    run(query);
+    StoredKeys keys{state};
+    const Call call{*view, keys, state};
+    if (!has_values(call)) return ApplyStatus::waits;
+    run(call);
     return ApplyStatus::done;
+  }
+
+  void save(std::vector<std::byte>& out) const override { watches_.save(out); }
+  [[nodiscard]] machine::Loaded load(Bytes saved) override {
+    return watches_.load(saved) ? machine::Loaded{} : Machine::load(saved);
   }
 
   [[nodiscard]] std::unique_ptr<machine::Machine> clone() const override {
     return std::make_unique<KeyValue>(*this);
   }
+
+ private:
+  WatchTable watches_;
 };
 
 class KeyValueType final : public Service {
@@ -77,30 +143,6 @@ class KeyValueType final : public Service {
 const Service& key_value_type() {
   static const KeyValueType kType;
   return kType;
-}
-
-bool Query::values_exceed_reply() const {
-  u64 bytes = machine::ReplyWriter::kArrayHeadBytes;
-  command.for_each_key([&](const CommandRecord& record) {
-    bytes += machine::ReplyWriter::kBulkHeadBytes + state_.value_bytes_at_least(record.key);
-  });
-  return bytes > machine::kReplyBytesMax;
-}
-
-bool Query::has_values() const {
-  if (!sees_values(command)) return true;
-  if (command.key_count() > 1 && values_exceed_reply()) return true;
-  bool all = true;
-  command.for_each_key(
-      [&](const CommandRecord& record) { all = state_.at_hand(record.key) && all; });
-  return all;
-}
-
-bool Query::needs_damaged_value() const {
-  bool any = false;
-  command.for_each_key(
-      [&](const CommandRecord& record) { any = any || state_.is_damaged(record.key); });
-  return any;
 }
 
 }  // namespace snowflk::kv

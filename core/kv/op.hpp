@@ -32,24 +32,58 @@ enum class Op : u8 {
   give_up = 15,
   msetnx = 16,
   del_mset = 17,
+  flush = 18,
+  expire = 19,
+  persist = 20,
+  getex = 21,
+  ttl = 22,
+  rename = 23,
+  copy = 24,
+  delifeq = 25,
+  incrbyfloat = 26,
+  setrange = 27,
+  setbit = 28,
+  getbit = 29,
+  bitcount = 30,
+  scan = 31,
+  keys = 32,
+  randomkey = 33,
+  watch = 34,
+  exec = 35,
+  unchanged = 36,  // a precondition of a transaction
+  say = 37,        // a reply that was known when a transaction was encoded
 };
 
-/// How many keys a command has.
-enum class Keys : u8 { none, one, many };
+/// How many keys a command has. Of two, it sees only the value of the first.
+enum class Keys : u8 { none, one, two, many };
 
 // The traits of an op.
 inline constexpr u8 kChanges = 1;       // it goes through the log; the others through ReadIndex
 inline constexpr u8 kBringsValues = 2;  // each key of the command comes with a value
 inline constexpr u8 kSeesValues = 4;    // the machine must know the present values of the keys
-inline constexpr u8 kFrees = 8;         // it only deletes
+inline constexpr u8 kFrees = 8;         // it stores no value
+inline constexpr u8 kOnlyAlone = 16;    // it is never part of a transaction
+inline constexpr u8 kOnlyPart = 32;     // it is always part of one
 
-// The flags of a command. So far only a `set` has any.
+// The flags of a command.
 inline constexpr u16 kIfAbsent = 1;        // NX
 inline constexpr u16 kIfPresent = 2;       // XX
 inline constexpr u16 kIfEqual = 4;         // IFEQ old
 inline constexpr u16 kReturnOld = 8;       // GET
 inline constexpr u16 kReturnInteger = 16;  // SETNX answers 1 or 0
-inline constexpr u16 kSetFlags = kIfAbsent | kIfPresent | kIfEqual | kReturnOld | kReturnInteger;
+inline constexpr u16 kKeepsDeadline = 32;  // KEEPTTL
+inline constexpr u16 kFromNow = 64;        // a time counts from the stamp of the entry
+inline constexpr u16 kFromEpoch = 128;     // it counts from 1970
+inline constexpr u16 kIfLater = 256;       // GT
+inline constexpr u16 kIfEarlier = 512;     // LT
+inline constexpr u16 kInSeconds = 1024;
+inline constexpr u16 kInBits = 2048;
+inline constexpr u16 kOfOtherType = 4096;  // SCAN wants no strings
+inline constexpr u16 kTimed = kFromNow | kFromEpoch;
+inline constexpr u16 kSetFlags =
+    kIfAbsent | kIfPresent | kIfEqual | kReturnOld | kReturnInteger | kKeepsDeadline | kTimed;
+/// The version that has added deadlines.
+inline constexpr u16 kDeadlinesSince = 5;
 
 struct OpSpec {
   Op op{};
@@ -80,10 +114,31 @@ inline constexpr std::array kOps = std::to_array<OpSpec>({
     {Op::getdel, "getdel", Keys::one, kChanges | kSeesValues | kFrees},
     {Op::getrange, "getrange", Keys::one, kSeesValues, 2, 0, 4},
     {Op::type, "type", Keys::one, 0, 0, 0, 4},
-    {Op::replace_member, "replace_member", Keys::none, kChanges, 2, 0, 4},
-    {Op::give_up, "give_up", Keys::none, kChanges, kOperandsMax, 0, 4},
+    {Op::replace_member, "replace_member", Keys::none, kChanges | kOnlyAlone, 2, 0, 4},
+    {Op::give_up, "give_up", Keys::none, kChanges | kOnlyAlone, kOperandsMax, 0, 4},
     {Op::msetnx, "msetnx", Keys::many, kChanges | kBringsValues, 0, 0, 4},
     {Op::del_mset, "del_mset", Keys::many, kChanges | kBringsValues, 1, 0, 5},
+    {Op::flush, "flush", Keys::none, kChanges | kFrees, 0, 0, 5},
+    {Op::expire, "expire", Keys::one, kChanges | kFrees, 1,
+     kTimed | kIfAbsent | kIfPresent | kIfLater | kIfEarlier, 5},
+    {Op::persist, "persist", Keys::one, kChanges | kFrees, 0, 0, 5},
+    {Op::getex, "getex", Keys::one, kChanges | kSeesValues | kFrees, 1, kTimed | kKeepsDeadline, 5},
+    {Op::ttl, "ttl", Keys::one, 0, 0, kTimed | kInSeconds, 5},
+    {Op::rename, "rename", Keys::two, kChanges | kSeesValues, 0, kIfAbsent, 5},
+    {Op::copy, "copy", Keys::two, kChanges | kSeesValues, 0, kIfAbsent, 5},
+    {Op::delifeq, "delifeq", Keys::one, kChanges | kBringsValues | kSeesValues | kFrees, 0, 0, 5},
+    {Op::incrbyfloat, "incrbyfloat", Keys::one, kChanges | kBringsValues | kSeesValues, 0, 0, 5},
+    {Op::setrange, "setrange", Keys::one, kChanges | kBringsValues | kSeesValues, 1, 0, 5},
+    {Op::setbit, "setbit", Keys::one, kChanges | kSeesValues, 2, 0, 5},
+    {Op::getbit, "getbit", Keys::one, kSeesValues, 1, 0, 5},
+    {Op::bitcount, "bitcount", Keys::one, kSeesValues, 2, kInBits, 5},
+    {Op::scan, "scan", Keys::one, kOnlyAlone, 2, kOfOtherType, 5},
+    {Op::keys, "keys", Keys::one, kOnlyAlone, 0, 0, 5},
+    {Op::randomkey, "randomkey", Keys::none, kOnlyAlone, 0, 0, 5},
+    {Op::watch, "watch", Keys::many, kOnlyAlone, 0, 0, 5},
+    {Op::exec, "exec", Keys::none, kChanges | kOnlyAlone, 0, 0, 5},
+    {Op::unchanged, "unchanged", Keys::one, kOnlyPart, 1, 0, 5},
+    {Op::say, "say", Keys::one, kBringsValues | kOnlyPart, 1, 0, 5},
 });
 
 /// The row of `op`. Null if there is none: bytes from outside may hold any number.
@@ -95,8 +150,8 @@ constexpr const OpSpec* find_op(Op op) {
 static_assert([] {
   for (const OpSpec& spec : kOps) {
     if (find_op(spec.op) != &spec || spec.operands > kOperandsMax) return false;
-    // A node checks one value before it logs a write.
-    if (spec.has(kChanges) && spec.has(kSeesValues) && spec.keys != Keys::one) return false;
+    // CommandInfo::needs is one key.
+    if (spec.has(kChanges) && spec.has(kSeesValues) && spec.keys == Keys::many) return false;
   }
   return true;
 }());

@@ -1,11 +1,11 @@
-// What each op does: one function each, found by the rows of op.hpp.
+// The ops on whole values, and which function carries out each op.
 #include "core/kv/ops.hpp"
 
 #include <algorithm>
 #include <charconv>
-#include <type_traits>
 
 #include "core/base/assert.hpp"
+#include "core/kv/float_sum.hpp"
 #include "core/machine/limits.hpp"
 #include "core/wire/number.hpp"
 
@@ -13,94 +13,47 @@ namespace snowflk::kv {
 namespace {
 
 constexpr std::string_view kOverflow = "ERR increment or decrement would overflow";
-constexpr std::string_view kValueTooLong =
-    "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
 constexpr std::string_view kReplyTooLarge = "ERR reply is too large: ask for fewer keys at once";
-constexpr std::string_view kRanWithoutValue =
-    "ERR outcome unknown: the value was found damaged after the command was logged";
-
-template <Op op>
-using Given = std::conditional_t<spec_of(op).has(kChanges), Change, const Query>;
-
-/// Each op has a specialization below. If one is missing, this file does not compile.
-template <Op op>
-void run_op(Given<op>& /*given*/) = delete;
-
-void answer(machine::ReplyWriter& reply, const std::optional<Bytes>& value) {
-  value ? reply.bulk(*value) : reply.nil();
-}
 
 // ---- Ops that read -------------------------------------------------------------------------
 
-template <>
-void run_op<Op::get>(const Query& query) {
-  answer(query.reply, query.value_of(query.command.first().key));
-}
+void run_get(const Call& call) { call.answer(call.keys.value_of(call.key())); }
 
-template <>
-void run_op<Op::mget>(const Query& query) {
-  if (query.values_exceed_reply()) {
-    return query.reply.error(machine::ErrorKind::command, kReplyTooLarge);
+void run_mget(const Call& call) {
+  if (call.values_exceed_reply()) {
+    return call.fail(kReplyTooLarge);
   }
-  query.reply.array(query.command.key_count());
-  query.command.for_each_key(
-      [&](const CommandRecord& record) { answer(query.reply, query.value_of(record.key)); });
+  call.reply.array(call.command.key_count());
+  call.command.for_each_key(
+      [&](const CommandRecord& record) { call.answer(call.keys.value_of(record.key)); });
 }
 
-template <>
-void run_op<Op::exists>(const Query& query) {
+void run_exists(const Call& call) {
   i64 count = 0;
-  query.command.for_each_key(
-      [&](const CommandRecord& record) { count += query.has(record.key) ? 1 : 0; });
-  query.reply.integer(count);
+  call.command.for_each_key(
+      [&](const CommandRecord& record) { count += call.keys.has(record.key) ? 1 : 0; });
+  call.reply.integer(count);
 }
 
-template <>
-void run_op<Op::strlen>(const Query& query) {
-  const auto value = query.value_of(query.command.first().key);
-  query.reply.integer(value ? static_cast<i64>(value->size()) : 0);
+void run_strlen(const Call& call) {
+  const auto value = call.keys.value_of(call.key());
+  call.reply.integer(value ? static_cast<i64>(value->size()) : 0);
 }
 
-/// The bytes from `first` to `last`. A negative index counts from the end; one that lies before the
-/// start means the start, as in Redis.
-Bytes part_of(Bytes value, i64 first, i64 last) {
-  if (first < 0 && last < 0 && first > last) return {};
-  const auto size = static_cast<i64>(value.size());
-  const auto place_of = [&](i64 index) {
-    return std::max(index < 0 ? size + index : index, i64{0});
-  };
-  const i64 from = place_of(first);
-  const i64 to = std::min(place_of(last), size - 1);
-  if (from > to) return {};
-  return value.subspan(static_cast<std::size_t>(from), static_cast<std::size_t>(to - from + 1));
+void run_type(const Call& call) {
+  call.reply.simple(call.keys.has(call.key()) ? "string" : "none");
 }
 
-template <>
-void run_op<Op::getrange>(const Query& query) {
-  const auto value = query.value_of(query.command.first().key);
-  query.reply.bulk(
-      part_of(value.value_or(Bytes{}), query.command.operand(0), query.command.operand(1)));
-}
-
-template <>
-void run_op<Op::type>(const Query& query) {
-  query.reply.simple(query.has(query.command.first().key) ? "string" : "none");
-}
-
-template <>
-void run_op<Op::dbsize>(const Query& query) {
-  query.reply.integer(static_cast<i64>(query.size()));
-}
+void run_dbsize(const Call& call) { call.reply.integer(static_cast<i64>(call.keys.size())); }
 
 // ---- Ops that change the data --------------------------------------------------------------
 
-template <>
-void run_op<Op::set>(Change& change) {
-  const CommandView& command = change.command;
+void run_set(const Call& call) {
+  const CommandView& command = call.command;
   const CommandRecord record = command.first();
-  const bool exists = change.has(record.key);
+  const bool exists = command.has(kIfAbsent | kIfPresent) && call.keys.has(record.key);
   std::optional<Bytes> old;
-  if (sees_values(command)) old = change.value_of(record.key);
+  if (command.sees_values()) old = call.keys.value_of(record.key);
 
   bool met = true;
   if (command.has(kIfAbsent)) met = !exists;
@@ -108,147 +61,205 @@ void run_op<Op::set>(Change& change) {
   if (command.has(kIfEqual)) met = old && std::ranges::equal(*old, command.second().value);
 
   if (command.has(kReturnOld)) {
-    answer(change.reply, old);
+    call.answer(old);
   } else if (command.has(kReturnInteger)) {
-    change.reply.integer(met ? 1 : 0);
+    call.reply.integer(met ? 1 : 0);
   } else {
-    met ? change.reply.ok() : change.reply.nil();
+    met ? call.reply.ok() : call.reply.nil();
   }
-  if (met) change.put(record);  // Last: it may move what `old` borrows.
+  if (met) store_value(call);  // Last: it may move what `old` borrows.
 }
 
-template <>
-void run_op<Op::mset>(Change& change) {
-  change.put_all();
-  change.reply.ok();
+void run_mset(const Call& call) {
+  call.keys.put_all(call.command);
+  call.reply.ok();
 }
 
-template <>
-void run_op<Op::msetnx>(Change& change) {
+void run_msetnx(const Call& call) {
   bool none_exists = true;
-  change.command.for_each_key(
-      [&](const CommandRecord& record) { none_exists = none_exists && !change.has(record.key); });
-  if (none_exists) change.put_all();
-  change.reply.integer(none_exists ? 1 : 0);
+  call.command.for_each_key([&](const CommandRecord& record) {
+    none_exists = none_exists && !call.keys.has(record.key);
+  });
+  if (none_exists) call.keys.put_all(call.command);
+  call.reply.integer(none_exists ? 1 : 0);
 }
 
-template <>
-void run_op<Op::append>(Change& change) {
-  const CommandRecord record = change.command.first();
-  const auto old = change.value_of(record.key);
+void run_append(const Call& call) {
+  const CommandRecord record = call.command.first();
+  const auto old = call.keys.value_of(record.key);
   const u64 size = (old ? old->size() : 0) + record.value.size();
   if (size > machine::kValueBytesMax) {
-    return change.reply.error(machine::ErrorKind::command, kValueTooLong);
+    return call.fail(kValueTooLongText);
   }
-  change.reply.integer(static_cast<i64>(size));
+  call.reply.integer(static_cast<i64>(size));
   if (!old) {
-    change.put(record);  // The value is what was sent: nothing is computed.
+    call.keys.put(record);  // The value is what was sent: nothing is computed.
   } else if (!record.value.empty()) {
-    change.put_computed(record.key, *old, record.value);
+    call.keys.put_computed(record.key, *old, record.value);
+  } else {
+    call.keys.set_deadline(record.key, call.keys.deadline_of(record.key));  // WATCH sees it.
   }
 }
 
-template <>
-void run_op<Op::incr_by>(Change& change) {
-  const Bytes key = change.command.first().key;
-  const auto old = change.value_of(key);
+void run_incr_by(const Call& call) {
+  const Bytes key = call.key();
+  const auto old = call.keys.value_of(key);
   const auto number = old ? wire::parse_integer(as_text(*old)) : std::optional<i64>{0};
-  if (!number) return change.reply.error(machine::ErrorKind::command, kNotAnIntegerText);
+  if (!number) return call.fail(kNotAnIntegerText);
   i64 sum = 0;
-  if (__builtin_add_overflow(*number, change.command.operand(), &sum)) {
-    return change.reply.error(machine::ErrorKind::command, kOverflow);
+  if (__builtin_add_overflow(*number, call.command.operand(), &sum)) {
+    return call.fail(kOverflow);
   }
-  change.reply.integer(sum);
+  call.reply.integer(sum);
   char digits[24];
   const auto end = std::to_chars(digits, digits + sizeof digits, sum).ptr;
   const std::string_view text(digits, static_cast<std::size_t>(end - digits));
-  change.put_computed(key, as_bytes(text));
+  call.keys.put_computed(key, as_bytes(text), {});
 }
 
-template <>
-void run_op<Op::del>(Change& change) {
+void run_del(const Call& call) {
   i64 deleted = 0;
-  change.command.for_each_key(
-      [&](const CommandRecord& record) { deleted += change.erase(record.key) ? 1 : 0; });
-  change.reply.integer(deleted);
+  call.command.for_each_key(
+      [&](const CommandRecord& record) { deleted += call.keys.erase(record.key) ? 1 : 0; });
+  call.reply.integer(deleted);
 }
 
 /// The operand says how many of the keys are deleted. They come first, and the others are set.
-template <>
-void run_op<Op::del_mset>(Change& change) {
-  i64 deletions = change.command.operand();
-  change.command.for_each_key([&](const CommandRecord& record) {
-    if (deletions == 0) return change.put(record);
-    change.erase(record.key);
+void run_del_mset(const Call& call) {
+  i64 deletions = call.command.operand();
+  call.command.for_each_key([&](const CommandRecord& record) {
+    if (deletions == 0) return call.keys.put(record);
+    call.keys.erase(record.key);
     deletions -= 1;
   });
-  change.reply.ok();
+  call.reply.ok();
 }
 
-template <>
-void run_op<Op::getdel>(Change& change) {
-  const Bytes key = change.command.first().key;
-  answer(change.reply, change.value_of(key));
-  change.erase(key);
+void run_getdel(const Call& call) {
+  const Bytes key = call.key();
+  call.answer(call.keys.value_of(key));
+  call.keys.erase(key);
 }
 
-/// Changes no data: the node takes note of it (core/node/membership/member_directories.hpp).
-template <>
-void run_op<Op::replace_member>(Change& change) {
-  change.leave_to_node();
-  change.reply.ok();
+void run_delifeq(const Call& call) {
+  const auto value = call.keys.value_of(call.key());
+  const bool is_equal = value && std::ranges::equal(*value, call.command.first().value);
+  if (is_equal) call.keys.erase(call.key());
+  call.reply.integer(is_equal ? 1 : 0);
 }
 
-/// Changes no data: the leader has carried it out (core/node/membership/upgrades.cpp).
-template <>
-void run_op<Op::give_up>(Change& change) {
-  change.reply.ok();
+void run_incrbyfloat(const Call& call) {
+  const Bytes old = call.keys.value_of(call.key()).value_or(as_bytes("0"));
+  const auto sum = float_sum(as_text(old), as_text(call.command.first().value));
+  if (!sum) return call.fail(sum.error());
+  call.reply.bulk(as_bytes(*sum));
+  call.keys.put_computed(call.key(), as_bytes(*sum), {});
 }
 
-/// Looks for the command's op from `row` of kOps on, and runs it.
-template <std::size_t row, class Context>
-void run_from(Context& context) {
-  if constexpr (row < kOps.size()) {
-    constexpr Op kOp = kOps[row].op;
-    if (context.command.op() != kOp) return run_from<row + 1>(context);
-    if constexpr (std::is_convertible_v<Context&, Given<kOp>&>) return run_op<kOp>(context);
-  }
-  SNOWFLK_ASSERT(false);  // A Query was given an op that changes the data.
+void run_flush(const Call& call) {
+  call.keys.erase_all();
+  call.reply.ok();
+}
+
+/// A record holds its key, so the value is written anew. Returns whether it was.
+bool copy_to_second(const Call& call) {
+  const Bytes to = call.command.second().key;
+  const auto value = call.keys.value_of(call.key());
+  if (!value || as_text(to) == as_text(call.key())) return false;
+  if (call.command.has(kIfAbsent) && call.keys.has(to)) return false;
+  call.keys.put_computed(to, *value, {});
+  call.keys.set_deadline(to, call.keys.deadline_of(call.key()));
+  return true;
+}
+
+void run_copy(const Call& call) { call.reply.integer(copy_to_second(call) ? 1 : 0); }
+
+void run_rename(const Call& call) {
+  if (!call.keys.has(call.key())) return call.fail("ERR no such key");
+  const bool moves = copy_to_second(call);
+  if (moves) call.keys.erase(call.key());
+  call.command.has(kIfAbsent) ? call.reply.integer(moves ? 1 : 0) : call.reply.ok();
+}
+
+// ---- Ops for transactions ------------------------------------------------------------------
+
+void run_watch(const Call& call) {
+  call.reply.array(call.command.key_count());
+  call.command.for_each_key([&](const CommandRecord& record) {
+    call.reply.integer(WatchToken{call.state.index(), call.keys.has(record.key)}.number());
+  });
+}
+
+void run_say(const Call& call) {
+  const Bytes text = call.command.first().value;
+  const auto is = [&](machine::ReplyKind kind) {
+    return call.command.operand() == static_cast<i64>(kind);
+  };
+  if (is(machine::ReplyKind::ok)) return call.reply.ok();
+  if (is(machine::ReplyKind::simple)) return call.reply.simple(as_text(text));
+  is(machine::ReplyKind::bulk) ? call.reply.bulk(text) : call.fail(as_text(text));
 }
 
 }  // namespace
 
-void run(const Query& query) { run_from<0>(query); }
-void run(Change& change) { run_from<0>(change); }
-
-void run_without_value(Change& change) {
-  change.reply.error(machine::ErrorKind::unknown, kRanWithoutValue);
-  const CommandView& command = change.command;
-  if (is_read_only(command)) return;
-  SNOWFLK_ASSERT(command.key_count() == 1);
-  const CommandRecord record = command.first();
-  if (command.op() == Op::getdel) {
-    change.erase(record.key);
-  } else if (command.op() != Op::set || command.has(kIfEqual)) {
-    change.put_unknown(record.key);
-  } else if (!command.has(kIfAbsent)) {
-    change.put(record);
+void run(const Call& call) {
+  switch (call.command.op()) {
+    case Op::get: return run_get(call);
+    case Op::mget: return run_mget(call);
+    case Op::exists: return run_exists(call);
+    case Op::strlen: return run_strlen(call);
+    case Op::dbsize: return run_dbsize(call);
+    case Op::set: return run_set(call);
+    case Op::mset: return run_mset(call);
+    case Op::append: return run_append(call);
+    case Op::incr_by: return run_incr_by(call);
+    case Op::del: return run_del(call);
+    case Op::getdel: return run_getdel(call);
+    case Op::getrange: return run_getrange(call);
+    case Op::type: return run_type(call);
+    case Op::msetnx: return run_msetnx(call);
+    case Op::del_mset: return run_del_mset(call);
+    case Op::flush: return run_flush(call);
+    case Op::expire: return run_expire(call);
+    case Op::persist: return run_persist(call);
+    case Op::getex: return run_getex(call);
+    case Op::ttl: return run_ttl(call);
+    case Op::rename: return run_rename(call);
+    case Op::copy: return run_copy(call);
+    case Op::delifeq: return run_delifeq(call);
+    case Op::incrbyfloat: return run_incrbyfloat(call);
+    case Op::setrange: return run_setrange(call);
+    case Op::setbit: return run_setbit(call);
+    case Op::getbit: return run_getbit(call);
+    case Op::bitcount: return run_bitcount(call);
+    case Op::scan: return run_scan(call);
+    case Op::keys: return run_keys(call);
+    case Op::randomkey: return run_randomkey(call);
+    case Op::watch: return run_watch(call);
+    case Op::say: return run_say(call);
+    case Op::replace_member:
+    case Op::give_up: return call.reply.ok();  // The node carries these out.
+    case Op::unchanged: return;
+    case Op::exec: break;
   }
+  SNOWFLK_ASSERT(false);
 }
 
-void Change::put(const CommandRecord& record) {
-  state_.put(record.offset, record.length, record.key, record.value);
+void store_value(const Call& call) {
+  const CommandRecord record = call.command.first();
+  const WallTime kept =
+      call.command.has(kKeepsDeadline) ? call.keys.deadline_of(record.key) : kNoDeadline;
+  call.keys.put(record);
+  if (kept != kNoDeadline) call.keys.set_deadline(record.key, kept);
+  if (call.command.has(kTimed)) give_deadline(call);
 }
 
-void Change::put_all() {
-  constexpr u32 kBulkKeysMin = 256;
-  if (command.key_count() < kBulkKeysMin) {
-    return command.for_each_key([&](const CommandRecord& record) { put(record); });
-  }
-  bitcask::BulkPuts bulk = state_.bulk();
-  command.for_each_key(
-      [&](const CommandRecord& record) { bulk.put(record.offset, record.length, record.key); });
-  bulk.flush();
+bool Call::values_exceed_reply() const {
+  u64 bytes = machine::ReplyWriter::kArrayHeadBytes;
+  command.for_each_key([&](const CommandRecord& record) {
+    bytes += machine::ReplyWriter::kBulkHeadBytes + keys.value_bytes_at_least(record.key);
+  });
+  return bytes > machine::kReplyBytesMax;
 }
 
 }  // namespace snowflk::kv

@@ -1,73 +1,54 @@
-// What a command can see and change while it runs.
+// What a command is given while it runs, and the functions that carry out the ops.
 #pragma once
 
-#include <optional>
-
-#include "core/base/types.hpp"
-#include "core/kv/command.hpp"
-#include "core/machine/machine.hpp"
+#include "core/kv/keyspace.hpp"
 
 namespace snowflk::kv {
 
-/// What a command that reads is given: the state, and where to write its reply.
-class Query {
- public:
-  Query(const CommandView& asked, const machine::Query& state)
-      : command(asked), reply(state.reply), state_(state) {}
+inline constexpr std::string_view kValueTooLongText =
+    "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
 
+struct Call {
   const CommandView& command;
-  machine::ReplyWriter& reply;
+  Keyspace& keys;
+  const machine::Query& state;  // Its keys lack the changes of a transaction.
+  machine::ReplyWriter& reply = state.reply;
 
-  [[nodiscard]] bool has(Bytes key) const { return state_.has(key); }
-  /// Nothing if the key is absent. Borrowed until the state changes. REQUIRES: the op has the trait
-  /// kSeesValues, or the command a flag that needs the value.
-  [[nodiscard]] std::optional<Bytes> value_of(Bytes key) const { return state_.value_of(key); }
-  /// How many keys there are.
-  [[nodiscard]] u64 size() const { return state_.size(); }
+  [[nodiscard]] Bytes key() const { return command.first().key; }
+  [[nodiscard]] WallTime time() const { return state.records().deadlines().time(); }
+  void fail(std::string_view error) const { reply.error(machine::ErrorKind::command, error); }
+  void answer(const std::optional<Bytes>& value) const { value ? reply.bulk(*value) : reply.nil(); }
   /// Whether the values of all keys of the command are too much for one reply. The result does not
   /// depend on which values are in memory: one in a file counts with the smallest size that it can
   /// have, and if that is not yet too much, the values are read.
   [[nodiscard]] bool values_exceed_reply() const;
-  /// Whether all values that the command needs can be had at once. If not, they will be read.
-  [[nodiscard]] bool has_values() const;
-  /// Whether one of them is damaged. REQUIRES: !has_values().
-  [[nodiscard]] bool needs_damaged_value() const;
-
- private:
-  const machine::Query& state_;
 };
 
-/// What a command from the log is given. It may change the state as well.
-class Change : public Query {
- public:
-  Change(const CommandView& asked, machine::Change& state) : Query(asked, state), state_(state) {}
+/// REQUIRES: the command is no transaction, and the values that it sees are at hand.
+void run(const Call& call);
 
-  /// Sets the key of `record` to its value, which stays where it is in the log. `record`: one of
-  /// the command's.
-  void put(const CommandRecord& record);
-  /// The same for all keys of the command.
-  void put_all();
-  /// Sets `key` to a computed value: `value` followed by `more`.
-  void put_computed(Bytes key, Bytes value, Bytes more = {}) {
-    state_.put_computed(key, value, more);
-  }
-  /// The new value of `key` depends on a damaged one.
-  void put_unknown(Bytes key) { state_.put_unknown(key); }
-  /// Deletes `key`. Returns whether it existed.
-  bool erase(Bytes key) { return state_.erase(key); }
-  /// The node carries out the command.
-  void leave_to_node() { state_.order(*order_of(command)); }
+// ops.cpp
+/// Stores the value of a `set`, and its deadline.
+void store_value(const Call& call);
 
- private:
-  machine::Change& state_;
-};
+// ops_expiry.cpp
+/// Gives the key the deadline of the command. One that is not in the future deletes the key.
+void give_deadline(const Call& call);
+void run_expire(const Call& call);
+void run_persist(const Call& call);
+void run_getex(const Call& call);
+void run_ttl(const Call& call);
 
-/// Runs a command that changes nothing. REQUIRES: is_read_only(query.command), query.has_values().
-void run(const Query& query);
-/// Runs any command. REQUIRES: change.has_values().
-void run(Change& change);
-/// Runs a command that was logged before its value was found damaged. Afterwards the key is as
-/// run() would have left it, or damaged. REQUIRES: change.needs_damaged_value().
-void run_without_value(Change& change);
+// ops_ranges.cpp
+void run_getrange(const Call& call);
+void run_setrange(const Call& call);
+void run_getbit(const Call& call);
+void run_setbit(const Call& call);
+void run_bitcount(const Call& call);
+
+// ops_scans.cpp
+void run_scan(const Call& call);
+void run_keys(const Call& call);
+void run_randomkey(const Call& call);
 
 }  // namespace snowflk::kv

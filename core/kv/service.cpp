@@ -110,7 +110,7 @@ Encoded Service::encode_call(Words args, std::vector<std::byte>& out) const {
   const Words words = args.subspan(kCallWords);
   const auto called = commands().check(words);
   if (!called) return std::unexpected{called.error()};
-  if (((*called)->flags & (kConnection | kAdmin | kOfNode)) != 0) {
+  if (((*called)->flags & (kConnection | kAdmin | kOfNode)) != 0 || (*called)->op == Op::watch) {
     return std::unexpected{
         CommandError{"ERR '" + std::string{(*called)->name} + "' cannot be called in a session"}};
   }

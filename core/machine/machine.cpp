@@ -1,6 +1,7 @@
 #include "core/machine/machine.hpp"
 
-#include "core/base/assert.hpp"
+#include <algorithm>
+#include <utility>
 
 namespace snowflk::machine {
 
@@ -20,9 +21,18 @@ bool Query::is_damaged(Bytes key) const {
   return found.where == bitcask::Found::Where::file && given_.operands.is_damaged(found.location);
 }
 
+std::optional<bitcask::RecordLocation> Change::derived_before(u32 sub) const {
+  const auto rank = [](const bitcask::DerivedDurable& it) { return std::pair{it.index, it.sub}; };
+  const std::pair wanted{head_.index, sub};
+  const auto found = std::ranges::lower_bound(place_.derived, wanted, {}, rank);
+  if (found == place_.derived.end() || rank(*found) != wanted) return std::nullopt;
+  return found->location;
+}
+
 void Change::put_unknown(Bytes key) {
-  const bool is_known = place_.derived && !place_.has_peers;
-  records_.put_unread(key, is_known ? *place_.derived : bitcask::kDamageMark);
+  const auto derived = derived_before(0);
+  const bool is_known = derived && !place_.has_peers;
+  records_.put_unread(key, is_known ? *derived : bitcask::kDamageMark);
 }
 
 void Change::put(u32 offset, u32 length, Bytes key, Bytes value) {
@@ -32,11 +42,13 @@ void Change::put(u32 offset, u32 length, Bytes key, Bytes value) {
 
 /// The value stays in memory until it is on disk, unless an earlier incarnation wrote it.
 void Change::put_computed(Bytes key, Bytes value, Bytes more) {
-  SNOWFLK_ASSERT(computed_.empty());
-  computed_.assign(value.begin(), value.end());
+  const std::size_t from = computed_.size();
+  computed_.insert(computed_.end(), value.begin(), value.end());
   computed_.insert(computed_.end(), more.begin(), more.end());
-  if (place_.derived) return records_.put(key, computed_, *place_.derived);
-  outcome_.derived.push_back(records_.put_computed(head_.index, key, computed_));
+  const Bytes whole = Bytes{computed_}.subspan(from);
+  const u32 sub = next_sub_++;
+  if (const auto derived = derived_before(sub)) return records_.put(key, whole, *derived);
+  outcome_.derived.push_back(records_.put_computed(head_.index, sub, key, whole));
 }
 
 Loaded Machine::load(Bytes saved) {

@@ -19,6 +19,7 @@
 
 #include "core/base/bounds.hpp"
 #include "core/base/types.hpp"
+#include "core/bitcask/format/recovered.hpp"
 #include "core/bitcask/keys/records.hpp"
 #include "core/machine/node_command.hpp"
 #include "core/machine/reply.hpp"
@@ -40,9 +41,9 @@ struct EntryHead {
 struct EntryPlace {
   u64 segment = 0;
   u64 offset = 0;  // of the payload's first byte; a multiple of 8
-  /// The entry's derived record, if an earlier incarnation has written it.
-  std::optional<bitcask::RecordLocation> derived = std::nullopt;
-  bool has_peers = false;  // They may lack that record.
+  /// The derived records that earlier incarnations have written, from those of this entry on.
+  std::span<const bitcask::DerivedDurable> derived{};
+  bool has_peers = false;  // They may lack those records.
 };
 
 /// The values that were read from disk for a command, and the list of those that it lacks.
@@ -54,11 +55,17 @@ struct LoadedValues {
 /// What a command that reads is given: the records, and where to write its reply.
 class Query {
  public:
-  Query(const bitcask::Records& records, const LoadedValues& given, ReplyWriter& answer)
-      : reply(answer), records_(records), given_(given) {}
+  Query(const bitcask::Records& records, const LoadedValues& given, ReplyWriter& answer,
+        LogIndex index, u64 nonce = 0)
+      : reply(answer), records_(records), given_(given), index_(index), nonce_(nonce) {}
 
   ReplyWriter& reply;
 
+  /// The entry of the command; for a read, the last one applied.
+  [[nodiscard]] LogIndex index() const { return index_; }
+  /// It differs from read to read.
+  [[nodiscard]] u64 nonce() const { return nonce_; }
+  [[nodiscard]] const bitcask::Records& records() const { return records_; }
   [[nodiscard]] bool has(Bytes key) const {
     return records_.find(key).where != bitcask::Found::Where::absent;
   }
@@ -86,6 +93,8 @@ class Query {
  private:
   const bitcask::Records& records_;
   const LoadedValues given_;
+  LogIndex index_;
+  u64 nonce_;
 };
 
 /// A command that the node itself carries out. It changes nothing in the machine.
@@ -111,14 +120,13 @@ class Change : public Query {
  public:
   Change(bitcask::Records& records, const LoadedValues& given, const EntryHead& head,
          const EntryPlace& place, const Outcome& outcome, std::vector<std::byte>& computed)
-      : Query(records, given, outcome.reply),
+      : Query(records, given, outcome.reply, head.index),
         records_(records),
         head_(head),
         place_(place),
         outcome_(outcome),
         computed_(computed) {}
 
-  [[nodiscard]] LogIndex index() const { return head_.index; }
   /// When the entry's leader stamped it. Replicas have no other clock in common.
   [[nodiscard]] WallTime time() const { return head_.time; }
 
@@ -127,23 +135,28 @@ class Change : public Query {
   void put(u32 offset, u32 length, Bytes key, Bytes value);
   /// The same for many keys.
   bitcask::BulkPuts bulk() { return {records_, place_.segment, place_.offset}; }
-  /// Sets `key` to a computed value: `value` followed by `more`. REQUIRES: the command has computed
-  /// none before.
+  /// Sets `key` to a computed value: `value` followed by `more`.
   void put_computed(Bytes key, Bytes value, Bytes more = {});
   /// The new value of `key` depends on a damaged one. It is the one that an earlier incarnation
   /// has computed, or damaged too.
   void put_unknown(Bytes key);
   /// Deletes `key`. Returns whether it existed.
   bool erase(Bytes key) { return records_.erase(key); }
+  void erase_all() { records_.erase_all(); }
+  void set_deadline(Bytes key, WallTime deadline) { records_.set_deadline(key, deadline); }
+  void mark_damaged(Bytes key) { records_.put_unread(key, bitcask::kDamageMark); }
   /// The command is an order to the node.
   void order(const AdminCommand& order) { outcome_.order = order; }
 
  private:
+  [[nodiscard]] std::optional<bitcask::RecordLocation> derived_before(u32 sub) const;
+
   bitcask::Records& records_;
   const EntryHead& head_;
   const EntryPlace& place_;
   const Outcome outcome_;
   std::vector<std::byte>& computed_;
+  u32 next_sub_ = 0;
 };
 
 /// How a command is carried out.
@@ -160,7 +173,8 @@ struct CommandInfo {
   bool frees = false;  // it only deletes, so it may use the reserve of a full disk
   std::optional<Bytes> needs = std::nullopt;  // the key whose value a write needs; in the command
   std::optional<NodeCommand> of_node = std::nullopt;  // Only Replica::judge() sets it.
-  u32 type_version = 1;  // the version of the machine's type that it needs
+  u32 type_version = 1;     // the version of the machine's type that it needs
+  bool needs_time = false;  // It is a read whose reply changes with the time.
 };
 
 /// What came of an attempt to run a command.
@@ -191,6 +205,16 @@ class Machine {
   /// Validates and classifies any bytes from a client or a peer. Commands that are newer than
   /// `version` count as malformed.
   [[nodiscard]] virtual CommandInfo judge(Bytes command, u16 version) const = 0;
+  /// The keys whose values a write needs. Empty if CommandInfo::needs says all.
+  [[nodiscard]] virtual std::vector<Bytes> all_needs(Bytes /*command*/,
+                                                     const bitcask::Records& /*records*/) const {
+    return {};
+  }
+  /// A command with the same effect in a cluster of `version`. Empty if it needs or has none.
+  [[nodiscard]] virtual std::vector<std::byte> older_form(Bytes /*command*/,
+                                                          u16 /*version*/) const {
+    return {};
+  }
   /// Carries out a command from the log. Any bytes are allowed.
   virtual ApplyStatus apply(Bytes command, u16 version, Change& change) = 0;
   /// Answers a command that changes nothing. REQUIRES: judge() says read.

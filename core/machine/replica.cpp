@@ -98,8 +98,13 @@ ApplyStatus Replica::apply(const EntryHead& head, Bytes command, u16 version,
                            const Outcome& outcome) {
   const std::size_t reply_from = outcome.reply.position();
   Change change{records_, given, head, place, outcome, computed_};
+  const WallTime before = records_.deadlines().time();
+  records_.set_time(head.time);
   const ApplyStatus ran = run(head, command, version, change);
-  if (ran == ApplyStatus::waits || ran == ApplyStatus::stops) return ran;
+  if (ran == ApplyStatus::waits || ran == ApplyStatus::stops) {
+    records_.set_time(before);  // Reads and snapshots see the state before the entry.
+    return ran;
+  }
   chain(head, command, outcome.reply.since(reply_from));
   return ran;
 }

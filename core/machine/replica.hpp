@@ -22,13 +22,20 @@ class Replica {
 
   /// As Machine::judge(), and it also knows node_command.hpp.
   [[nodiscard]] CommandInfo judge(Bytes command, u16 version) const;
+  [[nodiscard]] std::vector<Bytes> all_needs(Bytes command) const {
+    const auto call = decode_session_call(command);
+    return machine_->all_needs(call ? call->command : command, records_);
+  }
   /// Carries out the next entry, or skips it if it is malformed: every replica sees the same bytes.
   /// REQUIRES: head.index == applied().next(), the entry is durable at `place`. `command` and
   /// `given` borrow nothing from this replica.
   ApplyStatus apply(const EntryHead& head, Bytes command, u16 version, const EntryPlace& place,
                     const LoadedValues& given, const Outcome& outcome);
   /// Passes over an entry that has no command. REQUIRES: head.index == applied().next().
-  void skip(const EntryHead& head) { chain(head, Bytes{}, Bytes{}); }
+  void skip(const EntryHead& head) {
+    records_.set_time(head.time);
+    chain(head, Bytes{}, Bytes{});
+  }
   /// The digest forgets the entries so far, except for their number.
   void restart_digest() { digest_ = applied_.value; }
   /// Continues from a snapshot: the entry that was applied last, and the digest after it. The
@@ -39,9 +46,11 @@ class Replica {
   }
   /// Answers a command that changes nothing from the present state. REQUIRES: the machine judges it
   /// as one that reads.
-  ApplyStatus read(Bytes command, const LoadedValues& given, ReplyWriter& reply) const {
+  ApplyStatus read(Bytes command, const LoadedValues& given, ReplyWriter& reply,
+                   u64 nonce = 0) const {
     const auto call = decode_session_call(command);  // A read may run twice, so it needs none.
-    return machine_->read(call ? call->command : command, Query{records_, given, reply});
+    return machine_->read(call ? call->command : command,
+                          Query{records_, given, reply, applied_, nonce});
   }
 
   /// The last entry applied; zero at first.
@@ -67,7 +76,7 @@ class Replica {
   bitcask::Records records_;
   Held machine_;
   Sessions sessions_;
-  std::vector<std::byte> computed_;  // the value being computed
+  std::vector<std::byte> computed_;  // the values that the entry has computed
   LogIndex applied_;
   u64 digest_ = 0;
   SNOWFLK_STATE(records_, machine_, sessions_, SNOWFLK_NOT_STATE(computed_), applied_, digest_);

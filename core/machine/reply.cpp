@@ -85,6 +85,7 @@ bool take_value(Bytes& rest, ReplyValue& value) {
   if (!cursor.ok() || !is_named(value.kind)) return false;
   switch (value.kind) {
     case ReplyKind::nil:
+    case ReplyKind::nil_array:
     case ReplyKind::ok: break;
     case ReplyKind::integer: value.integer = cursor.number<i64>(); break;
     case ReplyKind::bulk:
@@ -114,6 +115,7 @@ void write_error(const ReplyValue& value, std::vector<std::byte>& out) {
 void write_value(const ReplyValue& value, wire::Protocol protocol, std::vector<std::byte>& out) {
   switch (value.kind) {
     case ReplyKind::nil: wire::append_null(out, protocol); return;
+    case ReplyKind::nil_array: wire::append_null_array(out, protocol); return;
     case ReplyKind::ok: wire::append_simple(out, "OK"); return;
     case ReplyKind::integer: wire::append_integer(out, value.integer); return;
     case ReplyKind::bulk: wire::append_bulk(out, value.bytes); return;
@@ -130,9 +132,10 @@ std::optional<ReplyView> decode_reply(Bytes reply) {
   Bytes rest = reply;
   if (!take_value(rest, view.head_)) return std::nullopt;
   view.items_ = rest;
-  for (u32 i = 0; i < view.head_.count; ++i) {
+  for (u64 left = view.head_.count; left > 0; --left) {
     ReplyValue item;
-    if (!take_value(rest, item) || item.kind == ReplyKind::array) return std::nullopt;
+    if (!take_value(rest, item)) return std::nullopt;
+    left += item.count;
   }
   if (!rest.empty()) return std::nullopt;
   return view;

@@ -4,8 +4,8 @@
 // A value is a tag byte and its content:
 //
 //   0 nil      1 ok      2 integer: i64      3 bulk: u32 length, bytes
-//   4 array: u32 count, values (no arrays)      5 error: kind u8, u32 length, text
-//   6 simple: u32 length, text
+//   4 array: u32 count, values      5 error: kind u8, u32 length, text
+//   6 simple: u32 length, text      7 nil in place of an array
 //
 // The kind of an error says whether the command was carried out, so that a client knows whether it
 // may try again.
@@ -36,8 +36,9 @@ enum class ReplyKind : u8 {
   array = 4,
   error = 5,
   simple = 6,
+  nil_array = 7,
 };
-SNOWFLK_NAMES(ReplyKind, nil, ok, integer, bulk, array, error, simple);
+SNOWFLK_NAMES(ReplyKind, nil, ok, integer, bulk, array, error, simple, nil_array);
 
 // What a node answers when it cannot carry out a request. Clients look at the first word, so it
 // must not change. Where RedisRaft has such an error, these are its words.
@@ -64,12 +65,13 @@ class ReplyWriter {
   explicit ReplyWriter(std::vector<std::byte>& out) : out_(&out) {}
 
   void nil() { tag(ReplyKind::nil); }
+  void nil_array() { tag(ReplyKind::nil_array); }
   void ok() { tag(ReplyKind::ok); }
   void integer(i64 number);
   void bulk(Bytes bytes);
   /// A word of the machine's own, such as a type: one line.
   void simple(std::string_view text);
-  /// `count` values follow, none of them an array.
+  /// `count` values follow.
   void array(u32 count);
   /// `text` begins with its code: "ERR …". One line.
   void error(ErrorKind kind, std::string_view text);
@@ -99,11 +101,11 @@ struct ReplyValue {
 class ReplyView {
  public:
   [[nodiscard]] const ReplyValue& head() const { return head_; }
-  /// Calls visit(ReplyValue) for each item of an array. Other kinds have no items.
+  /// Calls visit(ReplyValue) for each item of an array. The items of an inner array follow it.
   template <class Visit>
   void for_each_item(Visit&& visit) const {
     Bytes rest = items_;
-    for (u32 i = 0; i < head_.count; ++i) visit(next(rest));
+    while (!rest.empty()) visit(next(rest));
   }
 
  private:

@@ -91,6 +91,7 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
       },
       [&](const wire::Behind& told) { on_behind(context, from, told); },
       [&](const wire::NoRoom& said) { catch_up_.on_no_room(context, from, said); },
+      [&](const wire::ClockReading& it) { replicator_.clock().on_reading(context, from, it); },
       [](const wire::RepairReply&) {},  // These two come late.
       [](const wire::RebuildReply&) {},
       [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.
@@ -105,6 +106,9 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
           if (!is_fit_to_lead(context)) return;
         } else if constexpr (std::is_same_v<Message, raft::LeaseRequest>) {
           membership_.want_promise(context, message.duration);
+        } else if constexpr (std::is_same_v<Message, raft::RequestVote> ||
+                             std::is_same_v<Message, raft::TransferVote>) {
+          LogClock::tell(context, membership_.versions(), from);
         }
         raft_->on(context.now, from, message, {}, replicator_.raft_output());
         handle_raft_output(context);

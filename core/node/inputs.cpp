@@ -19,6 +19,12 @@ void Parts::step(const Now& now, const Input& input, Effects& effects) {
                         .effects = effects};
   const bool ran = phase_ == Phase::running;
   std::visit([&](const auto& happened) { on(context, happened); }, input);
+  const auto* request = std::get_if<ClientRequest>(&input);
+  if (ran && request != nullptr && request->more_follow && requests_.may_gather(context)) {
+    end_effects(context);
+    effects.deadline = Instant{0};
+    return;
+  }
   settle(context, ran);
   finish(context);
 }

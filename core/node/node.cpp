@@ -62,5 +62,6 @@ bool Node::disk_is_settled() const { return parts_->disk_is_settled(); }
 std::string_view Node::refusing_reason() const { return parts_->refusing_reason_; }
 bool Node::is_repairing() const { return parts_->is_repairing(); }
 u64 Node::scrubs() const { return parts_->repairer_.scrubs(); }
+u64 Node::reaped() const { return parts_->reaper_.reaped(); }
 
 }  // namespace snowflk::node

@@ -94,6 +94,8 @@ class Node {
   [[nodiscard]] bool is_repairing() const;
   /// How often the scrub has read all data since the node last started.
   [[nodiscard]] u64 scrubs() const;
+  /// How many expired keys it has erased since it started.
+  [[nodiscard]] u64 reaped() const;
   /// Whether it reads its directory. SNOWFLK_STATE does not list all that it knows then.
   [[nodiscard]] bool is_recovering() const {
     return phase() == Phase::booting || store().is_surveying();

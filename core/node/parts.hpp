@@ -11,6 +11,7 @@
 
 #include "core/bitcask/io/listing.hpp"
 #include "core/node/apply/applier.hpp"
+#include "core/node/apply/reaper.hpp"
 #include "core/node/audit/auditor.hpp"
 #include "core/node/membership/logged_configurations.hpp"
 #include "core/node/repair/repairer.hpp"
@@ -65,6 +66,7 @@ class Parts {
   void install(const Context& context);
   void repair(const Context& context);
   void finish(const Context& context);
+  void end_effects(const Context& context);
   [[nodiscard]] Instant deadline(const Context& context) const;
   void check_invariants(const Context& context);
 
@@ -124,6 +126,7 @@ class Parts {
   LoggedConfigurations logged_;
   std::optional<raft::Raft> raft_;
   Applier applier_;
+  Reaper reaper_;
 
   Outbox outbox_;
   Membership membership_;
@@ -137,9 +140,9 @@ class Parts {
   Repairer repairer_;
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, reopens_, stopping_, more_work_,
                 refusing_reason_, stop_deadline_, hand_over_deadline_, handed_over_in_, random_,
-                incarnation_, listing_, store_, restore_, logged_, raft_, applier_, outbox_,
-                membership_, disk_, replicator_, auditor_, compactor_, catch_up_, installer_,
-                requests_, repairer_);
+                incarnation_, listing_, store_, restore_, logged_, raft_, applier_, reaper_,
+                outbox_, membership_, disk_, replicator_, auditor_, compactor_, catch_up_,
+                installer_, requests_, repairer_);
 };
 
 }  // namespace snowflk::node

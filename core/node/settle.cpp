@@ -33,12 +33,14 @@ void Parts::settle(const Context& context, bool ran) {
     while (replicator_.has_durable_message(store_)) {
       if (replicator_.release_message(context, *raft_, membership_)) handle_raft_output(context);
     }
+    replicator_.clock().go_on(context, membership_.versions());
     begin_version_if_due(lent, requests_);
     apply_committed(context);
     if (phase_ == Phase::stopped) return;
     requests_.propose_switch(lent);
     requests_.go_on(lent);
   } while (replicator_.has_durable_message(store_));
+  reaper_.go_on(context.now, context.records());
   if (disk_.watch_room(context, needs_reserve())) compactor_.compact_all(context, membership_);
   if (disk_.gives_way(context)) hand_over(context, raft::StepDownReason::disk_full, true);
   if (options_.compacts) compact(context);
@@ -125,7 +127,7 @@ void Parts::compact(const Context& context) {
                        {.room = room,
                         .kept_after = catch_up_.kept_after(context, room),
                         .rebuild_waits = catch_up_.rebuild_waits(context),
-                        .last_stamp = replicator_.last_stamp(),
+                        .last_stamp = replicator_.clock().last_stamp(),
                         .files = listing_.files()});
   more_work_ = outcome.has_more_work;
   if (outcome.is_at_rest) catch_up_.on_merged();
@@ -198,11 +200,15 @@ void Parts::finish(const Context& context) {
     update_phase(context);
   }
   membership_.store_ids(context);
+  end_effects(context);
+  context.effects.deadline = deadline(context);
+  if (phase_ == Phase::running) check_invariants(context);
+}
+
+void Parts::end_effects(const Context& context) {
   for (const bitcask::DiskOp& op : outbox_.disk().operations()) listing_.issued(op);
   disk_.reads_begun(outbox_.disk().reads().size());
   outbox_.end_step(context.effects);
-  context.effects.deadline = deadline(context);
-  if (phase_ == Phase::running) check_invariants(context);
 }
 
 Instant Parts::deadline(const Context& context) const {
@@ -222,7 +228,7 @@ Instant Parts::deadline(const Context& context) const {
   return std::min({stop_deadline_, hand_over_deadline_, raft_->deadline(), store_.deadline(),
                    requests_.deadline(), compactor_.deadline(), catch_up_.deadline(),
                    installer_.deadline(), repairer_.scrub_deadline(), auditor_.deadline(),
-                   disk_.deadline(needs_reserve())});
+                   disk_.deadline(needs_reserve()), reaper_.deadline(context.records())});
 }
 
 void Parts::check_invariants(const Context& context) {

@@ -472,8 +472,7 @@ std::optional<std::string> invalid(const AnyType& type) {
     if (!plain) return what + " needs a name of lower-case letters, digits, '_', '.' and '-'";
     const kv::CommandSpec* const known = kv::command_table().find(as_bytes(shape.name));
     // Types had these names before the server did, so a type keeps them.
-    const bool gives_way =
-        known != nullptr && (known->group == "pubsub" || known->group == "sentinel");
+    const bool gives_way = known != nullptr && (known->flags & kv::kGivesWay) != 0;
     if (known != nullptr && TypedService::is_of_server(*known) && !gives_way) {
       return what + " has the name of a command of the server: give it a command_name";
     }

@@ -199,6 +199,17 @@ struct TypeVersion {
   [[nodiscard]] constexpr bool is_possible() const { return newest != 0; }
 };
 
+/// The wall clock of the sender (core/node/replication/log_clock.hpp).
+struct ClockReading {
+  static constexpr std::string_view kName = "clock_reading";
+  static constexpr u8 kFrameKind = 38;
+  static constexpr u16 kSince = 5;
+  WallTime wall{};
+  bool asks = false;  // The sender wants the receiver's.
+  SNOWFLK_FIELDS(ClockReading, wall, asks);
+  [[nodiscard]] static constexpr bool is_possible() { return true; }
+};
+
 /// A part of the leader's snapshot (§7). Parts count 0, 1, 2 …; the last one has the rest of the
 /// state.
 struct InstallSnapshot {
@@ -246,10 +257,11 @@ struct InstallSnapshotReply {
 };
 
 /// The messages between nodes that are not Raft's.
-using Message = std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates,
-                             InstallSnapshot, InstallSnapshotReply, Repair, RepairReply, Rebuild,
-                             RebuildReply, Room, Compare, CompareReply, Compared, Acknowledged,
-                             InstallState, Behind, NoRoom, Directories, Report, TypeVersion>;
+using Message =
+    std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates, InstallSnapshot,
+                 InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply, Room, Compare,
+                 CompareReply, Compared, Acknowledged, InstallState, Behind, NoRoom, Directories,
+                 Report, TypeVersion, ClockReading>;
 
 /// An entry on the wire: Raft's row, the time at which its leader made it, and its payload.
 struct Entry {

@@ -46,6 +46,9 @@ void append_simple(std::vector<std::byte>& out, std::string_view text) {
 void append_error(std::vector<std::byte>& out, std::string_view text) {
   append_line(out, '-', text);
 }
+void append_null_array(std::vector<std::byte>& out, Protocol protocol) {
+  append_text(out, protocol == Protocol::resp2 ? "*-1\r\n" : "_\r\n");
+}
 void append_integer(std::vector<std::byte>& out, i64 number) { append_head(out, ':', number); }
 void append_bulk(std::vector<std::byte>& out, Bytes bytes) {
   append_head(out, '$', bytes.size());

@@ -24,7 +24,8 @@ void append_bulk(std::vector<std::byte>& out, Bytes bytes);
 inline void append_bulk(std::vector<std::byte>& out, std::string_view text) {
   append_bulk(out, as_bytes(text));
 }
-void append_null(std::vector<std::byte>& out, Protocol protocol);  // $-1, or _
+void append_null(std::vector<std::byte>& out, Protocol protocol);        // $-1, or _
+void append_null_array(std::vector<std::byte>& out, Protocol protocol);  // *-1, or _
 /// `count` values follow.
 void append_array(std::vector<std::byte>& out, u64 count);
 /// `pairs` keys and values follow, in turn. RESP2: an array of twice as many.

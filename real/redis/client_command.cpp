@@ -29,7 +29,9 @@ std::string line_of(const Session& session, Instant now) {
   line += " idle=" + std::to_string(whole_seconds(now - session.asked));
   line += " flags=N db=0 sub=" + std::to_string(session.channels.size()) +
           " psub=" + std::to_string(session.patterns.size());
-  line += " ssub=0 multi=-1 cmd=" + std::string{session.last};
+  const Transaction& transaction = session.transaction;
+  line += " ssub=0 multi=" + (transaction.is_open ? std::to_string(transaction.commands) : "-1");
+  line += " cmd=" + std::string{session.last};
   line += " user=" + std::string{user_name_of(session)} +
           " redir=-1 resp=" + std::to_string(static_cast<int>(session.protocol));
   line += " lib-name=" + session.library_name + " lib-ver=" + session.library_version + "\n";

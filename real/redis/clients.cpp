@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <utility>
 
 #include "core/base/assert.hpp"
 #include "core/machine/error_codes.hpp"
@@ -12,6 +13,7 @@
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
 #include "real/redis/subscriptions.hpp"
+#include "real/redis/transactions.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -161,6 +163,7 @@ void Clients::close(u64 id, Instant now) {
   count_out(client);
   strangers_.erase({client.stranger_since, id});
   handshakes_.erase(id);
+  polling_.erase(id);
   logins_.forget(id);
   clients_.erase(found);
   sessions_.erase(id);
@@ -222,6 +225,11 @@ void Clients::reply(const node::Reply& reply) {
   resp_.clear();
   const bool written = machine::write_resp(reply.reply, client.session.protocol, resp_);
   SNOWFLK_ASSERT(written);  // The core has validated each reply, also those from peers.
+  if (!client.session.transaction.awaited.empty() &&
+      take_watch_reply(client.session, reply.reply)) {
+    resp_.clear();
+    wire::append_simple(resp_, "OK");
+  }
   measure_reply(client, reply.request);
   client.waiting -= 1;
   client.answer(reply.request, resp_);
@@ -315,12 +323,17 @@ Instant Clients::deadline() const {
   if (!handshakes_.empty()) return started_;
   const Instant late =
       strangers_.empty() ? kNever : strangers_.begin()->first + config_.limits.login_timeout;
-  return std::min({look_at_, port_.deadline(), logins_.deadline(), late, sends_away_at()});
+  return std::min(
+      {look_at_, poll_at_, port_.deadline(), logins_.deadline(), late, sends_away_at()});
 }
 
 void Clients::on_time(Instant now) {
   port_.on_time(now);
   admit(now);
+  if (now >= poll_at_) {
+    poll_at_ = kNever;
+    for (const u64 id : std::exchange(polling_, {})) touch(clients_.at(id));
+  }
   if (now < look_at_) return;
   const Duration idle_max = config_.limits.client_idle_timeout;
   look_at_ = idle_max > Duration{0} ? now + kLookInterval : kNever;
@@ -337,7 +350,7 @@ void Clients::on_time(Instant now) {
       }
     }
     const bool idle = client.unanswered() == 0 && client.session.subscriptions() == 0 &&
-                      now - client.session.asked >= idle_max;
+                      !client.session.awaited_replicas && now - client.session.asked >= idle_max;
     if (idle_max > Duration{0} && idle) {
       client.end("it has sent nothing for too long (client_idle_timeout)");
     }

@@ -89,7 +89,8 @@ class Clients {
   void carry_out_here(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args,
                       node::Now now);
   void ask_core(Client& client, RequestKind kind, std::span<const Bytes> args, Instant now);
-  void refuse(Client& client, std::string_view error);
+  void submit(Client& client, RequestKind kind, Bytes command, bool muted, Instant now);
+  void enqueue(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
   void fail(Client& client, std::string_view error);
   [[nodiscard]] bool has_room(const Client& client) const;
   [[nodiscard]] bool must_wait(Client& client, const kv::CommandSpec& spec);
@@ -134,6 +135,8 @@ class Clients {
   u64 unsent_bytes_ = 0;    // of all clients: replies that they have not read
   u64 promised_bytes_ = 0;  // of all clients: reserved for replies to come
   std::vector<u64> crowded_out_;
+  std::set<u64> polling_;  // the clients whose WAIT is tried again at poll_at_
+  Instant poll_at_ = kNever;
   Instant make_room_at_{0};
   Instant look_at_ = kNever;
   std::vector<u64> touched_;

@@ -6,7 +6,6 @@
 #include "real/os/log.hpp"
 #include "real/redis/clients.hpp"
 #include "real/redis/permissions.hpp"
-#include "real/redis/transactions.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -89,8 +88,7 @@ void Clients::log_refusal(const Client& client, std::string_view why, Instant no
 /// Answers a call that the client may not make. `spec`: null if the call is of no known command.
 bool Clients::deny(Client& client, const kv::CommandSpec* spec, std::span<const Bytes> args) {
   const User* const user = client.session.user.get();
-  auto error = spec != nullptr ? why_denied(user, *spec, args) : std::nullopt;
-  if (user == nullptr && is_of_transaction(args[0])) error = kNoAuthText;
+  const auto error = spec != nullptr ? why_denied(user, *spec, args) : std::nullopt;
   if (!error) return false;
   if (user != nullptr) counters_.commands_denied += 1;
   fail(client, *error);

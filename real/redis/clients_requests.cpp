@@ -13,7 +13,8 @@ namespace snowflk::real {
 namespace {
 
 constexpr std::size_t kPipelineBytes = 128;  // Less input is too few requests for a prefetch.
-constexpr std::size_t kKeptWords = 1024;     // A parser keeps memory for so many.
+constexpr Duration kPollInterval = milliseconds(5);
+constexpr std::size_t kKeptWords = 1024;  // A parser keeps memory for so many.
 
 /// Whether this is a line of HTTP. A web page can make a browser send one here, and the page
 /// chooses the lines that follow: they must not be executed.
@@ -45,9 +46,12 @@ bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
   // requests. Reads and writes never wait together, so a read sees exactly the writes before it.
   if (client.waiting > 0) {
     const u16 waiting = client.waiting_kind == RequestKind::read ? kv::kReadOnly : kv::kWrite;
-    if (kind != waiting) return true;
+    // No read may see a state from before the WATCH that it follows.
+    if (kind != waiting || !client.session.transaction.awaited.empty() ||
+        client.session.last == "snowflk.watch")
+      return true;
   }
-  if ((kind & kv::kConnection) != 0 || !is_crowded()) return false;
+  if (((kind & kv::kConnection) != 0 && spec.name != "exec") || !is_crowded()) return false;
   if (!client.crowded_out) crowded_out_.push_back(client.session.id);
   client.crowded_out = true;
   return true;
@@ -81,10 +85,11 @@ void Clients::take_request(Client& client, std::span<const Bytes> args, node::No
   client.held = false;
   const auto spec = spec_of(config_.service().commands(), args);
   if (deny(client, spec.value_or(nullptr), args)) return;
-  if (const auto refused = refuse_transaction(client.session, args)) {
-    return refuse(client, *refused);
+  if (!spec && kv::is_word(args[0], "exec") && config_.service().type() == nullptr) {
+    return fail(client, abort_transaction(client.session, spec.error().text));
   }
   if (!spec) return fail(client, spec.error().text);
+  if (is_queued(client.session, **spec)) return enqueue(client, **spec, args);
   if (const auto error = refuse_for_subscriber(client.session, **spec)) return fail(client, *error);
   client.held = must_wait(client, **spec);
   if (!client.held) carry_out_next(client, **spec, args, now);
@@ -154,10 +159,21 @@ void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
     client.awaits_verdict = true;
     return;
   }
+  if (client.session.awaited_replicas) {
+    client.held = true;
+    client.leaving = client.input_ended;
+    polling_.insert(client.session.id);
+    poll_at_ = std::min(poll_at_, now.monotonic + kPollInterval);
+    return;
+  }
   review(client, now.monotonic);
   // The mode that CLIENT REPLY sets applies to its own reply as well.
   const bool muted = replies != ReplyMode::on;
   if (replies == ReplyMode::skip_this) replies = ReplyMode::on;
+  if (!call.for_core.empty()) {
+    const RequestKind kind = spec.name == "watch" ? RequestKind::read : RequestKind::write;
+    return submit(client, kind, call.for_core, muted, now.monotonic);
+  }
   client.answer_in_turn(resp_, muted);
   client.leaving = client.leaving || call.closes;
   if (call.merges) target_.step(node::Compact{});
@@ -173,29 +189,38 @@ void Clients::ask_core(Client& client, RequestKind kind, std::span<const Bytes> 
   const auto encoded = config_.service().encode(args, command_);
   if (!encoded) return fail(client, encoded.error().text);
   if (const auto error = wrong_address_in(command_)) return fail(client, *error);
+  submit(client, kind, command_, !takes_reply(client.session), now);
+}
+
+void Clients::submit(Client& client, RequestKind kind, Bytes command, bool muted, Instant now) {
   if (kind == RequestKind::write) counters_.writes += 1;
   if (config_.close_without_leader) client.session.follows_leader = true;
   client.waiting += 1;
   client.waiting_kind = kind;
   const auto request = client.enter_line(
-      !takes_reply(client.session),
-      {.request_bytes = command_.size(), .reply_bytes = client.expected_reply_bytes(kind)}, now);
+      muted, {.request_bytes = command.size(), .reply_bytes = client.expected_reply_bytes(kind)},
+      now);
   const u64 promised = client.expected_reply_bytes(kind);
   promised_bytes_ += promised;
   client.promised_counted += promised;
-  target_.step(node::ClientRequest{
-      .client = node::ClientId{client.session.id}, .request = request, .command = command_});
+  const bool more_follow =
+      client.stream.input.size() > client.parser.consumed() || client.session.id != turn_.back();
+  target_.step(node::ClientRequest{.client = node::ClientId{client.session.id},
+                                   .request = request,
+                                   .command = command,
+                                   .more_follow = more_follow});
 }
 
-/// The answer to a command of a transaction.
-void Clients::refuse(Client& client, std::string_view error) {
-  if (!error.empty()) return fail(client, error);
+void Clients::enqueue(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args) {
+  client.session.last = spec.name;
+  if (const auto error = queue(client.session, args)) return fail(client, *error);
   resp_.clear();
-  wire::append_simple(resp_, "OK");
+  wire::append_simple(resp_, "QUEUED");
   client.answer_in_turn(resp_, !takes_reply(client.session));
 }
 
 void Clients::fail(Client& client, std::string_view error) {
+  if (client.session.transaction.is_open) client.session.transaction.has_error = true;
   counters_.errors += 1;
   resp_.clear();
   wire::append_error(resp_, error);

@@ -29,7 +29,9 @@ void Clients::count(Client& client) {
     sum += now - counted;
     counted = now;
   };
-  move(input_bytes_, client.input_counted, client.stream.input.size());
+  const Transaction& queued = client.session.transaction;
+  move(input_bytes_, client.input_counted,
+       client.stream.input.size() + queued.encoder.bytes() + queued.watched_bytes);
   move(unsent_bytes_, client.unsent_counted, client.unsent());
   move(promised_bytes_, client.promised_counted, client.waiting_weight().reply_bytes);
 }

@@ -8,9 +8,11 @@
 #include "core/kv/command_docs.hpp"
 #include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
+#include "core/raft/quorum.hpp"
 #include "core/typed/description.hpp"
 #include "core/wire/resp_reply.hpp"
 #include "real/redis/subscriptions.hpp"
+#include "real/redis/transactions.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -84,6 +86,7 @@ void reset(Call& call) {
   if (session.replies != ReplyMode::skip_this) session.replies = ReplyMode::on;
   session.user = call.server.users.anonymous();
   session.name.clear();
+  session.transaction = {};
   session.channels.clear();
   session.patterns.clear();
   session.no_evict = false;
@@ -201,6 +204,34 @@ void quit(Call& call) {
   call.closes = true;
 }
 
+void flush_functions(Call& call) {
+  if (kv::is_word(call.args[1], "flush")) return answer_ok(call);
+  answer_error(call, kv::unknown_command(call.args).text);
+}
+
+/// An acknowledged write is on a majority. Only the leader learns of more, so only it waits. The
+/// call is repeated until it has a reply.
+void wait_for_replicas(Call& call) {
+  const auto wanted = integer_of(call.args[1]);
+  const auto timeout_ms = integer_of(call.args[2]);
+  if (!wanted) return answer_error(call, kv::kNotAnIntegerText);
+  if (!timeout_ms) return answer_error(call, "ERR timeout is not an integer or out of range");
+  if (*timeout_ms < 0) return answer_error(call, "ERR timeout is negative");
+  const NodeStatus& node = call.server.node;
+  const Instant now = call.server.now.monotonic;
+  const AwaitedReplicas awaited = std::exchange(call.session.awaited_replicas, {})
+                                      .value_or(AwaitedReplicas{node.commit_index, now});
+  const i64 count = std::max<i64>(
+      static_cast<i64>(raft::majority(node.voters)) - 1,
+      std::ranges::count_if(node.followers,
+                            [&](const FollowerStatus& it) { return it.match >= awaited.index; }));
+  const bool is_late = *timeout_ms != 0 && (now - awaited.since).value / 1'000'000 >= *timeout_ms;
+  if (count >= *wanted || is_late || node.role != raft::Role::leader) {
+    return wire::append_integer(call.out, count);
+  }
+  call.session.awaited_replicas = awaited;
+}
+
 void merge(Call& call) {
   const NodeStatus& node = call.server.node;
   if (!node.running) {
@@ -238,9 +269,13 @@ constexpr std::array kHandlers{
     Handler{"cluster", cluster},
     Handler{"command", command},
     Handler{"config", carry_out_config},
+    Handler{"discard", carry_out_discard},
     Handler{"echo", echo},
+    Handler{"exec", carry_out_exec},
+    Handler{"function", flush_functions},
     Handler{"hello", hello},
     Handler{"info", carry_out_info},
+    Handler{"multi", carry_out_multi},
     Handler{"ping", ping},
     Handler{"psubscribe", carry_out_subscribe},
     Handler{"punsubscribe", carry_out_unsubscribe},
@@ -255,6 +290,9 @@ constexpr std::array kHandlers{
     Handler{"subscribe", carry_out_subscribe},
     Handler{"time", tell_time},
     Handler{"unsubscribe", carry_out_unsubscribe},
+    Handler{"unwatch", carry_out_unwatch},
+    Handler{"wait", wait_for_replicas},
+    Handler{"watch", carry_out_watch},
 };
 
 }  // namespace

@@ -2,8 +2,8 @@
 // once, without the core.
 //
 // There is a file for each family: connection_commands.cpp, client_command.cpp, config_command.cpp,
-// info.cpp, sentinel_command.cpp, subscriptions.cpp. Their names and arities are in the core's
-// table of commands, and were checked before a call comes here.
+// info.cpp, sentinel_command.cpp, subscriptions.cpp, transactions.cpp. Their names and arities are
+// in the core's table of commands, and were checked before a call comes here.
 #pragma once
 
 #include <optional>
@@ -32,6 +32,7 @@ struct Call {
   /// the verdict.
   std::span<const Bytes> login{};
   std::optional<SharedUser> verdict{};  // null: the password is wrong
+  std::vector<std::byte> for_core{};    // There is no reply yet: the core answers this command.
 };
 
 /// `login`: as Call has it.

@@ -126,7 +126,7 @@ void stats_section(const ServerView& server, std::string& text) {
   add(text, "acl_access_denied_cmd", server.counters.commands_denied);
   add(text, "keyspace_hits", server.counters.keyspace_hits);
   add(text, "keyspace_misses", server.counters.keyspace_misses);
-  add(text, "expired_keys", u64{0});
+  add(text, "expired_keys", server.node.expired_keys);
 }
 
 std::string follower_line(const ServerView& server, const FollowerStatus& follower) {
@@ -163,7 +163,9 @@ void cluster_section(const ServerView&, std::string& text) { add(text, "cluster_
 
 void keyspace_section(const ServerView& server, std::string& text) {
   if (server.node.keys == 0) return;
-  add(text, "db0", "keys=" + std::to_string(server.node.keys) + ",expires=0,avg_ttl=0");
+  add(text, "db0",
+      "keys=" + std::to_string(server.node.keys) +
+          ",expires=" + std::to_string(server.node.expiring_keys) + ",avg_ttl=0");
 }
 
 // Some clients put all sections into one table, so our own fields need unique names.
@@ -204,6 +206,7 @@ void bitcask_section(const ServerView& server, std::string& text) {
                 static_cast<unsigned long long>(server.node.digest));
   add(text, "bitcask_durable_index", server.node.durable_index.value);
   add(text, "bitcask_keydir_entries", server.node.keys);
+  add(text, "bitcask_log_time_ms", std::to_string(server.node.log_time.value));
   add(text, "bitcask_state_digest", digest.data());
   const FilesStatus& files = server.node.files;
   add(text, "bitcask_snapshot_index", files.snapshot.value);

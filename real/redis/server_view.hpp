@@ -75,6 +75,9 @@ struct NodeStatus {
   u32 type_version = 1;  // the same of a user's type, as far as this node has applied the log
   bool needs_older_type = false;  // Its state or its log is of a version before its newest.
   u64 keys = 0;
+  u64 expiring_keys = 0;  // of them
+  u64 expired_keys = 0;   // that it has erased since its start
+  WallTime log_time;      // the stamp of the last entry applied
   u64 digest = 0;
   FilesStatus files;
   Upkeep upkeep;

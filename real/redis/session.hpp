@@ -4,11 +4,14 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/types.hpp"
+#include "core/kv/transaction_encode.hpp"
 #include "core/wire/resp_reply.hpp"
 #include "real/access/users.hpp"
 #include "real/os/histogram.hpp"
@@ -21,6 +24,25 @@ enum class ReplyMode : u8 {
   off,
   skip_next,  // the next request gets no reply; then `on` again
   skip_this,  // only while that request is carried out
+};
+
+/// All that EXEC, DISCARD and UNWATCH forget.
+struct Transaction {
+  bool is_open = false;  // since MULTI
+  bool is_refused = false;
+  bool has_error = false;    // A command could not be queued.
+  bool lacks_watch = false;  // A WATCH has failed, so its keys count as changed.
+  u64 commands = 0;
+  kv::TransactionEncoder encoder;
+  std::set<std::string, std::less<>> watched;
+  std::vector<std::string> awaited;  // the keys of a WATCH that is in the core
+  std::size_t watched_bytes = 0;
+};
+
+/// A WAIT that has no reply yet.
+struct AwaitedReplicas {
+  LogIndex index;
+  Instant since;
 };
 
 struct Session {
@@ -42,7 +64,8 @@ struct Session {
   std::string library_version;
   bool no_evict = false;
   bool no_touch = false;
-  bool in_transaction = false;  // it has sent MULTI, and neither EXEC nor DISCARD since
+  Transaction transaction;
+  std::optional<AwaitedReplicas> awaited_replicas;
   bool follows_leader = false;  // A node without a leader closes the connection.
   std::set<std::string> channels;
   std::set<std::string> patterns;

@@ -1,21 +1,27 @@
-// Refuses transactions, which are not supported yet, as a whole. If only MULTI were refused, the
-// commands behind it would take effect one by one.
+// MULTI, EXEC and WATCH. A connection gathers the transaction, and the core gets it as one command.
 #pragma once
 
 #include <optional>
 #include <span>
-#include <string_view>
+#include <string>
 
-#include "core/base/types.hpp"
-#include "real/redis/session.hpp"
+#include "real/redis/connection_commands.hpp"
 
 namespace snowflk::real {
 
-/// The error for a command of a transaction, or an empty text for OK. Nothing: the command is not
-/// part of one, and is carried out. REQUIRES: args is not empty.
-std::optional<std::string_view> refuse_transaction(Session& session, std::span<const Bytes> args);
+void carry_out_multi(Call& call);
+void carry_out_exec(Call& call);
+void carry_out_discard(Call& call);
+void carry_out_watch(Call& call);
+void carry_out_unwatch(Call& call);
 
-/// Whether `command` is MULTI, EXEC or DISCARD.
-bool is_of_transaction(Bytes command);
+/// Whether the command belongs into the connection's transaction, and is not carried out now.
+bool is_queued(const Session& session, const kv::CommandSpec& spec);
+/// Returns the error, if there is one. REQUIRES: is_queued().
+std::optional<std::string> queue(Session& session, std::span<const Bytes> args);
+/// Takes the core's reply to a WATCH. False: it is an error, and the next EXEC will fail.
+bool take_watch_reply(Session& session, Bytes reply);
+/// Ends the transaction, and returns the reply to an EXEC that is refused with `error`.
+std::string abort_transaction(Session& session, std::string_view error);
 
 }  // namespace snowflk::real

@@ -1,5 +1,7 @@
 #include "real/server/server.hpp"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <array>
 
@@ -193,7 +195,10 @@ void Server::log_divergence() {
 void Server::turn() {
   const auto ready = poller_.wait(unfinished_ ? Duration{0} : wakes_at() - monotonic_now());
   now_ = real::now();
-  if (look_at_ <= now_.monotonic) look_at_directory();
+  if (look_at_ <= now_.monotonic) {
+    look_at_directory();
+    give_memory_back();
+  }
   for (const auto& each : ready) dispatch(each);
   if (driver_->deadline <= now_.monotonic) step(node::DeadlinePassed{});
   links_->on_time(now_.monotonic);
@@ -243,6 +248,10 @@ void Server::finish_turn() {
   while (unfinished_) {
     disk_->kick();
     unfinished_ = clients_->settle(now_);
+    if (gathers_) {
+      step(node::DeadlinePassed{});
+      unfinished_ = true;  // There may be replies.
+    }
     if (resident_ != nullptr) resident_->settle(node_, *this, now_.monotonic);
     unfinished_ = links_->settle(now_.monotonic) || unfinished_;
     if (monotonic_now() >= end) break;
@@ -251,11 +260,13 @@ void Server::finish_turn() {
 }
 
 void Server::step(const node::Input& input) {
+  const auto* request = std::get_if<node::ClientRequest>(&input);
+  gathers_ = request != nullptr && request->more_follow;
   if (driver_->halted) return;
   // A promise not to vote counts from a time after the request for it has come, and a lease must
   // hold at a time after the read has come. The process may have stood still since the turn began.
   if (std::holds_alternative<node::FrameReceived>(input) ||
-      (config_.options.leases && std::holds_alternative<node::ClientRequest>(input))) {
+      (config_.options.leases && request != nullptr)) {
     now_.monotonic = monotonic_now();
   }
   if (watcher_) watcher_->before(node_, now_, input);
@@ -347,6 +358,18 @@ void Server::look_at_directory() {
   look_at_ = now_.monotonic + kDirectoryLookInterval;
   if (!directory_->lacks_metadata()) return;
   halt_for_disk("the directory " + config_.data_dir + " was removed or emptied");
+}
+
+/// The allocator keeps what a flush or an expiry has freed, unless it is told otherwise.
+void Server::give_memory_back() {
+  constexpr u64 kRowsMin = 10'000;
+  const bitcask::Records& records = node_.replica().records();
+  if (node_.is_snapshotting()) return;
+  const u64 rows = records.keydir().size() + records.changes();
+  peak_rows_ = std::max(peak_rows_, rows);
+  if (4 * rows + kRowsMin > peak_rows_) return;
+  peak_rows_ = rows;
+  ::malloc_trim(0);
 }
 
 void Server::halt_for_disk(std::string reason) {

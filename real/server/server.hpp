@@ -90,6 +90,7 @@ class Server final : private StepTarget, public StatusSource {
   void on_read(const ReadResult& read);
   void step_after_failure(const node::Input& input, const Failure& failure, bool is_usual);
   void look_at_directory();
+  void give_memory_back();
   void halt_for_disk(std::string reason);
   void finish_turn();
   [[nodiscard]] Instant wakes_at() const;
@@ -113,9 +114,11 @@ class Server final : private StepTarget, public StatusSource {
   std::unique_ptr<Monitor> monitor_;  // may be null
   std::optional<EffectsDriver> driver_;
   std::vector<DiskResult> disk_results_;
-  bool unfinished_ = false;           // the last turn left work
-  bool joined_ = false;               // the directory was checked, and links are open
-  Instant look_at_ = kNever;          // when to look whether the directory is still there
+  bool unfinished_ = false;   // the last turn left work
+  u64 peak_rows_ = 0;         // of the keydir and its changes, since memory was last given back
+  bool gathers_ = false;      // The last input has told the core that more requests follow.
+  bool joined_ = false;       // the directory was checked, and links are open
+  Instant look_at_ = kNever;  // when to look whether the directory is still there
   std::map<int, Refusals> refusals_;  // by errno, so that one cause does not hide another
   TypeRenewal type_renewal_;
   NodeId offered_;  // the last number that was offered to a newcomer

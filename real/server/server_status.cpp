@@ -82,6 +82,10 @@ NodeStatus Server::status() const {
   status.applied_index = node_.applied_index();
   status.durable_index = node_.durable_index();
   status.keys = node_.replica().records().size();
+  const bitcask::Deadlines& deadlines = node_.replica().records().deadlines();
+  status.expiring_keys = deadlines.keys().size() - deadlines.expired();
+  status.expired_keys = node_.reaped();
+  status.log_time = deadlines.time();
   status.type_version = node_.replica().machine().type_version();
   status.needs_older_type = node_.raft() == nullptr ||
                             status.type_version < node_.options().type->newest_version() ||

@@ -125,6 +125,7 @@ void add_client_metrics(MetricsPage& page, const Config& config, const Readings&
 void add_storage_metrics(MetricsPage& page, const Config& config, const Readings& read) {
   const NodeStatus& node = read.node;
   page.add("snowflk_bitcask_keys", "Keys in the store.", node.keys);
+  page.add("snowflk_bitcask_expiring_keys", "Keys with a deadline.", node.expiring_keys);
   page.add("snowflk_bitcask_file_bytes", "Bytes of all files, with the log and the reserve.",
            node.files.bytes);
   page.add("snowflk_bitcask_live_bytes", "Bytes of the records with the present values.",

@@ -5,12 +5,16 @@
 // not even when the rate changes. A paused node's clock goes on.
 #pragma once
 
+#include <algorithm>
+
 #include "core/base/assert.hpp"
 #include "core/base/state.hpp"
 #include "core/node/api/boundary.hpp"
 #include "sim/base/time.hpp"
 
 namespace snowflk::sim {
+
+inline constexpr i64 kWorldBeganMs = 1'700'000'000'000;
 
 inline constexpr i64 kDriftPpmMax = 50'000;
 
@@ -30,7 +34,6 @@ class Clock {
   }
 
   [[nodiscard]] WallTime wall(VirtualTime at) const {
-    constexpr i64 kWorldBeganMs = 1'700'000'000'000;
     return WallTime{kWorldBeganMs + (monotonic(at).value + wall_offset_.value) / 1'000'000};
   }
 
@@ -51,7 +54,10 @@ class Clock {
     return at;
   }
 
-  void jump_wall(Duration by) { wall_offset_ = wall_offset_ + by; }
+  void jump_wall(Duration by) {
+    constexpr i64 kOffsetMax = INT64_MAX / 2;
+    wall_offset_ = Duration{std::clamp((wall_offset_ + by).value, -kOffsetMax, kOffsetMax)};
+  }
 
   /// The clock jumps forward by `by`. REQUIRES: by >= 0.
   void advance(VirtualTime at, Duration by) {

@@ -1,6 +1,7 @@
 #include "sim/base/command_text.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include <fmt/format.h>
 
@@ -27,6 +28,12 @@ std::string name_of_command(const kv::CommandView& command) {
     return command.operand() == -1 ? "DECR" : "INCRBY";
   }
   if (command.has(kv::kReturnInteger)) return "SETNX";
+  if (command.op() == kv::Op::flush) return "FLUSHALL";
+  if (command.op() == kv::Op::expire) return command.has(kv::kFromNow) ? "PEXPIRE" : "PEXPIREAT";
+  if (command.op() == kv::Op::ttl) {
+    return fmt::format("{}{}", command.has(kv::kInSeconds) ? "" : "P",
+                       command.has(kv::kFromNow) ? "TTL" : "EXPIRETIME");
+  }
   std::string text{kv::name_of(command.op())};
   std::ranges::transform(text, text.begin(), [](char c) {
     return 'a' <= c && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
@@ -34,8 +41,39 @@ std::string name_of_command(const kv::CommandView& command) {
   return text;
 }
 
+std::string options_in(const kv::CommandView& command) {
+  std::string text;
+  const bool is_getex = command.op() == kv::Op::getex;
+  if (command.has(kv::kTimed) && (is_getex || command.op() == kv::Op::set)) {
+    text += fmt::format(" PX{} {}", command.has(kv::kFromNow) ? "" : "AT", command.operand());
+  }
+  if (is_getex) return command.flags() == 0 ? " PERSIST" : text;
+  if (command.op() == kv::Op::copy) return command.flags() == 0 ? " REPLACE" : "";
+  constexpr auto kWords =
+      std::to_array<std::pair<u16, std::string_view>>({{kv::kIfAbsent, " NX"},
+                                                       {kv::kIfPresent, " XX"},
+                                                       {kv::kReturnOld, " GET"},
+                                                       {kv::kKeepsDeadline, " KEEPTTL"},
+                                                       {kv::kIfLater, " GT"},
+                                                       {kv::kIfEarlier, " LT"},
+                                                       {kv::kInBits, " BIT"}});
+  for (const auto& [flag, word] : kWords) {
+    if (command.has(flag) && !command.has(kv::kReturnInteger)) text += word;
+  }
+  return text;
+}
+
 /// The words a client would type for the same effect.
 std::string phrase_command_of(const kv::CommandView& command) {
+  if (command.op() == kv::Op::say) return "(a fixed reply)";
+  if (command.op() == kv::Op::exec) {
+    const std::vector<kv::CommandView> parts = command.parts();
+    std::string text = "MULTI; ";
+    for (u64 at = 0; at < std::min(parts.size(), kKeysShown); ++at) {
+      text += phrase_command_of(parts[at]) + "; ";
+    }
+    return text + (parts.size() > kKeysShown ? "…; EXEC" : "EXEC");
+  }
   const std::string name = name_of_command(command);
   std::string text = name;
   u32 told = 0;
@@ -43,6 +81,7 @@ std::string phrase_command_of(const kv::CommandView& command) {
     told += 1;
     if (told > kKeysShown) return;
     append_word(text, record.key);
+    if (name == "SETRANGE") text += fmt::format(" {}", command.operand());
     if (command.spec().has(kv::kBringsValues)) append_word(text, record.value);
   });
   if (told > kKeysShown) text += " …";
@@ -50,12 +89,10 @@ std::string phrase_command_of(const kv::CommandView& command) {
     text += " IFEQ";
     append_word(text, command.second().value);
   }
-  const u32 operands = name == "INCR" || name == "DECR" ? 0 : command.spec().operands;
+  const bool is_told = name == "INCR" || name == "DECR" || name == "GETEX" || name == "SETRANGE";
+  const u32 operands = is_told ? 0 : command.spec().operands;
   for (u32 at = 0; at < operands; ++at) text += fmt::format(" {}", command.operand(at));
-  if (command.has(kv::kIfAbsent) && !command.has(kv::kReturnInteger)) text += " NX";
-  if (command.has(kv::kIfPresent)) text += " XX";
-  if (command.has(kv::kReturnOld)) text += " GET";
-  return text;
+  return text + options_in(command);
 }
 
 std::string phrase_command_in(const machine::Type* of, Bytes payload) {

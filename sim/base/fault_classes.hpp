@@ -31,6 +31,7 @@ struct FaultOptions {
   Duration cut_mean = milliseconds(800);
   Duration reset_every;
   Duration clock_jump_every;
+  Duration clock_leap;  // since generator version 12
   Duration stall_every;
   Duration stall_mean = milliseconds(400);
   Duration disk_full_every;
@@ -114,6 +115,9 @@ struct FaultOptions {
               "Mean time between two breaks of a stream"},
         Field{"clock_jump_every_ns", &FaultOptions::clock_jump_every,
               "Mean time between two jumps of a wall clock"},
+        Field{
+            "clock_leap_ns", &FaultOptions::clock_leap,
+            "A wall clock jumps ahead by this much, and back with the next jump; 0: by up to 10 s"},
         Field{"stall_every_ns", &FaultOptions::stall_every,
               "Mean time between two stalls of a disk"},
         Field{"stall_mean_ns", &FaultOptions::stall_mean, "How long a stall lasts"},

@@ -75,6 +75,7 @@ std::optional<std::string> invalid_workload(const WorkloadOptions& workload) {
   if (workload.empty_ppm > kMillion) return "empty_ppm is more than a million";
   if (workload.loyal_ppm > kMillion) return "loyal_ppm is more than a million";
   if (workload.newest_ppm > kMillion) return "newest_ppm is more than a million";
+  if (workload.keyspace_ppm > kMillion) return "keyspace_ppm is more than a million";
   if (workload.any_ppm > kMillion) return "any_ppm is more than a million";
   if (workload.long_value_bytes > 1'000'000) return "values are longer than 1,000,000 bytes";
   if (workload.pipeline < 1) return "the pipeline of clients is 0";
@@ -244,6 +245,7 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.repairs = options.node.repairs;
   made.reserves = options.node.reserves;
   made.copies_hints = options.node.copies_hints;
+  made.agrees_on_time = options.node.agrees_on_time;
   made.scrub_interval = options.node.scrub_interval;
   made.check_expensive_invariants = options.check_expensive_invariants;
   return made;

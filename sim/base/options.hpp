@@ -160,6 +160,7 @@ struct WorkloadOptions {
   u32 pipeline = 1;          // 1 to 1000
   u32 readers = 0;           // of the clients
   u32 session_ppm = 0;       // since version 11
+  u32 keyspace_ppm = 0;      // since version 12
   static constexpr auto fields() {
     return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
@@ -175,16 +176,18 @@ struct WorkloadOptions {
         Field{"loyal_ppm", &WorkloadOptions::loyal_ppm, "Share of clients that know only one node"},
         Field{"newest_ppm", &WorkloadOptions::newest_ppm,
               "Share of the writes of several keys that use a command of the newest version"},
-        Field{
-            "any_ppm", &WorkloadOptions::any_ppm,
-            "Share of operations that are any command of the machine, with arguments of all kinds"},
+        Field{"any_ppm", &WorkloadOptions::any_ppm,
+              "Share of operations that are any command of minor 4, with arguments of all kinds"},
         Field{"long_value_bytes", &WorkloadOptions::long_value_bytes,
               "How long a few values of such commands may be; 0: like the others"},
         Field{"pipeline", &WorkloadOptions::pipeline,
               "How many commands a client may send before it has an answer"},
         Field{"readers", &WorkloadOptions::readers, "How many of the clients only read"},
         Field{"session_ppm", &WorkloadOptions::session_ppm,
-              "Share of clients that write in a session, and repeat a write until it is answered"});
+              "Share of clients that write in a session, and repeat a write until it is answered"},
+        Field{"keyspace_ppm", &WorkloadOptions::keyspace_ppm,
+              "Share of operations that are any command of minor 5, with deadlines and "
+              "transactions"});
   }
 };
 
@@ -206,6 +209,8 @@ struct NodeTimes : NodeBounds {
   bool repairs = false;
   bool reserves = false;
   bool copies_hints = false;
+  bool agrees_on_time = false;
+  bool gathers_requests = false;
   Duration scrub_interval{};
   u32 minor = kOldestMinor;  // to wire::kFrameMinor
   // Since generator version 11. They need minor 5.
@@ -241,6 +246,10 @@ struct NodeTimes : NodeBounds {
         Field{"repairs", &NodeTimes::repairs, "Nodes repair damaged data from their peers"},
         Field{"reserves", &NodeTimes::reserves,
               "Nodes keep room on their disks for deletions and merges"},
+        Field{"agrees_on_time", &NodeTimes::agrees_on_time,
+              "Leaders stamp entries by the wall clocks of a majority, from minor 5 on"},
+        Field{"gathers_requests", &NodeTimes::gathers_requests,
+              "Nodes are told with each request that more follow, as by a server under load"},
         Field{"copies_hints", &NodeTimes::copies_hints,
               "Nodes keep a copy of each hint, from which they rebuild a lost one"},
         Field{"scrub_interval_ns", &NodeTimes::scrub_interval,

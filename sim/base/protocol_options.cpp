@@ -38,7 +38,7 @@ WorldOptions with_protocol_nodes(WorldOptions options, const AnyProtocol* raft) 
   faults.wrong_members_ppm = faults.left_out_stalled_ppm = 0;
   faults.spares_new_cluster = false;
   WorkloadOptions& workload = options.workload;
-  workload.any_ppm = workload.newest_ppm = workload.session_ppm = 0;
+  workload.any_ppm = workload.newest_ppm = workload.session_ppm = workload.keyspace_ppm = 0;
   NodeTimes& node = options.node;
   node.introductions = node.compacts = node.repairs = node.reserves = node.leases = false;
   node.founders = 0;

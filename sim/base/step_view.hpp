@@ -43,6 +43,7 @@ struct StepView {
   LogIndex commit;                // its commitIndex
   LogIndex applied;               // the last entry that its state machine has applied
   Instant clock;                  // the node's own monotonic clock
+  WallTime wall;                  // and its wall clock
   Instant deadline = kNever;      // when it must be stepped at the latest, by that clock
   bool told_to_campaign = false;  // a script ordered an election without a pre-vote
   bool told_to_stop = false;

@@ -74,6 +74,7 @@ void Checks::observe(const StepView& view) {
     keep(clean_stops_.observe(view));
     keep(snapshot_rules_.observe(view));
     keep(kept_for_others_.observe(view));
+    keep(stamp_pace_.observe(view));
   }
   if (!view.events.empty()) observe_events(view);
   if (whole_nodes_ && (!view.events.empty() || !view.reads.empty())) keep(true_alarms(view));
@@ -163,6 +164,7 @@ Finding Checks::compare_keydirs(const World& world, const PlainRun& plain) const
     if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, spared, inherits)) {
       return finding;
     }
+    if (Finding finding = deadlines_match_model(world.host(id), replay.model())) return finding;
   }
   return std::nullopt;
 }

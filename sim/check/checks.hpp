@@ -26,6 +26,7 @@
 #include "sim/check/refinement.hpp"
 #include "sim/check/snapshot_rules.hpp"
 #include "sim/check/spinning_node.hpp"
+#include "sim/check/stamp_pace.hpp"
 #include "sim/check/stamps_never_fall.hpp"
 #include "sim/check/state_digest.hpp"
 #include "sim/check/state_machine_safety.hpp"
@@ -74,6 +75,7 @@ class Checks {
   StateDigest state_digest_;
   TypedStates typed_states_;
   StampsNeverFall stamps_never_fall_;
+  StampPace stamp_pace_;
   ElectionRestriction election_restriction_;
   CommitRestriction commit_restriction_;
   WholeTermsSkipped whole_terms_skipped_;

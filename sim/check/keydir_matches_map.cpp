@@ -97,6 +97,21 @@ Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
   return Comparison{host, map, at, spared, inherits_marks}.run();
 }
 
+Finding deadlines_match_model(const Host& host, const Model& model) {
+  const bitcask::Deadlines& deadlines = host.node.whole().replica().records().deadlines();
+  for (const auto& [key, value] : model.map()) {
+    const i64 deadline = deadlines.of(as_bytes(key)).value;
+    if (deadline == model.deadline(key)) continue;
+    return Violation{.property = "keydir_matches_map",
+                     .kind = ViolationKind::safety,
+                     .sentence = "node " + text_of(host.id) + ": key " + quoted(key, 40) +
+                                 " has the deadline " + std::to_string(deadline) +
+                                 ", but according to the log it has " +
+                                 std::to_string(model.deadline(key))};
+  }
+  return std::nullopt;
+}
+
 bool was_blemished(const Host& host) {
   return host.disk.counters().rotted + host.disk.counters().blemished_reads != 0;
 }

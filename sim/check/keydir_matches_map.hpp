@@ -25,4 +25,7 @@ bool was_blemished(const Host& host);
 /// Whether the node has the key, but neither its memory nor its disk has the value.
 bool has_lost_value(const Host& host, std::string_view key);
 
+/// The same for the deadlines of the keys.
+Finding deadlines_match_model(const Host& host, const Model& model);
+
 }  // namespace snowflk::sim

@@ -183,7 +183,10 @@ class LogOrder {
     for (const OperationId id : returned) {
       for (; event <= operation(id).returned_event; ++event) seen[event] = newest;
       history_.words(operation(id), words);
-      const auto read = replay_.as_read(words);
+      auto read = replay_.as_read(words);
+      if constexpr (requires { read->recorded; }) {
+        if (read) read->recorded = history_.reply(operation(id));
+      }
       if (read && !history_.reply(operation(id)).empty()) {
         const u64 oldest = seen[operation(id).invoked_event];
         if (Finding finding = place(id, *read, oldest)) return finding;

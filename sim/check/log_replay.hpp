@@ -48,6 +48,7 @@ class LogReplay {
   [[nodiscard]] const std::vector<Class>& classes() const { return classes_; }
   /// The state after size() entries.
   [[nodiscard]] const Model::Map& map() const { return model_.map(); }
+  [[nodiscard]] const Model& model() const { return model_; }
   /// The number of keys after `entries` entries.
   [[nodiscard]] u64 keys_after(u64 entries) const { return key_counts_[entries]; }
 
@@ -55,6 +56,7 @@ class LogReplay {
   struct Version {
     u64 after = 0;
     std::optional<std::string> value;
+    i64 deadline = 0;
   };
   /// The versions of a key, oldest first; empty: it never had a value.
   [[nodiscard]] std::span<const Version> versions(std::string_view key) const;
@@ -68,10 +70,15 @@ class LogReplay {
   void add_starting_entry(u64 index);
   void add_operation(const History& history, OperationId id);
   u32 class_with(u64 hash, const Command& command);
-  void note_versions(const Command& command);
+  void note_versions();
+  class StateAt;
 
   std::vector<Class> classes_;
   HashIndex class_by_hash_;
+  /// Before minor 5, SET with KEEPTTL is logged as without it. So both are one class, and these are
+  /// the payloads that have the flag.
+  HashIndex keeping_;
+  std::vector<i64> times_{0};
   std::vector<std::string> starting_values_;
   std::vector<std::string_view> words_;  // the words of one operation
   std::vector<std::byte> scratch_;       // their encoding

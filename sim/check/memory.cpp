@@ -32,7 +32,7 @@ Size allowance(std::string_view path, const Size& has, const World& world, NodeI
     size.numbers += cache;
     size.buffers += cache;
   } else if (path.contains("records.keydir") || path.contains("records.changes") ||
-             path.contains("records.frozen")) {
+             path.contains("records.frozen") || path.contains("deadlines")) {
     const u64 keys = workload.keys + operations;
     size.numbers += 128 * keys;
     size.buffers += 128 * keys + 32 * kKiB;

@@ -88,7 +88,7 @@ u64 stored_bytes(std::string_view resp) {
   while (!resp.empty()) {
     const std::string_view line = resp.substr(0, resp.find("\r\n"));
     resp.remove_prefix(line.size() + 2);
-    if (line == "+OK" || line == "$-1") {
+    if (line == "+OK" || line == "$-1" || line == "*-1") {
       bytes += 1;
     } else if (line.front() == '$') {
       const auto size = static_cast<u64>(wire::parse_integer(line.substr(1)).value_or(0));

@@ -16,6 +16,8 @@
 #include "sim/check/memory.hpp"
 #include "sim/check/repair_in_place.hpp"
 #include "sim/check/restart.hpp"
+#include "sim/check/timely_expiry.hpp"
+#include "sim/check/whole_scan.hpp"
 #include "sim/world/metadata.hpp"
 
 namespace snowflk::sim {
@@ -52,6 +54,7 @@ class Trial {
     const i64 repairs = options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
     run_for(std::max({options().request_timeout, options().park_timeout,
                       options().election_timeout_max * repairs}));
+    if (!finding_) finding_ = judge_expiry(trial_);
     // A node stores the end of a doubt, which takes a comparison of all keys.
     const auto is_in_doubt = [&](NodeId id) { return world_.node(id).directories().doubt() != 0; };
     unless(trial_.wait(world_.options().converge_within,
@@ -68,6 +71,7 @@ class Trial {
     }
     keeps_nothing();
     const auto goes_on = [&] { return !finding_ && !trial_.violation() && !trial_.found_damage(); };
+    if (goes_on()) finding_ = judge_scan(trial_);
     if (goes_on()) finding_ = judge_memory(world_);
     if (goes_on()) finding_ = judge_little_room(trial_);
     if (goes_on()) finding_ = judge_restart(trial_);

@@ -24,4 +24,12 @@ void WatchedWorld::run_for(Duration span) {
   }
 }
 
+std::string WatchedWorld::reply_to(NodeId node, const std::vector<std::string_view>& words) {
+  const History& history = world().history();
+  const Duration timeout = world().options().node.request_timeout;
+  const OperationId id = controls().propose(node, words, timeout);
+  wait(timeout, [&] { return history.operation(id).outcome != Outcome::pending; });
+  return std::string{history.reply(history.operation(id))};
+}
+
 }  // namespace snowflk::sim

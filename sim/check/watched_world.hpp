@@ -4,7 +4,9 @@
 
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/check/checks.hpp"
 #include "sim/world/script_controls.hpp"
@@ -45,6 +47,9 @@ class WatchedWorld {
   [[nodiscard]] bool found_damage() const { return found_damage_; }
   /// How often a node has heard TimeoutNow.
   [[nodiscard]] u64 timeouts_now() const { return timeouts_now_; }
+  /// Sends a command, and waits for its reply in RESP2. Empty: it was not carried out, or not
+  /// answered.
+  std::string reply_to(NodeId node, const std::vector<std::string_view>& words);
 
  private:
   World world_;

@@ -304,6 +304,7 @@ Returned Clients::finish(u32 client_id, OperationId operation, Outcome outcome,
   SNOWFLK_ASSERT(ended == 1);
   history_.complete(operation, world_instant(schedule.now()), outcome, reply);
   if (outcome == Outcome::ok) answered_ += 1;
+  workload_.answered(client_id, history_, history_.operation(operation));
   client.session.ended(outcome, reply, client.values);
   go_on(client_id, schedule, event);
   return Returned{.client = client_id, .operation = operation, .outcome = outcome};

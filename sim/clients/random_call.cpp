@@ -1,5 +1,7 @@
 #include "sim/clients/random_call.hpp"
 
+#include <array>
+
 #include "core/kv/command_table.hpp"
 #include "core/kv/synopsis.hpp"
 
@@ -11,12 +13,21 @@ struct Call {
   std::vector<kv::Argument> arguments;
 };
 
+// What a seed of an earlier generator version draws must not change.
+constexpr std::string_view kOlderSet = "key value [NX | XX | IFEQ comparison] [GET] [KEEPTTL]";
+bool is_newer(const kv::CommandSpec& spec) {
+  return kv::spec_of(spec.op).since >= kv::kDeadlinesSince || (spec.op_flags & kv::kTimed) != 0 ||
+         spec.name == "touch";
+}
+
 std::vector<Call> calls_of(Caller caller) {
   std::vector<Call> calls;
   for (const kv::CommandSpec& spec : kv::command_table().rows()) {
     const bool by_operators = (spec.flags & kv::kAdmin) != 0;
     if (kv::find_op(spec.op) == nullptr || by_operators != (caller == Caller::admin)) continue;
-    calls.push_back({spec.name, kv::arguments_of(spec.synopsis)});
+    if (spec.op == kv::Op::exec || (caller == Caller::client && is_newer(spec))) continue;
+    const bool has_older_form = caller == Caller::client && spec.name == "set";
+    calls.push_back({spec.name, kv::arguments_of(has_older_form ? kOlderSet : spec.synopsis)});
   }
   return calls;
 }
@@ -36,9 +47,9 @@ void append_part(const Part& part, const WordFor& word_for, std::vector<std::str
 
 void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words,
                Caller caller) {
-  static const std::vector<Call> kOfClients = calls_of(Caller::client);
-  static const std::vector<Call> kOfAdmins = calls_of(Caller::admin);
-  const std::vector<Call>& calls = caller == Caller::client ? kOfClients : kOfAdmins;
+  static const std::array kCalls{calls_of(Caller::admin), calls_of(Caller::client),
+                                 calls_of(Caller::keyspace)};
+  const std::vector<Call>& calls = kCalls[static_cast<std::size_t>(caller)];
   const Call& call = calls[prng.below(calls.size())];
   words.assign(1, std::string{call.name});
   for (const kv::Argument& argument : call.arguments) {
@@ -53,6 +64,7 @@ void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::s
       }
     }
   }
+  if (caller == Caller::client && words.back() == "KEEPTTL") words.pop_back();  // It had no flag.
 }
 
 }  // namespace snowflk::sim

@@ -11,8 +11,9 @@
 
 namespace snowflk::sim {
 
-/// Whose commands are drawn: those that the table marks with kAdmin, or the others.
-enum class Caller : u8 { client, admin };
+/// Whose commands are drawn: those that the table marks with kAdmin, the others that minor 4 had,
+/// or all others but SNOWFLK.EXEC.
+enum class Caller : u8 { admin, client, keyspace };
 
 /// Returns the word for a name in a synopsis, such as "key" or "increment".
 using WordFor = std::function<std::string(std::string_view name)>;

@@ -25,17 +25,6 @@ std::vector<std::string> odd_keys() {
   return keys;
 }
 
-/// Small numbers, both ends of 64 bits, and texts that only look like numbers.
-std::string any_number(Prng& prng) {
-  constexpr std::array kEnds = {INT64_MIN, INT64_MIN + 1, INT64_MAX - 1, INT64_MAX};
-  constexpr std::array kOdd = {
-      ""sv, "-0"sv, "007"sv, "+1"sv, " 1"sv, "1."sv, "0x1"sv, "\0"sv, "9223372036854775808"sv};
-  const u64 die = prng.below(16);
-  if (die == 0) return std::string{kOdd[prng.below(kOdd.size())]};
-  if (die < 4) return std::to_string(kEnds[prng.below(kEnds.size())]);
-  return std::to_string(static_cast<i64>(prng.below(200)) - 100);
-}
-
 constexpr std::size_t kReadsMax = 100;       // of the final reads of keys
 constexpr std::size_t kTriesOfEachRead = 5;  // with random arguments
 
@@ -95,6 +84,17 @@ std::string Workload::fresh_value(u32 client, std::size_t key, Prng& values) {
   if (happens(values, options_.empty_ppm)) value.clear();
   last_values_[key] = value;
   return value;
+}
+
+/// Small numbers, both ends of 64 bits, and texts that only look like numbers.
+std::string Workload::any_number(Prng& prng) {
+  constexpr std::array kEnds = {INT64_MIN, INT64_MIN + 1, INT64_MAX - 1, INT64_MAX};
+  constexpr std::array kOdd = {
+      ""sv, "-0"sv, "007"sv, "+1"sv, " 1"sv, "1."sv, "0x1"sv, "\0"sv, "9223372036854775808"sv};
+  const u64 die = prng.below(16);
+  if (die == 0) return std::string{kOdd[prng.below(kOdd.size())]};
+  if (die < 4) return std::to_string(kEnds[prng.below(kEnds.size())]);
+  return std::to_string(static_cast<i64>(prng.below(200)) - 100);
 }
 
 std::string Workload::any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long) {
@@ -162,6 +162,9 @@ void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::strin
     const std::size_t key = any_key(prng);
     words = {"SET", keys_[key], fresh_value(client, key, values)};
     return;
+  }
+  if (options_.keyspace_ppm != 0 && happens(values, options_.keyspace_ppm)) {
+    return draw_keyspace(client, values, words);
   }
   if (happens(values, options_.any_ppm)) return draw_any(client, values, words);
   draw_usual(client, prng, values, words);

@@ -3,10 +3,12 @@
 // commands.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
 #include "core/base/state.hpp"
+#include "sim/base/history.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/random.hpp"
 
@@ -38,6 +40,8 @@ class Workload {
   /// Replaces `words` by the final read `number`, or by several together. Returns the next number.
   std::size_t draw_final_read(std::size_t number, std::vector<std::string>& words,
                               const AnyMachine* seen = nullptr) const;
+  /// `client` has got the reply to `operation`.
+  void answered(u32 client, const History& history, const Operation& operation);
 
  private:
   std::size_t string_key(Prng& prng) const { return prng.below(string_keys_); }
@@ -47,6 +51,10 @@ class Workload {
   void draw_any(u32 client, Prng& prng, std::vector<std::string>& words);
   void draw_usual(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
   std::string any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long);
+  static std::string any_number(Prng& prng);
+  // workload_keyspace.cpp
+  void draw_keyspace(u32 client, Prng& prng, std::vector<std::string>& words);
+  void draw_single(u32 client, Prng& prng, std::vector<std::string>& words);
 
   const AnyType* type_ = nullptr;
   Commands commands_ = Commands::all;
@@ -56,8 +64,9 @@ class Workload {
   std::size_t counter_keys_ = 0;          // how many hold counters
   std::vector<std::string> last_values_;  // by key: the last value of any command, for IFEQ
   u64 written_ = 0;
+  std::map<u32, std::vector<std::string>> watched_;  // by client: the words of its preconditions
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_, commands_), options_, keys_, string_keys_, counter_keys_,
-                last_values_, written_);
+                last_values_, written_, watched_);
 };
 
 }  // namespace snowflk::sim

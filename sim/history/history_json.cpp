@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "core/kv/command_table.hpp"
 #include "sim/history/history_events.hpp"
 #include "sim/history/model.hpp"
 
@@ -81,7 +82,7 @@ bool write_single(const Json& json, std::string& out) {
 bool write_reply(const Json& json, std::string& out) {
   if (!json.is_array()) return write_single(json, out);
   reply::array(json.size(), out);
-  return std::ranges::all_of(json, [&](const Json& item) { return write_single(item, out); });
+  return std::ranges::all_of(json, [&](const Json& item) { return write_reply(item, out); });
 }
 
 /// The value as EDN has it. The recursion is bounded, because too_deep() has seen the text.
@@ -142,6 +143,9 @@ Validity add_command(const Json& json, const PlainEvent& event, HistoryEvents& e
     return std::unexpected(
         "expected as \"reply\" null, an integer, a string, {\"status\": ...}, {\"error\": ...}, "
         "{\"hex\": ...} or an array of these");
+  }
+  if (reply == reply::kNil && kv::is_word(as_bytes(event.f), "snowflk.exec")) {
+    reply = reply::kAborted;
   }
   return events.finish(event.process, event.at, event.type, reply);
 }

@@ -100,19 +100,20 @@ void put_single(std::string_view& resp, std::string& out) {
   }
 }
 
-/// Writes one RESP2 reply as docs/test/HISTORIES.md describes it. REQUIRES: it is well-formed and
-/// holds no nested arrays; no command of a history has such a reply.
-void put_reply(std::string_view resp, std::string& out) {
+/// Writes one RESP2 reply as docs/test/HISTORIES.md describes it. REQUIRES: it is well-formed.
+void put_first_reply(std::string_view& resp, std::string& out) {
   if (!resp.starts_with('*') || resp.starts_with("*-")) return put_single(resp, out);
   const std::optional<i64> count = parse_integer(take_line(resp).substr(1));
   SNOWFLK_ASSERT(count);
   out += '[';
   for (i64 at = 0; at < *count; ++at) {
     if (at > 0) out += ',';
-    put_single(resp, out);
+    put_first_reply(resp, out);
   }
   out += ']';
 }
+
+void put_reply(std::string_view resp, std::string& out) { put_first_reply(resp, out); }
 
 /// One event of a history: an operation, and whether this is its invocation or its return.
 struct Step {
@@ -234,7 +235,7 @@ std::optional<PlainOperation> plain_of(const Command& command, HistoryForm form)
     plain.f = "write";
     return plain;
   }
-  if (command.verb != Verb::set || command.returns_old) return std::nullopt;
+  if (command.verb != Verb::set || command.returns_old || !command.is_simple()) return std::nullopt;
   plain.value = command.words[2];
   plain.f = knossos ? "write" : "put";
   if (command.when == SetWhen::always) {

@@ -18,8 +18,8 @@ constexpr u64 kNear = 4;
 
 /// Whether a command can bring a key to a few values only, however often it is repeated.
 bool writes_few_values(Verb verb) {
-  constexpr auto kOthers =
-      std::to_array({Verb::append, Verb::incr, Verb::decr, Verb::incrby, Verb::decrby});
+  constexpr auto kOthers = std::to_array(
+      {Verb::append, Verb::incr, Verb::decr, Verb::incrby, Verb::decrby, Verb::of_keyspace});
   return std::ranges::find(kOthers, verb) == kOthers.end();
 }
 
@@ -40,7 +40,9 @@ class Explainer {
     std::vector<u32> needed = relax_all(Part::required);
     if (first_set_) needed.insert(needed.begin(), *first_set_);
     Explanation explanation{.operations = {}, .steps = steps_};
-    for (const u32 member : needed) explanation.operations.push_back(operation(member).id);
+    for (const u32 member : needed) {
+      if (!operation(member).is_expiry) explanation.operations.push_back(operation(member).id);
+    }
     return explanation;
   }
 

@@ -113,7 +113,8 @@ std::optional<std::string_view> bulk_value(std::string_view reply) {
 /// histories.
 void mark_plain(LinearOperation& operation, ValueTable& values) {
   const Command& command = operation.command;
-  if (command.verb == Verb::set && command.when == SetWhen::always && !command.returns_old) {
+  if (command.verb == Verb::set && command.when == SetWhen::always && !command.returns_old &&
+      command.is_simple()) {
     operation.plain_set = operation.any_reply || operation.reply == reply::kOk;
     if (operation.plain_set) operation.value = values.intern(command.words[2]);
   }
@@ -129,7 +130,7 @@ bool never_writes(const LinearOperation& operation) {
   const Command& command = operation.command;
   if (command.reads_only()) return true;
   if (operation.any_reply) return false;
-  if (operation.reply.starts_with('-')) return true;
+  if (operation.reply.starts_with('-') || operation.reply == reply::kAborted) return true;
   if (operation.reply == reply::kNil) {
     return command.verb == Verb::getdel || (command.verb == Verb::set && !command.returns_old);
   }
@@ -148,7 +149,10 @@ class Builder {
       add(operation, OperationId{at}, Words{problem_.words}.subspan(word, operation.word_count));
       word += operation.word_count;
     }
-    problem_.key_count = keys_.size() - 1;
+    problem_.key_count = problem_.keys.size() - 1;
+    for (LinearOperation& operation : problem_.operations) {
+      if (!problem_.is_simple && operation.command.keeps_deadline) operation.plain_set = false;
+    }
     part_by_key();
     return std::move(problem_);
   }
@@ -181,13 +185,33 @@ class Builder {
     linear.any_reply = linear.part == Part::optional || linear.reply.empty();
     linear.first_cell = static_cast<u32>(problem_.cells.size());
     for (std::size_t key = 0; key < command->key_count(); ++key) {
-      problem_.cells.push_back(keys_.intern(command->key(key)) - 1);
+      problem_.cells.push_back(problem_.keys.intern(command->key(key)) - 1);
       const bool given = command->verb == Verb::mset;
       problem_.given.push_back(given ? problem_.values.intern(words[2 + 2 * key]) : kAbsent);
     }
     linear.never_writes = never_writes(linear);
     mark_plain(linear, problem_.values);
+    linear.command.recorded = linear.reply;
     problem_.operations.push_back(linear);
+    problem_.is_simple = problem_.is_simple && command->is_simple();
+    if (linear.never_writes) return;
+    problem_.needs_time = problem_.needs_time || command->has(Command::kNeedsTime);
+    for (u32 key = 0; command->has(Command::kGivesDeadline) && key < command->key_count(); ++key) {
+      add_expiry(linear, key);
+    }
+  }
+
+  void add_expiry(const LinearOperation& after, u32 key) {
+    LinearOperation& expiry = problem_.operations.emplace_back();
+    problem_.expiry_words.push_back({"EXPIRED", after.command.key(key)});
+    expiry.command.verb = Verb::del;
+    expiry.command.words = problem_.expiry_words.back();
+    expiry.id = after.id;
+    expiry.invoked = after.invoked;
+    expiry.returned = kNoEvent;
+    expiry.first_cell = after.first_cell + key;
+    expiry.part = Part::optional;
+    expiry.any_reply = expiry.is_expiry = true;
   }
 
   void part_by_key() {
@@ -197,7 +221,7 @@ class Builder {
       for (std::size_t key = 1; key < count; ++key) {
         joined.join(problem_.cell(operation, 0), problem_.cell(operation, key));
       }
-      if (operation.command.verb != Verb::dbsize) continue;
+      if (!operation.command.has(Command::kCoversAll)) continue;
       for (u32 key = 0; key < problem_.key_count; ++key) joined.join(key, problem_.key_count);
     }
     std::vector<u32> sizes(problem_.key_count + 2, 0);
@@ -224,7 +248,6 @@ class Builder {
 
   const History& history_;
   LinearProblem problem_;
-  ValueTable keys_;
 };
 
 }  // namespace

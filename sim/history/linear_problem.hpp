@@ -4,8 +4,13 @@
 // Linearizability is local (Herlihy, Wing 1990, theorem 1): a history is linearizable if the part
 // of each object is. A key is an object. A command of several keys joins them into one object, and
 // DBSIZE joins all keys. So the search gets many short histories in place of a long one.
+//
+// A history does not tell the log's time. So a key with a deadline may expire at any moment: each
+// command that may give one is followed by an operation of unknown outcome, its expiry.
 #pragma once
 
+#include <array>
+#include <list>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -18,6 +23,8 @@ namespace snowflk::sim {
 /// The number of a value. Equal texts have equal numbers; zero means no value.
 using ValueId = u32;
 inline constexpr ValueId kAbsent = 0;
+/// In a search, the value of a key that has a deadline also has this bit.
+inline constexpr ValueId kWithDeadline = 1U << 31;
 
 /// Numbers texts in the order in which they first appear.
 class ValueTable {
@@ -58,6 +65,7 @@ struct LinearOperation {
   bool plain_set = false;     // SET key value, the reply was OK or is unknown
   bool plain_get = false;     // GET key, and the reply was a value or nil
   bool never_writes = false;  // as its command or its reply shows
+  bool is_expiry = false;     // It has the id of the operation that it follows.
   ValueId value = kAbsent;    // the value of a plain set or get
 };
 
@@ -68,6 +76,10 @@ struct LinearProblem {
   std::vector<u32> cells;                   // the keys of all commands, by number
   std::vector<ValueId> given;               // for each cell of an MSET: the value written to it
   u32 key_count = 0;
+  ValueTable keys;  // The number of a key there is its cell + 1.
+  std::list<std::array<std::string_view, 2>> expiry_words;
+  bool is_simple = true;    // as all commands are
+  bool needs_time = false;  // as some command does
   ValueTable values;
   std::vector<u32> members;         // operations, partition after partition
   std::vector<u32> partition_ends;  // into members

@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "core/base/hash.hpp"
+#include "sim/history/keyspace_model.hpp"
 
 namespace snowflk::sim {
 
@@ -24,6 +25,42 @@ struct SearchState {
   }
   void erase(std::size_t at) { search.assign(search.problem_.cell(operation, at), kAbsent); }
   [[nodiscard]] std::size_t size() const { return search.present_; }
+};
+
+/// All cells, for a history that run() is not enough for.
+class SearchKeyspace final : public ModelKeyspace {
+ public:
+  explicit SearchKeyspace(LinearSearch& search) : search_(search), problem_(search.problem_) {}
+
+  [[nodiscard]] std::optional<std::string_view> find(std::string_view key) const override {
+    const ValueId value = search_.cells_[cell_of(key)];
+    if (value == kAbsent) return std::nullopt;
+    return problem_.values.text(value & ~kWithDeadline);
+  }
+  [[nodiscard]] i64 deadline(std::string_view key) const override {
+    return search_.cells_[cell_of(key)] / kWithDeadline;
+  }
+  [[nodiscard]] std::size_t size() const override { return search_.present_; }
+  [[nodiscard]] std::vector<std::string> keys() const override {
+    std::vector<std::string> all;
+    for (u32 cell = 0; cell < problem_.key_count; ++cell) {
+      if (search_.cells_[cell] != kAbsent) all.emplace_back(problem_.keys.text(cell + 1));
+    }
+    std::ranges::sort(all);
+    search_.steps_ += all.size();  // Steps bound the time of a search.
+    return all;
+  }
+  void put(std::string_view key, std::string_view value, i64 deadline) override {
+    search_.assign(cell_of(key),
+                   problem_.values.intern(value) | (deadline != 0 ? kWithDeadline : 0));
+  }
+  void erase(std::string_view key) override { search_.assign(cell_of(key), kAbsent); }
+
+ private:
+  [[nodiscard]] u32 cell_of(std::string_view key) const { return problem_.keys.intern(key) - 1; }
+
+  LinearSearch& search_;
+  LinearProblem& problem_;
 };
 
 LinearSearch::LinearSearch(LinearProblem& problem, u64 memo_slots)
@@ -258,12 +295,18 @@ void LinearSearch::undo_to(std::size_t count, const Fingerprint& configuration) 
 bool LinearSearch::allowed(u32 member) {
   const LinearOperation& op = operation(member);
   const bool any_reply = op.any_reply || is_free(parts_[member]);
-  if (op.plain_get) return cells_[problem_.cell(op, 0)] == op.value;
+  if (op.plain_get) return (cells_[problem_.cell(op, 0)] & ~kWithDeadline) == op.value;
+  if (op.is_expiry) {
+    if (cells_[problem_.cell(op, 0)] >= kWithDeadline) assign(problem_.cell(op, 0), kAbsent);
+    return true;
+  }
   if (op.plain_set) {
     assign(problem_.cell(op, 0), op.value);
     return true;
   }
-  if (op.command.key_count() != 1) return replies_as_recorded(op) || any_reply;
+  if (op.command.key_count() != 1 || op.command.has(Command::kCoversAll)) {
+    return replies_as_recorded(op) || any_reply;
+  }
   // The effect of a one-key command depends only on the key's value. A search that comes back to
   // the same value need not build the same texts again.
   const u32 cell = problem_.cell(op, 0);
@@ -284,6 +327,11 @@ bool LinearSearch::allowed(u32 member) {
 /// reply.
 bool LinearSearch::replies_as_recorded(const LinearOperation& op) {
   reply_.clear();
+  if (!problem_.is_simple) {
+    SearchKeyspace keys{*this};
+    run_on_keyspace(op.command, keys, reply_);
+    return reply_fits(reply_, op.reply);
+  }
   SearchState state{*this, op};
   sim::run(op.command, state, reply_);
   return reply_ == op.reply;

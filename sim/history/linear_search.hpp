@@ -127,6 +127,7 @@ class LinearSearch {
     bool is_wary = false;    // the hints may cut only what cannot get further than the best order
   };
   friend struct SearchState;
+  friend class SearchKeyspace;
   static constexpr u32 kAnyIdle = UINT32_MAX;
   static constexpr u64 kBoundedShare = 8;
 

@@ -45,7 +45,7 @@ void LinearSearch::drop_unseen() {
     }
   };
   const bool all_seen = std::ranges::any_of(
-      members_, [&](u32 at) { return problem_.operations[at].command.verb == Verb::dbsize; });
+      members_, [&](u32 at) { return problem_.operations[at].command.has(Command::kCoversAll); });
   if (all_seen) return;
   mark(true);
   std::vector<u32> unseen;
@@ -124,7 +124,7 @@ void LinearSearch::note_waiting(u32 limit) {
   for (u32 at = entries_[kHead].next; at != limit; at = entries_[at].next) {
     waiting_.push_back(as_next(entries_[at].member));
     const LinearOperation& op = operation(entries_[at].member);
-    if (op.command.verb == Verb::dbsize) all_near_ = true;
+    if (op.command.has(Command::kCoversAll)) all_near_ = true;
     for (std::size_t key = 0; key < op.command.key_count(); ++key) {
       near_[problem_.cell(op, key)] = near_now_;
     }
@@ -144,8 +144,8 @@ bool LinearSearch::matters() {
 
 /// Whether the operation shares a key with a waiting call. If not, it matters to none of them.
 bool LinearSearch::is_near(u32 member) const {
-  if (all_near_) return true;
   const LinearOperation& op = operation(member);
+  if (all_near_ || op.command.has(Command::kCoversAll)) return true;
   for (std::size_t key = 0; key < op.command.key_count(); ++key) {
     if (near_[problem_.cell(op, key)] == near_now_) return true;
   }

@@ -175,6 +175,10 @@ class ZoneFinder {
 }  // namespace
 
 std::vector<OperationId> conflicting_zones(const LinearProblem& problem) {
+  const auto may_flush = [](const LinearOperation& it) {
+    return it.command.has(Command::kCoversAll) && !it.never_writes;
+  };
+  if (std::ranges::any_of(problem.operations, may_flush)) return {};  // No key is a mere register.
   return ZoneFinder{problem}.find();
 }
 

@@ -125,8 +125,8 @@ LinearVerdict judge_linearizable(const History& history, const LinearLimits& lim
   KeySearch keys{problem, search};
   const std::optional<KeySearch::Wrong> wrong = keys.run(limits.steps_max);
   verdict.steps = keys.steps();
-  if (!wrong) {
-    if (keys.is_undecided()) verdict.judgement = Judgement::undecided;
+  if (!wrong || problem.needs_time) {
+    if (wrong || keys.is_undecided()) verdict.judgement = Judgement::undecided;
     return verdict;
   }
   const std::span<const u32> members = problem.partition(wrong->key);
@@ -173,7 +173,10 @@ std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict
                                           patience_for(is_named, verdict, limits));
     key.judgement = is_named ? Judgement::not_linearizable : best.judgement;
     key.is_proven = best.is_proven || (is_named && best.blocked_at >= named_until);
-    for (const u32 place : best.order) key.order.push_back(key.operations[place]);
+    for (const u32 place : best.order) {
+      if (!problem.operations[members[place]].is_expiry) key.order.push_back(key.operations[place]);
+    }
+    key.operations.erase(std::ranges::unique(key.operations).begin(), key.operations.end());
     if (best.blocked_at == kNoEvent) continue;
     for (const OperationId id : key.operations) {
       if (history.operation(id).returned_event == best.blocked_at) key.stuck = id;
@@ -226,7 +229,7 @@ std::string instant_text(Instant at) {
 }
 
 std::string reply_text(std::string_view reply) {
-  if (reply == reply::kNil) return "nil";
+  if (reply == reply::kNil || reply == reply::kAborted) return "nil";
   const std::size_t line = reply.find("\r\n");
   if (reply.empty() || line == std::string_view::npos) return "an answer";
   const bool simple = reply[0] == '+' || reply[0] == ':' || reply[0] == '-';

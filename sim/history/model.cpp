@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/history/keyspace_model.hpp"
+
 namespace snowflk::sim {
 namespace {
 
@@ -42,6 +44,9 @@ constexpr std::array kSignatures = std::to_array<Signature>({
     {"MSETNX", Verb::msetnx, 3, kAny, Keys::pairs},
     {"RAFT.GIVEUP", Verb::give_up, 2, 5, Keys::none},
     {"TXN", Verb::txn, 4, kAny, Keys::steps},
+    {"", Verb::of_keyspace, kAny, kAny, Keys::none},
+    {"", Verb::refused, kAny, kAny, Keys::none},
+    {"TOUCH", Verb::exists, 2, kAny, Keys::all, true},
     {"SUBSTR", Verb::getrange, 4, 4, Keys::one, true},
     {"SETNX", Verb::set, 3, 3, Keys::one},
     {"GETSET", Verb::set, 3, 3, Keys::one},
@@ -61,6 +66,11 @@ bool same_word(std::string_view word, std::string_view upper) {
   });
 }
 
+bool is_unit(std::string_view word) {
+  return same_word(word, "EX") || same_word(word, "PX") || same_word(word, "EXAT") ||
+         same_word(word, "PXAT");
+}
+
 /// Parses the words of SET after the value. False: an unknown option, or two that exclude each
 /// other.
 bool parse_set_options(Words options, Command& command) {
@@ -71,7 +81,15 @@ bool parse_set_options(Words options, Command& command) {
       command.returns_old = true;
       continue;
     }
-    if (same_word(options[at], "KEEPTTL")) continue;  // No key has a time to live.
+    if (same_word(options[at], "KEEPTTL")) {
+      command.keeps_deadline = true;
+      continue;
+    }
+    if (is_unit(options[at])) {
+      command.time_at = static_cast<u32>(3 + ++at);
+      command.traits |= Command::kGivesDeadline;
+      continue;
+    }
     if (same_word(options[at], "NX")) when = SetWhen::absent;
     if (same_word(options[at], "XX")) when = SetWhen::present;
     if (same_word(options[at], "IFEQ")) when = SetWhen::equal;
@@ -93,16 +111,19 @@ std::expected<Command, std::string> parse_command(Words words) {
   if (words.empty()) return std::unexpected("an empty command");
   const auto* signature = std::ranges::find_if(
       kSignatures, [&](const Signature& s) { return same_word(words[0], s.name); });
+  Command command;
+  command.words = words;
   if (signature == kSignatures.end()) {
+    if (parse_keyspace_command(command)) return command;
     return std::unexpected("the unknown command '" + std::string{words[0].substr(0, 40)} + "'");
   }
   const std::string_view name = signature->name;
   if (words.size() < signature->words_min || words.size() > signature->words_max) {
     return std::unexpected("a wrong number of words for " + std::string{name});
   }
-  Command command;
   command.verb = signature->verb;
-  command.words = words;
+  if (signature->reads_only) command.traits |= Command::kReads;
+  if (command.verb == Verb::dbsize) command.traits |= Command::kCoversAll;
   if (signature->keys == Keys::pairs && words.size() % 2 == 0) {
     return std::unexpected("a key without a value in " + std::string{name});
   }
@@ -121,10 +142,12 @@ std::expected<Command, std::string> parse_command(Words words) {
   if (command.verb == Verb::set && !parse_set_options(words.subspan(3), command)) {
     return std::unexpected("SET with unknown or conflicting options");
   }
+  if (command.time_at != 0) refuse_bad_arguments(command);
   return command;
 }
 
 std::size_t Command::key_count() const {
+  if (listed_keys) return listed_keys->size();
   switch (signature_of(verb).keys) {
     case Keys::none: return 0;
     case Keys::one: return 1;
@@ -137,12 +160,11 @@ std::size_t Command::key_count() const {
 
 std::string_view Command::key(std::size_t at) const {
   SNOWFLK_ASSERT(at < key_count());
+  if (listed_keys) return (*listed_keys)[at];
   const Keys keys = signature_of(verb).keys;
   if (keys == Keys::steps) return words[3 * at + 2];
   return words[keys == Keys::pairs ? 2 * at + 1 : at + 1];
 }
-
-bool Command::reads_only() const { return signature_of(verb).reads_only; }
 
 std::optional<i64> parse_integer(std::string_view text) {
   i64 value = 0;
@@ -196,32 +218,73 @@ void array(std::size_t count, std::string& out) {
 
 }  // namespace reply
 
-namespace {
-
-/// The keys of one command within the whole map.
-struct MapState {
-  const Command& command;
-  Model::Map& map;
-
-  std::optional<std::string_view> find(std::size_t at) const {
-    const auto found = map.find(command.key(at));
-    if (found == map.end()) return std::nullopt;
-    return found->second;
-  }
-  void put(std::size_t at, std::string_view value) {
-    map.insert_or_assign(std::string{command.key(at)}, std::string{value});
-  }
-  void erase(std::size_t at) { map.erase(map.find(command.key(at))); }
-  [[nodiscard]] std::size_t size() const { return map.size(); }
-};
-
-}  // namespace
-
 std::string_view Model::apply(const Command& command) {
   reply_.clear();
-  MapState state{command, map_};
-  run(command, state, reply_);
+  if (command.has(Command::kWatches) && !slots_) slots_.emplace();
+  run_on_keyspace(command, *this, reply_);
   return reply_;
+}
+
+void Model::begin_entry(i64 time) {
+  time_ = time;
+  index_ = index_.value_or(0) + 1;
+  changed_.clear();
+  std::vector<std::string> expired;
+  for (const auto& [key, deadline] : deadlines_) {
+    if (deadline < time) expired.push_back(key);
+  }
+  for (const std::string& key : expired) drop(key);
+}
+
+std::optional<std::string_view> Model::find(std::string_view key) const {
+  const auto found = map_.find(key);
+  if (found == map_.end()) return std::nullopt;
+  return found->second;
+}
+
+i64 Model::deadline(std::string_view key) const {
+  const auto found = deadlines_.find(key);
+  return found == deadlines_.end() ? 0 : found->second;
+}
+
+std::vector<std::string> Model::keys() const {
+  std::vector<std::string> all;
+  for (const auto& [key, value] : map_) all.push_back(key);
+  return all;
+}
+
+u64 Model::changed_in(std::string_view key) const {
+  if (!slots_) return UINT64_MAX;
+  const auto found = slots_->find(watch_slot_of(key));
+  return found == slots_->end() ? 0 : found->second;
+}
+
+void Model::put(std::string_view key, std::string_view value, i64 deadline) {
+  const std::string name{key};
+  map_.insert_or_assign(name, std::string{value});
+  deadlines_.erase(name);
+  if (deadline != 0) deadlines_[name] = deadline;
+  if (index_) changed_.push_back(name);
+  touch(key);
+}
+
+void Model::erase(std::string_view key) {
+  drop(std::string{key});
+  touch(key);
+}
+
+void Model::flush() {
+  for (const std::string& key : keys()) drop(key);
+}
+
+void Model::drop(const std::string& key) {
+  map_.erase(key);
+  deadlines_.erase(key);
+  if (index_) changed_.push_back(key);
+}
+
+void Model::touch(std::string_view key) {
+  if (slots_ && index_) (*slots_)[watch_slot_of(key)] = *index_;
 }
 
 }  // namespace snowflk::sim

@@ -8,6 +8,7 @@
 #include <charconv>
 #include <expected>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -41,7 +42,9 @@ enum class Verb : u8 {
   replace_member,
   msetnx,
   give_up,
-  txn,  // of foreign histories: reads and writes of several keys at once
+  txn,          // of foreign histories: reads and writes of several keys at once
+  of_keyspace,  // These two need keyspace_model.hpp.
+  refused,
 };
 std::string_view name_of(Verb verb);
 
@@ -49,18 +52,33 @@ enum class SetWhen : u8 { always, absent, present, equal };
 
 /// A well-formed command: `words` has as many words as its verb takes. Borrows the words.
 struct Command {
+  static constexpr u8 kReads = 1;
+  static constexpr u8 kCoversAll = 2;      // It sees or changes keys that it does not name.
+  static constexpr u8 kGivesDeadline = 4;  // perhaps
+  static constexpr u8 kNeedsTime = 8;      // Without the time, its effect cannot be told.
+  static constexpr u8 kWatches = 16;
+
   Verb verb = Verb::get;
+  u8 traits = 0;
+  u8 row = 0;                   // of Verb::of_keyspace
+  bool keeps_deadline = false;  // SET ... KEEPTTL
+  u32 time_at = 0;              // SET ... EX: the word with the time
   SetWhen when = SetWhen::always;
   bool returns_old = false;      // SET ... GET, GETSET
   bool returns_integer = false;  // SETNX
   std::string_view equal_to;     // SET ... IFEQ
   Words words;
+  std::shared_ptr<const std::vector<std::string_view>> listed_keys;  // of Verb::of_keyspace
+  std::string_view recorded;  // Where several replies are right, the model prefers this one.
 
+  [[nodiscard]] bool has(u8 trait) const { return (traits & trait) != 0; }
+  /// Whether run() is enough for it, as long as no key has a deadline.
+  [[nodiscard]] bool is_simple() const { return verb < Verb::of_keyspace && time_at == 0; }
   [[nodiscard]] std::size_t key_count() const;
   /// The key with the number `at`. REQUIRES: at < key_count().
   [[nodiscard]] std::string_view key(std::size_t at) const;
   /// Whether it can never change the state.
-  [[nodiscard]] bool reads_only() const;
+  [[nodiscard]] bool reads_only() const { return has(kReads); }
 };
 
 /// Parses a command; its name may be in any case. On an error, a phrase that says what is wrong.
@@ -75,6 +93,7 @@ std::string cut(std::string_view value, i64 start, i64 end);
 namespace reply {
 inline constexpr std::string_view kOk = "+OK\r\n";
 inline constexpr std::string_view kNil = "$-1\r\n";
+inline constexpr std::string_view kAborted = "*-1\r\n";  // of a transaction
 inline constexpr std::string_view kNotAnInteger =
     "-ERR value is not an integer or out of range\r\n";
 inline constexpr std::string_view kValueTooLong =
@@ -252,20 +271,74 @@ void run(const Command& command, S& state, std::string& out) {
     case Verb::give_up: out += reply::kOk; return;
     case Verb::txn: return semantics::transact(command, state, out);
     case Verb::msetnx: return semantics::set_if_none_exists(command, state, out);
+    case Verb::of_keyspace:
+    case Verb::refused: SNOWFLK_ASSERT(command.is_simple());
   }
 }
 
+/// All keys by name. A deadline of 0 is none. A judge without the log knows neither the time nor
+/// the index.
+class ModelKeyspace {
+ public:
+  virtual ~ModelKeyspace() = default;
+
+  [[nodiscard]] virtual std::optional<std::string_view> find(std::string_view key) const = 0;
+  [[nodiscard]] virtual i64 deadline(std::string_view key) const = 0;
+  [[nodiscard]] virtual std::size_t size() const = 0;
+  /// They are sorted.
+  [[nodiscard]] virtual std::vector<std::string> keys() const = 0;
+  [[nodiscard]] virtual std::optional<i64> time() const { return std::nullopt; }
+  [[nodiscard]] virtual std::optional<u64> index() const { return std::nullopt; }
+  /// The last entry that has written a key with the same watch_slot_of().
+  [[nodiscard]] virtual u64 changed_in(std::string_view /*key*/) const { return 0; }
+
+  virtual void put(std::string_view key, std::string_view value, i64 deadline) = 0;
+  /// REQUIRES: the key exists.
+  virtual void erase(std::string_view key) = 0;
+  virtual void flush() {
+    for (const std::string& key : keys()) erase(key);
+  }
+
+ protected:
+  ModelKeyspace() = default;
+  ModelKeyspace(const ModelKeyspace&) = default;
+  ModelKeyspace& operator=(const ModelKeyspace&) = default;
+};
+
 /// The whole state as a plain map.
-class Model {
+class Model final : public ModelKeyspace {
  public:
   using Map = std::map<std::string, std::string, std::less<>>;
 
   /// Applies the command. The reply is RESP2 and borrowed until the next call.
   std::string_view apply(const Command& command);
   [[nodiscard]] const Map& map() const { return map_; }
+  /// The next entry of the log has this stamp. Keys whose deadline is before it expire.
+  void begin_entry(i64 time);
+  /// The keys that have changed since then, also by expiry.
+  [[nodiscard]] const std::vector<std::string>& changed() const { return changed_; }
+
+  [[nodiscard]] std::optional<std::string_view> find(std::string_view key) const override;
+  [[nodiscard]] i64 deadline(std::string_view key) const override;
+  [[nodiscard]] std::size_t size() const override { return map_.size(); }
+  [[nodiscard]] std::vector<std::string> keys() const override;
+  [[nodiscard]] std::optional<i64> time() const override { return time_; }
+  [[nodiscard]] std::optional<u64> index() const override { return index_; }
+  [[nodiscard]] u64 changed_in(std::string_view key) const override;
+  void put(std::string_view key, std::string_view value, i64 deadline) override;
+  void erase(std::string_view key) override;
+  void flush() override;
 
  private:
+  void drop(const std::string& key);
+  void touch(std::string_view key);
+
   Map map_;
+  std::map<std::string, i64, std::less<>> deadlines_;
+  std::optional<std::map<u64, u64>> slots_;  // from the first WATCH of the log on
+  std::optional<i64> time_;
+  std::optional<u64> index_;
+  std::vector<std::string> changed_;
   std::string reply_;
 };
 

@@ -33,6 +33,7 @@ void carry_head(Archive& archive, Head& head) {
   carry(archive, head.begins_anew);
   if constexpr (Archive::kLoads) {  // Earlier builds wrote no more.
     head.options.repairs = head.options.reserves = head.options.copies_hints = false;
+    head.options.agrees_on_time = false;
     if (archive.ended()) return;
   }
   carry(archive, head.options.repairs);
@@ -52,6 +53,10 @@ void carry_head(Archive& archive, Head& head) {
   carry(archive, head.options.joins);
   carry(archive, head.options.leases);
   carry(archive, head.options.drift_ppm_max);
+  if constexpr (Archive::kLoads) {
+    if (archive.ended()) return;
+  }
+  carry(archive, head.options.agrees_on_time);
 }
 
 // Inputs have no lists of members, so this names them. On loading, `files` stores Booted's files.
@@ -76,7 +81,13 @@ struct InputCarrier {
   void operator()(node::FrameReceived& input) { all(input.from, input.frame); }
   void operator()(node::PeerUp& input) { all(input.peer, input.epoch); }
   void operator()(node::PeerDown& input) { all(input.peer, input.epoch); }
-  void operator()(node::ClientRequest& input) { all(input.client, input.request, input.command); }
+  void operator()(node::ClientRequest& input) {
+    all(input.client, input.request, input.command);
+    if constexpr (Archive::kLoads) {  // Earlier builds wrote no more.
+      if (archive.ended()) return;
+    }
+    all(input.more_follow);
+  }
   void operator()(node::ClientGone& input) { all(input.client); }
   void operator()(node::DiskDone& input) { all(input.lane, input.up_to); }
   void operator()(node::DiskRefused& input) { all(input.lane, input.sequence, input.error); }

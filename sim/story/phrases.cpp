@@ -457,6 +457,7 @@ std::string wrapped(std::string_view text) {
 }
 
 std::string phrase_reply(std::string_view resp) {
+  if (resp.starts_with("*-")) return "nil";
   if (resp.empty()) return {};
   const char kind = resp.front();
   const auto end = resp.find("\r\n");

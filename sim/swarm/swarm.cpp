@@ -346,7 +346,9 @@ WorldOptions draw_of(u64 seed, u32 generator, const machine::Type& type) {
   WorldOptions options = generator == 9 ? draw_eighth(seed) : draw_unfocused(seed);
   options.type = &type;  // Some kinds of worlds need the key-value store.
   options = (generator == 9 ? draw_ninth : draw_tenth)(seed, options, is_calm(seed));
-  return generator <= 10 || is_calm(seed) ? options : draw_eleventh(seed, options);
+  if (generator <= 10 || is_calm(seed)) return options;
+  options = draw_eleventh(seed, options);
+  return generator == 11 ? options : draw_twelfth(seed, options);
 }
 
 WorldOptions draw_beyond(u64 seed, u32 generator, const machine::Type& type) {
@@ -358,6 +360,7 @@ WorldOptions draw_beyond(u64 seed, u32 generator, const machine::Type& type) {
   options.faults.rot_nodes_max = static_cast<u32>(1 + prng.below(options.nodes));
   options.faults.rot_every = octaves(prng, milliseconds(250), seconds(8));
   options.faults.machine_crash_every = octaves(prng, milliseconds(500), seconds(20));
+  avoid_keys_in_doubt(options);
   options.faults.wrong_start_ppm = 0;  // All nodes could be wiped: that is a new cluster.
   // The crashes would hide a rollback, and then no node can keep its promises.
   if (generator >= 10) options.faults.roll_back_every = Duration{0};

@@ -73,6 +73,12 @@ WorldOptions draw_tenth(u64 seed, WorldOptions options, bool calm);
 /// What generator version 11 makes of the world `options` of version 10.
 WorldOptions draw_eleventh(u64 seed, WorldOptions options);
 
+/// What generator version 12 makes of the world `options` of version 11.
+WorldOptions draw_twelfth(u64 seed, WorldOptions options);
+/// The model does not know the keys in doubt of a single voter with damage (core/kv/damage.hpp). So
+/// such a world has no commands that lead to them.
+void avoid_keys_in_doubt(WorldOptions& options);
+
 /// Few and mild faults in a small world that is soon over.
 WorldOptions draw_lite(u64 seed, u32 generator);
 

@@ -343,8 +343,17 @@ bool FaultInjector::change_drift(const Fault& fault, StepRecord& record) {
 }
 
 bool FaultInjector::jump_clock(const Fault& fault, StepRecord& record) {
-  hit(fault, record).clock.jump_wall(fault.by);
-  record.what = ClockJumped{.by = fault.by};
+  Fault jump = fault;
+  if (const Duration leap = world_.options().faults.clock_leap; leap != Duration{0}) {
+    jump.by = leap;
+    for (const NodeId node : world_.nodes()) {
+      if (world_.host(node).clock.wall_offset() < leap / 2) continue;
+      jump.node = node;
+      jump.by = Duration{-leap.value};
+    }
+  }
+  hit(jump, record).clock.jump_wall(jump.by);
+  record.what = ClockJumped{.by = jump.by};
   return true;
 }
 

@@ -44,7 +44,10 @@ std::string shared_knowledge(const node::Node& node) {
   show("machine", saved);
   show("digest", node.state_digest());
   show("keys", node.replica().records().size());
-  show("key_bytes", node.replica().records().keydir().key_bytes_bound());
+  u64 key_bytes = 0;  // Expired keys do not count: each node reaps at its own pace.
+  node.replica().records().for_each(
+      [&](Bytes key, const auto&) { key_bytes += bitcask::KeydirTable::stored_bytes(key); });
+  show("key_bytes", key_bytes);
   show("version", version);
   show("version_begun_at", begun_at);
   std::vector<std::byte> sessions;

@@ -228,6 +228,7 @@ StepView World::view(const StepRecord& record) const {
   view.undisturbed = counters_.crashes == counters_.halts && cuts_.empty() &&
                      lasting_cuts_.empty() && !schedule_.has_priorities();
   view.clock = at.clock.monotonic(record.at);
+  view.wall = at.clock.wall(record.at);
   view.deadline = effects_.deadline;
   view.client_events = clients_.history().events();
   view.raft = node.raft();

@@ -181,7 +181,8 @@ bool World::on_request(const Pending& pending, StepRecord& record) {
   input(at,
         node::ClientRequest{.client = node::ClientId{parcel.connection},
                             .request = node::RequestId{parcel.request},
-                            .command = parcel.bytes},
+                            .command = parcel.bytes,
+                            .more_follow = options().node.gathers_requests},
         record);
   clients_.release(pending.argument);
   return true;

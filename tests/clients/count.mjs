@@ -1,6 +1,10 @@
 // This follows the code of docs/CLIENTS.md. It counts in its session, and prints each error.
 import assert from "node:assert";
 
+const first = await lock(`${process.argv[2]}:lock`, "one", 50);
+assert((await lock(`${process.argv[2]}:lock`, "other", 50)) > first);
+assert.equal(await retry("DELIFEQ", `${process.argv[2]}:lock`, "one"), 0);
+
 for (let count = 1; ; count++) {
   const begun = Date.now();
   const words = ["SNOWFLK.CALL", session, count + 1, "INCR", process.argv[2]];

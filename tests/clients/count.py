@@ -1,6 +1,10 @@
 # This follows the code of docs/CLIENTS.md. It counts in its session, and prints each error.
 import itertools, sys
 
+first = lock(sys.argv[1] + ":lock", "one", 50)
+assert lock(sys.argv[1] + ":lock", "other", 50) > first
+assert retry("DELIFEQ", sys.argv[1] + ":lock", "one") == 0
+
 plain_send = send
 
 

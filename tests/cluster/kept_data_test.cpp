@@ -114,6 +114,10 @@ TEST_CASE("disk format 1: a store with snapshots and merged files has every key"
   }
   CHECK(cluster.ask(1, {"INCR", "counter"}).integer == 41);
   CHECK(cluster.ask(2, {"GET", "counter"}).text == "41");
+  CHECK(cluster.ask(1, {"EXPIREAT", "counter", "4000000000"}).integer == 1);
+  CHECK(cluster.ask(2, {"EXPIRETIME", "counter"}).integer == 4'000'000'000);
+  CHECK(cluster.ask(3, {"PEXPIRE", "key:2", "50"}).integer == 1);
+  CHECK(wait_until(seconds(20), [&] { return cluster.ask(1, {"EXISTS", "key:2"}).integer == 0; }));
 }
 
 TEST_CASE("disk format 1: a type continues from its snapshot") {

@@ -55,6 +55,17 @@ std::string served_by(const std::string& name, const LocalNode& node) {
 
 }  // namespace
 
+TEST_CASE("a type refuses a transaction as a whole") {
+  TestCluster cluster{{}, "counter"};
+  auto client = RespClient::connect({"127.0.0.1", cluster.leader().port}, seconds(20));
+  REQUIRE(client);
+  CHECK(client->call({"WATCH", "a"}, seconds(20)).value().is_error());
+  CHECK(client->call({"MULTI"}, seconds(20)).value().is_error());
+  CHECK(client->call({"add", "1"}, seconds(20)).value().is_error());
+  CHECK(client->call({"EXEC"}, seconds(20)).value().text.starts_with("EXECABORT"));
+  CHECK(Client<Counter>{addresses_of(cluster.nodes()), std::chrono::seconds{20}}(Get{}) == 0);
+}
+
 TEST_CASE("a counter survives its leader, and its C++ client finds the next one") {
   TestCluster cluster{{}, "counter"};
   INFO(cluster.logs());

@@ -39,6 +39,7 @@ void kv_commands(Bytes input) {
   const auto command = kv::decode_command(input);
   if (command) {
     static_cast<void>(kv::is_read_only(*command));
+    for (const kv::CommandView& part : command->parts()) SNOWFLK_ASSERT(part.op() != kv::Op::exec);
     u32 records = 0;
     command->for_each_record([&](const kv::CommandRecord& record) {
       records += 1;

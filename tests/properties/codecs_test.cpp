@@ -214,6 +214,7 @@ void write(machine::ReplyWriter& writer, const Said& said) {
     case machine::ReplyKind::bulk: writer.bulk(as_bytes(said.bytes)); return;
     case machine::ReplyKind::error: writer.error(said.error, said.bytes); return;
     case machine::ReplyKind::simple: writer.simple(said.bytes); return;
+    case machine::ReplyKind::nil_array:
     case machine::ReplyKind::array: return;
   }
 }

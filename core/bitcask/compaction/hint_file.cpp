@@ -7,13 +7,21 @@ namespace {
 
 constexpr Duration kRetry = milliseconds(100);
 
-}  // namespace
+bool has_deadlines(const HintFile::Content& content) {
+  return content.deadlines != nullptr && content.deadlines->size() != 0;
+}
 
 // A chunk is closed when it is full, so it has one row at least.
+u64 bytes_of_rows(const Keydir& keys) {
+  const u64 rows = keys.size() * kHintRowBytes + keys.key_bytes_bound();
+  return rows + (rows / kChunkBytes + keys.tables() + 3) * kChunkHeadBytes;
+}
+
+}  // namespace
+
 u64 HintFile::bytes_for(const Content& content) {
-  const u64 rows = content.keys.size() * kHintRowBytes + content.keys.key_bytes_bound();
-  const u64 chunks = rows / kChunkBytes + content.keys.tables() + 3;
-  return rows + content.state.size() + chunks * kChunkHeadBytes;
+  const u64 deadlines = has_deadlines(content) ? bytes_of_rows(*content.deadlines) : 0;
+  return bytes_of_rows(content.keys) + deadlines + content.state.size();
 }
 
 void HintFile::begin() {
@@ -30,7 +38,7 @@ void HintFile::drop(Store& store) {
 void HintFile::create(const Content& content, Store& store, Output out) {
   const u64 number = store.take_number();
   encoder_ = HintEncoder{number};
-  table_ = 0;
+  table_ = deadline_table_ = 0;
   rows_ = 0;
   ended_ = false;
   retry_at_ = kNever;
@@ -40,7 +48,18 @@ void HintFile::create(const Content& content, Store& store, Output out) {
   file_.create({FileKind::hint, number}, align_up(bytes, kBlockBytes), out);
 }
 
+bool HintFile::has_tables(const Content& content) const {
+  return table_ < content.keys.tables() ||
+         (has_deadlines(content) && deadline_table_ < content.deadlines->tables() && !ended_);
+}
+
 void HintFile::add_table(const Content& content, u16 format) {
+  if (table_ == content.keys.tables()) {
+    return content.deadlines->for_each_in(deadline_table_++, [&](Bytes key, u64 deadline) {
+      encoder_.row(key, deadline, portion_, ChunkKind::deadlines);
+      rows_ += 1;
+    });
+  }
   content.keys.for_each_in(table_, [&](Bytes key, u64 place) {
     if (content.changed != nullptr && content.changed->find(key)) return;
     const bool as_it_is = format >= kSizedFormat || !Records::is_placed(place);
@@ -61,10 +80,10 @@ bool HintFile::go_on(Instant now, const Content& content, Store& store, Output o
       return false;
     case FileStep::open: break;
   }
-  for (u64 i = 0; i < store.bounds().tables_per_step_max && table_ < content.keys.tables(); ++i) {
+  for (u64 i = 0; i < store.bounds().tables_per_step_max && has_tables(content); ++i) {
     if (portion_.size() < store.portion_bytes()) add_table(content, store.format());
   }
-  if (table_ == content.keys.tables() && !ended_) {
+  if (!has_tables(content) && !ended_) {
     if (rows_ == 0 && content.state.empty()) encoder_.no_rows(portion_);
     encoder_.finish(portion_);
     if (!content.state.empty()) encoder_.state(content.state, portion_);

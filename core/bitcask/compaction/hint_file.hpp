@@ -21,6 +21,7 @@ class HintFile {
     /// Set if keys may change while they are written: those that have changed so far. They are left
     /// to the next hint. If both hints had them, an install would send their values twice.
     const Keydir* changed = nullptr;
+    const Keydir* deadlines = nullptr;
   };
 
   /// A file size that is enough for all rows and the state.
@@ -48,16 +49,18 @@ class HintFile {
 
  private:
   void create(const Content& content, Store& store, Output out);
+  [[nodiscard]] bool has_tables(const Content& content) const;
   void add_table(const Content& content, u16 format);
 
   FileWriter file_;
   HintEncoder encoder_{0};
   std::size_t table_ = 0;  // the next one to write
+  std::size_t deadline_table_ = 0;
   u64 rows_ = 0;
   bool ended_ = false;              // all is in the file, or in portion_
   std::vector<std::byte> portion_;  // to be written next
   Instant retry_at_ = kNever;
-  SNOWFLK_STATE(file_, encoder_, table_, rows_, ended_, portion_, retry_at_);
+  SNOWFLK_STATE(file_, encoder_, table_, deadline_table_, rows_, ended_, portion_, retry_at_);
 };
 
 }  // namespace snowflk::bitcask

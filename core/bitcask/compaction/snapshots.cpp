@@ -23,7 +23,8 @@ bool Snapshots::wastes_space(const Records& records, const Store& store, u64 mor
   if (!store.is_quiet() || lacked_room_) return false;
   u64 bytes = more;
   for (const ManifestFile& hint : store.manifest().hints) bytes += hint.bytes;
-  const u64 needed = HintFile::bytes_for({.keys = records.keydir(), .state = state_});
+  const u64 needed = HintFile::bytes_for(
+      {.keys = records.keydir(), .state = state_, .deadlines = &records.deadlines().keys()});
   return bytes > needed + needed / 4 + kHintSlackBytes;
 }
 
@@ -32,28 +33,37 @@ void Snapshots::begin(const Records& records, const Store& store, u64 room) {
   hints_.clear();
   file_.begin();
   lacked_room_ = false;
-  const u64 bytes = records.size() * kHintRowBytes + records.keydir().key_bytes_bound();
+  const Keydir& deadlines = records.deadlines().keys();
+  const u64 rows = records.keydir().size() + deadlines.size();
+  const u64 bytes =
+      rows * kHintRowBytes + records.keydir().key_bytes_bound() + deadlines.key_bytes_bound();
   // Each hint has a whole state, and only the last one counts. On a full disk the earlier ones
   // would take the room that a merge needs.
   const bool state_is_large = state_.size() > std::max(bytes, std::min(kChunkBytes, room / 4));
   const NodeBounds& bounds = store.bounds();
-  const bool worth_it =
-      rows_ + records.changes() > 2 * records.size() + bounds.spare_hint_rows_max ||
-      state_is_large || store.manifest().hints.size() >= bounds.hints_max ||
-      wastes_space(records, store, state_.size());
+  const bool worth_it = rows_ + records.changes() > 2 * rows + bounds.spare_hint_rows_max ||
+                        state_is_large || store.manifest().hints.size() >= bounds.hints_max ||
+                        wastes_space(records, store, state_.size());
   writes_all_ = distrusted_ || (worth_it && bytes < room);
   step_ = writes_all_ ? SnapshotStep::writing_all : SnapshotStep::placing;
   wants_state_ = !writes_all_;
 }
 
 void Snapshots::freeze(LogIndex index, std::vector<std::byte>&& state, MergedFiles&& merged,
-                       Records& records) {
+                       Records& records, Store& store) {
   SNOWFLK_ASSERT(wants_state_);
   wants_state_ = false;
   index_ = index;
   key_count_ = count_keys(records.keydir());
   state_ = std::move(state);
   merged_ = std::move(merged);
+  if (records.was_emptied()) {  // No row says that the earlier keys are gone.
+    for (const ManifestFile& hint : std::exchange(hints_, {})) {
+      store.discard({FileKind::hint, hint.number});
+    }
+    writes_all_ = true;
+    rows_ = 0;
+  }
   records.freeze();
 }
 
@@ -69,7 +79,10 @@ bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& st
         lacked_room_ = true;
       } else {
         return file_.go_on(now,
-                           {.keys = records.keydir(), .state = {}, .changed = &records.changed()},
+                           {.keys = records.keydir(),
+                            .state = {},
+                            .changed = &records.changed(),
+                            .deadlines = &records.deadlines().keys()},
                            store, out);
       }
       file_.begin();
@@ -86,7 +99,10 @@ bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& st
       return true;
     case SnapshotStep::writing:
       if (!file_.done()) {
-        return file_.go_on(now, {.keys = records.frozen(), .state = state_}, store, out);
+        return file_.go_on(
+            now,
+            {.keys = records.frozen(), .state = state_, .deadlines = &records.frozen_deadlines()},
+            store, out);
       }
       hints_.push_back(file_.listed());
       rows_ += file_.rows();

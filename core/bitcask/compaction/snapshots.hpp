@@ -57,7 +57,7 @@ class Snapshots {
   /// Sets the keys aside. `state`: the encoded SnapshotState after `index`, the last entry applied.
   /// `merged`: what merges have done until now.
   void freeze(LogIndex index, std::vector<std::byte>&& state, MergedFiles&& merged,
-              Records& records);
+              Records& records, Store& store);
   /// What stays of the log for followers.
   struct Kept {
     LogIndex after;            // all entries after this one

@@ -11,13 +11,15 @@ u32 chunk_crc(u64 file, Bytes after_crc) {
 
 }  // namespace
 
-void HintEncoder::open(std::vector<std::byte>& out) {
+void HintEncoder::open(ChunkKind kind, std::vector<std::byte>& out) {
+  kind_ = kind;
   begun_at_ = out.size();
   out.resize(out.size() + kChunkHeadBytes);
 }
 
-void HintEncoder::row(Bytes key, u64 place, std::vector<std::byte>& out) {
-  if (begun_at_ == SIZE_MAX) open(out);
+void HintEncoder::row(Bytes key, u64 place, std::vector<std::byte>& out, ChunkKind kind) {
+  if (kind != kind_) finish(out);
+  if (begun_at_ == SIZE_MAX) open(kind, out);
   const std::size_t at = out.size();
   out.resize(at + kHintRowBytes);
   store_le<u64>(out.data() + at, place);
@@ -28,19 +30,19 @@ void HintEncoder::row(Bytes key, u64 place, std::vector<std::byte>& out) {
 
 void HintEncoder::state(Bytes state, std::vector<std::byte>& out) {
   finish(out);
-  open(out);
+  open(ChunkKind::state, out);
   out.insert(out.end(), state.begin(), state.end());
-  close(ChunkKind::state, out);
+  close(out);
 }
 
 void HintEncoder::finish(std::vector<std::byte>& out) {
-  if (begun_at_ != SIZE_MAX) close(ChunkKind::rows, out);
+  if (begun_at_ != SIZE_MAX) close(out);
 }
 
-void HintEncoder::close(ChunkKind kind, std::vector<std::byte>& out) {
+void HintEncoder::close(std::vector<std::byte>& out) {
   const MutableBytes chunk = MutableBytes{out}.subspan(begun_at_);
   store_le<u32>(chunk.data() + 4, static_cast<u32>(chunk.size() - kChunkHeadBytes));
-  store_le<u32>(chunk.data() + 8, static_cast<u32>(kind));
+  store_le<u32>(chunk.data() + 8, static_cast<u32>(kind_));
   store_le<u32>(chunk.data() + 12, 0);
   store_le<u32>(chunk.data(), chunk_crc(file_, chunk.subspan(4)));
   begun_at_ = SIZE_MAX;
@@ -50,7 +52,7 @@ std::optional<std::expected<HintDecoder::Chunk, bool>> HintDecoder::next_chunk(B
   if (bytes.size() < kChunkHeadBytes || all_zero(bytes.first(kChunkHeadBytes))) return std::nullopt;
   const u64 end = kChunkHeadBytes + load_le<u32>(bytes.data() + 4);
   const u32 kind = load_le<u32>(bytes.data() + 8);
-  if (kind != 1 && kind != 2) return std::unexpected(false);
+  if (kind == 0 || kind > static_cast<u32>(ChunkKind::deadlines)) return std::unexpected(false);
   if (bytes.size() < end) return std::nullopt;
   if (load_le<u32>(bytes.data()) != chunk_crc(file_, bytes.subspan(4, end - 4))) {
     return std::unexpected(false);

@@ -5,8 +5,10 @@
 // before the snapshot.
 //
 //   hint  = chunk+ zeros
-//   chunk = crc u32 | bytes u32 | kind u32 (1 rows, 2 state) | reserved u32 (0) | content[bytes]
+//   chunk = crc u32 | bytes u32 | kind u32 (ChunkKind) | reserved u32 (0) | content[bytes]
 //   row   = place u64 | key_bytes u32 | key
+//
+// In a chunk of deadlines, a row has the deadline of its key instead of a place, or 0 for none.
 //
 // The checksum of a chunk starts from the file's number, so a chunk of another file is refused.
 #pragma once
@@ -23,7 +25,7 @@
 
 namespace snowflk::bitcask {
 
-enum class ChunkKind : u8 { rows = 1, state = 2 };
+enum class ChunkKind : u8 { rows = 1, state = 2, deadlines = 3 };
 inline constexpr u64 kChunkHeadBytes = 16;
 inline constexpr u64 kHintRowBytes = 12;  // and the key
 /// A chunk with rows is closed once it has as many bytes.
@@ -35,10 +37,10 @@ class HintEncoder {
   explicit HintEncoder(u64 file) : file_(file) {}
 
   /// `place`: the packed location of the value, or kErased.
-  void row(Bytes key, u64 place, std::vector<std::byte>& out);
+  void row(Bytes key, u64 place, std::vector<std::byte>& out, ChunkKind kind = ChunkKind::rows);
   void state(Bytes state, std::vector<std::byte>& out);
   /// For a hint that would have no chunk otherwise.
-  void no_rows(std::vector<std::byte>& out) { open(out); }
+  void no_rows(std::vector<std::byte>& out) { open(ChunkKind::rows, out); }
   /// Closes the chunk of rows that was begun last.
   void finish(std::vector<std::byte>& out);
 
@@ -46,12 +48,13 @@ class HintEncoder {
   static constexpr u64 kErased = UINT64_MAX;
 
  private:
-  void open(std::vector<std::byte>& out);
-  void close(ChunkKind kind, std::vector<std::byte>& out);
+  void open(ChunkKind kind, std::vector<std::byte>& out);
+  void close(std::vector<std::byte>& out);
 
   u64 file_ = 0;
   std::size_t begun_at_ = SIZE_MAX;  // of the open chunk; SIZE_MAX: none
-  SNOWFLK_STATE(file_, begun_at_);
+  ChunkKind kind_ = ChunkKind::rows;
+  SNOWFLK_STATE(file_, begun_at_, kind_);
 };
 
 /// Reads the chunks of one file.
@@ -59,10 +62,10 @@ class HintDecoder {
  public:
   explicit HintDecoder(u64 file = 0) : file_(file) {}
 
-  /// Takes the next bytes of the file. Calls row(key, place) and state(bytes) for what they
-  /// complete. False: they are damaged.
-  template <class Row, class State>
-  bool feed(Bytes bytes, Row&& row, State&& state) {
+  /// Takes the next bytes of the file. Calls row(key, place), state(bytes) and
+  /// deadline(key, milliseconds) for what they complete. False: they are damaged.
+  template <class Row, class State, class Deadline>
+  bool feed(Bytes bytes, Row&& row, State&& state, Deadline&& deadline) {
     waiting_.insert(waiting_.end(), bytes.begin(), bytes.end());
     std::size_t at = 0;
     while (const auto chunk = next_chunk(Bytes{waiting_}.subspan(at))) {
@@ -70,12 +73,17 @@ class HintDecoder {
       const Chunk& read = **chunk;
       if (read.kind == ChunkKind::state) state(read.content);
       if (read.kind == ChunkKind::rows && !each_row(read.content, row)) return false;
+      if (read.kind == ChunkKind::deadlines && !each_row(read.content, deadline)) return false;
       has_chunk_ = true;
       at += kChunkHeadBytes + read.content.size();
     }
     waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(at));
     if (waiting_.size() > kChunkHeadBytes && all_zero(waiting_)) waiting_.resize(kChunkHeadBytes);
     return true;
+  }
+  template <class Row, class State>
+  bool feed(Bytes bytes, Row&& row, State&& state) {
+    return feed(bytes, row, state, [](Bytes, u64) {});
   }
   /// The same for a reader that needs no content. `ends`: the file ends with these bytes.
   bool check(Bytes bytes, bool ends) {

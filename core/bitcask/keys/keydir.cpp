@@ -58,6 +58,11 @@ void Keydir::prefetch(std::span<const u64> hashes) const {
 
 void Keydir::clear() { *this = Keydir{salt_, table_keys_max_}; }
 
+void Keydir::erase_all() {
+  for (KeydirTable& table : tables_) table = KeydirTable{table.depth(), salt_};
+  size_ = key_bytes_ = 0;
+}
+
 void Keydir::reserve(u64 keys, u64 key_bytes) {
   SNOWFLK_ASSERT(size_ == 0);
   depth_ = 0;

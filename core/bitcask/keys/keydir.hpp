@@ -30,6 +30,8 @@ class Keydir {
   /// Returns the value that was erased.
   std::optional<u64> erase(Bytes key);
   void clear();
+  /// The same, but the number of tables stays, so a visit of them can go on.
+  void erase_all();
   /// Makes the tables for so many keys of this mean size. REQUIRES: size() is 0.
   void reserve(u64 keys, u64 key_bytes);
 

@@ -13,6 +13,7 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u64 kSlotsMin = 8;
+constexpr u64 kShrinkBytesMin = 4096;  // A smaller table keeps the memory of erased keys.
 constexpr u32 kNoEntry = UINT32_MAX;
 constexpr u32 kPlaceMask = (1U << 24) - 1;
 constexpr u64 kEntryHeadBytesMax = sizeof(u64) + 4;
@@ -107,7 +108,11 @@ std::optional<u64> KeydirTable::erase(u64 hash, Bytes key) {
     hole = at;
   }
   slots_[hole] = kNoEntry;
-  return value_at(place);
+  const u64 value = value_at(place);
+  if (used_ >= kShrinkBytesMin && dead_bytes_ > used_ - used_ / 8) {
+    rebuild(std::bit_ceil(std::max(kSlotsMin, 2 * size_)), 0);
+  }
+  return value;
 }
 
 KeydirTable KeydirTable::empty_with(u64 slots, u64 arena_bytes) const {
@@ -138,7 +143,11 @@ void KeydirTable::make_room(u64 entry_bytes) {
   const bool arena_full = used_ + entry_bytes > arena_.size();
   if (!slots_full && (!arena_full || 16 * dead_bytes_ <= used_)) return;
   const u64 slots = slots_full ? std::max<u64>(kSlotsMin, 2 * slots_.size()) : slots_.size();
-  KeydirTable anew = empty_with(slots, grown(used_ - dead_bytes_ + entry_bytes));
+  rebuild(slots, entry_bytes);
+}
+
+void KeydirTable::rebuild(u64 slots, u64 spare_bytes) {
+  KeydirTable anew = empty_with(slots, grown(used_ - dead_bytes_ + spare_bytes));
   for_each([&](Bytes key, u64 value) { anew.add(hash64(key, salt_), key, value); });
   SNOWFLK_ASSERT(anew.size_ == size_);
   *this = std::move(anew);

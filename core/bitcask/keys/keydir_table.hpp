@@ -88,6 +88,7 @@ class KeydirTable {
   [[nodiscard]] u64 probe(u64 hash, Bytes key) const;
   void add(u64 hash, Bytes key, u64 value);
   void make_room(u64 entry_bytes);
+  void rebuild(u64 slots, u64 spare_bytes);
   void grow_arena(u64 entry_bytes);
   [[nodiscard]] KeydirTable empty_with(u64 slots, u64 arena_bytes) const;
 

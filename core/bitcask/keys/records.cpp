@@ -1,5 +1,6 @@
 #include "core/bitcask/keys/records.hpp"
 
+#include <string>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -30,7 +31,7 @@ Found Records::resolve(u64 slot) const {
 
 Found Records::find(Bytes key) const {
   const auto slot = keydir_.find(key);
-  return slot ? resolve(*slot) : Found{};
+  return slot && !deadlines_.has_expired(key) ? resolve(*slot) : Found{};
 }
 
 void Records::prefetch(std::span<const Bytes> keys) const {
@@ -68,12 +69,12 @@ void Records::put(Bytes key, Bytes value, RecordLocation location) {
   cache_.put(location, value);
 }
 
-Derived Records::put_computed(LogIndex index, Bytes key, Bytes value) {
-  const u64 handle = pending_.add(index, 0, key, value);
+Derived Records::put_computed(LogIndex index, u32 sub, Bytes key, Bytes value) {
+  const u64 handle = pending_.add(index, sub, key, value);
   count_dead(keydir_.put(key, kComputed | handle));
   if (tracks_) note(key, kComputed | handle);
   return Derived{
-      .index = index, .sub = 0, .key = pending_.key(handle), .value = pending_.value(handle)};
+      .index = index, .sub = sub, .key = pending_.key(handle), .value = pending_.value(handle)};
 }
 
 void Records::put_unread(Bytes key, RecordLocation location) {
@@ -98,7 +99,34 @@ void Records::derived_durable(LogIndex index, u32 sub, RecordLocation location) 
 bool Records::erase(Bytes key) {
   const bool existed = count_dead(keydir_.erase(key));
   if (existed && tracks_) note(key, kErased);
-  return existed;
+  const bool had_expired = deadlines_.has_expired(key);
+  set_deadline(key, kNoDeadline);
+  return existed && !had_expired;
+}
+
+void Records::erase_all() {
+  keydir_.for_each([&](Bytes, u64 slot) { count_dead(slot); });
+  keydir_.erase_all();
+  deadlines_.erase_all();
+  changes_.clear();
+  changes_computed_ = 0;
+  changed_deadlines_.clear();
+  was_emptied_ = true;
+}
+
+void Records::set_deadline(Bytes key, WallTime deadline) {
+  if (deadlines_.set(key, deadline) && tracks_) {
+    changed_deadlines_.put(key, static_cast<u64>(deadline.value));
+  }
+}
+
+u64 Records::reap(std::size_t table) {
+  std::vector<std::string> expired;
+  deadlines_.keys().for_each_in(table, [&](Bytes key, u64 deadline) {
+    if (deadlines_.has_passed({static_cast<i64>(deadline)})) expired.emplace_back(as_text(key));
+  });
+  for (const std::string& key : expired) erase(as_bytes(key));
+  return expired.size();
 }
 
 void BulkPuts::put(u32 offset, u32 length, Bytes key) {
@@ -129,6 +157,8 @@ void Records::note(u64 hash, Bytes key, u64 slot) {
 void Records::freeze() {
   SNOWFLK_ASSERT(frozen_.size() == 0);
   std::swap(frozen_, changes_);
+  std::swap(frozen_deadlines_, changed_deadlines_);
+  was_emptied_ = false;
   frozen_computed_ = std::exchange(changes_computed_, 0);
 }
 

@@ -14,6 +14,7 @@
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/format/record.hpp"
+#include "core/bitcask/keys/deadlines.hpp"
 #include "core/bitcask/keys/keydir.hpp"
 #include "core/bitcask/keys/operands.hpp"
 #include "core/bitcask/keys/pending_derived.hpp"
@@ -22,7 +23,7 @@
 namespace snowflk::bitcask {
 
 /// A value that a command computed. The log store writes it with the next batch; derived_durable()
-/// then tells the machine where. An entry has at most one, with sub 0.
+/// then tells the machine where. `sub` numbers those of one entry from 0.
 struct Derived {
   LogIndex index;
   u32 sub = 0;
@@ -50,25 +51,37 @@ class Records {
       : keydir_(options.salt, options.table_keys_max),
         cache_(options.cache_bytes),
         changes_(options.salt, options.table_keys_max),
-        frozen_(options.salt, options.table_keys_max) {}
+        frozen_(options.salt, options.table_keys_max),
+        deadlines_(options.salt, options.table_keys_max),
+        changed_deadlines_(options.salt, options.table_keys_max),
+        frozen_deadlines_(options.salt, options.table_keys_max) {}
 
+  /// An expired key is absent, here and in size() and for_each().
   [[nodiscard]] Found find(Bytes key) const;
   /// Nothing if the key is absent. Borrowed until the records change. REQUIRES: its value is in
   /// memory or in `operands`.
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key, const Operands& operands) const;
-  [[nodiscard]] u64 size() const { return keydir_.size(); }
+  [[nodiscard]] u64 size() const { return keydir_.size() - deadlines_.expired(); }
   /// Prefetches these keys and their values. REQUIRES: there are at most kPrefetchMax.
   void prefetch(std::span<const Bytes> keys) const;
   static constexpr std::size_t kPrefetchMax = 32;
 
-  /// Points the key at its record in the log.
+  /// Points the key at its record in the log. No put changes a deadline.
   void put(Bytes key, Bytes value, RecordLocation location);
   /// The same for a record whose value is not at hand, or for bitcask::kDamageMark.
   void put_unread(Bytes key, RecordLocation location);
   /// Keeps a value that entry `index` has computed until it is on disk. Borrowed until then.
-  Derived put_computed(LogIndex index, Bytes key, Bytes value);
+  Derived put_computed(LogIndex index, u32 sub, Bytes key, Bytes value);
   /// Returns whether the key existed.
   bool erase(Bytes key);
+  void erase_all();
+
+  [[nodiscard]] const Deadlines& deadlines() const { return deadlines_; }
+  /// REQUIRES: the key is in keydir(), or `deadline` is kNoDeadline.
+  void set_deadline(Bytes key, WallTime deadline);
+  void set_time(WallTime time) { deadlines_.set_time(time); }
+  /// Erases the expired keys in one table of deadlines().keys(). Returns how many they were.
+  u64 reap(std::size_t table);
 
   /// Offers the cache a value that was read from disk. It may evict others.
   void remember(RecordLocation location, Bytes value) { cache_.put(location, value); }
@@ -82,8 +95,10 @@ class Records {
   /// From now on, notes which keys change.
   void track() { tracks_ = true; }
   /// How many keys have changed since the last freeze().
-  [[nodiscard]] u64 changes() const { return changes_.size(); }
+  [[nodiscard]] u64 changes() const { return changes_.size() + changed_deadlines_.size(); }
   [[nodiscard]] const Keydir& changed() const { return changes_; }
+  /// Whether erase_all() was called since then. If so, the changed keys are all keys.
+  [[nodiscard]] bool was_emptied() const { return was_emptied_; }
   /// Sets aside the keys that have changed, as they are now. REQUIRES: no earlier ones are set
   /// aside.
   void freeze();
@@ -92,7 +107,11 @@ class Records {
   [[nodiscard]] bool frozen_are_placed() const { return frozen_computed_ == 0; }
   /// Each key with its packed location, or HintEncoder::kErased.
   [[nodiscard]] const Keydir& frozen() const { return frozen_; }
-  void thaw() { frozen_.clear(); }
+  [[nodiscard]] const Keydir& frozen_deadlines() const { return frozen_deadlines_; }
+  void thaw() {
+    frozen_.clear();
+    frozen_deadlines_.clear();
+  }
   /// All keys, with their packed locations. A value that is not on disk yet has a larger number.
   [[nodiscard]] const Keydir& keydir() const { return keydir_; }
   static constexpr bool is_placed(u64 slot) { return slot >> 63 == 0; }
@@ -103,6 +122,7 @@ class Records {
   void reserve(u64 keys, u64 key_bytes) { keydir_.reserve(keys, key_bytes); }
   /// Takes a row of a hint.
   void load(Bytes key, u64 place);
+  void load_deadline(Bytes key, WallTime deadline) { deadlines_.set(key, deadline); }
 
   /// Computed values that wait for the disk. When they are many, the node accepts no more entries.
   [[nodiscard]] const PendingDerived& pending() const { return pending_; }
@@ -114,7 +134,9 @@ class Records {
   /// Calls visit(Bytes key, Found) for each key, in the keydir's order. For checks.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    keydir_.for_each([&](Bytes key, u64 slot) { visit(key, resolve(slot)); });
+    keydir_.for_each([&](Bytes key, u64 slot) {
+      if (!deadlines_.has_expired(key)) visit(key, resolve(slot));
+    });
   }
 
  private:
@@ -133,8 +155,13 @@ class Records {
   Keydir frozen_;             // what changes_ was then
   u64 frozen_computed_ = 0;
   u64 dead_bytes_ = 0;
+  Deadlines deadlines_;
+  Keydir changed_deadlines_;
+  Keydir frozen_deadlines_;
+  bool was_emptied_ = false;
   SNOWFLK_STATE(keydir_, cache_, pending_, tracks_, changes_, changes_computed_, frozen_,
-                frozen_computed_, dead_bytes_);
+                frozen_computed_, dead_bytes_, deadlines_, changed_deadlines_, frozen_deadlines_,
+                was_emptied_);
 };
 
 /// Takes the many keys of one command, in groups. Their values stay out of the cache: they would

@@ -75,6 +75,8 @@ struct ClientRequest {
   ClientId client;
   RequestId request;
   Bytes command;
+  /// A hint. The core may then leave work to the next step, which it asks for at once.
+  bool more_follow = false;
 };
 /// The client left: its unanswered requests need no answer.
 struct ClientGone {

@@ -69,6 +69,9 @@ struct Options {
   /// Whether it keeps a copy of each hint (core/bitcask/compaction/hint_copies.hpp). Off in some
   /// simulated worlds.
   bool copies_hints = true;
+  /// Whether a leader stamps entries by the wall clocks of a majority, and not by its own. Off in
+  /// some simulated worlds.
+  bool agrees_on_time = true;
 
   bool check_expensive_invariants = false;  // the O(n) parts, on in the simulator
 };

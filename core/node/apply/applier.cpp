@@ -25,7 +25,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     recovered_ = std::vector<bitcask::DerivedDurable>{};  // Unlike clear(), this frees the memory.
     recovered_next_ = 0;
   }
-  if (index > last) return std::nullopt;
+  if (index > last || fetch_.reads_several()) return std::nullopt;
   const raft::EntryInfo& entry = log.entry(index);
   const machine::EntryHead head{.index = index, .term = entry.term, .time = store.time_at(index)};
   reply_.clear();
@@ -80,8 +80,8 @@ machine::ApplyStatus Applier::apply_command(const machine::EntryHead& head, u32 
   return ran;
 }
 
-/// The place of the payload in the log; and that of the value which the entry computed, if an
-/// earlier incarnation has already written it.
+/// The place of the payload in the log; and those of the values which the entry computed, if an
+/// earlier incarnation has already written them.
 machine::EntryPlace Applier::place_of(LogIndex index, u32 size, const bitcask::Store& store) {
   const bitcask::RecordLocation payload = store.record_location(index, 0, std::max(size, 1U));
   machine::EntryPlace place{
@@ -89,9 +89,7 @@ machine::EntryPlace Applier::place_of(LogIndex index, u32 size, const bitcask::S
   while (recovered_next_ < recovered_.size() && recovered_[recovered_next_].index < index) {
     recovered_next_ += 1;
   }
-  if (recovered_next_ == recovered_.size()) return place;
-  const bitcask::DerivedDurable& derived = recovered_[recovered_next_];
-  if (derived.index == index) place.derived = derived.location;
+  place.derived = std::span{recovered_}.subspan(recovered_next_);
   return place;
 }
 

@@ -23,7 +23,7 @@ std::optional<bitcask::RecordLocation> Fetch::damaged() const {
 
 void Fetch::ask(const bitcask::Store& store, bitcask::Output out) {
   for (const bitcask::RecordLocation& location : wanted_) {
-    if (is_asked(location)) continue;
+    if (is_asked(location) || is_damaged(location)) continue;
     asked_.push_back(
         Asked{.id = store.read_record(location, out), .location = location, .tries = {}});
   }

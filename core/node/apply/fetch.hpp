@@ -30,6 +30,8 @@ class Fetch {
     return operands_.is_damaged(location);
   }
   [[nodiscard]] bool is_reading() const { return !asked_.empty(); }
+  /// Whether another attempt would be in vain. One for each value would take quadratic time.
+  [[nodiscard]] bool reads_several() const { return asked_.size() > 1; }
   /// The attempt waits: asks the disk for the values that it wanted.
   void ask(const bitcask::Store& store, bitcask::Output out);
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.

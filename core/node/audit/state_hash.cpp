@@ -61,6 +61,9 @@ void StateHash::begin(const machine::Replica& replica, Slice slice, const bitcas
   const u64 prefix = slice.begin() >> (kPositionBits - slice.bits());
   records.keydir().for_each_with_prefix(slice.bits(), prefix, [&](Bytes key, u64) {
     const bitcask::Found found = records.find(key);
+    if (found.where == bitcask::Found::Where::absent) return;  // Others may have reaped it.
+    const WallTime deadline = records.deadlines().of(key);
+    if (deadline != bitcask::kNoDeadline) sum_ += hash64(key, static_cast<u64>(deadline.value));
     if (found.where == bitcask::Found::Where::memory) return add(key, found.value);
     if (found.location == bitcask::kDamageMark) {
       sum_ += hash64(key, 1);

@@ -1,7 +1,5 @@
 #include "core/node/replication/replicator.hpp"
 
-#include <algorithm>
-
 namespace snowflk::node {
 
 void Replicator::start(const Context& context, WallTime stamp) {
@@ -10,9 +8,9 @@ void Replicator::start(const Context& context, WallTime stamp) {
   stored_hard_state_ = {.current_term = store.recovered().term,
                         .voted_for = store.recovered().vote};
   store_hard_state(context);
-  last_stamp_ = stamp;
+  clock_.start(context.now, stamp);
   for (LogIndex index = store.floor().next(); index <= store.last_index(); index = index.next()) {
-    last_stamp_ = std::max(last_stamp_, store.time_at(index));
+    clock_.on_entry(context.now, store.time_at(index));
   }
 }
 
@@ -34,17 +32,18 @@ std::span<const raft::ReadOutcome> Replicator::carry_out(const Context& context,
   }
   if (raft_output_.stored.count > 0) {
     SNOWFLK_ASSERT(view != nullptr);
-    store_entries(store, membership, *view);
+    store_entries(context, membership, *view);
   }
   if (raft_output_.no_op != LogIndex{}) {
     store.append(raft_output_.no_op, context.term(), static_cast<u8>(raft::EntryKind::no_op),
-                 stamp(context.wall), Bytes{});
+                 clock_.stamp(context, membership.versions()), Bytes{});
   }
   if (raft_output_.configured != LogIndex{}) {
     std::vector<std::byte> payload;
     context.raft->configuration().encode(payload);
     store.append(raft_output_.configured, context.term(),
-                 static_cast<u8>(raft::EntryKind::configuration), stamp(context.wall), payload);
+                 static_cast<u8>(raft::EntryKind::configuration),
+                 clock_.stamp(context, membership.versions()), payload);
   }
 
   for (const raft::Event& event : raft_output_.events) {
@@ -93,7 +92,8 @@ LogIndex Replicator::propose(const Context& context, raft::Raft& raft, Membershi
   const auto index =
       raft.propose(context.now, kind, static_cast<u32>(payload.size()), raft_output_);
   SNOWFLK_ASSERT(index.has_value());
-  context.store.append(*index, context.term(), static_cast<u8>(kind), stamp(context.wall), payload);
+  context.store.append(*index, context.term(), static_cast<u8>(kind),
+                       clock_.stamp(context, membership.versions()), payload);
   membership.note_entry(context.store, *index, kind);
   return *index;
 }
@@ -128,8 +128,9 @@ void Replicator::store_hard_state(const Context& context) {
   stored_hard_state_ = hard_state;
 }
 
-void Replicator::store_entries(bitcask::Store& store, Membership& membership,
+void Replicator::store_entries(const Context& context, Membership& membership,
                                const wire::AppendEntriesView& view) {
+  bitcask::Store& store = context.store;
   const raft::Stored& stored = raft_output_.stored;
   u32 position = 0;
   LogIndex index = stored.first;
@@ -137,18 +138,12 @@ void Replicator::store_entries(bitcask::Store& store, Membership& membership,
     position += 1;
     if (position <= stored.skipped) return;
     const WallTime time{static_cast<i64>(entry.time_ms)};
-    last_stamp_ = std::max(last_stamp_, time);
+    clock_.on_entry(context.now, time);
     store.append(index, entry.info.term, static_cast<u8>(entry.info.kind), time, entry.payload);
     membership.note_entry(store, index, entry.info.kind);
     index = index.next();
   });
   SNOWFLK_ASSERT(index == stored.first + stored.count);
-}
-
-/// The leader's time stamp for an entry: its wall clock, but never less than the stamp before.
-WallTime Replicator::stamp(WallTime wall) {
-  if (wall > last_stamp_) last_stamp_ = wall;
-  return last_stamp_;
 }
 
 void Replicator::transmit(const Context& context, const Membership& membership,

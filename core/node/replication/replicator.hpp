@@ -6,6 +6,7 @@
 
 #include "core/node/membership/membership.hpp"
 #include "core/node/replication/durability_gate.hpp"
+#include "core/node/replication/log_clock.hpp"
 #include "core/node/replication/pending_sends.hpp"
 
 namespace snowflk::node {
@@ -47,8 +48,7 @@ class Replicator {
                                      const Membership& membership);
 
   ReadResult on_read(const Context& context, const ReadDone& input);
-  /// The latest time stamp of an entry.
-  [[nodiscard]] WallTime last_stamp() const { return last_stamp_; }
+  [[nodiscard]] LogClock& clock() { return clock_; }
 
   void check_invariants(const Context& context) const {
     // The store has Raft's term, vote and entries: in memory, in flight or durable.
@@ -60,15 +60,14 @@ class Replicator {
 
  private:
   void store_hard_state(const Context& context);
-  void store_entries(bitcask::Store& store, Membership& membership,
+  void store_entries(const Context& context, Membership& membership,
                      const wire::AppendEntriesView& view);
   void transmit(const Context& context, const Membership& membership,
                 const raft::Outgoing& message);
   void transmit_entries(const Context& context, NodeId to, const raft::AppendEntries& message);
-  WallTime stamp(WallTime wall);
 
   raft::HardState stored_hard_state_;
-  WallTime last_stamp_;
+  LogClock clock_;
   DurabilityGate gate_;
   PendingSends pending_sends_;
   // These are reused from call to call.
@@ -76,7 +75,7 @@ class Replicator {
   decltype(raft::Output::reads) reads_;
   std::vector<raft::EntryInfo> entry_infos_;
   std::vector<wire::Entry> entries_;
-  SNOWFLK_STATE(stored_hard_state_, last_stamp_, gate_, pending_sends_,
+  SNOWFLK_STATE(stored_hard_state_, clock_, gate_, pending_sends_,
                 SNOWFLK_NOT_STATE(raft_output_, reads_, entry_infos_, entries_));
 };
 

@@ -41,6 +41,7 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
   }
   SNOWFLK_ASSERT(context.phase == Phase::running);
 
+  if (const auto older = admit_in_older_form(lent, origin, command)) return *older;
   const machine::Replica& replica = context.replica;
   const machine::CommandInfo judged = replica.judge(command, context.options.version);
   if (judged.access == machine::Access::malformed) {
@@ -48,19 +49,37 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
     return is_new ? refuse("ERR unknown command") : fail(NodeError::malformed);
   }
   if (const auto held = hold_for_type(lent, origin, command, judged)) return *held;
+  if (judged.needs_time && lent.membership.uses(*context.raft, judged.since)) {
+    return admit_timed_read(lent, origin, command, judged);
+  }
   if (judged.access == machine::Access::read) return admit_read(context, origin, command);
   if (!context.leads()) return forward(lent, origin, command, judged);
   return admit_as_leader(lent, origin, command, judged);
 }
 
-Requests::Admitted Requests::admit_read(const Context& context, const Origin& origin,
-                                        Bytes command) {
+/// A command that earlier versions knew in another form keeps working while a cluster is upgraded.
+std::optional<Requests::Admitted> Requests::admit_in_older_form(const Lent& lent,
+                                                                const Origin& origin,
+                                                                Bytes command) {
+  const Context& context = lent.context;
+  const Versions& versions = lent.membership.versions();
+  if (versions.needed() == wire::kFrameMinor) return std::nullopt;
+  const u16 of_leader = context.leads() ? versions.needed() : versions.of(context.raft->leader());
+  const u16 version =
+      std::min(context.options.version, of_leader != 0 ? of_leader : wire::kFrameMinor);
+  const std::vector<std::byte> older = context.replica.machine().older_form(command, version);
+  if (older.empty()) return std::nullopt;
+  return admit(lent, origin, older);
+}
+
+Requests::Admitted Requests::admit_read(const Context& context, const Origin& origin, Bytes command,
+                                        LogIndex awaited) {
   if (context.raft->leader().nobody()) return Admitted::wait;
   if (reads_.size() >= context.options.bounds.pending_reads_max) {
     context.answer(origin, NodeError::busy);
     return Admitted::done;
   }
-  reads_.add(origin, command, context.now + context.options.request_timeout);
+  reads_.add(origin, command, context.now + context.options.request_timeout, awaited);
   return Admitted::done;
 }
 
@@ -75,6 +94,7 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   };
   // Thesis §3.10: "The prior leader stops accepting new client requests."
   if (!context.raft->transferee().nobody()) return Admitted::wait;
+  if (!lent.replicator.clock().is_set(context)) return Admitted::wait;
   const bool grows = needs_room(judged);
   if (grows && !lent.disk.majority_has_room(context)) return refuse(machine::kDiskFullText);
   if (grows && lent.disk.is_full()) {
@@ -101,28 +121,38 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   // The lost directory may have promised not to vote, and the new one does not know of that.
   if (replaces) lent.raft->end_lease();
   if (judged.of_node) return admit_of_node(lent, origin, command, *judged.of_node);
-  if (judged.needs) {
-    if (const auto held = check_value(context, origin, *judged.needs)) return *held;
-  }
+  const std::vector<Bytes> needs = context.replica.all_needs(command);
+  std::span<const Bytes> keys = needs;
+  if (keys.empty() && judged.needs) keys = {&*judged.needs, 1};
+  if (const auto held = check_values(context, origin, keys)) return *held;
   return admit_write(lent, origin, command);
 }
 
-/// Nothing: the write may be logged, as far as the value of `key` is concerned.
-std::optional<Requests::Admitted> Requests::check_value(const Context& context,
-                                                        const Origin& origin, Bytes key) {
-  const bitcask::Found found = context.records().find(key);
-  if (found.where != bitcask::Found::Where::file) return std::nullopt;
-  if (found.location != bitcask::kDamageMark && !context.serves_with_damage()) {
-    return std::nullopt;
+/// Nothing: the write may be logged, as far as the values of `keys` are concerned.
+std::optional<Requests::Admitted> Requests::check_values(const Context& context,
+                                                         const Origin& origin,
+                                                         std::span<const Bytes> keys) {
+  const auto is_in_file = [&](Bytes key) {
+    return context.records().find(key).where == bitcask::Found::Where::file;
+  };
+  if (std::ranges::none_of(keys, is_in_file)) return std::nullopt;
+  std::vector<bitcask::RecordLocation> places;
+  for (const Bytes key : keys) {
+    const bitcask::Found found = context.records().find(key);
+    // Cached values are read with the others, which might push them out of the cache.
+    if (found.location == bitcask::RecordLocation{}) continue;
+    if (found.location != bitcask::kDamageMark && !context.serves_with_damage()) continue;
+    places.push_back(found.location);
   }
-  const WriteCheck::Verdict verdict = write_check_.of(found.location, context.store, context.out());
+  if (places.empty()) return std::nullopt;
+  const WriteCheck::Verdict verdict = write_check_.of(places, context.store, context.out());
   if (verdict == WriteCheck::Verdict::intact) return std::nullopt;
   if (verdict == WriteCheck::Verdict::reading) return Admitted::wait;
   // An entry that is not applied yet may overwrite or delete the key.
   if (context.replica.applied() < context.raft->log().last_index()) return Admitted::wait;
   const bool damaged = verdict == WriteCheck::Verdict::damaged;
-  context.refuse(origin,
-                 damaged ? damage_text(found.location) : std::string{machine::kDiskErrorText});
+  context.refuse(
+      origin, damaged ? damage_text(write_check_.damaged()) : std::string{machine::kDiskErrorText});
   return Admitted::done;
 }
 

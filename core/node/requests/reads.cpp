@@ -8,7 +8,7 @@
 
 namespace snowflk::node {
 
-void Reads::add(const Origin& origin, Bytes command, Instant deadline) {
+void Reads::add(const Origin& origin, Bytes command, Instant deadline, LogIndex awaited) {
   WaitingRead& read = waiting_.extend();
   read.origin = origin;
   read.command.assign(command.begin(), command.end());
@@ -16,6 +16,13 @@ void Reads::add(const Origin& origin, Bytes command, Instant deadline) {
   read.round = gathering_round_;
   read.index = LogIndex{};
   read.confirmed = false;
+  read.awaited = awaited;
+  awaits_entries_ = awaits_entries_ || awaited != LogIndex{};
+}
+
+void Reads::await_no_entries() {
+  if (!std::exchange(awaits_entries_, false)) return;
+  for (std::size_t at = 0; at < waiting_.size(); ++at) waiting_[at].awaited = {};
 }
 
 bool Reads::gathered() const { return !waiting_.empty() && !waiting_.back().confirmed; }
@@ -48,6 +55,7 @@ void Reads::round_answered(const raft::ReadOutcome& outcome) {
 WaitingRead* Reads::first_ready(LogIndex applied) {
   if (waiting_.empty()) return nullptr;
   WaitingRead& first = waiting_.front();
+  if (first.awaited > applied) return nullptr;
   return first.confirmed && first.index <= applied ? &first : nullptr;
 }
 
@@ -93,7 +101,7 @@ std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
 bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch) {
   reply_.clear();
   machine::ReplyWriter reply{reply_};
-  const machine::ApplyStatus ran = replica.read(command, fetch.given(), reply);
+  const machine::ApplyStatus ran = replica.read(command, fetch.given(), reply, ++attempts_);
   SNOWFLK_ASSERT(ran != machine::ApplyStatus::malformed);  // Validated at admission.
   if (ran == machine::ApplyStatus::done) return true;
   const auto damaged = fetch.damaged();

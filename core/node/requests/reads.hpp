@@ -24,8 +24,9 @@ struct WaitingRead {
   u64 round = 0;
   LogIndex index;  // once confirmed: the read index, from which on any state may answer
   bool confirmed = false;
+  LogIndex awaited;  // an entry of this leader that must be applied too
   void release() { release_if_large(command); }
-  SNOWFLK_STATE(origin, command, deadline, round, index, confirmed);
+  SNOWFLK_STATE(origin, command, deadline, round, index, confirmed, awaited);
 };
 
 /// A read whose values are being fetched.
@@ -46,7 +47,9 @@ struct ReadAnswer {
 /// A copyable value.
 class Reads {
  public:
-  void add(const Origin& origin, Bytes command, Instant deadline);
+  void add(const Origin& origin, Bytes command, Instant deadline, LogIndex awaited = {});
+  /// The node does not lead, so its entries may never be committed.
+  void await_no_entries();
   [[nodiscard]] std::size_t size() const { return waiting_.size() + fetching_.size(); }
 
   /// Whether to start a round now: reads have gathered, and no round is under way.
@@ -111,12 +114,15 @@ class Reads {
   raft::ReadId last_asked_;
   Instant ask_again_at_ = kNever;
 
+  bool awaits_entries_ = false;
+  u64 attempts_ = 0;  // at an answer
   bitcask::RecordLocation rotten_;
   // Reused from answer to answer.
   Fetch fetch_;
   std::vector<std::byte> reply_;
   SNOWFLK_STATE(waiting_, fetching_, gathering_round_, asked_round_, asked_, first_asked_,
-                last_asked_, ask_again_at_, rotten_, SNOWFLK_NOT_STATE(fetch_, reply_));
+                last_asked_, ask_again_at_, awaits_entries_, attempts_, rotten_,
+                SNOWFLK_NOT_STATE(fetch_, reply_));
 };
 
 }  // namespace snowflk::node

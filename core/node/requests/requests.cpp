@@ -33,6 +33,7 @@ void Requests::on_raft_output(const Context& context, std::span<const raft::Read
   if (!leader.nobody()) {
     forwards_.followed(leader, context.now + context.options.election_timeout_max);
   }
+  if (!context.leads()) reads_.await_no_entries();
   for (const raft::ReadOutcome& outcome : reads) reads_.round_answered(outcome);
 }
 
@@ -69,9 +70,11 @@ void Requests::go_on(const Lent& lent) {
     context.answer(answered->origin, answered->reply);
   }
   parking_.retry([&](const Parked& waiting) {
+    if (write_check_.reads_several()) return false;
     return admit(lent, waiting.origin, waiting.command) == Admitted::done;
   });
   if (parking_.empty()) write_check_.end();
+  tick_if_due(lent);
 }
 
 void Requests::ask_for_round(const Lent& lent) {

@@ -59,8 +59,8 @@ class Requests {
   void give_up_proposals(const Context& context, Instant time = kNever);
   [[nodiscard]] Instant parking_deadline() const { return parking_.deadline(); }
   [[nodiscard]] Instant deadline() const {
-    return std::min(
-        {parking_.deadline(), forwards_.deadline(), proposals_.deadline(), reads_.deadline()});
+    return std::min({parking_.deadline(), forwards_.deadline(), proposals_.deadline(),
+                     reads_.deadline(), tick_at_});
   }
 
   [[nodiscard]] std::size_t parked() const { return parking_.size(); }
@@ -69,6 +69,11 @@ class Requests {
   [[nodiscard]] std::size_t reading() const { return reads_.size(); }
   /// How many requests wait for something else than a leader or room.
   [[nodiscard]] std::size_t under_way() const { return proposed() + forwarded() + reading(); }
+
+  /// Whether more requests can be taken before go_on(), without being refused for that.
+  [[nodiscard]] bool may_gather(const Context& context) const {
+    return parked() == 0 && reading() <= context.options.bounds.pending_reads_max / 16;
+  }
 
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(reads_.size() <= context.options.bounds.pending_reads_max);
@@ -79,10 +84,14 @@ class Requests {
 
   // admission.cpp
   Admitted admit(const Lent& lent, const Origin& origin, Bytes command);
-  Admitted admit_read(const Context& context, const Origin& origin, Bytes command);
+  Admitted admit_read(const Context& context, const Origin& origin, Bytes command,
+                      LogIndex awaited = {});
+  std::optional<Admitted> admit_in_older_form(const Lent& lent, const Origin& origin,
+                                              Bytes command);
   Admitted admit_as_leader(const Lent& lent, const Origin& origin, Bytes command,
                            const machine::CommandInfo& judged);
-  std::optional<Admitted> check_value(const Context& context, const Origin& origin, Bytes key);
+  std::optional<Admitted> check_values(const Context& context, const Origin& origin,
+                                       std::span<const Bytes> keys);
   Admitted admit_write(const Lent& lent, const Origin& origin, Bytes command);
   void await_entry(const Lent& lent, const Origin& origin, LogIndex index);
   void propose(const Lent& lent, const Origin& origin, raft::EntryKind kind, Bytes payload);
@@ -91,6 +100,11 @@ class Requests {
                          const machine::NodeCommand& own);
   Admitted change_members(const Lent& lent, const Origin& origin, Bytes changes);
   Admitted transfer(const Lent& lent, const Origin& origin, u64 target);
+  // ticks.cpp
+  bool tick(const Lent& lent);
+  void tick_if_due(const Lent& lent);
+  Admitted admit_timed_read(const Lent& lent, const Origin& origin, Bytes command,
+                            const machine::CommandInfo& judged);
   // type_switch.cpp
   std::optional<Admitted> hold_for_type(const Lent& lent, const Origin& origin, Bytes command,
                                         const machine::CommandInfo& judged);
@@ -109,7 +123,9 @@ class Requests {
   WriteCheck write_check_;
   bool awaits_leader_ = false;  // A node has refused a command, and no leader was heard since.
   u64 last_read_ = 0;
-  SNOWFLK_STATE(proposals_, forwards_, parking_, reads_, write_check_, awaits_leader_, last_read_);
+  Instant tick_at_ = kNever;
+  SNOWFLK_STATE(proposals_, forwards_, parking_, reads_, write_check_, awaits_leader_, last_read_,
+                tick_at_);
 };
 
 }  // namespace snowflk::node

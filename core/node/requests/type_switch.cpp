@@ -7,6 +7,7 @@ void Requests::propose_switch(const Lent& lent) {
   const Context& context = lent.context;
   TypeVersions& versions = lent.membership.type_versions();
   if (!versions.is_due(context)) return;
+  if (!lent.replicator.clock().is_set(context)) return;
   if (lent.membership.versions().needed() < machine::kNodeCommandsSince) return;
   if (!lent.disk.has_room(context, machine::TypeSwitch{}.encoded().size())) return;
   if (const auto due = versions.take_switch(context)) {

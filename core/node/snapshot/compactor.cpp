@@ -40,8 +40,9 @@ std::vector<std::byte> snapshot_state(const Context& context, const Membership& 
                               .terms = terms,
                               .machine = machine},
                 encoded);
+  const bitcask::Deadlines& deadlines = context.records().deadlines();
   append_rest(context.raft->log().configured_at(applied), table, context.replica.sessions(),
-              encoded);
+              {.time = deadlines.time(), .count = deadlines.keys().size()}, encoded);
   return encoded;
 }
 
@@ -92,7 +93,7 @@ Compactor::Outcome Compactor::go_on(const Context& context, const Membership& me
     if (emptied != 0) context.emit(FilesMerged{.files = emptied});
     snapshots_.freeze(context.replica.applied(),
                       snapshot_state(context, membership, facts.last_stamp), merges_.take_ready(),
-                      records);
+                      records, store);
   }
   // Each snapshot lets segments leave the log, and only these can be merged.
   const bool idle =

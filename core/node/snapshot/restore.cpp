@@ -92,7 +92,12 @@ bitcask::ReadStatus Restore::on_read(bitcask::DiskReadId id,
   if (!decoder_.at_end() || (is_last && index_ != snapshot_)) {
     return missed(bitcask::ReadFault::checksum, out);
   }
-  if (is_last && keys_ != 0 && keys_ != replica.records().size()) return read_all_copies(out);
+  if (is_last && keys_ != 0 && keys_ != replica.records().keydir().size()) {
+    return read_all_copies(out);
+  }
+  if (is_last && deadlines_ != replica.records().deadlines().keys().size()) {
+    return read_all_copies(out);
+  }
   next_ += 1;
   tries_ = {};
   if (!is_last) read_file(out);
@@ -103,7 +108,8 @@ bool Restore::take(Bytes bytes, machine::Replica& replica) {
   bool good = true;
   const bool whole = decoder_.feed(
       bytes, [&](Bytes key, u64 place) { replica.records().load(key, place); },
-      [&](Bytes state) { good = good && take_state(state, replica); });
+      [&](Bytes state) { good = good && take_state(state, replica); },
+      [&](Bytes key, u64 ms) { replica.records().load_deadline(key, {static_cast<i64>(ms)}); });
   return whole && good;
 }
 
@@ -125,6 +131,8 @@ bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
                            .value_or(DirectoryTable{});
   configured_ = std::move(rest->configured);
   replica.sessions() = std::move(rest->sessions);
+  deadlines_ = rest->deadlines.count;
+  replica.records().set_time(rest->deadlines.time);
   replica.restore(state->index, state->digest);
   // An earlier hint holds an earlier state, whose fields may have had other places.
   if (index_ != snapshot_) return true;

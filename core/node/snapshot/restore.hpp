@@ -68,6 +68,7 @@ class Restore {
   std::vector<NodeId> founders_;
   std::string refusal_;
   u32 keys_ = 0;       // that the manifest counts
+  u64 deadlines_ = 0;  // that the state counts
   LogIndex snapshot_;  // that the manifest names
   std::vector<Hint> hints_;
   std::size_t next_ = 0;  // the hint that is read
@@ -81,9 +82,9 @@ class Restore {
   std::vector<raft::TermRun> terms_;
   DirectoryTable directories_;
   std::optional<raft::Configured> configured_;
-  SNOWFLK_STATE(begun_, used_copy_, first_version_, founders_, refusal_, keys_, snapshot_, hints_,
-                next_, read_, tries_, decoder_, index_, stamp_, version_since_, version_, terms_,
-                directories_, configured_);
+  SNOWFLK_STATE(begun_, used_copy_, first_version_, founders_, refusal_, keys_, deadlines_,
+                snapshot_, hints_, next_, read_, tries_, decoder_, index_, stamp_, version_since_,
+                version_, terms_, directories_, configured_);
 };
 
 }  // namespace snowflk::node

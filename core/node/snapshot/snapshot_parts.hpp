@@ -3,7 +3,8 @@
 //
 //   row = key_bytes u32 | value_bytes u32 (UINT32_MAX: the key was deleted) | key | value
 //
-// From minor 5 on, UINT32_MAX - 1 stands for a value that is marked as damaged.
+// From minor 5 on, UINT32_MAX - 1 stands for a value that is marked as damaged. With
+// UINT32_MAX - 2, the key is followed by its deadline, a u64.
 // The last part holds an encoded SnapshotState instead. A large one is cut into pieces, which take
 // the last few parts.
 #pragma once
@@ -77,6 +78,7 @@ struct SnapshotRow {
   Bytes key;
   std::optional<Bytes> value;  // nothing: the key was deleted, or is damaged
   bool damaged = false;
+  std::optional<u64> deadline = std::nullopt;  // If it is set, the row says nothing else.
 };
 
 inline constexpr std::size_t kSnapshotRowHeadBytes = 8;

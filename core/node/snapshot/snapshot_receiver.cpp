@@ -87,7 +87,9 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
       drop(store);
       return;
     }
-    if (row->damaged) {
+    if (row->deadline) {
+      deadlines_.put(row->key, *row->deadline);
+    } else if (row->damaged) {
       keys_.put(row->key, bitcask::kDamageMark.pack());
     } else if (row->value) {
       const u64 bytes = bitcask::record_bytes(row->key.size(), row->value->size());
@@ -152,10 +154,13 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
 
 /// Writes a hint, and then a checkpoint unless the hint is the last one.
 bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::Output out) {
-  if (!hint_.done()) return hint_.go_on(now, {.keys = keys_, .state = state_}, store, out);
+  if (!hint_.done()) {
+    return hint_.go_on(now, {.keys = keys_, .state = state_, .deadlines = &deadlines_}, store, out);
+  }
   const bitcask::ManifestFile written = hint_.listed();
   hint_.begin();
   keys_.clear();
+  deadlines_.clear();
   if (writing_ == Writing::checkpoint) {
     const u64 former = std::exchange(received_.file, written.number);
     if (former != 0) store.discard({bitcask::FileKind::hint, former});

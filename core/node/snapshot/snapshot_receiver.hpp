@@ -97,12 +97,13 @@ class SnapshotReceiver {
   IncomingState pieces_;
   std::vector<std::byte> state_;
   bitcask::Keydir keys_;  // that came since the last hint
+  bitcask::Keydir deadlines_;
   bitcask::FileWriter file_;
   std::vector<std::byte> portion_;
   bitcask::HintFile hint_;
   Instant retry_at_ = kNever;  // on a full disk
   SNOWFLK_STATE(file_bytes_, received_, step_, writing_, next_part_, part_, taken_, pieces_, state_,
-                keys_, file_, portion_, hint_, retry_at_);
+                keys_, deadlines_, file_, portion_, hint_, retry_at_);
 };
 
 }  // namespace snowflk::node

@@ -112,15 +112,19 @@ void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out)
   reading_ = true;
 }
 
-void SnapshotSender::add_row(Bytes key, u64 place, u64 part_bytes) {
+void SnapshotSender::add_row(Bytes key, u64 place, u64 part_bytes, std::optional<u64> deadline) {
   if (cutting_ >= number_) {
-    rows_.push_back(
-        {.key_at = keys_.size(), .key_bytes = key.size(), .place = place, .part = cutting_});
+    rows_.push_back({.key_at = keys_.size(),
+                     .key_bytes = key.size(),
+                     .place = place,
+                     .part = cutting_,
+                     .deadline = deadline});
     keys_.insert(keys_.end(), key.begin(), key.end());
   }
   const bool deleted = place == bitcask::HintEncoder::kErased;
   cut_bytes_ +=
       deleted ? kSnapshotRowHeadBytes + key.size() : bitcask::RecordLocation::unpack(place).length;
+  if (deadline) cut_bytes_ += sizeof(u64);
   if (cut_bytes_ < part_bytes) return;
   cutting_ += 1;
   cut_bytes_ = 0;
@@ -134,7 +138,10 @@ bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store&
       !bytes.empty() &&
       decoder_.feed(
           bytes, [&](Bytes key, u64 place) { add_row(key, place, store.portion_bytes()); },
-          [&](Bytes state) { state_.assign(state); });
+          [&](Bytes state) { state_.assign(state); },
+          [&](Bytes key, u64 deadline) {
+            add_row(key, bitcask::HintEncoder::kErased, store.portion_bytes(), deadline);
+          });
   // A chunk whose length is damaged never ends, and hides those after it.
   const bool ends = read_.offset + bytes.size() == hints_[hint_].bytes;
   if (!good || (ends && !decoder_.at_end())) {
@@ -179,7 +186,8 @@ void SnapshotSender::add_values() {
     const bool damaged = row.place == bitcask::kDamageMark.pack();
     encode({.key = Bytes{keys_}.subspan(row.key_at, row.key_bytes),
             .value = deleted || damaged ? std::nullopt : std::optional<Bytes>{row.value},
-            .damaged = damaged},
+            .damaged = damaged,
+            .deadline = row.deadline},
            part_);
     row.value = std::vector<std::byte>{};
   }

@@ -66,15 +66,16 @@ class SnapshotSender {
     std::size_t key_bytes = 0;
     u64 place = 0;
     u64 part = 0;
+    std::optional<u64> deadline{};  // Such a row has no place.
     bitcask::DiskReadId id{};
     bitcask::ReadRetries tries{};
     bool arrived = false;
     std::vector<std::byte> value{};
-    SNOWFLK_STATE(key_at, key_bytes, place, part, id, tries, arrived, value);
+    SNOWFLK_STATE(key_at, key_bytes, place, part, deadline, id, tries, arrived, value);
   };
 
   void go_to(u64 part);
-  void add_row(Bytes key, u64 place, u64 part_bytes);
+  void add_row(Bytes key, u64 place, u64 part_bytes, std::optional<u64> deadline = {});
   void read_hint(const bitcask::Store& store, bitcask::Output out);
   bitcask::ReadStatus take_hint(Bytes bytes, const bitcask::Store& store);
   void ask_for_values(const bitcask::Store& store, bitcask::Output out);

@@ -22,8 +22,11 @@ struct EncodedRest {
 }  // namespace
 
 void append_rest(const raft::Configured* configured, const DirectoryTable& table,
-                 const machine::Sessions& sessions, std::vector<std::byte>& out) {
-  if (configured == nullptr && !table.has_changed() && sessions.size() == 0) return;
+                 const machine::Sessions& sessions, const SavedDeadlines& deadlines,
+                 std::vector<std::byte>& out) {
+  if (configured == nullptr && !table.has_changed() && sessions.size() + deadlines.count == 0) {
+    return;
+  }
   std::vector<std::byte> configuration;
   std::vector<std::byte> members;
   std::vector<std::byte> saved;
@@ -36,18 +39,23 @@ void append_rest(const raft::Configured* configured, const DirectoryTable& table
                             .members = members,
                             .sessions = saved},
                 out);
+  if (deadlines.count != 0) trace::encode(deadlines, out);
 }
 
 std::optional<SnapshotRest> decode_rest(const SnapshotState& state, Bytes bytes) {
   if (bytes.empty()) return SnapshotRest{};
   const auto encoded = trace::decode<EncodedRest>(bytes);
+  const bool has_deadlines = !bytes.empty();
+  const auto deadlines = has_deadlines ? trace::decode<SavedDeadlines>(bytes) : SavedDeadlines{};
+  if (!deadlines || has_deadlines != (deadlines->count != 0)) return std::nullopt;
   if (!encoded || !bytes.empty() || encoded->configured > state.index) return std::nullopt;
   auto rows = bitcask::decode_known(encoded->members);
   auto sessions = machine::Sessions::load(encoded->sessions);
   if (!rows || !sessions || rows->empty() != (encoded->as_of_term == Term{})) return std::nullopt;
   SnapshotRest rest{
       .table = {.as_of = state.as_of, .as_of_term = encoded->as_of_term, .rows = *std::move(rows)},
-      .sessions = *std::move(sessions)};
+      .sessions = *std::move(sessions),
+      .deadlines = *deadlines};
   if (encoded->configured == LogIndex{}) return rest;
   auto configuration = raft::Configuration::decode(encoded->configuration);
   if (!configuration) return std::nullopt;

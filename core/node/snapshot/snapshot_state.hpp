@@ -20,7 +20,7 @@ struct SnapshotState {
   static constexpr std::string_view kName = "snapshot_state";
   LogIndex index;          // the last entry that was applied
   u64 digest = 0;          // of the state after it (machine/replica.hpp)
-  WallTime stamp;          // the latest of an entry up to there
+  WallTime stamp;          // the latest of any entry, also of one after it
   LogIndex version_since;  // the entry that began the cluster's version; 0: no entry did
   u16 version = 0;
   LogIndex as_of;     // of the last entry that has replaced or changed members
@@ -31,15 +31,25 @@ struct SnapshotState {
                  terms, machine);
 };
 
+/// It ends the state of a snapshot whose hints have deadlines.
+struct SavedDeadlines {
+  static constexpr std::string_view kName = "saved_deadlines";
+  WallTime time{};  // the stamp of the last entry that was applied
+  u64 count = 0;
+  SNOWFLK_FIELDS(SavedDeadlines, time, count);
+};
+
 /// What minor 5 has added. It follows a SnapshotState if the cluster has used any of it.
 struct SnapshotRest {
   std::optional<raft::Configured> configured{};  // the last configuration up to the snapshot
   DirectoryTable table{};                        // without rows unless the members have changed
   machine::Sessions sessions{};
+  SavedDeadlines deadlines{};
 };
 /// `configured` may be null.
 void append_rest(const raft::Configured* configured, const DirectoryTable& table,
-                 const machine::Sessions& sessions, std::vector<std::byte>& out);
+                 const machine::Sessions& sessions, const SavedDeadlines& deadlines,
+                 std::vector<std::byte>& out);
 /// `bytes`: those after `state`. Nothing if append_rest() cannot have written them.
 std::optional<SnapshotRest> decode_rest(const SnapshotState& state, Bytes bytes);
 

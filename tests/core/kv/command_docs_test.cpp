@@ -66,24 +66,50 @@ TEST_CASE("COMMAND INFO has the flags and categories that Redis 7.0.15 has") {
   };
   const Row rows[] = {
       {"append", "denyoom fast write", "@fast @string @write"},
+      {"bitcount", "readonly", "@bitmap @read @slow"},
+      {"copy", "denyoom write", "@keyspace @slow @write"},
       {"dbsize", "fast readonly", "@fast @keyspace @read"},
       {"decr", "denyoom fast write", "@fast @string @write"},
       {"decrby", "denyoom fast write", "@fast @string @write"},
       {"del", "write", "@keyspace @slow @write"},
       {"exists", "fast readonly", "@fast @keyspace @read"},
+      {"expire", "fast write", "@fast @keyspace @write"},
+      {"expireat", "fast write", "@fast @keyspace @write"},
+      {"expiretime", "fast readonly", "@fast @keyspace @read"},
+      {"flushall", "write", "@dangerous @keyspace @slow @write"},
+      {"flushdb", "write", "@dangerous @keyspace @slow @write"},
       {"get", "fast readonly", "@fast @read @string"},
+      {"getbit", "fast readonly", "@bitmap @fast @read"},
       {"getdel", "fast write", "@fast @string @write"},
+      {"getex", "fast write", "@fast @string @write"},
       {"getrange", "readonly", "@read @slow @string"},
       {"getset", "denyoom fast write", "@fast @string @write"},
       {"incr", "denyoom fast write", "@fast @string @write"},
       {"incrby", "denyoom fast write", "@fast @string @write"},
+      {"incrbyfloat", "denyoom fast write", "@fast @string @write"},
+      {"keys", "readonly", "@dangerous @keyspace @read @slow"},
       {"mget", "fast readonly", "@fast @read @string"},
       {"mset", "denyoom write", "@slow @string @write"},
       {"msetnx", "denyoom write", "@slow @string @write"},
+      {"persist", "fast write", "@fast @keyspace @write"},
+      {"pexpire", "fast write", "@fast @keyspace @write"},
+      {"pexpireat", "fast write", "@fast @keyspace @write"},
+      {"pexpiretime", "fast readonly", "@fast @keyspace @read"},
+      {"psetex", "denyoom write", "@slow @string @write"},
+      {"pttl", "fast readonly", "@fast @keyspace @read"},
+      {"randomkey", "readonly", "@keyspace @read @slow"},
+      {"rename", "write", "@keyspace @slow @write"},
+      {"renamenx", "fast write", "@fast @keyspace @write"},
+      {"scan", "readonly", "@keyspace @read @slow"},
       {"set", "denyoom write", "@slow @string @write"},
+      {"setbit", "denyoom write", "@bitmap @slow @write"},
+      {"setex", "denyoom write", "@slow @string @write"},
       {"setnx", "denyoom fast write", "@fast @string @write"},
+      {"setrange", "denyoom write", "@slow @string @write"},
       {"strlen", "fast readonly", "@fast @read @string"},
       {"substr", "readonly", "@read @slow @string"},
+      {"touch", "fast readonly", "@fast @keyspace @read"},
+      {"ttl", "fast readonly", "@fast @keyspace @read"},
       {"type", "fast readonly", "@fast @keyspace @read"},
       {"unlink", "fast write", "@fast @keyspace @write"},
   };
@@ -94,7 +120,8 @@ TEST_CASE("COMMAND INFO has the flags and categories that Redis 7.0.15 has") {
     CHECK(sorted(info.items[0].items[6]) == row.categories);
   }
   const auto machine = std::ranges::count_if(command_table().rows(), [](const CommandSpec& spec) {
-    return (spec.flags & kConnection) == 0 && !spec.name.contains('.');  // Redis has none.
+    return (spec.flags & kConnection) == 0 && !spec.name.contains('.') &&
+           spec.name != "delifeq";  // Redis has none of these.
   });
   CHECK(machine == std::ssize(rows));
 }
@@ -146,7 +173,12 @@ TEST_CASE("COMMAND DOCS describes the arguments, which redis-cli shows as hints"
         "  XX pure-token XX\n"
         "  comparison string IFEQ\n"
         "GET pure-token GET (optional)\n"
-        "KEEPTTL pure-token KEEPTTL (optional)\n");
+        "option oneof (optional)\n"
+        "  seconds integer EX\n"
+        "  milliseconds integer PX\n"
+        "  unix-seconds integer EXAT\n"
+        "  unix-milliseconds integer PXAT\n"
+        "  KEEPTTL pure-token KEEPTTL\n");
   CHECK(arguments_of_command("hello") ==
         "protover string (optional)\n"
         "AUTH block AUTH (optional)\n"

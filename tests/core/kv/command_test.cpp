@@ -42,10 +42,8 @@ TEST_CASE("an invalid command gets the error message of Redis") {
       {{"SET", "k", "v", "IFEQ", "o", "XX"}, "ERR syntax error"},
       {{"SET", "k", "v", "IFEQ"}, "ERR syntax error"},
       {{"SET", "k", "v", "EX"}, "ERR syntax error"},
-      {{"SET", "k", "v", "EX", "10"},
-       "ERR expiry is not supported yet: SET takes NX, XX, GET and IFEQ"},
-      {{"SET", "k", "v", "pxat", "10"},
-       "ERR expiry is not supported yet: SET takes NX, XX, GET and IFEQ"},
+      {{"SET", "k", "v", "EX", "0"}, "ERR invalid expire time in 'set' command"},
+      {{"SET", "k", "v", "pxat", "-1"}, "ERR invalid expire time in 'set' command"},
       {{"SET", "k", "v", "KEEPTTL"}, ""},
       {{"SET", "k", "v", "nx", "get"}, ""},
       {{"SET", "k", "v", "IFEQ", "NX"}, ""},  // NX is the value to compare with.
@@ -86,7 +84,7 @@ TEST_CASE("every command of the table can be encoded, except those of the connec
   for (const CommandSpec& spec : command_table().rows()) {
     std::vector<std::string_view> words{spec.name};
     const int count = spec.arity < 0 ? -spec.arity : spec.arity;
-    while (static_cast<int>(words.size()) < count) words.push_back("1");
+    while (static_cast<int>(words.size()) < count) words.push_back(words.size() == 1 ? "2" : "1");
     INFO(std::string(spec.name));
     if ((spec.flags & kOfNode) != 0) continue;  // node_commands_test.cpp has each of them.
     if ((spec.flags & kConnection) != 0) {
@@ -180,7 +178,7 @@ TEST_CASE("an impossible header is refused, and the error names the fault") {
   CHECK(fault(with(get, 2, kIfAbsent)) == "flags");
   CHECK(fault(with(set, 2, kIfAbsent | kIfPresent)) == "flags");
   CHECK(fault(with(set, 2, kReturnInteger)) == "flags");
-  CHECK(fault(with(set, 2, 32)) == "flags");
+  CHECK(fault(with(set, 3, 1)) == "flags");
   CHECK(fault(with(set, 2, kIfEqual)) == "shape");  // The second record is missing.
   CHECK(fault(with(get, 4, 0)) == "shape");
   CHECK(fault(with(get, 4, 2)) == "shape");

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <initializer_list>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -41,13 +40,12 @@ class Replica {
   std::vector<std::byte> apply(Bytes payload) {
     const LogIndex index = replica_.applied().next();
     machine::EntryPlace place{.segment = 1, .offset = append(payload)};
-    const auto known = derived_on_disk_.find(index.value);
-    if (known != derived_on_disk_.end()) place.derived = known->second;
+    place.derived = derived_on_disk_;
     std::vector<std::byte> out;
     machine::ReplyWriter reply(out);
     derived_.clear();
     run([&](const machine::LoadedValues& given) {
-      return replica_.apply({.index = index, .term = Term{1}, .time = {}}, payload, UINT16_MAX,
+      return replica_.apply({.index = index, .term = Term{1}, .time = time}, payload, UINT16_MAX,
                             place, given, {reply, derived_, order_});
     });
     for (const bitcask::Derived& derived : derived_) {
@@ -72,6 +70,14 @@ class Replica {
     return shown(reply);
   }
 
+  WallTime time;  // the stamp of the next entries
+  /// Applies an empty entry so many milliseconds later.
+  void tick(i64 ms) {
+    time.value += ms;
+    replica_.skip({.index = replica_.applied().next(), .term = Term{1}, .time = time});
+  }
+  [[nodiscard]] bitcask::Records& records() { return replica_.records(); }
+
   /// Writes the oldest computed value that is not on disk yet.
   void write_derived() {
     if (unwritten_.empty()) return;
@@ -79,7 +85,7 @@ class Replica {
     unwritten_.erase(unwritten_.begin());
     const auto size = static_cast<u32>(first.record.size());
     const auto location = bitcask::RecordLocation::of(1, append(first.record), size);
-    derived_on_disk_[first.index.value] = location;
+    derived_on_disk_.push_back({first.index, first.sub, location});
     replica_.records().derived_durable(first.index, first.sub, location);
   }
   [[nodiscard]] std::size_t unwritten() const { return unwritten_.size(); }
@@ -133,6 +139,7 @@ class Replica {
     }
   }
   void fetch(const bitcask::RecordLocation& location) {
+    if (location == bitcask::kDamageMark) return;
     const auto found = bitcask::decode_record(Bytes{log_}.subspan(location.offset));
     REQUIRE(found.has_value());
     operands_.add(location, found->value);
@@ -147,7 +154,7 @@ class Replica {
   std::optional<machine::AdminCommand> order_;
   std::vector<std::byte> log_;
   std::vector<Unwritten> unwritten_;
-  std::map<u64, bitcask::RecordLocation> derived_on_disk_;
+  std::vector<bitcask::DerivedDurable> derived_on_disk_;
   u64 reads_ = 0;
 };
 

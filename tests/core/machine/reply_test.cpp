@@ -88,12 +88,14 @@ TEST_CASE("a truncated reply, or one with extra bytes, is refused") {
   CHECK(!decode_reply(longer).has_value());
 }
 
-TEST_CASE("an array within an array is refused") {
+TEST_CASE("an array within an array must have all its items") {
   const auto reply = reply_of([](ReplyWriter& w) {
     w.array(1);
-    w.array(0);
+    w.array(1);
+    w.nil_array();
   });
-  CHECK(!decode_reply(reply).has_value());
+  CHECK(resp(reply, wire::Protocol::resp2) == "*1\r\n*1\r\n*-1\r\n");
+  CHECK(!decode_reply(Bytes{reply}.first(reply.size() - 1)).has_value());
 }
 
 TEST_CASE("decoding random bytes as a reply never crashes") {

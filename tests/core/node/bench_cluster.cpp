@@ -166,7 +166,8 @@ void BenchCluster::step(u32 node, const node::Input& input) {
   if (stepped.node->phase() == node::Phase::stopped) return;
   std::vector<bitcask::DiskRead> reads;
   const u64 before = count_allocations();
-  stepped.node->step(now_, input, stepped.effects);
+  stepped.node->step({now_.monotonic, {now_.wall.value + stepped.wall_offset_ms}}, input,
+                     stepped.effects);
   stepped.allocations += count_allocations() - before;
   stepped.largest_step = std::max(stepped.largest_step, stepped.effects.arena.size());
   HostDriver driver{.cluster = *this, .self = node, .reads = reads};
@@ -214,6 +215,7 @@ bool BenchCluster::deliver() {
   std::swap(arriving, flying_);
   for (const Flying& frame : arriving) {
     if (host(frame.from).cut_off || host(frame.to).cut_off) continue;
+    if (wire::frame_kind(frame.frame) == host(frame.to).loses) continue;
     step(frame.to, node::FrameReceived{.from = NodeId{frame.from}, .frame = frame.frame});
   }
   return true;

@@ -48,6 +48,8 @@ struct Host {
   std::size_t largest_step = 0;          // the most bytes of frames and replies in one step
   std::map<std::string_view, u64> sent;  // bytes, by kind of frame
   u64 bytes_written = 0;
+  i64 wall_offset_ms = 0;
+  wire::FrameKind loses{};              // Such frames to it are lost.
   bool disk_stopped = false;            // operations stay undone
   bool cut_off = false;                 // frames to and from it are lost
   u64 cut_off_at_written = UINT64_MAX;  // it is cut off when bytes_written passes this

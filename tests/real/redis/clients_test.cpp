@@ -211,22 +211,32 @@ TEST_CASE("PING is refused while the node loads, and INFO is not") {
   CHECK(counter.info("total_connections_received:2"));
 }
 
-TEST_CASE("after a refused MULTI nothing is carried out up to EXEC or DISCARD") {
+TEST_CASE("a transaction is one request, or none if a command of it is refused") {
   Counter counter;
   Plain client{counter.port()};
-  client.send("MULTI\r\nINCR a\r\nPING\r\nEXEC\r\nPING one\r\n");
-  client.send("multi\r\nNONSENSE\r\nEXEC now\r\nINCR a\r\ndiscard\r\nPING two\r\nEXEC\r\n");
-  const std::string multi =
-      "-ERR transactions are not supported yet: all commands up to EXEC or DISCARD are refused\r\n";
-  const std::string inside =
-      "-ERR not carried out: MULTI was refused. Send EXEC or DISCARD to go on\r\n";
-  CHECK(counter.gets(client, multi + inside + inside +
-                                 "-EXECABORT Transaction discarded because of previous errors.\r\n"
-                                 "$3\r\none\r\n" +
-                                 multi + inside +
-                                 "-ERR wrong number of arguments for 'exec' command\r\n" + inside +
-                                 "+OK\r\n$3\r\ntwo\r\n-ERR EXEC without MULTI\r\n"));
-  CHECK(counter.core.requests.empty());
+  client.send("MULTI\r\nINCR a\r\nINFO\r\nEXEC\r\nMULTI\r\nINCR a\r\nRESET\r\nEXEC\r\n");
+  client.send("MULTI\r\nINCR a\r\nGET b\r\nEXEC\r\n");
+  REQUIRE(counter.hears(1));
+  counter.answer(0, 7);
+  CHECK(counter.gets(client,
+                     "+OK\r\n+QUEUED\r\n-ERR Command not allowed inside a transaction\r\n"
+                     "-EXECABORT Transaction discarded because of previous errors.\r\n"
+                     "+OK\r\n+QUEUED\r\n+RESET\r\n-ERR EXEC without MULTI\r\n"
+                     "+OK\r\n+QUEUED\r\n+QUEUED\r\n:7\r\n"));
+  CHECK(counter.core.requests.size() == 1);
+}
+
+TEST_CASE("a read waits for the WATCH before it, and EXEC fails if that has got no tokens") {
+  Counter counter;
+  Plain client{counter.port()};
+  client.send("WATCH a\r\nGET a\r\nMULTI\r\nINCR a\r\nEXEC\r\n");
+  REQUIRE(counter.hears(1));
+  counter.idle();
+  CHECK(counter.core.requests.size() == 1);
+  counter.answer(0, 0);
+  REQUIRE(counter.hears(2));
+  counter.answer(1, 1);
+  CHECK(counter.gets(client, ":0\r\n:1\r\n+OK\r\n+QUEUED\r\n*-1\r\n"));
 }
 
 TEST_CASE("a client may ask for tracking with OPTIN, and then cannot cache") {

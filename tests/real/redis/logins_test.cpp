@@ -75,6 +75,7 @@ TEST_CASE("each command needs its right") {
     CHECK(is_denied("reader sesame", write));
     CHECK(!is_denied("writer sesame", write));
   }
+  CHECK(GuardedCounter{}.replies("AUTH reader sesame\nMULTI\nGET k\nEXEC").contains(": NOPERM "));
   for (const char* admin : {"RAFT.CHANGE REMOVE 2", "RAFT.TRANSFER", "RAFT.GIVEUP 2",
                             "RAFT.REPLACE 2 2", "RAFT.STATUS NEWCOMER", "BGREWRITEAOF",
                             "CONFIG GET *", "CLIENT KILL ID 9", "CLIENT LIST"}) {

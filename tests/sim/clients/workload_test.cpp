@@ -40,7 +40,9 @@ void draw_many(const WorkloadOptions& options, Take take) {
 TEST_CASE("clients use every command of the machine with every option, and the model knows them") {
   std::set<std::string> names;
   std::set<std::string> options;
-  draw_many(of_any_kind(), [&](const std::vector<std::string>& words) {
+  WorkloadOptions all = of_any_kind();
+  all.keyspace_ppm = kMillion;
+  draw_many(all, [&](const std::vector<std::string>& words) {
     names.insert(words[0]);
     if (words[0] == "set") options.insert(words.begin() + 3, words.end());
     const std::vector<std::string_view> views{words.begin(), words.end()};
@@ -53,7 +55,8 @@ TEST_CASE("clients use every command of the machine with every option, and the m
     const bool drawn = kv::find_op(spec.op) != nullptr && (spec.flags & kv::kAdmin) == 0;
     CHECK(names.contains(std::string{spec.name}) == drawn);
   }
-  for (const char* const option : {"NX", "XX", "IFEQ", "GET", "KEEPTTL"}) {
+  for (const char* const option :
+       {"NX", "XX", "IFEQ", "GET", "KEEPTTL", "EX", "PX", "EXAT", "PXAT"}) {
     CHECK(options.contains(option));
   }
 }

@@ -248,6 +248,20 @@ TEST_CASE("an array of Porcupine's operations is judged by its times") {
   CHECK(verdict_of(later) == "not_linearizable");
 }
 
+TEST_CASE("nested replies and aborted transactions keep their verdict when read again") {
+  for (const std::string value : {"1", "2"}) {
+    History history;
+    const auto add = [&](const std::vector<std::string_view>& words, const std::string& reply) {
+      history.complete(history.invoke(0, {}, words), {}, Outcome::ok, reply);
+    };
+    add({"SNOWFLK.EXEC", "3", "UNCHANGED", "x", "4", "2", "INCR", "x"}, "*-1\r\n");
+    add({"SNOWFLK.EXEC", "2", "INCR", "x", "2", "MGET", "x"},
+        "*2\r\n:1\r\n*1\r\n$1\r\n" + value + "\r\n");
+    CHECK(verdict_of(*write_history(history, HistoryForm::ndjson)) ==
+          (value == "1" ? "linearizable" : "not_linearizable"));
+  }
+}
+
 TEST_CASE("histories written for Knossos and Porcupine keep their verdict when read again") {
   HistoryBuilder h;
   h.done(0, "SET x 1", "OK");

@@ -35,6 +35,22 @@ TEST_CASE("a read after a write returns what was written") {
   CHECK(judge(h) == kNo);
 }
 
+TEST_CASE("only a key with a deadline may vanish, and it never comes back") {
+  HistoryBuilder h;
+  h.done(1, "SET x 1 PX 5", "OK");
+  h.done(1, "RENAME x y", "OK");
+  h.done(2, "PTTL y", ":3");
+  HistoryBuilder kept = h;
+  h.done(2, "GET y", "nil");
+  CHECK(judge(h) == kYes);
+  h.done(3, "GET y", "1");
+  CHECK(judge(h) == kNo);
+  kept.done(1, "PERSIST y", ":1");
+  CHECK(judge(kept) == kYes);
+  kept.done(2, "GET y", "nil");
+  CHECK(judge(kept) == kNo);
+}
+
 TEST_CASE("a stale read is named with the write that it missed") {
   HistoryBuilder h;
   h.done(1, "SET y 9", "OK");

@@ -53,7 +53,7 @@ TEST_CASE("a snapshot holds the keys that have changed since the one before, and
 TEST_CASE("a computed value has no place before it is on disk") {
   Records records{{}};
   records.track();
-  records.put_computed(LogIndex{5}, as_bytes("n"), as_bytes("6"));
+  records.put_computed(LogIndex{5}, 0, as_bytes("n"), as_bytes("6"));
   records.freeze();
   CHECK(!records.frozen_are_placed());
   records.derived_durable(LogIndex{5}, 0, place_at(4));

@@ -39,6 +39,21 @@ bool refuses_at_once(BenchCluster& cluster, u32 node) {
   return cluster.reply(request) == "-" + std::string{machine::kDiskFullText};
 }
 
+TEST_CASE("on full disks, expiry and FLUSHALL make room for writes") {
+  BenchCluster cluster = on_small_disks(GENERATE(1U, 3U));
+  const u32 keys = fill_up(cluster);
+  CHECK(cluster.ask(1, {"SNOWFLK.EXEC", "2", "INCR", "n"}).starts_with("-MISCONF"));
+  for (u32 key = 0; key < keys; key += 2) {
+    REQUIRE(cluster.ask(1, {"SNOWFLK.EXEC", "3", "EXPIRE", std::to_string(key), "5"}) == "*1:1");
+    cluster.run(milliseconds(1));
+  }
+  cluster.run(seconds(10));
+  CHECK(fill_up(cluster, "new") > keys / 3);
+  CHECK(cluster.ask(1, {"FLUSHALL"}) == "+OK");
+  cluster.run(seconds(3));
+  CHECK(fill_up(cluster) > keys * 3 / 4);
+}
+
 TEST_CASE("on full disks reads go on, and deletions make room for writes") {
   const u32 nodes = GENERATE(1U, 3U);
   const u64 segment_bytes = GENERATE(1ULL << 20, 64ULL << 20);  // The second exceeds the disk.

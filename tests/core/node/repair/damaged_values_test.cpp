@@ -57,13 +57,17 @@ TEST_CASE_METHOD(LoneNode, "commands that need a damaged value fail, and are not
   const bitcask::RecordLocation damaged = place();
   damage(damaged);
   const LogIndex last = node().store().last_index();
-  for (const Call& words : std::vector<Call>{{"APPEND", "victim", "x"},
-                                             {"INCR", "victim"},
-                                             {"GETDEL", "victim"},
-                                             {"GETSET", "victim", "x"},
-                                             {"SET", "victim", "x", "IFEQ", "41"},
-                                             {"STRLEN", "victim"},
-                                             {"MGET", "other", "victim"}}) {
+  for (const Call& words :
+       std::vector<Call>{{"APPEND", "victim", "x"},
+                         {"INCR", "victim"},
+                         {"GETDEL", "victim"},
+                         {"GETSET", "victim", "x"},
+                         {"SET", "victim", "x", "IFEQ", "41"},
+                         {"RENAME", "victim", "other"},
+                         {"DELIFEQ", "victim", "41"},
+                         {"SNOWFLK.EXEC", "2", "GETDEL", "other", "2", "GET", "victim"},
+                         {"STRLEN", "victim"},
+                         {"MGET", "other", "victim"}}) {
     CAPTURE(words[0]);
     CHECK(is_refused(words));
   }

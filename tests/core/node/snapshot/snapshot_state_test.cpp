@@ -8,7 +8,8 @@ namespace {
 
 std::vector<std::byte> bytes_of_rest(const SnapshotRest& rest) {
   std::vector<std::byte> bytes;
-  append_rest(rest.configured ? &*rest.configured : nullptr, rest.table, rest.sessions, bytes);
+  append_rest(rest.configured ? &*rest.configured : nullptr, rest.table, rest.sessions,
+              rest.deadlines, bytes);
   return bytes;
 }
 

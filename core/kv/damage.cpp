@@ -1,0 +1,90 @@
+#include "core/kv/damage.hpp"
+
+#include <algorithm>
+#include <set>
+#include <string>
+
+#include "core/kv/ops.hpp"
+
+namespace snowflk::kv {
+namespace {
+
+constexpr std::string_view kRanWithoutValue =
+    "ERR outcome unknown: the value was found damaged after the command was logged";
+
+/// Whether its effect is the same whatever its keys had.
+bool overwrites(const CommandView& command) {
+  const Op op = command.op();
+  if (op == Op::set) return !command.has(kIfAbsent | kIfPresent | kIfEqual | kKeepsDeadline);
+  return op == Op::mset || op == Op::del || op == Op::del_mset || op == Op::getdel;
+}
+
+bool depends_on_doubt(const CommandView& command, Bytes key, const bitcask::Records& records) {
+  return records.deadlines().of(key) == bitcask::kLastDeadline && !overwrites(command) &&
+         records.find(key).location == bitcask::kDamageMark;
+}
+
+/// Whether the command leaves nothing unknown but the value of its one key.
+bool leaves_only_value(const CommandView& command, const bitcask::Records& records) {
+  const Bytes key = command.first().key;
+  if (command.key_count() != 1 || depends_on_doubt(command, key, records)) return false;
+  if (command.op() == Op::delifeq || command.op() == Op::getex) return false;
+  return !command.has(kIfEqual) ||
+         (!command.has(kTimed) && records.deadlines().of(key) == kNoDeadline);
+}
+
+}  // namespace
+
+std::vector<Bytes> needs_of(std::span<const CommandView> commands,
+                            const bitcask::Records& records) {
+  std::vector<Bytes> keys;
+  std::set<std::string_view> seen;
+  const auto add = [&](Bytes key) {
+    if (seen.insert(as_text(key)).second) keys.push_back(key);
+  };
+  for (const CommandView& command : commands) {
+    command.for_each_seen_key(add);
+    if (!may_have_doubts(records)) continue;
+    command.for_each_key([&](const CommandRecord& record) {
+      if (depends_on_doubt(command, record.key, records)) add(record.key);
+    });
+  }
+  return keys;
+}
+
+void run_without_value(const CommandView& command, machine::Change& state, WatchTable& watches) {
+  if (is_read_only(command) || !leaves_only_value(command, state.records())) {
+    return put_in_doubt({&command, 1}, state, watches);
+  }
+  state.reply.error(machine::ErrorKind::unknown, kRanWithoutValue);
+  StoredKeys keys{state, watches};
+  const Bytes key = command.first().key;
+  if (command.op() == Op::getdel) {
+    keys.erase(key);
+  } else if (command.op() != Op::set || command.has(kIfEqual)) {
+    state.put_unknown(key);
+    watches.touch(key, state.index(), WatchTable::Changed::maybe);
+  } else if (!command.has(kIfAbsent)) {
+    store_value({command, keys, state});
+  }
+}
+
+void put_in_doubt(std::span<const CommandView> commands, machine::Change& state,
+                  WatchTable& watches) {
+  state.reply.error(machine::ErrorKind::unknown, kRanWithoutValue);
+  std::vector<std::string> keys;
+  if (std::ranges::count(commands, Op::flush, &CommandView::op) != 0) {
+    state.records().for_each([&](Bytes key, const auto&) { keys.emplace_back(as_text(key)); });
+  }
+  for (const CommandView& command : commands) {
+    if (is_read_only(command)) continue;
+    command.for_each_key([&](const CommandRecord& it) { keys.emplace_back(as_text(it.key)); });
+  }
+  for (const std::string& key : keys) {
+    state.mark_damaged(as_bytes(key));
+    state.set_deadline(as_bytes(key), bitcask::kLastDeadline);
+    watches.touch(as_bytes(key), state.index(), WatchTable::Changed::maybe);
+  }
+}
+
+}  // namespace snowflk::kv

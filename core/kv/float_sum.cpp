@@ -1,0 +1,187 @@
+#include "core/kv/float_sum.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <charconv>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "core/base/types.hpp"
+#include "core/kv/command_table.hpp"
+
+namespace snowflk::kv {
+namespace {
+
+constexpr std::size_t kFloatLettersMax = 512;
+constexpr i64 kMagnitudeMax = 400;
+constexpr i64 kSignificantBits = 64;
+constexpr i64 kDecimals = 17;
+
+/// A whole number of any size.
+class Natural {
+ public:
+  [[nodiscard]] i64 bits() const {
+    return limbs_.empty() ? 0 : 32 * std::ssize(limbs_) - std::countl_zero(limbs_.back());
+  }
+  bool operator<(const Natural& other) const {
+    if (bits() != other.bits()) return bits() < other.bits();
+    return std::lexicographical_compare(limbs_.rbegin(), limbs_.rend(), other.limbs_.rbegin(),
+                                        other.limbs_.rend());
+  }
+  void multiply_add(u32 factor, u64 carry) {
+    for (u32& limb : limbs_) {
+      carry += u64{limb} * factor;
+      limb = static_cast<u32>(carry);
+      carry >>= 32;
+    }
+    if (carry != 0) limbs_.push_back(static_cast<u32>(carry));
+  }
+  /// Returns the remainder.
+  u32 divide(u32 divisor) {
+    u64 rest = 0;
+    for (std::size_t at = limbs_.size(); at-- > 0;) {
+      rest = rest << 32 | limbs_[at];
+      limbs_[at] = static_cast<u32>(rest / divisor);
+      rest %= divisor;
+    }
+    trim();
+    return static_cast<u32>(rest);
+  }
+  /// Multiplies by base^exponent, and rounds down. Returns whether something was cut off.
+  bool scale(u32 base, i64 exponent) {
+    bool is_cut = false;
+    for (i64 left = std::max(exponent, -exponent); left > 0;) {
+      u32 power = 1;
+      for (; left > 0 && power <= UINT32_MAX / base; --left) power *= base;
+      if (exponent > 0) multiply_add(power, 0);
+      if (exponent < 0) is_cut = divide(power) != 0 || is_cut;
+    }
+    return is_cut;
+  }
+  /// Divides by 2^count, and rounds to the nearest, ties to even.
+  void drop_bits(i64 count) {
+    const bool is_above_half = scale(2, 1 - count);
+    const bool has_half = divide(2) != 0;
+    const bool is_odd = !limbs_.empty() && limbs_[0] % 2 != 0;
+    if (has_half && (is_above_half || is_odd)) multiply_add(1, 1);
+  }
+  /// `sign`: 1 or -1. REQUIRES: `other` is not larger.
+  void add(const Natural& other, i64 sign) {
+    limbs_.push_back(0);
+    i64 carry = 0;
+    for (std::size_t at = 0; at < limbs_.size(); ++at) {
+      carry += limbs_[at] + (at < other.limbs_.size() ? sign * other.limbs_[at] : 0);
+      limbs_[at] = static_cast<u32>(carry);
+      carry >>= 32;
+    }
+    trim();
+  }
+
+ private:
+  void trim() {
+    while (!limbs_.empty() && limbs_.back() == 0) limbs_.pop_back();
+  }
+
+  std::vector<u32> limbs_;  // the lowest first
+};
+
+/// sign * mantissa * 2^exponent
+struct Binary {
+  i64 sign = 1;
+  Natural mantissa{};
+  i64 exponent = 0;
+  bool is_infinite = false;
+
+  void round() {
+    const i64 excess = mantissa.bits() - kSignificantBits;
+    if (excess <= 0) return;
+    mantissa.drop_bits(excess);
+    exponent += excess;
+  }
+};
+
+i64 take_sign(std::string_view& text) {
+  const bool is_negative = text.starts_with('-');
+  if (is_negative || text.starts_with('+')) text.remove_prefix(1);
+  return is_negative ? -1 : 1;
+}
+
+/// Takes "e-3" off the end of `text`.
+std::optional<i64> take_power(std::string_view& text) {
+  const std::size_t at = text.find_first_of("eE");
+  if (at == std::string_view::npos) return 0;
+  std::string_view digits = text.substr(at + 1);
+  text = text.substr(0, at);
+  const i64 sign = take_sign(digits);
+  u32 power = 0;
+  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), power);
+  if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
+  return sign * power;
+}
+
+std::optional<Binary> parse_float(std::string_view text) {
+  if (text.size() > kFloatLettersMax) return std::nullopt;
+  Binary number{.sign = take_sign(text)};
+  number.is_infinite = is_word(as_bytes(text), "inf") || is_word(as_bytes(text), "infinity");
+  if (number.is_infinite) return number;
+  const auto written_power = take_power(text);
+  if (!written_power || text.empty() || text == ".") return std::nullopt;
+  i64 power = *written_power;
+  i64 digits = 0;
+  bool is_fraction = false;
+  for (const char letter : text) {
+    if (letter == '.' && !std::exchange(is_fraction, true)) continue;
+    if (letter < '0' || letter > '9') return std::nullopt;
+    number.mantissa.multiply_add(10, static_cast<u64>(letter - '0'));
+    if (number.mantissa.bits() != 0) digits += 1;
+    if (is_fraction) power -= 1;
+  }
+  if (digits == 0) return number;
+  if (digits + power > kMagnitudeMax || digits + power <= -kMagnitudeMax) return std::nullopt;
+  // The quotient has more bits than count, and its last one says whether there was a remainder.
+  const i64 spare = kSignificantBits + 2 + 4 * std::max(-power, i64{0});
+  number.mantissa.scale(2, spare);
+  const bool is_cut = number.mantissa.scale(10, power);
+  number.mantissa.multiply_add(2, is_cut ? 1 : 0);
+  number.exponent = -spare - 1;
+  number.round();
+  return number;
+}
+
+std::string print_float(Binary number) {
+  number.mantissa.scale(10, kDecimals);
+  number.mantissa.drop_bits(-number.exponent);
+  if (number.mantissa.bits() == 0) return "0";
+  std::string text;
+  for (i64 place = -kDecimals; place <= 0 || number.mantissa.bits() != 0; ++place) {
+    const u32 digit = number.mantissa.divide(10);
+    if (place == 0 && !text.empty()) text += '.';
+    if (place >= 0 || digit != 0 || !text.empty()) text += static_cast<char>('0' + digit);
+  }
+  if (number.sign < 0) text += '-';
+  return {text.rbegin(), text.rend()};
+}
+
+}  // namespace
+
+std::expected<std::string, std::string_view> float_sum(std::string_view left,
+                                                       std::string_view right) {
+  constexpr std::string_view kInfinite = "ERR increment would produce NaN or Infinity";
+  auto sum = parse_float(left);
+  auto other = parse_float(right);
+  if (!sum || !other) return std::unexpected{"ERR value is not a valid float"};
+  if (sum->is_infinite || other->is_infinite) return std::unexpected{kInfinite};
+  const i64 exponent = std::min(sum->exponent, other->exponent);
+  sum->mantissa.scale(2, sum->exponent - exponent);
+  other->mantissa.scale(2, other->exponent - exponent);
+  if (sum->mantissa < other->mantissa) std::swap(*sum, *other);
+  sum->mantissa.add(other->mantissa, sum->sign * other->sign);
+  sum->exponent = exponent;
+  sum->round();
+  std::string text = print_float(*sum);
+  if (!parse_float(text)) return std::unexpected{kInfinite};
+  return text;
+}
+
+}  // namespace snowflk::kv

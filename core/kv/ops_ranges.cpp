@@ -1,0 +1,95 @@
+// The ops on some bytes or bits of a value.
+#include <algorithm>
+#include <bit>
+#include <vector>
+
+#include "core/kv/ops.hpp"
+
+namespace snowflk::kv {
+namespace {
+
+struct Range {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+};
+
+/// The operands name the first and the last of `count` places. A negative index counts from the
+/// end; one that lies before the start means the start, as in Redis.
+Range range_in(const CommandView& command, std::size_t count) {
+  const i64 first = command.operand(0);
+  const i64 last = command.operand(1);
+  if (first < 0 && last < 0 && first > last) return {};
+  const auto size = static_cast<i64>(count);
+  const auto place_of = [&](i64 index) {
+    return std::max(index < 0 ? size + index : index, i64{0});
+  };
+  const i64 from = place_of(first);
+  const i64 to = std::min(place_of(last), size - 1);
+  if (from > to) return {};
+  return {static_cast<std::size_t>(from), static_cast<std::size_t>(to + 1)};
+}
+
+Bytes bytes_of(const Call& call) { return call.keys.value_of(call.key()).value_or(Bytes{}); }
+
+std::byte mask_of(u64 bit) { return std::byte{0x80} >> bit % 8; }
+
+i64 bit_at(Bytes value, u64 bit) {
+  return bit / 8 < value.size() && (value[bit / 8] & mask_of(bit)) != std::byte{0} ? 1 : 0;
+}
+
+std::vector<std::byte> padded_to(u64 size, Bytes value) {
+  std::vector<std::byte> padded(std::max<u64>(size, value.size()));
+  std::ranges::copy(value, padded.begin());
+  return padded;
+}
+
+}  // namespace
+
+void run_getrange(const Call& call) {
+  const Bytes value = bytes_of(call);
+  const auto [begin, end] = range_in(call.command, value.size());
+  call.reply.bulk(value.subspan(begin, end - begin));
+}
+
+void run_setrange(const Call& call) {
+  const Bytes part = call.command.first().value;
+  if (part.empty()) return call.reply.integer(std::ssize(bytes_of(call)));
+  const auto offset = static_cast<u64>(call.command.operand());
+  if (offset > machine::kValueBytesMax - part.size()) return call.fail(kValueTooLongText);
+  std::vector<std::byte> value = padded_to(offset + part.size(), bytes_of(call));
+  std::ranges::copy(part, value.data() + offset);
+  call.keys.put_computed(call.key(), value, {});
+  call.reply.integer(std::ssize(value));
+}
+
+void run_getbit(const Call& call) {
+  call.reply.integer(bit_at(bytes_of(call), static_cast<u64>(call.command.operand())));
+}
+
+void run_setbit(const Call& call) {
+  const auto bit = static_cast<u64>(call.command.operand(0));
+  if (bit / 8 >= machine::kValueBytesMax) return call.fail(kValueTooLongText);
+  const Bytes old = bytes_of(call);
+  call.reply.integer(bit_at(old, bit));
+  const bool flips = bit_at(old, bit) != call.command.operand(1);
+  if (!flips && bit / 8 < old.size()) return;
+  std::vector<std::byte> value = padded_to(bit / 8 + 1, old);
+  if (flips) value[bit / 8] ^= mask_of(bit);
+  call.keys.put_computed(call.key(), value, {});
+}
+
+void run_bitcount(const Call& call) {
+  const Bytes value = bytes_of(call);
+  const std::size_t unit = call.command.has(kInBits) ? 1 : 8;
+  const Range range = range_in(call.command, value.size() * 8 / unit);
+  const u64 end = range.end * unit;
+  i64 count = 0;
+  for (u64 bit = range.begin * unit; bit < end;) {
+    const bool is_byte = bit % 8 == 0 && bit + 8 <= end;
+    count += is_byte ? std::popcount(std::to_integer<u8>(value[bit / 8])) : bit_at(value, bit);
+    bit += is_byte ? 8 : 1;
+  }
+  call.reply.integer(count);
+}
+
+}  // namespace snowflk::kv

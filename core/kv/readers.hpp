@@ -1,0 +1,27 @@
+// The readers of those commands for which read_words() is not enough. Their errors, and the order
+// in which they are found, are those of Redis.
+#pragma once
+
+#include <type_traits>
+
+#include "core/kv/draft.hpp"
+
+namespace snowflk::kv {
+
+using Reader = std::remove_pointer_t<ReadWords>;
+Reader read_incr;
+Reader read_decr;
+Reader read_decrby;
+Reader read_members;
+Reader read_set;
+Reader read_setex;
+Reader read_getex;
+Reader read_expire;
+Reader read_setrange;
+Reader read_bit;
+Reader read_bitcount;
+Reader read_copy;
+Reader read_flush;
+Reader read_scan;
+
+}  // namespace snowflk::kv

@@ -1,0 +1,179 @@
+#include "core/kv/transaction.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/kv/damage.hpp"
+#include "core/kv/ops.hpp"
+
+namespace snowflk::kv {
+namespace {
+
+/// The keys of a replica with the changes of a transaction so far.
+class GatheredKeys final : public Keyspace {
+ public:
+  explicit GatheredKeys(Keyspace& stored) : stored_(stored), size_(stored.size()) {}
+
+  [[nodiscard]] bool has(Bytes key) const override {
+    const Row* const row = find(key);
+    return row != nullptr ? row->value != Value::none : !flushed_ && stored_.has(key);
+  }
+  [[nodiscard]] std::optional<Bytes> value_of(Bytes key) const override {
+    const auto value = peek(key);
+    if (value) bytes_ += value->size();
+    return value;
+  }
+  [[nodiscard]] u64 value_bytes_at_least(Bytes key) const override {
+    return peek(key).value_or(Bytes{}).size();
+  }
+  [[nodiscard]] WallTime deadline_of(Bytes key) const override {
+    if (!has(key)) return kNoDeadline;
+    const Row* const row = find(key);
+    return row != nullptr ? row->deadline : stored_.deadline_of(key);
+  }
+  [[nodiscard]] u64 size() const override { return size_; }
+
+  void put(const CommandRecord& record) override {
+    replace(record.key, {.value = Value::logged, .record = record});
+  }
+  void put_computed(Bytes key, Bytes value, Bytes more) override {
+    bytes_ += value.size() + more.size();
+    replace(key, {.value = Value::computed,
+                  .deadline = deadline_of(key),
+                  .computed = std::string{as_text(value)}.append(as_text(more))});
+  }
+  void set_deadline(Bytes key, WallTime deadline) override {
+    rows_[as_text(key)].deadline = deadline;
+  }
+  bool erase(Bytes key) override {
+    if (!has(key)) return false;
+    rows_[as_text(key)] = {.value = Value::none};
+    size_ -= 1;
+    return true;
+  }
+  void erase_all() override {
+    for (const auto& [key, row] : rows_) flushed_keys_.push_back(key);
+    rows_.clear();
+    flushed_ = true;
+    size_ = 0;
+  }
+
+  /// Of all values that were read or computed.
+  [[nodiscard]] u64 bytes() const { return bytes_; }
+
+  void store(WatchTable& watches, LogIndex index) {
+    if (flushed_) stored_.erase_all();
+    for (const std::string_view key : flushed_keys_) watches.touch(as_bytes(key), index);
+    for (const auto& [name, row] : rows_) {
+      const Bytes key = as_bytes(name);
+      watches.touch(key, index);
+      if (row.value == Value::logged) stored_.put(row.record);
+      if (row.value == Value::computed) stored_.put_computed(key, as_bytes(row.computed), {});
+      if (row.value == Value::none) stored_.erase(key);
+      if (row.value != Value::none) stored_.set_deadline(key, row.deadline);
+    }
+  }
+
+ private:
+  enum class Value : u8 { as_stored, none, logged, computed };
+  struct Row {
+    Value value = Value::as_stored;
+    WallTime deadline = kNoDeadline;
+    CommandRecord record{};
+    std::string computed{};
+  };
+
+  [[nodiscard]] const Row* find(Bytes key) const {
+    const auto found = rows_.find(as_text(key));
+    return found == rows_.end() ? nullptr : &found->second;
+  }
+  [[nodiscard]] std::optional<Bytes> peek(Bytes key) const {
+    if (!has(key)) return std::nullopt;
+    const Row* const row = find(key);
+    if (row == nullptr || row->value == Value::as_stored) return stored_.value_of(key);
+    return row->value == Value::logged ? row->record.value : as_bytes(row->computed);
+  }
+  void replace(Bytes key, Row row) {
+    if (!has(key)) size_ += 1;
+    rows_[as_text(key)] = std::move(row);
+  }
+
+  Keyspace& stored_;
+  std::map<std::string_view, Row> rows_;  // The keys are borrowed from the entry.
+  std::vector<std::string_view> flushed_keys_;
+  bool flushed_ = false;
+  u64 size_;
+  mutable u64 bytes_ = 0;
+};
+
+/// Neither an expiry nor a flush touches the table. Both show as a key that is gone.
+WatchTable::Changed judge_watches(std::span<const CommandView> parts, const machine::Query& state,
+                                  const WatchTable& watches) {
+  WatchTable::Changed worst = WatchTable::Changed::no;
+  for (const CommandView& part : parts) {
+    if (part.op() != Op::unchanged) continue;
+    const Bytes key = part.first().key;
+    const WatchToken seen = WatchToken::of(part.operand());
+    if (seen.index >= state.index()) return WatchTable::Changed::yes;  // It is of another log.
+    if (seen.existed && !state.has(key)) return WatchTable::Changed::yes;
+    worst = std::max(worst, watches.since(seen.index, key));
+  }
+  return worst;
+}
+
+/// False: it has exceeded a limit, and has changed nothing.
+bool run_parts(std::span<const CommandView> parts, machine::Change& state, WatchTable& watches) {
+  StoredKeys stored{state, watches};
+  GatheredKeys keys{stored};
+  const std::size_t reply_from = state.reply.position();
+  state.reply.array(static_cast<u32>(std::ssize(parts) -
+                                     std::ranges::count(parts, Op::unchanged, &CommandView::op)));
+  for (const CommandView& part : parts) {
+    run({part, keys, state});
+    if (keys.bytes() > kTransactionBytesMax ||
+        state.reply.position() - reply_from > machine::kReplyBytesMax) {
+      state.reply.buffer().resize(reply_from);
+      return false;
+    }
+  }
+  keys.store(watches, state.index());
+  return true;
+}
+
+}  // namespace
+
+machine::ApplyStatus run_transaction(std::span<const CommandView> parts, machine::Change& state,
+                                     WatchTable& watches) {
+  using machine::ApplyStatus;
+  const WatchTable::Changed changed = judge_watches(parts, state, watches);
+  if (changed == WatchTable::Changed::yes) {
+    state.reply.nil_array();
+    return ApplyStatus::done;
+  }
+  // As for MGET, the verdict on the size does not depend on which values are in memory.
+  const std::vector<Bytes> needs = needs_of(parts, state.records());
+  u64 bytes = 0;
+  for (const Bytes key : needs) bytes += state.value_bytes_at_least(key);
+  if (needs.size() <= kTransactionNeedsMax && bytes <= kTransactionBytesMax) {
+    bool lacks = changed == WatchTable::Changed::maybe;
+    bool waits = false;
+    for (const Bytes key : needs) {
+      if (state.at_hand(key)) continue;
+      (state.is_damaged(key) ? lacks : waits) = true;
+    }
+    if (waits) return ApplyStatus::waits;
+    if (lacks) put_in_doubt(parts, state, watches);
+    if (lacks || run_parts(parts, state, watches)) return ApplyStatus::done;
+  }
+  state.reply.error(
+      machine::ErrorKind::command,
+      "EXECABORT Transaction discarded because of: it reads the values of more than " +
+          std::to_string(kTransactionNeedsMax) +
+          " keys, or its values or its reply have more than " +
+          std::to_string(kTransactionBytesMax) + " bytes");
+  return ApplyStatus::done;
+}
+
+}  // namespace snowflk::kv

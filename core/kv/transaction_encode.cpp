@@ -1,0 +1,77 @@
+#include "core/kv/transaction_encode.hpp"
+
+#include <string>
+
+#include "core/kv/command.hpp"
+#include "core/kv/draft.hpp"
+#include "core/wire/number.hpp"
+
+namespace snowflk::kv {
+
+std::expected<void, CommandError> TransactionEncoder::add(std::span<const Bytes> args) {
+  using machine::ReplyKind;
+  const auto called = command_table().check(args);
+  if (!called) return std::unexpected{called.error()};
+  const CommandSpec& spec = **called;
+  const auto say = [&](ReplyKind kind, std::string_view text) {
+    const std::array words{Bytes{}, as_bytes(text)};
+    return add_draft({.op = Op::say, .keys = words, .operands = {static_cast<i64>(kind)}});
+  };
+  if (spec.name == "unwatch") return say(ReplyKind::ok, "");
+  if (spec.name == "ping" || spec.name == "echo") {
+    if (args.size() > 2) return say(ReplyKind::error, wrong_arity(spec.name).text);
+    return args.size() == 1 ? say(ReplyKind::simple, "PONG")
+                            : say(ReplyKind::bulk, as_text(args[1]));
+  }
+  const OpSpec* const op = find_op(spec.op);
+  if (op == nullptr || op->has(kOnlyAlone)) {
+    return std::unexpected{CommandError{"ERR Command not allowed inside a transaction"}};
+  }
+  Draft draft;
+  const auto read = read_call(spec, args.subspan(1), draft);
+  return read ? add_draft(draft) : say(ReplyKind::error, read.error().text);
+}
+
+std::expected<void, CommandError> TransactionEncoder::add_unchanged(Bytes key, i64 token) {
+  return add_draft({.op = Op::unchanged, .keys = {&key, 1}, .operands = {token}});
+}
+
+std::expected<void, CommandError> TransactionEncoder::add_draft(const Draft& draft) {
+  std::vector<std::byte> command;
+  if (const auto op = encode_draft(draft, command); !op) return std::unexpected{op.error()};
+  if (kCommandHeaderBytes + bytes() + bitcask::kRecordHeaderBytes + command.size() >
+      machine::kCommandBytesMax) {
+    return std::unexpected{CommandError{"ERR transaction is too large (the limit is " +
+                                        std::to_string(machine::kCommandBytesMax) + " bytes)"}};
+  }
+  bitcask::encode_record({}, Bytes{command}.first(kCommandHeaderBytes), parts_);
+  parts_.insert(parts_.end(), command.begin() + kCommandHeaderBytes, command.end());
+  records_ += 1 + bitcask::load_le<u32>(command.data() + 4);
+  return {};
+}
+
+void TransactionEncoder::finish(std::vector<std::byte>& out) const {
+  out.resize(out.size() + kCommandHeaderBytes);
+  store_header({.op = Op::exec}, records_, MutableBytes{out}.last(kCommandHeaderBytes));
+  out.insert(out.end(), parts_.begin(), parts_.end());
+}
+
+std::expected<void, CommandError> encode_exec(std::span<const Bytes> words,
+                                              std::vector<std::byte>& out) {
+  TransactionEncoder encoder;
+  while (!words.empty()) {
+    const i64 count = wire::parse_integer(as_text(words[0])).value_or(0);
+    if (count < 1 || count >= std::ssize(words)) return std::unexpected{syntax_error()};
+    const auto args = words.subspan(1, static_cast<std::size_t>(count));
+    words = words.subspan(1 + args.size());
+    const bool is_watch = is_word(args[0], "unchanged");
+    const i64 token = count == 3 ? wire::parse_integer(as_text(args[2])).value_or(-1) : -1;
+    if (is_watch && token < 0) return std::unexpected{syntax_error()};
+    auto added = is_watch ? encoder.add_unchanged(args[1], token) : encoder.add(args);
+    if (!added) return added;
+  }
+  encoder.finish(out);
+  return {};
+}
+
+}  // namespace snowflk::kv

@@ -1,0 +1,33 @@
+// Erases expired keys, a table at a time. No reply depends on it: it only frees memory and space.
+#pragma once
+
+#include "core/base/state.hpp"
+#include "core/bitcask/keys/records.hpp"
+
+namespace snowflk::node {
+
+/// A copyable value.
+class Reaper {
+ public:
+  void go_on(Instant now, bitcask::Records& records) {
+    if (now < deadline(records)) return;
+    table_ = (table_ + 1) % records.deadlines().keys().tables();
+    reaped_ += records.reap(table_);
+    next_at_ = now + kPause;
+  }
+  [[nodiscard]] Instant deadline(const bitcask::Records& records) const {
+    return records.deadlines().expired() == 0 ? kNever : next_at_;
+  }
+  /// How many keys it has erased.
+  [[nodiscard]] u64 reaped() const { return reaped_; }
+
+ private:
+  static constexpr Duration kPause = milliseconds(3);
+
+  std::size_t table_ = 0;
+  Instant next_at_;
+  u64 reaped_ = 0;
+  SNOWFLK_STATE(table_, next_at_, reaped_);
+};
+
+}  // namespace snowflk::node

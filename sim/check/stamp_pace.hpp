@@ -1,0 +1,28 @@
+// Stamps keep pace with the leader's monotonic clock, and outrun the clocks only as far as the wall
+// clocks of a majority have ever been. It holds where all nodes have `agrees_on_time`.
+#pragma once
+
+#include <map>
+
+#include "sim/base/step_view.hpp"
+
+namespace snowflk::sim {
+
+class StampPace {
+ public:
+  Finding observe(const StepView& view);
+
+ private:
+  struct Seen {
+    i64 lead = 0;  // the most that its wall clock was ahead of the fastest clock, in ms
+    Term term;     // These are of its last entry as a leader.
+    LogIndex index;
+    i64 base = 0;  // the largest stamp of that term, less its monotonic clock
+  };
+  std::map<NodeId, Seen> nodes_;
+  i64 agreed_lead_ = 0;
+  i64 earliest_wall_ = INT64_MAX;
+  bool applies_ = true;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,96 @@
+// The commands of simulated clients that use deadlines, transactions and scans.
+#include <array>
+#include <utility>
+
+#include "core/kv/command.hpp"
+#include "sim/base/clock.hpp"
+#include "sim/clients/random_call.hpp"
+#include "sim/clients/workload.hpp"
+#include "sim/swarm/swarm_draws.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+std::string one_of(Prng& prng, std::initializer_list<std::string_view> words) {
+  return std::string{words.begin()[prng.below(words.size())]};
+}
+
+/// Wall clocks begin within 1000 s after kWorldBeganMs. Most spans end within a run.
+std::optional<std::string> plausible_word(std::string_view name, Prng& prng) {
+  if (name == "seconds") return one_of(prng, {"1", "1", "2", "5", "1000"});
+  if (name == "milliseconds") return std::to_string(octaves(prng, u64{1}, u64{4096}));
+  if (name.starts_with("unix-")) {
+    const i64 ms = kWorldBeganMs + static_cast<i64>(prng.below(1'500'000));
+    return std::to_string(name == "unix-seconds" ? ms / 1000 : ms);
+  }
+  if (name == "amount") return one_of(prng, {"1", "-3", "0.5", "0.1", "-2.5e3"});
+  if (name == "offset") return std::to_string(prng.below(40));
+  if (name == "bit") return one_of(prng, {"0", "1"});
+  if (name == "index" || name == "cursor") return "0";
+  if (name == "count") return one_of(prng, {"1", "3", "100", "10000"});
+  if (name == "pattern") return one_of(prng, {"*", "k*", "?[0-2]", "*1*"});
+  if (name == "type") return one_of(prng, {"string", "string", "list"});
+  return std::nullopt;
+}
+
+bool is_encodable(const std::vector<std::string>& words) {
+  std::vector<std::byte> bytes;
+  return kv::encode_command(std::vector<std::string_view>(words.begin(), words.end()), bytes)
+      .has_value();
+}
+
+}  // namespace
+
+/// A flush is rare, so that stores grow.
+void Workload::draw_single(u32 client, Prng& prng, std::vector<std::string>& words) {
+  std::size_t key = 0;
+  const auto word_for = [&](std::string_view name) -> std::string {
+    if (name == "key" || name == "newkey") return keys_[key = any_key(prng)];
+    if (name == "comparison") return last_values_[key];
+    if (name == "value") return any_value(client, key, prng, words.size() < 4);
+    const auto word = plausible_word(name, prng);
+    return word && !prng.chance({1, 16}) ? *word : any_number(prng);
+  };
+  if (prng.chance({1, 4})) {
+    words = {"set", word_for("key"), word_for("value"), "KEEPTTL"};
+    if (prng.chance({1, 4})) return;
+    words.back() = "PX";
+    return words.push_back(word_for("milliseconds"));
+  }
+  do {
+    draw_call(prng, 3, word_for, words, Caller::keyspace);
+  } while (words[0].starts_with("flush") && prng.chance({2, 3}));
+}
+
+void Workload::draw_keyspace(u32 client, Prng& prng, std::vector<std::string>& words) {
+  const bool watches = !watched_[client].empty();
+  if (!prng.chance({1, watches ? 2U : 10U})) {
+    if (!prng.chance({1, 10})) return draw_single(client, prng, words);
+    words = {"snowflk.watch", keys_[any_key(prng)]};
+    return;
+  }
+  words = std::exchange(watched_[client], {});
+  words.insert(words.begin(), "snowflk.exec");
+  std::vector<std::string> part;
+  for (u64 left = 1 + prng.below(5); left > 0; --left) {
+    prng.chance({1, 2}) ? draw_single(client, prng, part) : draw_usual(client, prng, prng, part);
+    const std::size_t before = words.size();
+    words.push_back(std::to_string(part.size()));
+    words.insert(words.end(), part.begin(), part.end());
+    if (!is_encodable(words)) words.resize(before);
+  }
+}
+
+void Workload::answered(u32 client, const History& history, const Operation& operation) {
+  if (options_.keyspace_ppm == 0 || history.word(operation, 0) != "snowflk.watch") return;
+  std::string_view reply = history.reply(operation);
+  if (!reply.starts_with('*')) return;
+  std::vector<std::string>& words = watched_[client];
+  for (u32 at = 1; at < operation.word_count; ++at) {
+    reply.remove_prefix(reply.find(':') + 1);
+    words.insert(words.end(), {"3", "UNCHANGED", std::string{history.word(operation, at)},
+                               std::string{reply.substr(0, reply.find('\r'))}});
+  }
+}
+
+}  // namespace snowflk::sim

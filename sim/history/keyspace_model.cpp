@@ -1,0 +1,395 @@
+#include "sim/history/keyspace_model.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "core/base/hash.hpp"
+#include "core/kv/command.hpp"
+#include "core/kv/float_sum.hpp"
+#include "core/kv/glob.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr std::string_view kAnyNumber = ":?\r\n";
+/// The deadline of a key where the time is not known.
+constexpr i64 kSomeDeadline = 1;
+
+bool is(std::string_view word, std::string_view lower) {
+  return kv::is_word(as_bytes(word), lower);
+}
+
+/// A time in a command.
+struct Span {
+  i64 ms = 0;
+  bool is_absolute = false;
+};
+
+/// `unit`: an option or a command, such as EX, PXAT or PEXPIRE.
+Span span_of(std::string_view unit, std::string_view number) {
+  return {parse_integer(number).value_or(0) * (is(unit.substr(0, 1), "p") ? 1 : 1000),
+          is(unit.substr(unit.size() - 2), "at")};
+}
+
+/// The commands of SNOWFLK.EXEC. REQUIRES: it is well-formed.
+std::vector<Words> parts_in(Words words) {
+  std::vector<Words> parts;
+  for (words = words.subspan(1); !words.empty(); words = words.subspan(1 + parts.back().size())) {
+    parts.push_back(
+        words.subspan(1, static_cast<std::size_t>(parse_integer(words[0]).value_or(0))));
+  }
+  return parts;
+}
+
+/// One command that runs. Its arguments are valid.
+class Step {
+ public:
+  Step(const Command& command, ModelKeyspace& keys, std::string& out)
+      : command_(command), words_(command.words), keys_(keys), out_(out) {}
+
+  // It is the CommandState of model.hpp.
+  [[nodiscard]] std::optional<std::string_view> find(std::size_t at) const {
+    return keys_.find(command_.key(at));
+  }
+  void put(std::size_t at, std::string_view value) {
+    const Verb verb = command_.verb;
+    const bool replaces =
+        verb == Verb::set || verb == Verb::mset || verb == Verb::msetnx || verb == Verb::txn;
+    const std::string_view key = command_.key(at);
+    keys_.put(key, value, replaces && !command_.keeps_deadline ? 0 : keys_.deadline(key));
+    if (const std::size_t time = command_.time_at; time != 0) {
+      give(span_of(words_[time - 1], words_[time]));
+    }
+  }
+  void erase(std::size_t at) { keys_.erase(command_.key(at)); }
+  [[nodiscard]] std::size_t size() const { return keys_.size(); }
+
+  void setex() {
+    put(0, words_[3]);
+    give(span_of(words_[0], words_[2]));
+    out_ += reply::kOk;
+  }
+  void getex() {
+    reply::bulk_or_nil(find(0), out_);
+    if (!find(0) || words_.size() == 2) return;
+    if (!is(words_[2], "persist")) return give(span_of(words_[2], words_.back()));
+    if (deadline() != 0) keys_.put(words_[1], value(), 0);
+  }
+  void persist() {
+    say(deadline() != 0);
+    if (deadline() != 0) keys_.put(words_[1], value(), 0);
+  }
+  void expire() {
+    const Span span = span_of(words_[0], words_[2]);
+    if (!find(0) || (deadline() != 0 ? has("nx") : has("xx") || has("gt"))) return say(false);
+    if (deadline() != 0 && (has("gt") || has("lt"))) {
+      if (!keys_.time() && span.ms >= 0) return void(out_ += kAnyNumber);
+      if (has("gt") ? end_of(span) <= deadline() : end_of(span) >= deadline()) return say(false);
+    }
+    give(span);
+    say(true);
+  }
+  void ttl() {
+    if (deadline() == 0) return reply::integer(find(0) ? -1 : -2, out_);
+    const auto time = keys_.time();
+    if (!time) return void(out_ += kAnyNumber);
+    const auto ms = static_cast<u64>(deadline() - (words_[0].size() <= 4 ? *time : 0));
+    reply::integer(static_cast<i64>(is(words_[0].substr(0, 1), "p") ? ms : (ms + 500) / 1000),
+                   out_);
+  }
+
+  void copy() {
+    const bool copies = find(0) && (!find(1) || has("replace"));
+    if (copies) keys_.put(words_[2], value(), deadline());
+    say(copies);
+  }
+  void rename() {
+    if (!find(0)) return fail("ERR no such key");
+    const bool replaces = is(words_[0], "rename");
+    const bool moves = words_[1] != words_[2] && (replaces || !find(1));
+    if (moves) keys_.put(words_[2], value(), deadline());
+    if (moves) erase(0);
+    replaces ? void(out_ += reply::kOk) : say(moves);
+  }
+  void delifeq() {
+    say(find(0) == words_[2]);
+    if (find(0) == words_[2]) erase(0);
+  }
+  void incrbyfloat() {
+    const auto sum = kv::float_sum(find(0).value_or("0"), words_[2]);
+    if (!sum) return fail(sum.error());
+    put(0, *sum);
+    reply::bulk(*sum, out_);
+  }
+
+  void setrange() {
+    std::string text = value();
+    if (const std::string_view part = words_[3]; !part.empty()) {
+      if (offset() + part.size() > kValueBytesMax) return void(out_ += reply::kValueTooLong);
+      text.resize(std::max(text.size(), offset()));
+      put(0, text.replace(offset(), part.size(), part));
+    }
+    reply::integer(std::ssize(text), out_);
+  }
+  void getbit() { say(cut(bits(), number(2), number(2)) == "1"); }
+  void setbit() {
+    if (offset() >= 8 * kValueBytesMax) return void(out_ += reply::kValueTooLong);
+    getbit();
+    std::string text = value();
+    text.resize(std::max(text.size(), offset() / 8 + 1));
+    const int mask = 128 >> offset() % 8;
+    char& letter = text[offset() / 8];
+    letter = static_cast<char>(words_[3] == "1" ? letter | mask : letter & ~mask);
+    if (text != value()) put(0, text);
+  }
+  void bitcount() {
+    std::string counted = bits();
+    if (words_.size() > 2) {
+      counted = has("bit") ? cut(counted, number(2), number(3))
+                           : bits_of(cut(value(), number(2), number(3)));
+    }
+    reply::integer(std::ranges::count(counted, '1'), out_);
+  }
+
+  void flush() {
+    keys_.flush();
+    out_ += reply::kOk;
+  }
+  void keys() { list(matching(words_[1])); }
+  void randomkey() {
+    std::string chosen{reply::kNil};
+    for (const std::string& key : keys_.keys()) {
+      chosen.clear();
+      reply::bulk(key, chosen);
+      if (chosen == command_.recorded) break;
+    }
+    out_ += chosen;
+  }
+  /// A scan that begins and ends in one call has all keys. Any other may have any of them.
+  void scan() {
+    std::vector<std::string> found = matching(option("match", "*"));
+    if (!is(option("type", "string"), "string")) found.clear();
+    std::string_view rest = command_.recorded;
+    if (words_[1] != "0" && rest.starts_with('-')) return fail(kv::kInvalidCursorText);
+    const auto take_line = [&] {
+      const std::string_view line = rest.substr(0, rest.find('\r'));
+      rest.remove_prefix(std::min(rest.size(), line.size() + 2));
+      return line;
+    };
+    const std::array head{take_line(), take_line(), take_line(), take_line()};
+    const std::string_view cursor = head[2].empty() ? "0" : head[2];
+    std::vector<std::string> listed;
+    for (const std::string& key : found) {
+      std::string item;
+      reply::bulk(key, item);
+      if (!rest.starts_with(item)) continue;
+      rest.remove_prefix(item.size());
+      listed.push_back(key);
+    }
+    reply::array(2, out_);
+    reply::bulk(cursor, out_);
+    list(words_[1] == "0" && cursor == "0" ? found : listed);
+  }
+
+  void watch() {
+    reply::array(command_.key_count(), out_);
+    const auto index = keys_.index();
+    for (std::size_t at = 0; at < command_.key_count(); ++at) {
+      if (!index) out_ += kAnyNumber;
+      if (index) reply::integer(static_cast<i64>(2 * *index + (find(at) ? 1 : 0)), out_);
+    }
+  }
+  void exec() {
+    std::vector<Words> commands;
+    for (const Words part : parts_in(words_)) {
+      if (!is(part[0], "unchanged")) {
+        commands.push_back(part);
+      } else if (has_changed(part[1], static_cast<u64>(parse_integer(part[2]).value_or(0)))) {
+        return void(out_ += reply::kAborted);
+      }
+    }
+    reply::array(commands.size(), out_);
+    for (const Words part : commands) run_part(part);
+  }
+  void run_part(Words part) {
+    std::vector<std::byte> bytes;
+    if (is(part[0], "unwatch")) {
+      out_ += reply::kOk;
+    } else if (is(part[0], "ping") || is(part[0], "echo")) {
+      if (part.size() > 2) return fail(kv::wrong_arity("ping").text);
+      part.size() == 1 ? void(out_ += "+PONG\r\n") : reply::bulk(part[1], out_);
+    } else if (const auto encoded = kv::encode_command(part, bytes); !encoded) {
+      fail(encoded.error().text);
+    } else if (const auto command = parse_command(part)) {
+      run_on_keyspace(*command, keys_, out_);
+    }
+  }
+
+ private:
+  /// Without the log, any transaction with a precondition may fail: slots can collide.
+  [[nodiscard]] bool has_changed(std::string_view key, u64 token) const {
+    if (token % 2 == 1 && !keys_.find(key)) return true;
+    if (keys_.index()) return keys_.changed_in(key) > token / 2 || keys_.index() <= token / 2;
+    return command_.recorded == reply::kAborted;
+  }
+
+  [[nodiscard]] std::string value() const { return std::string{find(0).value_or("")}; }
+  [[nodiscard]] i64 deadline() const { return keys_.deadline(words_[1]); }
+  [[nodiscard]] i64 number(std::size_t at) const { return parse_integer(words_[at]).value_or(0); }
+  [[nodiscard]] std::size_t offset() const { return static_cast<std::size_t>(number(2)); }
+  [[nodiscard]] bool has(std::string_view flag) const {
+    return std::ranges::any_of(words_.subspan(3),
+                               [&](std::string_view word) { return is(word, flag); });
+  }
+  [[nodiscard]] std::string_view option(std::string_view name, std::string_view chosen) const {
+    for (std::size_t at = 2; at < words_.size(); at += 2) {
+      if (is(words_[at], name)) chosen = words_[at + 1];
+    }
+    return chosen;
+  }
+  static std::string bits_of(std::string_view text) {
+    std::string bits;
+    for (const char letter : text) {
+      for (int mask = 128; mask != 0; mask /= 2) bits += (letter & mask) != 0 ? '1' : '0';
+    }
+    return bits;
+  }
+  [[nodiscard]] std::string bits() const { return bits_of(value()); }
+  [[nodiscard]] std::vector<std::string> matching(std::string_view pattern) const {
+    std::vector<std::string> found = keys_.keys();
+    std::erase_if(found, [&](const std::string& key) { return !kv::Glob{pattern}.matches(key); });
+    return found;
+  }
+
+  [[nodiscard]] i64 end_of(Span span) const {
+    const i64 from = span.is_absolute ? 0 : keys_.time().value_or(0);
+    return from + std::min(span.ms, INT64_MAX - from);
+  }
+  void give(Span span) {
+    if (end_of(span) <= keys_.time().value_or(0)) return erase(0);
+    keys_.put(words_[1], value(), keys_.time() ? end_of(span) : kSomeDeadline);
+  }
+  void say(bool yes) { reply::integer(yes ? 1 : 0, out_); }
+  void fail(std::string_view error) { out_.append("-").append(error).append("\r\n"); }
+  void list(const std::vector<std::string>& found) {
+    reply::array(found.size(), out_);
+    for (const std::string& key : found) reply::bulk(key, out_);
+  }
+
+  const Command& command_;
+  Words words_;
+  ModelKeyspace& keys_;
+  std::string& out_;
+};
+
+struct KeyspaceRow {
+  std::string_view name;
+  void (Step::*run)();
+  std::size_t keys = 1;  // at most
+  u8 traits = 0;
+};
+
+constexpr u8 kListsKeys = Command::kReads | Command::kCoversAll;
+constexpr std::array kKeyspaceRows = std::to_array<KeyspaceRow>({
+    {"setex", &Step::setex, 1, Command::kGivesDeadline},
+    {"psetex", &Step::setex, 1, Command::kGivesDeadline},
+    {"getex", &Step::getex, 1, Command::kGivesDeadline},
+    {"expire", &Step::expire, 1, Command::kGivesDeadline},
+    {"pexpire", &Step::expire, 1, Command::kGivesDeadline},
+    {"expireat", &Step::expire, 1, Command::kGivesDeadline},
+    {"pexpireat", &Step::expire, 1, Command::kGivesDeadline},
+    {"persist", &Step::persist},
+    {"ttl", &Step::ttl, 1, Command::kReads},
+    {"pttl", &Step::ttl, 1, Command::kReads},
+    {"expiretime", &Step::ttl, 1, Command::kReads},
+    {"pexpiretime", &Step::ttl, 1, Command::kReads},
+    {"copy", &Step::copy, 2, Command::kGivesDeadline},
+    {"rename", &Step::rename, 2, Command::kGivesDeadline},
+    {"renamenx", &Step::rename, 2, Command::kGivesDeadline},
+    {"delifeq", &Step::delifeq},
+    {"incrbyfloat", &Step::incrbyfloat},
+    {"setrange", &Step::setrange},
+    {"getbit", &Step::getbit, 1, Command::kReads},
+    {"setbit", &Step::setbit},
+    {"bitcount", &Step::bitcount, 1, Command::kReads},
+    {"flushall", &Step::flush, 0, Command::kCoversAll},
+    {"flushdb", &Step::flush, 0, Command::kCoversAll},
+    {"keys", &Step::keys, 0, kListsKeys},
+    {"scan", &Step::scan, 0, kListsKeys},
+    {"randomkey", &Step::randomkey, 0, kListsKeys},
+    {"snowflk.watch", &Step::watch, SIZE_MAX, Command::kReads | Command::kWatches},
+    {"snowflk.exec", &Step::exec, 0},
+});
+
+/// Whether it depends on the time if the command deletes its key at once.
+bool may_delete_by_time(Words words) {
+  const auto has = [&](std::string_view lower) {
+    return std::ranges::any_of(words, [&](std::string_view word) { return is(word, lower); });
+  };
+  return has("exat") || has("pxat") || has("expireat") || has("pexpireat") ||
+         (has("lt") && has("0"));
+}
+
+void add_parts(Command& command, std::vector<std::string_view>& keys) {
+  bool is_unsure = false;
+  for (const Words words : parts_in(command.words)) {
+    if (is(words[0], "unchanged")) keys.push_back(words[1]);
+    const auto part = parse_command(words);
+    if (!part) continue;
+    for (std::size_t at = 0; at < part->key_count(); ++at) keys.push_back(part->key(at));
+    command.traits |=
+        static_cast<u8>(part->traits & (Command::kCoversAll | Command::kGivesDeadline));
+    if (is_unsure) command.traits |= Command::kNeedsTime;
+    is_unsure = may_delete_by_time(words);
+  }
+}
+
+}  // namespace
+
+bool parse_keyspace_command(Command& command) {
+  const Words words = command.words;
+  const auto* row = std::ranges::find_if(
+      kKeyspaceRows, [&](const KeyspaceRow& it) { return is(words[0], it.name); });
+  if (row == kKeyspaceRows.end()) return false;
+  if (refuse_bad_arguments(command)) return true;
+  command.verb = Verb::of_keyspace;
+  command.row = static_cast<u8>(row - kKeyspaceRows.begin());
+  command.traits = row->traits;
+  const Words own = words.subspan(1, std::min(row->keys, words.size() - 1));
+  std::vector<std::string_view> keys{own.begin(), own.end()};
+  if (row->run == &Step::exec) add_parts(command, keys);
+  command.listed_keys = std::make_shared<const std::vector<std::string_view>>(std::move(keys));
+  return true;
+}
+
+bool refuse_bad_arguments(Command& command) {
+  std::vector<std::byte> bytes;
+  if (kv::encode_command(command.words, bytes)) return false;
+  command.verb = Verb::refused;
+  command.traits = Command::kReads;
+  return true;
+}
+
+void run_on_keyspace(const Command& command, ModelKeyspace& keys, std::string& out) {
+  Step step{command, keys, out};
+  if (command.verb == Verb::refused) return step.run_part(command.words);
+  if (command.verb == Verb::of_keyspace) return (step.*kKeyspaceRows[command.row].run)();
+  run(command, step, out);
+}
+
+bool reply_fits(std::string_view expected, std::string_view recorded) {
+  for (;;) {
+    const auto same =
+        static_cast<std::size_t>(std::ranges::mismatch(expected, recorded).in1 - expected.begin());
+    if (same == expected.size()) return same == recorded.size();
+    const std::size_t end = recorded.find_first_not_of("0123456789", same);
+    if (same == 0 || end == same || end == std::string_view::npos) return false;
+    if (!expected.substr(same - 1).starts_with(kAnyNumber)) return false;
+    expected.remove_prefix(same + 1);
+    recorded.remove_prefix(end);
+  }
+}
+
+u64 watch_slot_of(std::string_view key) { return hash64(as_bytes(key), 0) % 16384; }
+
+}  // namespace snowflk::sim
