@@ -31,8 +31,10 @@ bool needs_damaged_value(const Call& call) {
 }
 
 bool stores_nothing(const CommandView& command) {
-  if (command.op() == Op::exec) return std::ranges::all_of(command.parts(), stores_nothing);
-  return is_read_only(command) || command.spec().has(kFrees);
+  const auto frees = [](const CommandView& it) {
+    return is_read_only(it) || it.spec().has(kFrees);
+  };
+  return command.op() == Op::exec ? std::ranges::all_of(command.parts(), frees) : frees(command);
 }
 
 /// Whether these bytes, which are not validated yet, name `op`.

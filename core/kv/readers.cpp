@@ -189,7 +189,8 @@ Read read_copy(Words words, Draft& draft) {
       draft.flags = 0;
       continue;
     }
-    if (!is_word(words[at], "db") || ++at == words.size()) return bad_syntax();
+    if (!is_word(words[at], "db") || at + 1 == words.size()) return bad_syntax();
+    at += 1;
     i64 database = 0;
     if (auto read = read_number(words[at], database); !read) return read;
     if (database != 0) return refusal("ERR DB index is out of range");

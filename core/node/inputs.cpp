@@ -20,7 +20,8 @@ void Parts::step(const Now& now, const Input& input, Effects& effects) {
   const bool ran = phase_ == Phase::running;
   std::visit([&](const auto& happened) { on(context, happened); }, input);
   const auto* request = std::get_if<ClientRequest>(&input);
-  if (ran && request != nullptr && request->more_follow && requests_.may_gather(context)) {
+  const bool more_follow = ran && request != nullptr && request->more_follow;
+  if (more_follow && requests_.may_gather(context) && !disk_.out_of_space(context)) {
     end_effects(context);
     effects.deadline = Instant{0};
     return;

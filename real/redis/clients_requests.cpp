@@ -48,8 +48,9 @@ bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
     const u16 waiting = client.waiting_kind == RequestKind::read ? kv::kReadOnly : kv::kWrite;
     // No read may see a state from before the WATCH that it follows.
     if (kind != waiting || !client.session.transaction.awaited.empty() ||
-        client.session.last == "snowflk.watch")
+        client.session.last == "snowflk.watch") {
       return true;
+    }
   }
   if (((kind & kv::kConnection) != 0 && spec.name != "exec") || !is_crowded()) return false;
   if (!client.crowded_out) crowded_out_.push_back(client.session.id);

@@ -42,9 +42,9 @@ std::vector<Words> parts_in(Words words) {
 }
 
 /// One command that runs. Its arguments are valid.
-class Step {
+class KeyspaceCall {
  public:
-  Step(const Command& command, ModelKeyspace& keys, std::string& out)
+  KeyspaceCall(const Command& command, ModelKeyspace& keys, std::string& out)
       : command_(command), words_(command.words), keys_(keys), out_(out) {}
 
   // It is the CommandState of model.hpp.
@@ -284,41 +284,41 @@ class Step {
 
 struct KeyspaceRow {
   std::string_view name;
-  void (Step::*run)();
+  void (KeyspaceCall::*run)();
   std::size_t keys = 1;  // at most
   u8 traits = 0;
 };
 
 constexpr u8 kListsKeys = Command::kReads | Command::kCoversAll;
 constexpr std::array kKeyspaceRows = std::to_array<KeyspaceRow>({
-    {"setex", &Step::setex, 1, Command::kGivesDeadline},
-    {"psetex", &Step::setex, 1, Command::kGivesDeadline},
-    {"getex", &Step::getex, 1, Command::kGivesDeadline},
-    {"expire", &Step::expire, 1, Command::kGivesDeadline},
-    {"pexpire", &Step::expire, 1, Command::kGivesDeadline},
-    {"expireat", &Step::expire, 1, Command::kGivesDeadline},
-    {"pexpireat", &Step::expire, 1, Command::kGivesDeadline},
-    {"persist", &Step::persist},
-    {"ttl", &Step::ttl, 1, Command::kReads},
-    {"pttl", &Step::ttl, 1, Command::kReads},
-    {"expiretime", &Step::ttl, 1, Command::kReads},
-    {"pexpiretime", &Step::ttl, 1, Command::kReads},
-    {"copy", &Step::copy, 2, Command::kGivesDeadline},
-    {"rename", &Step::rename, 2, Command::kGivesDeadline},
-    {"renamenx", &Step::rename, 2, Command::kGivesDeadline},
-    {"delifeq", &Step::delifeq},
-    {"incrbyfloat", &Step::incrbyfloat},
-    {"setrange", &Step::setrange},
-    {"getbit", &Step::getbit, 1, Command::kReads},
-    {"setbit", &Step::setbit},
-    {"bitcount", &Step::bitcount, 1, Command::kReads},
-    {"flushall", &Step::flush, 0, Command::kCoversAll},
-    {"flushdb", &Step::flush, 0, Command::kCoversAll},
-    {"keys", &Step::keys, 0, kListsKeys},
-    {"scan", &Step::scan, 0, kListsKeys},
-    {"randomkey", &Step::randomkey, 0, kListsKeys},
-    {"snowflk.watch", &Step::watch, SIZE_MAX, Command::kReads | Command::kWatches},
-    {"snowflk.exec", &Step::exec, 0},
+    {"setex", &KeyspaceCall::setex, 1, Command::kGivesDeadline},
+    {"psetex", &KeyspaceCall::setex, 1, Command::kGivesDeadline},
+    {"getex", &KeyspaceCall::getex, 1, Command::kGivesDeadline},
+    {"expire", &KeyspaceCall::expire, 1, Command::kGivesDeadline},
+    {"pexpire", &KeyspaceCall::expire, 1, Command::kGivesDeadline},
+    {"expireat", &KeyspaceCall::expire, 1, Command::kGivesDeadline},
+    {"pexpireat", &KeyspaceCall::expire, 1, Command::kGivesDeadline},
+    {"persist", &KeyspaceCall::persist},
+    {"ttl", &KeyspaceCall::ttl, 1, Command::kReads},
+    {"pttl", &KeyspaceCall::ttl, 1, Command::kReads},
+    {"expiretime", &KeyspaceCall::ttl, 1, Command::kReads},
+    {"pexpiretime", &KeyspaceCall::ttl, 1, Command::kReads},
+    {"copy", &KeyspaceCall::copy, 2, Command::kGivesDeadline},
+    {"rename", &KeyspaceCall::rename, 2, Command::kGivesDeadline},
+    {"renamenx", &KeyspaceCall::rename, 2, Command::kGivesDeadline},
+    {"delifeq", &KeyspaceCall::delifeq},
+    {"incrbyfloat", &KeyspaceCall::incrbyfloat},
+    {"setrange", &KeyspaceCall::setrange},
+    {"getbit", &KeyspaceCall::getbit, 1, Command::kReads},
+    {"setbit", &KeyspaceCall::setbit},
+    {"bitcount", &KeyspaceCall::bitcount, 1, Command::kReads},
+    {"flushall", &KeyspaceCall::flush, 0, Command::kCoversAll},
+    {"flushdb", &KeyspaceCall::flush, 0, Command::kCoversAll},
+    {"keys", &KeyspaceCall::keys, 0, kListsKeys},
+    {"scan", &KeyspaceCall::scan, 0, kListsKeys},
+    {"randomkey", &KeyspaceCall::randomkey, 0, kListsKeys},
+    {"snowflk.watch", &KeyspaceCall::watch, SIZE_MAX, Command::kReads | Command::kWatches},
+    {"snowflk.exec", &KeyspaceCall::exec, 0},
 });
 
 /// Whether it depends on the time if the command deletes its key at once.
@@ -357,7 +357,7 @@ bool parse_keyspace_command(Command& command) {
   command.traits = row->traits;
   const Words own = words.subspan(1, std::min(row->keys, words.size() - 1));
   std::vector<std::string_view> keys{own.begin(), own.end()};
-  if (row->run == &Step::exec) add_parts(command, keys);
+  if (row->run == &KeyspaceCall::exec) add_parts(command, keys);
   command.listed_keys = std::make_shared<const std::vector<std::string_view>>(std::move(keys));
   return true;
 }
@@ -371,7 +371,7 @@ bool refuse_bad_arguments(Command& command) {
 }
 
 void run_on_keyspace(const Command& command, ModelKeyspace& keys, std::string& out) {
-  Step step{command, keys, out};
+  KeyspaceCall step{command, keys, out};
   if (command.verb == Verb::refused) return step.run_part(command.words);
   if (command.verb == Verb::of_keyspace) return (step.*kKeyspaceRows[command.row].run)();
   run(command, step, out);

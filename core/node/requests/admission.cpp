@@ -10,6 +10,17 @@ bool needs_room(const machine::CommandInfo& judged) {
   return !judged.frees && !judged.order;
 }
 
+/// A command that earlier versions knew in another form keeps working while a cluster is upgraded.
+std::vector<std::byte> older_form_of(const Requests::Lent& lent, Bytes command) {
+  const Context& context = lent.context;
+  const Versions& versions = lent.membership.versions();
+  if (versions.needed() == wire::kFrameMinor) return {};
+  const u16 of_leader = context.leads() ? versions.needed() : versions.of(context.raft->leader());
+  const u16 version =
+      std::min(context.options.version, of_leader != 0 ? of_leader : wire::kFrameMinor);
+  return context.replica.machine().older_form(command, version);
+}
+
 }  // namespace
 
 using machine::NodeError;
@@ -41,7 +52,8 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
   }
   SNOWFLK_ASSERT(context.phase == Phase::running);
 
-  if (const auto older = admit_in_older_form(lent, origin, command)) return *older;
+  const std::vector<std::byte> older = older_form_of(lent, command);
+  if (!older.empty()) command = older;
   const machine::Replica& replica = context.replica;
   const machine::CommandInfo judged = replica.judge(command, context.options.version);
   if (judged.access == machine::Access::malformed) {
@@ -55,21 +67,6 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
   if (judged.access == machine::Access::read) return admit_read(context, origin, command);
   if (!context.leads()) return forward(lent, origin, command, judged);
   return admit_as_leader(lent, origin, command, judged);
-}
-
-/// A command that earlier versions knew in another form keeps working while a cluster is upgraded.
-std::optional<Requests::Admitted> Requests::admit_in_older_form(const Lent& lent,
-                                                                const Origin& origin,
-                                                                Bytes command) {
-  const Context& context = lent.context;
-  const Versions& versions = lent.membership.versions();
-  if (versions.needed() == wire::kFrameMinor) return std::nullopt;
-  const u16 of_leader = context.leads() ? versions.needed() : versions.of(context.raft->leader());
-  const u16 version =
-      std::min(context.options.version, of_leader != 0 ? of_leader : wire::kFrameMinor);
-  const std::vector<std::byte> older = context.replica.machine().older_form(command, version);
-  if (older.empty()) return std::nullopt;
-  return admit(lent, origin, older);
 }
 
 Requests::Admitted Requests::admit_read(const Context& context, const Origin& origin, Bytes command,

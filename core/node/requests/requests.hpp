@@ -86,8 +86,6 @@ class Requests {
   Admitted admit(const Lent& lent, const Origin& origin, Bytes command);
   Admitted admit_read(const Context& context, const Origin& origin, Bytes command,
                       LogIndex awaited = {});
-  std::optional<Admitted> admit_in_older_form(const Lent& lent, const Origin& origin,
-                                              Bytes command);
   Admitted admit_as_leader(const Lent& lent, const Origin& origin, Bytes command,
                            const machine::CommandInfo& judged);
   std::optional<Admitted> check_values(const Context& context, const Origin& origin,
