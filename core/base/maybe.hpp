@@ -3,7 +3,7 @@
 // A mark decides nothing. A campaign that wants to know whether both cases occurred installs a
 // handler. Without a handler a mark costs one comparison, and its condition is not evaluated. All
 // marks of a program lie in one section, so a campaign can also name the marks that were never
-// reached (sim/scenario/marks.hpp).
+// reached (sim/scenario/coverage/marks.hpp).
 #pragma once
 
 namespace snowflk {

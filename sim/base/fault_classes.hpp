@@ -1,8 +1,8 @@
 // The classes of random faults: how often they happen, whom they hit, how long they last.
 //
 // To add a class, add an option with its field, an enumerator with its row, and its effect
-// (sim/world/fault_injector.cpp). Scenarios, reports, the ledger and the shrinker read these lists.
-// Only a new generator version may draw the new class (sim/swarm/swarm.cpp).
+// (sim/world/faults/fault_injector.cpp). Scenarios, reports, the ledger and the shrinker read these
+// lists. Only a new generator version may draw the new class (sim/swarm/swarm.cpp).
 #pragma once
 
 #include <array>
@@ -78,7 +78,7 @@ struct FaultOptions {
   u32 lost_ids_ppm = 0;
   u32 left_out_stalled_ppm = 0;
   Duration mistake_every;
-  // Since version 9. These hit only the nodes that rot may hit (sim/world/tampering.hpp).
+  // Since version 9. These hit only the nodes that rot may hit (sim/world/faults/tampering.hpp).
   Duration roll_back_every;
   Duration diverge_every;
   // Since version 10.

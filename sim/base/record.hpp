@@ -204,7 +204,7 @@ struct NodeWiped {
   static constexpr auto fields() { return field_list(); }
 };
 
-/// What is done to a node behind its back (sim/world/tampering.hpp).
+/// What is done to a node behind its back (sim/world/faults/tampering.hpp).
 SNOWFLK_ENUM(Tampering, copy, roll_back, diverge);
 struct NodeTampered {
   static constexpr std::string_view kName = "node_tampered";

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::chain {

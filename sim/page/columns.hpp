@@ -8,7 +8,7 @@
 
 #include "sim/page/directory_view.hpp"
 #include "sim/page/page_data.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/story/actor.hpp"
 
 namespace snowflk::sim::page {

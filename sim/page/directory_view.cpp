@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/world/host.hpp"
+#include "sim/world/nodes/host.hpp"
 
 namespace snowflk::sim::page {
 namespace {

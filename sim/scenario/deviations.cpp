@@ -4,7 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/quantity.hpp"
-#include "sim/scenario/quantity.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "sim/base/priorities.hpp"
 #include "sim/base/record.hpp"
-#include "sim/scenario/json.hpp"
-#include "sim/world/script_hooks.hpp"
+#include "sim/scenario/syntax/json.hpp"
+#include "sim/world/script/script_hooks.hpp"
 
 namespace snowflk::sim::scenario {
 

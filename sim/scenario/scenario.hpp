@@ -14,7 +14,7 @@
 #include "sim/base/time.hpp"
 #include "sim/base/violation.hpp"
 #include "sim/scenario/deviations.hpp"
-#include "sim/scenario/json.hpp"
+#include "sim/scenario/syntax/json.hpp"
 #include "sim/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/scenario/run_state.hpp"
+#include "sim/scenario/run/run_state.hpp"
 
 namespace snowflk::sim::search {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sim/base/violation.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/search/trial.hpp"
 
 namespace snowflk::sim::search {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "sim/base/violation.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 
 namespace snowflk::sim::search {
 

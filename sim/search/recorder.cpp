@@ -8,7 +8,7 @@
 
 #include "core/base/describe.hpp"
 #include "sim/base/versions.hpp"
-#include "sim/scenario/words.hpp"
+#include "sim/scenario/syntax/words.hpp"
 
 namespace snowflk::sim::search {
 

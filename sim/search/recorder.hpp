@@ -11,7 +11,7 @@
 #include <map>
 #include <vector>
 
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 
 namespace snowflk::sim::search {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/scenario/write.hpp"
+#include "sim/scenario/file/write.hpp"
 #include "sim/search/simpler_options.hpp"
 #include "sim/search/smaller_world.hpp"
 

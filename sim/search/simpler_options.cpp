@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/scenario/fault_report.hpp"
+#include "sim/scenario/coverage/fault_report.hpp"
 
 namespace snowflk::sim::search {
 namespace {

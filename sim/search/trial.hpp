@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/search/recorder.hpp"
 
 namespace snowflk::sim::search {

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/run_state.hpp"
-#include "sim/scenario/write.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/run/run_state.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/shrink_script.hpp"
 #include "sim/workers/runner.hpp"

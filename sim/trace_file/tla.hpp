@@ -1,14 +1,14 @@
 // A run as actions of Raft's specification, one JSON object a line, to be checked with TLC.
 // docs/test/TRACES.md describes the lines.
 //
-// Owns the form of the lines. sim/check/refinement.hpp decides which actions a step was.
+// Owns the form of the lines. sim/check/raft/refinement.hpp decides which actions a step was.
 #pragma once
 
 #include <string>
 #include <vector>
 
 #include "core/trace/json.hpp"
-#include "sim/check/refinement.hpp"
+#include "sim/check/raft/refinement.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::trace_file {

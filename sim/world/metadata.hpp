@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/base/step_view.hpp"
-#include "sim/world/host.hpp"
+#include "sim/world/nodes/host.hpp"
 
 namespace snowflk::sim {
 

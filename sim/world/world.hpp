@@ -37,10 +37,10 @@
 #include "sim/network/cuts.hpp"
 #include "sim/network/network.hpp"
 #include "sim/network/streams.hpp"
-#include "sim/world/aim.hpp"
-#include "sim/world/faults.hpp"
-#include "sim/world/host.hpp"
-#include "sim/world/script_hooks.hpp"
+#include "sim/world/faults/aim.hpp"
+#include "sim/world/faults/faults.hpp"
+#include "sim/world/nodes/host.hpp"
+#include "sim/world/script/script_hooks.hpp"
 
 namespace snowflk::sim {
 
@@ -172,7 +172,7 @@ class World {
   void begin_final_reads(Duration within) { clients_.begin_final_reads(within, schedule_); }
   void hurry_clients(Duration think_mean) { clients_.hurry(think_mean, schedule_); }
 
-  // ---- What a script holds or has ordered (sim/world/script_controls.hpp)
+  // ---- What a script holds or has ordered (sim/world/script/script_controls.hpp)
   // -------------------------------------
 
   [[nodiscard]] std::span<const HeldMessage> held_messages() const { return holds_.messages(); }

@@ -1,6 +1,6 @@
 // What faults, scripts and the healing share: the state of links, clients that are cut off, clocks
 // and disks.
-#include "sim/world/script_controls.hpp"
+#include "sim/world/script/script_controls.hpp"
 
 namespace snowflk::sim {
 

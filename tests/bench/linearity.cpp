@@ -10,7 +10,7 @@
 
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
-#include "sim/check/log_order.hpp"
+#include "sim/check/clients/log_order.hpp"
 #include "sim/clients/workload.hpp"
 #include "sim/history/linearizability.hpp"
 #include "tests/bench/bench.hpp"

@@ -11,8 +11,8 @@
 #include <cstdlib>
 
 #include "sim/check/checks.hpp"
-#include "sim/scenario/run.hpp"
-#include "sim/world/script_controls.hpp"
+#include "sim/scenario/run/run.hpp"
+#include "sim/world/script/script_controls.hpp"
 #include "tests/bench/bench.hpp"
 #include "tests/bench/peer.hpp"
 

@@ -5,7 +5,7 @@
 #include "real/config/config.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/trace_file/trace_file.hpp"
 #include "tests/fuzz/targets.hpp"

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "sim/base/step_view.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/swarm/chosen_world.hpp"
 #include "tests/catch.hpp"
 #include "tests/properties/judged.hpp"

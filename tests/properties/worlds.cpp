@@ -3,8 +3,8 @@
 #include <ostream>
 
 #include "core/base/assert.hpp"
-#include "sim/scenario/run.hpp"
-#include "sim/scenario/write.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "snowflk/rapidcheck.hpp"
 
 namespace snowflk::sim {

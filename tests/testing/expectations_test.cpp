@@ -1,5 +1,5 @@
 // Scenarios expect answers that are lists and structs, and fields of the state.
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/testing/types.hpp"
 

@@ -1,6 +1,6 @@
 // Simulated clusters whose type gets a new version.
 #include "core/typed/typed_service.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 #include "tests/typed/till.hpp"

@@ -4,7 +4,7 @@
 #include <unordered_set>
 
 #include "core/typed/typed_service.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "snowflk/map.hpp"
 #include "snowflk/replicated.hpp"
 #include "tests/catch.hpp"

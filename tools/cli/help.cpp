@@ -12,7 +12,7 @@
 #include <fmt/ranges.h>
 
 #include "core/kv/service.hpp"
-#include "sim/scenario/form.hpp"
+#include "sim/scenario/syntax/form.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "sim/world/script_controls.hpp"
+#include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {

@@ -1,8 +1,8 @@
 // All checks together, on worlds as the swarm draws them.
 #include "sim/check/checks.hpp"
 
-#include "sim/check/keydir_matches_map.hpp"
-#include "sim/check/log_replay.hpp"
+#include "sim/check/clients/log_replay.hpp"
+#include "sim/check/state/keydir_matches_map.hpp"
 #include "sim/swarm/swarm.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/check/checked_run.hpp"

@@ -5,8 +5,8 @@
 // use ReadIndex, so no clock can make a reply stale.
 #include <string>
 
-#include "sim/scenario/claims.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/claims.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::scenario {

@@ -1,7 +1,7 @@
 #include "sim/journal/node_state.hpp"
 
 #include "sim/swarm/swarm.hpp"
-#include "sim/world/script_controls.hpp"
+#include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::journal {

@@ -1,7 +1,7 @@
 // Commands that read, sent to the leader and to its followers.
 #include <fmt/format.h>
 
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
 

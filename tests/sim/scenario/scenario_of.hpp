@@ -1,7 +1,7 @@
 // Makes scenarios for tests.
 #pragma once
 
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::scenario {

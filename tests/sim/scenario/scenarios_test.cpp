@@ -4,7 +4,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/cases.hpp"
 

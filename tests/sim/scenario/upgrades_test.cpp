@@ -2,9 +2,9 @@
 // and shrunk.
 #include <algorithm>
 
-#include "sim/scenario/fault_report.hpp"
-#include "sim/scenario/ledger.hpp"
-#include "sim/scenario/write.hpp"
+#include "sim/scenario/coverage/fault_report.hpp"
+#include "sim/scenario/coverage/ledger.hpp"
+#include "sim/scenario/file/write.hpp"
 #include "sim/search/record.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/shrink.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/scenario/write.hpp"
+#include "sim/scenario/file/write.hpp"
 #include "sim/search/rewrites.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/cases.hpp"

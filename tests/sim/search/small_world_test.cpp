@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/prng.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/search/exhaustive/canonical.hpp"
 #include "sim/search/exhaustive/script.hpp"
 #include "tests/catch.hpp"

@@ -6,7 +6,7 @@
 
 #include "sim/state/walk.hpp"
 #include "sim/swarm/swarm.hpp"
-#include "sim/world/script_controls.hpp"
+#include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/property.hpp"
 

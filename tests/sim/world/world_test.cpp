@@ -1,4 +1,4 @@
-#include "sim/world/script_controls.hpp"
+#include "sim/world/script/script_controls.hpp"
 
 #include <array>
 #include <map>

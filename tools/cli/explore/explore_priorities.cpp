@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "sim/scenario/quantity.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
 #include "tools/cli/base/output.hpp"
 
 namespace snowflk::tools {

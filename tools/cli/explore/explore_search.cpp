@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/quantity.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/program_id.hpp"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 
 namespace snowflk::tools {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "tools/cli/base/output.hpp"
 
 namespace snowflk::tools {

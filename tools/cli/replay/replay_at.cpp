@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
-#include "sim/scenario/quantity.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
 #include "sim/timeline/scene.hpp"
 #include "sim/timeline/timeline.hpp"
 #include "sim/world/state.hpp"

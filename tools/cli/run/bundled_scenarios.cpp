@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/form.hpp"
 #include "sim/scenario/scenario.hpp"
+#include "sim/scenario/syntax/form.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "sim/base/random.hpp"
 #include "sim/chain/chain_file.hpp"
-#include "sim/scenario/plain_json.hpp"
+#include "sim/scenario/syntax/plain_json.hpp"
 #include "sim/swarm/swarm.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"

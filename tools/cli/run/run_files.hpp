@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "sim/chain/chain_file.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "tools/cli/run/run_report.hpp"
 
 namespace snowflk::tools {

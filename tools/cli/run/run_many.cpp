@@ -7,7 +7,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "sim/scenario/quantity.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
 #include "snowflk/any_machine.hpp"
 #include "snowflk/protocol.hpp"
 #include "tools/cli/base/jobs_option.hpp"

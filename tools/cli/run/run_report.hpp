@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "sim/scenario/ledger.hpp"
-#include "sim/scenario/run.hpp"
+#include "sim/scenario/coverage/ledger.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/trace_file/trace_file.hpp"
 #include "tools/cli/base/exit_codes.hpp"
 #include "tools/cli/run/load_scenario.hpp"

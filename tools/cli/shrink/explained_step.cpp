@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/assert.hpp"
-#include "sim/scenario/plain_json.hpp"
-#include "sim/scenario/write.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/syntax/plain_json.hpp"
 
 namespace snowflk::tools {
 

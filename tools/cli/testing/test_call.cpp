@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/scenario/write.hpp"
+#include "sim/scenario/file/write.hpp"
 #include "tools/cli/base/scratch_directory.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/run/failure_file.hpp"

@@ -1,0 +1,21 @@
+#include "sim/check/clients/committed_log.hpp"
+
+#include "core/node/membership/versions.hpp"
+#include "core/node/node.hpp"
+
+namespace snowflk::sim {
+
+void CommittedLog::first_applied(const StepView& view, const node::Applied& applied) {
+  if (applied.index.value != entries_.size() + 1) return;  // another node applied it before
+  CommittedEntry& entry = entries_.emplace_back();
+  entry.term = applied.term;
+  entry.payload_hash = applied.payload_hash;
+  entry.client_events = view.client_events;
+  entry.applied_by = view.node;
+  if (view.state == nullptr) return;
+  entry.time = view.state->store().time_at(applied.index);
+  entry.version = view.state->versions().in_use(applied.index);
+  state_bytes_max_ = view.state->options().bounds.state_bytes_max;
+}
+
+}  // namespace snowflk::sim

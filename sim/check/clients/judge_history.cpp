@@ -1,0 +1,46 @@
+#include "sim/check/clients/judge_history.hpp"
+
+#include "sim/check/clients/log_order.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// The witness's finding together with the verdict of the search. The search names the few
+/// operations that fit no order. That helps most, so it comes first, unless an acknowledged write
+/// was lost: that loss is the cause of the rest.
+std::string told_by_both(const Violation& found, const LinearVerdict& verdict) {
+  switch (verdict.judgement) {
+    case Judgement::linearizable:
+      if (found.property == "client_order") return found.sentence;  // The search does not judge it.
+      return found.sentence +
+             ". The search without the log disagrees: it found a valid order of all operations";
+    case Judgement::undecided:
+      return found.sentence + ". The search without the log reached its limit and has no verdict";
+    case Judgement::not_linearizable: break;
+  }
+  if (found.kind != ViolationKind::linearizability) {
+    return found.sentence + ". The search without the log agrees: " + verdict.sentence;
+  }
+  return verdict.sentence + ". The log agrees: " + found.sentence;
+}
+
+}  // namespace
+
+HistoryVerdict judge_history(const History& history, const CommittedLog& log, u64 starting_entries,
+                             const LinearLimits& limits) {
+  HistoryVerdict both{.finding = judge_by_log(history, log, starting_entries)};
+  if (starting_entries > 0) return both;
+  const LinearVerdict verdict = judge_linearizable(history, limits);
+  both.search_was_cut = verdict.judgement == Judgement::undecided;
+  if (both.finding) {
+    both.finding->sentence = told_by_both(*both.finding, verdict);
+  } else if (verdict.judgement == Judgement::not_linearizable) {
+    both.finding = Violation{
+        .property = "linearizability",
+        .kind = ViolationKind::linearizability,
+        .sentence = verdict.sentence + ". The log disagrees: it explains every operation"};
+  }
+  return both;
+}
+
+}  // namespace snowflk::sim

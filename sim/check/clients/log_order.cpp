@@ -1,0 +1,260 @@
+#include "sim/check/clients/log_order.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "sim/check/clients/typed_replay.hpp"
+#include "sim/history/linearizability.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+Violation violation(std::string_view property, ViolationKind kind, std::string sentence) {
+  return Violation{
+      .property = std::string{property}, .kind = kind, .sentence = std::move(sentence)};
+}
+
+std::string joined(std::span<const std::string_view> words) {
+  std::string text;
+  for (const std::string_view word : words) {
+    text += (text.empty() ? "" : " ") + std::string{word.substr(0, 40)};
+  }
+  return text;
+}
+
+/// One run of the check. `Replay` carries out the log: LogReplay with the reference model,
+/// TypedReplay with the user's own type.
+template <class Replay>
+class LogOrder {
+ public:
+  template <class... Arguments>
+  LogOrder(const History& history, const CommittedLog& log, const Arguments&... arguments)
+      : history_(history),
+        log_(log),
+        replay_(history, arguments...),
+        positions_(history.operations().size(), kNowhere) {}
+
+  Finding run() {
+    if (!replay_.advance_to(log_, log_.entries().size())) return unknown_entry();
+    std::vector<std::vector<u64>> entries(replay_.classes().size());
+    for (u64 entry = 0; entry < replay_.size(); ++entry) {
+      if (replay_.class_of(entry) != Replay::kNoClass) {
+        entries[replay_.class_of(entry)].push_back(entry);
+      }
+    }
+    for (u32 at = 0; at < entries.size(); ++at) {
+      if (Finding finding = match(replay_.classes()[at], entries[at])) return finding;
+    }
+    if (Finding finding = check_order()) return finding;
+    return place_reads();
+  }
+
+ private:
+  static constexpr u64 kNowhere = UINT64_MAX;
+
+  Finding unknown_entry() const {
+    const u64 entry = replay_.size();
+    return violation("acknowledged_survives", ViolationKind::safety,
+                     "entry " + std::to_string(entry + 1) + " of term " +
+                         std::to_string(log_.entries()[entry].term.value) + ", applied by node " +
+                         text_of(log_.entries()[entry].applied_by) +
+                         ", was not requested by any client");
+  }
+
+  // ---- Writes: entries and operations, one to one ---------------------------------------------
+
+  [[nodiscard]] const Operation& operation(OperationId id) const { return history_.operation(id); }
+  /// The length of the clients' history when the entry was applied.
+  [[nodiscard]] u64 moment(u64 entry) const { return log_.entries()[entry].client_events; }
+
+  /// Finds an entry for each answered operation. Takes the entries in order and gives each to the
+  /// fitting operation that returned first. If any complete matching exists, this finds one.
+  Finding match(const typename Replay::Class& some, std::span<const u64> entries) {
+    std::vector<OperationId> waiting;
+    std::size_t next = 0;
+    u64 spare = 0;             // operations of unknown outcome that may have led to this entry
+    std::optional<u64> start;  // the entry that a log began with
+    for (const u64 entry : entries) {
+      for (; next < some.operations.size(); ++next) {
+        const OperationId id = some.operations[next];
+        if (operation(id).invoked_event >= moment(entry)) break;
+        if (operation(id).outcome == Outcome::ok) waiting.push_back(id);
+        if (may_have_been(operation(id).outcome)) spare += 1;
+      }
+      if (some.starts_at == entry + 1) {
+        start = entry;
+        continue;
+      }
+      if (take_soonest(waiting, entry)) continue;
+      if (spare == 0) return not_asked_for(some, entry);
+      spare -= 1;
+    }
+    // If the starting entry was lost, an equal command of a client may have taken its index.
+    if (start) take_soonest(waiting, *start);
+    for (const OperationId id : some.operations) {
+      const bool answered = operation(id).outcome == Outcome::ok;
+      if (answered && positions_[id.value] == kNowhere) return not_there(id, entries);
+    }
+    return std::nullopt;
+  }
+
+  static bool may_have_been(Outcome outcome) {
+    return outcome == Outcome::pending || outcome == Outcome::unknown;
+  }
+
+  /// Takes the operation that returned first, of those that have the entry's reply and did not
+  /// return before it was applied.
+  bool take_soonest(std::vector<OperationId>& waiting, u64 entry) {
+    auto soonest = waiting.end();
+    for (auto at = waiting.begin(); at != waiting.end(); ++at) {
+      const std::string_view reply = history_.reply(operation(*at));
+      if (!reply.empty() && reply != replay_.reply(entry)) continue;
+      if (operation(*at).returned_event < moment(entry)) continue;
+      const bool sooner = soonest == waiting.end() ||
+                          operation(*at).returned_event < operation(*soonest).returned_event;
+      if (sooner) soonest = at;
+    }
+    if (soonest == waiting.end()) return false;
+    positions_[soonest->value] = entry + 1;
+    waiting.erase(soonest);
+    return true;
+  }
+
+  Finding not_asked_for(const typename Replay::Class& some, u64 entry) const {
+    return violation("linearizability", ViolationKind::linearizability,
+                     "entry " + std::to_string(entry + 1) + " of term " +
+                         std::to_string(log_.entries()[entry].term.value) + " (" +
+                         joined(some.words) +
+                         ") matches no request of a client: a command was executed twice or "
+                         "despite a refusal, or its reply differs");
+  }
+
+  Finding not_there(OperationId id, std::span<const u64> entries) const {
+    const std::string what = describe(history_, id);
+    for (const u64 entry : entries) {
+      const bool taken = std::ranges::find(positions_, entry + 1) != positions_.end();
+      if (taken) continue;
+      return violation("linearizability", ViolationKind::linearizability,
+                       what + " contradicts entry " + std::to_string(entry + 1) +
+                           " of the log, whose reply is " + reply_text(replay_.reply(entry)));
+    }
+    return violation("acknowledged_survives", ViolationKind::safety,
+                     what + " is in no committed entry");
+  }
+
+  /// Writes that a client sends at once take effect in the order in which it sent them.
+  Finding check_order() const {
+    std::map<u64, OperationId> newest;  // by client: the last write that was looked at
+    std::vector<OperationId> writes;
+    for (const typename Replay::Class& some : replay_.classes()) {
+      // Which of several equal commands came first cannot be told.
+      if (some.operations.size() == 1) writes.push_back(some.operations[0]);
+    }
+    std::ranges::sort(writes);
+    for (const OperationId id : writes) {
+      if (operation(id).outcome != Outcome::ok || positions_[id.value] == kNowhere) continue;
+      const auto [before, first] = newest.try_emplace(operation(id).process % kProcessStep, id);
+      if (!first && positions_[before->second.value] > positions_[id.value]) {
+        return violation("client_order", ViolationKind::safety,
+                         describe(history_, id) +
+                             " took effect before an earlier command of the "
+                             "same client: " +
+                             describe(history_, before->second));
+      }
+      before->second = id;
+    }
+    return std::nullopt;
+  }
+
+  // ---- Reads: a state between two bounds ------------------------------------------------------
+
+  /// Visits the reads in the order of their returns and gives each the earliest state that explains
+  /// it. That leaves the most room for later reads.
+  Finding place_reads() {
+    std::vector<OperationId> returned;
+    for (u32 at = 0; at < history_.operations().size(); ++at) {
+      if (history_.operations()[at].outcome == Outcome::ok) returned.push_back(OperationId{at});
+    }
+    std::ranges::sort(returned, {}, [&](OperationId id) { return operation(id).returned_event; });
+    std::vector<u64> seen(history_.events() + 1, 0);  // by event: the newest state seen before it
+    u64 newest = 0;
+    u64 event = 0;
+    std::vector<std::string_view> words;
+    for (const OperationId id : returned) {
+      for (; event <= operation(id).returned_event; ++event) seen[event] = newest;
+      history_.words(operation(id), words);
+      auto read = replay_.as_read(words);
+      if constexpr (requires { read->recorded; }) {
+        if (read) read->recorded = history_.reply(operation(id));
+      }
+      if (read && !history_.reply(operation(id)).empty()) {
+        const u64 oldest = seen[operation(id).invoked_event];
+        if (Finding finding = place(id, *read, oldest)) return finding;
+      }
+      if (positions_[id.value] != kNowhere) newest = std::max(newest, positions_[id.value]);
+    }
+    return std::nullopt;
+  }
+
+  bool explains(OperationId id, const typename Replay::Read& read, u64 entries) {
+    reply_.clear();
+    replay_.answer(read, entries, reply_);
+    return reply_ == history_.reply(operation(id));
+  }
+
+  Finding place(OperationId id, const typename Replay::Read& read, u64 oldest) {
+    u64 newest = oldest;
+    while (newest < log_.entries().size() && moment(newest) <= operation(id).returned_event) {
+      newest += 1;
+    }
+    for (u64 entries = oldest; entries <= newest; ++entries) {
+      if (!explains(id, read, entries)) continue;
+      positions_[id.value] = entries;
+      return std::nullopt;
+    }
+    return violation("linearizability", ViolationKind::linearizability,
+                     describe(history_, id) + " fits no state between entry " +
+                         std::to_string(oldest) + ", which others had seen before, and entry " +
+                         std::to_string(newest) + ", the last one applied by then");
+  }
+
+  const History& history_;
+  const CommittedLog& log_;
+  Replay replay_;
+  std::vector<u64> positions_;  // by operation: the number of entries after which it took effect
+  std::string reply_;
+};
+
+}  // namespace
+
+Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries) {
+  return LogOrder<LogReplay>{history, log, starting_entries}.run();
+}
+
+Finding judge_by_type(const History& history, const CommittedLog& log, const kv::Service& service) {
+  using States = TypedReplay::States;
+  if (Finding finding = LogOrder<TypedReplay>{history, log, service, States::kept}.run()) {
+    return finding;
+  }
+  TypedReplay kept{history, service, States::kept};
+  TypedReplay rebuilt{history, service, States::rebuilt};
+  const u64 size = log.entries().size();
+  const bool known = kept.advance_to(log, size) && rebuilt.advance_to(log, size);
+  SNOWFLK_ASSERT(known);
+  for (u64 entry = 0; entry < size; ++entry) {
+    if (kept.reply(entry) == rebuilt.reply(entry)) continue;
+    return violation("rebuilt_state", ViolationKind::safety,
+                     "entry " + std::to_string(entry + 1) + " (" +
+                         joined(kept.classes()[kept.class_of(entry)].words) +
+                         ") is answered with " + reply_text(kept.reply(entry)) +
+                         " by replicas, and "
+                         "with " +
+                         reply_text(rebuilt.reply(entry)) +
+                         " by a state that was rebuilt from its encoding. Does apply() depend on "
+                         "the order in a hash table, on an address or on something that is no "
+                         "field?");
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,149 @@
+#include "sim/check/clients/log_replay.hpp"
+
+#include <algorithm>
+
+#include "core/base/hash.hpp"
+#include "core/kv/command.hpp"
+#include "core/kv/service.hpp"
+#include "sim/history/keyspace_model.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// The hash of the payload that `words` are encoded to, as core/node computes it; nothing if they
+/// cannot be encoded.
+std::optional<u64> payload_hash(std::span<const std::string_view> words,
+                                std::vector<std::byte>& scratch) {
+  scratch.clear();
+  if (!kv::encode_command(words, scratch)) return std::nullopt;
+  return hash64(scratch, 0);
+}
+
+}  // namespace
+
+LogReplay::LogReplay(const History& history, u64 starting_entries) {
+  for (u64 index = 1; index <= starting_entries; ++index) {
+    starting_values_.push_back(std::to_string(index));
+  }
+  for (u64 index = 1; index <= starting_entries; ++index) add_starting_entry(index);
+  for (u32 at = 0; at < history.operations().size(); ++at) add_operation(history, OperationId{at});
+}
+
+void LogReplay::add_starting_entry(u64 index) {
+  const std::string_view words[] = {"SET", "x", starting_values_[index - 1]};
+  const std::optional<u64> hash = payload_hash(words, scratch_);
+  SNOWFLK_ASSERT(hash);
+  classes_[class_with(*hash, *parse_command(words))].starts_at = index;
+}
+
+void LogReplay::add_operation(const History& history, OperationId id) {
+  history.words(history.operation(id), words_);
+  const auto command = parse_command(words_);
+  if (!command || (command->reads_only() && !command->has(Command::kWatches))) return;
+  const u64 known = history.operation(id).payload_hash;
+  const std::optional<u64> hash = known != 0 ? known : payload_hash(words_, scratch_);
+  if (!hash) return;
+  u64 plain_hash = *hash;
+  if (command->keeps_deadline && payload_hash(words_, scratch_)) {
+    plain_hash = hash64(kv::key_value_type().make()->older_form(scratch_, 0), 0);
+  }
+  const u32 found = class_with(plain_hash, *command);
+  if (plain_hash != *hash) keeping_.find_or_add(*hash, found);
+  if (!command->reads_only()) classes_[found].operations.push_back(id);
+}
+
+/// `command.words` need only stay valid during the call, but their texts are borrowed.
+u32 LogReplay::class_with(u64 hash, const Command& command) {
+  const u32 found = class_by_hash_.find_or_add(hash, static_cast<u32>(classes_.size()));
+  if (found < classes_.size()) return found;
+  Class& made = classes_.emplace_back();
+  made.words.assign(command.words.begin(), command.words.end());
+  made.command = command;
+  made.command.words = made.words;
+  return found;
+}
+
+bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
+  SNOWFLK_ASSERT(size <= log.entries().size());
+  static const u64 kNoOp = hash64(Bytes{}, 0);
+  while (replies_.size() < size) {
+    const CommittedEntry& entry = log.entries()[replies_.size()];
+    const u32 keeping = keeping_.find(entry.payload_hash);
+    const u32 found =
+        keeping != HashIndex::kNone ? keeping : class_by_hash_.find(entry.payload_hash);
+    const bool changes = found != HashIndex::kNone;
+    if (!changes && entry.payload_hash != kNoOp) return false;
+    if (changes) classes_[found].command.keeps_deadline = found == keeping;
+    // A WATCH is judged as a read, also if it went through the log.
+    classes_of_.push_back(changes && !classes_[found].command.reads_only() ? found : kNoClass);
+    times_.push_back(entry.time.value);
+    model_.begin_entry(entry.time.value);
+    replies_.emplace_back(changes ? model_.apply(classes_[found].command) : "");
+    note_versions();
+    key_counts_.push_back(model_.map().size());
+  }
+  return true;
+}
+
+void LogReplay::note_versions() {
+  for (const std::string& key : model_.changed()) {
+    versions_[key].push_back({.after = replies_.size(),
+                              .value = std::optional<std::string>{model_.find(key)},
+                              .deadline = model_.deadline(key)});
+  }
+}
+
+/// The state of the log after some entries, for reads.
+class LogReplay::StateAt final : public ModelKeyspace {
+ public:
+  StateAt(const LogReplay& replay, u64 entries) : replay_(replay), entries_(entries) {}
+
+  [[nodiscard]] std::optional<std::string_view> find(std::string_view key) const override {
+    return version_of(key).value;
+  }
+  [[nodiscard]] i64 deadline(std::string_view key) const override {
+    return version_of(key).deadline;
+  }
+  [[nodiscard]] std::size_t size() const override { return replay_.keys_after(entries_); }
+  [[nodiscard]] std::vector<std::string> keys() const override {
+    std::vector<std::string> all;
+    for (const auto& [key, versions] : replay_.versions_) {
+      if (find(key)) all.push_back(key);
+    }
+    return all;
+  }
+  [[nodiscard]] std::optional<i64> time() const override { return replay_.times_[entries_]; }
+  [[nodiscard]] std::optional<u64> index() const override { return entries_; }
+  void put(std::string_view, std::string_view, i64) override { SNOWFLK_ASSERT(false); }
+  void erase(std::string_view) override { SNOWFLK_ASSERT(false); }
+
+ private:
+  [[nodiscard]] const Version& version_of(std::string_view key) const {
+    static const Version kNone;
+    const auto versions = replay_.versions(key);
+    const auto later = std::ranges::upper_bound(versions, entries_, {}, &Version::after);
+    return later == versions.begin() ? kNone : *std::prev(later);
+  }
+
+  const LogReplay& replay_;
+  u64 entries_;
+};
+
+std::optional<LogReplay::Read> LogReplay::as_read(std::span<const std::string_view> words) {
+  const auto command = parse_command(words);
+  if (!command || !command->reads_only()) return std::nullopt;
+  return *command;
+}
+
+void LogReplay::answer(const Read& read, u64 entries, std::string& reply) const {
+  StateAt state{*this, entries};
+  run_on_keyspace(read, state, reply);
+}
+
+std::span<const LogReplay::Version> LogReplay::versions(std::string_view key) const {
+  const auto found = versions_.find(key);
+  if (found == versions_.end()) return {};
+  return found->second;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,196 @@
+#include "sim/check/clients/plain_run.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "core/base/hash.hpp"
+#include "core/trace/codec.hpp"
+#include "core/wire/number.hpp"
+#include "sim/check/clients/log_replay.hpp"
+#include "sim/check/clients/typed_replay.hpp"
+#include "sim/history/linearizability.hpp"
+#include "sim/history/sessions.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// What an entry with some payload is.
+struct Meaning {
+  enum class Kind : u8 { open, close, call };
+  Kind kind = Kind::open;
+  machine::SessionTag tag{};
+  u64 command_hash = 0;  // of a call, without its session
+};
+
+/// Sessions as docs/build-on/FORMAT.md describes them.
+class SessionModel {
+ public:
+  explicit SessionModel(const NodeBounds& bounds) : bounds_(bounds) {}
+
+  /// Returns whether the entry at `index` is a call that runs.
+  bool take(const Meaning& meaning, u64 index, WallTime time) {
+    std::erase_if(open_, [&](const auto& it) {
+      return static_cast<u64>(time.value - it.second.used_at.value) > bounds_.session_ms_max;
+    });
+    if (meaning.kind == Meaning::Kind::open) {
+      open_[index << 16 | (static_cast<u64>(time.value) & 0xffff)] = {0, index, time};
+      keep_bounds();
+      return false;
+    }
+    const auto session = open_.find(meaning.tag.session);
+    if (session == open_.end()) return false;
+    if (meaning.kind == Meaning::Kind::close) {
+      open_.erase(session);
+      return false;
+    }
+    if (meaning.tag.sequence <= session->second.sequence) return false;
+    session->second = {meaning.tag.sequence, index, time};
+    return true;
+  }
+
+  /// The call that take() has let run has a reply of so many bytes.
+  void store_reply(const Meaning& call, u64 bytes) {
+    open_.at(call.tag.session).bytes = bytes;
+    keep_bounds();
+  }
+
+ private:
+  struct Session {
+    u64 sequence = 0;
+    u64 used_in = 0;
+    WallTime used_at;
+    u64 bytes = 0;
+  };
+
+  [[nodiscard]] u64 bytes() const {
+    u64 sum = 0;
+    for (const auto& [id, session] : open_) sum += session.bytes;
+    return sum;
+  }
+
+  void keep_bounds() {
+    const auto kept = [](u64 has, u64 bound) { return has > bound ? bound - bound / 8 : bound; };
+    const u64 sessions_max = kept(open_.size(), bounds_.sessions_max);
+    const u64 bytes_max = kept(bytes(), bounds_.session_bytes_max);
+    while (open_.size() > 1 && (open_.size() > sessions_max || bytes() > bytes_max)) {
+      open_.erase(
+          std::ranges::min_element(open_, {}, [](const auto& it) { return it.second.used_in; }));
+    }
+  }
+
+  const NodeBounds& bounds_;
+  std::map<u64, Session> open_;
+};
+
+/// The size of a reply in a node, which stores it as core/machine/reply.hpp says. `resp`: in RESP2.
+u64 stored_bytes(std::string_view resp) {
+  u64 bytes = 0;
+  while (!resp.empty()) {
+    const std::string_view line = resp.substr(0, resp.find("\r\n"));
+    resp.remove_prefix(line.size() + 2);
+    if (line == "+OK" || line == "$-1" || line == "*-1") {
+      bytes += 1;
+    } else if (line.front() == '$') {
+      const auto size = static_cast<u64>(wire::parse_integer(line.substr(1)).value_or(0));
+      bytes += 5 + size;
+      resp.remove_prefix(size + 2);
+    } else {
+      const u64 of_text = line.size() + (line.front() == '-' ? 5 : 4);
+      bytes += line.front() == ':' ? 9 : line.front() == '*' ? 5 : of_text;
+    }
+  }
+  return bytes;
+}
+
+/// Makes each entry of a session its command, or a no-op. `replay` gives the replies.
+template <class Replay>
+void unwrap(const std::map<u64, Meaning>& meanings, const NodeBounds& bounds, Replay& replay,
+            CommittedLog& log) {
+  SessionModel sessions{bounds};
+  for (u64 at = 0; at < log.entries().size(); ++at) {
+    const auto meaning = meanings.find(log.entries()[at].payload_hash);
+    if (meaning == meanings.end()) continue;
+    const bool runs = sessions.take(meaning->second, at + 1, log.entries()[at].time);
+    log.set_payload_hash(at, runs ? meaning->second.command_hash : hash64(Bytes{}, 0));
+    // If the replay fails, the judge of the history says why.
+    if (runs && replay.advance_to(log, at + 1)) {
+      sessions.store_reply(meaning->second, stored_bytes(replay.reply(at)));
+    }
+  }
+}
+
+u64 hash_of_open(const NodeBounds& bounds) {
+  std::vector<std::byte> payload;
+  trace::encode(machine::NodeCommand{.op = machine::NodeOp::open_session,
+                                     .bounds = {bounds.sessions_max, bounds.session_bytes_max,
+                                                bounds.session_ms_max}},
+                payload);
+  return hash64(payload, 0);
+}
+
+/// Empty if the service refuses the words.
+bool has_flag(const kv::Service& service, std::string_view name, u16 flag) {
+  const kv::CommandSpec* spec = service.commands().find(as_bytes(name));
+  return spec != nullptr && (spec->flags & flag) != 0;
+}
+
+/// By the hash of the payload.
+std::map<u64, Meaning> meanings_of(const History& history, std::span<const OperationId> operations,
+                                   const WorldOptions& options) {
+  const kv::Service& service = kv::service_of(options.type);
+  std::map<u64, Meaning> meanings{{hash_of_open(options.node), {}}};
+  std::vector<std::string_view> words;
+  for (const OperationId id : operations) {
+    history.words(history.operation(id), words);
+    const std::vector<std::byte> payload = payload_of(service, words);
+    const auto own = machine::decode_node_command(payload);
+    if (own && own->op == machine::NodeOp::close_session) {
+      meanings[hash64(payload, 0)] = {.kind = Meaning::Kind::close, .tag = {own->subject, 0}};
+    } else if (const auto call = machine::decode_session_call(payload)) {
+      const u64 command = hash64(payload_of(service, std::span{words}.subspan(3)), 0);
+      meanings[hash64(payload, 0)] = {Meaning::Kind::call, call->tag, command};
+    }
+  }
+  return meanings;
+}
+
+}  // namespace
+
+PlainRun::PlainRun(const History& history, const CommittedLog& log, const WorldOptions& options,
+                   u64 starting_entries)
+    : recorded_(history), committed_(log) {
+  const kv::Service& service = kv::service_of(options.type);
+  std::vector<OperationId> of_node;
+  for (u32 at = 0; at < history.operations().size(); ++at) {
+    const std::string_view name = history.word(history.operations()[at], 0);
+    if (name.contains('.') && has_flag(service, name, kv::kOfNode)) of_node.push_back({at});
+  }
+  if (of_node.empty()) return;
+  const auto merged = merge_calls(
+      history, [&](std::string_view name) { return has_flag(service, name, kv::kReadOnly); });
+  if (merged && merged->differing) {
+    finding_ = Violation{.property = "exactly_once",
+                         .kind = ViolationKind::linearizability,
+                         .sentence = describe(history, merged->differing->second) +
+                                     " repeats a call that got another reply: " +
+                                     describe(history, merged->differing->first)};
+  }
+  history_ = merged ? merged->history : history;
+  for (const OperationId id : of_node) {
+    if (tag_of(history, history.operation(id))) continue;
+    Operation failed = history.operation(id);
+    failed.outcome = Outcome::failed;
+    history_->rewrite(id, 0, failed);
+  }
+  const std::map<u64, Meaning> meanings = meanings_of(history, of_node, options);
+  log_ = log;
+  if (service.type() != nullptr) {
+    TypedReplay replay{*history_, service, TypedReplay::States::kept};
+    unwrap(meanings, options.node, replay, *log_);
+  } else {
+    LogReplay replay{*history_, starting_entries};
+    unwrap(meanings, options.node, replay, *log_);
+  }
+}
+
+}  // namespace snowflk::sim

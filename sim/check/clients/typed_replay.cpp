@@ -1,0 +1,140 @@
+#include "sim/check/clients/typed_replay.hpp"
+
+#include "core/base/hash.hpp"
+#include "core/kv/service.hpp"
+#include "core/machine/reply.hpp"
+#include "core/typed/typed_service.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr u64 kKeptEvery = 32;
+constexpr u64 kRebuiltEvery = 8;
+
+bool reads(const kv::Service& service, std::string_view name) {
+  const kv::CommandSpec* const spec = service.commands().find(as_bytes(name));
+  return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
+}
+
+std::string as_resp(Bytes reply) {
+  std::vector<std::byte> resp;
+  const bool written = machine::write_resp(reply, wire::Protocol::resp2, resp);
+  SNOWFLK_ASSERT(written);
+  return std::string{as_text(resp)};
+}
+
+}  // namespace
+
+std::vector<std::byte> payload_of(const kv::Service& service,
+                                  std::span<const std::string_view> words) {
+  std::vector<Bytes> args;
+  for (const std::string_view word : words) args.push_back(as_bytes(word));
+  std::vector<std::byte> payload;
+  if (!service.encode(args, payload)) payload.clear();
+  return payload;
+}
+
+TypedReplay::TypedReplay(const History& history, const kv::Service& service, States states)
+    : service_(service),
+      type_(*service.type()),
+      states_(states),
+      newest_{.machine = std::make_unique<typed::Versioned>(typed::Program{type_})} {
+  const typed::Program& program = newest_.machine->program();
+  for (u32 version = program.oldest(); program.has(version); ++version) {
+    for (const bool anew : {false, true}) {
+      const machine::TypeSwitch one{.version = version, .anew = anew};
+      switches_[hash64(one.encoded(), 0)] = one;
+    }
+  }
+  std::vector<std::string_view> words;
+  for (u32 at = 0; at < history.operations().size(); ++at) {
+    history.words(history.operation(OperationId{at}), words);
+    if (reads(service_, words[0])) continue;
+    std::vector<std::byte> payload = payload_of(service_, words);
+    if (payload.empty()) continue;
+    const u32 next = static_cast<u32>(classes_.size());
+    const u32 found = class_by_hash_.find_or_add(hash64(payload, 0), next);
+    if (found == next) {
+      Class& made = classes_.emplace_back();
+      made.words = words;
+      made.payload = std::move(payload);
+    }
+    classes_[found].operations.push_back(OperationId{at});
+  }
+  kept_.push_back(newest_.copy());
+}
+
+bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
+  SNOWFLK_ASSERT(size <= log.entries().size());
+  static const u64 kNoOp = hash64(Bytes{}, 0);
+  bound_ = log.state_bytes_max();
+  while (replies_.size() < size) {
+    const CommittedEntry& entry = log.entries()[replies_.size()];
+    const u32 found = class_by_hash_.find(entry.payload_hash);
+    const bool changes = found != HashIndex::kNone;
+    if (!changes && entry.payload_hash != kNoOp && !switches_.contains(entry.payload_hash)) {
+      return false;
+    }
+    classes_of_.push_back(changes ? found : kNoClass);
+    entries_.push_back(entry);
+    replies_.push_back(carry_out(newest_));
+    if (states_ == States::rebuilt && newest_.entries % kRebuiltEvery == 0) {
+      std::string saved;
+      newest_.machine->save(saved);
+      const bool loaded = newest_.machine->load(saved).has_value();
+      SNOWFLK_ASSERT(loaded);  // A type's state can be read from what it was written to.
+    }
+    if (newest_.entries % kKeptEvery == 0) kept_.push_back(newest_.copy());
+  }
+  return true;
+}
+
+/// Carries out the next entry, and returns its reply.
+std::string TypedReplay::carry_out(State& state) const {
+  const u64 entry = state.entries;
+  state.entries += 1;
+  state.machine->set_bound(bound_);
+  state.machine->begin_version(entries_[entry].version);
+  const Context context = Context::at(entry + 1, entries_[entry].time.value);
+  if (const machine::TypeSwitch* const wanted = switch_at(entry)) {
+    // After a failure, the state differs from that of the node that has applied the entry.
+    if (!state.machine->switch_to(*wanted, context)) return {};
+  }
+  if (classes_of_[entry] == kNoClass) return {};
+  const auto call = typed::read_call(type_, classes_[classes_of_[entry]].payload);
+  if (!call) return as_resp(std::vector{std::byte{1}});  // an order to the nodes: OK
+  std::vector<std::byte> reply;
+  const bool done = typed::apply(*state.machine, *call, context, reply, service_.running());
+  SNOWFLK_ASSERT(done);  // Its words were encoded by the type.
+  return as_resp(reply);
+}
+
+std::optional<TypedReplay::Read> TypedReplay::as_read(
+    std::span<const std::string_view> words) const {
+  if (!reads(service_, words[0])) return std::nullopt;
+  std::vector<std::byte> payload = payload_of(service_, words);
+  if (payload.empty()) return std::nullopt;
+  return payload;
+}
+
+void TypedReplay::answer(const Read& read, u64 entries, std::string& reply) {
+  const auto call = typed::read_call(type_, read);
+  SNOWFLK_ASSERT(call.has_value());
+  std::vector<std::byte> bytes;
+  state_after(entries);
+  const bool done = typed::read(*seen_.machine, *call, bytes, service_.running());
+  SNOWFLK_ASSERT(done);
+  reply += as_resp(bytes);
+}
+
+const AnyMachine& TypedReplay::state_after(u64 entries) {
+  SNOWFLK_ASSERT(entries <= size());
+  const State& kept = kept_[entries / kKeptEvery];
+  if (seen_.machine == nullptr || seen_.entries > entries || seen_.entries < kept.entries) {
+    seen_ = kept.copy();
+  }
+  while (seen_.entries < entries) carry_out(seen_);
+  return seen_.machine->state();
+}
+
+}  // namespace snowflk::sim

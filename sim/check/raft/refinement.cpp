@@ -1,0 +1,454 @@
+#include "sim/check/raft/refinement.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/describe.hpp"
+#include "core/node/node.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+using spec::Action;
+using spec::LogEnd;
+using spec::Objection;
+using spec::Server;
+using spec::TermRuns;
+
+[[gnu::cold]] std::string number(auto quantity) { return std::to_string(quantity.value); }
+
+/// The specification has no pre-candidates: a node that asks for pre-votes still follows.
+spec::Role role_of(const StepView& view) {
+  switch (view.role) {
+    case raft::Role::follower:
+    case raft::Role::pre_candidate: return spec::Role::follower;
+    case raft::Role::candidate: return spec::Role::candidate;
+    case raft::Role::leader: return spec::Role::leader;
+  }
+  return spec::Role::follower;
+}
+
+struct KeyEvents {
+  bool started = false;
+  bool refused = false;  // the received frame: damaged, from a stranger, or impossible
+  LogIndex restored;     // the entry of the snapshot that the node has started from; 0: none
+  LogIndex received;     // the same of a leader's snapshot that has come; 0: none
+};
+
+KeyEvents key_events_of(const StepView& view) {
+  KeyEvents events;
+  for_each_event(view, Overloaded{
+                           [&](const node::Started&) { events.started = true; },
+                           [&](const node::Restored& e) { events.restored = e.index; },
+                           [&](const node::SnapshotReceived& e) { events.received = e.index; },
+                           [&](const node::FrameRejected&) { events.refused = true; },
+                           [&](const raft::MessageRefused&) { events.refused = true; },
+                           [](const auto&) {},
+                       });
+  return events;
+}
+
+/// It is enough to compare both ends: a node's log asserts that terms never decrease along it.
+inline bool has_run(const raft::Log& log, const TermRuns::Run& run) {
+  return log.contains(run.first, run.term) && log.contains(run.last, run.term);
+}
+
+spec::Config config_of(const raft::Configuration& members) {
+  spec::Config config;
+  for (const raft::Member& member : members.members()) {
+    const u32 bit = 1U << (member.id.value - 1);
+    if (member.is_voter) config.voters |= bit;
+    if (member.is_outgoing) config.outgoing |= bit;
+    if (!member.votes()) config.learners |= bit;
+  }
+  return config;
+}
+
+/// Reads one step of one server as actions.
+class Reading {
+ public:
+  Reading(const StepView& view, Server& server, spec::Configs& configs, std::vector<Term>& terms,
+          ActionListener* listener)
+      : view_(view), server_(server), configs_(configs), terms_(terms), listener_(listener) {}
+
+  /// `installed`: the node starts from a leader's snapshot, not from its own log.
+  void start(bool first, bool installed);
+  void hear();
+  void act();
+  void compare(bool log_changed);
+  void speak();
+
+  [[nodiscard]] const Objection& objection() const { return objection_; }
+
+ private:
+  /// Reports an action that was allowed, or keeps the objection to it.
+  void take(Action action, NodeId peer, Objection&& why) {
+    check(std::move(why));
+    if (!objection_ && listener_ != nullptr) listener_->taken(view_, action, peer, server_);
+  }
+  [[gnu::cold]] void object(std::string what) {
+    if (!objection_) objection_ = std::move(what);
+  }
+  void check(Objection&& why) {
+    if (why && !objection_) objection_ = std::move(why);
+  }
+
+  /// The received message. If its term is newer, the server first updates its own.
+  template <class T>
+  std::optional<T> heard();
+  void hear_request_vote(const std::optional<raft::RequestVote>& request);
+  void reconfigure(const raft::Configured& entry);
+  void hear_request_vote_reply();
+  void hear_append_entries();
+  void hear_append_entries_reply();
+  [[nodiscard]] u32 entries_taken(const raft::AppendEntries& message) const;
+  void read_terms(Bytes frame, u32 count);
+  [[nodiscard]] bool was_elected() const;
+  [[nodiscard]] spec::Append append_of(NodeId from, const raft::AppendEntries& message) const {
+    return {.from = from,
+            .prev_index = message.prev_log_index,
+            .prev_term = message.prev_log_term,
+            .leader_commit = message.leader_commit,
+            .entries = terms_};
+  }
+  void say(const node::Send& send);
+
+  const StepView& view_;
+  Server& server_;
+  spec::Configs& configs_;
+  std::vector<Term>& terms_;
+  ActionListener* listener_;
+  Objection objection_;
+};
+
+// ---- Start ------------------------------------------------------------------------------------
+
+void Reading::start(bool first, bool installed) {
+  std::vector<Term> log;
+  log.reserve(view_.log->last_index().value);
+  for (LogIndex i = LogIndex{1}; i <= view_.log->last_index(); i = i.next()) {
+    log.push_back(view_.log->term_at(i));
+  }
+  const spec::Stable stable{.current_term = view_.term,
+                            .voted_for = view_.voted_for,
+                            .log = log,
+                            .commit_index = view_.commit};
+  if (installed) return take(Action::restart, NodeId{}, server_.install(stable));
+  if (!first) return take(Action::restart, NodeId{}, server_.restart(stable));
+  server_.init(stable);
+  for (const raft::Configured& entry : view_.log->configurations()) {  // A script may give some.
+    configs_.try_emplace({.term = view_.log->term_at(entry.index), .index = entry.index},
+                         config_of(entry.configuration));
+  }
+  take(Action::init, NodeId{}, std::nullopt);
+}
+
+// ---- Received messages ------------------------------------------------------------------------
+
+/// Nothing if the node has ignored the message: a node that hears from a leader ignores vote
+/// requests of newer terms (thesis §4.2.3).
+template <class T>
+std::optional<T> Reading::heard() {
+  auto message = fields_in<T>(view_.heard);
+  if (!message) return std::nullopt;
+  if constexpr (std::is_same_v<T, raft::PreVoteReply>) {
+    if (message->vote_granted) return std::nullopt;  // its term is only a proposed one
+  }
+  const bool newer = message->term > server_.current_term();
+  if (newer && view_.term < message->term) return std::nullopt;
+  if (newer) take(Action::update_term, view_.heard_from, server_.update_term(message->term));
+  return message;
+}
+
+void Reading::hear() {
+  const auto kind = wire::frame_kind(view_.heard);
+  if (!kind) return;
+  wire::visit_kind(
+      *kind,
+      Overloaded{
+          [&](std::type_identity<raft::RequestVote>) {
+            hear_request_vote(heard<raft::RequestVote>());
+          },
+          [&](std::type_identity<raft::TransferVote>) {
+            hear_request_vote(heard<raft::TransferVote>().transform(&raft::TransferVote::request));
+          },
+          [&](std::type_identity<raft::RequestVoteReply>) { hear_request_vote_reply(); },
+          [&](std::type_identity<wire::AppendEntriesView>) { hear_append_entries(); },
+          [&](std::type_identity<raft::AppendEntriesReply>) { hear_append_entries_reply(); },
+          [](std::type_identity<raft::PreVote>) {},  // Its term is not yet its sender's.
+          [&]<class T>(std::type_identity<T>) {
+            if constexpr (requires(T message) { message.term; }) heard<T>();
+          },
+      });
+}
+
+void Reading::hear_request_vote(const std::optional<raft::RequestVote>& request) {
+  if (!request) return;
+  const NodeId candidate = view_.heard_from;
+  const LogEnd end{.term = request->last_log_term, .index = request->last_log_index};
+  const bool of_this_term = request->term == server_.current_term();
+  const bool votes = of_this_term && view_.term == request->term && view_.voted_for == candidate;
+  if (votes && server_.voted_for() != candidate) {
+    return take(Action::handle_request_vote_request, candidate, server_.grant_vote(candidate, end));
+  }
+  const bool free_to_vote = server_.voted_for().nobody() || server_.voted_for() == candidate;
+  // A refusal changes nothing, and neither does a request that comes twice.
+  if (votes || !of_this_term || !free_to_vote || end < server_.log_end()) {
+    take(Action::handle_request_vote_request, candidate, std::nullopt);
+  }
+}
+
+void Reading::hear_request_vote_reply() {
+  const auto reply = heard<raft::RequestVoteReply>();
+  if (!reply || !reply->vote_granted || reply->term != server_.current_term()) return;
+  take(Action::handle_request_vote_response, view_.heard_from,
+       server_.count_vote(view_.heard_from));
+}
+
+void Reading::hear_append_entries() {
+  const auto message = heard<raft::AppendEntries>();
+  if (!message || message->term != server_.current_term()) return;
+  read_terms(view_.heard, message->entry_count);
+  terms_.resize(entries_taken(*message));
+  take(Action::handle_append_entries_request, view_.heard_from,
+       server_.append(append_of(view_.heard_from, *message), view_.commit));
+}
+
+/// How many entries the node took: all of them, unless it lacked room. Counts those that its log
+/// has now.
+u32 Reading::entries_taken(const raft::AppendEntries& message) const {
+  u32 taken = 0;
+  while (taken < terms_.size() &&
+         view_.log->contains(message.prev_log_index + taken + 1, terms_[taken])) {
+    taken += 1;
+  }
+  return taken;
+}
+
+void Reading::hear_append_entries_reply() {
+  const auto reply = heard<raft::AppendEntriesReply>();
+  if (!reply || !reply->success || reply->term != server_.current_term()) return;
+  take(Action::handle_append_entries_response, view_.heard_from,
+       server_.advance_match(view_.heard_from, reply->match_index));
+}
+
+void Reading::read_terms(Bytes frame, u32 count) {
+  const EntryTerms terms{frame};
+  terms_.clear();
+  for (u32 i = 0; i < count; ++i) terms_.push_back(terms[i]);
+}
+
+// ---- Actions without a message ----------------------------------------------------------------
+
+/// Whether the node leads, or led during the step: if its disk is full, a leader steps down as soon
+/// as it has appended its no-op.
+bool Reading::was_elected() const {
+  bool elected = role_of(view_) == spec::Role::leader;
+  for_each_event(view_, Overloaded{
+                            [&](const raft::BecameLeader& event) {
+                              elected = elected || event.term == view_.term;
+                            },
+                            [](const auto&) {},
+                        });
+  return elected;
+}
+
+/// The leader has first committed what it could by the configuration before.
+void Reading::reconfigure(const raft::Configured& entry) {
+  const LogIndex commit = std::min(view_.commit, server_.quorum_index());
+  if (commit > server_.commit_index() && server_.term_at(commit) == server_.current_term()) {
+    take(Action::advance_commit_index, NodeId{}, server_.advance_commit_index(commit));
+  }
+  const Term term = view_.log->term_at(entry.index);
+  const spec::Config next = config_of(entry.configuration);
+  const bool singly = view_.state != nullptr && !view_.state->options().joint_changes;
+  take(Action::reconfigure, NodeId{}, server_.reconfigure(term, next, singly));
+  configs_[{.term = term, .index = entry.index}] = next;
+}
+
+void Reading::act() {
+  if (!configs_.empty()) server_.use_latest(configs_);
+  if (view_.term > server_.current_term()) {
+    const bool stands =
+        view_.term == server_.current_term().next() && view_.voted_for == view_.node;
+    if (!stands) return object("took term " + number(view_.term) + " without hearing of it");
+    take(Action::timeout, NodeId{}, server_.timeout());
+  }
+  const spec::Role role = role_of(view_);
+  if (was_elected() && server_.role() != spec::Role::leader) {
+    take(Action::become_leader, NodeId{}, server_.become_leader());
+  }
+  // Appending must leave the earlier entries unchanged. Equal ends alone could hide that.
+  if (!view_.log->contains(server_.last_index(), server_.last_term()) &&
+      server_.last_index() < view_.log->last_index()) {
+    object("overwrote entry " + number(server_.last_index()) + " of term " +
+           number(server_.last_term()) + " without a message from a newer leader");
+  }
+  while (!objection_ && server_.last_index() < view_.log->last_index()) {
+    const LogIndex index = server_.last_index().next();
+    if (const auto* entry = view_.log->configured_at(index);
+        entry != nullptr && entry->index == index) {
+      reconfigure(*entry);
+    } else {
+      take(Action::client_request, NodeId{}, server_.client_request(view_.log->term_at(index)));
+    }
+  }
+  if (view_.commit > server_.commit_index()) {
+    take(Action::advance_commit_index, NodeId{}, server_.advance_commit_index(view_.commit));
+  }
+  if (role == spec::Role::follower && server_.role() != role && !objection_) {
+    server_.step_down();
+    take(Action::step_down, NodeId{}, std::nullopt);
+  }
+}
+
+void Reading::compare(bool log_changed) {
+  if (objection_) return;
+  if (view_.term != server_.current_term()) {
+    return object("went back to term " + number(view_.term) + " from term " +
+                  number(server_.current_term()));
+  }
+  if (view_.voted_for != server_.voted_for()) {
+    return object(
+        "has a vote for " +
+        (view_.voted_for.nobody() ? "nobody" : "node " + number(view_.voted_for)) + " in term " +
+        number(view_.term) + ", but should have " +
+        (server_.voted_for().nobody() ? "none" : "one for node " + number(server_.voted_for())));
+  }
+  if (role_of(view_) != server_.role()) {
+    return object("is a candidate of term " + number(view_.term) + " without an election");
+  }
+  const LogEnd end{.term = view_.log->last_term(), .index = view_.log->last_index()};
+  if (end != server_.log_end()) {
+    return object("has a log that ends with entry " + number(end.index) + " of term " +
+                  number(end.term) + ", but it should end with entry " +
+                  number(server_.last_index()) + " of term " + number(server_.last_term()));
+  }
+  // By the rules, only the newest runs can change. has_its_runs() compares the others, a few in
+  // each quiet step, because a long simulation has a run for each leader.
+  constexpr std::size_t kRunsCompared = 8;
+  const auto runs = server_.runs();
+  for (const TermRuns::Run& run :
+       runs.last(log_changed ? std::min(kRunsCompared, runs.size()) : 0)) {
+    if (!has_run(*view_.log, run)) {
+      const LogIndex index = view_.log->contains(run.first, run.term) ? run.last : run.first;
+      return object("has entry " + number(index) + " with a wrong term, which should be " +
+                    number(run.term));
+    }
+  }
+  if (!configs_.empty() && view_.state != nullptr &&
+      config_of(view_.state->raft()->configuration()) != server_.config()) {
+    return object("uses the " + text_of(view_.state->raft()->configuration()) +
+                  ", which are not those of the latest configuration in its log");
+  }
+  if (view_.commit != server_.commit_index()) {
+    object("lowered its commitIndex from " + number(server_.commit_index()) + " to " +
+           number(view_.commit));
+  }
+}
+
+// ---- Sent messages ----------------------------------------------------------------------------
+
+void Reading::speak() {
+  for (const node::Send& send : view_.sends) say(send);
+}
+
+void Reading::say(const node::Send& send) {
+  const auto kind = peek_kind(send.frame);
+  if (kind == wire::kKindOf<raft::AppendEntries>) {
+    const auto message = fields_in<raft::AppendEntries>(send.frame);
+    if (!message) return;
+    read_terms(send.frame, message->entry_count);
+    check(server_.sends_entries(message->term, append_of(view_.node, *message)));
+  } else if (kind == wire::kKindOf<raft::AppendEntriesReply>) {
+    const auto reply = fields_in<raft::AppendEntriesReply>(send.frame);
+    if (!reply) return;
+    check(reply->success ? server_.sends_match(reply->term, reply->match_index)
+                         : server_.sends_term(reply->term));
+  } else if (const auto request = vote_request_in(send.frame)) {
+    check(server_.sends_candidacy(
+        request->term, LogEnd{.term = request->last_log_term, .index = request->last_log_index}));
+  } else if (kind == wire::kKindOf<raft::RequestVoteReply>) {
+    const auto reply = fields_in<raft::RequestVoteReply>(send.frame);
+    if (!reply) return;
+    check(reply->vote_granted ? server_.sends_vote(reply->term, send.to)
+                              : server_.sends_term(reply->term));
+  }
+}
+
+/// Whether the log's runs match the specification. Each step compares a few of them, in turn,
+/// until all were `compared` since the log last changed.
+bool has_its_runs(const raft::Log& log, std::span<const TermRuns::Run> runs, std::size_t& next,
+                  std::size_t& compared) {
+  constexpr std::size_t kRunsAStep = 4;
+  for (std::size_t i = 0; i < kRunsAStep && compared < runs.size(); ++i, ++compared) {
+    if (next >= runs.size()) next = 0;
+    if (!has_run(log, runs[next])) return false;
+    next += 1;
+  }
+  return true;
+}
+
+/// Whether nothing was received or sent and nothing has changed. Most steps serve the disk or a
+/// client.
+bool is_quiet(const StepView& view, const Server& server) {
+  return view.heard.empty() && view.sends.empty() && view.term == server.current_term() &&
+         view.voted_for == server.voted_for() && view.commit == server.commit_index() &&
+         role_of(view) == server.role() && view.log->last_index() == server.last_index() &&
+         view.log->last_term() == server.last_term();
+}
+
+}  // namespace
+
+Refinement::Refinement(u32 servers, u32 founders) : founders_(founders) {
+  for (u32 id = 1; id <= servers; ++id) {
+    nodes_.push_back(NodeState{.server = Server{NodeId{id}, servers, founders}});
+  }
+}
+
+Finding Refinement::observe(const StepView& view, ActionListener* listener) {
+  SNOWFLK_ASSERT(view.node.value >= 1);
+  SNOWFLK_ASSERT(view.node.value <= nodes_.size());
+  NodeState& node = nodes_[view.node.value - 1];
+  const KeyEvents events = view.events.empty() ? KeyEvents{} : key_events_of(view);
+  if (node.received == LogIndex{}) node.received = events.received;
+  // The node is booting, or this step was its last. Then its changes are not durable, and no
+  // message mentions them.
+  if (view.log == nullptr) return std::nullopt;
+  // Only the log of one Raft counts its changes reliably.
+  bool log_changed = std::exchange(node.log_changes, view.log->changes()) != view.log->changes() ||
+                     events.started || view.raft == nullptr;
+  if (log_changed) node.runs_compared = 0;
+  if (!events.started && is_quiet(view, node.server)) {
+    if (has_its_runs(*view.log, node.server.runs(), node.next_run, node.runs_compared)) {
+      return std::nullopt;
+    }
+    log_changed = true;
+  }
+
+  if (events.started && view.began_anew) {
+    node.server = Server{view.node, static_cast<u32>(nodes_.size()), founders_};
+    node.has_started = false;
+  }
+  Reading reading{view, node.server, configs_, terms_, listener};
+  if (events.started) {
+    const bool installed = node.received != LogIndex{} && events.restored >= node.received;
+    reading.start(!node.has_started, installed && node.has_started);
+    node.has_started = true;
+    node.received = LogIndex{};
+  } else if (!view.heard.empty() && !events.refused) {
+    reading.hear();
+  }
+  reading.act();
+  reading.compare(log_changed);
+  reading.speak();
+  if (!reading.objection()) return std::nullopt;
+  return Violation{.property = "refinement",
+                   .kind = ViolationKind::safety,
+                   .sentence = "node " + text_of(view.node) + " " + *reading.objection() +
+                               ": no action of the specification allows that (at " +
+                               text_of(view.at) + ")"};
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,29 @@
+#include "sim/check/rest/type_switch.hpp"
+
+#include <fmt/format.h>
+
+#include "core/node/membership/type_versions.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+Finding missing_type_switch(const World& world) {
+  const u32 newest = world.options().type->newest_version();
+  const NodeId leader = world.leader();
+  if (leader.nobody() || world.options().node.minor < wire::TypeVersion::kSince) return {};
+  const u32 used = world.node(leader).replica().machine().type_version();
+  if (used == newest) return {};
+  std::string sentence =
+      fmt::format("all members have version {} of {}, but the cluster stays in version {}", newest,
+                  kv::service_of(world.options().type).name(), used);
+  for (const NodeId member : world.member_ids()) {
+    const std::string& failure = world.node(member).type_versions().failure();
+    if (failure.empty()) continue;
+    sentence += ": " + failure;
+    break;
+  }
+  return Violation{
+      .property = "type_switch", .kind = ViolationKind::liveness, .sentence = sentence};
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,54 @@
+#include "sim/check/state/state_digest.hpp"
+
+#include <utility>
+
+#include "core/base/describe.hpp"
+#include "core/node/node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+std::string term_text(const StepView& view, LogIndex index) {
+  if (view.log == nullptr || index > view.log->last_index()) return {};
+  return " of term " + std::to_string(view.log->term_at(index).value);
+}
+
+}  // namespace
+
+Finding StateDigest::observe(const StepView& view) {
+  Finding finding;
+  const auto keep_first = [&](Finding found) {
+    if (!finding) finding = std::move(found);
+  };
+  for_each_event(
+      view, Overloaded{
+                [&](const node::Applied& applied) {
+                  keep_first(compare(view, applied.index, applied.digest));
+                },
+                [&](const node::Restored& restored) {
+                  keep_first(compare(view, restored.index, restored.digest));
+                },
+                [&](const node::ValueLacked&) {
+                  if (view.state != nullptr && view.state->members().is_only_voter(view.node)) {
+                    lacked_value_ = true;
+                  }
+                },
+                [](const auto&) {},
+            });
+  return finding;
+}
+
+Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
+  if (lacked_value_) return std::nullopt;
+  if (states_.size() <= index.value) states_.resize(index.value + 1);
+  State& known = states_[index.value];
+  if (known.node.nobody()) known = State{.digest = digest, .node = view.node};
+  if (known.digest == digest) return std::nullopt;
+  return Violation{.property = "state_digest",
+                   .kind = ViolationKind::safety,
+                   .sentence = "nodes " + text_of(known.node) + " and " + text_of(view.node) +
+                               " have different states after entry " + std::to_string(index.value) +
+                               term_text(view, index) + " (seen at " + text_of(view.at) + ")"};
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,39 @@
+#include "sim/check/state/true_alarms.hpp"
+
+#include "core/base/describe.hpp"
+
+namespace snowflk::sim {
+
+Finding true_alarms(const StepView& view) {
+  std::string claim;
+  // A repair would hide that the node has damaged its own files.
+  const bool may_find_damage = view.disk_harmed || view.any_diverged;
+  for_each_event(view, Overloaded{[&](const node::StatesCompared& event) {
+                                    if (view.any_diverged) return;
+                                    claim = "that states differ after entry " +
+                                            std::to_string(event.index.value);
+                                  },
+                                  [&](const node::OlderCopy&) {
+                                    if (view.rolled_back) return;
+                                    claim = "that its directory is an older copy";
+                                  },
+                                  [&](const bitcask::RotFound& event) {
+                                    if (may_find_damage) return;
+                                    claim = "damage in file " + std::to_string(event.segment);
+                                  },
+                                  [&](const node::SnapshotDamaged&) {
+                                    if (!may_find_damage) claim = "that its snapshot is damaged";
+                                  },
+                                  [](const auto&) {}});
+  for (const bitcask::DiskRead& read : view.reads) {
+    const bool falls_back = read.file.kind == bitcask::FileKind::hint_copy && view.log == nullptr;
+    if (falls_back && !may_find_damage) claim = "that it needs the copy of a hint";
+  }
+  if (claim.empty()) return std::nullopt;
+  return Violation{.property = "true_alarms",
+                   .kind = ViolationKind::liveness,
+                   .sentence = "node " + text_of(view.node) + " reported at " + text_of(view.at) +
+                               " " + claim + ", but no fault can have caused that"};
+}
+
+}  // namespace snowflk::sim

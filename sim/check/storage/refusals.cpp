@@ -1,0 +1,136 @@
+#include "sim/check/storage/refusals.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/world/faults/tampering.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+using bitcask::FileKind;
+
+/// Whether the rule reports that something is missing. It may have been in any segment before the
+/// named one.
+bool misses_something(std::string_view rule) {
+  namespace rules = bitcask::rules;
+  constexpr std::array kRules{rules::kSequence, rules::kChain, rules::kKeptMissing, rules::kGap,
+                              rules::kCommitFloor};
+  return std::ranges::find(kRules, rule) != kRules.end();
+}
+
+/// Hints and merged files take numbers between those of segments.
+bool is_next_segment(bitcask::FileId file, bitcask::FileId of, const Disk& disk) {
+  if (file.kind != FileKind::segment || of.kind != FileKind::segment || file <= of) return false;
+  std::vector<bitcask::FoundFile> files;
+  disk.list(files);
+  return std::ranges::none_of(files,
+                              [&](const auto& one) { return of < one.file && one.file < file; });
+}
+
+/// Whether the harm can explain why a node refuses: because of what it found at `rot` or, if that
+/// is null, because of its metadata. Compares files, not bytes: if a header is lost, or lies where
+/// another batch was, the rest of its segment is read differently.
+bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& disk) {
+  if (damage.kind == DamageKind::wiped) return true;
+  if (damage.kind == DamageKind::rolled_back) return rot == nullptr;
+  if (rot == nullptr) return damage.file.kind == FileKind::meta;
+  // A page that is stale only once does not excuse a running node, which reads it again.
+  const bool served = rot->rule == bitcask::rules::kReadBack;
+  if (served && damage.kind == DamageKind::stale_once) return false;
+  if (damage.file == rot->file) return true;
+  if (rot->rule == bitcask::rules::kWitnessedLost &&
+      is_next_segment(damage.file, rot->file, disk)) {
+    return true;  // The loss shows at the end of the segment before it.
+  }
+  return misses_something(rot->rule) && damage.file.kind == FileKind::segment &&
+         damage.file.number < rot->file.number;
+}
+
+/// From minor 5 on, a single node serves all other keys if a value outside its log is damaged.
+bool stops_for_a_value(const node::Node& node) {
+  if (!node.members().is_only_voter(node.options().self) || node.options().version < 5) {
+    return false;
+  }
+  const bitcask::Survey* survey = node.store().survey();
+  return survey != nullptr && survey->log_is_intact && !survey->rot_is_in_log &&
+         node.store().rot()->bytes != 0;
+}
+
+std::string phrase(const DiskDamage& damage) {
+  const bool of_all = damage.kind == DamageKind::wiped || damage.kind == DamageKind::rolled_back ||
+                      damage.kind == DamageKind::dropped;
+  if (of_all) return std::string{phrase_of(damage.kind)};
+  const std::string file = bitcask::file_name(damage.file);
+  if (damage.kind == DamageKind::lost_file) {
+    return fmt::format("{}: {}", file, phrase_of(damage.kind));
+  }
+  return fmt::format("{} at byte {}: {}", file, damage.offset, phrase_of(damage.kind));
+}
+
+}  // namespace
+
+bool refuses(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  if (!host.node.is_whole()) return false;
+  // The cluster knows another directory of this node.
+  const bool stranger =
+      (host.wiped || host.rolled_back) && host.node.phase() == node::Phase::waiting;
+  const bool is_over =
+      host.mended || host.node.whole().store().installed();  // The damaged files may be gone.
+  const bool found_rot = host.node.phase() == node::Phase::refusing && !is_over;
+  return host.given_up || stranger || found_rot;
+}
+
+std::string refusal_reason(const World& world, NodeId node) {
+  if (world.node(node).phase() == node::Phase::waiting) return "its directory is a new one";
+  const std::string_view reason = world.node(node).refusing_reason();
+  return reason.empty() ? world.node(node).store().reason() : std::string{reason};
+}
+
+std::vector<DiskDamage> excuses(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  const bitcask::Rot* rot = host.node.whole().store().rot();
+  if (rot != nullptr && rot->rule == bitcask::rules::kDropped) {
+    return {DiskDamage{.kind = DamageKind::dropped, .file = rot->file}};
+  }
+  if (stops_for_a_value(host.node.whole())) return {};
+  std::vector<DiskDamage> damages = host.disk.damages();
+  std::erase_if(damages,
+                [&](const DiskDamage& damage) { return !explains(damage, rot, host.disk); });
+  return damages;
+}
+
+Finding unexcused_refusal(const World& world) {
+  for (u32 id = 1; id <= world.size(); ++id) {
+    if (!refuses(world, NodeId{id}) || !excuses(world, NodeId{id}).empty()) continue;
+    const bitcask::Rot* rot = world.node(NodeId{id}).store().rot();
+    const bool is_outvoted = rot != nullptr && rot->rule == bitcask::rules::kStateDiffers;
+    if (is_outvoted && any_has_diverged(world)) continue;
+    return Violation{
+        .property = "refusal_without_rot",
+        .kind = ViolationKind::liveness,
+        .sentence = fmt::format(
+            "node {} refuses to take part, though nothing on its disk was damaged there: "
+            "{} (seen at {})",
+            id, refusal_reason(world, NodeId{id}), text_of(Instant{world.now().value})),
+        .rule = std::string{rot == nullptr ? "metadata" : rot->rule}};
+  }
+  return std::nullopt;
+}
+
+std::string phrase_damages(std::span<const DiskDamage> damages) {
+  constexpr std::size_t kShown = 3;
+  std::vector<std::string> phrases;
+  for (const DiskDamage& damage : damages.first(std::min(damages.size(), kShown))) {
+    phrases.push_back(phrase(damage));
+  }
+  const std::size_t more = damages.size() - phrases.size();
+  return fmt::format("{}{}", fmt::join(phrases, "; "),
+                     more == 0 ? "" : fmt::format("; and {} more", more));
+}
+
+}  // namespace snowflk::sim

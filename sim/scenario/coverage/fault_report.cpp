@@ -1,0 +1,172 @@
+#include "sim/scenario/coverage/fault_report.hpp"
+
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/syntax/quantity.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+/// Three digits are enough to tell worlds apart.
+std::string rounded(Duration span) {
+  constexpr i64 kMicro = 1'000;
+  constexpr i64 kMilli = 1'000'000;
+  constexpr i64 kSecond = 1'000'000'000;
+  if (span.value < kMilli) return fmt::format("{}us", span.value / kMicro);
+  if (span.value < kSecond) return fmt::format("{}ms", span.value / kMilli);
+  return fmt::format("{}.{}s", span.value / kSecond, span.value % kSecond * 10 / kSecond);
+}
+
+std::string percent(u32 ppm) { return fmt::format("{}.{:02}%", ppm / 10'000, ppm % 10'000 / 100); }
+
+std::string strength(std::string_view field, u32 number) {
+  return field.ends_with("_ppm") ? percent(number) : fmt::format("{}", number);
+}
+std::string strength(std::string_view, u64 number) { return fmt::format("{}", number); }
+std::string strength(std::string_view, Duration span) { return rounded(span); }
+
+/// Adds the options that bring faults and differ from their defaults.
+template <class Options>
+void add(const Options& options, std::vector<DrawnFault>& faults) {
+  const Options defaults;
+  const auto look_at = [&]<class Member>(const Field<Options, Member>& field) {
+    if constexpr (!std::is_same_v<Member, bool>) {
+      const Member& member = options.*field.member;
+      if (!brings_faults<Member>(field.name) || member == defaults.*field.member) return;
+      faults.push_back({std::string{fault_name(field.name)}, strength(field.name, member)});
+    }
+  };
+  with_fields<Options>([&](const auto&... field) { (look_at(field), ...); });
+}
+
+/// These events have more than one cause: a relapse crashes processes too, a coup splits the
+/// cluster, a script upgrades a node. So the events are counted, not the faults of the class.
+constexpr bool is_counted_by_events(FaultClass kind) {
+  using enum FaultClass;
+  return kind == process_crash || kind == machine_crash || kind == partition || kind == rot ||
+         kind == bad_sector || kind == lost_file || kind == upgrade;
+}
+
+}  // namespace
+
+u64& FiredFaults::operator[](std::size_t place) {
+  static constexpr auto kMembers =
+      with_fields<FiredFaults>([](const auto&... field) { return std::array{field.member...}; });
+  return this->*kMembers[place];
+}
+
+void count_fault(const Happening& what, FiredFaults& fired) {
+  using enum FaultClass;
+  const auto count = [&](FaultClass kind) { fired[fired_place(kind)] += 1; };
+  std::visit(
+      Overloaded{
+          [&](const NodeCrashed& e) {
+            count(e.kind == CrashKind::process ? process_crash : machine_crash);
+          },
+          [&](const ClusterSplit&) { count(partition); }, [&](const DiskRotted&) { count(rot); },
+          [&](const DiskBlemished& e) {
+            if (e.kind == SectorFaultKind::bad_sector) count(bad_sector);
+          },
+          [&](const FileLost&) { count(lost_file); }, [&](const NodeUpgraded&) { count(upgrade); },
+          [&](const NodeLeftOut&) { fired[fired_place("left_out")] += 1; }, [](const auto&) {}},
+      what);
+}
+
+void add_counters(const World& world, FiredFaults& fired) {
+  const NetworkCounters& network = world.network().counters();
+  fired[fired_place("loss")] += network.lost;
+  fired[fired_place("duplicate")] += network.duplicated;
+  fired[fired_place("flip")] += network.damaged;
+  fired[fired_place("queue")] += network.queue_drops;
+  fired[fired_place("straggler")] += network.stragglers;
+  fired[fired_place("late_answer")] += network.late_answers;
+  fired[fired_place("impossible")] += network.impossible;
+  for (u32 id = 1; id <= world.size(); ++id) {
+    const DiskCounters& disk = world.host(NodeId{id}).disk.counters();
+    fired[fired_place("write_error")] += disk.write_errors;
+    fired[fired_place("sync_error")] += disk.sync_errors;
+    fired[fired_place("read_error")] += disk.read_errors;
+    fired[fired_place("short_write")] += disk.short_writes;
+    fired[fired_place("short_read")] += disk.short_reads;
+    fired[fired_place("writeback")] += disk.writebacks;
+    fired[fired_place("no_space")] += disk.no_space;
+    fired[fired_place("garbage")] += disk.garbage;
+    fired[fired_place("lying_sync")] += disk.lies;
+  }
+  for (const FaultRow& row : kFaultRows) {
+    if (is_counted_by_events(row.kind)) continue;
+    fired[fired_place(row.kind)] += world.faults().counted(row.kind);
+  }
+}
+
+std::vector<DrawnFault> drawn_faults(const WorldOptions& options) {
+  std::vector<DrawnFault> faults;
+  add(options.network, faults);
+  add(options.disk, faults);
+  add(options.faults, faults);
+  if (options.workload.empty_ppm != 0) {
+    faults.push_back({"empty", percent(options.workload.empty_ppm)});
+  }
+  if (options.workload.loyal_ppm != 0) {
+    faults.push_back({"loyal", percent(options.workload.loyal_ppm)});
+  }
+  for (const BoundRow& row : kBoundRows) {
+    const u64 bound = options.node.*row.field.member;
+    if (bound == row.shipped) continue;
+    faults.push_back({std::string{fault_name(row.field.name)}, fmt::format("{}", bound)});
+  }
+  if (options.clock.drift_ppm_max != 0) {
+    faults.push_back({"drift", percent(options.clock.drift_ppm_max)});
+  }
+  if (options.clock.wall_offset_max != Duration{0}) {
+    faults.push_back({"wall_offset", rounded(options.clock.wall_offset_max)});
+  }
+  return faults;
+}
+
+std::string phrase_drawn(const WorldOptions& options) {
+  const auto& [network, disk, workload, node] =
+      std::tie(options.network, options.disk, options.workload, options.node);
+  const auto& faults = options.faults;
+  std::string text =
+      fmt::format("nodes={} chaos={} delay={}+{} write={} sync={}", options.nodes,
+                  rounded(options.chaos), rounded(network.delay_min), rounded(network.delay_mean),
+                  rounded(disk.write_mean), rounded(disk.sync_mean));
+  if (!options.protocol) text += " read=" + rounded(disk.read_mean);
+  text +=
+      fmt::format(" down={} pause={} cut={} stall={}", rounded(faults.down_mean),
+                  rounded(faults.pause_mean), rounded(faults.cut_mean), rounded(faults.stall_mean));
+  if (!options.protocol) text += " full=" + rounded(faults.disk_full_mean);
+  text += fmt::format(" clients={} operations={} keys={} value_bytes={} think={} patience={}",
+                      workload.clients, workload.operations, workload.keys, workload.value_bytes,
+                      rounded(workload.think_mean), rounded(workload.timeout));
+  text += fmt::format(" election={}..{} heartbeat={}", rounded(node.election_timeout_min),
+                      rounded(node.election_timeout_max), rounded(node.heartbeat_interval));
+  if (!options.protocol) {
+    text += fmt::format(" park={} request={} segment={} batch={} cache={}",
+                        rounded(node.park_timeout), rounded(node.request_timeout),
+                        node.segment_bytes, node.batch_bytes_max, node.value_cache_bytes);
+  }
+  text += " with";
+  for (const DrawnFault& fault : drawn_faults(options)) {
+    text += fmt::format(" {}={}", fault.name, fault.strength);
+  }
+  return text;
+}
+
+void add_fired(const FiredFaults& run, FiredFaults& sum) {
+  with_fields<FiredFaults>(
+      [&](const auto&... field) { ((sum.*field.member += run.*field.member), ...); });
+}
+
+std::string phrase_fired(const FiredFaults& fired) {
+  std::string text;
+  for_each_field(fired, [&](std::string_view field, const u64& times) {
+    if (times != 0) text += fmt::format("{}{}={}", text.empty() ? "" : " ", field, times);
+  });
+  return text.empty() ? "nothing" : text;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,288 @@
+#include "sim/scenario/file/forms.hpp"
+
+#include <algorithm>
+#include <array>
+#include <type_traits>
+
+#include <fmt/format.h>
+
+#include "core/base/assert.hpp"
+#include "core/base/quantity.hpp"
+#include "core/node/api/events.hpp"
+#include "sim/base/random.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/syntax/words.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+// ---- Options: their keys are the fields of the structs in sim/base/options.hpp
+// ----------------------
+
+template <class Member>
+constexpr ValueShape shape_of(std::string_view field) {
+  // The limits of invalid(), so that the schema has them too.
+  if (field == "clients") return ValueShape{.kind = Kind::integer, .low = 0, .high = 64};
+  if (field == "keys") return ValueShape{.kind = Kind::integer, .low = 1, .high = 100'000};
+  if (field == "pipeline") return ValueShape{.kind = Kind::integer, .low = 1, .high = 1000};
+  if (field == "long_value_bytes") {
+    return ValueShape{.kind = Kind::integer, .low = 0, .high = 1'000'000};
+  }
+  if (field == "upgrade_ahead_max") {
+    return ValueShape{.kind = Kind::integer, .low = 1, .high = kVersionsAway};
+  }
+  if (field == "value_bytes") return ValueShape{.kind = Kind::integer, .low = 0, .high = 60'000};
+  for (const BoundRow& row : kBoundRows) {
+    if (field != row.field.name) continue;
+    return {.kind = Kind::integer,
+            .low = static_cast<i64>(row.least),
+            .high = static_cast<i64>(row.most)};
+  }
+  if constexpr (std::is_same_v<Member, Duration>) return kDuration;
+  if constexpr (std::is_same_v<Member, bool>) return kFlag;
+  if (field.ends_with("_ppm")) return kShare;
+  return kNumber;
+}
+
+template <class Member>
+std::string print_default(std::string_view field, const Member& member) {
+  if constexpr (std::is_same_v<Member, Duration>) {
+    return snowflk::print(member);
+  } else if constexpr (std::is_same_v<Member, bool>) {
+    return member ? "true" : "false";
+  } else {
+    // All defaults are whole percents.
+    if (field.ends_with("_ppm")) return fmt::format("{}%", member / 10'000);
+    return fmt::format("{}", member);
+  }
+}
+
+template <class Options>
+Form options_form(std::string_view name) {
+  Form form{.name = name, .keys = {}};
+  const Options defaults;
+  const auto add = [&]<class Member>(const Field<Options, Member>& field) {
+    form.keys.push_back(Key{.name = key_of_field(field.name),
+                            .shape = shape_of<Member>(field.name),
+                            .means = field.help,
+                            .otherwise = print_default(field.name, defaults.*field.member)});
+  };
+  with_fields<Options>([&](const auto&... field) { (add(field), ...); });
+  return form;
+}
+
+const Form& start_form() {
+  static const Form kForm{
+      .name = "a starting state",
+      .keys = {{"term", kNumber, "The current term; the term of the last entry if left out"},
+               {"vote", kVoter, "The node that it voted for in that term; 0: none"},
+               {"log", kTerms,
+                "The terms of its entries from index 1 on; each entry sets key x to its own index"},
+               {"members", kTextsByName,
+                "The entries that are configurations instead, by index: {\"2\": \"voters n1 n2, "
+                "learners n3\"}"},
+               {"commit", kNumber, "Its commit index"}}};
+  return kForm;
+}
+
+std::vector<Key> event_counts() {
+  std::vector<Key> keys;
+  for (const std::string_view word : event_words()) {
+    keys.push_back(Key{
+        .name = word, .shape = kNumber, .means = "How often it happened, at all nodes together"});
+  }
+  return keys;
+}
+
+const Form& event_form() {
+  static const Form kForm{.name = "a list of events", .keys = event_counts()};
+  return kForm;
+}
+
+}  // namespace
+
+const Form& expectation_form() {
+  static const Form kForm{
+      .name = "an expectation",
+      .keys = {
+          {"role", kRolesOfNode, "The role or state of each of these nodes; of a list, any of it"},
+          {"role_not", kRolesOfNode, "Each of these nodes has another role or state than these"},
+          {"term", kNumberOfNode, "The current term of each of these nodes"},
+          {"term_min", kNumberOfNode, "The current term of each of these nodes is at least this"},
+          {"vote", kVoteOfNode,
+           "The node that each of these nodes voted for in its current term; 0: none"},
+          {"follows", kVoteOfNode,
+           "The node that each of these nodes takes for its leader; 0: none, as a leader does"},
+          {"members", kTextOfNode,
+           "The configuration of each of these nodes: \"voters n1 n2 n4 (joint with n1 n2 n3), "
+           "learners n5\", or \"removed\""},
+          {"leases", kNumber, "How many nodes have a lease now"},
+          {"log", kLogOfNode, "The terms of all entries in the log of each of these nodes"},
+          {"last_index", kNumberOfNode, "The index of the last entry of each of these nodes"},
+          {"commit", kNumberOfNode, "The commit index of each of these nodes"},
+          {"commit_min", kNumberOfNode, "The commit index of each of these nodes is at least this"},
+          {"commit_max", kNumberOfNode, "The commit index of each of these nodes is at most this"},
+          {"applied", kNumberOfNode,
+           "The index of the last entry that each of these nodes has applied"},
+          {"value", kValues,
+           "The value of each of these keys on every node that is up; null: none"},
+          {"value_at", kValuesOfNode, "The values of keys on each of these nodes; null: none"},
+          {"state", kFields,
+           "These fields of the state of a user's type, on every member that is up"},
+          {"state_at", kFieldsOfNode, "The fields of that state on each of these nodes"},
+          {"reply", kReplies,
+           "The reply to each of these proposals; null: nil; a list or an object: all its elements "
+           "or fields"},
+          {"outcome", kOutcomes, "How each of these proposals ended"},
+          {"leader", kVoter, "The leader of the latest term that has one; 0: no node leads"},
+          {"leaders", kNumber, "How many nodes lead now, each in a term of its own"},
+          {"logs_equal", kBoolean, "Whether all members that are up have the same log"},
+          {"term_max", kNumberOfAll,
+           "No node, or none of these nodes, is in a later term than this"},
+          {"leaders_per_term_max", kNumber, "No term had more leaders than this"},
+          {"elections_max", kNumber,
+           "No more elections than this were started so far, by all nodes together"},
+          {"leaderships_max", kNumber, "No more elections than this were won so far"},
+          {"events_min", form_shape(event_form()),
+           "These events happened at least this often so far"},
+          {"events_max", form_shape(event_form()),
+           "These events happened at most this often so far"},
+      }};
+  return kForm;
+}
+
+namespace {
+
+const Form& crash_point_form() {
+  static const Form kForm{
+      .name = "a crash point",
+      .keys = {
+          {"event", kTerm, "The number of the event that has the effect", true},
+          {"node", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
+           "The node that has the effect", true},
+          {"at", ValueShape{.kind = Kind::word, .words = moment_words()},
+           "The crash comes right before or after this effect", true},
+          {"nth", kTerm, "Which effect of this kind in the event: 1 is the first; 1 if left out"},
+          {"keep", kDigits,
+           "The power is cut, and this is left of unsynced data, as beside \"power_cut\"; if "
+           "left out, only the process ends"}}};
+  return kForm;
+}
+
+const Form& fork_form() {
+  static const Form kForm{
+      .name = "a fork",
+      .keys = {{"event", kTerm, "The fork comes after this many events", true},
+               {"seed", kTerm, "The seed with which random draws start anew", true}}};
+  return kForm;
+}
+
+const Form& priorities_form() {
+  static const Form kForm{
+      .name = "priorities",
+      .keys = {
+          {"depth", ValueShape{.kind = Kind::integer, .low = 1, .high = kPriorityDepthMax},
+           "One more than the number of times that a priority changes", true},
+          {"steps", kTerm, "How many events, from the first on, are ordered by priorities", true},
+          {"window", kDuration,
+           "An event may overtake the first one that waits if it is due at most this much later",
+           true}}};
+  return kForm;
+}
+
+template <class Options>
+ValueShape options_shape(std::string_view name) {
+  static const Form kForm = options_form<Options>(name);
+  return form_shape(kForm);
+}
+
+}  // namespace
+
+const Form& scenario_form() {
+  static const ValueShape kStartShape = form_shape(start_form());
+  static const ValueShape kStepShape = form_shape(step_form());
+  static const ValueShape kForkShape = form_shape(fork_form());
+  static const Form kForm{
+      .name = "a scenario",
+      .keys = {
+          {"$schema", kText, "The path of docs/scenario.schema.json, for editors"},
+          {"story", kText, "What happens, in a sentence or two", true},
+          {"nodes", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
+           "The number of nodes; 3 if left out"},
+          {"seed", ValueShape{.kind = Kind::integer, .low = 0, .high = INT64_MAX},
+           "The seed when the command line gives none; 1 if left out"},
+          {"swarm", kBoolean, "The seed draws all options that this file does not set"},
+          {"mode", word_shape(kModeWords),
+           "What a swarm draws: few and mild faults in small clusters (lite); all faults that a "
+           "cluster must recover from (swarm); or more than that, where only safety is checked "
+           "(beyond). With protocol, the nodes run Raft alone, also without a swarm. swarm if left "
+           "out"},
+          {"generator", ValueShape{.kind = Kind::integer, .low = 1, .high = i64{kGeneratorVersion}},
+           "The version of the generator that draws a swarm; the newest if left out"},
+          {"by_hand", kByHand, "What happens only when the script says so"},
+          {"recorded", kBoolean,
+           "The script is a recorded schedule. After each step, all that is not by hand happens "
+           "at once. A step that finds nothing to act on is skipped"},
+          {"rest_after_steps", kBoolean,
+           "After each step, all that is not by hand happens at once: delays and disks take no "
+           "time unless this file gives them some"},
+          {"under_way", kBoolean,
+           "The first disk operation that waits for \"finish\" is under way: a crash may leave a "
+           "part of it"},
+          {"duration", kDuration,
+           "How long faults and clients last, or longer if the script takes longer. If left out: "
+           "as long as the script; 10 s without a script"},
+          {"heal", kBoolean,
+           "In the end all faults stop, and the cluster must converge; true if left out"},
+          {"converge_within", kDuration, "How long it may take to converge"},
+          {"network", options_shape<NetworkOptions>("network"), "Delays and faults of the network"},
+          {"disk", options_shape<DiskOptions>("disk"), "Times and faults of the disks"},
+          {"clock", options_shape<ClockOptions>("clock"), "How wrong the nodes' clocks are"},
+          {"faults", options_shape<FaultOptions>("faults"),
+           "Faults that come by themselves: mean intervals"},
+          {"workload", options_shape<WorkloadOptions>("workload"),
+           "What clients do by themselves; there are no clients if left out"},
+          {"node", options_shape<NodeTimes>("node"), "The options of the nodes"},
+          {"start", ValueShape{.kind = Kind::by_node, .element = &kStartShape},
+           "The terms, votes and logs with which these nodes start; the others start empty"},
+          {"versions", kVersionOfNode,
+           "How many minor versions of the wire format these nodes are ahead of this build; "
+           "negative: behind. The others have the version of this build"},
+          {"script", ValueShape{.kind = Kind::list, .element = &kStepShape},
+           "What is done, step by step"},
+          {"crash_point", form_shape(crash_point_form()),
+           "A node crashes there. Then the script ends, and the cluster must converge. Written by "
+           "sim explore"},
+          {"forks", ValueShape{.kind = Kind::list, .element = &kForkShape},
+           "Where random draws start anew, in the order of events. Written by sim explore"},
+          {"priorities", form_shape(priorities_form()),
+           "Events are ordered by random priorities, not by their times. Written by sim explore"},
+          {"expect", form_shape(expectation_form()), "All of this holds in the end"},
+          {"verdict", word_shape(kVerdictWords),
+           "How every run must end; pass if left out. Any other verdict makes the file a control: "
+           "a run that ends otherwise fails"},
+          {"property", kText, "The property that every run must break, if the verdict is not pass"},
+      }};
+  return kForm;
+}
+
+const Form& step_form() {
+  static const Form kForm = [] {
+    Form form{.name = "a step", .keys = {}};
+    const auto add = [&](const StepKey& key) {
+      if (form.find(key.name) != nullptr) return;
+      form.keys.push_back(Key{.name = key.name, .shape = key.shape, .means = key.means});
+    };
+    for (const StepKey& key : keys_of_every_step()) add(key);
+    for (const VerbRow& row : verb_rows()) {
+      add(row.key);
+      for (const std::string_view name : row.needs) add(key_beside_verb(name));
+      for (const std::string_view name : row.may_have) add(key_beside_verb(name));
+    }
+    return form;
+  }();
+  return kForm;
+}
+
+}  // namespace snowflk::sim::scenario

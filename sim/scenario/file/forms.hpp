@@ -1,0 +1,24 @@
+// The objects of a scenario file, with all keys that they may have.
+#pragma once
+
+#include <string_view>
+
+#include "sim/scenario/syntax/form.hpp"
+
+namespace snowflk::sim::scenario {
+
+const Form& scenario_form();
+/// Made from verb_rows().
+const Form& step_form();
+const Form& expectation_form();
+
+/// The key of an option's field in a scenario: "loss" for "loss_ppm", "delay_min" for
+/// "delay_min_ns".
+constexpr std::string_view key_of_field(std::string_view field) {
+  for (const std::string_view unit : {std::string_view{"_ppm"}, std::string_view{"_ns"}}) {
+    if (field.ends_with(unit)) field.remove_suffix(unit.size());
+  }
+  return field;
+}
+
+}  // namespace snowflk::sim::scenario

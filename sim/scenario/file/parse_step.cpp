@@ -1,0 +1,91 @@
+// Parses a step: finds its verb, and checks which keys are beside it.
+#include "sim/scenario/file/parse_step.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/syntax/reference.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+/// Finds the verb of a step. Returns an error for a second verb, and for keys that the verb does
+/// not take.
+std::optional<ParseError> find_verb(const Value& value, Step& step) {
+  const auto at = [&](std::string key, std::string why) {
+    return ParseError{
+        .line = value.line, .path = step.path + std::move(key), .text = std::move(why)};
+  };
+  const VerbRow* row = nullptr;
+  for (const VerbRow& candidate : verb_rows()) {
+    if (value.find(candidate.key.name) == nullptr) continue;
+    if (row != nullptr) {
+      return at("", fmt::format("a step has one verb, but this one has two: \"{}\" and \"{}\"",
+                                row->key.name, candidate.key.name));
+    }
+    row = &candidate;
+  }
+  if (row != nullptr) step.verb = row->verb;
+  for (const std::string& key : value.keys) {
+    if (std::ranges::find(keys_of_every_step(), key, &StepKey::name) !=
+        keys_of_every_step().end()) {
+      continue;
+    }
+    if (row == nullptr) return at("", fmt::format("\"{}\" needs a verb", key));
+    if (key == row->key.name || row->needs.has(key) || row->may_have.has(key)) continue;
+    return at("." + key, fmt::format("\"{}\" cannot stand beside \"{}\"", key, row->key.name));
+  }
+  if (value.keys.empty()) return at("", "a step needs a verb, such as \"run\" or \"expect\"");
+  return std::nullopt;
+}
+
+void read_values(const Value& value, std::span<const StepKey> keys, Step& step) {
+  for (const StepKey& key : keys) {
+    if (const Value* found = value.find(key.name)) read_value(key, *found, step);
+  }
+}
+
+/// Checks what the form of a step cannot.
+std::optional<ParseError> wrong_use(const StepText& text) {
+  const std::string& as = text.step.as;
+  if (parse_node_number(as) || as == kAllNodes || as == kAnyNode) {
+    return text.error("as", fmt::format("\"{}\" cannot be a name", as));
+  }
+  if (text.step.verb == Verb::none) return std::nullopt;
+  const VerbRow& row = row_of(text.step.verb);
+  for (const std::string_view key : row.needs) {
+    if (!text.has(key)) return text.lacks(key);
+  }
+  return row.wrong == nullptr ? std::nullopt : row.wrong(text);
+}
+
+}  // namespace
+
+std::expected<Step, ParseError> parse_step(const Value& value, const std::string& path,
+                                           Names& names) {
+  if (auto wrong = check(value, step_form(), path, names)) return std::unexpected(*wrong);
+  Step step;
+  step.path = path;
+  step.line = value.line;
+  if (auto wrong = find_verb(value, step)) return std::unexpected(*wrong);
+  if (step.verb != Verb::none) read_values(value, {&row_of(step.verb).key, 1}, step);
+  read_values(value, keys_of_every_step(), step);
+  read_values(value, keys_beside_verbs(), step);
+  if (auto wrong = wrong_use({.value = value, .step = step, .names = names})) {
+    return std::unexpected(*wrong);
+  }
+  if (step.as.empty()) return step;
+  const bool names_node = step.verb == Verb::until;
+  if (!names_node && is_proposal(names, step.as)) {
+    return std::unexpected(StepText{value, step, names}.error(
+        "as", fmt::format("an earlier proposal is named \"{}\" already", step.as)));
+  }
+  (names_node ? names.of_nodes : names.of_replies).push_back(step.as);
+  return step;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,405 @@
+#include "sim/scenario/run/claims.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/base/assert.hpp"
+#include "core/bitcask/format/record.hpp"
+#include "core/node/membership/member_directories.hpp"
+#include "sim/protocol/protocol_node.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/run/expected_value.hpp"
+#include "snowflk/any_machine.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+std::string node_or_nobody(NodeId node) {
+  return node.nobody() ? "nobody" : fmt::format("n{}", node.value);
+}
+
+using Mistake = std::optional<std::string>;
+
+std::string print(const Scalar& value) { return value ? fmt::format("\"{}\"", *value) : "nil"; }
+
+Mistake less(std::string_view what, u64 least, u64 found) {
+  if (found >= least) return std::nullopt;
+  return fmt::format("{} is {}, expected {} or more", what, found, least);
+}
+
+Mistake more(std::string_view what, u64 most, u64 found) {
+  if (found <= most) return std::nullopt;
+  return fmt::format("{} is {}, expected {} or less", what, found, most);
+}
+
+Mistake unequal(std::string_view what, u64 expected, u64 found) {
+  if (expected == found) return std::nullopt;
+  return fmt::format("{} is {}, expected {}", what, found, expected);
+}
+
+std::vector<u64> terms_of(const raft::Log& log) {
+  std::vector<u64> terms;
+  for (LogIndex index{1}; index <= log.last_index(); index = index.next()) {
+    terms.push_back(log.term_at(index).value);
+  }
+  return terms;
+}
+
+/// The node that a claim expects in `other`; nobody for 0.
+NodeId other_of(const Claim& claim, const Bindings& bindings) {
+  const bool nobody = claim.other.number == 0 && claim.other.name.empty();
+  return nobody ? NodeId{} : bindings.node(claim.other);
+}
+
+bool names_a_node(const Claim& claim) { return claim.node.number != 0 || !claim.node.name.empty(); }
+
+/// Claims about the Raft state of one node.
+Mistake broken_of_raft(const Claim& claim, const RaftView& raft, const std::string& who,
+                       const Bindings& bindings) {
+  switch (claim.subject) {
+    case Subject::term:
+      return unequal(fmt::format("the term of {}", who), claim.number, raft.term.value);
+    case Subject::term_min:
+      return less(fmt::format("the term of {}", who), claim.number, raft.term.value);
+    case Subject::term_max:
+      return more(fmt::format("the term of {}", who), claim.number, raft.term.value);
+    case Subject::follows: {
+      const NodeId expected = other_of(claim, bindings);
+      const NodeId found = raft.role == raft::Role::leader ? NodeId{} : raft.leader;
+      if (expected == found) return std::nullopt;
+      return fmt::format("{} follows {}, expected {}", who, node_or_nobody(found),
+                         node_or_nobody(expected));
+    }
+    case Subject::vote: {
+      const NodeId expected = other_of(claim, bindings);
+      const NodeId found = raft.vote;
+      if (expected == found) return std::nullopt;
+      return fmt::format("the vote of {} in term {} went to {}, expected {}", who, raft.term.value,
+                         node_or_nobody(found), node_or_nobody(expected));
+    }
+    case Subject::log: {
+      const std::vector<u64> found = terms_of(*raft.log);
+      if (found == claim.terms) return std::nullopt;
+      return fmt::format("the log of {} has the terms [{}], expected [{}]", who,
+                         fmt::join(found, " "), fmt::join(claim.terms, " "));
+    }
+    case Subject::last_index:
+      return unequal(fmt::format("the last index of {}", who), claim.number,
+                     raft.log->last_index().value);
+    case Subject::commit:
+      return unequal(fmt::format("the commit index of {}", who), claim.number, raft.commit.value);
+    case Subject::commit_min:
+      return less(fmt::format("the commit index of {}", who), claim.number, raft.commit.value);
+    case Subject::commit_max:
+      return more(fmt::format("the commit index of {}", who), claim.number, raft.commit.value);
+    case Subject::role:
+    case Subject::role_not:
+    case Subject::applied:
+    case Subject::members:
+    case Subject::leases:
+    case Subject::value:
+    case Subject::value_at:
+    case Subject::state:
+    case Subject::state_at:
+    case Subject::reply:
+    case Subject::outcome:
+    case Subject::leader:
+    case Subject::leaders:
+    case Subject::logs_equal:
+    case Subject::leaders_per_term_max:
+    case Subject::elections_max:
+    case Subject::leaderships_max:
+    case Subject::events_min:
+    case Subject::events_max: break;
+  }
+  SNOWFLK_ASSERT(false);
+  return std::nullopt;
+}
+
+Mistake broken_field(const Claim& claim, const node::Node& node, const std::string& who) {
+  constexpr std::size_t kShownBytes = 200;
+  if (node.raft() == nullptr) return fmt::format("{} has not recovered its directory", who);
+  std::vector<std::string> shown;  // names and values, in turn
+  node.replica().machine().typed()->show(shown);
+  for (std::size_t at = 0; at + 1 < shown.size(); at += 2) {
+    if (shown[at] != claim.word) continue;
+    if (is_word_of(claim.expected, shown[at + 1])) return std::nullopt;
+    return fmt::format("{} has {} in the field {}, expected {}", who,
+                       shown[at + 1].substr(0, kShownBytes), claim.word, json_of(claim.expected));
+  }
+  return fmt::format("the state of {} has no field {}", who, claim.word);
+}
+
+/// Of a key, or of a field.
+Mistake broken_value(const Claim& claim, const World& world, NodeId node,
+                     const Bindings& bindings) {
+  if (claim.subject == Subject::state || claim.subject == Subject::state_at) {
+    return broken_field(claim, world.node(node), bindings.print(node));
+  }
+  const auto found = stored_value(world, node, claim.word);
+  if (!found) {
+    return fmt::format("the value of {} on {} is not readable", claim.word, bindings.print(node));
+  }
+  if (*found == claim.value) return std::nullopt;
+  return fmt::format("{} has {} for key {}, expected {}", bindings.print(node), print(*found),
+                     claim.word, print(claim.value));
+}
+
+Mistake broken_at_node(const Claim& claim, const World& world, const Bindings& bindings) {
+  const NodeId node = bindings.node(claim.node);
+  const std::string who = bindings.print(node);
+  if (claim.subject == Subject::role || claim.subject == Subject::role_not) {
+    const std::string_view found = role_of(world, node);
+    const bool wanted = claim.subject == Subject::role;
+    const bool listed = std::ranges::find(claim.words, found) != claim.words.end();
+    if (listed == wanted) return std::nullopt;
+    if (!wanted) {
+      return fmt::format("{} is {}, expected none of: {}", who, found,
+                         fmt::join(claim.words, ", "));
+    }
+    return fmt::format("{} is {}, expected {}", who, found, fmt::join(claim.words, " or "));
+  }
+  if (claim.subject == Subject::value_at || claim.subject == Subject::state_at) {
+    return broken_value(claim, world, node, bindings);
+  }
+  if (claim.subject == Subject::applied) {
+    return unequal(fmt::format("the applied index of {}", who), claim.number,
+                   world.host(node).node.applied_index().value);
+  }
+  const auto raft = world.raft(node);
+  if (!raft) return fmt::format("{} has not recovered its directory", who);
+  return broken_of_raft(claim, *raft, who, bindings);
+}
+
+template <class Visit>
+void for_each_up(const World& world, Visit visit) {
+  for (u32 id = 1; id <= world.size(); ++id) {
+    if (world.is_up(NodeId{id})) visit(NodeId{id});
+  }
+}
+
+Mistake broken_values(const Claim& claim, const World& world, const Bindings& bindings) {
+  Mistake wrong;
+  for_each_up(world, [&](NodeId node) {
+    if (!wrong && world.members().has(node)) wrong = broken_value(claim, world, node, bindings);
+  });
+  return wrong;
+}
+
+Mistake broken_members(const Claim& claim, const World& world, const Bindings& bindings) {
+  const NodeId id = bindings.node(claim.node);
+  const node::Node& node = world.node(id);
+  if (!world.is_up(id) || node.raft() == nullptr) {
+    return fmt::format("{} does not run", bindings.print(id));
+  }
+  const std::string found = node.directories().is_removed() ? "removed" : text_of(node.members());
+  if (found == claim.text) return std::nullopt;
+  return fmt::format("{} has \"{}\", expected \"{}\"", bindings.print(id), found, claim.text);
+}
+
+Mistake broken_leases(const Claim& claim, const World& world) {
+  u64 leases = 0;
+  for_each_up(world, [&](NodeId node) {
+    const raft::Raft* raft = world.node(node).raft();
+    if (raft != nullptr && raft->has_lease(world.host(node).clock.monotonic(world.now()))) {
+      leases += 1;
+    }
+  });
+  if (leases == claim.number) return std::nullopt;
+  return fmt::format("{} nodes have a lease, expected {}", leases, claim.number);
+}
+
+Mistake broken_reply(const Claim& claim, const World& world, const Bindings& bindings) {
+  const Operation& operation = world.history().operation(bindings.reply(claim.word));
+  if (claim.subject == Subject::outcome) {
+    if (name_of(operation.outcome) == claim.text) return std::nullopt;
+    return fmt::format("the outcome of \"{}\" is {}, expected {}", claim.word,
+                       name_of(operation.outcome), claim.text);
+  }
+  if (operation.outcome != Outcome::ok) {
+    return fmt::format("\"{}\" is {}, expected the reply {}", claim.word,
+                       name_of(operation.outcome), print(claim.expected));
+  }
+  const bool of_type = kv::service_of(world.options().type).type() != nullptr;
+  const auto found = other_reply(claim.expected, world.history().reply(operation), of_type);
+  if (!found) return std::nullopt;
+  return fmt::format("\"{}\" was answered {}, expected {}", claim.word, *found,
+                     print(claim.expected));
+}
+
+Mistake broken_leader(const Claim& claim, const World& world, const Bindings& bindings) {
+  const NodeId expected = other_of(claim, bindings);
+  const NodeId found = world.leader();
+  if (found == expected) return std::nullopt;
+  const auto name = [&](NodeId node) {
+    return node.nobody() ? std::string{"nobody"} : bindings.print(node);
+  };
+  return fmt::format("{} leads, expected {}", name(found), name(expected));
+}
+
+Mistake broken_leaders(const Claim& claim, const World& world, const Bindings& bindings) {
+  std::vector<std::string> found;
+  for (const NodeId node : world.nodes()) {
+    if (role_of(world, node) == "leader") found.push_back(bindings.print(node));
+  }
+  if (found.size() == claim.number) return std::nullopt;
+  return fmt::format("{} {}{}{}, expected {}", found.size(),
+                     found.size() == 1 ? "node leads" : "nodes lead", found.empty() ? "" : ": ",
+                     fmt::join(found, ", "), claim.number);
+}
+
+Mistake broken_logs_equal(const Claim& claim, const World& world, const Bindings& bindings) {
+  NodeId first;
+  Mistake difference;
+  for_each_up(world, [&](NodeId node) {
+    const auto raft = world.raft(node);
+    if (!world.members().has(node)) return;
+    if (!raft) {
+      difference = fmt::format("{} has not recovered its log", bindings.print(node));
+    } else if (first.nobody()) {
+      first = node;
+    } else if (terms_of(*raft->log) != terms_of(*world.raft(first)->log)) {
+      difference =
+          fmt::format("the logs of {} and {} differ", bindings.print(first), bindings.print(node));
+    }
+  });
+  if (claim.number == 1) return difference;
+  return difference ? Mistake{} : Mistake{"the logs of all nodes are equal, expected a difference"};
+}
+
+Mistake broken_term_max(const Claim& claim, const World& world, const Bindings& bindings) {
+  Mistake wrong;
+  for_each_up(world, [&](NodeId node) {
+    const auto raft = world.raft(node);
+    if (!raft || raft->term.value <= claim.number) return;
+    wrong = fmt::format("{} is in term {}, expected {} at most", bindings.print(node),
+                        raft->term.value, claim.number);
+  });
+  return wrong;
+}
+
+Mistake above(std::string_view what, u64 found, u64 most) {
+  if (found <= most) return std::nullopt;
+  return fmt::format("{} {} times, expected {} at most", what, found, most);
+}
+
+Mistake broken_count(const Claim& claim, const Tally& tally) {
+  const u64 found = tally.count(claim.word);
+  if (claim.subject == Subject::events_max) return above(claim.word, found, claim.number);
+  if (found >= claim.number) return std::nullopt;
+  return fmt::format("{} {} times, expected {} at least", claim.word, found, claim.number);
+}
+
+}  // namespace
+
+void Bindings::name_node(std::string_view name, NodeId node) {
+  std::erase_if(nodes_, [&](const auto& named) { return named.first == name; });
+  nodes_.emplace_back(name, node);  // The latest last: print() looks for it from there.
+}
+
+void Bindings::name_reply(std::string_view name, OperationId operation) {
+  replies_.emplace_back(name, operation);
+}
+
+NodeId Bindings::node(const NodeRef& reference) const {
+  if (reference.number != 0) return NodeId{reference.number};
+  const auto found =
+      std::ranges::find(nodes_, reference.name, &decltype(nodes_)::value_type::first);
+  SNOWFLK_ASSERT(found != nodes_.end());
+  return found->second;
+}
+
+OperationId Bindings::reply(std::string_view name) const {
+  const auto found = std::ranges::find(replies_, name, &decltype(replies_)::value_type::first);
+  SNOWFLK_ASSERT(found != replies_.end());
+  return found->second;
+}
+
+std::string Bindings::print(NodeId node) const {
+  const auto latest = nodes_ | std::views::reverse;
+  const auto found = std::ranges::find(latest, node, &decltype(nodes_)::value_type::second);
+  const bool named = found != latest.end() && found->first != fmt::format("n{}", node.value);
+  return named ? fmt::format("n{} ({})", node.value, found->first) : fmt::format("n{}", node.value);
+}
+
+std::string_view role_of(const World& world, NodeId node) {
+  if (!world.is_up(node)) {
+    return world.host(node).node.phase() == node::Phase::refusing ? "refusing" : "down";
+  }
+  if (world.is_paused(node)) return "paused";
+  if (world.host(node).node.phase() == node::Phase::refusing) return "refusing";
+  if (world.host(node).node.phase() == node::Phase::waiting) return "waiting";
+  const auto raft = world.raft(node);
+  return !raft ? "booting" : raft::name_of(raft->role);
+}
+
+std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_view key) {
+  if (const ProtocolNode* protocol = world.host(node).node.protocol()) {
+    const auto& values = protocol->registers().values();
+    const auto value = values.find(std::string{key});
+    return value == values.end() ? Scalar{} : Scalar{value->second};
+  }
+  const bitcask::Found found = world.node(node).replica().records().find(as_bytes(key));
+  if (found.where == bitcask::Found::Where::absent) return Scalar{};
+  if (found.where == bitcask::Found::Where::memory) {
+    return Scalar{std::string{as_text(found.value)}};
+  }
+  std::vector<std::byte> bytes(found.location.length);
+  bytes.resize(world.host(node).disk.peek(bitcask::data_file(found.location.segment),
+                                          found.location.offset, bytes));
+  const auto record = bitcask::decode_record(
+      bytes, bitcask::place_mask(found.location.segment, found.location.offset));
+  if (!record || as_text(record->key) != key) return std::nullopt;
+  return Scalar{std::string{as_text(record->value)}};
+}
+
+std::optional<std::string> broken(const Claim& claim, const World& world, const Tally& tally,
+                                  const Bindings& bindings) {
+  switch (claim.subject) {
+    case Subject::role:
+    case Subject::role_not:
+    case Subject::term:
+    case Subject::term_min:
+    case Subject::vote:
+    case Subject::follows:
+    case Subject::log:
+    case Subject::last_index:
+    case Subject::commit:
+    case Subject::commit_min:
+    case Subject::commit_max:
+    case Subject::applied:
+    case Subject::state_at:
+    case Subject::value_at: return broken_at_node(claim, world, bindings);
+    case Subject::state:
+    case Subject::value: return broken_values(claim, world, bindings);
+    case Subject::members: return broken_members(claim, world, bindings);
+    case Subject::leases: return broken_leases(claim, world);
+    case Subject::reply:
+    case Subject::outcome: return broken_reply(claim, world, bindings);
+    case Subject::leader: return broken_leader(claim, world, bindings);
+    case Subject::leaders: return broken_leaders(claim, world, bindings);
+    case Subject::logs_equal: return broken_logs_equal(claim, world, bindings);
+    case Subject::term_max:
+      return names_a_node(claim) ? broken_at_node(claim, world, bindings)
+                                 : broken_term_max(claim, world, bindings);
+    case Subject::leaders_per_term_max: {
+      const Tally::Crowd crowd = tally.largest_crowd();
+      if (crowd.leaders <= claim.number) return std::nullopt;
+      return fmt::format("term {} had {} leaders, expected {} at most", crowd.term.value,
+                         crowd.leaders, claim.number);
+    }
+    case Subject::elections_max:
+      return above("nodes stood for election", tally.count("election_started"), claim.number);
+    case Subject::leaderships_max:
+      return above("nodes became leader", tally.count("became_leader"), claim.number);
+    case Subject::events_min:
+    case Subject::events_max: return broken_count(claim, tally);
+  }
+  SNOWFLK_ASSERT(false);
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim::scenario

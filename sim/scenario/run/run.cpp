@@ -1,0 +1,264 @@
+#include "sim/scenario/run/run.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/base/protocol_options.hpp"
+#include "sim/scenario/run/run_state.hpp"
+#include "sim/swarm/swarm.hpp"
+#include "sim/world/state.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+/// If the script is shorter than the duration in the file, the chaos goes on until then.
+bool finish_chaos(RunState& run) {
+  const VirtualTime end{run.world.options().chaos.value};
+  return run.world.now() >= end || run.run_for(Duration{(end - run.world.now()).value});
+}
+
+bool final_claims(RunState& run) {
+  for (const Claim& claim : run.scenario->expect) {
+    const auto why = broken(claim, run.world, run.tally, run.bindings);
+    if (!why) continue;
+    run.fail(ViolationKind::safety, "expectation",
+             claim.path + " (line " + std::to_string(claim.line) + "): " + *why);
+    return false;
+  }
+  return true;
+}
+
+/// A scenario with a verdict is a control: a run passes only if it ends in that violation.
+void judge_verdict(RunState& run) {
+  const Scenario& scenario = *run.scenario;
+  if (!scenario.verdict) return;
+  if (run.violation && run.violation->kind == ViolationKind::mistake) return;
+  const std::string wanted =
+      scenario.property.empty() ? std::string{} : fmt::format(" ({})", scenario.property);
+  if (!run.violation) {
+    run.fail(ViolationKind::safety, "verdict",
+             fmt::format("expected a violation of {}{}, but the run passed",
+                         name_of(*scenario.verdict), wanted));
+    return;
+  }
+  const bool as_wanted =
+      run.violation->kind == *scenario.verdict &&
+      (scenario.property.empty() || scenario.property == run.violation->property);
+  if (!as_wanted) return;
+  run.say(fmt::format("found the expected violation of {}: {}", run.violation->property,
+                      run.violation->sentence));
+  run.violation.reset();
+}
+
+/// Nobody judges whether the cluster converges, so it runs on for a fixed time.
+bool calm_down(RunState& run) {
+  constexpr Duration kCalm = seconds(2);
+  run.change().heal();
+  return run.run_for(kCalm);
+}
+
+/// All that follows the script. False: there is a violation.
+bool do_rest(RunState& run) {
+  if (run.watcher != nullptr && !run.scenario->script.empty()) {
+    say_logs(run, run.world.nodes());
+  }
+  if (!finish_chaos(run)) return false;
+  if (!run.scenario->checked) return !run.scenario->heal || calm_down(run);
+  const bool as_told = !run.chaos_is_over;
+  if (as_told && !all_orders_came(run)) return false;
+  run.checks.look(run.world);
+  if (run.adopt_finding()) return false;
+  if ((run.scenario->heal || !as_told) && !converge(run)) return false;
+  return !as_told || final_claims(run);
+}
+
+}  // namespace
+
+void RunState::tell_touched() {
+  if (!touched_) return;
+  touched_ = false;
+  if (watcher != nullptr) watcher->touched(world);
+}
+
+// Replaces the world by a copy. If the copy lacks some state, or shares it with the original, the
+// run is different from here on.
+void RunState::go_on_from_copy() {
+  if (copied_every == 0 || world_.counters().events % copied_every != 0) return;
+  World copy = world_;
+  world_ = std::move(copy);
+}
+
+bool RunState::advance(VirtualTime limit) {
+  go_on_from_copy();
+  const auto record = next(limit, false);
+  return record && take_in(*record);
+}
+
+bool RunState::settle() {
+  while (const auto record = next(world.now(), true)) {
+    if (!take_in(*record)) return false;
+  }
+  return !violation;
+}
+
+std::optional<StepRecord> RunState::next(VirtualTime limit, bool ordered) {
+  if (chaos_is_over && !world.healed()) return std::nullopt;
+  take_deviations();
+  if (explorer != nullptr && !explorer->before_event(*this, limit, ordered)) {
+    fail(ViolationKind::mistake, std::string{kStopped}, "the explorer ended the run");
+    return std::nullopt;
+  }
+  tell_touched();
+  return ordered ? world_.step_ordered() : world_.step(limit);
+}
+
+void RunState::take_deviations() {
+  const Deviations& deviations = scenario->deviations;
+  const u64 events = world.counters().events;
+  while (forks_done < deviations.forks.size() && deviations.forks[forks_done].event == events) {
+    change().fork(deviations.forks[forks_done].seed);
+    forks_done += 1;
+  }
+  const auto& point = deviations.crash_point;
+  if (!point || crash_trap || point->event != events + 1) return;
+  if (point->node.value > world.size()) return;
+  arm(trap_of(*point));
+}
+
+// The trap is for one event only. It is removed if the event did not have the effect.
+void RunState::look_for_crash(const StepRecord& record) {
+  if (world.has_sprung()) return;
+  if (std::holds_alternative<NodeCrashed>(record.what)) {
+    chaos_is_over = !world.is_laid(*crash_trap);
+  }
+  controls().take_away(*crash_trap);
+  crash_trap.reset();
+}
+
+bool RunState::take_in(const StepRecord& record) {
+  if (crash_trap) look_for_crash(record);
+  tally.observe(record);
+  count_fault(record.what, fired);
+  if (watcher != nullptr) watcher->event(world, record);
+  if (watcher != nullptr && !watcher->goes_on()) {
+    fail(ViolationKind::mistake, std::string{kStopped}, "the watcher ended the run");
+    return false;
+  }
+  // A user's Raft takes no step after it has broken the interface, so that ends any run.
+  if (world.options().raft != nullptr && world.violation()) {
+    violation = world.violation();
+    return false;
+  }
+  if (!scenario->checked) return true;
+  if (record.stepped) {
+    checks.observe(world.view(record));
+    if (adopt_finding()) return false;
+  }
+  if (world.violation()) {
+    violation = world.violation();
+    return false;
+  }
+  return true;
+}
+
+bool RunState::run_for(Duration span) {
+  const VirtualTime end = world.now() + span;
+  while (advance(end)) {
+  }
+  return !violation;
+}
+
+void RunState::fail(ViolationKind kind, std::string property, std::string sentence) {
+  violation =
+      Violation{.property = std::move(property), .kind = kind, .sentence = std::move(sentence)};
+}
+
+bool RunState::mistake(const Step& step, std::string_view why) {
+  if (scenario->recorded || step.optional) {
+    say(fmt::format("skipped: {}", why));
+    passed_over = true;
+    return true;
+  }
+  fail(ViolationKind::mistake, "script",
+       fmt::format("{} (line {}): {}", step.path, step.line, why));
+  return false;
+}
+
+WorldOptions run_options(const Scenario& scenario, u64 seed) {
+  WorldOptions options = options_of(
+      scenario, scenario.swarm
+                    ? swarm_options(seed, scenario.generator, scenario.mode, *scenario.type)
+                    : quiet_options(scenario));
+  options.seed = seed;
+  return options;
+}
+
+RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunManner& manner) {
+  return run_in(scenario, run_options(scenario, seed), watcher, nullptr, manner);
+}
+
+namespace {
+
+/// Says which of the scenario's deviations was never reached; empty: all were. A run that ended in
+/// a violation need not reach them, even if it had to end so (then judge_verdict() has removed the
+/// violation).
+std::string missed_deviation(const RunState& run) {
+  const Deviations& deviations = run.scenario->deviations;
+  const u64 events = run.world.counters().events;
+  if (run.violation || run.scenario->verdict) return {};
+  if (deviations.crash_point && !run.chaos_is_over) {
+    const CrashPoint& point = *deviations.crash_point;
+    if (events < point.event) {
+      return fmt::format("its crash_point is at event {}, but the run has only {}", point.event,
+                         events);
+    }
+    return fmt::format(
+        "its crash_point is {} {} of n{} in event {}, but that event had no such effect",
+        point.before ? "before" : "after", point.effect, point.node.value, point.event);
+  }
+  if (run.forks_done == deviations.forks.size()) return {};
+  return fmt::format("it has a fork after event {}, but the run has only {}",
+                     deviations.forks[run.forks_done].event, events);
+}
+
+}  // namespace
+
+// The results are not needed here: run.violation says the same.
+void finish(RunState& run) {
+  if (!run.violation) static_cast<void>(do_rest(run));
+  if (!run.violation && run.scenario->checked) run.checks.finish(run.world);
+  static_cast<void>(run.adopt_finding());
+  if (run.watcher != nullptr) run.watcher->ended(run.world);
+  add_counters(run.world, run.fired);
+  if (!run.chaos_is_over && run.scenario->checked) judge_verdict(run);
+}
+
+RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
+                 Explorer* explorer, const RunManner& manner) {
+  RunState run{scenario, options, watcher};
+  run.explorer = explorer;
+  run.copied_every = can_fork(options) ? manner.copied_every : 0;
+  if (scenario.deviations.priorities) run.change().prioritize(*scenario.deviations.priorities);
+  static_cast<void>(do_script(run));
+  finish(run);
+  std::optional<Digest> state;
+  if (manner.with_state) state = state::digest_of(run.world);
+  return RunResult{.seed = options.seed,
+                   .violation = run.violation,
+                   .excuse = std::move(run.excuse),
+                   .missed = missed_deviation(run),
+                   .search_was_cut = run.checks.search_was_cut(),
+                   .events = run.world.counters().events,
+                   .end = run.world.now(),
+                   .digest = run.world.digest(),
+                   .state = state,
+                   .faults = run.fired,
+                   .answers = count_answers(run.world.history(), kv::service_of(options.type)),
+                   .steps_done = run.steps_done,
+                   .steps_passed_over = std::move(run.steps_passed_over),
+                   .steps_began = std::move(run.steps_began),
+                   .picked = std::move(run.picked)};
+}
+
+}  // namespace snowflk::sim::scenario

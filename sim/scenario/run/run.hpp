@@ -1,0 +1,107 @@
+// One run of a scenario: its script, its two phases, its checks, and the verdict.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "core/base/hash.hpp"
+#include "sim/base/violation.hpp"
+#include "sim/clients/answer_counts.hpp"
+#include "sim/scenario/coverage/fault_report.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// Sees a run while it goes on, such as a story or a trace. What is passed is borrowed for the
+/// call.
+class Watcher {
+ public:
+  Watcher() = default;
+  Watcher(const Watcher&) = delete;
+  Watcher& operator=(const Watcher&) = delete;
+  virtual ~Watcher() = default;
+  /// After every event.
+  virtual void event(const World& world, const StepRecord& record) = 0;
+  /// The script does something, or the run enters a phase.
+  virtual void say(const World& world, std::string_view text) = 0;
+  /// Called before an event if the script or the healing changed the world since the last one.
+  /// Between two such calls only the world's own steps changed it.
+  virtual void touched(const World&) {}
+  /// After the last event.
+  virtual void ended(const World&) {}
+  /// Asked after every event. False: the run ends here, and its violation is kStopped.
+  [[nodiscard]] virtual bool goes_on() const { return true; }
+};
+
+/// The violation's property if a watcher or an explorer ended the run. Such a run has no verdict.
+inline constexpr std::string_view kStopped = "stopped";
+
+struct RunState;
+
+/// Looks for other ways that a run could go. It is asked before each event, and may copy the run
+/// and continue the copy.
+class Explorer {
+ public:
+  Explorer() = default;
+  Explorer(const Explorer&) = delete;
+  Explorer& operator=(const Explorer&) = delete;
+  virtual ~Explorer() = default;
+  /// The next event happens only if it is due by `limit`; with `ordered`, only if a script ordered
+  /// it for now. False: the run ends here, and its violation is kStopped.
+  virtual bool before_event(const RunState& run, VirtualTime limit, bool ordered) = 0;
+};
+
+/// The message that a step of a recorded schedule acted on.
+struct PickedMessage {
+  std::size_t step = 0;
+  u64 place = 0;    // 1 is the oldest
+  u64 of = 0;       // how many messages fitted the step
+  u64 frame = 0;    // frame_hash() of it
+  u64 ordinal = 0;  // its number among those of its kind on its link
+  SNOWFLK_STATE(step, place, of, frame, ordinal);
+};
+
+struct RunResult {
+  u64 seed = 0;
+  std::optional<Violation> violation;  // nothing: it passed
+  /// The certificate that proves why the cluster could not converge; empty: it converged, or did
+  /// not have to.
+  std::string excuse;
+  /// Says which crash point or fork of the scenario was never reached, so that the run did not test
+  /// it. Empty: all were reached.
+  std::string missed;
+  /// The search for an order of the clients' operations reached its bound, so only the committed
+  /// log judged them.
+  bool search_was_cut = false;
+  u64 events = 0;
+  VirtualTime end;
+  Digest digest;
+  std::optional<Digest> state;       // of the world at the end, where it was asked for
+  FiredFaults faults;                // how often each happened
+  std::vector<AnswerCount> answers;  // for each command of a user's type
+  std::size_t steps_done = 0;        // of the script, with one that failed
+  // Of a recorded schedule:
+  std::vector<std::size_t> steps_passed_over;  // skipped: they found nothing to act on
+  std::vector<VirtualTime> steps_began;        // when each step began, before its wait
+  std::vector<PickedMessage> picked;           // by steps that act on one message, in order
+  SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, events, end, digest, state, faults,
+                answers, steps_done, steps_passed_over, steps_began, picked);
+};
+
+/// The options of a run: those of the file, and for the others defaults or the seed's draw.
+WorldOptions run_options(const Scenario& scenario, u64 seed);
+
+/// How to run. Nothing that happens in the run may depend on this.
+struct RunManner {
+  u64 copied_every = 0;     // every N events the run goes on with a copy of its world; 0: never
+  bool with_state = false;  // the result has a digest of the state at the end
+};
+
+/// `watcher` may be null.
+RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunManner& manner = {});
+/// The same, with `options` in place of the scenario's own.
+RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,
+                 Explorer* explorer = nullptr, const RunManner& manner = {});
+
+}  // namespace snowflk::sim::scenario

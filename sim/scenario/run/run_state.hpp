@@ -1,0 +1,147 @@
+// A run that is under way: its world, and all that watches it. Phases and verbs share it.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/check/checks.hpp"
+#include "sim/scenario/run/claims.hpp"
+#include "sim/scenario/run/run.hpp"
+#include "sim/world/script/script_controls.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// The state of a run, without its world.
+struct RunParts {
+  const Scenario* scenario;
+  Watcher* watcher;
+  Explorer* explorer = nullptr;
+  Checks checks;
+  Tally tally;
+  FiredFaults fired;
+  Bindings bindings;
+  u64 copied_every = 0;  // see RunManner
+  Term named;            // the latest term whose leader a step has named
+  std::optional<Violation> violation;
+  std::string excuse;  // the certificate that proves why the cluster could not converge
+
+  /// A crash or a failure that waits for its effect, and the step that ordered it.
+  struct Order {
+    const Step* step = nullptr;
+    NodeId node;
+    std::optional<Trap> trap;  // nothing: the next operation of kind `fails` fails
+    DiskActionKind fails = DiskActionKind::sync;
+  };
+  std::vector<Order> orders;
+  std::size_t steps_done = 0;  // of the script, with the current one
+  bool passed_over = false;    // the current step found nothing to act on
+  // Of a recorded schedule:
+  std::vector<std::size_t> steps_passed_over;
+  std::vector<VirtualTime> steps_began;  // before they waited
+  std::vector<PickedMessage> picked;
+  std::vector<OperationId> proposals;
+
+  // Of the scenario's deviations:
+  std::size_t forks_done = 0;
+  std::optional<Trap> crash_trap;  // set for the next event
+  bool chaos_is_over = false;      // the crash point was reached; now the cluster must converge
+
+  RunParts(const Scenario& of, const WorldOptions& options, Watcher* by)
+      : scenario(&of), watcher(by), checks(options) {}
+};
+
+/// A copy is a run of its own.
+struct RunState : RunParts {
+ private:
+  World world_;
+  bool touched_ = false;  // changed by hand since the last event
+
+ public:
+  const World& world;
+
+  RunState(const Scenario& of, const WorldOptions& options, Watcher* by)
+      : RunParts(of, options, by), world_(options), world(world_) {}
+  RunState(const RunState& other)
+      : RunParts(other), world_(other.world_), touched_(other.touched_), world(world_) {}
+  RunState& operator=(const RunState&) = delete;
+  ~RunState() = default;
+
+  /// The world, for changes that its own events do not make. The watcher is told before the next
+  /// event, because a replay from an earlier copy would lack the change.
+  World& change() {
+    touched_ = true;
+    return world_;
+  }
+  /// What a script does to the world by hand.
+  ScriptControls controls() { return ScriptControls{change()}; }
+  /// A crash at an effect of the next event, which ends the chaos.
+  void arm(const Trap& trap) {
+    crash_trap = trap;
+    controls().arm_trap(trap);
+  }
+  /// Runs the next event if it is due by `limit`. False: there is none, or there is a violation.
+  bool advance(VirtualTime limit);
+  /// Runs the events that the script ordered for now; no time passes. False: there is a violation.
+  bool settle();
+  /// False: there is a violation.
+  bool run_for(Duration span);
+  /// Runs until done(), which is asked after each event, and after `pace` without one. False: there
+  /// is a violation, or `limit` has come.
+  template <class Done>
+  bool run_until(VirtualTime limit, Duration pace, Done done) {
+    while (!done()) {
+      if (chaos_is_over) return true;
+      if (advance(std::min(limit, world.now() + pace))) continue;
+      if (violation) return false;
+      if (world.now() >= limit) return done();
+    }
+    return true;
+  }
+  /// Takes over the violation that the checks found, if the run has none yet. False: the run has
+  /// none.
+  bool adopt_finding() {
+    if (!violation) violation = checks.violation();
+    return violation.has_value();
+  }
+  void say(std::string_view text) const {
+    if (watcher != nullptr) watcher->say(world, text);
+  }
+  void fail(ViolationKind kind, std::string property, std::string sentence);
+  /// The script asks for something impossible, which says nothing about the core. Returns false. If
+  /// the step is optional, or the schedule is recorded, it is skipped, and the result is true.
+  bool mistake(const Step& step, std::string_view why);
+
+ private:
+  void tell_touched();
+  std::optional<StepRecord> next(VirtualTime limit, bool ordered);
+  void take_deviations();
+  void look_for_crash(const StepRecord& record);
+  void go_on_from_copy();
+  bool take_in(const StepRecord& record);
+};
+
+/// The rest of a run, from the end of its script on: chaos, healing, claims.
+void finish(RunState& run);
+
+/// Runs the whole script. False: there is a violation, run.violation.
+bool do_script(RunState& run);
+/// From now on, what `words` name happens only when the script says so, and all else by itself.
+void take_over(RunState& run, const std::vector<std::string>& words);
+/// Tells the watcher the logs of `nodes`. Equal logs share a line.
+void say_logs(RunState& run, std::span<const NodeId> nodes);
+/// For Scenario::comes_to_rest(): runs all events that are not by hand. False as above.
+bool come_to_rest(RunState& run);
+/// Whether all proposals of the script have their answers.
+bool all_answered(const RunState& run);
+/// Whether every crash and failure that the script ordered for a later effect has happened. False
+/// as above.
+bool all_orders_came(RunState& run);
+
+/// Faults stop; the cluster must come to rest. False as above.
+bool converge(RunState& run);
+
+}  // namespace snowflk::sim::scenario

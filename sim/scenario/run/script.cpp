@@ -1,0 +1,125 @@
+// Runs the steps of a script, one after the other. verbs_*.cpp has what each verb does.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/run/run_state.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+#include "sim/story/entries.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+/// Waits as long as the step says, or until the time at which it was recorded.
+bool wait_for(RunState& run, const Step& step) {
+  if (step.after.value > 0 && !run.run_for(step.after)) return false;
+  const Duration until = step.not_before - run.world.now();
+  return until.value <= 0 || run.run_for(until);
+}
+
+bool act(RunState& run, const Step& step) {
+  if (step.verb == Verb::none) return true;
+  if (!step.links.empty() && links_of(run, step).empty()) {
+    return run.mistake(step, "a node has no link with itself");
+  }
+  return row_of(step.verb).act(run, step);
+}
+
+bool do_step(RunState& run, const Step& step) {
+  run.passed_over = false;
+  if (run.scenario->recorded) run.steps_began.push_back(run.world.now());
+  if (!wait_for(run, step)) return false;
+  if (!step.note.empty()) run.say(step.note);
+  if (const std::string text = telling(run, step); !text.empty()) run.say(text);
+  if (!act(run, step)) return false;
+  if (!run.settle()) return false;
+  if (run.passed_over) run.steps_passed_over.push_back(run.steps_done - 1);
+  return !run.scenario->comes_to_rest() || come_to_rest(run);
+}
+
+}  // namespace
+
+void take_over(RunState& run, const std::vector<std::string>& words) {
+  const auto has = [&](std::string_view word) {
+    return std::ranges::find(words, word) != words.end();
+  };
+  if (has("messages")) {
+    run.controls().hold_messages(MessageFilter{});
+  } else {
+    run.controls().stop_holding(MessageFilter{});
+    run.controls().deliver_unheld();
+  }
+  run.controls().hold_streams(has("streams"));
+  for (const NodeId node : run.world.nodes()) {
+    run.controls().hold_timers(node, has("timers"));
+    run.controls().hold_disk(node, bitcask::Lane::log, has("disks"));
+    run.controls().hold_disk(node, bitcask::Lane::background, has("disks"));
+    run.controls().hold_reads(node, has("reads"));
+  }
+}
+
+void say_logs(RunState& run, std::span<const NodeId> nodes) {
+  std::vector<std::pair<std::string, std::string>> rows;  // a log, and the nodes that have it
+  for (const NodeId node : nodes) {
+    const auto raft = run.world.raft(node);
+    if (!run.world.is_up(node) || !raft) continue;
+    const std::string row = story::log_line(*raft);
+    const auto found = std::ranges::find(rows, row, &decltype(rows)::value_type::first);
+    if (found == rows.end()) {
+      rows.emplace_back(row, fmt::format("n{}", node.value));
+    } else {
+      found->second += fmt::format(" n{}", node.value);
+    }
+  }
+  for (const auto& [row, names] : rows) run.say(fmt::format("{}: {}", names, row));
+}
+
+// What is not by hand takes no time here: reads, starts, connections, and messages to and from
+// clients. The bound ends the loop if a broken core never stops.
+bool come_to_rest(RunState& run) {
+  constexpr int kEventsMax = 10'000;
+  constexpr Duration kAtOnce = microseconds(200);  // as long as the largest write takes
+  for (int event = 0; event < kEventsMax; ++event) {
+    const VirtualTime next = run.world.next_event();
+    if (next - run.world.now() > kAtOnce) return true;
+    static_cast<void>(run.advance(next));
+    if (run.violation) return false;
+    if (run.chaos_is_over) return true;
+  }
+  return true;
+}
+
+bool all_answered(const RunState& run) {
+  return std::ranges::none_of(run.proposals, [&](OperationId operation) {
+    return run.world.history().operation(operation).outcome == Outcome::pending;
+  });
+}
+
+bool all_orders_came(RunState& run) {
+  if (run.scenario->recorded) return true;
+  for (const RunState::Order& order : run.orders) {
+    const bool waits =
+        order.trap ? run.world.is_laid(*order.trap) : run.world.will_fail(order.node, order.fails);
+    if (!waits) continue;
+    const std::string why = fmt::format("this never happened: {}", telling(run, *order.step));
+    if (!run.mistake(*order.step, why)) return false;
+  }
+  return true;
+}
+
+// All nodes are started in the first instant; the script begins after that.
+bool do_script(RunState& run) {
+  const Scenario& scenario = *run.scenario;
+  if (!scenario.by_hand.empty()) take_over(run, scenario.by_hand);
+  if (scenario.recorded) run.controls().dismiss_supervisor();
+  if (!scenario.script.empty() && !run.run_for(Duration{0})) return false;
+  if (scenario.comes_to_rest() && !come_to_rest(run)) return false;
+  for (const Step& step : scenario.script) {
+    if (run.chaos_is_over) return true;
+    run.steps_done += 1;
+    if (!do_step(run, step)) return false;
+  }
+  return true;
+}
+
+}  // namespace snowflk::sim::scenario

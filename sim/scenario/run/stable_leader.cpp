@@ -1,0 +1,58 @@
+#include "sim/scenario/run/stable_leader.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/protocol/protocol_node.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+constexpr i64 kCalmTimeouts = 4;
+
+/// A message or a sync from before the calm may tell of a later term, or hold up a heartbeat.
+bool has_stragglers(const World& world, EventId calm_since) {
+  return std::ranges::any_of(world.schedule().in_order(), [&](const Pending& pending) {
+    return (pending.kind == EventKind::datagram || pending.kind == EventKind::disk_done) &&
+           pending.cause.value <= calm_since.value;
+  });
+}
+
+/// Who has ended the leadership; nobody: it lasts.
+NodeId deposer(const World& world, NodeId leader, Term term) {
+  for (u32 id = 1; id <= world.size(); ++id) {
+    if (!world.is_left_out(NodeId{id}) && world.raft(NodeId{id})->term != term) return NodeId{id};
+  }
+  return world.raft(leader)->role == raft::Role::leader ? NodeId{} : leader;
+}
+
+}  // namespace
+
+bool leader_stays(RunState& run, EventId calm_since) {
+  const World& world = run.world;
+  // A node that is left out may still be heard.
+  const bool is_calm = std::ranges::none_of(
+      world.nodes(), [&](NodeId id) { return world.host(id).lasting == LastingFault::deaf; });
+  if (!is_calm || has_stragglers(world, calm_since)) return true;
+  const NodeId leader = world.leader();
+  const Term term = world.raft(leader)->term;
+  const VirtualTime end = world.now() + world.options().node.election_timeout_max * kCalmTimeouts;
+  NodeId by;
+  while (by.nobody() && run.advance(end)) by = deposer(world, leader, term);
+  if (run.violation || by.nobody()) return !run.violation;
+  const Host& host = world.host(by);
+  const Duration silence =
+      host.clock.monotonic(world.now()) - host.node.protocol()->heard_at(leader);
+  const std::string what =
+      by == leader ? "it gave up"
+                   : fmt::format("node {} began term {}, {} ms after it last heard from node {}",
+                                 by.value, world.raft(by)->term.value,
+                                 silence.value / kNanosecondsPerMs, leader.value);
+  run.fail(ViolationKind::liveness, "stable_leader",
+           fmt::format("node {} led term {} and nothing failed, but {} (at {})", leader.value,
+                       term.value, what, sim::text_of(Instant{world.now().value})));
+  return false;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,163 @@
+#include "sim/scenario/run/unrest.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/base/quantity.hpp"
+#include "core/node/audit/comparison.hpp"
+#include "core/node/membership/member_directories.hpp"
+#include "sim/check/storage/refusals.hpp"
+#include "sim/scenario/run/dispute.hpp"
+#include "sim/world/faults/tampering.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+bool is_able(const World& world, NodeId node) {
+  return !refuses(world, node) && !world.is_left_out(node);
+}
+
+/// Whether the node was removed, runs, and can be told so, but does not know it.
+bool misses_its_removal(const World& world, NodeId node) {
+  if (world.members().has(node) || !is_able(world, node) || !world.is_up(node)) return false;
+  const node::Node& former = world.node(node);
+  return former.phase() == node::Phase::running && !former.directories().is_removed() &&
+         former.options().introduces && former.options().version >= raft::kWholeRaftSince;
+}
+
+/// Every node that takes part is up and has read its directory. Before that it may still find rot.
+bool all_have_started(const World& world) {
+  return std::ranges::all_of(world.nodes(), [&](NodeId node) {
+    return !is_in_core(world, node) || (world.is_up(node) && world.raft(node));
+  });
+}
+
+/// What `node` lacks that the leader has, in a sentence; empty: nothing.
+std::string behind(const World& world, NodeId node, const RaftView& leader) {
+  const auto raft = world.raft(node);
+  if (!world.is_up(node) || !raft) return fmt::format("n{} is not up", node.value);
+  if (world.host(node).comes_back) return fmt::format("n{} is about to stop", node.value);
+  if (raft->term != leader.term) {
+    return fmt::format("n{} is in term {}, the leader in {}", node.value, raft->term.value,
+                       leader.term.value);
+  }
+  if (raft->log->last_index() != leader.log->last_index()) {
+    return fmt::format("the log of n{} ends at {}, the leader's at {}", node.value,
+                       raft->log->last_index().value, leader.log->last_index().value);
+  }
+  if (raft->log->last_term() != leader.log->last_term()) {
+    return fmt::format("the last entry of n{} is of term {}, the leader's of term {}", node.value,
+                       raft->log->last_term().value, leader.log->last_term().value);
+  }
+  if (raft->commit != raft->log->last_index()) {
+    return fmt::format("n{} has committed up to {}, its log ends at {}", node.value,
+                       raft->commit.value, raft->log->last_index().value);
+  }
+  if (world.host(node).node.applied_index() != raft->commit) {
+    return fmt::format("n{} has applied up to {} of {}", node.value,
+                       world.host(node).node.applied_index().value, raft->commit.value);
+  }
+  return {};
+}
+
+/// A node whose disk keeps a fault may lead as long as nothing needs its disk. serves_writes()
+/// checks that the cluster works all the same.
+bool can_lead(const World& world, NodeId leader) {
+  const LastingFault lasting = world.host(leader).lasting;
+  return lasting == LastingFault::none || lasting == LastingFault::disk_full ||
+         lasting == LastingFault::disk_stalled;
+}
+
+/// Whether nothing keeps `leader` from repairing the node.
+bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
+  const Host& host = world.host(node);
+  if (!host.node.is_whole() || !world.members().has(node)) return false;
+  if (!host.node.whole().is_repairing() || host.misled || world.is_left_out(node)) return false;
+  if (world.is_left_out(leader) || !world.node(leader).can_compact()) return false;
+  return !host.node.whole().directories().refuses(leader) &&
+         !world.node(leader).directories().refuses(node);
+}
+
+/// What is wrong with the state of `node`, in a sentence; empty: nothing.
+std::string state_apart(const World& world, NodeId node, NodeId leader) {
+  if (world.options().protocol) return {};
+  if (is_split(world)) {
+    if (world.node(node).comparison().is_in_doubt()) return {};
+    return fmt::format("no state has a majority, but n{} does not say so", node.value);
+  }
+  if (planted_in(world.host(node)) == planted_in(world.host(leader))) return {};
+  return fmt::format("n{} and the leader have different states", node.value);
+}
+
+}  // namespace
+
+bool is_in_core(const World& world, NodeId node) {
+  return world.members().has(node) && is_able(world, node);
+}
+
+u32 core_size(const World& world) {
+  u32 core = 0;
+  for (const NodeId node : world.nodes()) core += is_in_core(world, node) ? 1U : 0U;
+  return core;
+}
+
+bool majority_is_possible(const World& world) {
+  u32 able = 0;
+  for (const NodeId node : world.nodes()) able |= is_able(world, node) ? 1U << (node.value - 1) : 0;
+  return world.is_majority(able);
+}
+
+std::string unrest(const RunState& run) {
+  const World& world = run.world;
+  const NodeId leader = world.leader();
+  if (leader.nobody()) return "there is no leader";
+  if (!can_lead(world, leader)) {
+    return fmt::format("the leader, n{}, {}", leader.value, phrase_of(world.host(leader).lasting));
+  }
+  if (!world.members().votes(leader)) {
+    return fmt::format("n{} leads, and is no voter", leader.value);
+  }
+  if (const raft::Raft* raft = world.host(leader).node.raft()) {
+    if (raft->is_changing()) return "a change of the members is under way";
+    if (!raft->transferee().nobody()) return "the leader hands over";
+  }
+  const RaftView leading = *world.raft(leader);
+  for (u32 id = 1; id <= world.size(); ++id) {
+    if (misses_its_removal(world, NodeId{id})) {
+      return fmt::format("n{} does not know of its removal", id);
+    }
+    if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
+    if (!is_in_core(world, NodeId{id})) continue;
+    if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;
+    if (auto why = state_apart(world, NodeId{id}, leader); !why.empty()) return why;
+  }
+  if (!world.clients().done()) return "clients still wait for answers";
+  if (!all_answered(run)) return "a proposal of the script has no answer";
+  return {};
+}
+
+bool fails_to_converge(RunState& run, const std::string& why) {
+  run.fail(
+      ViolationKind::liveness, "convergence",
+      fmt::format("{} after the healing, {}", print(run.world.options().converge_within), why));
+  return false;
+}
+
+bool find_rest(RunState& run, VirtualTime limit) {
+  // unrest() looks at every node and log, which costs too much to do after each event.
+  constexpr Duration kPause = milliseconds(20);
+  while (!unrest(run).empty()) {
+    const bool possible = majority_is_possible(run.world);
+    if (!possible && all_have_started(run.world)) return true;
+    if (run.world.now() >= limit) {
+      if (!possible || run.world.options().safety_only) return true;
+      return fails_to_converge(run, unrest(run));
+    }
+    if (!run.run_for(kPause)) return false;
+    if (!run.world.options().protocol && !end_dispute(run)) return false;
+  }
+  return true;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,92 @@
+// Tables of the keys and values that a scenario's objects may have, and check(), which checks a
+// value against them.
+//
+// The parser, its error messages and the JSON Schema all read the same tables (forms.cpp), so they
+// know the same words.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/kv/service.hpp"
+#include "sim/base/options.hpp"
+#include "sim/scenario/syntax/json.hpp"
+
+namespace snowflk::sim::scenario {
+
+enum class Kind : u8 {
+  text,
+  file,    // the name of a file of a node
+  digits,  // 0 and 1: "0110"
+  boolean,
+  integer,    // low to high
+  duration,   // "500ms"
+  share,      // "1/400", "0.25", "25%": a whole number of millionths
+  word,       // one of `words`
+  scalar,     // a text, an integer or null: a value in the store
+  any,        // any JSON: a reply, or a field of a state
+  node,       // 1 to the number of nodes, or a name that an earlier "as" gave
+  voter,      // a node, or 0 for nobody
+  member,     // a node, or "all"
+  place,      // a node, a link, or "all"
+  link,       // "1->2", "old<->3", "*->2"
+  form,       // an object with the keys of `form`
+  list,       // of `element`
+  some,       // one `element`, or a list of them
+  by_node,    // an object: node to `element`
+  of_all,     // one `element` for all nodes, or an object: node to `element`
+  by_name,    // an object: any name to `element`
+  by_field,   // an object: a field of the state of a user's type, to `element`
+  by_reply,   // an object: the name that a "propose" was given, to `element`
+  condition,  // one of `words`, or an object with the keys of `form`
+};
+
+struct Form;
+
+inline constexpr std::span<const std::string_view> kNoWords{};
+
+struct ValueShape {
+  Kind kind = Kind::text;
+  i64 low = 0;
+  i64 high = 0;
+  std::span<const std::string_view> words = kNoWords;
+  const Form* form = nullptr;
+  const ValueShape* element = nullptr;
+};
+
+struct Key {
+  std::string_view name;
+  ValueShape shape;
+  std::string_view means;  // a sentence without its full stop
+  bool required = false;
+  std::string otherwise = {};  // the default; empty: `means` says it, or there is none
+};
+
+struct Form {
+  std::string_view name;  // "a step", as in "a step has no such key"
+  std::vector<Key> keys;
+  [[nodiscard]] const Key* find(std::string_view wanted) const;
+};
+
+/// The names that a value may use. Each step of a script can add some.
+struct Names {
+  u32 nodes = 9;
+  std::vector<std::string> of_nodes;
+  std::vector<std::string> of_replies;
+  const machine::Type* type = &kv::key_value_type();  // whose commands a script proposes
+  const AnyProtocol* raft = nullptr;                  // whose messages it names; null: ours
+};
+
+/// The first error in `value`, which is at `path`; nothing if it fits `shape`.
+std::optional<ParseError> check(const Value& value, const ValueShape& shape,
+                                const std::string& path, const Names& names);
+std::optional<ParseError> check(const Value& value, const Form& form, const std::string& path,
+                                const Names& names);
+
+/// "; the nearest is \"loss\"", or nothing if no word is near.
+std::string hint(std::string_view word, std::span<const std::string_view> words);
+
+}  // namespace snowflk::sim::scenario

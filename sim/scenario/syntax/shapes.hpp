@@ -1,0 +1,69 @@
+// Shapes of values that several tables of a scenario file share.
+#pragma once
+
+#include <array>
+#include <string_view>
+
+#include "sim/base/versions.hpp"
+#include "sim/scenario/syntax/form.hpp"
+#include "sim/scenario/syntax/words.hpp"
+
+namespace snowflk::sim::scenario {
+
+inline constexpr i64 kIndexMax = 1'000'000'000;
+inline constexpr ValueShape kText{.kind = Kind::text};
+inline constexpr ValueShape kFile{.kind = Kind::file};
+inline constexpr ValueShape kDigits{.kind = Kind::digits};
+inline constexpr ValueShape kBoolean{.kind = Kind::boolean};
+inline constexpr ValueShape kDuration{.kind = Kind::duration};
+inline constexpr ValueShape kShare{.kind = Kind::share};
+inline constexpr ValueShape kScalar{.kind = Kind::scalar};
+inline constexpr ValueShape kNode{.kind = Kind::node};
+inline constexpr ValueShape kVoter{.kind = Kind::voter};
+inline constexpr ValueShape kLink{.kind = Kind::link};
+inline constexpr ValueShape kNumber{.kind = Kind::integer, .low = 0, .high = kIndexMax};
+inline constexpr ValueShape kTerm{.kind = Kind::integer, .low = 1, .high = kIndexMax};
+inline constexpr ValueShape kFlag{.kind = Kind::boolean};
+
+inline constexpr ValueShape kTerms{.kind = Kind::list, .element = &kTerm};
+inline constexpr ValueShape kScalars{.kind = Kind::list, .element = &kScalar};
+inline constexpr ValueShape kLinks{.kind = Kind::some, .element = &kLink};
+inline constexpr ValueShape kMember{.kind = Kind::member};
+inline constexpr ValueShape kNodes{.kind = Kind::some, .element = &kMember};
+inline constexpr ValueShape kPlace{.kind = Kind::place};
+inline constexpr ValueShape kPlaces{.kind = Kind::some, .element = &kPlace};
+inline constexpr ValueShape kRole{.kind = Kind::word, .words = kRoleWords};
+inline constexpr ValueShape kOutcome{.kind = Kind::word, .words = kOutcomeWords};
+inline constexpr ValueShape kMessage{.kind = Kind::word, .words = kMessageWords};
+inline constexpr ValueShape kByHandWord{.kind = Kind::word, .words = kByHandWords};
+inline constexpr ValueShape kByHand{.kind = Kind::list, .element = &kByHandWord};
+
+inline constexpr ValueShape kVersion{
+    .kind = Kind::integer, .low = -kVersionsAway, .high = kVersionsAway};
+inline constexpr ValueShape kVersionOfNode{.kind = Kind::by_node, .element = &kVersion};
+inline constexpr ValueShape kRoles{.kind = Kind::some, .element = &kRole};
+inline constexpr ValueShape kRolesOfNode{.kind = Kind::by_node, .element = &kRoles};
+inline constexpr ValueShape kNumberOfNode{.kind = Kind::by_node, .element = &kNumber};
+inline constexpr ValueShape kNumberOfAll{.kind = Kind::of_all, .element = &kNumber};
+inline constexpr ValueShape kVoteOfNode{.kind = Kind::by_node, .element = &kVoter};
+inline constexpr ValueShape kTextOfNode{.kind = Kind::by_node, .element = &kText};
+inline constexpr ValueShape kLogOfNode{.kind = Kind::by_node, .element = &kTerms};
+inline constexpr ValueShape kValues{.kind = Kind::by_name, .element = &kScalar};
+inline constexpr ValueShape kTextsByName{.kind = Kind::by_name, .element = &kText};
+inline constexpr ValueShape kValuesOfNode{.kind = Kind::by_node, .element = &kValues};
+inline constexpr ValueShape kAnyValue{.kind = Kind::any};
+inline constexpr ValueShape kFields{.kind = Kind::by_field, .element = &kAnyValue};
+inline constexpr ValueShape kFieldsOfNode{.kind = Kind::by_node, .element = &kFields};
+inline constexpr ValueShape kReplies{.kind = Kind::by_reply, .element = &kAnyValue};
+inline constexpr ValueShape kOutcomes{.kind = Kind::by_reply, .element = &kOutcome};
+
+template <std::size_t kCount>
+constexpr ValueShape word_shape(const std::array<std::string_view, kCount>& words) {
+  return ValueShape{.kind = Kind::word, .words = words};
+}
+
+constexpr ValueShape form_shape(const Form& form) {
+  return ValueShape{.kind = Kind::form, .form = &form};
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,50 @@
+#include "sim/scenario/syntax/words.hpp"
+
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/node/api/events.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+template <class... Alternatives>
+void add_names(std::vector<std::string_view>& names,
+               const std::type_identity<std::variant<Alternatives...>>&) {
+  (names.push_back(Alternatives::kName), ...);
+}
+
+}  // namespace
+
+std::span<const std::string_view> event_words() {
+  static const std::vector<std::string_view> kNames = [] {
+    std::vector<std::string_view> all;
+    add_names(all, std::type_identity<node::NodeEvent>{});
+    add_names(all, std::type_identity<raft::Event>{});
+    add_names(all, std::type_identity<bitcask::Event>{});
+    all.insert(all.end(), kForeignWords.begin(), kForeignWords.end());
+    return all;
+  }();
+  return kNames;
+}
+
+std::span<const std::string_view> moment_words() {
+  static const std::vector<std::string> kTexts = [] {
+    std::vector<std::string> all;
+    for (const std::string_view side : {"before ", "after "}) {
+      for (const std::string_view effect : kOperationWords) {
+        all.push_back(std::string{side} + std::string{effect});
+      }
+      for (const std::string_view message : kMessageWords) {
+        if (message != "any") all.push_back(std::string{side} + std::string{message});
+      }
+      all.push_back(std::string{side} + "reply");
+    }
+    return all;
+  }();
+  static const std::vector<std::string_view> kWords{kTexts.begin(), kTexts.end()};
+  return kWords;
+}
+
+}  // namespace snowflk::sim::scenario

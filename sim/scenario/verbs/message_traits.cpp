@@ -1,0 +1,99 @@
+#include "sim/scenario/verbs/message_traits.hpp"
+
+#include <variant>
+
+#include <fmt/format.h>
+
+#include "core/base/describe.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+struct Traits {
+  std::optional<u64> term;
+  std::optional<u64> last_entry;
+  std::optional<bool> entries;
+  std::optional<bool> granted;
+};
+
+Traits traits_of(const wire::AppendEntriesView& m) {
+  return {.term = m.message.term.value,
+          .last_entry = m.message.prev_log_index.value + m.size(),
+          .entries = m.size() > 0,
+          .granted = {}};
+}
+
+Traits traits_of(const raft::AppendEntriesReply& m) {
+  Traits traits{.term = m.term.value, .last_entry = {}, .entries = {}, .granted = m.success};
+  if (m.success) traits.last_entry = m.match_index.value;
+  return traits;
+}
+
+template <class M>
+Traits traits_of(const M& m) {
+  Traits traits;
+  if constexpr (requires { m.term.value; }) traits.term = m.term.value;
+  if constexpr (requires { m.last_log_index; }) traits.last_entry = m.last_log_index.value;
+  if constexpr (requires { m.vote_granted; }) traits.granted = m.vote_granted;
+  return traits;
+}
+
+/// The traits of a message as a file names them.
+constexpr std::string_view kTraitKeys[] = {"term", "last_entry", "entries", "granted"};
+
+/// Whether messages of type `word` can have the trait. "any" stands for all types.
+bool may_have(std::string_view word, std::string_view key) {
+  if (word == "any") return true;
+  bool may = false;
+  for (const wire::FrameKind kind : wire::kFrameKinds) {
+    if (name_of(kind) != word) continue;
+    wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
+      constexpr bool kAppends = std::is_same_v<T, wire::AppendEntriesView>;
+      constexpr bool kAppended = std::is_same_v<T, raft::AppendEntriesReply>;
+      if (key == "term") may = kAppends || requires(T m) { m.term.value; };
+      if (key == "last_entry") may = kAppends || kAppended || requires(T m) { m.last_log_index; };
+      if (key == "entries") may = kAppends;
+      if (key == "granted") may = kAppended || requires(T m) { m.vote_granted; };
+    });
+  }
+  return may;
+}
+
+/// Whether a step asks for `wanted`, and `found` is something else.
+template <class T>
+bool differs(const std::optional<T>& wanted, const std::optional<T>& found) {
+  return wanted && wanted != found;
+}
+
+}  // namespace
+
+bool has_traits(Bytes frame, const Step& step) {
+  if (!step.term && !step.last_entry && !step.entries && !step.granted) return true;
+  if (!wire::frame_kind(frame)) return false;  // of a newer version
+  const auto read = wire::decode(peek_cluster(frame), frame, wire::frame_minor(frame).value_or(0));
+  if (!read) return false;
+  const Traits found =
+      std::visit([](const auto& message) { return traits_of(message); }, read->body);
+  return !differs(step.term, found.term) && !differs(step.last_entry, found.last_entry) &&
+         !differs(step.entries, found.entries) && !differs(step.granted, found.granted);
+}
+
+std::optional<ParseError> wrong_traits(const StepText& text) {
+  for (const std::string_view key : kTraitKeys) {
+    if (!text.has(key) || text.names.raft != nullptr || may_have(text.step.word, key)) continue;
+    return text.error(key, fmt::format("no {} has \"{}\"", text.step.word, key));
+  }
+  return std::nullopt;
+}
+
+std::string phrase_traits(const Step& step) {
+  std::string phrase;
+  if (step.term) phrase += fmt::format(" of term {}", *step.term);
+  if (step.last_entry) phrase += fmt::format(" up to entry {}", *step.last_entry);
+  if (step.entries) phrase += *step.entries ? " with entries" : " without entries";
+  if (step.granted) phrase += *step.granted ? " that says yes" : " that says no";
+  return phrase;
+}
+
+}  // namespace snowflk::sim::scenario

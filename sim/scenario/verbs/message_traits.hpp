@@ -1,0 +1,22 @@
+// What a step can ask of a message beyond its type and link: its term, its last entry, whether it
+// has entries, and whether it grants what was asked.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "sim/scenario/verbs/verbs.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// Whether the message in `frame` has all traits that `step` asks for. False if the step asks for a
+/// trait that this type of message lacks.
+bool has_traits(Bytes frame, const Step& step);
+
+/// The error in a step that asks for a trait which its type of messages never has.
+std::optional<ParseError> wrong_traits(const StepText& text);
+
+/// " of term 3, with entries"; empty if the step asks for none.
+std::string phrase_traits(const Step& step);
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,124 @@
+#include "sim/scenario/verbs/verbs.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/base/assert.hpp"
+#include "sim/scenario/syntax/reference.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+std::vector<NodeId> ends_of(const RunState& run, const NodeRef& node) {
+  if (node.name != kAnyNode) return {run.bindings.node(node)};
+  return run.world.nodes();
+}
+
+std::string print_target(const RunState& run, const Step& step) {
+  if (step.links.empty()) return print_nodes(run, step);
+  if (step.nodes.empty()) return print_links(step);
+  return fmt::format("{}, {}", print_nodes(run, step), print_links(step));
+}
+
+}  // namespace
+
+const std::vector<VerbRow>& verb_rows() {
+  static const std::vector<VerbRow> kRows = [] {
+    const auto timely = verbs_of_time();
+    std::vector<VerbRow> rows{timely.begin(), timely.end()};
+    for (const auto topic : {verbs_of_messages(), verbs_of_links(), verbs_of_nodes(),
+                             verbs_of_members(), verbs_of_disks(), verbs_of_pages()}) {
+      for (VerbRow row : topic) {
+        row.may_have.add("optional");
+        rows.push_back(row);
+      }
+    }
+    return rows;
+  }();
+  return kRows;
+}
+
+const VerbRow& row_of(Verb verb) {
+  const auto& rows = verb_rows();
+  const auto row = std::ranges::find(rows, verb, &VerbRow::verb);
+  SNOWFLK_ASSERT(row != rows.end());
+  return *row;
+}
+
+std::string_view name_of(Verb verb) {
+  return verb == Verb::none ? std::string_view{} : row_of(verb).key.name;
+}
+
+ParseError StepText::error(std::string_view key, std::string text) const {
+  const Value* at = value.find(key);
+  return ParseError{.line = at == nullptr ? value.line : at->line,
+                    .path = fmt::format("{}.{}", step.path, key),
+                    .text = std::move(text)};
+}
+
+ParseError StepText::lacks(std::string_view key, std::string_view instead) const {
+  const std::string_view verb = name_of(step.verb);
+  std::string means{key_beside_verb(key).means};
+  means[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(means[0])));
+  return error(verb, fmt::format("\"{}\" needs \"{}\" ({}){}", verb, key, means,
+                                 instead.empty() ? "" : fmt::format(" or \"{}\"", instead)));
+}
+
+bool is_fault(const Step& step) {
+  return step.verb != Verb::none && row_of(step.verb).is_fault(step);
+}
+
+std::string telling(const RunState& run, const Step& step) {
+  if (step.verb == Verb::none) return {};
+  const VerbRow& row = row_of(step.verb);
+  if (row.tell != nullptr) return row.tell(run, step);
+  if (row.story.empty()) return {};
+  return fmt::format("{}: {}", row.story, print_target(run, step));
+}
+
+std::vector<NodeId> nodes_of(const RunState& run, const Step& step) {
+  std::vector<NodeId> nodes;
+  if (step.all_nodes) nodes = run.world.nodes();
+  for (const NodeRef& node : step.nodes) nodes.push_back(run.bindings.node(node));
+  return nodes;
+}
+
+NodeId node_of(const RunState& run, const Step& step) {
+  SNOWFLK_ASSERT(!step.nodes.empty());
+  return run.bindings.node(step.nodes[0]);
+}
+
+std::vector<std::pair<NodeId, NodeId>> links_of(const RunState& run, const Step& step) {
+  std::vector<std::pair<NodeId, NodeId>> links;
+  for (const LinkRef& link : step.links) {
+    for (const NodeId from : ends_of(run, link.from)) {
+      for (const NodeId to : ends_of(run, link.to)) {
+        if (from != to) links.emplace_back(from, to);
+      }
+    }
+  }
+  return links;
+}
+
+std::string print_nodes(const RunState& run, const Step& step) {
+  if (step.all_nodes) return "all";
+  std::vector<std::string> names;
+  for (const NodeRef& node : step.nodes) {
+    names.push_back(run.bindings.print(run.bindings.node(node)));
+  }
+  return fmt::format("{}", fmt::join(names, ", "));
+}
+
+std::string print_links(const Step& step) {
+  std::vector<std::string> names;
+  for (const LinkRef& link : step.links) {
+    names.push_back(fmt::format("{} -> {}", print(link.from), print(link.to)));
+  }
+  return fmt::format("{}", fmt::join(names, ", "));
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,110 @@
+// What a script can do: a row for each verb. Parser, writer, schema and story read these rows, and
+// a run does what they say.
+//
+// A new verb is an enumerator of Verb and a row in the file of its topic, beside its code:
+// verbs_time.cpp, verbs_messages.cpp, verbs_links.cpp, verbs_nodes.cpp, verbs_disks.cpp,
+// verbs_pages.cpp.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <initializer_list>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/assert.hpp"
+#include "sim/scenario/file/step_keys.hpp"
+#include "sim/scenario/run/run_state.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// What VerbRow::wrong is given to check.
+struct StepText {
+  const Value& value;  // the object in the file
+  const Step& step;
+  const Names& names;  // given by earlier steps
+
+  [[nodiscard]] bool has(std::string_view key) const { return value.find(key) != nullptr; }
+  /// An error at this key, or at the step if it has no such key.
+  [[nodiscard]] ParseError error(std::string_view key, std::string text) const;
+  /// The error for a verb without `key`; `instead` names a key that would do too.
+  [[nodiscard]] ParseError lacks(std::string_view key, std::string_view instead = {}) const;
+};
+
+/// Whether an earlier step has given this name to a proposal.
+inline bool is_proposal(const Names& names, std::string_view name) {
+  return std::ranges::find(names.of_replies, name) != names.of_replies.end();
+}
+
+/// The names of a few keys.
+class KeyNames {
+ public:
+  constexpr KeyNames() = default;
+  constexpr KeyNames(std::initializer_list<std::string_view> names) {
+    for (const std::string_view name : names) add(name);
+  }
+  constexpr void add(std::string_view name) {
+    SNOWFLK_ASSERT(count_ < names_.size());
+    names_[count_++] = name;
+  }
+  [[nodiscard]] constexpr const std::string_view* begin() const { return names_.data(); }
+  [[nodiscard]] constexpr const std::string_view* end() const { return names_.data() + count_; }
+  [[nodiscard]] constexpr bool has(std::string_view name) const {
+    return std::ranges::find(*this, name) != end();
+  }
+
+ private:
+  std::array<std::string_view, 12> names_{};
+  std::size_t count_ = 0;
+};
+
+constexpr bool always(const Step&) { return true; }
+constexpr bool never(const Step&) { return false; }
+
+struct VerbRow {
+  Verb verb = Verb::none;
+  StepKey key;             // its name, its value, and what it does
+  KeyNames needs = {};     // keys that it must have beside it
+  KeyNames may_have = {};  // keys that it may have; verb_rows() adds "optional"
+  /// Checks what the form cannot; null: there is nothing more.
+  std::optional<ParseError> (*wrong)(const StepText& text) = nullptr;
+  bool (*is_fault)(const Step& step) = never;
+  /// The line of the story before the step: "cut" makes "cut: 1 -> 2". Empty: `tell` makes the
+  /// line, or there is none, because the story shows the step anyway.
+  std::string_view story = {};
+  std::string (*tell)(const RunState& run, const Step& step) = nullptr;
+  /// False: there is a violation, run.violation. It may be a mistake of the scenario.
+  bool (*act)(RunState& run, const Step& step) = nullptr;
+};
+
+/// A row for each Verb except `none`, by topic.
+const std::vector<VerbRow>& verb_rows();
+/// REQUIRES: verb is not none.
+const VerbRow& row_of(Verb verb);
+
+/// The line of the story before `step`; empty: there is none.
+std::string telling(const RunState& run, const Step& step);
+
+/// The nodes that `step` names, in its order; "all" is every node.
+std::vector<NodeId> nodes_of(const RunState& run, const Step& step);
+/// Each pair, from and to, that the links of `step` name.
+std::vector<std::pair<NodeId, NodeId>> links_of(const RunState& run, const Step& step);
+/// The first node that `step` names.
+NodeId node_of(const RunState& run, const Step& step);
+/// In the words of a story: "n1, n2 (old)", "all"; "1 -> 2".
+std::string print_nodes(const RunState& run, const Step& step);
+std::string print_links(const Step& step);
+
+// The topics.
+std::span<const VerbRow> verbs_of_time();
+std::span<const VerbRow> verbs_of_messages();
+std::span<const VerbRow> verbs_of_links();
+std::span<const VerbRow> verbs_of_nodes();
+std::span<const VerbRow> verbs_of_members();
+std::span<const VerbRow> verbs_of_disks();
+std::span<const VerbRow> verbs_of_pages();
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,236 @@
+// Verbs that drive disks: operation by operation and read by read, with failures and full disks.
+#include <array>
+
+#include <fmt/format.h>
+
+#include "core/base/assert.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+constexpr std::array kLanes{bitcask::Lane::log, bitcask::Lane::background};
+
+bool do_hold_disk(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    for (const bitcask::Lane lane : kLanes) {
+      run.controls().hold_disk(node, lane, step.verb == Verb::hold_disk);
+    }
+  }
+  return true;
+}
+
+// ---- Finish -----------------------------------------------------------------------------------
+
+std::optional<ParseError> wrong_finish(const StepText& text) {
+  if (text.step.operation == name_of(DiskActionKind::read)) {
+    return text.error("operation", "reads are finished by \"finish_read\"");
+  }
+  if (text.step.all && text.has("error")) {
+    return text.error("error", "only one operation can fail, not \"all\"");
+  }
+  return std::nullopt;
+}
+
+/// The error named "no_space" or "io"; nothing if `word` is empty.
+std::optional<bitcask::DiskError> error_of(std::string_view word) {
+  if (word.empty()) return std::nullopt;
+  return word == name_of(bitcask::DiskError::io) ? bitcask::DiskError::io
+                                                 : bitcask::DiskError::no_space;
+}
+
+/// Finishes the oldest operation that fits, first in the log lane. False: none waits.
+bool finish_oldest(RunState& run, const Step& step) {
+  const NodeId node = node_of(run, step);
+  for (const bitcask::Lane lane : kLanes) {
+    const DiskTask* task = run.world.waiting_task(node, lane);
+    if (task == nullptr) continue;
+    if (!step.lane.empty() && step.lane != name_of(lane)) continue;
+    if (!step.operation.empty() && step.operation != name_of(task->action)) continue;
+    run.controls().finish_disk(node, lane, error_of(step.error));
+    return true;
+  }
+  return false;
+}
+
+std::string operation_of(const Step& step) {
+  return step.operation.empty() ? "disk operation" : step.operation;
+}
+
+// Each operation that is done may cause another. The bound ends the loop if a broken core never
+// stops.
+bool do_finish(RunState& run, const Step& step) {
+  constexpr int kOperationsMax = 10'000;
+  int count = 0;
+  while (count < kOperationsMax && finish_oldest(run, step)) {
+    count += 1;
+    if (!step.all) return true;
+    if (!run.settle()) return false;
+    if (run.scenario->comes_to_rest() && !come_to_rest(run)) return false;
+  }
+  return count > 0 || run.mistake(step, fmt::format("no {} of {} waits", operation_of(step),
+                                                    print_nodes(run, step)));
+}
+
+std::string tell_finish(const RunState& run, const Step& step) {
+  if (step.all) {
+    return fmt::format("all that waits on the disk of {} is done{}", print_nodes(run, step),
+                       step.lane.empty() ? "" : fmt::format(", in lane {}", step.lane));
+  }
+  return fmt::format("the oldest waiting {} of {} {}", operation_of(step), print_nodes(run, step),
+                     step.error.empty() ? "is done" : fmt::format("fails: {}", step.error));
+}
+
+std::optional<ParseError> wrong_finish_read(const StepText& text) {
+  if (text.has("file") || !text.has("byte")) return std::nullopt;
+  return text.error("byte", "beside \"finish_read\", \"byte\" needs \"file\"");
+}
+
+bool do_finish_read(RunState& run, const Step& step) {
+  const auto file = bitcask::parse_file_name(step.file);
+  const u64 older = step.number - 1;
+  if (run.controls().finish_read(node_of(run, step), file, step.byte, older)) return true;
+  return run.mistake(
+      step,
+      fmt::format("{} of {} {}{}", older == 0 ? "no read" : fmt::format("no {} reads", step.number),
+                  print_nodes(run, step), older == 0 ? "waits" : "wait",
+                  file ? fmt::format(" from byte {} of {}", step.byte, step.file) : ""));
+}
+
+std::string tell_finish_read(const RunState& run, const Step& step) {
+  return fmt::format(
+      "the oldest waiting read of {} is done{}{}", print_nodes(run, step),
+      step.number == 1 ? "" : fmt::format(" after {} older ones", step.number - 1),
+      step.file.empty() ? "" : fmt::format(", from byte {} of {}", step.byte, step.file));
+}
+
+// ---- Fail -------------------------------------------------------------------------------------
+
+std::optional<ParseError> wrong_fail(const StepText& text) {
+  if (!text.has("file") && text.has("byte")) {
+    return text.error("byte", "beside \"fail\", \"byte\" needs \"file\"");
+  }
+  if (text.step.operation == name_of(DiskActionKind::read)) return std::nullopt;
+  for (const std::string_view key : {"file", "bytes"}) {
+    if (text.has(key)) {
+      return text.error(key,
+                        fmt::format("beside \"fail\", \"{}\" needs \"operation\": \"read\"", key));
+    }
+  }
+  return std::nullopt;
+}
+
+DiskActionKind action_of(std::string_view word) {
+  for (const DiskActionKind kind :
+       {DiskActionKind::create, DiskActionKind::write, DiskActionKind::sync,
+        DiskActionKind::sync_directory, DiskActionKind::rename, DiskActionKind::unlink,
+        DiskActionKind::read}) {
+    if (name_of(kind) == word) return kind;
+  }
+  SNOWFLK_ASSERT(false);
+  return DiskActionKind::sync;
+}
+
+bool do_fail(RunState& run, const Step& step) {
+  const DiskActionKind action = action_of(step.operation);
+  for (const NodeId node : nodes_of(run, step)) {
+    if (step.file.empty() && step.bytes == 0) {
+      run.controls().fail_next(node, action);
+    } else {
+      run.controls().fail_read(node, bitcask::parse_file_name(step.file), step.byte, step.bytes);
+    }
+    run.orders.push_back({.step = &step, .node = node, .trap = {}, .fails = action});
+  }
+  return true;
+}
+
+std::string tell_fail(const RunState& run, const Step& step) {
+  return fmt::format(
+      "the next {}{} of {} will {}", step.operation,
+      step.file.empty() ? "" : fmt::format(" from byte {} of {}", step.byte, step.file),
+      print_nodes(run, step),
+      step.bytes == 0 ? "fail" : fmt::format("return only {} bytes", step.bytes));
+}
+
+// ---- Space and syncs --------------------------------------------------------------------------
+
+bool do_fill(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    run.controls().fill_disk(node, step.verb == Verb::fill);
+  }
+  return true;
+}
+
+bool do_lie(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    run.controls().set_lying(node, step.verb == Verb::lie);
+  }
+  return true;
+}
+
+constexpr std::array kVerbsOfDisks{
+    VerbRow{.verb = Verb::hold_disk,
+            .key = {"hold_disk", kNodes, &Step::nodes,
+                    "Disk operations of these nodes wait from now on"},
+            .story = "disk operations wait",
+            .act = do_hold_disk},
+    VerbRow{.verb = Verb::release_disk,
+            .key = {"release_disk", kNodes, &Step::nodes,
+                    "Disk operations of these nodes wait no longer"},
+            .story = "disk operations go on",
+            .act = do_hold_disk},
+    VerbRow{.verb = Verb::finish,
+            .key = {"finish", kNode, &Step::nodes,
+                    "The oldest disk operation that waits in a lane of this node is done"},
+            .may_have = {"operation", "lane", "all", "error"},
+            .wrong = wrong_finish,
+            .is_fault = [](const Step& step) { return !step.error.empty(); },
+            .tell = tell_finish,
+            .act = do_finish},
+    VerbRow{
+        .verb = Verb::finish_read,
+        .key = {"finish_read", kNode, &Step::nodes,
+                "The oldest waiting read of this node is done; with \"file\", the oldest one that "
+                "starts at \"byte\""},
+        .may_have = {"file", "byte", "number"},
+        .wrong = wrong_finish_read,
+        .tell = tell_finish_read,
+        .act = do_finish_read},
+    VerbRow{
+        .verb = Verb::fail,
+        .key = {"fail", kNode, &Step::nodes,
+                "The next disk operation of this kind fails; of reads with \"file\", the next one "
+                "that starts at \"byte\""},
+        .needs = {"operation"},
+        .may_have = {"file", "byte", "bytes"},
+        .wrong = wrong_fail,
+        .is_fault = always,
+        .tell = tell_fail,
+        .act = do_fail},
+    VerbRow{.verb = Verb::fill,
+            .key = {"fill", kNodes, &Step::nodes, "The disks of these nodes are full from now on"},
+            .is_fault = always,
+            .story = "disk full",
+            .act = do_fill},
+    VerbRow{.verb = Verb::free,
+            .key = {"free", kNodes, &Step::nodes, "The disks of these nodes have space again"},
+            .story = "disk has space again",
+            .act = do_fill},
+    VerbRow{.verb = Verb::lie,
+            .key = {"lie", kNodes, &Step::nodes,
+                    "Syncs of these nodes report success from now on, but make nothing durable"},
+            .is_fault = always,
+            .story = "syncs do nothing from now on",
+            .act = do_lie},
+    VerbRow{.verb = Verb::honest,
+            .key = {"honest", kNodes, &Step::nodes, "Syncs of these nodes make data durable again"},
+            .story = "syncs work again",
+            .act = do_lie},
+};
+
+}  // namespace
+
+std::span<const VerbRow> verbs_of_disks() { return kVerbsOfDisks; }
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,136 @@
+// Verbs that cut links, shape the network, and join it again.
+#include <array>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+NodeOrder order_of(const std::vector<NodeId>& nodes) {
+  NodeOrder order;
+  for (const NodeId node : nodes) {
+    if (order.count == order.ids.size()) break;
+    order.ids[order.count] = static_cast<u8>(node.value);
+    order.count += 1;
+  }
+  return order;
+}
+
+u32 bit_of(NodeId node) { return 1U << (node.value - 1); }
+
+ReleaseOrder release_order(const Step& step) {
+  if (step.order == "kept") return ReleaseOrder::kept;
+  if (step.order == "reversed") return ReleaseOrder::reversed;
+  return ReleaseOrder::drawn;
+}
+
+bool do_isolate(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) run.controls().isolate(node);
+  return true;
+}
+
+bool do_cut(RunState& run, const Step& step) {
+  const LinkState state = step.verb == Verb::jam ? LinkState::jam : LinkState::drop;
+  for (const auto& [from, to] : links_of(run, step)) run.controls().cut(from, to, state);
+  return true;
+}
+
+bool do_heal(RunState& run, const Step& step) {
+  const ReleaseOrder order = release_order(step);
+  if (step.all_nodes) run.controls().mend_all(order);
+  for (const auto& [from, to] : links_of(run, step)) run.controls().mend(from, to, order);
+  for (const NodeRef& node : step.nodes) run.controls().rejoin(run.bindings.node(node), order);
+  return true;
+}
+
+bool do_split(RunState& run, const Step& step) {
+  u32 side = 0;
+  for (const NodeId node : nodes_of(run, step)) side |= bit_of(node);
+  run.controls().split(side);
+  return true;
+}
+
+bool do_bridge(RunState& run, const Step& step) {
+  const NodeId bridge = node_of(run, step);
+  std::vector<NodeId> nodes{bridge};
+  for (const NodeId node : run.world.nodes()) {
+    if (node != bridge) nodes.push_back(node);
+  }
+  if (run.controls().shape(NetworkShape::bridge, order_of(nodes))) return true;
+  return run.mistake(step, "a bridge needs three nodes or more");
+}
+
+bool do_ring(RunState& run, const Step& step) {
+  const std::vector<NodeId> nodes = nodes_of(run, step);
+  u32 seen = 0;
+  for (const NodeId node : nodes) {
+    if ((seen & bit_of(node)) != 0) {
+      return run.mistake(step, fmt::format("{} is in the ring twice", run.bindings.print(node)));
+    }
+    seen |= bit_of(node);
+  }
+  if (nodes.size() == run.world.size() &&
+      run.controls().shape(NetworkShape::ring, order_of(nodes))) {
+    return true;
+  }
+  return run.mistake(step, "a ring needs all nodes, and at least four");
+}
+
+constexpr std::array kVerbsOfLinks{
+    VerbRow{.verb = Verb::isolate,
+            .key = {"isolate", kNodes, &Step::nodes,
+                    "Cuts each of these nodes off from all others and from clients"},
+            .is_fault = always,
+            .story = "cut off from everybody",
+            .act = do_isolate},
+    VerbRow{.verb = Verb::cut,
+            .key = {"cut", kLinks, &Step::links, "Nothing arrives on these links from now on"},
+            .is_fault = always,
+            .story = "cut",
+            .act = do_cut},
+    VerbRow{.verb = Verb::heal,
+            .key = {"heal", kPlaces, &Step::nodes,
+                    "Joins these links again, or all links of a node, or all: \"1->2\", a node, "
+                    "\"all\""},
+            .may_have = {"order"},
+            .story = "joined again",
+            .act = do_heal},
+    VerbRow{.verb = Verb::split,
+            .key = {"split", kNodes, &Step::nodes,
+                    "Splits the network into two sides: these nodes, and all others"},
+            .is_fault = always,
+            .story = "split off",
+            .act = do_split},
+    VerbRow{
+        .verb = Verb::bridge,
+        .key =
+            {"bridge", kNode, &Step::nodes,
+             "The others are split into two halves, in the order of their numbers; only this node "
+             "sees both"},
+        .is_fault = always,
+        .story = "two halves, joined by one node alone",
+        .act = do_bridge},
+    VerbRow{
+        .verb = Verb::ring,
+        .key = {"ring", kNodes, &Step::nodes,
+                "Each of these nodes sees only the one before and the one after it, and the last "
+                "sees the first; \"all\": in the order of their numbers"},
+        .is_fault = always,
+        .story = "a ring",
+        .act = do_ring},
+    VerbRow{.verb = Verb::jam,
+            .key = {"jam", kLinks, &Step::links,
+                    "Messages on these links wait from now on, until the links are healed"},
+            .is_fault = always,
+            .story = "jammed",
+            .act = do_cut},
+};
+
+}  // namespace
+
+std::span<const VerbRow> verbs_of_links() { return kVerbsOfLinks; }
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,410 @@
+// Verbs that end, start and stop processes, and those of deadlines and clocks.
+#include <array>
+
+#include <fmt/format.h>
+
+#include "core/base/assert.hpp"
+#include "core/base/quantity.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+#include "sim/world/faults/tampering.hpp"
+#include "sim/world/script/replacement.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+// ---- Processes end ----------------------------------------------------------------------------
+
+Unsynced unsynced_of(const Step& step) {
+  if (!step.keep.empty()) return Unsynced::chosen;
+  if (step.unsynced == "lost") return Unsynced::lost;
+  if (step.unsynced == "kept") return Unsynced::kept;
+  return Unsynced::drawn;
+}
+
+u8 under_way_of(const Step& step) {
+  if (step.under_way.empty()) return kAllLanes;
+  u8 lanes = 0;
+  for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
+    if (step.under_way != name_of(lane)) continue;
+    lanes = static_cast<u8>(lanes | 1U << static_cast<unsigned>(lane));
+  }
+  return lanes;
+}
+
+void crash_now(RunState& run, const Step& step, NodeId node, CrashKind kind) {
+  if (!run.world.is_up(node) && kind == CrashKind::process) {
+    run.say(run.bindings.print(node) + " is down already");
+    run.passed_over = true;
+  }
+  if (step.keep.empty()) {
+    run.controls().crash(node, kind, unsynced_of(step), false, under_way_of(step));
+  } else {
+    run.controls().power_cut(node, step.keep);
+  }
+}
+
+/// `step.at` is "before sync" or the like.
+void crash_later(RunState& run, const Step& step, NodeId node, CrashKind kind) {
+  const Trap trap{.node = node,
+                  .effect = step.at.substr(step.at.find(' ') + 1),
+                  .before = step.at.starts_with("before"),
+                  .crash = kind,
+                  .unsynced = unsynced_of(step),
+                  .kept = step.keep};
+  run.controls().arm_trap(trap);
+  run.orders.push_back({.step = &step, .node = node, .trap = trap});
+}
+
+bool do_crash(RunState& run, const Step& step) {
+  const CrashKind kind = step.verb == Verb::crash ? CrashKind::process : CrashKind::machine;
+  for (const NodeId node : nodes_of(run, step)) {
+    step.at.empty() ? crash_now(run, step, node, kind) : crash_later(run, step, node, kind);
+  }
+  return true;
+}
+
+/// "killed now: n2"; or, for "at": "before sync", "will be killed before its next sync: n2".
+std::string tell_crash(const RunState& run, const Step& step) {
+  const bool process = step.verb == Verb::crash;
+  if (step.at.empty()) {
+    return fmt::format("{} now: {}", process ? "killed" : "power is cut", print_nodes(run, step));
+  }
+  const auto blank = step.at.find(' ');
+  return fmt::format("{} {} its next {}: {}", process ? "will be killed" : "power will be cut",
+                     step.at.substr(0, blank), step.at.substr(blank + 1), print_nodes(run, step));
+}
+
+bool do_upgrade(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    run.controls().upgrade(node, step.version, under_way_of(step));
+  }
+  return true;
+}
+
+bool do_wipe(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    run.controls().crash(node, CrashKind::process);
+    if (!run.settle()) return false;
+    run.controls().wipe(node);
+  }
+  return true;
+}
+
+bool do_copy(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) copy_directory(run.controls().host(node));
+  return true;
+}
+
+bool do_roll_back(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    if (!run.world.host(node).copy) {
+      return run.mistake(step, fmt::format("{} was never copied", run.bindings.print(node)));
+    }
+    run.controls().crash(node, CrashKind::process);
+    if (!run.settle()) return false;
+    roll_back(run.controls().host(node));
+  }
+  return true;
+}
+
+bool do_diverge(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    if (diverge(run.controls().host(node))) continue;
+    return run.mistake(step, fmt::format("{} must run, merge no files, and have applied "
+                                         "MSET planted wrong planted right",
+                                         run.bindings.print(node)));
+  }
+  return true;
+}
+
+bool do_replace(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    if (!waits_for_replacement(run.world, node)) {
+      return run.mistake(
+          step, fmt::format("{} does not wait with a new directory", run.bindings.print(node)));
+    }
+    if (!ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node))) {
+      return run.mistake(step, "no other node serves");
+    }
+  }
+  return true;
+}
+
+// ---- Processes stop, start and pause ------------------------------------------------------------
+
+/// Why the process of `node` cannot be stopped, started, paused or resumed; empty if it can.
+std::string_view hindrance(const World& world, Verb verb, NodeId node) {
+  const LastingFault lasting = world.host(node).lasting;
+  if (verb == Verb::restart && lasting == LastingFault::down) return phrase_of(lasting);
+  if (verb == Verb::restart) return world.is_up(node) ? "is up" : "";
+  if (verb == Verb::resume && lasting == LastingFault::frozen) return phrase_of(lasting);
+  if (verb == Verb::resume) return world.is_paused(node) ? "" : "is not paused";
+  if (!world.is_up(node)) return "is down";
+  if (verb == Verb::stop) return "";
+  SNOWFLK_ASSERT(verb == Verb::pause);
+  return world.is_paused(node) ? "is paused already" : "";
+}
+
+/// "all" means the nodes to which this can be done. If a step names a node to which it cannot, that
+/// is a mistake.
+bool do_process(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    const std::string_view why = hindrance(run.world, step.verb, node);
+    if (!why.empty() && !step.all_nodes) {
+      return run.mistake(step, fmt::format("{} {}", run.bindings.print(node), why));
+    }
+    if (!why.empty()) continue;
+    if (step.verb == Verb::stop) run.controls().give(node, ScriptedInput::stop);
+    if (step.verb == Verb::restart) {
+      run.controls().restart(node, step.bootstrap, step.wrong_members);
+    }
+    if (step.verb == Verb::pause) run.controls().pause(node);
+    if (step.verb == Verb::resume) run.controls().resume(node);
+  }
+  return true;
+}
+
+// ---- Faults that last -------------------------------------------------------------------------
+
+LastingFault lasting_fault(std::string_view word) {
+  for (unsigned at = 1; at <= kLastingFaultCount; ++at) {
+    if (word == name_of(static_cast<LastingFault>(at))) return static_cast<LastingFault>(at);
+  }
+  SNOWFLK_ASSERT(false);  // The parser refuses other words.
+  return LastingFault::none;
+}
+
+/// A node can be left out only once.
+bool do_leave_out(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    if (run.world.is_left_out(node)) {
+      return run.mistake(step, fmt::format("{} is left out already", run.bindings.print(node)));
+    }
+    run.controls().leave_out(node, lasting_fault(step.how));
+    if (!run.settle()) return false;
+  }
+  return true;
+}
+
+std::string tell_leave_out(const RunState& run, const Step& step) {
+  return fmt::format("left out for good, {}: {}", step.how, print_nodes(run, step));
+}
+
+// ---- Deadlines and clocks ---------------------------------------------------------------------
+
+/// The next deadline of a node need not be its election timeout, so up to kDeadlinesMax of them
+/// pass.
+std::string tell_campaign(const RunState& run, const Step& step) {
+  if (step.pre_vote) return fmt::format("election timeout passes: {}", print_nodes(run, step));
+  return fmt::format("{} starts an election without a pre-vote", print_nodes(run, step));
+}
+
+bool do_campaign(RunState& run, const Step& step) {
+  constexpr int kDeadlinesMax = 64;
+  const NodeId node = node_of(run, step);
+  const std::string_view role = role_of(run.world, node);
+  if (role != "follower" && role != "pre_candidate" && role != "candidate" && role != "leader") {
+    return run.mistake(
+        step, fmt::format("{} is {}: it has no election timeout", run.bindings.print(node), role));
+  }
+  if (!step.pre_vote) {
+    if (role == "leader") return run.mistake(step, run.bindings.print(node) + " leads already");
+    run.controls().give(node, ScriptedInput::campaign);
+    return true;
+  }
+  // Other deadlines of the node may come first.
+  const bool leads = role == "leader";
+  const auto heartbeat = [&] {
+    const Host& host = run.world.host(node);
+    return host.node.raft() != nullptr ? host.node.raft()->heartbeat_deadline() : host.deadline;
+  };
+  const Instant next = heartbeat();
+  const u64 before = run.tally.stood(node);
+  for (int at = 0; at < kDeadlinesMax && run.tally.stood(node) == before; ++at) {
+    run.controls().pass_deadline(node);
+    if (!run.settle()) return false;
+    if (role_of(run.world, node) == "leader" && (!leads || heartbeat() != next)) return true;
+  }
+  return true;
+}
+
+bool do_compact(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    run.controls().give(node, ScriptedInput::compact);
+    if (!run.settle()) return false;
+  }
+  return true;
+}
+
+bool do_wake(RunState& run, const Step& step) {
+  const NodeId node = node_of(run, step);
+  if (!run.world.is_up(node)) {
+    return run.mistake(step, fmt::format("{} is down", run.bindings.print(node)));
+  }
+  if (step.if_due && !run.world.is_due(node)) {
+    return run.mistake(step,
+                       fmt::format("the deadline of {} has not come", run.bindings.print(node)));
+  }
+  run.controls().pass_deadline(node);
+  return true;
+}
+
+Duration jump_of(const Step& step) { return Duration{step.ms * kNanosecondsPerMs + step.ns}; }
+
+bool do_clock(RunState& run, const Step& step) {
+  const NodeId node = node_of(run, step);
+  if (step.verb == Verb::drift) {
+    run.controls().set_drift(node, step.ppm);
+  } else if (step.verb == Verb::advance) {
+    run.controls().advance_clock(node, step.by);
+  } else {
+    run.controls().jump_clock(node, jump_of(step));
+  }
+  return true;
+}
+
+std::string tell_clock(const RunState& run, const Step& step) {
+  if (step.verb == Verb::drift) {
+    return fmt::format("the clock of {} runs {} millionths {}", print_nodes(run, step),
+                       step.ppm < 0 ? -step.ppm : step.ppm, step.ppm < 0 ? "slow" : "fast");
+  }
+  if (step.verb == Verb::advance) {
+    return fmt::format("{} passes on {} alone", snowflk::print(step.by), print_nodes(run, step));
+  }
+  return fmt::format("the wall clock of {} jumps by {}", print_nodes(run, step),
+                     snowflk::print(jump_of(step)));
+}
+
+constexpr std::array kVerbsOfNodes{
+    VerbRow{.verb = Verb::crash,
+            .key = {"crash", kNodes, &Step::nodes,
+                    "Kills these processes; what is in the page cache survives"},
+            .may_have = {"at", "under_way"},
+            .is_fault = always,
+            .tell = tell_crash,
+            .act = do_crash},
+    VerbRow{.verb = Verb::power_cut,
+            .key = {"power_cut", kNodes, &Step::nodes,
+                    "Cuts the power of these machines; unsynced data may be lost"},
+            .may_have = {"at", "unsynced", "keep", "under_way"},
+            .is_fault = always,
+            .tell = tell_crash,
+            .act = do_crash},
+    VerbRow{
+        .verb = Verb::stop,
+        .key =
+            {"stop", kNodes, &Step::nodes,
+             "Tells these nodes to leave cleanly, as SIGTERM does: a leader steps down, and a node "
+             "goes down once its clients are answered and its data is durable"},
+        .is_fault = always,
+        .act = do_process},
+    VerbRow{.verb = Verb::restart,
+            .key = {"restart", kNodes, &Step::nodes,
+                    "Starts these nodes again; \"all\": all that are down"},
+            .may_have = {"bootstrap", "wrong_members"},
+            .story = "restart",
+            .act = do_process},
+    VerbRow{.verb = Verb::pause,
+            .key = {"pause", kNodes, &Step::nodes, "Pauses these processes, as SIGSTOP does"},
+            .is_fault = always,
+            .story = "pause",
+            .act = do_process},
+    VerbRow{.verb = Verb::resume,
+            .key = {"resume", kNodes, &Step::nodes, "Lets these paused processes go on"},
+            .story = "resume",
+            .act = do_process},
+    VerbRow{.verb = Verb::wipe,
+            .key = {"wipe", kNodes, &Step::nodes,
+                    "Kills these processes and empties their directories"},
+            .is_fault = always,
+            .story = "wipe",
+            .act = do_wipe},
+    VerbRow{
+        .verb = Verb::copy,
+        .key = {"copy", kNodes, &Step::nodes,
+                "Copies the directories of these nodes, as a snapshot of a virtual machine does"},
+        .story = "directory is copied",
+        .act = do_copy},
+    VerbRow{.verb = Verb::roll_back,
+            .key = {"roll_back", kNodes, &Step::nodes,
+                    "Kills these processes and sets their directories back to the last copy"},
+            .is_fault = always,
+            .story = "set back to an older copy",
+            .act = do_roll_back},
+    VerbRow{.verb = Verb::diverge,
+            .key = {"diverge", kNodes, &Step::nodes,
+                    "These nodes silently get another value of the key that the command MSET "
+                    "planted wrong planted right has written"},
+            .is_fault = always,
+            .story = "state is silently corrupted",
+            .act = do_diverge},
+    VerbRow{.verb = Verb::replace,
+            .key = {"replace", kNodes, &Step::nodes,
+                    "Another node is asked to admit the new directories of these nodes, as with "
+                    "snowflk member replace"},
+            .story = "replace",
+            .act = do_replace},
+    VerbRow{
+        .verb = Verb::leave_out,
+        .key = {"leave_out", kNodes, &Step::nodes,
+                "These nodes get a fault that lasts: it is not healed in the end, and the others "
+                "must converge without them"},
+        .needs = {"how"},
+        .is_fault = always,
+        .tell = tell_leave_out,
+        .act = do_leave_out},
+    VerbRow{.verb = Verb::upgrade,
+            .key = {"upgrade", kNodes, &Step::nodes,
+                    "Kills these processes; they start again in another version"},
+            .needs = {"version"},
+            .may_have = {"under_way"},
+            .is_fault = always,
+            .act = do_upgrade},
+    VerbRow{
+        .verb = Verb::campaign,
+        .key = {"campaign", kNode, &Step::nodes,
+                "The election timeout of this node passes: it stands for election. A leader sends "
+                "heartbeats instead"},
+        .may_have = {"pre_vote"},
+        .tell = tell_campaign,
+        .act = do_campaign},
+    VerbRow{.verb = Verb::compact,
+            .key = {"compact", kNodes, &Step::nodes,
+                    "These nodes take a snapshot now, and merge every file with dead records, as "
+                    "snowflk merge does"},
+            .story = "told to merge",
+            .act = do_compact},
+    VerbRow{.verb = Verb::wake,
+            .key = {"wake", kNode, &Step::nodes,
+                    "The next deadline of this node passes, whatever it is for"},
+            .story = "next deadline passes",
+            .act = do_wake},
+    VerbRow{.verb = Verb::drift,
+            .key = {"drift", kNode, &Step::nodes,
+                    "The clock of this node runs at another rate from now on"},
+            .needs = {"ppm"},
+            .is_fault = always,
+            .tell = tell_clock,
+            .act = do_clock},
+    VerbRow{.verb = Verb::jump,
+            .key = {"jump", kNode, &Step::nodes, "The wall clock of this node jumps"},
+            .needs = {"ms"},
+            .may_have = {"ns"},
+            .is_fault = always,
+            .tell = tell_clock,
+            .act = do_clock},
+    VerbRow{.verb = Verb::advance,
+            .key = {"advance", kNode, &Step::nodes,
+                    "Time passes on this node alone: both of its clocks go forward"},
+            .needs = {"by"},
+            .is_fault = always,
+            .tell = tell_clock,
+            .act = do_clock},
+};
+
+}  // namespace
+
+std::span<const VerbRow> verbs_of_nodes() { return kVerbsOfNodes; }
+
+}  // namespace snowflk::sim::scenario

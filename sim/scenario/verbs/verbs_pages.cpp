@@ -1,0 +1,207 @@
+// Verbs that damage what lies on a disk: a bit, a sector, a page, a file.
+//
+// A page is named by the entry of the log that it holds, or by a file and a byte of it.
+#include <array>
+
+#include <fmt/format.h>
+
+#include "core/base/assert.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+bool is_misdirected(Verb verb) {
+  return verb == Verb::misdirected_read || verb == Verb::misdirected_write;
+}
+
+std::optional<ParseError> wrong_by_file(const StepText& text) {
+  if (text.has("entry")) {
+    return text.error("entry", fmt::format("\"{}\" takes \"entry\" or \"file\", not both",
+                                           name_of(text.step.verb)));
+  }
+  if (text.has("other")) {
+    return text.error("other", "beside \"file\", \"other_file\" names the other page");
+  }
+  if (!is_misdirected(text.step.verb) || text.has("other_file")) return std::nullopt;
+  return text.lacks("other_file");
+}
+
+std::optional<ParseError> wrong_by_entry(const StepText& text) {
+  if (!text.has("entry")) return text.lacks("entry", "file");
+  if (is_misdirected(text.step.verb) && !text.has("other")) return text.lacks("other");
+  // Only `rot` can hit a byte of an entry; the other verbs hit its whole page.
+  for (const std::string_view key : {"byte", "other_file", "other_byte"}) {
+    if (!text.has(key) || text.step.verb == Verb::rot) continue;
+    return text.error(
+        key, fmt::format("beside \"{}\", \"{}\" needs \"file\"", name_of(text.step.verb), key));
+  }
+  return std::nullopt;
+}
+
+std::optional<ParseError> wrong_page(const StepText& text) {
+  return text.has("file") ? wrong_by_file(text) : wrong_by_entry(text);
+}
+
+std::string tell_page(const RunState& run, const Step& step) {
+  const std::string_view verb = name_of(step.verb);
+  const std::string_view once = step.once ? ", once" : "";
+  if (step.file.empty()) {
+    return fmt::format("{}{}: entry {} of {}{}", verb, once, step.entry, print_nodes(run, step),
+                       step.other == 0 ? "" : fmt::format(", and entry {}", step.other));
+  }
+  return fmt::format("{}{}: byte {} of {} of {}{}", verb, once, step.byte, step.file,
+                     print_nodes(run, step),
+                     step.other_file.empty()
+                         ? ""
+                         : fmt::format(", and byte {} of {}", step.other_byte, step.other_file));
+}
+
+/// REQUIRES: `name` is the name of a file of a node. The parser has checked that.
+bitcask::FileId file_named(std::string_view name) {
+  const auto file = bitcask::parse_file_name(name);
+  SNOWFLK_ASSERT(file);
+  return *file;
+}
+
+bool no_such_byte(RunState& run, const Step& step) {
+  const std::string other = step.other_file.empty() ? ""
+                                                    : fmt::format(", or no byte {} in a file {}",
+                                                                  step.other_byte, step.other_file);
+  return run.mistake(step, fmt::format("{} has no byte {} in a file {}{}", print_nodes(run, step),
+                                       step.byte, step.file, other));
+}
+
+bool do_rot(RunState& run, const Step& step) {
+  const NodeId node = node_of(run, step);
+  if (!step.file.empty()) {
+    return run.controls().rot_byte(node, file_named(step.file), step.byte) ||
+           no_such_byte(run, step);
+  }
+  if (run.controls().rot_entry(node, LogIndex{step.entry}, step.byte)) return true;
+  return run.mistake(
+      step,
+      fmt::format("{} has no durable entry {}{}", print_nodes(run, step), step.entry,
+                  step.byte == 0 ? " with a payload" : fmt::format(" with a byte {}", step.byte)));
+}
+
+SectorFaultKind blemish_of(Verb verb) {
+  if (verb == Verb::stale_read) return SectorFaultKind::stale_read;
+  if (verb == Verb::misdirected_read) return SectorFaultKind::misdirected_read;
+  if (verb == Verb::misdirected_write) return SectorFaultKind::misdirected_write;
+  SNOWFLK_ASSERT(verb == Verb::bad_sector);
+  return SectorFaultKind::bad_sector;
+}
+
+/// Only one sector of the page goes bad. The other faults hit the whole page.
+bool do_blemish_by_file(RunState& run, const Step& step) {
+  DiskBlemished blemish{.kind = blemish_of(step.verb),
+                        .file = file_named(step.file),
+                        .offset = step.byte,
+                        .once = step.once};
+  if (step.verb == Verb::bad_sector) {
+    blemish.sectors = static_cast<u8>(1U << step.byte % kPageBytes / kSectorBytes);
+  }
+  if (!step.other_file.empty()) blemish.other = file_named(step.other_file);
+  blemish.other_offset = step.other_byte;
+  return run.controls().blemish_place(node_of(run, step), blemish) || no_such_byte(run, step);
+}
+
+bool do_blemish(RunState& run, const Step& step) {
+  if (!step.file.empty()) return do_blemish_by_file(run, step);
+  if (run.controls().blemish_entry(node_of(run, step), blemish_of(step.verb), LogIndex{step.entry},
+                                   LogIndex{step.other}, step.once)) {
+    return true;
+  }
+  return run.mistake(
+      step, fmt::format("{} has no durable entry {}{} with a payload", print_nodes(run, step),
+                        step.entry, step.other == 0 ? "" : fmt::format(" or {}", step.other)));
+}
+
+bool do_lose_file(RunState& run, const Step& step) {
+  const NodeId node = node_of(run, step);
+  run.controls().crash(node, CrashKind::machine);
+  if (!run.settle()) return false;
+  if (run.controls().lose_file(node, file_named(step.file))) return true;
+  return run.mistake(step, fmt::format("{} has no file {}", print_nodes(run, step), step.file));
+}
+
+std::string tell_lose_file(const RunState& run, const Step& step) {
+  return fmt::format("lost: {} of {}", step.file, print_nodes(run, step));
+}
+
+bool do_mend(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) run.controls().lift_faults(node);
+  return true;
+}
+
+constexpr std::array kVerbsOfPages{
+    VerbRow{
+        .verb = Verb::rot,
+        .key = {"rot", kNode, &Step::nodes,
+                "One bit flips on the platter: in an entry of this node's log, or in a byte of a "
+                "file"},
+        .may_have = {"file", "entry", "byte"},
+        .wrong = wrong_page,
+        .is_fault = always,
+        .tell = tell_page,
+        .act = do_rot},
+    VerbRow{
+        .verb = Verb::bad_sector,
+        .key = {"bad_sector", kNode, &Step::nodes,
+                "Reads fail on the page that holds an entry, or on the sector of a byte of a file"},
+        .may_have = {"file", "entry", "byte"},
+        .wrong = wrong_page,
+        .is_fault = always,
+        .tell = tell_page,
+        .act = do_blemish},
+    VerbRow{.verb = Verb::stale_read,
+            .key = {"stale_read", kNode, &Step::nodes,
+                    "The page of an entry, or of a byte of a file, reads as it was before it was "
+                    "written"},
+            .may_have = {"file", "entry", "byte", "once"},
+            .wrong = wrong_page,
+            .is_fault = always,
+            .tell = tell_page,
+            .act = do_blemish},
+    VerbRow{.verb = Verb::misdirected_read,
+            .key = {"misdirected_read", kNode, &Step::nodes,
+                    "Reads of the page of an entry, or of a byte of a file, return another page"},
+            .may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
+            .wrong = wrong_page,
+            .is_fault = always,
+            .tell = tell_page,
+            .act = do_blemish},
+    VerbRow{
+        .verb = Verb::misdirected_write,
+        .key = {"misdirected_write", kNode, &Step::nodes,
+                "The page of an entry, or of a byte of a file, was written over another page, and "
+                "not to its own place"},
+        .may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
+        .wrong = wrong_page,
+        .is_fault = always,
+        .tell = tell_page,
+        .act = do_blemish},
+    VerbRow{.verb = Verb::lose_file,
+            .key = {"lose_file", kNode, &Step::nodes,
+                    "Cuts the power of this machine if it runs, and removes one of its files"},
+            .needs = {"file"},
+            .is_fault = always,
+            .tell = tell_lose_file,
+            .act = do_lose_file},
+    VerbRow{
+        .verb = Verb::mend,
+        .key =
+            {"mend", kNodes, &Step::nodes,
+             "Undoes what bad, stale and misdirected pages and lost files did to these nodes; rot "
+             "and wipes stay"},
+        .story = "disk mended",
+        .act = do_mend},
+};
+
+}  // namespace
+
+std::span<const VerbRow> verbs_of_pages() { return kVerbsOfPages; }
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,242 @@
+#include "sim/world/faults/faults.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "sim/base/clock.hpp"
+#include "sim/base/protocol_options.hpp"
+#include "sim/world/script/script_hooks.hpp"
+
+namespace snowflk::sim {
+
+Faults::Faults(u64 seed, u32 nodes, const FaultOptions& options, bool protocol)
+    : options_(options),
+      nodes_(nodes),
+      protocol_(protocol),
+      rot_(stream_of(seed, 0, Stream::rot)),
+      healing_(stream_of(seed, 0, Stream::healing)) {
+  for (unsigned kind = 0; kind < kFaultClassCount; ++kind) {
+    classes_[kind].time = stream_of(seed, kind, Stream::fault_time);
+    classes_[kind].place = stream_of(seed, kind, Stream::fault_place);
+    classes_[kind].length = stream_of(seed, kind, Stream::fault_length);
+  }
+  for (u32 id = 1; id <= nodes; ++id) down_times_.push_back(stream_of(seed, id, Stream::restart));
+  // Drawn once a run, so that rot stays within the nodes that the cluster can do without.
+  for (u32 id = 1; id <= nodes; ++id) rotten_.push_back(NodeId{id});
+  while (rotten_.size() > options.rot_nodes_max) {
+    rotten_.erase(rotten_.begin() + static_cast<std::ptrdiff_t>(rot_.below(rotten_.size())));
+  }
+}
+
+Duration Faults::interval(FaultClass kind) const {
+  const FaultRow& row = row_of(kind);
+  const Duration every = options_.*row.every;
+  switch (row.hits) {
+    case Hits::cluster:
+    case Hits::one_node: return every;
+    case Hits::each_node:
+    case Hits::each_node_alike: return every / i64{nodes_};
+    case Hits::damaged_node: return rotten_.empty() ? Duration{0} : every;
+  }
+  return Duration{0};
+}
+
+void Faults::begin(Schedule& schedule) {
+  for (unsigned kind = 0; kind < kFaultClassCount; ++kind) {
+    schedule_next(static_cast<FaultClass>(kind), schedule);
+  }
+}
+
+void Faults::schedule_next(FaultClass kind, Schedule& schedule) {
+  const Duration mean = interval(kind);
+  if (mean == Duration{0}) return;
+  Prng& time = classes_[static_cast<unsigned>(kind)].time;
+  schedule.push(Pending{.at = schedule.now() + geometric(time, mean),
+                        .cause = {},
+                        .argument = static_cast<u64>(kind),
+                        .kind = EventKind::fault});
+}
+
+std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedule) {
+  if (stopped_) return std::nullopt;
+  if (argument >> 8 != 0) return draw_aimed(NodeId{static_cast<u32>(argument >> 8)}, leader);
+  SNOWFLK_ASSERT(argument < kFaultClassCount);
+  const FaultClass kind = static_cast<FaultClass>(argument);
+  Class& of = classes_[argument];
+  schedule_next(kind, schedule);
+  const FaultRow& row = row_of(kind);
+  Fault fault;
+  fault.kind = kind;
+  fault.node = draw_target(row.hits, of, leader);
+  if (row.lasts != nullptr) fault.length = geometric(of.length, options_.*row.lasts);
+  draw_details(of, leader, fault);
+  return fault;
+}
+
+u32 Faults::aimed_weight(const FaultRow& row, NodeId target) const {
+  if (protocol_ && !hits_protocol_nodes(row.kind)) return 0;
+  if (row.aimed != 0) return row.aimed;
+  if (row.kind == FaultClass::aimed || !enabled(row.kind)) return 0;
+  return row.hits != Hits::damaged_node || std::ranges::count(rotten_, target) != 0 ? 1 : 0;
+}
+
+// A follower's peer is its leader, and a leader's is any node.
+Fault Faults::draw_aimed(NodeId cued, NodeId leader) {
+  Class& of = classes_[static_cast<unsigned>(FaultClass::aimed)];
+  const NodeId peer = leader.nobody() || leader == cued ? draw_node(of, {}) : leader;
+  const NodeId target = of.place.chance({1, 3}) ? peer : cued;
+  u64 sum = 0;
+  for (const FaultRow& row : kFaultRows) sum += aimed_weight(row, target);
+  u64 die = of.place.below(sum);
+  const FaultRow* row = kFaultRows.data();
+  for (; die >= aimed_weight(*row, target); ++row) die -= aimed_weight(*row, target);
+
+  Fault fault;
+  fault.kind = row->kind;
+  fault.is_aimed = true;
+  if (row->hits != Hits::cluster) fault.node = target;
+  if (row->lasts != nullptr) fault.length = geometric(of.length, options_.*row->lasts);
+  draw_details(of, row->kind == FaultClass::coup ? leader : target, fault);
+  if (row->kind == FaultClass::partition) fault.side = 1U << (target.value - 1);
+  if (row->kind == FaultClass::reset) fault.node = target;
+  return fault;
+}
+
+NodeId Faults::draw_target(Hits hits, Class& of, NodeId leader) const {
+  switch (hits) {
+    case Hits::cluster: return {};
+    case Hits::one_node:
+    case Hits::each_node: return draw_node(of, leader);
+    case Hits::each_node_alike: return draw_node(of, {});
+    case Hits::damaged_node: return rotten_[of.place.below(rotten_.size())];
+  }
+  return {};
+}
+
+/// What a class draws besides a node and a length.
+void Faults::draw_details(Class& of, NodeId leader, Fault& fault) const {
+  using enum FaultClass;
+  const FaultClass kind = fault.kind;
+  if (kind == partition) draw_partition(of, leader, fault);
+  if (kind == one_way || kind == jam || kind == kind_loss) draw_link(of, leader, fault);
+  if (kind == kind_loss) {  // a fixed range, so that new kinds of messages change no draw
+    constexpr u64 kFirst = raft::RequestVote::kFrameKind;
+    constexpr u64 kLast = raft::ReadRoundReply::kFrameKind;
+    fault.message = static_cast<wire::FrameKind>(kFirst + of.place.below(kLast - kFirst + 1));
+  }
+  if (kind == swizzle) draw_swizzle(of, fault);
+  if (kind == effect_crash) draw_effect_crash(of, fault);
+  if (kind == reset) {
+    fault.node = draw_node(of, {});
+    fault.other = draw_node(of, {});
+  }
+  if (kind == clock_jump) fault.by = of.length.between(seconds(-10), seconds(10));
+  if (kind == drift_change) {
+    fault.ppm = of.length.between(Duration{-kDriftPpmMax}, Duration{kDriftPpmMax}).value;
+  }
+  if (kind == shape) {
+    fault.shape = static_cast<NetworkShape>(of.place.below(kShapeCount));
+    fault.node = draw_node(of, leader);
+    fault.order = draw_order(of, fault.node);
+  }
+  if (kind == coup) {  // without a leader there is nobody to depose
+    fault.node = leader;
+    fault.order = draw_order(of, leader);
+  }
+  if (kind == relapse) {
+    fault.nth = static_cast<u32>(2 + of.place.below(7));
+    fault.crash = of.place.chance({1, 4}) ? CrashKind::machine : CrashKind::process;
+  }
+  // From 0 to upgrade_ahead_max minors ahead of ours, and never behind: a node that is behind has
+  // no version in common with one that is two ahead.
+  if (kind == upgrade) {
+    fault.nth = static_cast<u32>(1 + of.place.below(options_.upgrade_ahead_max));
+  }
+}
+
+// Half of the faults are aimed at the leader, where most can go wrong.
+NodeId Faults::draw_node(Class& of, NodeId leader) const {
+  const bool aimed = of.place.chance({1, 2});
+  const NodeId any{static_cast<u32>(1 + of.place.below(nodes_))};
+  return aimed && !leader.nobody() ? leader : any;
+}
+
+void Faults::draw_partition(Class& of, NodeId leader, Fault& fault) const {
+  const bool isolates = of.place.chance({2, 3});
+  const NodeId alone = draw_node(of, leader);
+  const u32 split = static_cast<u32>(of.place.below(1ULL << nodes_));
+  fault.side = isolates ? 1U << (alone.value - 1) : split;
+}
+
+// One direction of one link, or all that a node sends, or all that it hears.
+void Faults::draw_link(Class& of, NodeId leader, Fault& fault) const {
+  const NodeId node = draw_node(of, leader);
+  const u64 extent = of.place.below(4);
+  const NodeId other{static_cast<u32>(1 + of.place.below(nodes_))};
+  fault.node = node;
+  fault.other = other;
+  if (extent == 0 || other == node) fault.other = NodeId{};
+  if (extent == 1) {
+    fault.node = NodeId{};
+    fault.other = node;
+  }
+}
+
+/// `first`, if it is a node, and the others in a drawn order.
+NodeOrder Faults::draw_order(Class& of, NodeId first) const {
+  NodeOrder order;
+  order.count = nodes_;
+  for (u32 at = 0; at < nodes_; ++at) order.ids[at] = static_cast<u8>(at + 1);
+  for (u32 left = nodes_; left > 1; --left) {
+    std::swap(order.ids[left - 1], order.ids[of.place.below(left)]);
+  }
+  if (!first.nobody()) std::swap(order.ids[0], *std::ranges::find(order.ids, first.value));
+  return order;
+}
+
+// At least one node is cut off. The order in which they are joined again is drawn separately.
+void Faults::draw_swizzle(Class& of, Fault& fault) const {
+  fault.order = draw_order(of, {});
+  fault.order.count = static_cast<u32>(1 + of.place.below(nodes_));
+  fault.joined = fault.order;
+  for (u32 left = fault.joined.count; left > 1; --left) {
+    std::swap(fault.joined.ids[left - 1], fault.joined.ids[of.place.below(left)]);
+  }
+  fault.jams = of.place.chance({3, 4});
+}
+
+// The crash comes at one of the next eight such effects, so that it does not always hit the first
+// of many syncs.
+void Faults::draw_effect_crash(Class& of, Fault& fault) const {
+  constexpr Duration kWaitMean = seconds(1);
+  const auto is_of_raft = [](std::string_view effect) {
+    return effect == "sync" || effect.starts_with("request_vote") ||
+           effect.starts_with("append_entries");
+  };
+  do {
+    fault.effect = static_cast<u32>(of.place.below(kEffectCount));
+  } while (protocol_ && !is_of_raft(effect_name(fault.effect)));
+  fault.nth = static_cast<u32>(1 + of.place.below(8));
+  fault.before = of.place.chance({1, 2});
+  fault.crash = of.place.chance({1, 2}) ? CrashKind::machine : CrashKind::process;
+  fault.length = geometric(of.length, kWaitMean);
+}
+
+Duration Faults::down_time(NodeId node) {
+  return milliseconds(10) + geometric(down_times_[node.value - 1], options_.down_mean);
+}
+
+bool Faults::misleads(NodeId node) {
+  return !stopped_ && happens(down_times_[node.value - 1], options_.wrong_members_ppm);
+}
+
+void Faults::fork(u64 number) {
+  for (Class& of : classes_) {
+    for (Prng* random : {&of.time, &of.place, &of.length}) random->fork(number);
+  }
+  for (Prng& random : down_times_) random.fork(number);
+  rot_.fork(number);
+  healing_.fork(number);
+}
+
+}  // namespace snowflk::sim

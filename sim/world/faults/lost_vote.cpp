@@ -1,0 +1,63 @@
+#include "sim/world/faults/lost_vote.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+// How a copy is lost, in Fault::nth.
+constexpr u32 kRotten = 0;
+constexpr u32 kUnreadable = 1;
+constexpr u32 kFileLost = 2;
+
+}  // namespace
+
+void LostVote::arm_trap(const Fault& fault) {
+  constexpr Duration kWait = seconds(4);
+  world_.traps_.arm(Trap{.node = fault.node,
+                         .effect = std::string{raft::RequestVoteReply::kName},
+                         .crash = CrashKind::machine,
+                         .comes_back = true,
+                         .until = world_.now() + kWait,
+                         .loses_vote = true});
+}
+
+void LostVote::begin(NodeId node) {
+  Faults& faults = world_.faults_;
+  faults.count(FaultClass::lost_vote);
+  const bool unreadable = happens(faults.place_stream(FaultClass::lost_vote),
+                                  faults.options().lost_vote_unreadable_ppm);
+  const bool with_file =
+      happens(faults.place_stream(FaultClass::lost_vote), faults.options().lost_vote_file_ppm);
+  for (u32 copy = 0; copy < bitcask::kMetaFiles; ++copy) {
+    Fault part;
+    part.kind = FaultClass::lost_vote;
+    part.node = node;
+    part.part = copy;
+    part.nth = unreadable ? kUnreadable : kRotten;
+    if (with_file && copy + 1 == bitcask::kMetaFiles) part.nth = kFileLost;
+    world_.go_on_later({.fault = part, .begins = Duration{0}}, Duration{0});
+  }
+}
+
+bool LostVote::lose_copy(const Fault& part, StepRecord& record) {
+  Host& at = world_.place(part.node);
+  record.node = at.id;
+  const auto slot = at.disk.vote_slot();
+  if (!slot) return false;
+  const u64 byte = *slot + world_.faults_.place_stream(FaultClass::lost_vote).below(64);
+  const bitcask::FileId file{bitcask::FileKind::meta, part.part};
+  if (part.nth == kFileLost) {
+    if (!at.disk.lose_file(file)) return false;
+    record.what = FileLost{.file = file};
+    return true;
+  }
+  if (part.nth == kUnreadable) {
+    const auto blemished = at.disk.blemish_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
+    if (blemished) record.what = *blemished;
+    return blemished.has_value();
+  }
+  if (!at.disk.rot_at(file, byte)) return false;
+  record.what = DiskRotted{.file = file, .offset = byte};
+  return true;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,61 @@
+#include "sim/world/faults/tampering.hpp"
+
+#include <algorithm>
+
+#include "core/node/membership/member_directories.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr std::string_view kRightValue = kPlantingCommand.back();
+constexpr u32 kPlantedBytes = bitcask::record_bytes(kPlantedKey.size(), kRightValue.size());
+
+}  // namespace
+
+void copy_directory(Host& at) {
+  const raft::Raft* raft = at.node.raft();
+  at.copy = DirectoryCopy{.disk = at.disk,
+                          .id = at.node.whole().directories().own(),
+                          .term = raft == nullptr ? Term{} : raft->hard_state().current_term,
+                          .last_index = at.node.whole().store().last_index()};
+}
+
+void roll_back(Host& at) {
+  SNOWFLK_ASSERT(!at.running);
+  at.disk.roll_back(at.copy.value().disk);
+  at.rolled_back = at.forgot = true;
+}
+
+Planted planted_in(const Host& at) {
+  const bitcask::Found found = at.node.whole().replica().records().find(as_bytes(kPlantedKey));
+  if (found.where == bitcask::Found::Where::absent) return Planted::absent;
+  const bitcask::RecordLocation& place = found.location;
+  std::array<std::byte, kPlantedBytes> bytes{};
+  at.disk.peek(bitcask::data_file(place.segment), place.offset, bytes);
+  const auto record =
+      bitcask::decode_record(bytes, bitcask::place_mask(place.segment, place.offset));
+  // Damage to the record is another fault, which leaves the state as it is.
+  if (!record && !at.disk.damages().empty()) return Planted::right;
+  return record && as_text(record->value) == kRightValue ? Planted::right : Planted::wrong;
+}
+
+bool diverge(Host& at) {
+  if (!at.running || at.node.raft() == nullptr || at.node.whole().is_merging()) return false;
+  if (planted_in(at) != Planted::right) return false;
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): this fault corrupts the node's memory.
+  auto& records = const_cast<bitcask::Records&>(at.node.whole().replica().records());
+  const Bytes key = as_bytes(kPlantedKey);
+  const bitcask::RecordLocation right = records.find(key).location;
+  bitcask::RecordLocation wrong = right;
+  wrong.offset -= kPlantedBytes;
+  const bool is_merged = (right.segment & bitcask::kMergedBit) != 0;
+  at.diverged = true;
+  return is_merged ? records.erase(key) : records.relocate(key, right, wrong);
+}
+
+bool any_has_diverged(const World& world) {
+  return std::ranges::any_of(world.nodes(), [&](NodeId id) { return world.host(id).diverged; });
+}
+
+}  // namespace snowflk::sim

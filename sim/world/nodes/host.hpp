@@ -1,0 +1,75 @@
+// A host is a simulated machine. It holds a node, running or stopped, with its disk and its clock.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "sim/base/clock.hpp"
+#include "sim/base/fault_words.hpp"
+#include "sim/base/schedule.hpp"
+#include "sim/disk/disk.hpp"
+#include "sim/world/nodes/hosted_node.hpp"
+
+namespace snowflk::sim {
+
+/// A node's disk as it once was, and what the node knew then.
+struct DirectoryCopy {
+  Disk disk;
+  u64 id = 0;
+  Term term;
+  LogIndex last_index;
+  SNOWFLK_STATE(disk, id, term, last_index);
+};
+
+struct Host {
+  NodeId id;
+  HostedNode node;  // A stopped node keeps its last state here.
+  Clock clock;
+  Disk disk;
+  Prng entropy;
+  u32 starts = 0;          // how often the node was started: the number of the incarnation
+  i64 version = 0;         // of the incarnation (sim/base/versions.hpp)
+  i64 next_version = 0;    // of the next one
+  i64 newest_version = 0;  // This is the highest version so far, including next_version.
+  u64 frames_sent = 0;     // An incarnation counts them only if it is newer than this build.
+  bool running = false;
+  bool paused = false;
+  VirtualTime awake_since;   // when its process last started or was resumed
+  bool comes_back = false;   // The node restarts after a clean stop, or if it halts while misled.
+  bool given_up = false;     // it refused its directory: a restart does not help
+  bool mended = false;       // The disk was repaired, but the node may have seen its faults.
+  bool has_started = false;  // The node has run before, so an empty directory means lost data.
+  bool wiped = false;        // its directory was lost, and it has a new one
+  bool bootstraps = false;   // it is started with --bootstrap although it has run before
+  bool trusted = false;      // its next start has --trust-state
+  bool misled = false;       // The node was started with a wrong list of members.
+  bool forgot = false;       // The node lost its state and has not rejoined the cluster since.
+  bool began_anew = false;   // its latest start was the first with a new directory
+  bool rolled_back = false;  // The directory was restored from an older copy at least once.
+  bool diverged = false;     // diverge() has corrupted the node's state at least once.
+  std::optional<DirectoryCopy> copy = std::nullopt;
+  LastingFault lasting = LastingFault::none;
+  bool disk_full = false;
+  bool clients_cut = false;
+  bool timers_held = false;             // A script has suspended the node's timers.
+  Instant deadline = kNever;            // The node asked to be woken at this time.
+  EventId deadline_cause;               // the step that asked for it
+  VirtualTime wake_at = kEndOfTime;     // The current wake-up event is due at this time.
+  u64 wake_number = 0;                  // A wake-up event with another number is stale.
+  std::vector<Pending> backlog;         // what came while it was paused, in order
+  std::vector<Pending> client_backlog;  // These events wait while clients_cut is set.
+
+  void set_next_version(i64 next) {
+    next_version = next;
+    newest_version = std::max(newest_version, next);
+  }
+  SNOWFLK_STATE(id, node, clock, disk, entropy, starts, version, next_version, newest_version,
+                frames_sent, running, paused, awake_since, comes_back, given_up, mended,
+                has_started, wiped, bootstraps, trusted, misled, forgot, began_anew, rolled_back,
+                diverged, copy, lasting, disk_full, clients_cut, timers_held, deadline,
+                deadline_cause, wake_at, wake_number, backlog, client_backlog);
+};
+
+}  // namespace snowflk::sim

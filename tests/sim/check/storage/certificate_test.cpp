@@ -1,0 +1,224 @@
+// Which nodes may refuse, and what proves that a cluster cannot go on.
+#include "sim/check/storage/certificate.hpp"
+
+#include "sim/check/storage/refusals.hpp"
+#include "sim/scenario/run/run.hpp"
+#include "sim/world/script/script_controls.hpp"
+#include "tests/catch.hpp"
+#include "tests/sim/check/checked_run.hpp"
+
+namespace snowflk::sim {
+using snowflk::sim::testing::CheckedRun;
+
+namespace {
+
+WorldOptions small_world() {
+  WorldOptions options;
+  options.workload.operations = 40;
+  options.workload.think_mean = milliseconds(2);
+  return options;
+}
+
+void restart_after_power_cut(CheckedRun& run, NodeId node) {
+  ScriptControls{run.world}.crash(node, CrashKind::machine);
+  CHECK(run.run_for(Duration{0}));
+  ScriptControls{run.world}.restart(node);
+  CHECK(run.run_for(seconds(2)));
+}
+
+/// Turns a bit in entry 2 of all nodes but one, so that they refuse.
+void spoil_all_but(CheckedRun& run, NodeId one) {
+  for (const NodeId node : run.world.nodes()) {
+    if (node == one) continue;
+    REQUIRE(ScriptControls{run.world}.rot_entry(node, LogIndex{2}));
+    restart_after_power_cut(run, node);
+    REQUIRE(refuses(run.world, node));
+  }
+}
+
+/// The first two of three nodes refuse.
+CheckedRun two_of_three_refuse() {
+  CheckedRun run{small_world()};
+  REQUIRE(run.run_for(seconds(3)));
+  spoil_all_but(run, NodeId{3});
+  return run;
+}
+
+}  // namespace
+
+TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a cluster that is stuck") {
+  CheckedRun run{small_world()};
+  REQUIRE(run.run_for(seconds(3)));
+  const auto why = [&] {
+    const CommittedLog& committed = run.checks.committed_log();
+    return why_invalid(certify(run.world, committed), run.world, committed);
+  };
+  CHECK(why() == "the other 3 of 3 nodes are a majority");
+  REQUIRE(ScriptControls{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
+  restart_after_power_cut(run, NodeId{1});
+  CHECK(refuses(run.world, NodeId{1}));
+  CHECK_FALSE(unexcused_refusal(run.world));
+  CHECK(why() == "the other 2 of 3 nodes are a majority");
+
+  const CheckedRun stuck = two_of_three_refuse();
+  const Certificate certificate = certify(stuck.world, stuck.checks.committed_log());
+  CHECK_FALSE(why_invalid(certificate, stuck.world, stuck.checks.committed_log()));
+  CHECK(certificate.holders == std::vector<NodeId>{NodeId{3}});
+  CHECK(certificate.entry == stuck.world.node(NodeId{3}).applied_index());
+  CHECK(certificate.missing == LogIndex{});
+  CHECK(certificate.refusals[0].damages.size() == 1);
+  CHECK(print(certificate).starts_with("no majority is possible: 2 of 3 nodes refuse; entry "));
+}
+
+TEST_CASE("damage elsewhere on the disk is no excuse") {
+  CheckedRun run = two_of_three_refuse();
+  Certificate certificate = certify(run.world, run.checks.committed_log());
+  // Damage in another file, or damage that never happened, does not explain the refusal.
+  const DiskDamage real = certificate.refusals[0].damages[0];
+  DiskDamage& claimed = certificate.refusals[0].damages[0];
+  const auto why = [&] { return why_invalid(certificate, run.world, run.checks.committed_log()); };
+  claimed.offset += 1;
+  CHECK(why()->starts_with("n1 does not refuse because of this damage"));
+  claimed = real;
+  claimed.file.kind = bitcask::FileKind::meta;
+  CHECK(why()->starts_with("n1 does not refuse because of this damage"));
+  claimed = real;
+  CHECK_FALSE(why());
+
+  // The refusal must match the place, not just the disk: rotten metadata does not excuse the log.
+  REQUIRE(ScriptControls{run.world}.rot_byte(NodeId{1}, bitcask::FileId{bitcask::FileKind::meta, 0},
+                                             0));
+  CHECK(excuses(run.world, NodeId{1}) == std::vector<DiskDamage>{real});
+}
+
+TEST_CASE("every claim of a certificate is checked against the world") {
+  const CheckedRun run = two_of_three_refuse();
+  const Certificate certificate = certify(run.world, run.checks.committed_log());
+  const auto why = [&](auto change) {
+    Certificate changed = certificate;
+    change(changed);
+    return why_invalid(changed, run.world, run.checks.committed_log()).value_or("valid");
+  };
+  CHECK(why([](Certificate&) {}) == "valid");
+  CHECK(why([](Certificate& c) { c.nodes = 4; }) == "it is about a cluster of another size");
+  CHECK(why([](Certificate& c) { c.refusals.pop_back(); }) ==
+        "the other 2 of 3 nodes are a majority");
+  CHECK(why([](Certificate& c) { c.refusals[1] = c.refusals[0]; }) == "n1 is counted twice");
+  CHECK(why([](Certificate& c) { c.refusals[1].node = NodeId{3}; }) == "n3 takes part");
+  CHECK(why([](Certificate& c) { c.refusals[1].reason = "no"; }) ==
+        "n2 gives another reason than: no");
+  CHECK(why([](Certificate& c) {
+          c.refusals[1].damages.clear();
+        }).starts_with("n2 refuses, though nothing on its disk was damaged there: seg-"));
+  CHECK(why([](Certificate& c) { c.holders.clear(); }).starts_with("n3 holds entry "));
+  CHECK(why([](Certificate& c) {
+          c.holders.push_back(NodeId{1});
+        }).starts_with("n1 does not hold entry "));
+  CHECK(why([](Certificate& c) {
+          c.entry = LogIndex{999'999};
+          c.term = Term{77};
+          c.holders.clear();
+        }).starts_with("the newest committed entry is "));
+  CHECK(why([](Certificate& c) { c.entry = LogIndex{1}; }).ends_with(", not 1 of term 1"));
+  CHECK(why([](Certificate& c) {
+          c.term = Term{2};
+        }).ends_with(" of term 1, not " + std::to_string(certificate.entry.value) + " of term 2"));
+  CHECK(why([](Certificate& c) { c.missing = LogIndex{1}; }) == "entry 1 is held by somebody");
+  CHECK(why([](Certificate& c) { c.missing = c.entry.next(); }).ends_with(" was never committed"));
+}
+
+TEST_CASE("a certificate also claims which nodes are left out, and that is checked too") {
+  CheckedRun run{small_world()};
+  REQUIRE(run.run_for(seconds(3)));
+  spoil_all_but(run, NodeId{3});
+  ScriptControls{run.world}.leave_out(NodeId{3}, LastingFault::deaf);
+  REQUIRE(run.run_for(Duration{0}));
+  const Certificate certificate = certify(run.world, run.checks.committed_log());
+  const auto why = [&](auto change) {
+    Certificate changed = certificate;
+    change(changed);
+    return why_invalid(changed, run.world, run.checks.committed_log()).value_or("valid");
+  };
+  REQUIRE(certificate.left_out.size() == 1);
+  CHECK(certificate.holders.empty());
+  CHECK(why([](Certificate&) {}) == "valid");
+  CHECK(why([](Certificate& c) { c.left_out[0].fault = LastingFault::mute; }) ==
+        "it is not true that n3 is no longer heard by its peers");
+  CHECK(why([](Certificate& c) { c.left_out[0].node = NodeId{1}; }) ==
+        "n1 refuses, so it does not count as left out");
+  CHECK(why([](Certificate& c) { c.left_out.push_back(c.left_out[0]); }) == "n3 is counted twice");
+  CHECK(print(certificate)
+            .starts_with("no majority is possible: 3 of 3 nodes refuse or are left out; entry "));
+}
+
+TEST_CASE("a certificate names the first committed entry that no participating node can supply") {
+  WorldOptions options = small_world();
+  options.workload.operations = 10'000;
+  options.workload.timeout = milliseconds(200);
+  CheckedRun run{options};
+  REQUIRE(run.run_for(milliseconds(600)));
+  const NodeId behind{run.world.leader() == NodeId{3} ? 2U : 3U};
+  ScriptControls{run.world}.isolate(behind);
+  REQUIRE(run.run_for(seconds(1)));
+  spoil_all_but(run, behind);
+  const CommittedLog& committed = run.checks.committed_log();
+  const LogIndex held = run.world.node(behind).raft()->log().last_index();
+  Certificate certificate = certify(run.world, committed);
+  REQUIRE(held.next() < certificate.entry);
+  CHECK(certificate.missing == held.next());
+  CHECK(certificate.holders.empty());
+  CHECK_FALSE(why_invalid(certificate, run.world, committed));
+  const std::string number = std::to_string(held.value + 1);
+  CHECK(print(certificate).find(", and entry " + number + " by nobody. ") != std::string::npos);
+  certificate.missing = LogIndex{};
+  CHECK(why_invalid(certificate, run.world, committed) == "entry " + number + " is held by nobody");
+  certificate.missing = held.next().next();
+  CHECK(why_invalid(certificate, run.world, committed) == "entry " + number + " is held by nobody");
+}
+
+TEST_CASE("a cluster counts as stuck only when all nodes have started") {
+  const auto wiped = scenario::parse(R"({"story": "s", "nodes": 3, "script": [
+    {"until": "leader"}, {"propose": ["SET", "x", 1], "as": "w"}, {"until": "answered"},
+    {"run": "100ms"}, {"wipe": "all"}]})");
+  REQUIRE(wiped);
+  for (u64 seed = 1; seed <= 6; ++seed) {
+    const scenario::RunResult result = scenario::run(*wiped, seed, nullptr);
+    CHECK_FALSE(result.violation);
+    INFO(result.excuse);
+    CHECK(result.excuse.starts_with(
+        "no majority is possible: 3 of 3 nodes refuse; entry 2 of term 1 is held by nobody"));
+  }
+  const auto before = scenario::parse(
+      R"({"story": "s", "nodes": 3, "script": [{"run": "10ms"}, {"wipe": "all"}]})");
+  REQUIRE(before);
+  const scenario::RunResult result = scenario::run(*before, 1, nullptr);
+  INFO(result.excuse);
+  CHECK(result.excuse.starts_with(
+      "no majority is possible: 3 of 3 nodes refuse; nothing was committed. n1 refuses: "));
+}
+
+TEST_CASE("a turned bit is recorded with its file") {
+  CheckedRun run{small_world()};
+  REQUIRE(run.run_for(seconds(1)));
+  CHECK(run.world.host(NodeId{1}).disk.damages().empty());
+  REQUIRE(ScriptControls{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
+  const std::vector<DiskDamage> damages = run.world.host(NodeId{1}).disk.damages();
+  REQUIRE(damages.size() == 1);
+  CHECK(damages[0].kind == DamageKind::turned_bit);
+  CHECK(damages[0].file.kind == bitcask::FileKind::segment);
+  CHECK(phrase_damages(damages).ends_with(": a flipped bit"));
+}
+
+TEST_CASE("no false alarm if a segment loses its first batch, or an unlisted file comes back") {
+  const auto swarm = scenario::parse(R"({"story": "s", "swarm": true})");
+  REQUIRE(swarm);
+  // In three worlds the lost batch began a segment, and the node misses it at the end of the
+  // segment before. In one world a lost file comes back that no manifest lists any more.
+  for (const u64 seed : {6360U, 7099U, 19973U, 13339U}) {
+    const scenario::RunResult result = scenario::run(*swarm, seed, nullptr);
+    INFO("seed " << seed << ": " << (result.violation ? result.violation->sentence : ""));
+    CHECK(!result.violation);
+  }
+}
+
+}  // namespace snowflk::sim

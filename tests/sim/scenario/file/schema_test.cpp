@@ -1,0 +1,95 @@
+// The schema for editors and the tables of the document agree with the parser. SNOWFLK_REWRITE=1
+// rewrites both.
+#include "sim/scenario/file/schema.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <sstream>
+
+#include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+#include "tests/catch.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+const std::string kSchemaFile = SNOWFLK_SOURCE_DIR "/docs/scenario.schema.json";
+const std::string kDocument = SNOWFLK_SOURCE_DIR "/docs/test/SCENARIOS.md";
+constexpr std::string_view kTablesMark =
+    "<!-- From here on: made from sim/scenario/file/forms.cpp. -->\n\n";
+
+bool rewriting() { return std::getenv("SNOWFLK_REWRITE") != nullptr; }
+
+std::string read(const std::string& file) {
+  const std::ifstream in{file, std::ios::binary};
+  std::ostringstream text;
+  text << in.rdbuf();
+  return text.str();
+}
+
+void write(const std::string& file, const std::string& text) {
+  std::ofstream{file, std::ios::binary} << text;
+}
+
+TEST_CASE("docs/scenario.schema.json is made from the parser's own tables") {
+  if (rewriting()) write(kSchemaFile, schema());
+  CHECK(read(kSchemaFile) == schema());
+}
+
+TEST_CASE("the tables of docs/test/SCENARIOS.md are made from the parser's own tables") {
+  std::string text = read(kDocument);
+  const auto mark = text.find(kTablesMark);
+  REQUIRE(mark != std::string::npos);
+  text.resize(mark + kTablesMark.size());
+  text += reference_tables();
+  if (rewriting()) write(kDocument, text);
+  CHECK(read(kDocument) == text);
+}
+
+void check_meanings(const Form& form) {
+  for (const Key& key : form.keys) {
+    INFO(form.name << " " << key.name);
+    CHECK(!key.means.empty());
+    if (key.shape.kind == Kind::form) check_meanings(*key.shape.form);
+  }
+}
+
+TEST_CASE("every key of a scenario says what it means") {
+  check_meanings(scenario_form());
+  check_meanings(step_form());
+}
+
+TEST_CASE("every verb has one row, which does something") {
+  for (u8 verb = 1; verb <= static_cast<u8>(Verb::honest); ++verb) {
+    INFO(static_cast<int>(verb));
+    REQUIRE(std::ranges::count(verb_rows(), static_cast<Verb>(verb), &VerbRow::verb) == 1);
+    CHECK(row_of(static_cast<Verb>(verb)).act != nullptr);
+  }
+}
+
+TEST_CASE("the keys of a verb are different members of a step") {
+  for (const VerbRow& row : verb_rows()) {
+    INFO(row.key.name);
+    std::vector<StepMember> members{row.key.member};
+    for (const auto& names : {row.needs, row.may_have}) {
+      for (const std::string_view name : names) {
+        const StepMember member = key_beside_verb(name).member;
+        INFO(name);
+        CHECK(std::ranges::find(members, member) == members.end());
+        members.push_back(member);
+      }
+    }
+  }
+}
+
+TEST_CASE("every subject of a claim is a key of an expectation") {
+  for (u8 subject = 0; subject <= static_cast<u8>(Subject::events_max); ++subject) {
+    INFO(name_of(static_cast<Subject>(subject)));
+    CHECK(expectation_form().find(name_of(static_cast<Subject>(subject))) != nullptr);
+  }
+  CHECK(expectation_form().keys.size() == static_cast<u8>(Subject::events_max) + 1UL);
+}
+
+}  // namespace
+}  // namespace snowflk::sim::scenario
