@@ -1,9 +1,10 @@
-// How a mutant is applied, and that docs/change/BUGS.md and tests/mutants/ agree.
+// How a mutant is applied, and that the manual and tests/mutants/ agree.
 #include <filesystem>
 #include <fstream>
 #include <set>
 #include <sstream>
 #include <string>
+#include <string_view>
 
 #include "tests/catch.hpp"
 #include "tools/plant/plant.hpp"
@@ -72,11 +73,18 @@ std::string head_of(const std::string& mutant, const std::string& key) {
   return {};
 }
 
-TEST_CASE(
-    "each mutant has a row in docs/change/BUGS.md, and each mutant that a row names has a file") {
+TEST_CASE("each mutant has a row in the manual, and each mutant that a row names has a file") {
   const std::set<std::string> there = mutant_files();
   REQUIRE(there.size() >= 40);
-  CHECK(named_mutants() == there);
+  const std::string reference = text_of(kTop / "docs/reference/MUTANTS.md");
+  std::set<std::string> named = named_mutants();
+  for (const std::string& name : there) {
+    INFO(name);
+    CHECK(reference.contains("\n| " + name + " |"));
+    // Only the bugs of other systems, which have these letters, need a row in BUGS.md.
+    if (!std::string_view{"BKW"}.contains(name.front())) named.insert(name);
+  }
+  CHECK(named == there);
 }
 
 TEST_CASE("each mutant says what it breaks, and has a killing test that exists") {
