@@ -92,6 +92,16 @@ TEST_CASE("help, --help and the program alone print the same help") {
   CHECK(alone.out == snowflk(scratch, "--help").out);
 }
 
+TEST_CASE("help explains the keys of scenarios, the checks, and one property") {
+  const Scratch scratch;
+  CHECK(contains(snowflk(scratch, "help scenario").out, "| `power_cut` |"));
+  CHECK(contains(snowflk(scratch, "help checks").out, "| `vote_once` | safety |"));
+  const Ran one = snowflk(scratch, "help vote_once");
+  CHECK(one.exit == 0);
+  CHECK(one.out.starts_with("vote_once (safety): A node votes once"));
+  check_refused(scratch, "help vote_twice", R"(no command "vote_twice")");
+}
+
 TEST_CASE("a command in the wrong place, or a range with a dash, gets the right form") {
   const Scratch scratch;
   check_refused(scratch, "run figure8", R"(no command "run"; did you mean "snowflk sim run"?)");

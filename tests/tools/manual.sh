@@ -26,8 +26,8 @@ column() {  # column PAGE HEAD N: column N of each table whose first line begins
 
 quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 
-# The code has no list of properties, so these are the ways in which it names one. A check that
-# finds another way needs a pattern here.
+# These are the ways in which a check names its property. Another way needs a pattern here, and a
+# new property needs a row in sim/check/property_table.cpp.
 reported_properties() {
   local before='property =|ViolationKind::\w+,|(costs_time|disturbs)\(view,'
   before+='|wrong_at\(now\(\),|\bwrong\('
@@ -38,7 +38,7 @@ reported_properties() {
 }
 
 properties() {
-  local page=docs/test/CHECKS.md
+  local page=docs/reference/PROPERTIES.md
   compare $page property "$(column $page '| property |' 1 | quoted)" "$(reported_properties)"
 }
 

@@ -17,6 +17,7 @@
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/help_table.hpp"
+#include "tools/cli/help_topics.hpp"
 #include "tools/cli/man_page.hpp"
 
 namespace snowflk::tools {
@@ -160,7 +161,19 @@ std::string unknown_command(const CLI::App& parent, std::string_view word) {
                      sim::scenario::hint(word, subcommand_names(parent)));
 }
 
+/// Empty unless `words` name a topic or a property.
+std::string topic_text(const std::vector<std::string>& words) {
+  if (words.size() != 1) return {};
+  const std::string rule = property_help(words.front());
+  return rule.empty() ? topic_tables(words.front()) : within_columns(rule, kHelpColumns) + "\n";
+}
+
 Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words) {
+  if (const std::string text = topic_text(words); !text.empty()) {
+    Output out;
+    out.write(text);
+    return out.finish(Exit::pass);
+  }
   const CLI::App* command = &root;
   for (const std::string& word : words) {
     const CLI::App* named = subcommand_named(*command, word);

@@ -8,7 +8,4 @@ namespace snowflk::sim::scenario {
 /// What docs/scenario.schema.json holds; ends in a newline.
 std::string schema();
 
-/// The tables of docs/test/SCENARIOS.md, in Markdown; ends in a newline.
-std::string reference_tables();
-
 }  // namespace snowflk::sim::scenario

@@ -82,7 +82,7 @@ Result check_word(const Value& value, const ValueShape& shape, const std::string
   constexpr std::size_t kListedMax = 12;
   const std::string expected = shape.words.size() <= kListedMax
                                    ? fmt::format("one of {}", fmt::join(shape.words, ", "))
-                                   : std::string{"a word that docs/test/SCENARIOS.md lists here"};
+                                   : std::string{"a word that `snowflk help scenario` lists here"};
   ParseError wrong = unexpected(value, path, expected);
   if (value.kind == ValueKind::text) wrong.text += hint(value.text, shape.words);
   return wrong;

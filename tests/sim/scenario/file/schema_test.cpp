@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/file/key_tables.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "tests/catch.hpp"
 
@@ -15,9 +16,7 @@ namespace snowflk::sim::scenario {
 namespace {
 
 const std::string kSchemaFile = SNOWFLK_SOURCE_DIR "/docs/scenario.schema.json";
-const std::string kDocument = SNOWFLK_SOURCE_DIR "/docs/test/SCENARIOS.md";
-constexpr std::string_view kTablesMark =
-    "<!-- From here on: made from sim/scenario/file/forms.cpp. -->\n\n";
+const std::string kDocument = SNOWFLK_SOURCE_DIR "/docs/reference/SCENARIO_KEYS.md";
 
 bool rewriting() { return std::getenv("SNOWFLK_REWRITE") != nullptr; }
 
@@ -37,11 +36,11 @@ TEST_CASE("docs/scenario.schema.json is made from the parser's own tables") {
   CHECK(read(kSchemaFile) == schema());
 }
 
-TEST_CASE("the tables of docs/test/SCENARIOS.md are made from the parser's own tables") {
+TEST_CASE("the tables of docs/reference/SCENARIO_KEYS.md are made from the parser's own tables") {
   std::string text = read(kDocument);
-  const auto mark = text.find(kTablesMark);
+  const auto mark = text.find("## ");
   REQUIRE(mark != std::string::npos);
-  text.resize(mark + kTablesMark.size());
+  text.resize(mark);
   text += reference_tables();
   if (rewriting()) write(kDocument, text);
   CHECK(read(kDocument) == text);

@@ -1,0 +1,15 @@
+// What `snowflk help` explains besides commands.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace snowflk::tools {
+
+/// The Markdown tables of the topic "scenario" or "checks". Empty for any other word.
+std::string topic_tables(std::string_view topic);
+
+/// The kind and the rule of a property, in one line. Empty if there is no such property.
+std::string property_help(std::string_view name);
+
+}  // namespace snowflk::tools
