@@ -2,7 +2,7 @@
 //
 // To add a class, add an option with its field, an enumerator with its row, and its effect
 // (sim/world/faults/fault_injector.cpp). Scenarios, reports, the ledger and the shrinker read these
-// lists. Only a new generator version may draw the new class (sim/swarm/swarm.cpp).
+// lists. Only a new generator version may draw the new class (sim/swarm/table.cpp).
 #pragma once
 
 #include <array>

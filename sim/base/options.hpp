@@ -3,7 +3,7 @@
 // A run is identified by (build, these options, generator version, seed). Shares are exact, in
 // parts per million. The meaning of an option is written once, in its field: scenarios, their
 // schema and the reports of runs read it there. invalid() checks options from outside;
-// sim/swarm/swarm.hpp draws them.
+// sim/swarm/swarm.hpp draws them. The defaults never change: seeds and scenarios build on them.
 #pragma once
 
 #include <map>

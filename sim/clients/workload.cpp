@@ -6,7 +6,7 @@
 #include "core/kv/service.hpp"
 #include "sim/base/user_hook.hpp"
 #include "sim/clients/random_call.hpp"
-#include "sim/swarm/swarm_draws.hpp"
+#include "sim/swarm/octaves.hpp"
 #include "snowflk/any_machine.hpp"
 #include "snowflk/random.hpp"
 

@@ -6,7 +6,7 @@
 #include "sim/base/clock.hpp"
 #include "sim/clients/random_call.hpp"
 #include "sim/clients/workload.hpp"
-#include "sim/swarm/swarm_draws.hpp"
+#include "sim/swarm/octaves.hpp"
 
 namespace snowflk::sim {
 namespace {

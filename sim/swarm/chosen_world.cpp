@@ -125,7 +125,7 @@ NodeTimes Chooser::draw_node(const WorkloadOptions& workload) {
   node.request_timeout = octaves(seconds(4), milliseconds(500));
   node.entries_per_message_max = octaves(1024, 1);
   node.segment_bytes = 64ULL << (10 + between(0, 3));
-  // As in sim/swarm/swarm.cpp: APPEND makes values grow, and a value must fit in one batch.
+  // APPEND makes values grow, and a value must fit in one batch.
   const u64 grown = u64{workload.value_bytes} * workload.operations / 4;
   while (node.segment_bytes < 2 * grown) node.segment_bytes *= 2;
   node.batch_bytes_max = node.segment_bytes / 4;

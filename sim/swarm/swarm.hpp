@@ -1,5 +1,5 @@
 // The swarm draws a run's options from its seed: which faults happen, how often, and how large
-// everything is.
+// everything is. table.cpp lists the draws.
 //
 // Each class of faults is off in most seeds. Rates are drawn evenly over octaves. Only a minority
 // of the nodes gets damaged disks, so the others must converge after the faults; `beyond` has no

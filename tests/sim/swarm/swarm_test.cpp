@@ -4,9 +4,9 @@
 #include <string>
 #include <type_traits>
 
-#include "sim/swarm/swarm_draws.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
+#include "tests/sim/swarm/focused_seeds.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -172,7 +172,7 @@ TEST_CASE("generator version 6 makes some worlds calm, and draws the others like
 }
 
 /// Whether version 8 draws another world in place of this seed's.
-bool is_of_a_kind(u64 seed) { return kind_of(seed, swarm_options(seed, 7).nodes).has_value(); }
+bool is_of_a_kind(u64 seed) { return may_have_early_focus(seed, swarm_options(seed, 7).nodes); }
 
 TEST_CASE("generator version 8 only adds to what version 7 draws") {
   u64 with_stale_ends = 0;

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "sim/swarm/swarm.hpp"
-#include "sim/swarm/swarm_draws.hpp"
 #include "sim/world/state.hpp"
 #include "tests/catch.hpp"
+#include "tests/sim/swarm/focused_seeds.hpp"
 
 namespace snowflk::sim {
 
@@ -323,7 +323,7 @@ TEST_CASE("Each class of faults is on in a quarter to three quarters of generato
     const WorldOptions options = swarm_options(seed, 9);
     REQUIRE_FALSE(invalid(options));
     REQUIRE(options.seed == seed);
-    if (kind_of(seed, options.nodes)) continue;  // These have few classes each.
+    if (may_have_early_focus(seed, options.nodes)) continue;  // These have few classes each.
     drawn += 1;
     on["loss"] += options.network.loss_ppm != 0 ? 1 : 0;
     on["flip"] += options.network.flip_ppm != 0 ? 1 : 0;

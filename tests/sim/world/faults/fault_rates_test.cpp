@@ -4,9 +4,10 @@
 #include <string>
 #include <string_view>
 
-#include "sim/swarm/swarm_draws.hpp"
+#include "sim/swarm/swarm.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
+#include "tests/sim/swarm/focused_seeds.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -125,10 +126,10 @@ TEST_CASE("Each class of faults occurs in at least a quarter of the seeds that e
   u64 drawn = 0;
   u64 seen = 0;
   for (u64 seed = 1; drawn < kSeeds; ++seed) {
-    if (may_be_of_ninth_kind(seed)) continue;
+    if (may_have_server_focus(seed)) continue;
     seen += 1;
     WorldOptions options = swarm_options(seed, 9);
-    const bool has_few_classes = kind_of(seed, options.nodes).has_value();
+    const bool has_few_classes = may_have_early_focus(seed, options.nodes);
     if (has_few_classes && seen > kSeeds) continue;
     options.check_expensive_invariants = false;
     World world{options};

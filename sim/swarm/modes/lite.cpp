@@ -1,14 +1,17 @@
-#include "sim/swarm/swarm_draws.hpp"
+#include <algorithm>
+#include <iterator>
 
-namespace snowflk::sim {
+#include "sim/swarm/draft.hpp"
+#include "sim/swarm/modes/modes.hpp"
+#include "sim/swarm/octaves.hpp"
+
+namespace snowflk::sim::swarm {
 
 // Only crashes, loss, delay and partitions: faults that are left out cost no time, and two seconds
 // are enough for these four to show what they can.
-WorldOptions draw_lite(u64 seed, u32 generator) {
-  Prng prng = stream_of(seed, 0, Stream::swarm_lite);
-  WorldOptions options;
-  options.seed = seed;
-  if (generator >= 9) options.node.minor = wire::kFrameMinor;
+void draw_lite(u32 generator, WorldOptions& options) {
+  Prng prng = stream_of(options.seed, 0, Stream::swarm_lite);
+  if (generator >= 9) options.node.minor = kModernMinor;
   constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 5, 2};
   options.nodes = kSizes[prng.below(std::size(kSizes))];
   options.chaos = octaves(prng, milliseconds(500), milliseconds(1500));
@@ -34,7 +37,6 @@ WorldOptions draw_lite(u64 seed, u32 generator) {
   options.node.segment_bytes = 64ULL << 10;
   options.node.batch_bytes_max = options.node.segment_bytes / 4;
   options.node.value_cache_bytes = octaves(prng, 1 << 10, 16 << 10);
-  return options;
 }
 
-}  // namespace snowflk::sim
+}  // namespace snowflk::sim::swarm

@@ -1,9 +1,12 @@
 // The worlds of protocol nodes. Faults come about as often as election timeouts, because a leader
 // that stays tests little.
-#include "sim/base/protocol_options.hpp"
-#include "sim/swarm/swarm_draws.hpp"
+#include <iterator>
 
-namespace snowflk::sim {
+#include "sim/swarm/modes/modes.hpp"
+#include "sim/swarm/octaves.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
 namespace {
 
 void draw_links(Prng& prng, NetworkOptions& network) {
@@ -27,9 +30,12 @@ void draw_classes(Prng& prng, u32 nodes, FaultOptions& faults) {
   const u64 eighths = 1 + prng.below(4);
   const Duration every =
       octaves(prng, milliseconds(150), milliseconds(1200)) * static_cast<i64>(eighths);
-  for (const FaultRow& row : kFaultRows) {
-    // No protocol node reads its wall clock.
-    if (!hits_protocol_nodes(row.kind) || row.kind == FaultClass::clock_jump) continue;
+  using enum FaultClass;
+  // No protocol node reads its wall clock, so clocks do not jump.
+  for (const FaultClass kind :
+       {process_crash, machine_crash, power_cut, pause, partition, one_way, jam, client_cut, reset,
+        stall, shape, swizzle, drift_change, effect_crash, coup, relapse, kind_loss, aimed}) {
+    const FaultRow& row = row_of(kind);
     const Duration drawn = octaves(prng, every, every * 4);
     if (!prng.chance({eighths, 8})) continue;
     faults.*row.every = row.hits == Hits::each_node ? drawn * i64{nodes} : drawn;
@@ -39,7 +45,7 @@ void draw_classes(Prng& prng, u32 nodes, FaultOptions& faults) {
   faults.cut_mean = octaves(prng, milliseconds(100), seconds(1));
   faults.stall_mean = octaves(prng, milliseconds(50), milliseconds(800));
   faults.relapse_mean = octaves(prng, milliseconds(20), milliseconds(300));
-  if (prng.chance({1, 4})) faults.left_out_max = (nodes - 1) / 2;
+  if (prng.chance({1, 4})) faults.left_out_max = minority_of(nodes);
 }
 
 void draw_proposals(Prng& prng, Duration chaos, WorkloadOptions& workload) {
@@ -59,10 +65,8 @@ void draw_proposals(Prng& prng, Duration chaos, WorkloadOptions& workload) {
 
 // The shortest election timeout and the heartbeat are the same in all worlds, so a user's Raft may
 // have them as constants.
-WorldOptions draw_protocol(u64 seed) {
-  Prng prng = stream_of(seed, 0, Stream::swarm_protocol);
-  WorldOptions options;
-  options.seed = seed;
+void draw_protocol(WorldOptions& options) {
+  Prng prng = stream_of(options.seed, 0, Stream::swarm_protocol);
   options.protocol = true;
   constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 7};
   options.nodes = kSizes[prng.below(std::size(kSizes))];
@@ -85,7 +89,7 @@ WorldOptions draw_protocol(u64 seed) {
   const bool is_calm = prng.chance({1, 32});
   // Nodes on one machine share a clock, so no drift ends a tie between their timers.
   if (prng.chance({1, is_calm ? 2U : 8U})) options.clock.drift_ppm_max = 0;
-  return is_calm ? calmed(options) : options;
+  if (is_calm) options = calmed(options);
 }
 
-}  // namespace snowflk::sim
+}  // namespace snowflk::sim::swarm

@@ -1,0 +1,62 @@
+// The bounds of simulated nodes: those that snowflk 0.2 shipped.
+//
+// They repeat core/base/bounds.hpp on purpose. A release may raise a bound there, and seeds and
+// scenarios must still mean what they meant.
+#pragma once
+
+#include "core/base/bounds.hpp"
+
+namespace snowflk::sim {
+
+struct PinnedBound {
+  u64 NodeBounds::* member = nullptr;
+  u64 least = 0;  // the smallest value that the swarm draws
+  u64 usual = 0;
+};
+
+/// The swarm draws in this order.
+inline constexpr PinnedBound kPinnedBounds[] = {
+    {&NodeBounds::parked_requests_max, 1, 4096},
+    {&NodeBounds::pending_reads_max, 1, 16384},
+    {&NodeBounds::peer_reads_max, 1, 4096},
+    {&NodeBounds::uncommitted_bytes_max, 1, 64 << 20},
+    {&NodeBounds::derived_bytes_max, 1, 64 << 20},
+    {&NodeBounds::entries_per_message_max, 1, 1024},
+    {&NodeBounds::inflight_messages_max, 1, 4},
+    {&NodeBounds::inflight_bytes_max, 1, 4 << 20},
+    {&NodeBounds::pending_sends_max, 1, 2},
+    {&NodeBounds::install_reads_max, 1, 64},
+    {&NodeBounds::applies_per_step_max, 1, 1024},
+    {&NodeBounds::reply_bytes_per_step_max, 1, 1 << 20},
+    {&NodeBounds::read_ahead_max, 1, 64},
+    {&NodeBounds::many_entries, 1, 1024},
+    {&NodeBounds::joined_read_bytes_max, 1, 256 << 10},
+    {&NodeBounds::read_ahead_bytes_max, 1, 8 << 20},
+    {&NodeBounds::state_bytes_max, 1, 16 << 20},
+    {&NodeBounds::table_keys_max, 4, 3072},
+    {&NodeBounds::tables_per_step_max, 1, 4},
+    {&NodeBounds::slice_keys, 1, 256},
+    {&NodeBounds::snapshot_entries_max, 8, 1 << 18},
+    {&NodeBounds::snapshot_changes_max, 8, 1 << 20},
+    {&NodeBounds::hints_max, 2, 16},
+    {&NodeBounds::spare_hint_rows_max, 1, 1024},
+    {&NodeBounds::merge_records_max, 64, 1 << 19},
+    {&NodeBounds::merge_bytes_max, 16384, 64 << 20},
+    {&NodeBounds::moves_per_step_max, 1, 1024},
+    {&NodeBounds::small_files_max, 2, 16},
+    {&NodeBounds::sessions_max, 1, 10'000},
+    {&NodeBounds::session_bytes_max, 1, 8 << 20},
+    {&NodeBounds::session_ms_max, 1, 3'600'000},
+};
+
+constexpr void pin_bounds(NodeBounds& bounds) {
+  for (const PinnedBound& row : kPinnedBounds) bounds.*row.member = row.usual;
+}
+
+inline constexpr NodeBounds kUsualBounds = [] {
+  NodeBounds bounds;
+  pin_bounds(bounds);
+  return bounds;
+}();
+
+}  // namespace snowflk::sim

@@ -1,0 +1,44 @@
+// How the swarm draws a strength, evenly over octaves, and whether a class of faults is on.
+//
+// Frozen since the first generator version: a change would change what old seeds draw.
+#pragma once
+
+#include <algorithm>
+
+#include "sim/base/random.hpp"
+
+namespace snowflk::sim {
+
+/// A number in [low, high], its octave drawn first. REQUIRES: 0 < low <= high.
+inline u64 octaves(Prng& prng, u64 low, u64 high) {
+  u64 octave_count = 1;
+  while (low << octave_count <= high) octave_count += 1;
+  const u64 floor = low << prng.below(octave_count);
+  const u64 ceiling = std::min(high, floor * 2 - 1);
+  return floor + prng.below(ceiling - floor + 1);
+}
+
+inline Duration octaves(Prng& prng, Duration low, Duration high) {
+  const u64 drawn = octaves(prng, static_cast<u64>(low.value), static_cast<u64>(high.value));
+  return Duration{static_cast<i64>(drawn)};
+}
+
+// A class that is off makes its draws too, so that later draws stay as they are.
+inline Duration maybe_every(Prng& prng, Duration low, Duration high, Ratio share = {1, 2}) {
+  const bool on = prng.chance(share);
+  const Duration drawn = octaves(prng, low, high);
+  return on ? drawn : Duration{0};
+}
+
+inline u32 maybe_ppm(Prng& prng, u32 low, u32 high, Ratio share = {1, 2}) {
+  const bool on = prng.chance(share);
+  const u32 drawn = static_cast<u32>(octaves(prng, low, high));
+  return on ? drawn : 0;
+}
+
+/// As likely as prng.chance(share), but true for the highest numbers instead of the lowest.
+inline bool chance_high(Prng& prng, Ratio share) {
+  return !prng.chance({share.denominator - share.numerator, share.denominator});
+}
+
+}  // namespace snowflk::sim

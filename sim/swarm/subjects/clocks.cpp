@@ -1,0 +1,51 @@
+// Draws of clocks, and of what relies on them.
+#include "sim/swarm/octaves.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
+namespace {
+
+constexpr u32 kLargestDrift = 50'000;  // in parts per million
+
+/// A lease is most likely to be too long where clocks are at their bound, and where elections come
+/// as early as they may.
+void use_leases(Prng prng, WorldOptions& options) {
+  NodeTimes& node = options.node;
+  node.leases = true;
+  if (prng.chance({1, 2})) options.clock.drift_ppm_max = kLargestDrift;
+  const bool drifts_anew = options.faults.drift_change_every != Duration{0};
+  node.lease_drift_ppm = drifts_anew ? kLargestDrift : options.clock.drift_ppm_max;
+  if (prng.chance({1, 3}) && node.check_quorum && !needs_steady_leader(options)) {
+    node.leader_stickiness = false;
+  }
+}
+
+}  // namespace
+
+void draw_wrong_clocks(Draft& draft) {
+  const u32 drift = draft.maybe(200, kLargestDrift);
+  if (drift != 0) draft.options.clock.drift_ppm_max = drift;
+  if (draft.toss()) draft.options.clock.wall_offset_max = seconds(10);
+}
+
+void draw_drift_changes(Draft& draft) {
+  draft.options.faults.drift_change_every = draft.maybe(seconds(1), seconds(30));
+}
+
+void draw_clock_jumps(Draft& draft) {
+  draft.options.faults.clock_jump_every = draft.maybe(seconds(1), seconds(30));
+}
+
+void draw_clock_leaps(Draft& draft) {
+  if (!draft.toss()) return;
+  draft.options.faults.clock_jump_every = octaves(draft.prng, milliseconds(250), seconds(8));
+  draft.options.faults.clock_leap = octaves(draft.prng, seconds(60), seconds(36'000'000));
+}
+
+void agree_on_time(Draft& draft) { draft.options.node.agrees_on_time = true; }
+
+void draw_leases(Draft& draft) {
+  if (draft.toss()) use_leases(draft.side_stream(3), draft.options);
+}
+
+}  // namespace snowflk::sim::swarm

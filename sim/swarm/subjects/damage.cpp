@@ -1,0 +1,162 @@
+// Draws and focuses of damage: disks lose data, or return the wrong data.
+#include "sim/swarm/octaves.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
+
+void draw_rot(Draft& draft) {
+  draft.options.faults.rot_every = draft.maybe(milliseconds(500), seconds(16));
+  draft.options.faults.rot_nodes_max = minority_of(draft.options.nodes);
+}
+
+void draw_bad_pages(Draft& draft) {
+  FaultOptions& faults = draft.options.faults;
+  faults.bad_sector_every = draft.maybe(seconds(1), seconds(30));
+  faults.stale_read_every = draft.maybe(seconds(1), seconds(16));
+  faults.misdirected_read_every = draft.maybe(seconds(1), seconds(16));
+  faults.misdirected_write_every = draft.maybe(seconds(1), seconds(16));
+}
+
+void draw_stale_last_pages(Draft& draft) {
+  const u32 last = draft.maybe(200'000, 1'000'000);
+  if (draft.options.faults.stale_read_every != Duration{0}) {
+    draft.options.faults.stale_last_ppm = last;
+  }
+}
+
+/// These faults are rare, because each may cost a node early in the run.
+void draw_lost_files(Draft& draft) {
+  draft.options.faults.lost_file_every = draft.maybe(seconds(1), seconds(16));
+  draft.options.faults.wipe_every = draft.maybe(seconds(1), seconds(16));
+}
+
+void draw_lost_votes(Draft& draft) {
+  const Duration every = draft.maybe(milliseconds(500), seconds(4));
+  if (draft.options.faults.rot_nodes_max != 0) draft.options.faults.lost_vote_every = every;
+}
+
+void draw_unreadable_metadata(Draft& draft) {
+  FaultOptions& faults = draft.options.faults;
+  const u32 sectors = draft.maybe(50'000, 1'000'000);
+  const u32 votes = draft.maybe(200'000, 1'000'000);
+  if (faults.bad_sector_every != Duration{0}) faults.bad_sector_meta_ppm = sectors;
+  if (faults.lost_vote_every != Duration{0}) faults.lost_vote_unreadable_ppm = votes;
+}
+
+/// Disks of a minority return other pages than they were asked for, and nodes keep no value in
+/// memory.
+void misdirect_reads(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  faults.rot_nodes_max = minority_of(options.nodes);
+  faults.misdirected_read_every = octaves(prng, milliseconds(50), milliseconds(400));
+  faults.recent_pages_ppm = 1'000'000;
+  options.node.value_cache_bytes = 0;
+  read_often(prng, options.workload);
+}
+
+/// Disks of a minority return what was written last as it was before, some only once, and many
+/// other reads fail.
+void fail_reads(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  faults.rot_nodes_max = minority_of(options.nodes);
+  faults.stale_read_every = octaves(prng, milliseconds(50), seconds(1));
+  faults.recent_pages_ppm = 800'000;
+  faults.process_crash_every = octaves(prng, seconds(2), seconds(16));
+  options.disk.read_error_ppm = static_cast<u32>(octaves(prng, 100'000, 500'000));
+  options.node.value_cache_bytes = 0;
+  read_often(prng, options.workload);
+  // With stale_once no damage lasts, so no node has an excuse to refuse. With more keys, more reads
+  // go to older pages.
+  faults.stale_once = prng.chance({1, 2});
+  if (faults.stale_once) options.workload.keys = 6;
+}
+
+/// One client writes now and then, so the last write is at rest when its node crashes. Some disks
+/// return it as it was before.
+void pause_between_writes(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  options.nodes = 5;  // Each disk of the minority returns something old only once.
+  faults.rot_nodes_max = minority_of(options.nodes);
+  faults.stale_read_every = octaves(prng, milliseconds(400), milliseconds(800));
+  faults.stale_last_ppm = 1'000'000;
+  faults.process_crash_every = octaves(prng, seconds(4), seconds(8));
+  options.chaos = seconds(30);
+  options.workload.clients = 1;
+  options.workload.operations = 200;
+  options.workload.think_mean = octaves(prng, milliseconds(500), milliseconds(999));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 16, 12'000));
+  options.network.delay_min = options.network.delay_mean = microseconds(200);
+  options.workload.any_ppm = 0;
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = 16 << 10;
+  // Often each value fills a segment to its end.
+  if (prng.chance({1, 2})) options.workload.value_bytes = 53'000;
+}
+
+/// Disks of a minority are damaged again and again, and nodes crash while they repair them.
+void damage_often(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  faults.rot_nodes_max = minority_of(options.nodes);
+  faults.rot_every = octaves(prng, milliseconds(20), milliseconds(400));
+  faults.rot_spares_metadata = true;
+  faults.stale_read_every = maybe_every(prng, milliseconds(500), seconds(4));
+  faults.machine_crash_every = octaves(prng, seconds(2), seconds(8));
+  faults.effect_crash_every = maybe_every(prng, milliseconds(500), seconds(4));
+  faults.down_mean = octaves(prng, milliseconds(20), milliseconds(200));
+  faults.partition_every = maybe_every(prng, seconds(1), seconds(4));
+  options.chaos = seconds(6);
+  options.network.delay_min = options.network.delay_mean =
+      octaves(prng, microseconds(200), milliseconds(8));
+  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+  options.workload = {.clients = 4, .operations = 400, .think_mean = milliseconds(40)};
+  options.workload.keys = static_cast<u32>(octaves(prng, 4, 64));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 500, 8'000));
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = 16 << 10;
+  options.node.value_cache_bytes = 0;
+  options.node.compacts = options.node.repairs = true;
+}
+
+/// Damaged nodes ask for a snapshot while leaders of several terms are in office.
+void rebuild_among_leaders(Prng prng, WorldOptions& options) {
+  options.nodes = 5;
+  damage_often(prng, options);
+  FaultOptions& faults = options.faults;
+  faults.stale_read_every = octaves(prng, milliseconds(100), milliseconds(400));
+  faults.coup_every = octaves(prng, milliseconds(500), seconds(2));
+  faults.one_way_every = octaves(prng, milliseconds(200), seconds(1));
+  faults.kind_loss_every = octaves(prng, milliseconds(100), milliseconds(400));
+  options.node.check_quorum = options.node.leader_stickiness = false;
+  options.workload.operations = 200;
+  options.workload.value_bytes = 200;
+}
+
+/// A single node has damaged values, of which no peer has a copy.
+/// Most bytes lie in files that have left the log, where damage does not stop a start. Commands
+/// that need values come in pipelines, and restarts apply them again.
+void damage_a_lone_node(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  // Not for a user's type: its reads name no key, so no check could excuse a read that fails.
+  if (kv::service_of(options.type).type() != nullptr) return;
+  options.nodes = 1;
+  options.chaos = seconds(6);
+  faults.rot_nodes_max = 1;
+  faults.rot_every = octaves(prng, milliseconds(50), milliseconds(800));
+  faults.rot_spares_metadata = true;
+  faults.misdirected_read_every = maybe_every(prng, milliseconds(500), seconds(4));
+  faults.process_crash_every = maybe_every(prng, seconds(1), seconds(8));
+  faults.machine_crash_every = maybe_every(prng, seconds(2), seconds(8));
+  faults.down_mean = milliseconds(50);
+  options.network.delay_min = options.network.delay_mean = microseconds(200);
+  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+  options.workload = {.clients = 4, .operations = 600, .think_mean = milliseconds(40)};
+  options.workload.keys = static_cast<u32>(octaves(prng, 16, 128));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 4'000, 16'000));
+  options.workload.any_ppm = maybe_ppm(prng, 100'000, 500'000);
+  options.workload.pipeline = static_cast<u32>(octaves(prng, 1, 8));
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = 16 << 10;
+  options.node.value_cache_bytes = prng.chance({1, 2}) ? 0 : 128 << 10;
+}
+
+}  // namespace snowflk::sim::swarm

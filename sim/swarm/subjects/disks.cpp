@@ -1,0 +1,124 @@
+// Draws and focuses of disks that are slow, fail or fill up. damage.cpp has those that lose data.
+#include "sim/swarm/octaves.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
+
+void draw_disk_times(Draft& draft) {
+  Prng& prng = draft.prng;
+  DiskOptions& disk = draft.options.disk;
+  disk.write_mean = octaves(prng, microseconds(5), microseconds(500));
+  disk.sync_mean = octaves(prng, microseconds(100), milliseconds(25));
+  disk.read_mean = octaves(prng, microseconds(10), milliseconds(2));
+}
+
+void draw_disk_faults(Draft& draft) {
+  DiskOptions& disk = draft.options.disk;
+  FaultOptions& faults = draft.options.faults;
+  disk.write_error_ppm = draft.maybe(500, 8'000);
+  disk.sync_error_ppm = draft.maybe(500, 8'000);
+  disk.read_error_ppm = draft.maybe(1'000, 50'000);
+  disk.short_ppm = draft.maybe(2'000, 200'000);
+  disk.writeback_ppm = draft.maybe(10'000, 500'000);
+  faults.stall_every = draft.maybe(seconds(2), seconds(40));
+  faults.stall_mean = octaves(draft.prng, milliseconds(20), milliseconds(1500));
+  faults.disk_full_every = draft.maybe(seconds(3), seconds(40));
+  faults.disk_full_mean = octaves(draft.prng, milliseconds(100), seconds(4));
+}
+
+void draw_lane_faults(Draft& draft) {
+  draft.options.faults.lane_stall_every = draft.maybe(seconds(2), seconds(30));
+  draft.options.faults.io_error_every = draft.maybe(seconds(2), seconds(30));
+}
+
+void draw_reliable_disks(Draft& draft) {
+  DiskOptions& disk = draft.options.disk;
+  FaultOptions& faults = draft.options.faults;
+  if (!draft.toss()) return;
+  draft.has_reliable_disks = true;
+  disk.write_error_ppm = disk.sync_error_ppm = disk.read_error_ppm = 0;
+  disk.short_ppm = disk.writeback_ppm = 0;
+  faults.stall_every = faults.disk_full_every = faults.rot_every = Duration{0};
+}
+
+/// The leader's disk stalls after the clients' last write, and nodes that lack entries come back.
+void stall_when_all_is_written(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  faults.left_out_max = minority_of(options.nodes);
+  faults.left_out_stalled_ppm = 1'000'000;
+  faults.machine_crash_every = octaves(prng, seconds(4), seconds(16));
+  faults.down_mean = octaves(prng, seconds(2), seconds(8));
+  options.chaos = octaves(prng, seconds(3), seconds(8));
+  options.workload.clients = 3;
+  options.workload.operations = static_cast<u32>(octaves(prng, 200, 400));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 1'000, 4'000));
+  options.workload.think_mean = octaves(prng, milliseconds(20), milliseconds(50));
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = 1 << 10;
+  options.node.value_cache_bytes = 1 << 10;
+}
+
+/// Clients write more than the disks can hold.
+void fill_disks(Prng prng, WorldOptions& options) {
+  options.nodes = 3;
+  options.faults.machine_crash_every = maybe_every(prng, seconds(2), seconds(16));
+  options.faults.effect_crash_every = maybe_every(prng, seconds(1), seconds(8));
+  options.faults.down_mean = octaves(prng, milliseconds(20), milliseconds(500));
+  options.chaos = seconds(6);
+  options.network.delay_min = options.network.delay_mean = microseconds(500);
+  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+  options.disk.capacity_bytes = octaves(prng, 1'100 << 10, 2'400 << 10);
+  options.workload = {.clients = 4, .operations = 500, .think_mean = milliseconds(30)};
+  options.workload.keys = static_cast<u32>(octaves(prng, 50, 400));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 6'000, 24'000));
+  options.node.compacts = options.node.reserves = true;
+}
+
+/// Many entries are larger than the segment that was made in advance. Answers of followers get
+/// lost, so they have more than their leader knows.
+void outgrow_segments(Prng prng, WorldOptions& options) {
+  options.nodes = 3;
+  options.chaos = seconds(3);
+  options.faults.one_way_every = octaves(prng, milliseconds(200), seconds(1));
+  options.faults.kind_loss_every = octaves(prng, milliseconds(100), milliseconds(400));
+  options.network.delay_min = options.network.delay_mean = microseconds(500);
+  options.disk.sync_mean = octaves(prng, microseconds(200), milliseconds(4));
+  options.workload = {.clients = 2, .operations = 50, .think_mean = milliseconds(80)};
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 30'000, 59'000));
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = 16 << 10;
+  options.node.compacts = true;
+}
+
+/// The disks of some members stay small or slow.
+/// Clients overwrite their keys without a pause. Nodes are away until they need a snapshot, and
+/// crash while they make room for it.
+void weaken_members(Prng prng, WorldOptions& options) {
+  options.nodes = prng.chance({1, 4}) ? 5 : 3;
+  options.chaos = seconds(8);
+  options.network.delay_min = options.network.delay_mean = microseconds(300);
+  DiskOptions& disk = options.disk;
+  disk.write_mean = disk.read_mean = microseconds(50);
+  disk.sync_mean = octaves(prng, microseconds(200), milliseconds(1));
+  disk.weak_nodes = static_cast<u32>(1 + prng.below(options.nodes / 2));
+  if (prng.chance({1, 2})) {
+    disk.weak_capacity_bytes = octaves(prng, 1'100 << 10, 2'000 << 10);
+  } else {
+    disk.weak_delay = octaves(prng, milliseconds(10), milliseconds(200));
+  }
+  // In some, the others have little more room than they need for themselves.
+  if (prng.chance({1, 3})) disk.capacity_bytes = octaves(prng, 3'000 << 10, 8'000 << 10);
+  FaultOptions& faults = options.faults;
+  faults.process_crash_every = maybe_every(prng, seconds(4), seconds(16));
+  faults.machine_crash_every = maybe_every(prng, seconds(4), seconds(16));
+  faults.effect_crash_every = maybe_every(prng, seconds(2), seconds(8));
+  faults.down_mean = octaves(prng, milliseconds(100), seconds(1));
+  options.workload = {.clients = 4, .operations = 1'200, .think_mean = milliseconds(20)};
+  options.workload.keys = static_cast<u32>(octaves(prng, 40, 200));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 4'000, 10'000));
+  options.workload.timeout = milliseconds(300);
+  options.node.segment_bytes = 64 << 10;
+  options.node.batch_bytes_max = 16 << 10;
+}
+
+}  // namespace snowflk::sim::swarm

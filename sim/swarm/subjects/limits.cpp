@@ -1,0 +1,73 @@
+// Takes back what was drawn where a cluster could not recover, or a check could not judge.
+#include <algorithm>
+
+#include "sim/base/pinned_bounds.hpp"
+#include "sim/base/versions.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
+
+/// No world may go beyond what a cluster must recover from (docs/test/SWARM.md).
+void keep_within_bounds(Draft& draft) {
+  WorldOptions& options = draft.options;
+  FaultOptions& faults = options.faults;
+  const u32 minority = minority_of(options.nodes);
+  if (damages_its_only_node(options)) {  // It has no peer to repair its log and its metadata from.
+    faults.wipe_every = faults.lost_file_every = faults.lost_vote_every = Duration{0};
+    faults.diverge_every = Duration{0};
+  } else {
+    faults.rot_nodes_max = std::min(faults.rot_nodes_max, minority);
+  }
+  faults.left_out_max = options.node.check_quorum ? std::min(faults.left_out_max, minority) : 0;
+  faults.spares_new_cluster = options.node.introductions;
+  options.disk.weak_nodes = std::min(options.disk.weak_nodes, minority);
+  options.workload.readers = std::min(options.workload.readers, options.workload.clients - 1);
+  if (!options.versions.empty()) options.versions.resize(options.nodes);
+  // The healing starts a node after a drawn time. After a power cut, each client may wait in vain
+  // on its connection for as long as it is patient.
+  const Duration waits =
+      faults.down_mean * 20 + options.workload.timeout * options.workload.clients;
+  // Then the clients share up to a hundred last reads, each of up to six messages.
+  const Duration way = options.network.delay_min + options.network.delay_mean;
+  const Duration reads =
+      way * (6 * std::min(options.workload.keys, 100U) / options.workload.clients);
+  options.converge_within = std::max(options.converge_within, seconds(10) + waits + reads);
+  // Earlier versions notice neither a wipe nor a state that differs.
+  if (first_version(options) < 0) faults.wipe_every = faults.diverge_every = Duration{0};
+  if (!options.node.repairs || !options.node.compacts) faults.diverge_every = Duration{0};
+  if (faults.diverge_every == Duration{0}) return;
+  faults.left_out_max = 0;  // Only a majority of right states ends a dispute.
+  // A node that cannot read a value of a slice gives no answer, until the scrub has found that.
+  if (options.node.scrub_interval == Duration{0}) options.node.scrub_interval = seconds(8);
+  // A comparison comes every ten election timeouts, and covers one slice of the keys.
+  constexpr i64 kSlicesMax = 16;
+  u64& slice = options.node.slice_keys;
+  slice = std::min(std::max<u64>(slice, 1 + options.workload.keys / u64{kSlicesMax / 4}),
+                   kUsualBounds.slice_keys);
+  options.converge_within = options.converge_within + seconds(30) +
+                            options.node.election_timeout_max * (3 * 10 * kSlicesMax);
+}
+
+/// Before minor 5, replicas of a type could differ at its bound. A cluster whose nodes introduce
+/// themselves begins with that rule too.
+void fit_state_bound(Draft& draft) {
+  NodeTimes& node = draft.options.node;
+  const bool is_older =
+      minor_of(node.minor, first_version(draft.options)) < machine::kWholeStateSince;
+  if (is_older || node.introductions) node.state_bytes_max = kUsualBounds.state_bytes_max;
+}
+
+void avoid_keys_in_doubt(WorldOptions& options) {
+  const bool may_be_alone = options.nodes == 1 || options.faults.change_every != Duration{0};
+  if (may_be_alone && options.faults.rot_nodes_max != 0) options.workload.keyspace_ppm = 0;
+}
+
+bool needs_steady_leader(const WorldOptions& options) {
+  return options.faults.roll_back_every != Duration{0} || options.faults.stop_one_by_one;
+}
+
+bool damages_its_only_node(const WorldOptions& options) {
+  return options.nodes == 1 && options.faults.rot_nodes_max != 0;
+}
+
+}  // namespace snowflk::sim::swarm

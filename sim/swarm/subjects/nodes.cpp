@@ -1,0 +1,98 @@
+// Draws of the configuration of the nodes.
+#include <algorithm>
+#include <bit>
+#include <iterator>
+
+#include "sim/base/pinned_bounds.hpp"
+#include "sim/swarm/octaves.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
+
+/// "broadcastTime << electionTimeout" (§5.6): a pre-vote and a vote, there and back, fit well.
+void draw_timeouts_and_sizes(Draft& draft) {
+  Prng& prng = draft.prng;
+  NodeTimes& node = draft.options.node;
+  const Duration way = draft.options.network.delay_min + draft.options.network.delay_mean;
+  const i64 drawn = static_cast<i64>(1 + prng.below(3));
+  const i64 slower = std::max(drawn, 1 + way.value * 6 / milliseconds(150).value);
+  node.election_timeout_min = milliseconds(150) * slower;
+  node.election_timeout_max = milliseconds(300) * slower;
+  node.heartbeat_interval = milliseconds(50) * slower;
+  node.park_timeout = octaves(prng, milliseconds(100), milliseconds(900));
+  node.request_timeout = octaves(prng, milliseconds(500), seconds(4));
+  node.segment_bytes = 64ULL << (10 + prng.below(4));
+  node.batch_bytes_max = node.segment_bytes / 4;
+  node.value_cache_bytes = octaves(prng, 1 << 10, 256 << 10);
+}
+
+/// A timeout bounds a queue too: with a brief one, some of its requests are refused and others not.
+void draw_brief_waits(Draft& draft) {
+  Prng own = draft.side_stream(1);
+  if (!own.chance(draft.share)) return;
+  draft.options.node.park_timeout = octaves(own, milliseconds(4), milliseconds(100));
+}
+
+/// With small segments, nodes soon take snapshots and merge files.
+void draw_small_segments(Draft& draft) {
+  if (!draft.toss_high()) return;
+  draft.options.node.segment_bytes = 64 << 10;
+  draft.options.node.batch_bytes_max = octaves(draft.prng, 1 << 10, 16 << 10);
+}
+
+void draw_short_steps(Draft& draft) {
+  const u32 applies = draft.maybe(1, 32);
+  const u64 reply_bytes = octaves(draft.prng, 4 << 10, 64 << 10);  // Many short errors fit.
+  if (applies == 0) return;
+  draft.options.node.applies_per_step_max = applies;
+  draft.options.node.reply_bytes_per_step_max = reply_bytes;
+}
+
+/// Up to half of the bounds are small: at most about four times the square root of the usual value.
+void draw_small_bounds(Draft& draft) {
+  Prng& prng = draft.prng;
+  constexpr Ratio kShares[] = {{0, 1}, {1, 8}, {1, 4}, {1, 2}};
+  const Ratio share = kShares[prng.below(std::size(kShares))];
+  for (const PinnedBound& row : kPinnedBounds) {
+    if (row.member == &NodeBounds::sessions_max) break;  // draw_sessions() has the rest.
+    const u64 root = u64{1} << (std::bit_width(row.usual) / 2);
+    const u64 most = std::min(row.usual, 4 * std::max(row.least, root));
+    const u64 small = octaves(prng, row.least, most);
+    if (prng.chance(share)) draft.options.node.*row.member = small;
+  }
+}
+
+void draw_storage_features(Draft& draft) {
+  NodeTimes& node = draft.options.node;
+  node.compacts = draft.toss();
+  node.repairs = draft.prng.chance({node.compacts ? 3U : 1U, 4});
+  node.reserves = draft.toss() && node.compacts;
+  node.scrub_interval = draft.maybe(seconds(1), seconds(8));
+  node.copies_hints = draft.toss();
+}
+
+void draw_server_storage(Draft& draft) {
+  NodeTimes& node = draft.options.node;
+  if (draft.toss()) node.compacts = node.repairs = node.reserves = node.copies_hints = true;
+}
+
+void draw_introductions(Draft& draft) { draft.options.node.introductions = draft.toss(); }
+
+void draw_gathered_requests(Draft& draft) { draft.options.node.gathers_requests = draft.toss(); }
+
+/// Switches off check_quorum and leader_stickiness, which safety does not need. A leader that
+/// cannot hear may then lead for ever, so the healing must reach all nodes.
+void draw_plain_raft(Draft& draft) {
+  FaultOptions& faults = draft.options.faults;
+  const bool on = draft.toss();
+  const Duration split_every = octaves(draft.prng, seconds(2), seconds(6));
+  const Duration split_mean = octaves(draft.prng, seconds(2), seconds(6));
+  if (!on) return;
+  draft.options.node.check_quorum = draft.options.node.leader_stickiness = false;
+  draft.options.workload.readers = draft.readers;
+  faults.left_out_max = 0;
+  faults.partition_every = split_every;
+  faults.cut_mean = split_mean;
+}
+
+}  // namespace snowflk::sim::swarm

@@ -1,0 +1,155 @@
+// Draws and focuses of what operators do: stops, upgrades, changes of the members, and mistakes.
+#include <algorithm>
+
+#include "sim/swarm/octaves.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
+namespace {
+
+constexpr u32 kLargestCluster = 9;
+
+/// Members are often changed because a machine is lost.
+void lose_machines(Prng& prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  if (first_version(options) < 0) return;  // An earlier version does not notice a wipe.
+  faults.rot_nodes_max = minority_of(options.nodes);
+  faults.wipe_every = octaves(prng, milliseconds(500), seconds(4));
+  faults.wrong_start_ppm = kMillion;
+}
+
+/// Some of the nodes found the cluster, and there are others to add. Many clusters begin with one.
+void change_members(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  const u32 drawn = options.nodes;
+  const u32 fewer = prng.chance({1, 2}) ? 1 : static_cast<u32>(1 + prng.below(drawn));
+  const u32 founders = prng.chance({1, 3}) ? fewer : drawn;
+  options.node.founders = founders;
+  options.nodes =
+      std::clamp(founders + static_cast<u32>(1 + prng.below(8)), drawn, kLargestCluster);
+  options.node.joint_changes = prng.chance({5, 6});
+  faults.change_every = options.chaos / static_cast<i64>(octaves(prng, u64{8}, u64{128}));
+  // Each newcomer may need a snapshot of several segments, and they get it one after the other.
+  if (const u64 rate = options.network.bytes_per_second; rate != 0) {
+    const u64 bytes = u64{options.nodes - founders} * 6 * options.node.segment_bytes;
+    options.converge_within = options.converge_within + seconds(static_cast<i64>(bytes / rate));
+  }
+  // Only the founders may run earlier versions.
+  if (options.versions.size() > founders) options.versions.resize(founders);
+  // A change is over after two round trips, so faults at random times seldom meet one.
+  const Duration aimed = octaves(prng, milliseconds(100), seconds(1));
+  if (prng.chance({1, 2})) faults.aimed_every = aimed;
+  if (prng.chance({1, 4})) lose_machines(prng, options);
+}
+
+}  // namespace
+
+void draw_stops(Draft& draft) {
+  draft.options.faults.stop_every = draft.maybe(seconds(1), seconds(16));
+}
+
+void draw_operator_commands(Draft& draft) {
+  draft.options.faults.command_every = draft.maybe(milliseconds(250), seconds(4));
+}
+
+void draw_member_changes(Draft& draft) {
+  WorldOptions& options = draft.options;
+  if (!draft.toss() || needs_steady_leader(options) || damages_its_only_node(options)) return;
+  change_members(draft.side_stream(1), options);
+}
+
+void draw_transfers(Draft& draft) {
+  const Duration every = octaves(draft.prng, milliseconds(100), seconds(4));
+  if (draft.toss() && !needs_steady_leader(draft.options)) {
+    draft.options.faults.transfer_every = every;
+  }
+}
+
+void draw_wrong_starts(Draft& draft) {
+  const u32 share = draft.maybe(500'000, 1'000'000);
+  if (draft.options.faults.wipe_every != Duration{0}) draft.options.faults.wrong_start_ppm = share;
+}
+
+void draw_wrong_members(Draft& draft) {
+  draft.options.faults.wrong_members_ppm = draft.maybe(10'000, 100'000);
+}
+
+void draw_wrong_replacements(Draft& draft) {
+  draft.options.faults.mistake_every = draft.maybe(seconds(2), seconds(16));
+}
+
+void draw_upgrades(Draft& draft) {
+  draft.options.faults.upgrade_every = draft.maybe(seconds(1), seconds(16));
+}
+
+/// The cluster begins one minor earlier. That minor cannot tell that a node was wiped.
+void draw_older_start(Draft& draft) {
+  if (draft.toss() && draft.options.faults.wipe_every == Duration{0}) {
+    draft.options.versions.assign(draft.options.nodes, -1);
+  }
+}
+
+/// The share is that of the clusters with an older start that go from minor 3 to 4. All other
+/// worlds get minor 5.
+void draw_older_minor(Draft& draft) {
+  const bool stays = draft.toss() && first_version(draft.options) < 0;
+  if (!stays) draft.options.node.minor = kModernMinor;
+}
+
+/// An operator restarts one healthy node after another, as for an upgrade.
+void restart_one_by_one(Prng prng, WorldOptions& options) {
+  options.faults.stop_every = octaves(prng, milliseconds(250), seconds(2));
+  options.faults.stop_one_by_one = true;
+  options.faults.down_mean = octaves(prng, milliseconds(20), milliseconds(500));
+  // All messages take the same time, which is less than half a heartbeat.
+  options.network.delay_min = octaves(prng, milliseconds(3), milliseconds(24));
+  options.network.delay_mean = Duration{0};
+  // Seldom enough that some node asks nothing between two leaders.
+  options.workload.clients = 6;
+  options.workload.loyal_ppm = 1'000'000;
+  options.workload.think_mean = octaves(prng, milliseconds(50), milliseconds(800));
+  options.node.request_timeout = options.node.election_timeout_max * 12;
+  options.workload.timeout = options.node.request_timeout;
+  options.workload.pipeline = static_cast<u32>(octaves(prng, 1, 4));
+}
+
+/// Clients use the newest command while some nodes run the version before it.
+void mix_versions(Prng prng, WorldOptions& options) {
+  options.versions.assign(options.nodes, 0);
+  options.versions[prng.below(options.nodes)] = -1;
+  for (i64& version : options.versions) {
+    if (prng.chance({1, 3})) version = -1;
+  }
+  options.faults.upgrade_every = octaves(prng, seconds(1), seconds(8));
+  options.faults.process_crash_every = octaves(prng, seconds(2), seconds(16));
+  options.workload.newest_ppm = 1'000'000;
+  // The newest command, MSETNX, changes only keys that do not exist.
+  options.workload.keys = static_cast<u32>(octaves(prng, 100, 2'000));
+  options.workload.value_bytes = static_cast<u32>(octaves(prng, 1, 200));
+  options.workload.any_ppm = 0;
+  options.workload.empty_ppm = 0;
+}
+
+/// Directories lose votes and ids, and an operator replaces lost ones, sometimes by mistake.
+void lose_metadata(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  faults.rot_nodes_max = minority_of(options.nodes);
+  faults.lost_vote_every = octaves(prng, milliseconds(50), milliseconds(800));
+  faults.lost_vote_file_ppm = 500'000;
+  faults.wipe_every = octaves(prng, milliseconds(500), seconds(4));
+  faults.wrong_start_ppm = 800'000;
+  faults.lost_file_every = octaves(prng, seconds(1), seconds(4));
+  faults.lost_ids_ppm = 800'000;
+  faults.mistake_every = octaves(prng, milliseconds(500), seconds(4));
+  options.node.introductions = true;
+}
+
+/// An operator sets a follower back to older copies of its directory.
+void use_older_copies(Prng prng, WorldOptions& options) {
+  write_steadily(prng, options);
+  options.node.introductions = true;
+  options.faults.rot_nodes_max = 1;
+  options.faults.roll_back_every = octaves(prng, milliseconds(100), milliseconds(800));
+}
+
+}  // namespace snowflk::sim::swarm

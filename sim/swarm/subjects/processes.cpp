@@ -1,0 +1,76 @@
+// Draws and focuses of processes: crashes, pauses, and nodes that never recover.
+#include "sim/swarm/octaves.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
+
+void draw_crashes_and_pauses(Draft& draft) {
+  FaultOptions& faults = draft.options.faults;
+  faults.process_crash_every = draft.maybe(seconds(1), seconds(60));
+  faults.machine_crash_every = draft.maybe(seconds(1), seconds(60));
+  faults.power_cut_every = draft.maybe(seconds(1), seconds(20));
+  faults.down_mean = octaves(draft.prng, milliseconds(20), seconds(2));
+  faults.pause_every = draft.maybe(seconds(3), seconds(60));
+  faults.pause_mean = octaves(draft.prng, milliseconds(20), seconds(2));
+}
+
+void draw_crashes_at_effects(Draft& draft) {
+  draft.options.faults.effect_crash_every = draft.maybe(seconds(1), seconds(30));
+}
+
+void draw_relapses(Draft& draft) {
+  FaultOptions& faults = draft.options.faults;
+  faults.relapse_every = draft.maybe(seconds(1), seconds(8));
+  const Duration up = octaves(draft.prng, milliseconds(30), milliseconds(500));
+  if (faults.relapse_every != Duration{0}) faults.relapse_mean = up;
+}
+
+void draw_nodes_left_out(Draft& draft) {
+  const u32 minority = minority_of(draft.options.nodes);
+  const bool on = draft.toss();
+  const u32 left_out = minority == 0 ? 0 : static_cast<u32>(1 + draft.prng.below(minority));
+  if (on) draft.options.faults.left_out_max = left_out;
+}
+
+/// Nodes crash again and again right after their starts, and late answers to one incarnation reach
+/// the next.
+void answer_late(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  faults.relapse_every = octaves(prng, milliseconds(100), milliseconds(400));
+  faults.relapse_mean = octaves(prng, milliseconds(50), milliseconds(300));
+  options.network.delay_min = microseconds(100);
+  options.network.delay_mean = octaves(prng, milliseconds(1), milliseconds(8));
+  options.network.late_answer_ppm = 1'000'000;
+  options.network.late_answer_delay = octaves(prng, milliseconds(50), milliseconds(300));
+  options.workload.loyal_ppm = 1'000'000;
+  read_often(prng, options.workload);
+}
+
+/// The same with slow disks, whose power fails in some of the crashes: metadata is written over
+/// before it is durable.
+void crash_while_writing(Prng prng, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  faults.relapse_every = octaves(prng, milliseconds(100), milliseconds(400));
+  faults.relapse_mean = octaves(prng, milliseconds(50), milliseconds(300));
+  faults.relapse_power_ppm = 300'000;
+  options.disk.write_mean = octaves(prng, milliseconds(2), milliseconds(20));
+  options.disk.sync_mean = octaves(prng, milliseconds(2), milliseconds(20));
+  options.network.delay_min = options.network.delay_mean = microseconds(200);
+  options.workload.clients = 1;
+  options.workload.operations = 60;
+}
+
+/// The states of a minority change in silence, while nodes crash and leaders change.
+void let_states_diverge(Prng prng, WorldOptions& options) {
+  write_steadily(prng, options);
+  FaultOptions& faults = options.faults;
+  faults.rot_nodes_max = minority_of(options.nodes);
+  faults.diverge_every = octaves(prng, milliseconds(200), seconds(2));
+  faults.process_crash_every = maybe_every(prng, seconds(2), seconds(16));
+  faults.machine_crash_every = maybe_every(prng, seconds(2), seconds(16));
+  faults.effect_crash_every = maybe_every(prng, seconds(1), seconds(8));
+  faults.partition_every = maybe_every(prng, seconds(2), seconds(8));
+  options.converge_within = seconds(60);
+}
+
+}  // namespace snowflk::sim::swarm

@@ -1,0 +1,16 @@
+// The seeds to which generator versions 8 and 9 give a focus in place of the faults that they drew.
+#pragma once
+
+#include "sim/base/random.hpp"
+
+namespace snowflk::sim {
+
+inline bool may_have_early_focus(u64 seed, u32 nodes) {
+  return nodes >= 3 && stream_of(seed, 0, Stream::swarm_kind).chance({15, 48});
+}
+
+inline bool may_have_server_focus(u64 seed) {
+  return stream_of(seed, 0, Stream::swarm_ninth).chance({5, 32});
+}
+
+}  // namespace snowflk::sim
