@@ -5,9 +5,9 @@
 #include "core/node/membership/member_directories.hpp"
 #include "core/trace/digest.hpp"
 #include "sim/protocol/protocol_node.hpp"
+#include "sim/world/events/effects_digest.hpp"
 #include "sim/world/faults/fault_injector.hpp"
 #include "sim/world/faults/lost_vote.hpp"
-#include "sim/world/nodes/effects_digest.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -37,9 +37,9 @@
 #include "sim/network/cuts.hpp"
 #include "sim/network/network.hpp"
 #include "sim/network/streams.hpp"
-#include "sim/world/faults/aim.hpp"
-#include "sim/world/faults/faults.hpp"
 #include "sim/world/nodes/host.hpp"
+#include "sim/world/plan/aim.hpp"
+#include "sim/world/plan/faults.hpp"
 #include "sim/world/script/script_hooks.hpp"
 
 namespace snowflk::sim {

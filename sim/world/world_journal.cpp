@@ -5,7 +5,7 @@
 #include "sim/base/command_text.hpp"
 #include "sim/journal/journal.hpp"
 #include "sim/journal/node_state.hpp"
-#include "sim/world/nodes/effects_digest.hpp"
+#include "sim/world/events/effects_digest.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {

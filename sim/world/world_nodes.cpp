@@ -5,7 +5,7 @@
 #include "sim/base/step_marks.hpp"
 #include "sim/disk/starting_log.hpp"
 #include "sim/protocol/protocol_node.hpp"
-#include "sim/world/nodes/driver.hpp"
+#include "sim/world/events/driver.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {

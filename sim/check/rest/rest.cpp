@@ -18,7 +18,7 @@
 #include "sim/check/rest/restart.hpp"
 #include "sim/check/rest/timely_expiry.hpp"
 #include "sim/check/rest/whole_scan.hpp"
-#include "sim/world/metadata.hpp"
+#include "sim/world/disk_rules/metadata.hpp"
 
 namespace snowflk::sim {
 namespace {

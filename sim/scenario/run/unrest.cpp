@@ -8,7 +8,7 @@
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "sim/check/storage/refusals.hpp"
-#include "sim/scenario/run/dispute.hpp"
+#include "sim/scenario/converge/dispute.hpp"
 #include "sim/world/faults/tampering.hpp"
 
 namespace snowflk::sim::scenario {

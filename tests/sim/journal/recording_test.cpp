@@ -1,6 +1,6 @@
 #include "sim/base/options.hpp"
 #include "sim/journal/journal.hpp"
-#include "sim/world/nodes/effects_digest.hpp"
+#include "sim/world/events/effects_digest.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 

@@ -13,7 +13,7 @@
 #include "real/os/log.hpp"
 #include "sim/journal/journal.hpp"
 #include "sim/journal/node_state.hpp"
-#include "sim/world/nodes/effects_digest.hpp"
+#include "sim/world/events/effects_digest.hpp"
 #include "tools/cli/base/build_id.hpp"
 
 namespace snowflk::tools {

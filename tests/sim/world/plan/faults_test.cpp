@@ -1,5 +1,5 @@
 // Each class of faults has its own random numbers, so its faults do not depend on other classes.
-#include "sim/world/faults/faults.hpp"
+#include "sim/world/plan/faults.hpp"
 
 #include <string>
 #include <vector>

@@ -1,4 +1,4 @@
-#include "sim/world/faults/aim.hpp"
+#include "sim/world/plan/aim.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "sim/check/storage/certificate.hpp"
+#include "sim/check/convergence/certificate.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -1,5 +1,5 @@
 // Aimed faults follow rare events, and hardly ever common ones.
-#include "sim/world/faults/aim.hpp"
+#include "sim/world/plan/aim.hpp"
 
 #include "tests/catch.hpp"
 

@@ -1,4 +1,4 @@
-#include "sim/world/whole_snapshot.hpp"
+#include "sim/world/disk_rules/whole_snapshot.hpp"
 
 #include <algorithm>
 

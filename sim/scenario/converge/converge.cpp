@@ -5,7 +5,7 @@
 // once a leader can give it a snapshot. The healing leaves out other nodes, drawn or named by the
 // script: they keep their fault. If these are fewer than half, the others must converge and serve.
 // If not, there can be no majority: a certificate must prove that
-// (sim/check/storage/certificate.hpp), and only safety is checked. In a run beyond the bounds
+// (sim/check/convergence/certificate.hpp), and only safety is checked. In a run beyond the bounds
 // (safety_only) the cluster may converge, but need not.
 #include <algorithm>
 #include <array>
@@ -15,11 +15,11 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/check/convergence/certificate.hpp"
+#include "sim/check/convergence/type_switch.hpp"
 #include "sim/check/rest/rest.hpp"
-#include "sim/check/rest/type_switch.hpp"
 #include "sim/check/state/keydir_matches_map.hpp"
-#include "sim/check/storage/certificate.hpp"
-#include "sim/scenario/run/dispute.hpp"
+#include "sim/scenario/converge/dispute.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/scenario/run/stable_leader.hpp"
 #include "sim/scenario/run/unrest.hpp"

@@ -1,4 +1,4 @@
-#include "sim/scenario/run/dispute.hpp"
+#include "sim/scenario/converge/dispute.hpp"
 
 #include <algorithm>
 #include <vector>

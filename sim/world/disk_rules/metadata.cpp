@@ -1,4 +1,4 @@
-#include "sim/world/metadata.hpp"
+#include "sim/world/disk_rules/metadata.hpp"
 
 #include <array>
 #include <vector>

@@ -1,8 +1,8 @@
 #include "core/node/membership/member_directories.hpp"
-#include "sim/world/metadata.hpp"
-#include "sim/world/nodes/driver.hpp"
-#include "sim/world/patch_restores.hpp"
-#include "sim/world/whole_snapshot.hpp"
+#include "sim/world/disk_rules/metadata.hpp"
+#include "sim/world/disk_rules/patch_restores.hpp"
+#include "sim/world/disk_rules/whole_snapshot.hpp"
+#include "sim/world/events/driver.hpp"
 
 namespace snowflk::sim {
 

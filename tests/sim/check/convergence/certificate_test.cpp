@@ -1,5 +1,5 @@
 // Which nodes may refuse, and what proves that a cluster cannot go on.
-#include "sim/check/storage/certificate.hpp"
+#include "sim/check/convergence/certificate.hpp"
 
 #include "sim/check/storage/refusals.hpp"
 #include "sim/scenario/run/run.hpp"

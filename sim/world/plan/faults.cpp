@@ -1,4 +1,4 @@
-#include "sim/world/faults/faults.hpp"
+#include "sim/world/plan/faults.hpp"
 
 #include <algorithm>
 #include <utility>

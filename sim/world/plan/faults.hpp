@@ -63,7 +63,7 @@ class Faults {
   /// Draws the fault of EventKind::fault with `argument`, and schedules the next of its class.
   /// Nothing when faults have stopped. Half of the faults are aimed at `leader`, if it is known.
   std::optional<Fault> draw(u64 argument, NodeId leader, Schedule& schedule);
-  /// The argument for a fault of any class at `node` or at a peer of it (sim/world/faults/aim.hpp).
+  /// The argument for a fault of any class at `node` or at a peer of it (sim/world/plan/aim.hpp).
   static u64 aimed_at(NodeId node) {
     return u64{node.value} << 8 | static_cast<u64>(FaultClass::aimed);
   }

@@ -1,4 +1,4 @@
-#include "sim/world/patch_restores.hpp"
+#include "sim/world/disk_rules/patch_restores.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "sim/world/nodes/effects_digest.hpp"
+#include "sim/world/events/effects_digest.hpp"
 
 #include "core/trace/digest.hpp"
 #include "sim/network/network.hpp"

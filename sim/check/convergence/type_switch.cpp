@@ -1,4 +1,4 @@
-#include "sim/check/rest/type_switch.hpp"
+#include "sim/check/convergence/type_switch.hpp"
 
 #include <fmt/format.h>
 
