@@ -67,6 +67,7 @@ struct FrameDelivered {
   bool foreign = false;  // the node must refuse it: too far ahead or behind, or of a kind that it
                          // does not know
   Impossible impossible = Impossible::none;  // came in place of the frame that was sent
+  bool is_read = false;                      // Only a node in the phase `running` reads frames.
   SNOWFLK_FIELDS(FrameDelivered, from, size, damaged);
 };
 struct StreamUp {

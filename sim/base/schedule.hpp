@@ -180,4 +180,10 @@ class Schedule {
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(row_, heap_), priorities_, ties_, sequence_, now_);
 };
 
+/// The event that is happening, and the schedule for the events that it causes.
+struct Present {
+  Schedule& schedule;
+  EventId event;
+};
+
 }  // namespace snowflk::sim

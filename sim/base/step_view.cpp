@@ -17,4 +17,13 @@ std::string text_of(Instant at) {
   return std::to_string(at.value / 1'000'000'000) + "." + digits + " s";
 }
 
+std::optional<wire::FrameFault> frame_refusal(std::span<const node::Event> events) {
+  for (const node::Event& event : events) {
+    const auto* own = std::get_if<node::NodeEvent>(&event);
+    const auto* rejected = own == nullptr ? nullptr : std::get_if<node::FrameRejected>(own);
+    if (rejected != nullptr) return rejected->fault;
+  }
+  return std::nullopt;
+}
+
 }  // namespace snowflk::sim

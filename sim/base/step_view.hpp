@@ -81,6 +81,9 @@ void for_each_event(const StepView& view, Visit&& visit) {
 /// Whether the node took in an AppendEntries of its current leader.
 bool hears_leader(const StepView& view);
 
+/// Why the node refused the frame that it was given; nothing: it did not.
+std::optional<wire::FrameFault> frame_refusal(std::span<const node::Event> events);
+
 // These are cold, so that compilers keep the making of a violation out of the code that runs.
 /// "3" for node 3.
 [[gnu::cold]] inline std::string text_of(NodeId node) { return std::to_string(node.value); }

@@ -8,6 +8,7 @@
 #include "sim/check/clients/log_order.hpp"
 #include "sim/check/clients/log_replay.hpp"
 #include "sim/check/clients/plain_run.hpp"
+#include "sim/check/node/frame_reading.hpp"
 #include "sim/check/state/keydir_matches_map.hpp"
 #include "sim/check/state/true_alarms.hpp"
 #include "sim/check/state/typed_rules.hpp"
@@ -46,7 +47,17 @@ inline void Checks::keep(Finding&& finding) {
   if (finding) keep_violation(*std::move(finding));
 }
 
-void Checks::observe(const StepView& view) {
+StepView Checks::observe(const World& world, const StepRecord& record) {
+  StepView view = world.view(record);
+  observe_node(view);
+  if (world.violation()) keep(Finding{world.violation()});
+  if (whole_nodes_) keep(true_removal_.observe(world, record.node));
+  if (world.options().node.leases) keep(leases_.observe(world, record.node));
+  if (!view.heard_from.nobody()) keep(frame_reading(record));
+  return view;
+}
+
+void Checks::observe_node(const StepView& view) {
   keep(spinning_node_.observe(view));
   if (user_raft_) return observe_user_raft(view);
   if (whole_nodes_) keep(bounded_steps_.observe(view));

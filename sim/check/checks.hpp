@@ -14,6 +14,7 @@
 #include "sim/check/node/spinning_node.hpp"
 #include "sim/check/node/stamp_pace.hpp"
 #include "sim/check/node/stamps_never_fall.hpp"
+#include "sim/check/node/true_removal.hpp"
 #include "sim/check/raft/contradictions.hpp"
 #include "sim/check/raft/election_patience.hpp"
 #include "sim/check/raft/election_safety.hpp"
@@ -21,6 +22,7 @@
 #include "sim/check/raft/fresh_read_ids.hpp"
 #include "sim/check/raft/leader_append_only.hpp"
 #include "sim/check/raft/leader_completeness.hpp"
+#include "sim/check/raft/leases.hpp"
 #include "sim/check/raft/log_matching.hpp"
 #include "sim/check/raft/lost_time.hpp"
 #include "sim/check/raft/member_rules.hpp"
@@ -37,13 +39,14 @@ namespace snowflk::sim {
 
 class PlainRun;
 class World;
+struct StepRecord;
 
 class Checks {
  public:
   explicit Checks(const WorldOptions& options);
 
-  /// After each step of a node.
-  void observe(const StepView& view);
+  /// After each step of a node. Also takes over World::violation(). Returns what the checks saw.
+  StepView observe(const World& world, const StepRecord& record);
   /// At fixed points: compares each node's keys and values with the reference model, and checks
   /// that each node that refuses to run has a reason to.
   void look(const World& world);
@@ -61,6 +64,7 @@ class Checks {
  private:
   void keep(Finding&& finding);
   [[gnu::cold]] void keep_violation(Violation&& violation);
+  void observe_node(const StepView& view);
   void observe_user_raft(const StepView& view);
   void observe_figure3(const StepView& view);
   void compare_states(const World& world, const PlainRun& plain);
@@ -95,6 +99,8 @@ class Checks {
   SnapshotRules snapshot_rules_;
   KeptForOthers kept_for_others_;
   Refinement refinement_;
+  TrueRemoval true_removal_;
+  Leases leases_;
   CommittedLog committed_log_;
   u64 starting_entries_ = 0;
   bool whole_nodes_;

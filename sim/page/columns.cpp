@@ -260,7 +260,8 @@ void Columns::note_links(const World& world) {
     u16 to = 0;
     for (u32 other = 1; other <= world.size(); ++other) {
       if (other == from) continue;
-      const bool open = world.network().link(NodeId{from}, NodeId{other}) == LinkState::open;
+      const bool open =
+          world.links().network().link(NodeId{from}, NodeId{other}) == LinkState::open;
       if (!open) to = static_cast<u16>(to | 1U << (other - 1));
     }
     data_.set_cut(from, to);

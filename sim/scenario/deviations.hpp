@@ -10,7 +10,7 @@
 #include "sim/base/priorities.hpp"
 #include "sim/base/record.hpp"
 #include "sim/scenario/syntax/json.hpp"
-#include "sim/world/script/script_hooks.hpp"
+#include "sim/world/plan/traps.hpp"
 
 namespace snowflk::sim::scenario {
 

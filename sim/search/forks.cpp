@@ -40,8 +40,8 @@ u64 links_of(const World& world, NodeId node) {
   u64 open = 0;
   for (u32 other = 1; other <= world.size(); ++other) {
     if (NodeId{other} == node) continue;
-    if (world.network().link(node, NodeId{other}) == LinkState::open) open += 1;
-    if (world.network().link(NodeId{other}, node) == LinkState::open) open += 1;
+    if (world.links().network().link(node, NodeId{other}) == LinkState::open) open += 1;
+    if (world.links().network().link(NodeId{other}, node) == LinkState::open) open += 1;
   }
   return open == 0 ? 0 : open < 2 * (world.size() - 1) ? 1 : 2;
 }
@@ -53,7 +53,7 @@ u64 look_of(const World& world, NodeId node, const Highest& highest) {
   const Host& host = world.host(node);
   add(host.running ? host.paused ? 1 : 0 : host.given_up ? 3 : 2);
   add(links_of(world, node));
-  add(world.disk_tasks(node, bitcask::Lane::log).empty() ? 0 : 1);
+  add(world.host(node).disk.tasks(bitcask::Lane::log).empty() ? 0 : 1);
   const auto raft = host.node.view();
   if (!raft) return look;
   const u64 last = raft->log->last_index().value;

@@ -106,7 +106,7 @@ class NextSteps final : public UntilStopped {
   void collect(const World& world) {
     steps_.clear();
     const bool are_whole = !world.options().protocol;
-    const auto held = world.held_messages();
+    const auto held = world.links().holds().messages();
     for (auto message = held.rbegin(); message != held.rend(); ++message) {
       if (steps_.size() == kMessagesTried) break;
       Step step;

@@ -85,8 +85,10 @@ std::string message_text(const Message& message) {
 /// all other events.
 std::string text_of(const World& world, const Pending& pending) {
   switch (pending.kind) {
-    case EventKind::datagram: return message_text(world.network().message(pending.argument));
-    case EventKind::stream_message: return message_text(world.streams().message(pending.argument));
+    case EventKind::datagram:
+      return message_text(world.links().network().message(pending.argument));
+    case EventKind::stream_message:
+      return message_text(world.links().streams().message(pending.argument));
     case EventKind::client_request:
     case EventKind::client_reply: {
       const Clients::Parcel& parcel = world.clients().parcel(pending.argument);
@@ -138,14 +140,14 @@ Scene scene_of(const World& world) {
   for (const NodeId id : world.nodes()) {
     scene.nodes.push_back(node_scene(world, id));
     for (const NodeId to : world.nodes()) {
-      if (id == to || world.network().link(id, to) == LinkState::open) continue;
+      if (id == to || world.links().network().link(id, to) == LinkState::open) continue;
       scene.links.push_back(LinkScene{.from = id,
                                       .to = to,
-                                      .state = name_of(world.network().link(id, to)),
-                                      .held = world.network().held(id, to)});
+                                      .state = name_of(world.links().network().link(id, to)),
+                                      .held = world.links().network().held(id, to)});
     }
   }
-  for (const HeldMessage& held : world.held_messages()) {
+  for (const HeldMessage& held : world.links().holds().messages()) {
     scene.under_way.push_back(
         UnderWay{.due = kEndOfTime,
                  .what = fmt::format("{} n{} -> n{}", held.kind, held.from.value, held.to.value),

@@ -1,5 +1,9 @@
 #include "sim/world/state.hpp"
 
+#include <algorithm>
+#include <array>
+#include <vector>
+
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
 #include "sim/state/walk.hpp"
@@ -21,11 +25,56 @@ Line take_line(std::string_view& rest) {
   return Line{.part = line.substr(0, middle), .value = line.substr(middle + 3)};
 }
 
+/// A world is shown as one flat list of members, whichever of its parts owns them. Saved digests of
+/// states depend on this order. Members that it does not name come last.
+constexpr auto kShownOrder = std::to_array<std::string_view>(
+    {"options", "schedule", "hosts",   "members",      "network",   "streams", "clients",
+     "faults",  "aim",      "cuts",    "lasting_cuts", "ongoing",   "holds",   "traps",
+     "healed",  "restarts", "gave_up", "counters",     "violation", "fired",   "sprung_by"});
+
+template <class T>
+constexpr bool kIsFlattened =
+    std::is_same_v<T, Lives> || std::is_same_v<T, Membership> || std::is_same_v<T, Links> ||
+    std::is_same_v<T, OngoingFaults> || std::is_same_v<T, Healing>;
+
+consteval std::size_t rank_of(std::string_view name) {
+  return static_cast<std::size_t>(std::ranges::find(kShownOrder, name) - kShownOrder.begin());
+}
+
+template <class Part>
+void walk_rank(Visitor& visitor, const Part& part, std::size_t rank);
+
+template <bool kIsState, std::size_t kRank, class T>
+void walk_ranked(Visitor& visitor, std::string_view name, const T& member, std::size_t rank) {
+  if constexpr (kIsFlattened<T>) {
+    walk_rank(visitor, member, rank);
+  } else if (rank == kRank) {
+    walk_member<kIsState>(visitor, name, member);
+  }
+}
+
+/// Walks those members of `part` that have this place in kShownOrder.
+template <class Part>
+void walk_rank(Visitor& visitor, const Part& part, std::size_t rank) {
+  StateAccess::visit(part, [&]<class... Members>(const Members&... members) {
+    static constexpr const auto& kList = StateAccess::kList<Part, sizeof...(Members)>;
+    [&]<std::size_t... kAt>(std::index_sequence<kAt...>) {
+      (walk_ranked<kList[kAt].is_state, rank_of(kList[kAt].name)>(visitor, kList[kAt].name, members,
+                                                                  rank),
+       ...);
+    }(std::index_sequence_for<Members...>{});
+  });
+}
+
+void walk_world(Visitor& visitor, const World& world) {
+  for (std::size_t rank = 0; rank <= kShownOrder.size(); ++rank) walk_rank(visitor, world, rank);
+}
+
 }  // namespace
 
 Digest digest_of(const World& world) {
   Visitor visitor;
-  walk(visitor, world);
+  walk_world(visitor, world);
   return visitor.digest();
 }
 
@@ -100,7 +149,7 @@ Digest digest_of(const Disk& disk) {
 
 void append_list(std::string& out, const World& world) {
   Visitor visitor{out};
-  walk(visitor, world);
+  walk_world(visitor, world);
 }
 
 bool equal(const World& a, const World& b) {

@@ -43,7 +43,7 @@ Ours ours(bool protocol, u32 clients, Duration think) {
   const auto run_to = [&](u64 inputs) {
     while (world.counters().inputs < inputs) {
       const auto record = world.step();
-      if (record && record->stepped) checks.observe(world.view(*record));
+      if (record && record->stepped) checks.observe(world, *record);
     }
   };
   run_to(kEvents / 10);

@@ -163,7 +163,7 @@ class LongRun {
   }
   void step() {
     const auto record = world_.step();
-    if (record && record->stepped) checks_.observe(world_.view(*record));
+    if (record && record->stepped) checks_.observe(world_, *record);
     if (checks_.violation()) {
       std::fprintf(stderr, "%s\n", checks_.violation()->sentence.c_str());
       std::exit(2);

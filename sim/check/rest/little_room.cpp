@@ -40,7 +40,7 @@ class RoomTrial {
   /// One follower's disk gets full first, so it falls behind. Then most of the data is deleted, but
   /// the rest is still larger than the follower's reserve.
   Finding strands() {
-    const NodeId behind = world_.member_after(world_.leader());
+    const NodeId behind = world_.membership().after(world_.leader());
     const std::string value(50'000, 'v');
     std::vector<std::string> deletion{"DEL"};
     const auto write = [&](u64 bytes) {
@@ -158,7 +158,7 @@ Finding judge_little_room(const WatchedWorld& trial) {
   if (Finding finding = RoomTrial{trial, 0}.deletes()) return finding;
   const node::Node& leader = world.node(world.leader());
   const bool can_drop =
-      world.members().can_spare(world.member_after(world.leader())) &&
+      world.members().can_spare(world.membership().after(world.leader())) &&
       world.member_ids().size() >= 3 && world.options().node.repairs &&
       leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::Behind>;
   // The trial does not wait for its writes, so a small bound would refuse most of them.

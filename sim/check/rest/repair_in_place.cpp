@@ -103,7 +103,7 @@ Finding judge_repair_in_place(const WatchedWorld& trial) {
   if (!all_are_fit || world.member_ids().size() < 3 || any_has_diverged(world)) return std::nullopt;
   // The seed chooses one byte of a follower, because a repair costs two starts.
   Prng prng{world.options().seed, 0, 0};
-  const NodeId id = world.member_after(world.leader());
+  const NodeId id = world.membership().after(world.leader());
   if (!world.members().can_spare(id)) return std::nullopt;
   auto target = prng.chance({1, 2}) ? in_value(world, id, prng) : std::nullopt;
   if (!target) target = in_entry(world, id, prng);

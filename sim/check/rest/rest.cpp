@@ -237,7 +237,7 @@ class Trial {
   bool idles(bool expects_write) {
     const NodeId leader = world_.leader();
     const LogIndex last = world_.node(world_.member_ids().front()).store().last_index();
-    const u64 sent = world_.network().counters().sent;
+    const u64 sent = world_.links().network().counters().sent;
     std::vector<u64> work;
     for (const NodeId node : world_.member_ids()) work.push_back(disk_work(node));
     const u64 timeouts_now = trial_.timeouts_now();
@@ -256,7 +256,7 @@ class Trial {
       const u64 done = disk_work(node) - work[world_.members().position(node)];
       unless(done == 0, fmt::format("the disk of n{} did {} operations", node.value, done));
     }
-    const u64 messages = world_.network().counters().sent - sent;
+    const u64 messages = world_.links().network().counters().sent - sent;
     const u64 each = options().leases ? 4 : 2;
     // Late messages of former members may also reach a cluster of one.
     const u64 peers = std::max<u64>(world_.member_ids().size(), std::min(world_.size(), 2U)) - 1;
@@ -289,7 +289,7 @@ class Trial {
     }
     unless(ask(asked, kWrite),
            fmt::format("n{} did not answer a write within {}", asked.value, print(kAnswerMax)));
-    reads(world_.member_after(asked));  // Another node has not applied it yet.
+    reads(world_.membership().after(asked));  // Another node has not applied it yet.
     const Duration timeout = heartbeat_ * 2 + kAnswerMax;
     unless(trial_.wait(timeout, [&] { return all_have_applied(); }),
            fmt::format("not all nodes applied a write within {}", print(timeout)));

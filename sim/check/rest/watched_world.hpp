@@ -22,7 +22,7 @@ class WatchedWorld {
 
   [[nodiscard]] const World& world() const { return world_; }
   [[nodiscard]] ScriptControls controls() { return ScriptControls{world_}; }
-  void hasten() { world_.hasten(); }
+  void hasten() { sim::hasten(world_); }
 
   /// False: no event is due by `end`, or a check has found a violation.
   bool step(VirtualTime end);
@@ -40,9 +40,7 @@ class WatchedWorld {
   void look() { checks_.look(world_); }
 
   /// What the checks have found.
-  [[nodiscard]] const Finding& violation() const {
-    return checks_.violation() ? checks_.violation() : world_.violation();
-  }
+  [[nodiscard]] const Finding& violation() const { return checks_.violation(); }
   /// Whether a node has found damage that the simulator has done.
   [[nodiscard]] bool found_damage() const { return found_damage_; }
   /// How often a node has heard TimeoutNow.

@@ -20,7 +20,7 @@ Finding judge_scan(WatchedWorld& trial) {
   std::multiset<std::string> listed;
   std::string cursor = "0";
   do {
-    node = world.member_after(node);
+    node = world.membership().after(node);
     const std::string count = std::to_string(1 + keys.size() / (2 + node.value));
     const std::string reply = trial.reply_to(node, {"SCAN", cursor, "COUNT", count});
     wire::ReplyParser parser;

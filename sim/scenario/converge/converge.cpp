@@ -92,7 +92,8 @@ void let_go(RunState& run) {
   controls.stop_holding_all();
   controls.hold_streams(false);
   std::vector<u64> held;
-  for (const HeldMessage& message : run.world.held_messages()) held.push_back(message.number);
+  for (const HeldMessage& message : run.world.links().holds().messages())
+    held.push_back(message.number);
   for (const u64 number : held) controls.deliver(number);
   for (const NodeId id : run.world.nodes()) {
     controls.hold_timers(id, false);
@@ -104,7 +105,7 @@ void let_go(RunState& run) {
 }
 
 bool leave_out_drawn(RunState& run) {
-  for (const LeftOut& left_out : run.change().draw_left_out()) {
+  for (const LeftOut& left_out : draw_left_out(run.change())) {
     run.controls().leave_out(left_out.node, left_out.fault);
   }
   return run.settle();
@@ -112,7 +113,7 @@ bool leave_out_drawn(RunState& run) {
 
 /// An operator who has given up members upgrades them afterwards.
 bool upgrade_given_up(RunState& run) {
-  if (!run.world.may_have_given_up()) return true;
+  if (!run.world.healing().may_have_given_up()) return true;
   i64 newest = -kVersionsAway;
   for (const NodeId id : run.world.nodes()) {
     newest = std::max(newest, run.world.host(id).newest_version);
@@ -128,7 +129,7 @@ bool upgrade_given_up(RunState& run) {
 bool end_older_types(RunState& run) {
   bool any = false;
   for (const NodeId id : run.world.nodes()) {
-    if (!run.world.is_up(id) || !run.world.runs_older_type(id)) continue;
+    if (!run.world.is_up(id) || !run.world.host(id).runs_older_type(run.world.options())) continue;
     if (run.world.is_left_out(id)) continue;
     run.controls().upgrade(id, run.world.host(id).next_version);
     any = true;
@@ -297,7 +298,7 @@ bool rests_after_write(RunState& run, VirtualTime limit) {
 
 bool protocol_converges(RunState& run, VirtualTime limit) {
   const WorldOptions& options = run.world.options();
-  run.change().hasten();
+  hasten(run.change());
   run.change().hurry_clients(options.node.heartbeat_interval);
   const EventId calm_since{run.world.counters().events};
   if (!majority_is_possible(run.world)) return find_rest(run, limit) && is_excused(run);

@@ -75,7 +75,7 @@ void count_fault(const Happening& what, FiredFaults& fired) {
 }
 
 void add_counters(const World& world, FiredFaults& fired) {
-  const NetworkCounters& network = world.network().counters();
+  const NetworkCounters& network = world.links().network().counters();
   fired[fired_place("loss")] += network.lost;
   fired[fired_place("duplicate")] += network.duplicated;
   fired[fired_place("flip")] += network.damaged;

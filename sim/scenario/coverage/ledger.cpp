@@ -36,8 +36,8 @@ bool is_making_files(const World& world, NodeId id) {
   const auto names = [](const DiskTask& task) {
     return task.action != DiskActionKind::write && task.action != DiskActionKind::sync;
   };
-  return !world.disk_tasks(id, bitcask::Lane::background).empty() ||
-         std::ranges::any_of(world.disk_tasks(id, bitcask::Lane::log), names);
+  return !world.host(id).disk.tasks(bitcask::Lane::background).empty() ||
+         std::ranges::any_of(world.host(id).disk.tasks(bitcask::Lane::log), names);
 }
 
 /// Adds the phases of one node. `committed`: the leader's commit index.
@@ -45,7 +45,7 @@ void add_phases(const World& world, NodeId id, LogIndex committed, Phases& phase
   if (!world.is_up(id)) return;
   const HostedNode& node = world.host(id).node;
   if (node.phase() == node::Phase::booting) set(phases, LedgerPhase::recovery);
-  if (!world.disk_tasks(id, bitcask::Lane::log).empty()) set(phases, LedgerPhase::durability);
+  if (!world.host(id).disk.tasks(bitcask::Lane::log).empty()) set(phases, LedgerPhase::durability);
   if (is_making_files(world, id)) set(phases, LedgerPhase::rotation);
   if (node.is_whole()) {
     if (node.whole().is_snapshotting()) set(phases, LedgerPhase::snapshot);

@@ -128,9 +128,9 @@ void RunState::take_deviations() {
 
 // The trap is for one event only. It is removed if the event did not have the effect.
 void RunState::look_for_crash(const StepRecord& record) {
-  if (world.has_sprung()) return;
+  if (world.lives().has_sprung()) return;
   if (std::holds_alternative<NodeCrashed>(record.what)) {
-    chaos_is_over = !world.is_laid(*crash_trap);
+    chaos_is_over = !world.lives().traps().is_laid(*crash_trap);
   }
   controls().take_away(*crash_trap);
   crash_trap.reset();
@@ -150,16 +150,9 @@ bool RunState::take_in(const StepRecord& record) {
     violation = world.violation();
     return false;
   }
-  if (!scenario->checked) return true;
-  if (record.stepped) {
-    checks.observe(world.view(record));
-    if (adopt_finding()) return false;
-  }
-  if (world.violation()) {
-    violation = world.violation();
-    return false;
-  }
-  return true;
+  if (!scenario->checked || !record.stepped) return true;
+  checks.observe(world, record);
+  return !adopt_finding();
 }
 
 bool RunState::run_for(Duration span) {

@@ -98,8 +98,8 @@ bool all_answered(const RunState& run) {
 bool all_orders_came(RunState& run) {
   if (run.scenario->recorded) return true;
   for (const RunState::Order& order : run.orders) {
-    const bool waits =
-        order.trap ? run.world.is_laid(*order.trap) : run.world.will_fail(order.node, order.fails);
+    const bool waits = order.trap ? run.world.lives().traps().is_laid(*order.trap)
+                                  : run.world.host(order.node).disk.will_fail(order.fails);
     if (!waits) continue;
     const std::string why = fmt::format("this never happened: {}", telling(run, *order.step));
     if (!run.mistake(*order.step, why)) return false;

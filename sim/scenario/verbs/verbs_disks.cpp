@@ -44,7 +44,7 @@ std::optional<bitcask::DiskError> error_of(std::string_view word) {
 bool finish_oldest(RunState& run, const Step& step) {
   const NodeId node = node_of(run, step);
   for (const bitcask::Lane lane : kLanes) {
-    const DiskTask* task = run.world.waiting_task(node, lane);
+    const DiskTask* task = run.world.host(node).disk.waiting(lane);
     if (task == nullptr) continue;
     if (!step.lane.empty() && step.lane != name_of(lane)) continue;
     if (!step.operation.empty() && step.operation != name_of(task->action)) continue;

@@ -75,7 +75,7 @@ std::vector<MessageFilter> filters_of(const RunState& run, const Step& step) {
 /// number among those of its type on its link; else the newest, because most messages arrive soon
 /// after they were sent.
 u64 the_recorded(const RunState& run, const Step& step, std::span<const u64> numbers) {
-  const auto held = run.world.held_messages();
+  const auto held = run.world.links().holds().messages();
   const auto number_of = [&](auto is_meant) -> std::optional<u64> {
     for (const HeldMessage& message : held) {
       if (std::ranges::find(numbers, message.number) == numbers.end()) continue;
@@ -96,7 +96,7 @@ u64 the_recorded(const RunState& run, const Step& step, std::span<const u64> num
 std::vector<u64> all_fitting(const RunState& run, const Step& step) {
   const std::vector<MessageFilter> filters = filters_of(run, step);
   std::vector<u64> numbers;
-  for (const HeldMessage& message : run.world.held_messages()) {
+  for (const HeldMessage& message : run.world.links().holds().messages()) {
     const bool fits = std::ranges::any_of(filters, [&](const MessageFilter& filter) {
       return filter.matches(message.from, message.to, message.kind);
     });
@@ -119,7 +119,7 @@ void note_picked(RunState& run, const Step& step, u64 number) {
   if (!run.scenario->recorded || step.all) return;
   const std::vector<u64> numbers = all_fitting(run, step);
   const auto place = std::ranges::find(numbers, number) - numbers.begin();
-  const auto held = run.world.held_messages();
+  const auto held = run.world.links().holds().messages();
   const auto picked = std::ranges::find(held, number, &HeldMessage::number);
   run.picked.push_back(PickedMessage{.step = run.steps_done - 1,
                                      .place = static_cast<u64>(place) + 1,
@@ -172,7 +172,7 @@ bool do_exchange(RunState& run, const Step& step) {
   const std::vector<NodeId> nodes = nodes_of(run, step);
   const auto is_among = [&](NodeId node) { return std::ranges::find(nodes, node) != nodes.end(); };
   for (int count = 0; count < kMessagesMax; ++count) {
-    const auto held = run.world.held_messages();
+    const auto held = run.world.links().holds().messages();
     const auto next = std::ranges::find_if(held, [&](const HeldMessage& message) {
       return is_among(message.from) && is_among(message.to);
     });

@@ -242,7 +242,7 @@ bool do_wake(RunState& run, const Step& step) {
   if (!run.world.is_up(node)) {
     return run.mistake(step, fmt::format("{} is down", run.bindings.print(node)));
   }
-  if (step.if_due && !run.world.is_due(node)) {
+  if (step.if_due && !run.world.host(node).is_due(run.world.now())) {
     return run.mistake(step,
                        fmt::format("the deadline of {} has not come", run.bindings.print(node)));
   }

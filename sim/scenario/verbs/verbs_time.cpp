@@ -28,8 +28,8 @@ bool new_leader(const RunState& run) {
 bool disks_idle(const World& world) {
   for (u32 id = 1; id <= world.size(); ++id) {
     for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
-      if (world.disk_tasks(NodeId{id}, lane).empty()) continue;
-      if (world.waiting_task(NodeId{id}, lane) == nullptr) return false;
+      if (world.host(NodeId{id}).disk.tasks(lane).empty()) continue;
+      if (world.host(NodeId{id}).disk.waiting(lane) == nullptr) return false;
     }
   }
   return true;

@@ -50,7 +50,7 @@ Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op) {
   bytes.resize(disk.peek(disk.has(first) ? first : second, 0, bytes));
   const auto ids = bitcask::decode_ids(bytes);
   if (!ids || !ids->early) return std::nullopt;
-  // The world keeps the ids with which it began, without a file (World::read_ids).
+  // The world keeps the ids with which it began, without a file (Lives::read_ids).
   if (host.node.whole().directories().own() == bitcask::directory_id(host.id.value)) {
     return std::nullopt;
   }

@@ -1,13 +1,50 @@
+#include "sim/world/events/driver.hpp"
+
+#include <string>
+#include <utility>
+
 #include "core/node/membership/member_directories.hpp"
+#include "sim/base/step_marks.hpp"
+#include "sim/protocol/protocol_node.hpp"
 #include "sim/world/disk_rules/metadata.hpp"
 #include "sim/world/disk_rules/patch_restores.hpp"
 #include "sim/world/disk_rules/whole_snapshot.hpp"
-#include "sim/world/events/driver.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
+namespace {
+
+/// Lives for one perform(), and borrows the world and the host.
+class WorldDriver {
+ public:
+  WorldDriver(World& world, Host& host, std::vector<SendNote>& notes)
+      : world_(world), host_(host), notes_(notes) {}
+
+  void record(std::span<const node::Event> events);
+  void perform(const bitcask::DiskOp& op);
+  void perform(const bitcask::DiskRead& read);
+  void perform(const node::Send& send);
+  void perform(const node::Reply& reply);
+  void perform(const node::Halt& halt);
+  void wake_at(Instant deadline);
+
+ private:
+  /// Fires a trap that waits for this effect. Returns true if the node crashes before the effect.
+  /// Either way, a node whose trap has fired does nothing more in this step.
+  bool fires(std::string_view effect);
+  void send_future_frame(const node::Send& send);
+  [[nodiscard]] bool dead() const { return world_.lives().has_sprung(); }
+
+  World& world_;
+  Host& host_;
+  std::vector<SendNote>& notes_;
+};
+
+static_assert(node::Driver<WorldDriver>);
 
 bool WorldDriver::fires(std::string_view effect) {
-  return !world_.traps_.empty() && world_.fires(host_.id, effect, world_.current());
+  return !world_.lives().traps().empty() &&
+         world_.lives().fire_trap(host_, effect, world_.current(), world_.now());
 }
 
 void WorldDriver::record(std::span<const node::Event> events) {
@@ -16,11 +53,11 @@ void WorldDriver::record(std::span<const node::Event> events) {
     const auto* of_raft = std::get_if<raft::Event>(&event);
     if (of_raft != nullptr && std::holds_alternative<raft::BecameLeader>(*of_raft) &&
         !host_.node.is_whole()) {
-      world_.clients_.greet_leader(world_.schedule_);
+      world_.clients().greet_leader(world_.schedule());
     }
     if (own == nullptr) continue;
-    if (std::holds_alternative<node::SnapshotTaken>(*own) && !world_.violation_) {
-      world_.violation_ = whole_snapshot(host_);
+    if (std::holds_alternative<node::SnapshotTaken>(*own) && !world_.violation()) {
+      if (const Finding finding = whole_snapshot(host_)) world_.report(*finding);
     }
     // A node that waits with a reused directory counts as new: it will start in a term of which it
     // has not heard.
@@ -32,21 +69,21 @@ void WorldDriver::record(std::span<const node::Event> events) {
   }
 }
 
-// A trap on an operation fires when it is done (world_inputs.cpp), not when it is issued.
+// A trap on an operation fires when it is done (dispatch.cpp), not when it is issued.
 void WorldDriver::perform(const bitcask::DiskOp& op) {
   if (dead()) return;
   if (host_.node.is_whole()) {
     for (const auto check : {metadata_in_turn, id_stored_twice, patch_restores}) {
-      if (world_.violation_) break;
-      if (Finding finding = check(host_, op)) world_.violation_ = std::move(finding);
+      if (world_.violation()) break;
+      if (const Finding finding = check(host_, op)) world_.report(*finding);
     }
   }
-  host_.disk.issue(op, world_.schedule_, host_.starts, world_.current());
+  host_.disk.issue(op, world_.schedule(), host_.starts, world_.current());
 }
 
 void WorldDriver::perform(const bitcask::DiskRead& read) {
   if (dead()) return;
-  host_.disk.issue(read, world_.schedule_, host_.starts, world_.current());
+  host_.disk.issue(read, world_.schedule(), host_.starts, world_.current());
 }
 
 // Now and then, a node of a newer version sends a frame of an unknown kind before another frame. No
@@ -54,7 +91,7 @@ void WorldDriver::perform(const bitcask::DiskRead& read) {
 void WorldDriver::send_future_frame(const node::Send& send) {
   host_.frames_sent += 1;
   if (host_.frames_sent % kFramesPerFutureFrame != 1) return;
-  if (!world_.traps_.empty() && fires(kUnknownKind)) return;
+  if (fires(kUnknownKind)) return;
   std::vector<std::byte> frame;
   // The number makes all frames differ, because a recorded frame is found by its bytes.
   const u64 number = u64{host_.starts} << 32 | host_.frames_sent / kFramesPerFutureFrame;
@@ -63,52 +100,83 @@ void WorldDriver::send_future_frame(const node::Send& send) {
                       host_.version, number, frame);
   node::Send future_frame = send;
   future_frame.frame = frame;
-  put_on_wire(future_frame);
-}
-
-SendNote WorldDriver::put_on_wire(const node::Send& send) {
-  if (!world_.holds_.empty() && world_.holds_.matches(host_.id, send.to, send.frame)) {
-    world_.holds_.keep(HeldMessage{.number = 0,
-                                   .ordinal = 0,
-                                   .from = host_.id,
-                                   .to = send.to,
-                                   .channel = send.channel,
-                                   .epoch = send.epoch,
-                                   .kind = std::string{frame_name(send.frame)},
-                                   .bytes = {send.frame.begin(), send.frame.end()},
-                                   .cause = world_.current()});
-    return SendNote{.fate = Fate::held};
-  }
-  if (send.channel == node::Channel::stream) {
-    return world_.streams_.send(host_.id, send.to, send.epoch, send.frame, world_.schedule_,
-                                world_.current());
-  }
-  if (world_.cuts_.loses(host_.id, send.to, send.frame)) {
-    return SendNote{.fate = Fate::lost, .copies = 0};
-  }
-  return world_.network_.send(host_.id, send.to, send.frame, world_.schedule_, world_.current());
+  world_.links().send(host_.id, future_frame, world_.present());
 }
 
 void WorldDriver::perform(const node::Send& send) {
   if (dead()) return;
   if (host_.version > 0) send_future_frame(send);
   if (dead()) return;
-  if (!world_.traps_.empty() && fires(frame_name(send.frame))) return;
-  world_.notes_.push_back(put_on_wire(send));
+  if (!world_.lives().traps().empty() && fires(frame_name(send.frame))) return;
+  notes_.push_back(world_.links().send(host_.id, send, world_.present()));
 }
 
 void WorldDriver::perform(const node::Reply& reply) {
   if (dead()) return;
   if (fires("reply")) return;
-  world_.clients_.answer(reply, world_.schedule_, world_.current());
+  world_.clients().answer(reply, world_.schedule(), world_.current());
 }
 
-// World::after_step() ends the incarnation.
+// drive() ends the incarnation.
 void WorldDriver::perform(const node::Halt&) {}
 
 void WorldDriver::wake_at(Instant deadline) {
   if (host_.deadline != deadline) host_.deadline_cause = world_.current();
-  world_.set_deadline(host_, deadline);
+  host_.set_deadline(deadline, world_.schedule());
+}
+
+/// Reports a user's Raft with which the world cannot go on, even without checks.
+void watch_user_raft(World& world, const Host& at, const node::Effects& effects) {
+  // If each message is answered by several, their number grows until the memory is full.
+  constexpr std::size_t kScheduledMax = 100'000;
+  Violation violation;
+  if (const Violation* finding = at.node.protocol()->finding()) {
+    violation = *finding;
+  } else if (world.schedule().size() > kScheduledMax && !effects.sends.empty()) {
+    violation = Violation{.property = "message_storm",
+                          .kind = ViolationKind::liveness,
+                          .sentence = "sends " + std::string{frame_name(effects.sends[0].frame)} +
+                                      ", while " + std::to_string(kScheduledMax) +
+                                      " messages are under way"};
+  } else {
+    return;
+  }
+  violation.sentence = "node " + text_of(at.id) + " " + violation.sentence + " (at " +
+                       text_of(Instant{world.now().value}) + ")";
+  world.report(violation);
+}
+
+void aim_fault(World& world, const Host& at, const node::Effects& effects) {
+  if (!world.aim().observe(at.id, at.node.phase(), at.node.raft(), effects, world.now())) return;
+  world.schedule().push_first(Pending{.at = world.now(),
+                                      .cause = world.current(),
+                                      .argument = Faults::aimed_at(at.id),
+                                      .kind = EventKind::fault});
+}
+
+}  // namespace
+
+void drive(World& world, Host& at, const node::Input& input, StepBuffers& buffers,
+           StepRecord& record) {
+  SNOWFLK_ASSERT(at.running);
+  SNOWFLK_ASSERT(!at.paused);
+  node::Effects& effects = buffers.effects;
+  record.stepped = true;
+  step_marks() = step_marks() + 1;
+  at.node.step(at.clock.now(world.now()), input, effects);
+  step_marks() = step_marks() + 1;
+  WorldDriver driver{world, at, buffers.notes};
+  node::perform(effects, driver);
+
+  const raft::Raft* raft = at.node.is_whole() ? at.node.whole().raft() : nullptr;
+  if (raft != nullptr && world.membership().observe(*raft)) redirect_clients(world);
+  const WorldOptions& options = world.options();
+  if (options.raft != nullptr && !world.violation()) watch_user_raft(world, at, effects);
+  if (options.faults.aimed_every != Duration{0} && !world.healed()) aim_fault(world, at, effects);
+  // A Halt ends the incarnation, unless a trap does it already.
+  if (effects.halt.empty() || world.lives().has_sprung()) return;
+  world.lives().halt(at, effects.halt.front().kind, world.surroundings());
+  record.stopped = true;
 }
 
 }  // namespace snowflk::sim

@@ -1,35 +1,25 @@
-// The simulator's driver: carries out the effects of a node's step in its world.
+// The simulator's driver: steps a node, and carries out its effects in the world.
 #pragma once
 
-#include "sim/world/world.hpp"
+#include <vector>
+
+#include "core/node/api/boundary.hpp"
+#include "sim/base/record.hpp"
+#include "sim/world/nodes/host.hpp"
 
 namespace snowflk::sim {
 
-/// Lives for one perform(), and borrows the world and the host.
-class WorldDriver {
- public:
-  WorldDriver(World& world, Host& host) : world_(world), host_(host) {}
+class World;
 
-  void record(std::span<const node::Event> events);
-  void perform(const bitcask::DiskOp& op);
-  void perform(const bitcask::DiskRead& read);
-  void perform(const node::Send& send);
-  void perform(const node::Reply& reply);
-  void perform(const node::Halt& halt);
-  void wake_at(Instant deadline);
-
- private:
-  /// Fires a trap that waits for this effect. Returns true if the node crashes before the effect.
-  /// Either way, a node whose trap has fired does nothing more in this step.
-  bool fires(std::string_view effect);
-  SendNote put_on_wire(const node::Send& send);
-  void send_future_frame(const node::Send& send);
-  [[nodiscard]] bool dead() const { return world_.fired_.has_value(); }
-
-  World& world_;
-  Host& host_;
+/// What the record of an event borrows. It is reused from event to event.
+struct StepBuffers {
+  node::Effects effects;
+  std::vector<SendNote> notes;
+  std::vector<std::byte> forged;  // an impossible frame
 };
 
-static_assert(node::Driver<WorldDriver>);
+/// Gives `input` to the node. REQUIRES: it is running, and is not paused.
+void drive(World& world, Host& at, const node::Input& input, StepBuffers& buffers,
+           StepRecord& record);
 
 }  // namespace snowflk::sim

@@ -7,6 +7,10 @@ namespace {
 
 constexpr i64 kLooksPerTimeout = 128;
 
+Duration look_interval(const World& world) {
+  return world.options().node.election_timeout_max / kLooksPerTimeout;
+}
+
 }  // namespace
 
 /// How many checks a part gets. If it is not over by then, the coup ends.
@@ -17,11 +21,11 @@ u32 Coup::looks_of(Part part) {
 
 void Coup::begin(World& world, const Fault& fault) {
   if (fault.node.nobody() || world.size() < 3) return;
-  const u64 place = world.ongoing_.size();
-  world.ongoing_.push_back({.fault = fault});
-  Coup coup{world, world.ongoing_.back(), place};
-  coup.begin_part(waits);
-  coup.look_later();
+  Fault first = fault;
+  first.part = waits;
+  first.nth = looks_of(waits);
+  world.ongoing().add({.fault = first, .begins = Duration{0}}, look_interval(world),
+                      world.present());
 }
 
 void Coup::begin_part(Part part) {
@@ -30,8 +34,8 @@ void Coup::begin_part(Part part) {
 }
 
 void Coup::look_later() {
-  world_.ongoing_[place_] = {.fault = fault_, .cut = cut_, .begins = Duration{0}};
-  world_.go_on_later(place_, world_.options_.node.election_timeout_max / kLooksPerTimeout);
+  world_.ongoing().renew(place_, {.fault = fault_, .cut = cut_, .begins = Duration{0}},
+                         look_interval(world_), world_.present());
 }
 
 bool Coup::is_over() const {
@@ -81,17 +85,15 @@ bool Coup::go_on(StepRecord& record) {
     look_later();
     return false;
   }
-  world_.cuts_.remove(cut_);
   if (!over || part() == again) {
     if (cut_ == 0) return false;
-    world_.set_links();
+    world_.links().mend(cut_, world_.present());
     record.what = LinksChanged{.from = fault_.node, .to = {}, .open = true, .both_ways = true};
     return true;
   }
-  if (part() == waits) world_.faults_.count(FaultClass::coup);
+  if (part() == waits) world_.faults().count(FaultClass::coup);
   begin_part(static_cast<Part>(part() + 1));
-  cut_ = world_.cuts_.add(cuts());
-  world_.set_links();
+  cut_ = world_.links().cut(cuts(), world_.present(), cut_);
   record.what = ClusterSplit{.side = set_of(part() == again ? world_.leader() : fault_.node)};
   look_later();
   return true;

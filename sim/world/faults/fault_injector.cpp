@@ -10,13 +10,13 @@
 namespace snowflk::sim {
 
 bool FaultInjector::begin(const Pending& pending, StepRecord& record) {
-  const auto fault = world_.faults_.draw(pending.argument, world_.leader(), world_.schedule_);
+  const auto fault = world_.faults().draw(pending.argument, world_.leader(), world_.schedule());
   if (!fault) return false;
-  if (row_of(fault->kind).hits == Hits::damaged_node && !world_.may_be_damaged()) return false;
+  if (row_of(fault->kind).hits == Hits::damaged_node && !may_be_damaged(world_)) return false;
   record.node = {};
-  if (fault->is_aimed) world_.faults_.count(FaultClass::aimed);
+  if (fault->is_aimed) world_.faults().count(FaultClass::aimed);
   if (!begin(*fault, record)) return false;
-  world_.faults_.count(fault->kind);
+  world_.faults().count(fault->kind);
   record.aimed = fault->is_aimed;
   return true;
 }
@@ -63,14 +63,14 @@ bool FaultInjector::begin(const Fault& fault, StepRecord& record) {
     case FaultClass::command: Operator{world_}.give_command(fault.node); return false;
     case FaultClass::change: Operator{world_}.change_members(fault.node); return false;
     case FaultClass::transfer: Operator{world_}.transfer(fault.node); return false;
-    case FaultClass::aimed: world_.aim_.load(); return false;
+    case FaultClass::aimed: world_.aim().load(); return false;
   }
   return false;
 }
 
 bool FaultInjector::go_on(const Pending& pending, StepRecord& record) {
-  if (world_.healed_) return false;  // healing ended the fault
-  const OngoingFault ongoing = world_.ongoing_[pending.argument];
+  if (world_.healed()) return false;  // healing ended the fault
+  const OngoingFault ongoing = world_.ongoing().at(pending.argument);
   record.node = {};
   return ongoing.begins ? go_on(ongoing, pending.argument, record) : end(ongoing, record);
 }
@@ -88,10 +88,7 @@ bool FaultInjector::go_on(const OngoingFault& ongoing, u64 place, StepRecord& re
 
 bool FaultInjector::end(const OngoingFault& ended, StepRecord& record) {
   const Fault& fault = ended.fault;
-  if (ended.cut != 0) {
-    world_.cuts_.remove(ended.cut);
-    world_.set_links();
-  }
+  if (ended.cut != 0) world_.links().mend(ended.cut, world_.present());
   if (fault.kind == FaultClass::swizzle) {
     record.what = Swizzled{.node = fault.node, .jammed = fault.jams, .over = true};
   } else if (fault.kind == FaultClass::shape) {
@@ -100,10 +97,10 @@ bool FaultInjector::end(const OngoingFault& ended, StepRecord& record) {
     record.what =
         KindLost{.from = fault.node, .to = fault.other, .message = fault.message, .over = true};
   } else if (fault.kind == FaultClass::client_cut) {
-    world_.cut_clients(hit(fault, record), false);
+    hit(fault, record).cut_clients(false, world_.schedule());
     record.what = ClientsCut{.over = true};
   } else if (fault.kind == FaultClass::disk_full) {
-    world_.set_disk_full(hit(fault, record), false);
+    hit(fault, record).set_disk_full(false);
     record.what = DiskFilled{.over = true};
   } else if (fault.kind == FaultClass::stall) {
     hit(fault, record);
@@ -121,7 +118,7 @@ bool FaultInjector::end(const OngoingFault& ended, StepRecord& record) {
 
 Host& FaultInjector::hit(const Fault& fault, StepRecord& record) {
   record.node = fault.node;
-  return world_.place(fault.node);
+  return world_.host(fault.node);
 }
 
 // ---- Links ----------------------------------------------------------------------------------
@@ -135,7 +132,7 @@ bool FaultInjector::split(const Fault& fault, StepRecord& record) {
   if (fault.side == 0 || fault.side == all) return false;  // that splits nothing
   record.what = ClusterSplit{.side = fault.side};
   const Cut cut{.from = fault.side, .to = all & ~fault.side, .both_ways = true};
-  world_.cut_for_a_while(fault, {&cut, 1});
+  world_.ongoing().add_cuts(fault, {&cut, 1}, world_.links(), world_.present());
   return true;
 }
 
@@ -145,14 +142,14 @@ bool FaultInjector::cut_links(const Fault& fault, StepRecord& record) {
   const Cut cut{.from = end_of(fault.node),
                 .to = end_of(fault.other),
                 .state = jams ? LinkState::jam : LinkState::drop};
-  world_.cut_for_a_while(fault, {&cut, 1});
+  world_.ongoing().add_cuts(fault, {&cut, 1}, world_.links(), world_.present());
   return true;
 }
 
 bool FaultInjector::lose_one_kind(const Fault& fault, StepRecord& record) {
   record.what = KindLost{.from = fault.node, .to = fault.other, .message = fault.message};
   const Cut cut{.from = end_of(fault.node), .to = end_of(fault.other), .only = fault.message};
-  world_.cut_for_a_while(fault, {&cut, 1});
+  world_.ongoing().add_cuts(fault, {&cut, 1}, world_.links(), world_.present());
   return true;
 }
 
@@ -160,7 +157,7 @@ bool FaultInjector::shape_network(const Fault& fault, StepRecord& record) {
   const std::vector<Cut> cuts = cuts_of(fault.shape, fault.order);
   if (cuts.empty()) return false;
   record.what = ClusterShaped{.shape = fault.shape, .node = fault.node};
-  world_.cut_for_a_while(fault, cuts);
+  world_.ongoing().add_cuts(fault, cuts, world_.links(), world_.present());
   return true;
 }
 
@@ -168,26 +165,26 @@ bool FaultInjector::shape_network(const Fault& fault, StepRecord& record) {
 // reset instead.
 bool FaultInjector::reset_streams(const Fault& fault, StepRecord& record) {
   if (fault.node != fault.other) {
-    if (!world_.streams_.stands(fault.node, fault.other)) return false;
-    world_.streams_.break_pair(fault.node, fault.other, BreakKind::reset, world_.schedule_,
-                               world_.current());
+    if (!world_.links().streams().stands(fault.node, fault.other)) return false;
+    world_.links().streams().break_pair(fault.node, fault.other, BreakKind::reset,
+                                        world_.schedule(), world_.current());
     record.what = StreamReset{.first = fault.node, .second = fault.other};
     return true;
   }
-  Prng& prng = world_.faults_.place_stream(FaultClass::reset);
-  const u64 connection = world_.clients_.any_connection(prng);
+  Prng& prng = world_.faults().place_stream(FaultClass::reset);
+  const u64 connection = world_.clients().any_connection(prng);
   if (connection == 0) return false;
-  record.what = StreamReset{.first = world_.clients_.node_of(connection), .second = {}};
-  world_.clients_.reset(connection, world_.schedule_, world_.current());
+  record.what = StreamReset{.first = world_.clients().node_of(connection), .second = {}};
+  world_.clients().reset(connection, world_.schedule(), world_.current());
   return true;
 }
 
 bool FaultInjector::cut_off_clients(const Fault& fault, StepRecord& record) {
   Host& at = hit(fault, record);
   if (at.clients_cut) return false;
-  world_.cut_clients(at, true);
+  at.cut_clients(true, world_.schedule());
   record.what = ClientsCut{};
-  world_.go_on_later({.fault = fault}, fault.length);
+  world_.ongoing().add({.fault = fault}, fault.length, world_.present());
   return true;
 }
 
@@ -195,8 +192,8 @@ bool FaultInjector::cut_off_clients(const Fault& fault, StepRecord& record) {
 
 void FaultInjector::end_incarnation(Host& at, CrashKind kind, StepRecord& record) {
   record.stopped = true;
-  world_.end_incarnation(at, kind, Unsynced::drawn);
-  world_.boot_later(at);
+  world_.lives().end(at, kind, Unsynced::drawn, world_.surroundings());
+  world_.lives().boot_later(at, world_.surroundings());
 }
 
 bool FaultInjector::crash(const Fault& fault, CrashKind kind, StepRecord& record) {
@@ -209,12 +206,12 @@ bool FaultInjector::crash(const Fault& fault, CrashKind kind, StepRecord& record
 
 bool FaultInjector::cut_power(StepRecord& record) {
   record.what = PowerCut{};
-  for (const Host& at : world_.hosts_) {
-    world_.schedule_.push_first(Pending{.at = world_.now(),
-                                        .cause = world_.current(),
-                                        .argument = static_cast<u64>(CrashKind::machine),
-                                        .node = at.id.value,
-                                        .kind = EventKind::crash});
+  for (const Host& at : world_.lives().hosts()) {
+    world_.schedule().push_first(Pending{.at = world_.now(),
+                                         .cause = world_.current(),
+                                         .argument = static_cast<u64>(CrashKind::machine),
+                                         .node = at.id.value,
+                                         .kind = EventKind::crash});
   }
   return true;
 }
@@ -222,15 +219,15 @@ bool FaultInjector::cut_power(StepRecord& record) {
 // The node restarts after a few milliseconds, so messages to its last incarnation can reach the
 // next one.
 bool FaultInjector::relapse(const Fault& fault, StepRecord& record) {
-  Prng& prng = world_.faults_.place_stream(FaultClass::relapse);
+  Prng& prng = world_.faults().place_stream(FaultClass::relapse);
   const Duration down = milliseconds(1) + geometric(prng, milliseconds(8));
   if (fault.nth > 1) {
     Fault next = fault;
     next.nth -= 1;
     const Duration wait = down + milliseconds(5) + geometric(prng, fault.length);
-    world_.go_on_later({.fault = next, .begins = Duration{0}}, wait);
+    world_.ongoing().add({.fault = next, .begins = Duration{0}}, wait, world_.present());
   }
-  const u32 power = world_.faults_.options().relapse_power_ppm;
+  const u32 power = world_.faults().options().relapse_power_ppm;
   const bool fails = happens(prng, power);
   const CrashKind drawn = fails ? CrashKind::machine : CrashKind::process;
   const CrashKind kind = power != 0 ? drawn : fault.crash;
@@ -238,20 +235,20 @@ bool FaultInjector::relapse(const Fault& fault, StepRecord& record) {
   if (!at.running) return false;
   record.what = NodeCrashed{.kind = kind};
   record.stopped = true;
-  world_.end_incarnation(at, kind, Unsynced::drawn);
-  if (!at.given_up && world_.restarts_) world_.boot_after(at, down);
+  world_.lives().end(at, kind, Unsynced::drawn, world_.surroundings());
+  world_.lives().boot_later(at, world_.surroundings(), down);
   return true;
 }
 
 bool FaultInjector::arm_trap(const Fault& fault) {
-  world_.traps_.arm(Trap{.node = fault.node,
-                         .effect = std::string{effect_name(fault.effect)},
-                         .nth = fault.nth,
-                         .before = fault.before,
-                         .crash = fault.crash,
-                         .unsynced = Unsynced::drawn,
-                         .comes_back = true,
-                         .until = world_.now() + fault.length});
+  world_.lives().traps().arm(Trap{.node = fault.node,
+                                  .effect = std::string{effect_name(fault.effect)},
+                                  .nth = fault.nth,
+                                  .before = fault.before,
+                                  .crash = fault.crash,
+                                  .unsynced = Unsynced::drawn,
+                                  .comes_back = true,
+                                  .until = world_.now() + fault.length});
   return false;
 }
 
@@ -260,15 +257,15 @@ bool FaultInjector::arm_trap(const Fault& fault) {
 /// that node. The last node gets the later version when all others run it. Members may be too far
 /// apart to talk only if upgrade_ahead_max is above 1.
 bool FaultInjector::may_run(const Host& at, i64 version) const {
-  if (world_.gave_up_ && version < at.newest_version) return false;
-  const bool all_talk = std::ranges::all_of(world_.hosts_, [&](const Host& other) {
+  if (world_.healing().may_have_given_up() && version < at.newest_version) return false;
+  const bool all_talk = std::ranges::all_of(world_.lives().hosts(), [&](const Host& other) {
     return other.id == at.id || understand(version, other.next_version);
   });
-  if (!all_talk && world_.faults_.options().upgrade_ahead_max == 1) return false;
+  if (!all_talk && world_.faults().options().upgrade_ahead_max == 1) return false;
   for (i64 later = 1; later <= kVersionsAway; ++later) {
     bool all_had = true;
     bool all_have = true;
-    for (const Host& other : world_.hosts_) {
+    for (const Host& other : world_.lives().hosts()) {
       if (other.id == at.id) continue;
       all_had = all_had && other.newest_version >= later;
       all_have = all_have && other.next_version >= later;
@@ -286,7 +283,7 @@ bool FaultInjector::upgrade(const Fault& fault, StepRecord& record) {
   // An earlier version stores no ids. Until its first start is complete, its directory says
   // nothing, and a later version would take it for a new one.
   if (!has_ids(at.node.options().version) && at.node.phase() != node::Phase::running) return false;
-  const i64 versions = i64{world_.faults_.options().upgrade_ahead_max} + 1;
+  const i64 versions = i64{world_.faults().options().upgrade_ahead_max} + 1;
   // A scenario may have set a version outside this range. Then any version in it is a change.
   const bool among_them = at.version >= 0 && at.version < versions;
   const i64 version = among_them ? (at.version + fault.nth) % versions : fault.nth - 1;
@@ -294,7 +291,7 @@ bool FaultInjector::upgrade(const Fault& fault, StepRecord& record) {
   // If the members change, a few of the nodes can be all members, and begin a version.
   if (members_may_change(world_.options())) {
     if (version < at.newest_version) return false;
-    world_.gave_up_ = true;
+    world_.healing().note_given_up();
   }
   at.set_next_version(version);
   record.what = NodeUpgraded{.version = version};
@@ -305,7 +302,7 @@ bool FaultInjector::upgrade(const Fault& fault, StepRecord& record) {
 /// Whether an operator who is careful would stop the next node.
 bool FaultInjector::all_follow_one_leader() const {
   const NodeId leader = world_.leader();
-  return !leader.nobody() && std::ranges::all_of(world_.hosts_, [&](const Host& at) {
+  return !leader.nobody() && std::ranges::all_of(world_.lives().hosts(), [&](const Host& at) {
     const raft::Raft* raft = at.running ? at.node.raft() : nullptr;
     return raft != nullptr && raft->leader() == leader;
   });
@@ -314,10 +311,10 @@ bool FaultInjector::all_follow_one_leader() const {
 bool FaultInjector::stop(const Fault& fault, StepRecord& record) {
   Host& at = hit(fault, record);
   if (!at.running || at.paused) return false;
-  if (world_.faults_.options().stop_one_by_one && !all_follow_one_leader()) return false;
+  if (world_.faults().options().stop_one_by_one && !all_follow_one_leader()) return false;
   at.comes_back = true;
   record.what = InputGiven{.input = ScriptedInput::stop};
-  world_.input(at, node::Stop{}, record);
+  drive(world_, at, node::Stop{}, buffers_, record);
   return true;
 }
 
@@ -326,18 +323,18 @@ bool FaultInjector::pause(const Fault& fault, StepRecord& record) {
   if (!at.running || at.paused) return false;
   at.paused = true;
   record.what = NodePaused{};
-  world_.schedule_.push(Pending{.at = world_.now() + fault.length,
-                                .cause = world_.current(),
-                                .node = at.id.value,
-                                .incarnation = at.starts,
-                                .kind = EventKind::resume});
+  world_.schedule().push(Pending{.at = world_.now() + fault.length,
+                                 .cause = world_.current(),
+                                 .node = at.id.value,
+                                 .incarnation = at.starts,
+                                 .kind = EventKind::resume});
   return true;
 }
 
 // ---- Clocks ---------------------------------------------------------------------------------
 
 bool FaultInjector::change_drift(const Fault& fault, StepRecord& record) {
-  world_.set_drift(hit(fault, record), fault.ppm);
+  hit(fault, record).set_drift(fault.ppm, world_.schedule());
   record.what = DriftChanged{.ppm = fault.ppm};
   return true;
 }

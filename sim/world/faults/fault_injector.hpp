@@ -11,7 +11,7 @@ namespace snowflk::sim {
 /// event is then not recorded.
 class FaultInjector {
  public:
-  explicit FaultInjector(World& world) : world_(world) {}
+  FaultInjector(World& world, StepBuffers& buffers) : world_(world), buffers_(buffers) {}
 
   /// EventKind::fault: a fault of the class `pending.argument` is drawn and begins.
   bool begin(const Pending& pending, StepRecord& record);
@@ -71,6 +71,7 @@ class FaultInjector {
   void end_incarnation(Host& at, CrashKind kind, StepRecord& record);
 
   World& world_;
+  StepBuffers& buffers_;
 };
 
 }  // namespace snowflk::sim

@@ -24,14 +24,14 @@ std::optional<DiskBlemished> stale_snapshot(Host& at, Prng& prng) {
 // ---- Disks ----------------------------------------------------------------------------------
 
 bool FaultInjector::stall(const Fault& fault, StepRecord& record) {
-  world_.stall_disk(hit(fault, record), world_.now() + fault.length);
+  hit(fault, record).stall_disk(world_.now() + fault.length, world_.schedule());
   record.what = DiskStalled{};
-  world_.go_on_later({.fault = fault}, fault.length);
+  world_.ongoing().add({.fault = fault}, fault.length, world_.present());
   return true;
 }
 
 bool FaultInjector::stall_lane(const Fault& fault, StepRecord& record) {
-  const u64 lane = world_.faults_.place_stream(fault.kind).below(bitcask::kLaneCount + 1);
+  const u64 lane = world_.faults().place_stream(fault.kind).below(bitcask::kLaneCount + 1);
   Disk& disk = hit(fault, record).disk;
   if (lane < bitcask::kLaneCount) {
     disk.stall_lane(static_cast<bitcask::Lane>(lane), world_.now() + fault.length);
@@ -44,8 +44,8 @@ bool FaultInjector::stall_lane(const Fault& fault, StepRecord& record) {
 }
 
 void FaultInjector::order_error(const Fault& fault) {
-  Prng& prng = world_.faults_.place_stream(fault.kind);
-  Disk& disk = world_.place(fault.node).disk;
+  Prng& prng = world_.faults().place_stream(fault.kind);
+  Disk& disk = world_.host(fault.node).disk;
   const auto action =
       static_cast<DiskActionKind>(prng.below(std::variant_size_v<bitcask::DiskAction>));
   const u64 times = 1 + prng.below(4);
@@ -54,30 +54,30 @@ void FaultInjector::order_error(const Fault& fault) {
   } else {
     disk.fail_next(action);
   }
-  world_.faults_.count(fault.kind);
+  world_.faults().count(fault.kind);
 }
 
 bool FaultInjector::fill_disk(const Fault& fault, StepRecord& record) {
   Host& at = hit(fault, record);
   if (at.disk_full) return false;
-  world_.set_disk_full(at, true);
+  at.set_disk_full(true);
   record.what = DiskFilled{};
-  world_.go_on_later({.fault = fault}, fault.length);
+  world_.ongoing().add({.fault = fault}, fault.length, world_.present());
   return true;
 }
 
 bool FaultInjector::rot(const Fault& fault, StepRecord& record) {
   const auto rotted =
       hit(fault, record)
-          .disk.rot(world_.faults_.rot_stream(), world_.faults_.options().rot_spares_metadata);
+          .disk.rot(world_.faults().rot_stream(), world_.faults().options().rot_spares_metadata);
   if (rotted) record.what = *rotted;
   return rotted.has_value();
 }
 
 bool FaultInjector::blemish(const Fault& fault, SectorFaultKind kind, StepRecord& record) {
   Host& at = hit(fault, record);
-  Prng& prng = world_.faults_.place_stream(fault.kind);
-  const FaultOptions& options = world_.faults_.options();
+  Prng& prng = world_.faults().place_stream(fault.kind);
+  const FaultOptions& options = world_.faults().options();
   const auto blemished = [&] {
     if (kind == SectorFaultKind::bad_sector && happens(prng, options.bad_sector_meta_ppm)) {
       return at.disk.bad_meta_sector(prng);
@@ -113,8 +113,8 @@ bool FaultInjector::lose_file(const Fault& fault, StepRecord& record) {
     record.what = NodeCrashed{.kind = CrashKind::machine};
     end_incarnation(at, CrashKind::machine, record);
   }
-  Prng& prng = world_.faults_.place_stream(fault.kind);
-  const bool ids = happens(prng, world_.faults_.options().lost_ids_ppm);
+  Prng& prng = world_.faults().place_stream(fault.kind);
+  const bool ids = happens(prng, world_.faults().options().lost_ids_ppm);
   const auto lost = ids ? at.disk.lose_ids(prng) : at.disk.lose_file(prng);
   if (lost) record.what = *lost;
   return lost || record.stopped;
@@ -126,22 +126,22 @@ bool FaultInjector::wipe(const Fault& fault, StepRecord& record) {
   if (!at.has_started || at.disk.used_bytes() == 0) return false;
   const bool ran = at.running;
   record.stopped = ran;
-  if (ran) world_.end_incarnation(at, CrashKind::process, Unsynced::drawn);
+  if (ran) world_.lives().end(at, CrashKind::process, Unsynced::drawn, world_.surroundings());
   static_cast<void>(at.disk.wipe());
   at.wiped = true;
   at.forgot = true;
   const bool wrong =
-      happens(world_.faults_.place_stream(fault.kind), world_.faults_.options().wrong_start_ppm);
+      happens(world_.faults().place_stream(fault.kind), world_.faults().options().wrong_start_ppm);
   at.bootstraps = wrong && knows_ids(at.node.options());
   if (at.bootstraps) replace_later(fault);
-  if (ran) world_.boot_later(at);
+  if (ran) world_.lives().boot_later(at, world_.surroundings());
   record.what = NodeWiped{};
   return true;
 }
 
 void FaultInjector::replace_later(const Fault& fault) {
   constexpr Duration kPause = milliseconds(500);
-  world_.go_on_later({.fault = fault, .begins = Duration{0}}, kPause);
+  world_.ongoing().add({.fault = fault, .begins = Duration{0}}, kPause, world_.present());
 }
 
 // An operator repeats `member replace` until the node takes part. Other faults go on meanwhile.
@@ -157,12 +157,12 @@ bool FaultInjector::replace(const Fault& fault) {
 
 // The operator mistakes the member, or types a wrong directory.
 void FaultInjector::order_by_mistake(const Fault& fault) {
-  const bool mistyped = world_.faults_.place_stream(fault.kind).chance({1, 2});
+  const bool mistyped = world_.faults().place_stream(fault.kind).chance({1, 2});
   const u64 directory = directory_of(world_, fault.node) + (mistyped ? 1 : 0);
   const Host& at = world_.host(fault.node);
   if (at.wiped || at.rolled_back) return;  // That could be the right order.
   if (ask_to_replace(world_, ScriptControls{world_}, fault.node, directory)) {
-    world_.faults_.count(fault.kind);
+    world_.faults().count(fault.kind);
   }
 }
 
@@ -190,7 +190,7 @@ bool FaultInjector::use_older_copy(const Fault& fault, StepRecord& record) {
   }
   if (!all_follow_one_leader() || world_.leader() == at.id) return false;
   if (!audits(at.node.options()) || !audits(world_.node(world_.leader()).options())) return false;
-  if (!would_notice_copy(at) || world_.faults_.place_stream(fault.kind).chance({1, 4})) {
+  if (!would_notice_copy(at) || world_.faults().place_stream(fault.kind).chance({1, 4})) {
     copy_directory(at);
     record.what = NodeTampered{.how = Tampering::copy};
     return true;

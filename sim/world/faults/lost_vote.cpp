@@ -12,16 +12,16 @@ constexpr u32 kFileLost = 2;
 
 void LostVote::arm_trap(const Fault& fault) {
   constexpr Duration kWait = seconds(4);
-  world_.traps_.arm(Trap{.node = fault.node,
-                         .effect = std::string{raft::RequestVoteReply::kName},
-                         .crash = CrashKind::machine,
-                         .comes_back = true,
-                         .until = world_.now() + kWait,
-                         .loses_vote = true});
+  world_.lives().traps().arm(Trap{.node = fault.node,
+                                  .effect = std::string{raft::RequestVoteReply::kName},
+                                  .crash = CrashKind::machine,
+                                  .comes_back = true,
+                                  .until = world_.now() + kWait,
+                                  .loses_vote = true});
 }
 
 void LostVote::begin(NodeId node) {
-  Faults& faults = world_.faults_;
+  Faults& faults = world_.faults();
   faults.count(FaultClass::lost_vote);
   const bool unreadable = happens(faults.place_stream(FaultClass::lost_vote),
                                   faults.options().lost_vote_unreadable_ppm);
@@ -34,16 +34,16 @@ void LostVote::begin(NodeId node) {
     part.part = copy;
     part.nth = unreadable ? kUnreadable : kRotten;
     if (with_file && copy + 1 == bitcask::kMetaFiles) part.nth = kFileLost;
-    world_.go_on_later({.fault = part, .begins = Duration{0}}, Duration{0});
+    world_.ongoing().add({.fault = part, .begins = Duration{0}}, Duration{0}, world_.present());
   }
 }
 
 bool LostVote::lose_copy(const Fault& part, StepRecord& record) {
-  Host& at = world_.place(part.node);
+  Host& at = world_.host(part.node);
   record.node = at.id;
   const auto slot = at.disk.vote_slot();
   if (!slot) return false;
-  const u64 byte = *slot + world_.faults_.place_stream(FaultClass::lost_vote).below(64);
+  const u64 byte = *slot + world_.faults().place_stream(FaultClass::lost_vote).below(64);
   const bitcask::FileId file{bitcask::FileKind::meta, part.part};
   if (part.nth == kFileLost) {
     if (!at.disk.lose_file(file)) return false;

@@ -66,10 +66,10 @@ void Operator::ask(Prng& prng, const std::vector<std::string>& words) {
 }
 
 void Operator::change_members(NodeId drawn) {
-  Prng& prng = world_.faults_.place_stream(FaultClass::change);
+  Prng& prng = world_.faults().place_stream(FaultClass::change);
   const raft::Configuration members = world_.members().after_joint();
   const bool stays = members.has(drawn) || prng.chance({1, 8});
-  const NodeId member = stays ? drawn : world_.member_after(drawn);
+  const NodeId member = stays ? drawn : world_.membership().after(drawn);
   Change change{world_, members};
   const bool was_within_bounds = change.is_within_bounds();
   for (const raft::Member& learner : members.members()) {
@@ -87,21 +87,21 @@ void Operator::change_members(NodeId drawn) {
   if (change.is_empty() && !prng.chance({1, 3})) return;
   if (change.is_empty()) change.say("address", member);
   if (was_within_bounds && !change.is_within_bounds()) return;
-  world_.faults_.count(FaultClass::change);
+  world_.faults().count(FaultClass::change);
   ask(prng, change.words());
 }
 
 void Operator::transfer(NodeId member) {
-  Prng& prng = world_.faults_.place_stream(FaultClass::transfer);
-  world_.faults_.count(FaultClass::transfer);
+  Prng& prng = world_.faults().place_stream(FaultClass::transfer);
+  world_.faults().count(FaultClass::transfer);
   std::vector<std::string> words{"RAFT.TRANSFER"};
   if (member != world_.leader()) words.push_back(std::to_string(member.value));
   ask(prng, words);
 }
 
 void Operator::give_command(NodeId member) {
-  Prng& prng = world_.faults_.place_stream(FaultClass::command);
-  world_.faults_.count(FaultClass::command);
+  Prng& prng = world_.faults().place_stream(FaultClass::command);
+  world_.faults().count(FaultClass::command);
   // BGREWRITEAOF is the only one that reaches the core as an input of its own.
   if (prng.chance({1, 3})) return ScriptControls{world_}.give(member, ScriptedInput::compact);
 
@@ -119,8 +119,8 @@ void Operator::give_command(NodeId member) {
     // The healing restarts such members in the newer version, whatever they do then. Before ids,
     // a version did not mark its directory until its first start was complete.
     const auto lacks_ids = [](const Host& at) { return !knows_ids(at.node.options()); };
-    if (std::ranges::any_of(world_.hosts_, lacks_ids)) return;
-    world_.gave_up_ = true;
+    if (std::ranges::any_of(world_.lives().hosts(), lacks_ids)) return;
+    world_.healing().note_given_up();
   }
   const NodeId asked{static_cast<u32>(1 + prng.below(world_.size()))};
   const std::vector<std::string_view> call{words.begin(), words.end()};

@@ -15,7 +15,7 @@ void Swizzle::begin(const Fault& fault) {
     const Duration ends = fault.length + fault.length * turn / i64{count};
     Fault part = fault;
     part.node = NodeId{fault.order.ids[at]};
-    world_.go_on_later({.fault = part, .begins = ends - begins}, begins);
+    world_.ongoing().add({.fault = part, .begins = ends - begins}, begins, world_.present());
   }
 }
 
@@ -25,13 +25,12 @@ void Swizzle::cut_off(const OngoingFault& part, StepRecord& record) {
   record.what = Swizzled{.node = fault.node, .jammed = fault.jams};
   const u32 all = (1U << world_.size()) - 1;
   const u32 alone = set_of(fault.node);
-  const u64 cut = world_.cuts_.add(Cut{.from = alone,
-                                       .to = all & ~alone,
-                                       .both_ways = true,
-                                       .state = fault.jams ? LinkState::jam : LinkState::drop});
-  world_.go_on_later({.fault = fault, .cut = cut}, fault.length);
-  world_.set_links();
-  world_.faults_.count(FaultClass::swizzle);
+  const Cut cut{.from = alone,
+                .to = all & ~alone,
+                .both_ways = true,
+                .state = fault.jams ? LinkState::jam : LinkState::drop};
+  world_.ongoing().add_cuts(fault, {&cut, 1}, world_.links(), world_.present());
+  world_.faults().count(FaultClass::swizzle);
 }
 
 }  // namespace snowflk::sim

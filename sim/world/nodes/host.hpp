@@ -9,8 +9,10 @@
 #include "sim/base/clock.hpp"
 #include "sim/base/fault_words.hpp"
 #include "sim/base/schedule.hpp"
+#include "sim/base/versions.hpp"
 #include "sim/disk/disk.hpp"
 #include "sim/world/nodes/hosted_node.hpp"
+#include "sim/world/plan/traps.hpp"
 
 namespace snowflk::sim {
 
@@ -65,11 +67,41 @@ struct Host {
     next_version = next;
     newest_version = std::max(newest_version, next);
   }
+  /// Whether the node was last started with an older version of a user's type.
+  [[nodiscard]] bool runs_older_type(const WorldOptions& world) const {
+    return node.options().type != world.type;
+  }
+  /// Whether a stream between the two can come up. Protocol nodes have none.
+  [[nodiscard]] bool can_connect(const Host& other) const {
+    return node.is_whole() && running && other.running && understand(version, other.version);
+  }
+  /// The crash is the next event, after those that were ordered before.
+  void order_crash(const OrderedCrash& crash, Schedule& schedule) const;
+
+  /// Whether the deadline has come by the host's own clock. REQUIRES: it is running.
+  [[nodiscard]] bool is_due(VirtualTime now) const {
+    SNOWFLK_ASSERT(running);
+    return deadline != kNever && clock.monotonic(now) >= deadline;
+  }
+  void set_deadline(Instant next, Schedule& schedule);
+  void set_drift(i64 ppm, Schedule& schedule);
+
+  // None of these four ends a lasting fault.
+  void resume(Schedule& schedule);
+  void cut_clients(bool cut, Schedule& schedule);
+  void set_disk_full(bool full);
+  void stall_disk(VirtualTime until, Schedule& schedule);
+  /// Undoes blemishes and the loss of files.
+  void mend_disk(Schedule& schedule);
+
   SNOWFLK_STATE(id, node, clock, disk, entropy, starts, version, next_version, newest_version,
                 frames_sent, running, paused, awake_since, comes_back, given_up, mended,
                 has_started, wiped, bootstraps, trusted, misled, forgot, began_anew, rolled_back,
                 diverged, copy, lasting, disk_full, clients_cut, timers_held, deadline,
                 deadline_cause, wake_at, wake_number, backlog, client_backlog);
 };
+
+/// Schedules the events that have waited as the next ones, and empties `backlog`.
+void release_backlog(std::vector<Pending>& backlog, Schedule& schedule);
 
 }  // namespace snowflk::sim

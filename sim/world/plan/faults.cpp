@@ -5,7 +5,7 @@
 
 #include "sim/base/clock.hpp"
 #include "sim/base/protocol_options.hpp"
-#include "sim/world/script/script_hooks.hpp"
+#include "sim/world/plan/traps.hpp"
 
 namespace snowflk::sim {
 

@@ -40,14 +40,6 @@ struct Fault {
                 part, before, is_aimed, crash, message);
 };
 
-/// A fault that is not over. Its next event ends it or, with `begins`, begins its next part.
-struct OngoingFault {
-  Fault fault;
-  u64 cut = 0;                          // the links that it cuts (Cuts::add); 0: none
-  std::optional<Duration> begins = {};  // how long that part lasts
-  SNOWFLK_STATE(fault, cut, begins);
-};
-
 class Faults {
  public:
   Faults() = default;

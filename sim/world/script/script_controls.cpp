@@ -23,7 +23,7 @@ bitcask::FileId file_of(const bitcask::RecordLocation& place) {
 
 void ScriptControls::order(Pending pending) {
   pending.at = world_.now();
-  world_.schedule_.push_first(pending);
+  world_.schedule().push_first(pending);
 }
 
 // ---- Nodes ----------------------------------------------------------------------------------
@@ -32,12 +32,9 @@ void ScriptControls::crash(NodeId id, CrashKind kind, Unsynced unsynced, bool co
                            u8 under_way) {
   const Host& at = world_.host(id);
   if (!at.running && kind == CrashKind::process) return;
-  const OrderedCrash crash{
-      .kind = kind, .unsynced = unsynced, .comes_back = comes_back, .under_way = under_way};
-  order({.argument = crash.packed(),
-         .node = id.value,
-         .incarnation = at.running ? at.starts : 0,
-         .kind = EventKind::crash});
+  at.order_crash(
+      {.kind = kind, .unsynced = unsynced, .comes_back = comes_back, .under_way = under_way},
+      world_.schedule());
 }
 
 void ScriptControls::power_cut(NodeId id, std::string_view kept) {
@@ -50,7 +47,7 @@ void ScriptControls::power_cut(Unsynced unsynced, bool comes_back) {
 }
 
 void ScriptControls::restart(NodeId id, bool bootstrap, bool wrong_members) {
-  Host& at = world_.place(id);
+  Host& at = world_.host(id);
   if (at.running) return;
   at.bootstraps = bootstrap;
   at.misled = wrong_members;
@@ -63,11 +60,11 @@ void ScriptControls::upgrade(NodeId id, i64 version, u8 under_way) {
 }
 
 void ScriptControls::pause(NodeId id) {
-  if (world_.is_up(id)) world_.place(id).paused = true;
+  if (world_.is_up(id)) world_.host(id).paused = true;
 }
 
 void ScriptControls::resume(NodeId id) {
-  if (world_.is_paused(id)) world_.resume(world_.place(id));
+  if (world_.is_paused(id)) world_.host(id).resume(world_.schedule());
 }
 
 void ScriptControls::leave_out(NodeId id, LastingFault fault) {
@@ -78,14 +75,14 @@ void ScriptControls::leave_out(NodeId id, LastingFault fault) {
 // ---- Time -----------------------------------------------------------------------------------
 
 void ScriptControls::hold_timers(NodeId id, bool held) {
-  Host& at = world_.place(id);
+  Host& at = world_.host(id);
   at.timers_held = held;
   at.wake_at = kEndOfTime;
-  if (!held && at.running) world_.set_deadline(at, at.deadline);
+  if (!held && at.running) at.set_deadline(at.deadline, world_.schedule());
 }
 
 void ScriptControls::pass_deadline(NodeId id) {
-  Host& at = world_.place(id);
+  Host& at = world_.host(id);
   if (!at.running || at.deadline == kNever) return;
   const Instant shows = at.clock.monotonic(world_.now());
   if (shows < at.deadline) at.clock.advance(world_.now(), at.deadline - shows);
@@ -93,9 +90,9 @@ void ScriptControls::pass_deadline(NodeId id) {
 }
 
 void ScriptControls::advance_clock(NodeId id, Duration by) {
-  Host& at = world_.place(id);
+  Host& at = world_.host(id);
   at.clock.advance(world_.now(), by);
-  world_.set_drift(at, at.clock.drift_ppm());  // The deadline comes sooner now.
+  at.set_drift(at.clock.drift_ppm(), world_.schedule());  // The deadline comes sooner now.
 }
 
 void ScriptControls::give(NodeId id, ScriptedInput input) {
@@ -110,82 +107,66 @@ void ScriptControls::give(NodeId id, ScriptedInput input) {
 // ---- Links ----------------------------------------------------------------------------------
 
 void ScriptControls::cut(NodeId from, NodeId to, LinkState state) {
-  world_.cuts_.add(Cut{.from = set_of(from), .to = set_of(to), .state = state});
-  world_.set_links();
+  world_.links().cut(Cut{.from = set_of(from), .to = set_of(to), .state = state}, world_.present());
 }
 
 void ScriptControls::mend(NodeId from, NodeId to, ReleaseOrder order) {
-  world_.cuts_.open(from, to);
-  world_.set_links(order);
+  world_.links().mend_link(from, to, order, world_.present());
 }
 
 void ScriptControls::isolate(NodeId id) {
   split(set_of(id));
-  world_.cut_clients(world_.place(id), true);
+  world_.host(id).cut_clients(true, world_.schedule());
 }
 
 void ScriptControls::rejoin(NodeId id, ReleaseOrder order) {
-  for (const NodeId other : world_.nodes()) {
-    if (other == id) continue;
-    world_.cuts_.open(id, other);
-    world_.cuts_.open(other, id);
-  }
-  world_.set_links(order);
-  if (world_.host(id).clients_cut) world_.cut_clients(world_.place(id), false);
+  world_.links().mend_node(id, order, world_.present());
+  if (world_.host(id).clients_cut) world_.host(id).cut_clients(false, world_.schedule());
 }
 
 void ScriptControls::split(u32 side) {
   const u32 all = (1U << world_.size()) - 1;
-  world_.cuts_.add(Cut{.from = side & all, .to = all & ~side, .both_ways = true});
-  world_.set_links();
+  world_.links().cut(Cut{.from = side & all, .to = all & ~side, .both_ways = true},
+                     world_.present());
 }
 
 bool ScriptControls::shape(NetworkShape shape, const NodeOrder& order) {
   const std::vector<Cut> cuts = cuts_of(shape, order);
   if (cuts.empty()) return false;
-  world_.cuts_.add(cuts);
-  world_.set_links();
+  world_.links().cut(cuts, world_.present());
   return true;
 }
 
 void ScriptControls::mend_all(ReleaseOrder order) {
-  world_.cuts_.clear();
-  world_.set_links(order);
-  for (Host& at : world_.hosts_) {
-    if (at.clients_cut) world_.cut_clients(at, false);
+  world_.links().mend_all(order, world_.present());
+  for (Host& at : world_.lives().hosts()) {
+    if (at.clients_cut) at.cut_clients(false, world_.schedule());
   }
 }
 
 // ---- Messages and streams -------------------------------------------------------------------
 
 void ScriptControls::deliver(u64 held, bool keep_copy, const Spoiling& spoiling) {
-  HeldMessage message = world_.holds_.take(held);
-  if (message.channel == node::Channel::datagram) {
-    world_.network_.send_exactly(message.from, message.to, message.bytes, world_.schedule_,
-                                 message.cause, spoiling);
-  } else {
-    world_.streams_.send_exactly(message.from, message.to, message.epoch, message.bytes,
-                                 world_.schedule_, message.cause);
-  }
-  if (keep_copy) world_.holds_.keep_again(std::move(message));
+  world_.links().deliver_held(held, keep_copy, spoiling, world_.schedule());
 }
 
 bool ScriptControls::hear_stream(NodeId id, NodeId peer, bool up) {
   if (!world_.is_up(id)) return false;
-  return world_.streams_.hear(id, peer, up, world_.can_connect(id, peer), world_.schedule_, {});
+  const bool can_connect = world_.host(id).can_connect(world_.host(peer));
+  return world_.links().streams().hear(id, peer, up, can_connect, world_.schedule(), {});
 }
 
 // ---- Clients --------------------------------------------------------------------------------
 
 OperationId ScriptControls::propose(NodeId id, std::span<const std::string_view> words,
                                     Duration timeout) {
-  return world_.clients_.ask(id, words, timeout, world_.schedule_, {});
+  return world_.clients().ask(id, words, timeout, world_.schedule(), {});
 }
 
 void ScriptControls::deliver_unheld() {
   std::vector<u64> free;
-  for (const HeldMessage& message : world_.holds_.messages()) {
-    if (!world_.holds_.matches(message.from, message.to, message.bytes)) {
+  for (const HeldMessage& message : world_.links().holds().messages()) {
+    if (!world_.links().holds().matches(message.from, message.to, message.bytes)) {
       free.push_back(message.number);
     }
   }
@@ -201,12 +182,12 @@ bool ScriptControls::give_up(OperationId operation) {
 // ---- Disks ----------------------------------------------------------------------------------
 
 void ScriptControls::hold_disk(NodeId id, bitcask::Lane lane, bool held) {
-  disk(id).hold(lane, held, world_.schedule_, world_.host(id).starts);
+  disk(id).hold(lane, held, world_.schedule(), world_.host(id).starts);
 }
 
 void ScriptControls::finish_disk(NodeId id, bitcask::Lane lane,
                                  std::optional<bitcask::DiskError> error) {
-  disk(id).finish_held(lane, error, world_.schedule_, world_.host(id).starts);
+  disk(id).finish_held(lane, error, world_.schedule(), world_.host(id).starts);
 }
 
 void ScriptControls::fill_disk(NodeId id, bool full) {
@@ -239,9 +220,9 @@ bool ScriptControls::lose_file(NodeId id, bitcask::FileId file) {
 void ScriptControls::wipe(NodeId id) {
   SNOWFLK_ASSERT(!world_.is_up(id));
   static_cast<void>(disk(id).wipe());
-  world_.place(id).wiped = true;
-  world_.place(id).forgot = true;
-  world_.place(id).given_up = false;  // It refused the directory that is gone.
+  world_.host(id).wiped = true;
+  world_.host(id).forgot = true;
+  world_.host(id).given_up = false;  // It refused the directory that is gone.
 }
 
 }  // namespace snowflk::sim

@@ -27,16 +27,16 @@ class ScriptControls {
   /// Ends the process of `id`, if it runs. The node has `version` from its next start on.
   void upgrade(NodeId id, i64 version, u8 under_way = kAllLanes);
   /// From now on, only the script and the healing start nodes.
-  void dismiss_supervisor() { world_.restarts_ = false; }
+  void dismiss_supervisor() { world_.lives().dismiss_supervisor(); }
   void pause(NodeId id);
   void resume(NodeId id);
   /// The node crashes at a named effect, and does not come back by itself.
-  void arm_trap(const Trap& trap) { world_.traps_.arm(trap); }
-  void take_away(const Trap& trap) { world_.traps_.take_away(trap); }
+  void arm_trap(const Trap& trap) { world_.lives().traps().arm(trap); }
+  void take_away(const Trap& trap) { world_.lives().traps().take_away(trap); }
   /// For sim/world/faults/tampering.hpp.
-  Host& host(NodeId id) { return world_.place(id); }
+  Host& host(NodeId id) { return world_.host(id); }
   /// `id` goes on as `node`. REQUIRES: its options are those of the node that is there.
-  void put_node(NodeId id, const node::Node& node) { world_.place(id).node.whole() = node; }
+  void put_node(NodeId id, const node::Node& node) { world_.host(id).node.whole() = node; }
   /// `id` stays in `fault` from now on, also when the others are healed. REQUIRES: `fault` is not
   /// none.
   void leave_out(NodeId id, LastingFault fault);
@@ -49,10 +49,10 @@ class ScriptControls {
   void pass_deadline(NodeId id);
   /// `id` gets this input. No effect on a node that is down.
   void give(NodeId id, ScriptedInput input);
-  void set_drift(NodeId id, i64 ppm) { world_.set_drift(world_.place(id), ppm); }
+  void set_drift(NodeId id, i64 ppm) { world_.host(id).set_drift(ppm, world_.schedule()); }
   /// Both clocks of `id` go forward by `by`. REQUIRES: by >= 0.
   void advance_clock(NodeId id, Duration by);
-  void jump_clock(NodeId id, Duration by) { world_.place(id).clock.jump_wall(by); }
+  void jump_clock(NodeId id, Duration by) { world_.host(id).clock.jump_wall(by); }
 
   // ---- Links ---------------------------------------------------------------------------------
 
@@ -72,20 +72,20 @@ class ScriptControls {
 
   // ---- Messages and streams ------------------------------------------------------------------
 
-  void hold_messages(const MessageFilter& filter) { world_.holds_.hold(filter); }
+  void hold_messages(const MessageFilter& filter) { world_.links().holds().hold(filter); }
   /// What is held already stays held until it is delivered or dropped.
-  void stop_holding(const MessageFilter& filter) { world_.holds_.release(filter); }
-  void stop_holding_all() { world_.holds_.release_all(); }
+  void stop_holding(const MessageFilter& filter) { world_.links().holds().release(filter); }
+  void stop_holding_all() { world_.links().holds().release_all(); }
   /// Delivers the messages that wait though nothing holds messages like them any more.
   void deliver_unheld();
   /// The held message arrives; with `keep_copy`, a copy stays held under a new number. Only
   /// datagrams can be spoiled. REQUIRES: it is held.
   void deliver(u64 held, bool keep_copy = false, const Spoiling& spoiling = {});
   /// REQUIRES: it is held.
-  void drop(u64 held) { static_cast<void>(world_.holds_.take(held)); }
+  void drop(u64 held) { static_cast<void>(world_.links().holds().take(held)); }
   /// While held, streams come up and break only by crashes, and their ends hear of it only by
   /// hear_stream().
-  void hold_streams(bool held) { world_.streams_.hold(held, world_.schedule_, {}); }
+  void hold_streams(bool held) { world_.links().streams().hold(held, world_.schedule(), {}); }
   /// `id` hears that its stream with `peer` is up, or that it broke. False: `id` is down or knows
   /// it already, or the stream cannot come up.
   bool hear_stream(NodeId id, NodeId peer, bool up);
@@ -99,12 +99,12 @@ class ScriptControls {
   // ---- Disks ---------------------------------------------------------------------------------
 
   void hold_disk(NodeId id, bitcask::Lane lane, bool held);
-  /// The operation that waits on a held lane is done. REQUIRES: World::waiting_task(id, lane).
+  /// The operation that waits on a held lane is done. REQUIRES: Disk::waiting(lane).
   void finish_disk(NodeId id, bitcask::Lane lane, std::optional<bitcask::DiskError> error = {});
-  void hold_reads(NodeId id, bool held) { disk(id).hold_reads(held, world_.schedule_); }
+  void hold_reads(NodeId id, bool held) { disk(id).hold_reads(held, world_.schedule()); }
   /// A held read is done (Disk::finish_held_read). False: no such read waits.
   bool finish_read(NodeId id, std::optional<bitcask::FileId> file, u64 offset, u64 older) {
-    return disk(id).finish_held_read(file, offset, older, world_.schedule_);
+    return disk(id).finish_held_read(file, offset, older, world_.schedule());
   }
   /// The next read of `file` from `offset` fails; without a file, the next read of any. If `bytes`
   /// is not 0, the read does not fail, but returns at most that many bytes.
@@ -137,12 +137,12 @@ class ScriptControls {
   /// REQUIRES: the node is down.
   void wipe(NodeId id);
   /// Undoes blemishes and lose_file(); a node that refused its disk for them starts again.
-  void lift_faults(NodeId id) { world_.mend_disk(world_.place(id)); }
+  void lift_faults(NodeId id) { world_.host(id).mend_disk(world_.schedule()); }
   /// From now on, syncs report success and make nothing durable; or they are honest again.
   void set_lying(NodeId id, bool lies) { disk(id).set_lying(lies); }
 
  private:
-  [[nodiscard]] Disk& disk(NodeId id) { return world_.place(id).disk; }
+  [[nodiscard]] Disk& disk(NodeId id) { return world_.host(id).disk; }
   /// Schedules `pending` as the next event, after those that were ordered before.
   void order(Pending pending);
 

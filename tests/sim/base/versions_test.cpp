@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "sim/check/node/frame_reading.hpp"
 #include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 
@@ -67,9 +68,12 @@ void note(const StepRecord& record, Made& made) {
 Made run(World& world, Duration span) {
   Made made;
   const VirtualTime end = world.now() + span;
-  while (const auto record = world.step(end)) note(*record, made);
+  while (const auto record = world.step(end)) {
+    note(*record, made);
+    if (const Finding finding = frame_reading(*record)) FAIL(finding->sentence);
+  }
   CHECK_FALSE(world.violation());
-  made.breaks = world.streams().breaks();
+  made.breaks = world.links().streams().breaks();
   return made;
 }
 
@@ -148,8 +152,8 @@ TEST_CASE(
   CHECK(made.older > 0);
   CHECK(made.refused.contains(wire::FrameFault::version));
   CHECK(made.refused.contains(wire::FrameFault::kind));
-  CHECK_FALSE(world.streams().stands(NodeId{1}, NodeId{3}));
-  CHECK(world.streams().stands(NodeId{1}, NodeId{2}));
+  CHECK_FALSE(world.links().streams().stands(NodeId{1}, NodeId{3}));
+  CHECK(world.links().streams().stands(NodeId{1}, NodeId{2}));
 }
 
 TEST_CASE("a node that is two versions ahead takes no part, and the others continue") {

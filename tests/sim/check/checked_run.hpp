@@ -16,7 +16,7 @@ struct CheckedRun {
   /// False: a promise was broken.
   bool run_until(VirtualTime end) {
     while (const auto record = world.step(end)) {
-      if (record->stepped) checks.observe(world.view(*record));
+      if (record->stepped) checks.observe(world, *record);
       if (checks.violation()) return false;
     }
     return true;

@@ -9,6 +9,7 @@
 #include "sim/swarm/swarm.hpp"
 #include "sim/world/state.hpp"
 #include "tests/catch.hpp"
+#include "tests/sim/check/checked_run.hpp"
 #include "tests/sim/swarm/focused_seeds.hpp"
 
 namespace snowflk::sim {
@@ -197,11 +198,11 @@ TEST_CASE("A script can deliver, double or drop messages that are held") {
   ScriptControls{world}.hold_messages(
       MessageFilter{.from = {}, .to = {}, .kind = "append_entries_reply"});
   run_for(world, milliseconds(300));
-  REQUIRE(world.held_messages().size() >= 2);
-  const HeldMessage first = world.held_messages()[0];
+  REQUIRE(world.links().holds().messages().size() >= 2);
+  const HeldMessage first = world.links().holds().messages()[0];
   CHECK(first.kind == "append_entries_reply");
   ScriptControls{world}.deliver(first.number, true);
-  ScriptControls{world}.drop(world.held_messages()[0].number);
+  ScriptControls{world}.drop(world.links().holds().messages()[0].number);
   bool delivered = false;
   const VirtualTime end = world.now();
   while (const auto record = world.step(end)) {
@@ -252,8 +253,8 @@ TEST_CASE("While timers and messages are held, a script can have a chosen node e
   REQUIRE(world.leader().nobody());
   for (int round = 0; round < 40 && world.leader().nobody(); ++round) {
     if (round == 0) ScriptControls{world}.pass_deadline(NodeId{2});
-    while (!world.held_messages().empty()) {
-      ScriptControls{world}.deliver(world.held_messages()[0].number);
+    while (!world.links().holds().messages().empty()) {
+      ScriptControls{world}.deliver(world.links().holds().messages()[0].number);
       run_for(world, milliseconds(50));
     }
     run_for(world, milliseconds(50));
@@ -344,13 +345,14 @@ TEST_CASE("Fifty worlds of the swarm run, heal and answer their clients") {
   u64 crashes = 0;
   for (u64 seed = 1; seed <= 50; ++seed) {
     INFO("seed " << seed);
-    World world{swarm_options(seed)};
-    run_until(world, VirtualTime{world.options().chaos.value});
+    testing::CheckedRun checked{swarm_options(seed)};
+    World& world = checked.world;
+    REQUIRE(checked.run_for(world.options().chaos));
     world.heal();
     world.limit_operations(10);
     const VirtualTime end = world.now() + world.options().converge_within;
     while (world.now() < end && (world.leader().nobody() || !world.clients().done())) {
-      run_for(world, milliseconds(50));
+      REQUIRE(checked.run_for(milliseconds(50)));
     }
     REQUIRE_FALSE(world.violation());
     crashes += world.counters().crashes;

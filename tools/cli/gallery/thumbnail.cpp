@@ -35,7 +35,7 @@ std::string label(Point at, std::string_view style, std::string_view text) {
 /// An open link is a thin line, or a thick one if one end has voted for the other.
 std::string draw_link(const sim::World& world, NodeId a, NodeId b, Point from, Point to) {
   const auto is_open = [&](NodeId one, NodeId other) {
-    return world.network().link(one, other) == sim::LinkState::open;
+    return world.links().network().link(one, other) == sim::LinkState::open;
   };
   const auto backs = [&](NodeId voter, NodeId other) {
     const auto raft = world.raft(voter);

@@ -110,7 +110,8 @@ TEST_CASE("healing does not change a node that is left out") {
     std::set<LinkState> states;
     for (const NodeId other : world.nodes()) {
       if (other == out) continue;
-      states.insert(from ? world.network().link(out, other) : world.network().link(other, out));
+      states.insert(from ? world.links().network().link(out, other)
+                         : world.links().network().link(other, out));
     }
     return states;
   };
@@ -178,7 +179,7 @@ TEST_CASE("the leader is left out more often than any other node") {
     World world{options};
     while (world.leader().nobody() && world.step()) {
     }
-    const std::vector<LeftOut> drawn = world.draw_left_out();
+    const std::vector<LeftOut> drawn = draw_left_out(world);
     REQUIRE_FALSE(drawn.empty());
     first_leads += drawn.front().node == world.leader() ? 1U : 0U;
   }
@@ -199,7 +200,7 @@ TEST_CASE("a node with a good disk is not left out if a majority needs it") {
       REQUIRE(ScriptControls{world}.rot_byte(NodeId{id},
                                              bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
     }
-    for (const LeftOut& out : world.draw_left_out()) CHECK(out.node <= NodeId{2});
+    for (const LeftOut& out : draw_left_out(world)) CHECK(out.node <= NodeId{2});
   }
 }
 

@@ -49,7 +49,7 @@ DiskCounters disks_of(const World& world) {
 
 void note_messages(Shares& shares, const World& world, const WorldOptions& options) {
   const NetworkOptions& network = options.network;
-  const NetworkCounters& links = world.network().counters();
+  const NetworkCounters& links = world.links().network().counters();
   const bool peers = options.nodes > 1;  // a single node has no links
   note(shares, "loss", peers && network.loss_ppm > 0, links.lost);
   note(shares, "duplicate", peers && network.duplicate_ppm > 0, links.duplicated);

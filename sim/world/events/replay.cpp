@@ -1,5 +1,8 @@
-// A real node whose inputs were recorded (sim/journal). The world gives them to the same core
-// again, so all that shows a simulated run shows this one too.
+#include "sim/world/events/replay.hpp"
+
+#include <algorithm>
+#include <utility>
+
 #include <fmt/format.h>
 
 #include "sim/base/command_text.hpp"
@@ -97,6 +100,16 @@ Happening happening_of(const node::Input& input) {
       input);
 }
 
+/// A client has its answer.
+bool on_recorded_reply(const World& world, const Pending& pending, StepRecord& record) {
+  const OperationId operation{static_cast<u32>(pending.argument)};
+  const Operation& ended = world.clients().history().operation(operation);
+  record.node = {};
+  record.what = Returned{
+      .client = static_cast<u32>(ended.process), .operation = operation, .outcome = ended.outcome};
+  return true;
+}
+
 }  // namespace
 
 std::expected<World, std::string> World::repeating(
@@ -109,48 +122,57 @@ std::expected<World, std::string> World::repeating(
                                        kNodesMax, highest.value)};
   }
   World world{options_like(options, highest)};
-  world.schedule_ = Schedule{world.options_.seed};
-  world.journal_ = std::move(journal);
-  Host& at = world.place(options.self);
-  at.node.whole() = node::Node{options};
-  if (const Bytes state = world.journal_->state(); !state.empty()) {
-    if (!journal::load(state, at.node.whole())) return std::unexpected{"its state is damaged"};
-    at.running = at.has_started = true;
-    at.starts = 1;
+  if (!world.replay_.begin(world, std::move(journal))) {
+    return std::unexpected{"its state is damaged"};
   }
-  if (world.journal_->steps() == 0) return world;
-  const journal::Step first = world.journal_->step(0, world.files_);
-  at.clock = Clock{first.now.monotonic, 0, Duration{0}};
-  world.expect_step(0);
   return world;
 }
 
+bool Replay::begin(World& world, std::shared_ptr<const journal::Recording> journal) {
+  const node::Options& options = journal->head().options;
+  world.schedule() = Schedule{world.options().seed};
+  journal_ = std::move(journal);
+  Host& at = world.host(options.self);
+  at.node.whole() = node::Node{options};
+  if (const Bytes state = journal_->state(); !state.empty()) {
+    if (!journal::load(state, at.node.whole())) return false;
+    at.running = at.has_started = true;
+    at.starts = 1;
+  }
+  if (journal_->steps() == 0) return true;
+  const journal::Step first = journal_->step(0, files_);
+  at.clock = Clock{first.now.monotonic, 0, Duration{0}};
+  expect_step(world, 0);
+  return true;
+}
+
 /// The step with this number comes at its time.
-void World::expect_step(u64 number) {
+void Replay::expect_step(World& world, u64 number) const {
   if (number >= journal_->steps()) return;
   const NodeId node = journal_->head().options.self;
   std::vector<bitcask::FoundFile> files;
   const Instant at = journal_->step(number, files).now.monotonic;
-  const VirtualTime when = place(node).clock.when(at, schedule_.now());
-  schedule_.push(Pending{.at = when,
-                         .cause = {},
-                         .argument = number,
-                         .node = node.value,
-                         .kind = EventKind::recorded});
+  const VirtualTime when = world.host(node).clock.when(at, world.now());
+  world.schedule().push(Pending{.at = when,
+                                .cause = {},
+                                .argument = number,
+                                .node = node.value,
+                                .kind = EventKind::recorded});
 }
 
-bool World::on_recorded(const Pending& pending, StepRecord& record) {
-  if (pending.node == 0) return on_recorded_reply(pending, record);
+bool Replay::step(World& world, const Pending& pending, node::Effects& effects,
+                  StepRecord& record) {
+  if (pending.node == 0) return on_recorded_reply(world, pending, record);
   const journal::Step step = journal_->step(pending.argument, files_);
-  Host& at = place(record.node);
+  Host& at = world.host(record.node);
   if (at.node.phase() == node::Phase::stopped) return false;
-  if (step.before != journal::short_digest(repeated_) && !violation_) {
-    violation_ =
+  if (step.before != journal::short_digest(repeated_)) {
+    world.report(
         Violation{.property = "journal",
                   .kind = ViolationKind::safety,
                   .sentence = fmt::format(
                       "at or before input {}, the effects of node {} differ from the recorded ones",
-                      pending.argument, at.id.value)};
+                      pending.argument, at.id.value)});
   }
   record.what = happening_of(step.input);
   if (std::holds_alternative<node::Booted>(step.input)) {
@@ -163,41 +185,30 @@ bool World::on_recorded(const Pending& pending, StepRecord& record) {
     if (read->bytes) record.brought = read->bytes->size();
   } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {
     const u64 client = request->client.value;
-    const OperationId operation =
-        clients_.note_request(client, request->request.value,
-                              phrase_payload(options_.type, request->command), schedule_.now());
+    const OperationId operation = world.clients().note_request(
+        client, request->request.value, phrase_payload(world.options().type, request->command),
+        world.now());
     record.what = RequestArrived{
         .client = static_cast<u32>(client), .operation = operation, .connection = client};
   }
-  counters_.inputs += 1;
   record.stepped = true;
-  at.node.step(step.now, step.input, effects_);
-  add_effects(repeated_, effects_);
-  at.deadline = effects_.deadline;
-  if (!effects_.halt.empty()) {
+  at.node.step(step.now, step.input, effects);
+  add_effects(repeated_, effects);
+  at.deadline = effects.deadline;
+  if (!effects.halt.empty()) {
     at.running = false;
     record.stopped = true;
   }
-  for (const node::Reply& reply : effects_.replies) {
-    const auto returned =
-        clients_.note_reply(reply.client.value, reply.request.value, reply.reply, schedule_.now());
+  for (const node::Reply& reply : effects.replies) {
+    const auto returned = world.clients().note_reply(reply.client.value, reply.request.value,
+                                                     reply.reply, world.now());
     if (!returned) continue;
-    schedule_.push_first(Pending{.at = schedule_.now(),
-                                 .cause = current(),
-                                 .argument = returned->operation.value,
-                                 .kind = EventKind::recorded});
+    world.schedule().push_first(Pending{.at = world.now(),
+                                        .cause = world.current(),
+                                        .argument = returned->operation.value,
+                                        .kind = EventKind::recorded});
   }
-  expect_step(pending.argument + 1);
-  return true;
-}
-
-/// A client has its answer.
-bool World::on_recorded_reply(const Pending& pending, StepRecord& record) {
-  const OperationId operation{static_cast<u32>(pending.argument)};
-  const Operation& ended = clients_.history().operation(operation);
-  record.node = {};
-  record.what = Returned{
-      .client = static_cast<u32>(ended.process), .operation = operation, .outcome = ended.outcome};
+  expect_step(world, pending.argument + 1);
   return true;
 }
 

@@ -1,0 +1,59 @@
+#include "sim/check/node/frame_reading.hpp"
+
+#include <optional>
+#include <string>
+
+#include "sim/base/versions.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+std::string text_of_fault(std::optional<wire::FrameFault> fault) {
+  return fault ? "refused it (" + std::string{name_of(*fault)} + ")" : "accepted it";
+}
+
+/// The violation, if the node accepted or refused the frame wrongly.
+std::optional<Violation> misread(NodeId node, const FrameDelivered& frame,
+                                 std::optional<wire::FrameFault> fault) {
+  if (!frame.damaged && !frame.foreign && !fault) return std::nullopt;
+  const std::string reader = "node " + std::to_string(node.value);
+  const std::string sender = "node " + std::to_string(frame.from.value);
+  if (frame.damaged) {
+    if (fault) return std::nullopt;
+    return Violation{.property = "damaged_frame",
+                     .kind = ViolationKind::safety,
+                     .sentence = reader + " accepted a frame from " + sender +
+                                 " in which a bit was flipped on the way"};
+  }
+  const auto broken = [&](ViolationKind kind, const std::string& what, const char* then = "") {
+    return Violation{.property = "foreign_frame",
+                     .kind = kind,
+                     .sentence = sender + " sent " + reader + " a frame " + what + ", and " +
+                                 reader + " " + text_of_fault(fault) + then};
+  };
+  if (!understand(frame.ahead, 0)) {
+    if (fault == wire::FrameFault::version) return std::nullopt;
+    return broken(ViolationKind::safety,
+                  "whose version differs from the reader's by more than one");
+  }
+  if (frame.foreign) {
+    const std::string news = "of a kind that the reader does not know";
+    if (fault != wire::FrameFault::kind) return broken(ViolationKind::safety, news);
+    if (frame.channel == node::Channel::datagram || !wire::ends_stream(*fault)) return std::nullopt;
+    return broken(ViolationKind::liveness, news, " and closed the stream");
+  }
+  if (fault != wire::FrameFault::version && fault != wire::FrameFault::kind) return std::nullopt;
+  return broken(ViolationKind::liveness, "whose version differs from the reader's by one at most");
+}
+
+}  // namespace
+
+Finding frame_reading(const StepRecord& record) {
+  const auto* frame = std::get_if<FrameDelivered>(&record.what);
+  if (frame == nullptr || !frame->is_read) return std::nullopt;
+  const bool is_plain = !frame->damaged && !frame->foreign && frame->ahead == 0;
+  if (is_plain && frame->channel != node::Channel::stream) return std::nullopt;
+  return misread(record.node, *frame, frame_refusal(record.effects->events));
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,14 @@
+// How a frame reaches its node. Each function returns false if the node got no input.
+#pragma once
+
+#include "sim/base/record.hpp"
+#include "sim/base/schedule.hpp"
+#include "sim/world/events/driver.hpp"
+
+namespace snowflk::sim {
+
+bool on_datagram(World& world, const Pending& pending, StepBuffers& buffers, StepRecord& record);
+bool on_stream_message(World& world, const Pending& pending, StepBuffers& buffers,
+                       StepRecord& record);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,71 @@
+// Messages that a script holds. Without a filter, this costs one comparison for each message.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "sim/base/record.hpp"
+
+namespace snowflk::sim {
+
+/// Selects messages. An empty member matches all.
+struct MessageFilter {
+  NodeId from;
+  NodeId to;
+  std::string kind;  // "append_entries"
+  SNOWFLK_STATE(from, to, kind);
+  [[nodiscard]] bool matches(NodeId sender, NodeId receiver, std::string_view name) const {
+    if (!from.nobody() && from != sender) return false;
+    if (!to.nobody() && to != receiver) return false;
+    return kind.empty() || kind == name;
+  }
+};
+
+struct HeldMessage {
+  u64 number = 0;   // 1, 2, 3 … in the order of holding
+  u64 ordinal = 0;  // likewise, among those of its kind on its link
+  NodeId from;
+  NodeId to;
+  node::Channel channel = node::Channel::datagram;
+  u64 epoch = 0;
+  std::string kind;
+  std::vector<std::byte> bytes;
+  EventId cause;
+  SNOWFLK_STATE(number, ordinal, from, to, channel, epoch, kind, bytes, cause);
+};
+
+class Holds {
+ public:
+  void hold(const MessageFilter& filter) { filters_.push_back(filter); }
+  /// Removes all filters that equal `filter`. Messages that are held stay held.
+  void release(const MessageFilter& filter);
+  void release_all() { filters_.clear(); }
+  [[nodiscard]] bool empty() const { return filters_.empty(); }
+  [[nodiscard]] bool matches(NodeId from, NodeId to, Bytes frame) const;
+
+  void keep(HeldMessage message);
+  /// Holds a message again, under a new number, after a copy of it was delivered.
+  void keep_again(HeldMessage message);
+  [[nodiscard]] std::span<const HeldMessage> messages() const { return held_; }
+  /// Takes the message out. REQUIRES: it is held.
+  HeldMessage take(u64 number);
+
+ private:
+  std::vector<MessageFilter> filters_;
+  std::vector<HeldMessage> held_;  // in the order of their numbers
+  struct Count {
+    NodeId from;
+    NodeId to;
+    std::string kind;
+    u64 sent = 0;
+    SNOWFLK_STATE(from, to, kind, sent);
+  };
+  std::vector<Count> counts_;
+  u64 last_ = 0;
+  SNOWFLK_STATE(filters_, held_, counts_, last_);
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,97 @@
+// The links between the nodes: datagrams, streams, the cuts on them, and what a script holds.
+//
+// After each call, every link is in the state that follows from all cuts.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "core/base/state.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/schedule.hpp"
+#include "sim/network/cuts.hpp"
+#include "sim/network/network.hpp"
+#include "sim/network/streams.hpp"
+#include "sim/world/links/holds.hpp"
+
+namespace snowflk::sim {
+
+class Links {
+ public:
+  explicit Links(const WorldOptions& options);
+  void fork(u64 number);
+
+  // ---- Messages ------------------------------------------------------------------------------
+
+  SendNote send(NodeId from, const node::Send& sent, Present present);
+  /// The datagram in `slot`, which is valid until release(). Null: it is lost, or waits.
+  Message* arrive(u64 slot) { return network_.arrive(slot); }
+  void release(u64 slot) { network_.release(slot); }
+  /// Counts a message that was replaced by an impossible one.
+  void count_impossible() { network_.count_impossible(); }
+  /// See ScriptControls::deliver().
+  void deliver_held(u64 held, bool keep_copy, const Spoiling& spoiling, Schedule& schedule);
+
+  // ---- Cuts ----------------------------------------------------------------------------------
+
+  /// Returns a number for mend(). The cuts with the number `replaced` end at the same moment.
+  u64 cut(std::span<const Cut> cuts, Present present, u64 replaced = 0);
+  void cut(const Cut& one, Present present) { cut({&one, 1}, present); }
+  /// Nothing mends this cut.
+  void cut_for_good(const Cut& lasting, Present present);
+  void mend(u64 number, Present present);
+  /// Opens one direction of one link. What a jam held arrives in `order`.
+  void mend_link(NodeId from, NodeId to, ReleaseOrder order, Present present);
+  /// Opens all links of `node`.
+  void mend_node(NodeId node, ReleaseOrder order, Present present);
+  void mend_all(ReleaseOrder order, Present present);
+  [[nodiscard]] bool any_cut() const { return !cuts_.empty() || !lasting_cuts_.empty(); }
+  [[nodiscard]] bool reach(NodeId from, NodeId to) const {
+    return network_.link(from, to) == LinkState::open;
+  }
+  [[nodiscard]] bool reach_each_other(NodeId a, NodeId b) const {
+    return reach(a, b) && reach(b, a);
+  }
+
+  // ---- Quality -------------------------------------------------------------------------------
+
+  /// From now on, datagrams meet no faults and no long delays.
+  void calm(NetworkOptions options);
+  /// From now on, all messages are fast and have no random delay.
+  void hasten();
+
+  [[nodiscard]] const Network& network() const { return network_; }
+  [[nodiscard]] const Streams& streams() const { return streams_; }
+  [[nodiscard]] Streams& streams() { return streams_; }
+  [[nodiscard]] const Holds& holds() const { return holds_; }
+  [[nodiscard]] Holds& holds() { return holds_; }
+
+ private:
+  void hold(NodeId from, const node::Send& sent, EventId cause);
+  [[nodiscard]] LinkState state_under_cuts(NodeId from, NodeId to) const;
+  void follow_cuts(ReleaseOrder order, Present present);
+
+  u32 nodes_;
+  bool has_streams_;  // Protocol nodes have none.
+  Network network_;
+  Streams streams_;
+  Cuts cuts_;
+  Cuts lasting_cuts_;
+  Holds holds_;
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(nodes_, has_streams_), network_, streams_, cuts_, lasting_cuts_,
+                holds_);
+};
+
+inline SendNote Links::send(NodeId from, const node::Send& sent, Present present) {
+  if (!holds_.empty() && holds_.matches(from, sent.to, sent.frame)) {
+    hold(from, sent, present.event);
+    return SendNote{.fate = Fate::held};
+  }
+  if (sent.channel == node::Channel::stream) {
+    return streams_.send(from, sent.to, sent.epoch, sent.frame, present.schedule, present.event);
+  }
+  if (cuts_.loses(from, sent.to, sent.frame)) return SendNote{.fate = Fate::lost, .copies = 0};
+  return network_.send(from, sent.to, sent.frame, present.schedule, present.event);
+}
+
+}  // namespace snowflk::sim

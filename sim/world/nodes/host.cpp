@@ -1,0 +1,105 @@
+#include "sim/world/nodes/host.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool cuts_links(LastingFault fault) {
+  return fault == LastingFault::isolated || fault == LastingFault::deaf ||
+         fault == LastingFault::mute;
+}
+
+}  // namespace
+
+void Host::order_crash(const OrderedCrash& crash, Schedule& schedule) const {
+  schedule.push_first(Pending{.at = schedule.now(),
+                              .argument = crash.packed(),
+                              .node = id.value,
+                              .incarnation = running ? starts : 0,
+                              .kind = EventKind::crash});
+}
+
+// Only the earliest wake counts. If the deadline has moved to a later time by then, the wake is
+// scheduled again, so moving it costs nothing.
+void Host::set_deadline(Instant next, Schedule& schedule) {
+  deadline = next;
+  if (deadline == kNever || timers_held) return;
+  constexpr Duration kTimerGrain = microseconds(1);  // no timer fires at once
+  const VirtualTime soonest = schedule.now() + kTimerGrain;
+  if (wake_at != kEndOfTime) {
+    // Most new deadlines are not before the scheduled wake. One reading of the clock shows that;
+    // the exact time of a deadline takes four.
+    const VirtualTime before_wake{wake_at.value - 1};
+    if (before_wake < soonest || clock.monotonic(before_wake) < deadline) return;
+  }
+  const VirtualTime when = clock.when(deadline, soonest);
+  if (when >= wake_at) return;
+  wake_at = when;
+  wake_number += 1;
+  schedule.push(Pending{.at = when,
+                        .cause = deadline_cause,
+                        .argument = wake_number,
+                        .node = id.value,
+                        .incarnation = starts,
+                        .kind = EventKind::wake});
+}
+
+// At another rate, the deadline comes at another time.
+void Host::set_drift(i64 ppm, Schedule& schedule) {
+  clock.set_drift(schedule.now(), ppm);
+  if (!running || timers_held) return;
+  wake_at = kEndOfTime;
+  set_deadline(deadline, schedule);
+}
+
+void Host::resume(Schedule& schedule) {
+  if (lasting == LastingFault::frozen) return;
+  paused = false;
+  awake_since = schedule.now();
+  release_backlog(backlog, schedule);
+}
+
+void Host::cut_clients(bool cut, Schedule& schedule) {
+  clients_cut = cut || cuts_links(lasting);
+  if (clients_cut) return;
+  release_backlog(client_backlog, schedule);
+}
+
+void Host::set_disk_full(bool full) {
+  disk_full = full || lasting == LastingFault::disk_full;
+  disk.set_full(disk_full);
+}
+
+void Host::stall_disk(VirtualTime until, Schedule& schedule) {
+  constexpr Duration kForGood = seconds(1'000'000);
+  if (lasting == LastingFault::disk_stalled) until = schedule.now() + kForGood;
+  // Disk events that wait for the end of an earlier stall move to the new end.
+  const VirtualTime old = disk.stalled_until();
+  if (old > schedule.now() && until != old) {
+    schedule.shift(until - old, [&](const Pending& pending) {
+      const bool of_disk =
+          pending.kind == EventKind::disk_done || pending.kind == EventKind::read_done;
+      return of_disk && pending.node == id.value && pending.at >= old;
+    });
+  }
+  disk.stall_until(until);
+}
+
+// A node that refuses its disk, or may do so because of what it has read, is restarted. If rot or a
+// wipe is left, it refuses again.
+void Host::mend_disk(Schedule& schedule) {
+  const bool suspect = disk.has_misled() || node.phase() != node::Phase::running;
+  if (!disk.lift_faults()) return;
+  given_up = false;
+  mended = suspect || !running;
+  if (running && suspect) order_crash({.kind = CrashKind::process, .comes_back = true}, schedule);
+}
+
+void release_backlog(std::vector<Pending>& backlog, Schedule& schedule) {
+  for (Pending& pending : backlog) {
+    pending.at = schedule.now();
+    schedule.push_first(pending);
+  }
+  backlog.clear();
+}
+
+}  // namespace snowflk::sim

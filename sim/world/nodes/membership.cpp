@@ -1,0 +1,39 @@
+#include "sim/world/nodes/membership.hpp"
+
+#include <algorithm>
+
+namespace snowflk::sim {
+
+bool Membership::adopt_committed(const raft::Raft& raft) {
+  const raft::Configured* committed = raft.log().configured_at(raft.commit_index());
+  if (committed == nullptr || committed->index <= members_.index) return false;
+  members_ = *committed;
+  return true;
+}
+
+NodeId Membership::after(NodeId id) const {
+  const auto next = std::ranges::upper_bound(members().ids(), id);
+  return next != members().ids().end() ? *next : members().ids().front();
+}
+
+u32 Membership::outsiders(std::span<const Host> hosts) const {
+  u32 outsiders = 0;
+  for (const Host& at : hosts) {
+    if (!members().has(at.id)) outsiders |= 1U << (at.id.value - 1);
+  }
+  return outsiders;
+}
+
+bool Membership::is_majority(u32 nodes, std::span<const Host> hosts) const {
+  const auto is_given = [&](NodeId id) {
+    return id.value <= hosts.size() && (nodes >> (id.value - 1) & 1) != 0;
+  };
+  const auto can_go_on = [&](const Host& at) {
+    const raft::Raft* raft = at.node.raft();
+    return !is_given(at.id) || raft == nullptr || raft->configuration_index() <= members_.index ||
+           raft->configuration().holds_for_majority(is_given);
+  };
+  return members().holds_for_majority(is_given) && std::ranges::all_of(hosts, can_go_on);
+}
+
+}  // namespace snowflk::sim
