@@ -4,15 +4,11 @@
 #include <vector>
 
 #include "core/node/audit/comparison.hpp"
+#include "sim/check/convergence/unrest.hpp"
 #include "sim/world/faults/tampering.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
-
-bool has_rare_state(const World& world, NodeId node) {
-  return !world.members().holds_for_majority(
-      [&](NodeId other) { return planted_in(world.host(other)) == planted_in(world.host(node)); });
-}
 
 bool needs_snapshot(const World& world, NodeId node, NodeId leader) {
   const LogIndex first = world.node(leader).raft()->log().first_index();
@@ -42,11 +38,6 @@ std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
 }
 
 }  // namespace
-
-bool is_split(const World& world) {
-  const auto is_rare = [&](NodeId node) { return has_rare_state(world, node); };
-  return any_has_diverged(world) && std::ranges::all_of(world.member_ids(), is_rare);
-}
 
 bool end_dispute(RunState& run) {
   const World& world = run.world;

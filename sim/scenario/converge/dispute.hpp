@@ -5,9 +5,6 @@
 
 namespace snowflk::sim::scenario {
 
-/// Whether no state is that of a majority. Only a restore ends this; until then all must say so.
-bool is_split(const World& world);
-
 /// If the leader reports that no majority confirms its state, the members with a rare state are
 /// stopped until the others have caught up. False: the run has failed.
 bool end_dispute(RunState& run);

@@ -1,22 +1,16 @@
-#include "sim/scenario/run/unrest.hpp"
+#include "sim/check/convergence/unrest.hpp"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
-#include "core/base/quantity.hpp"
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
-#include "sim/check/storage/refusals.hpp"
-#include "sim/scenario/converge/dispute.hpp"
+#include "sim/check/convergence/participants.hpp"
 #include "sim/world/faults/tampering.hpp"
 
-namespace snowflk::sim::scenario {
+namespace snowflk::sim {
 namespace {
-
-bool is_able(const World& world, NodeId node) {
-  return !refuses(world, node) && !world.is_left_out(node);
-}
 
 /// Whether the node was removed, runs, and can be told so, but does not know it.
 bool misses_its_removal(const World& world, NodeId node) {
@@ -24,13 +18,6 @@ bool misses_its_removal(const World& world, NodeId node) {
   const node::Node& former = world.node(node);
   return former.phase() == node::Phase::running && !former.directories().is_removed() &&
          former.options().introduces && former.options().version >= raft::kWholeRaftSince;
-}
-
-/// Every node that takes part is up and has read its directory. Before that it may still find rot.
-bool all_have_started(const World& world) {
-  return std::ranges::all_of(world.nodes(), [&](NodeId node) {
-    return !is_in_core(world, node) || (world.is_up(node) && world.raft(node));
-  });
 }
 
 /// What `node` lacks that the leader has, in a sentence; empty: nothing.
@@ -92,24 +79,7 @@ std::string state_apart(const World& world, NodeId node, NodeId leader) {
 
 }  // namespace
 
-bool is_in_core(const World& world, NodeId node) {
-  return world.members().has(node) && is_able(world, node);
-}
-
-u32 core_size(const World& world) {
-  u32 core = 0;
-  for (const NodeId node : world.nodes()) core += is_in_core(world, node) ? 1U : 0U;
-  return core;
-}
-
-bool majority_is_possible(const World& world) {
-  u32 able = 0;
-  for (const NodeId node : world.nodes()) able |= is_able(world, node) ? 1U << (node.value - 1) : 0;
-  return world.is_majority(able);
-}
-
-std::string unrest(const RunState& run) {
-  const World& world = run.world;
+std::string unrest(const World& world) {
   const NodeId leader = world.leader();
   if (leader.nobody()) return "there is no leader";
   if (!can_lead(world, leader)) {
@@ -133,31 +103,17 @@ std::string unrest(const RunState& run) {
     if (auto why = state_apart(world, NodeId{id}, leader); !why.empty()) return why;
   }
   if (!world.clients().done()) return "clients still wait for answers";
-  if (!all_answered(run)) return "a proposal of the script has no answer";
   return {};
 }
 
-bool fails_to_converge(RunState& run, const std::string& why) {
-  run.fail(
-      ViolationKind::liveness, "convergence",
-      fmt::format("{} after the healing, {}", print(run.world.options().converge_within), why));
-  return false;
+bool has_rare_state(const World& world, NodeId node) {
+  return !world.members().holds_for_majority(
+      [&](NodeId other) { return planted_in(world.host(other)) == planted_in(world.host(node)); });
 }
 
-bool find_rest(RunState& run, VirtualTime limit) {
-  // unrest() looks at every node and log, which costs too much to do after each event.
-  constexpr Duration kPause = milliseconds(20);
-  while (!unrest(run).empty()) {
-    const bool possible = majority_is_possible(run.world);
-    if (!possible && all_have_started(run.world)) return true;
-    if (run.world.now() >= limit) {
-      if (!possible || run.world.options().safety_only) return true;
-      return fails_to_converge(run, unrest(run));
-    }
-    if (!run.run_for(kPause)) return false;
-    if (!run.world.options().protocol && !end_dispute(run)) return false;
-  }
-  return true;
+bool is_split(const World& world) {
+  const auto is_rare = [&](NodeId node) { return has_rare_state(world, node); };
+  return any_has_diverged(world) && std::ranges::all_of(world.member_ids(), is_rare);
 }
 
-}  // namespace snowflk::sim::scenario
+}  // namespace snowflk::sim

@@ -1,4 +1,4 @@
-#include "sim/scenario/run/stable_leader.hpp"
+#include "sim/check/convergence/stable_leader.hpp"
 
 #include <algorithm>
 
@@ -6,10 +6,8 @@
 
 #include "sim/protocol/protocol_node.hpp"
 
-namespace snowflk::sim::scenario {
+namespace snowflk::sim {
 namespace {
-
-constexpr i64 kCalmTimeouts = 4;
 
 /// A message or a sync from before the calm may tell of a later term, or hold up a heartbeat.
 bool has_stragglers(const World& world, EventId calm_since) {
@@ -29,18 +27,16 @@ NodeId deposer(const World& world, NodeId leader, Term term) {
 
 }  // namespace
 
-bool leader_stays(RunState& run, EventId calm_since) {
-  const World& world = run.world;
+bool leader_must_stay(const World& world, EventId calm_since) {
   // A node that is left out may still be heard.
   const bool is_calm = std::ranges::none_of(
       world.nodes(), [&](NodeId id) { return world.host(id).lasting == LastingFault::deaf; });
-  if (!is_calm || has_stragglers(world, calm_since)) return true;
-  const NodeId leader = world.leader();
-  const Term term = world.raft(leader)->term;
-  const VirtualTime end = world.now() + world.options().node.election_timeout_max * kCalmTimeouts;
-  NodeId by;
-  while (by.nobody() && run.advance(end)) by = deposer(world, leader, term);
-  if (run.violation || by.nobody()) return !run.violation;
+  return is_calm && !has_stragglers(world, calm_since);
+}
+
+Finding stable_leader(const World& world, NodeId leader, Term term) {
+  const NodeId by = deposer(world, leader, term);
+  if (by.nobody()) return std::nullopt;
   const Host& host = world.host(by);
   const Duration silence =
       host.clock.monotonic(world.now()) - host.node.protocol()->heard_at(leader);
@@ -48,11 +44,12 @@ bool leader_stays(RunState& run, EventId calm_since) {
       by == leader ? "it gave up"
                    : fmt::format("node {} began term {}, {} ms after it last heard from node {}",
                                  by.value, world.raft(by)->term.value,
-                                 silence.value / kNanosecondsPerMs, leader.value);
-  run.fail(ViolationKind::liveness, "stable_leader",
-           fmt::format("node {} led term {} and nothing failed, but {} (at {})", leader.value,
-                       term.value, what, sim::text_of(Instant{world.now().value})));
-  return false;
+                                 silence.value / milliseconds(1).value, leader.value);
+  return Violation{
+      .property = "stable_leader",
+      .kind = ViolationKind::liveness,
+      .sentence = fmt::format("node {} led term {} and nothing failed, but {} (at {})",
+                              leader.value, term.value, what, text_of(Instant{world.now().value}))};
 }
 
-}  // namespace snowflk::sim::scenario
+}  // namespace snowflk::sim
