@@ -24,6 +24,11 @@ TEST_CASE("an include that the order of folders forbids is found, with its line"
         "docs/change/ARCHITECTURE.md shows which folder may");
 }
 
+TEST_CASE("a topic can have layers of its own") {
+  CHECK(arrows_found("sim/world/links/a.hpp", "#include \"sim/world/world.hpp\"\n") == 1);
+  CHECK(arrows_found("sim/world/nodes/a.hpp", "#include \"sim/world/links/links.hpp\"\n") == 0);
+}
+
 TEST_CASE("siblings never include each other, and sim and real never do") {
   CHECK(arrows_found("core/bitcask/a.hpp", "#include \"core/wire/frame.hpp\"\n") == 1);
   CHECK(arrows_found("core/raft/a.hpp", "#include \"core/wire/frame.hpp\"\n") == 1);

@@ -33,6 +33,7 @@ const std::array kArrows{
 };
 
 /// A folder with topics. A topic includes only those before it, and none of the files beside them.
+/// A subfolder that is not listed counts as such files.
 struct Layers {
   std::string_view folder;
   std::vector<std::string_view> topics;
@@ -51,6 +52,9 @@ const std::array kLayers{
            {"base", "workers", "swarm", "network", "disk", "history", "clients", "state", "journal",
             "protocol", "world", "check", "story", "trace_file", "scenario", "chain", "search",
             "timeline", "page"}},
+    Layers{"sim/world", {"links", "plan", "nodes", "disk_rules"}},
+    Layers{"sim/check", {"spec", "raft", "node", "clients", "state", "storage", "convergence"}},
+    Layers{"sim/scenario", {"syntax"}},
     Layers{"tools/cli",
            {"base", "run", "gallery", "campaign", "explore", "replay", "shrink", "testing", "tlc",
             "data", "server", "demo"}},
@@ -90,7 +94,7 @@ std::string wrong_topic(std::string_view path, std::string_view header) {
     if (!lies_in(path, layers.folder) || !lies_in(header, layers.folder)) continue;
     for (const std::string_view topic : layers.topics) {
       const std::string folder = std::string{layers.folder} + "/" + std::string{topic};
-      if (lies_in(header, folder)) return {};
+      if (lies_in(header, folder)) break;  // The topic may have layers of its own.
       if (lies_in(path, folder)) return must_not(folder, header);
     }
   }
