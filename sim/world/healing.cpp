@@ -64,11 +64,13 @@ void Healing::begin(World& world) {
 
 bool may_be_damaged(const World& world) {
   if (is_spared(world)) return false;
-  if (world.options().faults.change_every == Duration{0} || world.options().safety_only)
+  if (world.options().faults.change_every == Duration{0} || world.options().safety_only) {
     return true;
+  }
   u32 sound = 0;
-  for (const Host& at : world.lives().hosts())
+  for (const Host& at : world.lives().hosts()) {
     sound |= world.faults().may_damage(at.id) ? 0 : set_of(at.id);
+  }
   return world.is_majority(sound);
 }
 
@@ -91,8 +93,9 @@ std::vector<LeftOut> draw_left_out(World& world) {
   }
   for (const NodeId id : order) {
     LastingFault fault{static_cast<u8>(1 + prng.below(kLastingFaultCount))};
-    if (happens(prng, world.options().faults.left_out_stalled_ppm))
+    if (happens(prng, world.options().faults.left_out_stalled_ppm)) {
       fault = LastingFault::disk_stalled;
+    }
     if (!must_outlast(world.options(), fault)) fault = LastingFault::down;
     if (drawn.size() == wanted || world.is_left_out(id)) continue;
     const u32 stays = sound & ~(1U << (id.value - 1));
@@ -116,8 +119,9 @@ void leave_out(World& world, const LeftOut& left_out) {
   switch (at.lasting) {
     case LastingFault::none: break;
     case LastingFault::down:
-      if (at.running)
+      if (at.running) {
         world.lives().end(at, CrashKind::process, Unsynced::drawn, world.surroundings());
+      }
       break;
     case LastingFault::isolated: cut_off({.from = alone, .to = others, .both_ways = true}); break;
     case LastingFault::deaf: cut_off({.from = others, .to = alone}); break;

@@ -35,8 +35,9 @@ void let_go(RunState& run) {
   controls.stop_holding_all();
   controls.hold_streams(false);
   std::vector<u64> held;
-  for (const HeldMessage& message : run.world.links().holds().messages())
+  for (const HeldMessage& message : run.world.links().holds().messages()) {
     held.push_back(message.number);
+  }
   for (const u64 number : held) controls.deliver(number);
   for (const NodeId id : run.world.nodes()) {
     controls.hold_timers(id, false);

@@ -131,8 +131,9 @@ bool on_stream(World& world, const Pending& pending, StepBuffers& buffers, StepR
   }
   StreamDown down;
   if (!world.links().streams().down(record.node, pending.argument, down, world.schedule(),
-                                    world.current()))
+                                    world.current())) {
     return false;
+  }
   record.what = down;
   drive(world, at, node::PeerDown{.peer = down.peer, .epoch = down.epoch}, buffers, record);
   return true;
