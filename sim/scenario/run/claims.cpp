@@ -195,7 +195,8 @@ Mistake broken_members(const Claim& claim, const World& world, const Bindings& b
   if (!world.is_up(id) || node.raft() == nullptr) {
     return fmt::format("{} does not run", bindings.print(id));
   }
-  const std::string found = node.directories().is_removed() ? "removed" : text_of(node.members());
+  const std::string found =
+      node.directories().is_removed() ? "removed" : sim::text_of(node.members());
   if (found == claim.text) return std::nullopt;
   return fmt::format("{} has \"{}\", expected \"{}\"", bindings.print(id), found, claim.text);
 }
