@@ -180,7 +180,7 @@ class World {
   Digest digest_;
   bool keeps_digest_ = true;
   StepBuffers buffers_;
-  Replay replay_;
+  JournalReplay replay_;
   SNOWFLK_STATE(options_, schedule_, lives_, membership_, links_, clients_, faults_, aim_, ongoing_,
                 healing_, counters_, violation_,
                 SNOWFLK_NOT_STATE(digest_, keeps_digest_, buffers_, replay_));

@@ -324,7 +324,7 @@ bool happen(World& world, const Pending& pending, StepBuffers& buffers, StepReco
     case EventKind::crash: return on_crash(world, pending, record);
     case EventKind::leave_out: return on_leave_out(world, pending, record);
     case EventKind::scripted_input: return on_scripted_input(world, pending, buffers, record);
-    case EventKind::recorded: break;  // The world gives these to its Replay.
+    case EventKind::recorded: break;  // The world gives these to its JournalReplay.
     case EventKind::resume: {
       Host& at = world.host(record.node);
       if (!at.paused || at.lasting == LastingFault::frozen) return false;

@@ -128,7 +128,7 @@ std::expected<World, std::string> World::repeating(
   return world;
 }
 
-bool Replay::begin(World& world, std::shared_ptr<const journal::Recording> journal) {
+bool JournalReplay::begin(World& world, std::shared_ptr<const journal::Recording> journal) {
   const node::Options& options = journal->head().options;
   world.schedule() = Schedule{world.options().seed};
   journal_ = std::move(journal);
@@ -147,7 +147,7 @@ bool Replay::begin(World& world, std::shared_ptr<const journal::Recording> journ
 }
 
 /// The step with this number comes at its time.
-void Replay::expect_step(World& world, u64 number) const {
+void JournalReplay::expect_step(World& world, u64 number) const {
   if (number >= journal_->steps()) return;
   const NodeId node = journal_->head().options.self;
   std::vector<bitcask::FoundFile> files;
@@ -160,8 +160,8 @@ void Replay::expect_step(World& world, u64 number) const {
                                 .kind = EventKind::recorded});
 }
 
-bool Replay::step(World& world, const Pending& pending, node::Effects& effects,
-                  StepRecord& record) {
+bool JournalReplay::step(World& world, const Pending& pending, node::Effects& effects,
+                         StepRecord& record) {
   if (pending.node == 0) return on_recorded_reply(world, pending, record);
   const journal::Step step = journal_->step(pending.argument, files_);
   Host& at = world.host(record.node);

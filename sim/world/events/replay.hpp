@@ -17,7 +17,7 @@ namespace journal {
 class Recording;
 }
 
-class Replay {
+class JournalReplay {
  public:
   /// Puts the recorded node into `world`, in place of all events. False: its state is damaged.
   bool begin(World& world, std::shared_ptr<const journal::Recording> journal);
