@@ -125,7 +125,9 @@ named_paths() {
 
 reference() { tools/reference --binary "$snowflk" --check || echo "docs/reference is not current"; }
 
-findings=$({ properties; subcommands; redis_commands; settings; metrics; links; named_paths; } 2>&1)
-findings+=$(reference 2>&1)
+findings=$({
+  properties; subcommands; redis_commands; settings; metrics; links; named_paths
+  reference
+} 2>&1)
 [ -z "$findings" ] || { echo "$findings"; exit 1; }
 echo "the manual agrees with the code"
