@@ -182,6 +182,13 @@ std::string value_name_of(const real::Slot& slot) {
       slot);
 }
 
+/// Its meaning, its default if it has one, and its environment variable.
+std::string help_of_setting(const real::Key& key, const real::Config& defaults) {
+  const std::string value = real::show(defaults, key);
+  const std::string shown = value.empty() || value == "0" ? "" : " [" + value + "]";
+  return fmt::format("{}{} [{}]", key.meaning, shown, real::variable_of(key));
+}
+
 }  // namespace
 
 void add_serve(CLI::App& root, Action& action) {
@@ -199,8 +206,8 @@ void add_serve(CLI::App& root, Action& action) {
   options->flags.resize(real::keys().size());
   for (std::size_t i = 0; i < real::keys().size(); ++i) {
     const auto& key = real::keys()[i];
-    auto* option = command.add_option(real::flag_of(key), options->flags[i],
-                                      fmt::format("{} [{}]", key.meaning, real::variable_of(key)));
+    auto* option =
+        command.add_option(real::flag_of(key), options->flags[i], help_of_setting(key, defaults));
     options->given.push_back(option->option_text(value_name_of(key.slot(defaults))));
   }
   command.callback([options, &action] { action = [options] { return serve(*options); }; });
