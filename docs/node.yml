@@ -1,5 +1,5 @@
 # One node of a cluster of three. `snowflk serve --config node.yml --bootstrap` starts it the first
-# time, `snowflk serve --config node.yml` ever after. All keys: docs/run/SERVER.md.
+# time, `snowflk serve --config node.yml` ever after. All keys: snowflk help serve.
 # With systemd, these are `systemctl start snowflk-bootstrap` and `systemctl start snowflk`.
 cluster_id: 1
 node_id: 1

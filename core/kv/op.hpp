@@ -13,45 +13,46 @@
 
 namespace snowflk::kv {
 
-/// Logs hold these numbers, so none of them may ever change its meaning.
+/// Logs hold these numbers, so none of them may ever change its meaning. Each comment names the
+/// keys and values of a command, and after a semicolon its operands.
 enum class Op : u8 {
-  get = 1,
-  mget = 2,
-  exists = 3,
-  strlen = 4,
-  dbsize = 5,
-  set = 6,
-  mset = 7,
-  append = 8,
-  incr_by = 9,
-  del = 10,
-  getdel = 11,
-  getrange = 12,
-  type = 13,
-  replace_member = 14,
-  give_up = 15,
-  msetnx = 16,
-  del_mset = 17,
-  flush = 18,
-  expire = 19,
-  persist = 20,
-  getex = 21,
-  ttl = 22,
-  rename = 23,
-  copy = 24,
-  delifeq = 25,
-  incrbyfloat = 26,
-  setrange = 27,
-  setbit = 28,
-  getbit = 29,
-  bitcount = 30,
-  scan = 31,
-  keys = 32,
-  randomkey = 33,
-  watch = 34,
-  exec = 35,
-  unchanged = 36,  // a precondition of a transaction
-  say = 37,        // a reply that was known when a transaction was encoded
+  get = 1,              // a key
+  mget = 2,             // keys
+  exists = 3,           // keys
+  strlen = 4,           // a key
+  dbsize = 5,           // none
+  set = 6,              // a key and its value
+  mset = 7,             // keys and values
+  append = 8,           // a key, and the bytes to append
+  incr_by = 9,          // a key; the number to add
+  del = 10,             // keys
+  getdel = 11,          // a key
+  getrange = 12,        // a key; the first and the last byte
+  type = 13,            // a key
+  replace_member = 14,  // none; the member, and the id of its new directory
+  give_up = 15,         // none; up to four members, 0 for none
+  msetnx = 16,          // keys and values
+  del_mset = 17,        // keys to delete, then keys and values to set; how many are deleted
+  flush = 18,           // none
+  expire = 19,          // a key; the time
+  persist = 20,         // a key
+  getex = 21,           // a key; the time. Without a flag it removes the deadline
+  ttl = 22,             // a key
+  rename = 23,          // two keys
+  copy = 24,            // two keys
+  delifeq = 25,         // a key, and the expected value
+  incrbyfloat = 26,     // a key, and the number as text
+  setrange = 27,        // a key, and the bytes; their offset
+  setbit = 28,          // a key; the offset and the bit
+  getbit = 29,          // a key; the offset
+  bitcount = 30,        // a key; the first and the last byte or bit
+  scan = 31,            // a pattern; the cursor and the count
+  keys = 32,            // a pattern
+  randomkey = 33,       // none
+  watch = 34,           // keys
+  exec = 35,            // a transaction: the header and the records of each part
+  unchanged = 36,       // a key; its token. It is a precondition of a transaction
+  say = 37,             // an empty key, and the text of a reply known in advance; its tag
 };
 
 /// How many keys a command has. Of two, it sees only the value of the first.
@@ -65,19 +66,19 @@ inline constexpr u8 kFrees = 8;         // it stores no value
 inline constexpr u8 kOnlyAlone = 16;    // it is never part of a transaction
 inline constexpr u8 kOnlyPart = 32;     // it is always part of one
 
-// The flags of a command.
-inline constexpr u16 kIfAbsent = 1;        // NX
+// The flags of a command. A set has at most one of 1, 2 and 4, and one of 32, 64 and 128.
+inline constexpr u16 kIfAbsent = 1;        // NX; expire tests the deadline, rename and copy key 2
 inline constexpr u16 kIfPresent = 2;       // XX
 inline constexpr u16 kIfEqual = 4;         // IFEQ old
 inline constexpr u16 kReturnOld = 8;       // GET
-inline constexpr u16 kReturnInteger = 16;  // SETNX answers 1 or 0
+inline constexpr u16 kReturnInteger = 16;  // SETNX answers 1 or 0; only with NX, not with GET
 inline constexpr u16 kKeepsDeadline = 32;  // KEEPTTL
-inline constexpr u16 kFromNow = 64;        // a time counts from the stamp of the entry
-inline constexpr u16 kFromEpoch = 128;     // it counts from 1970
+inline constexpr u16 kFromNow = 64;        // milliseconds from the stamp of the entry
+inline constexpr u16 kFromEpoch = 128;     // milliseconds from 1970
 inline constexpr u16 kIfLater = 256;       // GT
 inline constexpr u16 kIfEarlier = 512;     // LT
-inline constexpr u16 kInSeconds = 1024;
-inline constexpr u16 kInBits = 2048;
+inline constexpr u16 kInSeconds = 1024;    // TTL answers in seconds
+inline constexpr u16 kInBits = 2048;       // the range of BITCOUNT counts bits
 inline constexpr u16 kOfOtherType = 4096;  // SCAN wants no strings
 inline constexpr u16 kTimed = kFromNow | kFromEpoch;
 inline constexpr u16 kSetFlags =
@@ -92,8 +93,7 @@ struct OpSpec {
   u8 traits = 0;
   u32 operands = 0;  // whole numbers that a command has besides its keys
   u16 flags = 0;     // which a command may have
-  u16 since =
-      0;  // the version that has added the op (core/node/membership/versions.hpp); 0: the first
+  u16 since = 0;     // the minor that has added the op; 0: the first
 
   [[nodiscard]] constexpr bool has(u8 trait) const { return (traits & trait) != 0; }
 };

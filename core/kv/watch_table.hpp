@@ -2,6 +2,11 @@
 //
 // It is replicated state of a fixed size. The first WATCH of a cluster goes through the log and
 // begins it, so a cluster without WATCH pays nothing.
+//
+//   slot     = hash64(key, 0) % 16384
+//   token    = 2 x the last applied index, plus 1 if the key exists
+//   snapshot = "watch table 1" | row*       a row for each used slot
+//   row      = slot u16 | 2 x index u64     plus 1 if that write has lacked a damaged value
 #pragma once
 
 #include <vector>

@@ -4,6 +4,18 @@
 //
 // A command of a machine becomes a call in a session by the highest bit of its first byte, and by a
 // SessionTag behind it. So its records stay where they are.
+//
+//   command = 3 u8 | op u8 | subject u64 | bounds | changes bytes
+//   op      = 0 change_members | 1 transfer | 2 open_session | 3 close_session | 4 switch_type
+//           | 5 begin_type: a switch that makes the state anew, by a leader that lacks version 1
+//   subject = the next leader (0: any), the session to close, or the version of the type
+//   bounds  = sessions u64 | bytes u64 | idle_ms u64     of open_session; the leader fills them in
+//   changes = change[1 to 64]                            only of change_members
+//   change  = verb u8 | member u32 | directory u64 | address bytes
+//   verb    = 0 add | 1 promote | 2 remove | 3 address
+//
+//   call    = a machine's command with 128 added to its first byte | session u64 | sequence u64
+//   session = 2^16 x the index of the entry that opens it + the lowest 16 bits of that entry's time
 #pragma once
 
 #include <optional>

@@ -8,7 +8,8 @@
 //   6 simple: u32 length, text      7 nil in place of an array
 //
 // The kind of an error says whether the command was carried out, so that a client knows whether it
-// may try again.
+// may try again: 1 it was, 2 it was not and never will be, 3 the outcome is unknown. Nested arrays
+// and tag 7 answer only commands of minor 5.
 #pragma once
 
 #include <optional>

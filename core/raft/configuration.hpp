@@ -3,6 +3,12 @@
 // A configuration is joint while its voters change: then "agreement (for elections and entry
 // commitment) requires separate majorities from both the old and new configurations" (§6). A
 // learner gets the log, and counts in no majority.
+//
+//   configuration  = highest u32 | count u32 | member[count]          since minor 5; ascending
+//   member         = id u32 | is_voter bool | is_outgoing bool | directory u64 | address bytes
+//   highest:     the highest id that a member has ever had
+//   is_outgoing: a voter of the old configuration. A member with neither flag is a learner
+//   directory:   the one with which the member has joined; 0 for a founder
 #pragma once
 
 #include <algorithm>

@@ -207,7 +207,7 @@ struct TimeoutNow {
 };
 
 /// The RequestVote of an election that TimeoutNow has started: "I have permission to disrupt the
-/// leader - it told me to!" (thesis §4.2.3).
+/// leader - it told me to!" (thesis §4.2.3). It lifts the receiver's promise.
 struct TransferVote {
   static constexpr std::string_view kName = "transfer_vote";
   static constexpr u8 kFrameKind = 33;
@@ -231,8 +231,8 @@ struct LeaseRequest {
   static constexpr u8 kFrameKind = 34;
   static constexpr u16 kSince = kWholeRaftSince;
   Term term;
-  Instant sent_at;  // by the leader's clock
-  Duration duration;
+  Instant sent_at;    // by the leader's clock
+  Duration duration;  // above 0, at most an hour
   SNOWFLK_FIELDS(LeaseRequest, term, sent_at, duration);
   [[nodiscard]] constexpr bool is_possible() const {
     return term.value > 0 && duration.value > 0 && duration <= kLeaseMax;

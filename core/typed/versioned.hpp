@@ -3,6 +3,21 @@
 // Every log begins in version 1. A program without that version holds an empty state instead. It
 // can only go on with an entry that makes the state anew, which such a program appends when it
 // leads.
+//
+// From minor 5 on, a snapshot holds this, encoded as snowflk/codec.hpp says. Earlier ones hold only
+// the fields of the state, in their order.
+//
+//   "#" text           if it is missing, so are the next four, and the version is 1
+//   version u32        of the type; 0: the state at the start, and no shape and no fields follow
+//   index u64          these two: of the last command or switch
+//   time_ms i64
+//   upgraded u64       the entry at which the state was last upgraded; 0: none
+//   shape text         a line for each field of the state (core/public/snowflk/shape.hpp)
+//   whole bool         minor 5 has begun
+//   bytes u64          the size of the state when it was last measured
+//   since u64          bytes of commands since then
+//   refusals list      {size u64, until_ms i64} for each command: its last refusal past the bound
+//   fields             those of each struct in the order of their names
 #pragma once
 
 #include <string>

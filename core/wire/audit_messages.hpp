@@ -15,7 +15,9 @@ struct Compare {
   static constexpr u8 kFrameKind = 25;
   static constexpr u16 kSince = 5;
   LogIndex index{};
-  u64 slice = 0;  // of the keys, whose values count (core/node/audit/state_hash.hpp)
+  /// The keys whose values count (core/node/audit/state_hash.hpp). The upper half is a prefix of
+  /// their hash, and the lowest 6 bits are its length, at most 32.
+  u64 slice = 0;
   SNOWFLK_FIELDS(Compare, index, slice);
   [[nodiscard]] constexpr bool is_possible() const { return index.value > 0; }
 };
@@ -48,7 +50,8 @@ struct Compared {
 
 /// The last entry that the receiver has acknowledged to the leader of `term`. The leader sends it
 /// when a refusal suggests that the receiver has lost that entry
-/// (core/node/membership/member_directories.hpp).
+/// (core/node/membership/member_directories.hpp). A receiver that lacks it, and is in no later
+/// term, runs on an older copy of its directory.
 struct Acknowledged {
   static constexpr std::string_view kName = "acknowledged";
   static constexpr u8 kFrameKind = 28;

@@ -10,12 +10,16 @@
 //  20  from u32           the sender's NodeId
 //  24  body_length u32
 //  28  crc u32            CRC32C of bytes 0 to 27 and of the body
-//  32  body
+//  32  body               the fields of its kind; append_entries goes on with its entries:
+//
+//   entries = row[entry_count] | the payload of each entry, one after another
+//   row     = term u64 | size u32 | kind u8 | time_ms u64
+//   kind    = 1 no_op (size 0) | 2 command | 3 configuration | 128 + N: begins minor N (size 0)
 //
 // A body is a described struct that also has a number, kFrameKind, and checks its fields in
 // is_possible(). Codec, names and the words of scenarios follow from that. To add a kind, write its
 // struct and append it to raft::Message or wire::Message. A kind that a new minor adds says so in
-// kSince. docs/build-on/FORMAT.md lists all kinds for other programs.
+// kSince. tools/reference lists all kinds from these structs and their comments.
 //
 // decode() is the only way in. What it returns is well-formed: terms and indexes are at most
 // kCountMax, and every entry lies within the frame. Raft decides whether to believe a message
@@ -91,14 +95,14 @@ struct Hello {
   static constexpr std::string_view kName = "hello";
   static constexpr u8 kFrameKind = 1;
   NodeId to;
-  u64 members = 0;  // members_hash() of the members at index 0; the receiver's must be equal
+  u64 members = 0;  // hash64 of the founders, a u32 each, ascending; equal at both ends
   SNOWFLK_FIELDS(Hello, to, members);
   [[nodiscard]] constexpr bool is_possible() const { return !to.nobody(); }
 };
 /// A hash of a cluster's members, which are in ascending order.
 u64 members_hash(std::span<const NodeId> members);
 
-/// Is anybody there? Answered by a ping with `answer` set and the same token.
+/// Tests a link. The receiver returns it with `answer` set and the same token.
 struct Ping {
   static constexpr std::string_view kName = "ping";
   static constexpr u8 kFrameKind = 2;
@@ -142,7 +146,7 @@ struct Introduction {
   }
 };
 
-/// The same between nodes of minor 5, whose members may differ. It is the first frame of the core
+/// Replaces the introduction between nodes of minor 5. It is the first frame of the core
 /// on each connection: no vote and no acknowledgement counts before it.
 struct Directories {
   static constexpr std::string_view kName = "directories";
@@ -157,7 +161,7 @@ struct Directories {
   bool early = false;
   bool damaged = false;  // The sender does not know the current term, so it admits no directory.
   bool asks = false;     // It has not got this frame on this connection, and wants it.
-  Bytes members{};       // bitcask::encode_known()
+  Bytes members{};       // rows of `known`, as in the ids files
   SNOWFLK_FIELDS(Directories, term, as_of, as_of_term, restored, own, begun, early, damaged, asks,
                  members);
   [[nodiscard]] constexpr bool is_possible() const { return own != 0 && !members.empty(); }
@@ -170,7 +174,7 @@ struct Report {
   static constexpr u16 kSince = 5;
   static constexpr std::size_t kTextBytesMax = 8192;
   bool asks = false;  // The sender wants the receiver's.
-  Bytes text{};
+  Bytes text{};       // at most 8192 bytes
   SNOWFLK_FIELDS(Report, asks, text);
   [[nodiscard]] constexpr bool is_possible() const { return text.size() <= kTextBytesMax; }
 };
@@ -181,7 +185,7 @@ struct Replicates {
   static constexpr std::string_view kName = "replicates";
   static constexpr u8 kFrameKind = 23;
   static constexpr u16 kSince = 4;
-  Bytes type;
+  Bytes type;  // its name and commands, a line each, in the version that the directory has begun
   SNOWFLK_FIELDS(Replicates, type);
   [[nodiscard]] constexpr bool is_possible() const { return !type.empty(); }
 };
@@ -193,13 +197,14 @@ struct TypeVersion {
   static constexpr u8 kFrameKind = 37;
   static constexpr u16 kSince = 5;
   u32 newest = 0;
-  u64 mark = 0;       // machine::Type::mark_of(newest)
+  u64 mark = 0;       // a hash of that version's commands and fields
   bool asks = false;  // The sender wants the receiver's.
   SNOWFLK_FIELDS(TypeVersion, newest, mark, asks);
   [[nodiscard]] constexpr bool is_possible() const { return newest != 0; }
 };
 
-/// The wall clock of the sender (core/node/replication/log_clock.hpp).
+/// The wall clock of the sender (core/node/replication/log_clock.hpp). A voter sends it before its
+/// vote, and a leader asks for it once in 20 heartbeats.
 struct ClockReading {
   static constexpr std::string_view kName = "clock_reading";
   static constexpr u8 kFrameKind = 38;

@@ -62,7 +62,7 @@ struct RebuildReply {
   }
 };
 
-/// Whether the sender's disk is full. It repeats this for as long as the disk is.
+/// Whether the sender's disk is full. A full node repeats this in each heartbeat interval.
 struct Room {
   static constexpr std::string_view kName = "room";
   static constexpr u8 kFrameKind = 24;
@@ -72,7 +72,8 @@ struct Room {
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// A leader repeats this to a follower that needs a snapshot, or that is full and lacks entries.
+/// In each heartbeat interval, a leader sends this to a follower that needs a snapshot, or that is
+/// full and lacks entries.
 struct Behind {
   static constexpr std::string_view kName = "behind";
   static constexpr u8 kFrameKind = 31;

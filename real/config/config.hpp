@@ -138,7 +138,7 @@ using Slot = std::variant<ClusterId*, NodeId*, std::vector<Member>*, Address*, s
 
 struct Key {
   std::string_view name;
-  std::string_view meaning;  // for --help and docs/run/SERVER.md
+  std::string_view meaning;  // for --help
   Slot (*slot)(Config&);
 };
 

@@ -1,4 +1,4 @@
-// The metrics of a node, in the text format of Prometheus. docs/run/METRICS.md lists them.
+// The metrics of a node, in the text format of Prometheus. docs/reference/METRICS.md lists them.
 #pragma once
 
 #include <string>

@@ -49,34 +49,28 @@ commands_below() {  # commands_below WORD...: those that have no subcommands the
   for name in $names; do commands_below "$@" "$name"; done
 }
 
-# In a cell such as "`sim campaign run`, `merge`", each further name stands for the last word.
 subcommands() {
-  local page=docs/try/COMMANDS.md documented
-  documented=$(column $page '| command | what it does |' 1 | awk -F '`' '{
-    sub(/ [A-Z-].*/, "", $2)
-    if (NF > 1) print $2
-    sub(/[^ ]+$/, "", $2)
-    for (i = 4; i < NF; i += 2) print $2 $i
-  }')
-  compare $page subcommand "$documented" "$(commands_below)"
+  local page=docs/reference/CLI.md
+  commands_below | grep -vxFf <(sed -n 's/^## snowflk //p' $page) |
+    sed "s|^|$page lacks the subcommand |"
 }
 
 redis_commands() {
-  local page=docs/run/SERVER.md
-  compare $page command "$(column $page '| group | commands |' 2 | quoted | grep -oP '^[A-Z.]+')" \
+  local page=docs/reference/REDIS.md
+  compare $page command "$(column $page '| group | command |' 2 | grep -oP '`\K[A-Z.]+')" \
     "$(sed -n '/ kCommands = /,/^}/p' core/kv/command_table.cpp | grep -oP '^ +\{"\K[^"]+' |
       tr '[:lower:]' '[:upper:]')"
 }
 
 # tests/real/config/config_test.cpp compares the defaults and the meanings.
 settings() {
-  local page=docs/run/SERVER.md
+  local page=docs/reference/SETTINGS.md
   compare $page setting "$(column $page '| key | default |' 1 | quoted)" \
     "$("$snowflk" serve --help | grep -oP '\[SNOWFLK_\K\w+' | tr '[:upper:]' '[:lower:]')"
 }
 
 metrics() {
-  local page=docs/run/METRICS.md
+  local page=docs/reference/METRICS.md
   compare $page metric "$(column $page '| metric |' 1 | quoted)" \
     "$(grep -oP '"\K(snowflk|process)_\w+' real/watch/metrics.cpp)"
   grep -oP 'snowflk_\w+' docs/run/alerts.yml | sed 's/_bucket$//' | grep -vxFf <(quoted <$page) |

@@ -1,8 +1,53 @@
 // A batch, as a segment holds it: all that one write and one sync store.
 //
-//   head unit | unit checksums | entry table, derived table, payloads, derived records | head unit
+//   batch = head checksums body head              the first and the last unit are equal
 //
-// It starts and ends on block boundaries. The two head units are copies: each holds the header and
+//   head  =                                       one unit
+//       0  magic u32           "FBAT"
+//       4  crc u32             CRC32C from `seed` of bytes 8 to 511
+//       8  sequence u64        1, 2, 3 … within the incarnation, over its segments
+//      16  durable_upto u64    all batches up to this one were durable when this batch was written
+//      24  first_index u64     of its entries; 0 without entries
+//      32  term u64            the current term
+//      40  commit u64          min(commit index, last durable index on this node)
+//      48  trunc_from u64      removes the entries of earlier batches from this index on; 0: none
+//      56  chain u64           a hash of the batches before it, across segments
+//      64  kept_incarnation u64   of a rehome: the last witnessed batch of earlier incarnations;
+//      72  kept_sequence u64      0, 0: there is none
+//      80  segment_low u32     the low half of the segment's id
+//      84  vote u32            the vote in that term
+//      88  count u32           of entries
+//      92  derived_count u32
+//      96  payload_bytes u32   with their padding
+//     100  derived_bytes u32
+//     104  blocks u32          of the batch; at most 1612
+//     108  flags u16           1 rehome (always and only sequence 1) | 2 witness (an empty batch)
+//     110  reserved u16        0
+//     112  root u32[100]       CRC32C from `seed` of each unit of `checksums`; the rest 0
+//
+//   checksums = crc u32[]      CRC32C from `seed` of each unit of `body`; zeros to a whole unit
+//   body      = entry[count] derived[derived_count] payload[count] record[derived_count] zeros
+//
+//   entry =                    32 bytes
+//      0  term u64             at most the head's
+//      8  time_ms i64          the leader's stamp
+//     16  size u32             of the payload
+//     20  crc u32              CRC32C of the payload
+//     24  kind u32             not 0
+//     28  reserved u32         0
+//
+//   derived =                  16 bytes: a value that the entry at `index` computed, its sub-th
+//      0  index u64
+//      8  sub u32
+//     12  bytes u32            of the record, padding included
+//
+//   payload = byte[size] zeros to 8
+//
+//   units of checksums = ceil((8 x blocks - 2) / 129)
+//   chain(1)           = mix64(seed of the incarnation's first segment)     core/base/hash.hpp
+//   chain(n + 1)       = hash64(head of batch n, keyed by chain(n))
+//
+// A batch starts and ends on block boundaries. Each of its two head units holds the header and
 // the checksums of all units of checksums, and these hold the checksums of all units of the body.
 // So with one good head unit, every other unit can be checked alone. A bad unit is unwritten if it
 // is all zero, else rotten.

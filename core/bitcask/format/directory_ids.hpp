@@ -5,6 +5,30 @@
 // core/node/membership/member_directories.hpp says what follows from it.
 //
 // Each generation goes into both files, one after the other, so one of them may be lost.
+//
+//   ids.N = envelope "FIDS" |             4096 bytes, zeros at the end
+//     16  generation u64     1, 2, 3 …
+//     24  cluster u64
+//     32  node u32
+//     36  flags u32          1: the cluster has begun | 2: the directory was made without an id
+//                            | 4: it had a log before it got its id | 8: its state must be rebuilt
+//                            | 16: an extension follows
+//     40  count u32          of founders, at most 9
+//     44  doubt u32          0, or the keys at which its state came into doubt: the middle of a
+//                            range of positions, whose length is twice the lowest bit that is set
+//     48  lost_votes u64     the directory replaces one that may have voted up to this term
+//     56  as_of u64          the last entry that has replaced or changed members, or was restored
+//     64  id[count] u64      by founder, ascending; 0: not known yet. With `founders`: only its own
+//
+//   extension =              since minor 5, if one of its fields is set
+//         as_of_term u64     of that entry; 0: the members have never changed
+//         restored u64       the last entry of the backup; configurations up to there are void
+//         promise i64        the longest promise not to vote that it may have given, in nanoseconds
+//         founders bytes     a u32 each, ascending; only if the node joins or members have changed
+//         members bytes      known*, ascending, at most 18; empty if they have never changed
+//   known = member u32 | id u64 | is_first bool    is_first: the member has joined with it
+//   id    = 63 bits, odd. That of a restored directory is even, and its bits from 32 on are a hash
+//           of the end of the backup's log
 #pragma once
 
 #include <optional>

@@ -1,6 +1,12 @@
 // The common prefix of all small structures on disk: magic, checksum, version, length.
 //
-//   magic u32 | crc32c u32 (of all that follows) | version u16 | reserved u16 | length u32 | fields
+//   envelope =
+//      0  magic u32
+//      4  crc u32       CRC32C of the bytes after it, up to `length`
+//      8  version u16   0, unless the structure says otherwise
+//     10  reserved u16  0
+//     12  length u32    of the structure, envelope included
+//     16  fields
 //
 // This prefix is the same in every version, so that a newer file is recognised as newer.
 #pragma once

@@ -5,10 +5,18 @@
 // before the snapshot.
 //
 //   hint  = chunk+ zeros
-//   chunk = crc u32 | bytes u32 | kind u32 (ChunkKind) | reserved u32 (0) | content[bytes]
-//   row   = place u64 | key_bytes u32 | key
+//   chunk = crc u32 | bytes u32 | kind u32 | reserved u32 (0) | content[bytes]
+//           crc: CRC32C of the rest of the chunk, from the low half of mix64(number of the file)
+//   kind  = 1 rows: row* | 2 state: a snapshot_state (core/node/snapshot/snapshot_state.hpp)
+//         | 3 deadlines: row*, with the deadline in milliseconds as the place; 0: the key has none
+//   row   = place u64 (2^64 - 1: the key was deleted) | key_bytes u32 | key
+//   place = file[28 bits] offset / 8 [27 bits] length[8 bits]      the highest bit is 0
+//           file: the number of a segment, or 2^27 + the number of a merged file
+//   length = exponent[4 bits] mantissa[4 bits]
+//           The record has at most (16 + mantissa) << exponent units of 8 bytes.
 //
-// In a chunk of deadlines, a row has the deadline of its key instead of a place, or 0 for none.
+// From version 2 of the metadata on, a record below 128 bytes has the exponent 15 and its number of
+// units as the mantissa, and the place 1 marks a key whose value is damaged.
 //
 // The checksum of a chunk starts from the file's number, so a chunk of another file is refused.
 #pragma once

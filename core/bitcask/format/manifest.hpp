@@ -1,5 +1,39 @@
 // The manifest: which files count, and the last entry of the snapshot in them. Each change
 // writes a whole new one, under a new number. It takes effect once the metadata names it.
+//
+//   manifest = envelope "FMAN" |         version 1 if there is a snapshot, else 0
+//     16  generation u64
+//     24  cluster u64
+//     32  node u32
+//     36  count u32
+//     40  snapshot_index u64   the last entry that the snapshot includes; 0: there is none
+//     48  merged u32           how many merged files
+//     52  hints u32            how many hints
+//     56  keys u32             of the snapshot; 0: none, or not known
+//     60  key_bytes u32        their mean size in the keydir
+//     64  members u32          at most 64
+//     68  reserved u32         0
+//     72  member[members] u32  the founders, ascending; then zeros to a multiple of 8
+//         row[count]
+//         start file[merged] file[hints]      only in version 1
+//
+//   row =
+//      0  segment u64      ascending; 1 to 2^27 - 1; never used twice
+//      8  incarnation u64  never falling
+//     16  base_index u64   the last index of the log when the segment was made
+//     24  flags u32        1: doomed. Its content is void, and its file is being removed
+//                          2: compacted. Its entries have left the log; its records still count
+//     28  reserved u32     0
+//
+//   start =                where the log begins
+//      0  incarnation u64  of the first batch that is left; 0: nothing has left the log
+//      8  sequence u64     of the batch before it
+//     16  chain u64        after the batch before it
+//     24  last_index u64   of the log before it; at most snapshot_index
+//     32  witnessed_incarnation u64   a batch that was durable when the snapshot was listed
+//     40  witnessed_sequence u64
+//
+//   file = number u64 | bytes u64             segments, merged files and hints share one counter
 #pragma once
 
 #include <expected>

@@ -1,6 +1,8 @@
 // A merged file: records that a merge has copied, one after the other.
 //
-//   merged file = header record* zeros
+//   merged file = header record* zeros        the header has a block
+//
+//   header = envelope "FMRG" | cluster u64 | number u64 | node u32
 //
 // The checksum of a record is masked with its place, as in a segment (record.hpp). A start does not
 // read the file: the hints name each record in it that counts.

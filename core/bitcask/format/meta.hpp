@@ -3,6 +3,19 @@
 //
 // Generation g goes into the slot of its parity in both files, so g - 1 stays intact in the other
 // slot of both. One generation is in flight at a time. At start the highest valid one wins.
+//
+//   meta.N = slot[2]                    8192 bytes
+//   slot   = envelope "FMET" |          version N - 3 once the log has begun minor N, else 0
+//     16  generation u64     1, 2, 3 …
+//     24  cluster u64
+//     32  term u64           currentTerm
+//     40  incarnation u64    how often a node was started on the directory
+//     48  manifest u64       the generation of the valid manifest
+//     56  node u32
+//     60  vote u32           votedFor; 0: none
+//     64  manifest_crc u32   CRC32C of that manifest's bytes
+//     68  flags u32          1: the directory has an id
+//     72  zeros to 4096
 #pragma once
 
 #include <array>

@@ -1,7 +1,9 @@
 // A record: one key with one value, in an entry's payload or among a batch's derived records. Also
 // the location of a record.
 //
-//   crc32c u32 | key_bytes u32 | value_bytes u32 | flags u32 (0) | key | value | zeros to 8
+//   record  = crc u32 | key_bytes u32 | value_bytes u32 | flags u32 (0) | key | value | zeros to 8
+//             crc: CRC32C of the rest of the record, xor mask
+//   mask    = the low half of mix64(segment << 27 | offset / 8), of the record's offset in the file
 //
 // The checksum covers everything after it, so a single value can be read and checked alone.
 //

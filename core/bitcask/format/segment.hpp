@@ -1,6 +1,21 @@
 // A segment's header: the node that owns it, its number, its size, and the salt of its checksums.
 //
 // There are two equal copies, a block each. Both are durable before a manifest lists the segment.
+//
+//   segment = header header batch* zeros          the two headers are equal, a block each
+//
+//   header = envelope "FSEG" |
+//     16  cluster u64
+//     24  segment u64
+//     32  incarnation u64
+//     40  bytes u64        of the file; a multiple of 4096 in [64 KiB, 1 GiB]
+//     48  node u32
+//     52  unit u16         512
+//     54  block u16        4096
+//     56  salt u64
+//     64  zeros to 4096
+//
+//   seed = CRC32C of salt u64 | cluster u64 | segment u64 | incarnation u64 | node u32
 #pragma once
 
 #include <expected>

@@ -2,6 +2,18 @@
 //
 // The core names a file by its kind and number. Drivers need its name as text; only file_name and
 // parse_file_name convert between the two.
+//
+//   directory = meta.0 meta.1                    metadata, twice
+//             | MANIFEST.<generation>            the metadata names the valid one
+//             | seg-<id, 16 hex digits>.log      the log
+//             | hint-<id>.idx                    snapshots: where the value of each key lies
+//             | keys-<id>.dat                    a copy of that hint
+//             | merged-<id>.dat                  records that were copied out of old segments
+//             | MANIFEST.new.<generation>        not renamed yet; removed at a start
+//             | MANIFEST.0                       the manifest of data that were dropped for room
+//             | ids.0 ids.1                      the ids of the members' directories
+//             | RESERVE.<bytes>                  so many zeros; empty while the disk is full
+//             | RESERVE.0                        made and removed to see whether there is room
 #pragma once
 
 #include <expected>

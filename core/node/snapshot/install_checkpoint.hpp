@@ -2,6 +2,9 @@
 //
 // A checkpoint is the state of a hint without rows. No manifest lists that hint, nor the files that
 // it names.
+//
+//   checkpoint = 0 | sender | index | term | next_part | count of merged files | file*
+//   file       = number | bytes        the merged files, then the hints. All fields are u64
 #pragma once
 
 #include <optional>

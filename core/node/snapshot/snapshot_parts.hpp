@@ -4,7 +4,7 @@
 //   row = key_bytes u32 | value_bytes u32 (UINT32_MAX: the key was deleted) | key | value
 //
 // From minor 5 on, UINT32_MAX - 1 stands for a value that is marked as damaged. With
-// UINT32_MAX - 2, the key is followed by its deadline, a u64.
+// UINT32_MAX - 2, the key is followed by its deadline, a u64, or 0 for none.
 // The last part holds an encoded SnapshotState instead. A large one is cut into pieces, which take
 // the last few parts.
 #pragma once

@@ -1,5 +1,13 @@
 // What a snapshot holds besides the keys: where the log is, and what the node knows from entries
 // that are no part of it any more.
+//
+//   state    = SnapshotState | rest    rest: only with changed members, sessions or deadlines
+//   rest     = configured u64          the index of the last configuration; 0: there is none
+//            | configuration bytes | as_of_term u64 | members bytes    as in an entry and the ids
+//            | sessions bytes          empty, or: bounds session*, ascending
+//            | time i64 | count u64    only with deadlines: the last applied stamp, and their count
+//   session  = id u64 | sequence u64 | used_in u64 | used_at_ms i64 | reply bytes
+//              used_in, used_at_ms: the index and the time of the entry with its last call
 #pragma once
 
 #include <optional>

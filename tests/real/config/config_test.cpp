@@ -234,7 +234,7 @@ TEST_CASE("the example file is good, and the documentation names every key and i
   INFO((read ? "" : read.error().text));
   REQUIRE(read);
   REQUIRE(settle(config));
-  const auto manual = read_text_file(SNOWFLK_SOURCE_DIR "/docs/run/SERVER.md");
+  const auto manual = read_text_file(SNOWFLK_SOURCE_DIR "/docs/reference/SETTINGS.md");
   REQUIRE(manual);
   for (const auto& each : keys()) {
     const std::string shown = show(Config{}, each);

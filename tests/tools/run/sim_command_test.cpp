@@ -390,11 +390,11 @@ TEST_CASE("bash completes commands and options") {
   CHECK(ran.out == "replay\n--seed --seeds\n");
 }
 
-TEST_CASE("--help lists the exit codes, and docs/try/COMMANDS.md the same ones") {
+TEST_CASE("--help lists the exit codes, and docs/reference/CLI.md the same ones") {
   const Scratch scratch;
   const Ran ran = snowflk(scratch, "--help");
   CHECK(ran.exit == 0);
-  const std::string page = read_whole(SNOWFLK_SOURCE_DIR "/docs/try/COMMANDS.md");
+  const std::string page = read_whole(SNOWFLK_SOURCE_DIR "/docs/reference/CLI.md");
   const std::string codes = ran.out.substr(ran.out.find("Exit codes:\n"));
   std::istringstream lines{codes.substr(codes.find('\n') + 1)};
   int count = 0;

@@ -20,7 +20,7 @@ enum class Exit : std::uint8_t {
   found = 42,  // stands for 3 to 7, so that a scheduler needs to know one code only
 };
 
-/// What `snowflk --help` and docs/try/COMMANDS.md say of a code; empty for a number that is none.
+/// What `snowflk --help` says of a code; empty for a number that is none.
 constexpr std::string_view meaning_of(Exit code) {
   switch (code) {
     case Exit::pass: return "pass";
