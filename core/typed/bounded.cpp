@@ -133,7 +133,7 @@ machine::Loaded Bounded::load_by_place(std::string_view saved) {
   for (const FieldShape& field : type_->fields()) {
     names.append(names.empty() ? "" : ", ").append(field.name);
   }
-  return std::unexpected{"it is from before minor 5, so it is read by position, and its " +
+  return std::unexpected{"it is from before snowflk 0.2, so it is read by position, and its " +
                          std::string{type_->name()} + " does not fit this program's fields (" +
                          names + "). Upgrade snowflk first, and change fields later"};
 }

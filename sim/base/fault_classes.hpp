@@ -174,8 +174,8 @@ struct FaultOptions {
         Field{"upgrade_every_ns", &FaultOptions::upgrade_every,
               "Mean time between two upgrades or downgrades: a node restarts in another version"},
         Field{"upgrade_ahead_max", &FaultOptions::upgrade_ahead_max,
-              "How many minor versions of the wire format a node may be ahead of this build; with "
-              "2, some nodes cannot talk to each other"},
+              "How many releases a node may be ahead of node.release; with 2, some nodes cannot "
+              "talk to each other"},
         Field{
             "kind_loss_every_ns", &FaultOptions::kind_loss_every,
             "Mean time between two losses of one kind: for a while, links lose all messages of one "

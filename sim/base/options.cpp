@@ -7,6 +7,7 @@
 #include "sim/base/configuration_text.hpp"
 #include "sim/base/protocol_options.hpp"
 #include "sim/base/random.hpp"
+#include "sim/base/releases.hpp"
 #include "sim/base/versions.hpp"
 
 namespace snowflk::sim {
@@ -114,7 +115,7 @@ std::optional<std::string> invalid_starts(const WorldOptions& options) {
     if (auto why = invalid_start(start, founders_of(options))) return why;
     if (!start.members.empty() &&
         minor_of(options.node.minor, first_version(options)) < raft::kWholeRaftSince) {
-      return "a starting log with members needs minor 5";
+      return "a starting log with members needs " + release_text(raft::kWholeRaftSince);
     }
   }
   return contradiction_at_start(options);
@@ -128,7 +129,7 @@ std::optional<std::string> invalid_versions(const WorldOptions& options) {
   for (u32 at = founders_of(options); at < options.nodes; ++at) {
     const i64 version = at < options.versions.size() ? options.versions[at] : 0;
     if (i64{options.node.minor} + version < raft::kWholeRaftSince) {
-      return "a node that is no founder needs minor 5";
+      return "a node that is no founder needs " + release_text(raft::kWholeRaftSince);
     }
     if (at < options.start.size() && options.start[at].term != Term{}) {
       return "a node that is no founder has no starting log";

@@ -176,8 +176,9 @@ struct WorkloadOptions {
         Field{"loyal_ppm", &WorkloadOptions::loyal_ppm, "Share of clients that know only one node"},
         Field{"newest_ppm", &WorkloadOptions::newest_ppm,
               "Share of the writes of several keys that use a command of the newest version"},
-        Field{"any_ppm", &WorkloadOptions::any_ppm,
-              "Share of operations that are any command of minor 4, with arguments of all kinds"},
+        Field{
+            "any_ppm", &WorkloadOptions::any_ppm,
+            "Share of operations that are any command of snowflk 0.1, with arguments of all kinds"},
         Field{"long_value_bytes", &WorkloadOptions::long_value_bytes,
               "How long a few values of such commands may be; 0: like the others"},
         Field{"pipeline", &WorkloadOptions::pipeline,
@@ -186,7 +187,7 @@ struct WorkloadOptions {
         Field{"session_ppm", &WorkloadOptions::session_ppm,
               "Share of clients that write in a session, and repeat a write until it is answered"},
         Field{"keyspace_ppm", &WorkloadOptions::keyspace_ppm,
-              "Share of operations that are any command of minor 5, with deadlines and "
+              "Share of operations that are any command of snowflk 0.2, with deadlines and "
               "transactions"});
   }
 };
@@ -247,7 +248,7 @@ struct NodeTimes : NodeBounds {
         Field{"reserves", &NodeTimes::reserves,
               "Nodes keep room on their disks for deletions and merges"},
         Field{"agrees_on_time", &NodeTimes::agrees_on_time,
-              "Leaders stamp entries by the wall clocks of a majority, from minor 5 on"},
+              "Leaders stamp entries by the wall clocks of a majority, from snowflk 0.2 on"},
         Field{"gathers_requests", &NodeTimes::gathers_requests,
               "Nodes are told with each request that more follow, as by a server under load"},
         Field{"copies_hints", &NodeTimes::copies_hints,
@@ -255,8 +256,7 @@ struct NodeTimes : NodeBounds {
         Field{"scrub_interval_ns", &NodeTimes::scrub_interval,
               "Pause between two readings of all data by a node that repairs; 0s: there are none"},
         Field{"minor", &NodeTimes::minor,
-              "The minor version of the wire format that the nodes run, 4 or 5; the versions of "
-              "single nodes count from it"},
+              "The release as a minor version of the wire format: 4 is 0.1, and 5 is 0.2"},
         Field{"founders", &NodeTimes::founders,
               "How many nodes, the first ones, are members at the start; the others wait until "
               "they are added. 0: all"},

@@ -260,7 +260,10 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes,
 /// workload.
 WorldOptions quiet_options(const Scenario& scenario);
 
-/// `base`, changed where the file sets options. `base` is quiet_options(), or what a seed drew.
+/// What `seed` draws for a swarm. From form 2 on, no node begins in a release before the form's.
+WorldOptions drawn_options(const Scenario& scenario, u64 seed);
+
+/// `base`, changed where the file sets options. `base` is quiet_options() or drawn_options().
 WorldOptions options_of(const Scenario& scenario, WorldOptions base);
 
 }  // namespace snowflk::sim::scenario

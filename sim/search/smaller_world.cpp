@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "sim/base/pinned_bounds.hpp"
 #include "sim/search/simpler_options.hpp"
 
 namespace snowflk::sim::search {
@@ -65,7 +66,8 @@ class WorldShrinker {
       // NOLINTNEXTLINE(misc-const-correctness): the check overlooks pointers to members.
       WorldOptions next = best;
       u64& bound = next.node.*row.field.member;
-      if (std::exchange(bound, row.shipped) != row.shipped) take(next, 1, best);
+      const u64 usual = kUsualBounds.*row.field.member;
+      if (std::exchange(bound, usual) != usual) take(next, 1, best);
     }
   }
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/command_text.hpp"
+#include "sim/base/releases.hpp"
 #include "sim/protocol/protocol_node.hpp"
 
 namespace snowflk::sim::story {
@@ -75,7 +76,7 @@ std::string phrase_entry(const Actor& actor, LogIndex index) {
   if (kind == raft::EntryKind::no_op) return "no-op";
   if (kind == raft::EntryKind::configuration) return "configuration";
   if (const u16 version = raft::version_of(kind); version != 0) {
-    return fmt::format("use version {}", version);
+    return fmt::format("use {}", release_text(version));
   }
   if (actor.protocol != nullptr) {
     return phrase_payload(&kv::key_value_type(), actor.protocol->command(index));

@@ -12,6 +12,7 @@
 #include "core/trace/text.hpp"
 #include "sim/base/command_text.hpp"
 #include "sim/base/configuration_text.hpp"
+#include "sim/base/releases.hpp"
 #include "sim/story/entries.hpp"
 
 namespace snowflk::sim::story {
@@ -229,7 +230,7 @@ std::string of_node(const node::NodeEvent& event, const Actor& actor) {
                 n(e.by));
           },
           [](const node::VersionBegun& e) {
-            return fmt::format("starts to use the features of version {}", e.version);
+            return fmt::format("starts to use the features of {}", release_text(e.version));
           },
           [](const node::MemberTooOld& e) {
             return fmt::format("refuses {}, which is too old for the cluster", n(e.member));

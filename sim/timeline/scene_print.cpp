@@ -38,8 +38,7 @@ void append_nodes(std::string& out, const Scene& scene) {
                        node.standing, node.term.value, name_of(node.vote), name_of(node.leader),
                        log_text(node), node.commit.value, node.applied.value, node.durable.value);
     if (node.version != 0) {
-      out += fmt::format("       version {:+} (minor versions of the wire format ahead of ours)\n",
-                         node.version);
+      out += fmt::format("       version {:+} (releases ahead of node.release)\n", node.version);
     }
     if (!node.refuses.empty()) out += fmt::format("       refuses: {}\n", node.refuses);
     if (node.snapshot != LogIndex{}) {

@@ -89,11 +89,11 @@ void CatchUp::send_part(const Context& context, bool in_pieces) {
   if (wire::kFrameHeaderBytes + trace::encoded_size(message) <= wire::kFrameBytesMax) {
     return context.send(to, message);
   }
-  refused_ = {.peer = to,
-              .index = index,
-              .reason = text_of(std::vector{to}) +
-                        " needs a snapshot, and gets none: a state of more " +
-                        "than 8 MiB can be sent only when all members run minor 5. Upgrade them"};
+  refused_ = {
+      .peer = to,
+      .index = index,
+      .reason = text_of(std::vector{to}) + " needs a snapshot, and gets none: a state of more " +
+                "than 8 MiB can be sent only when all members run snowflk 0.2. Upgrade them"};
   sender_.end(context.store);
 }
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/pinned_bounds.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 
 namespace snowflk::sim::scenario {
@@ -114,7 +115,7 @@ std::vector<DrawnFault> drawn_faults(const WorldOptions& options) {
   }
   for (const BoundRow& row : kBoundRows) {
     const u64 bound = options.node.*row.field.member;
-    if (bound == row.shipped) continue;
+    if (bound == kUsualBounds.*row.field.member) continue;
     faults.push_back({std::string{fault_name(row.field.name)}, fmt::format("{}", bound)});
   }
   if (options.clock.drift_ppm_max != 0) {

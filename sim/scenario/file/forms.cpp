@@ -10,6 +10,8 @@
 #include "core/base/quantity.hpp"
 #include "core/node/api/events.hpp"
 #include "sim/base/random.hpp"
+#include "sim/base/releases.hpp"
+#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/syntax/words.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
@@ -17,8 +19,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-// ---- Options: their keys are the fields of the structs in sim/base/options.hpp
-// ----------------------
+// The keys of options are the fields of the structs in sim/base/options.hpp.
 
 template <class Member>
 constexpr ValueShape shape_of(std::string_view field) {
@@ -59,9 +60,8 @@ std::string print_default(std::string_view field, const Member& member) {
 }
 
 template <class Options>
-Form options_form(std::string_view name) {
+Form options_form(std::string_view name, const Options& defaults = {}) {
   Form form{.name = name, .keys = {}};
-  const Options defaults;
   const auto add = [&]<class Member>(const Field<Options, Member>& field) {
     form.keys.push_back(Key{.name = key_of_field(field.name),
                             .shape = shape_of<Member>(field.name),
@@ -70,6 +70,28 @@ Form options_form(std::string_view name) {
   };
   with_fields<Options>([&](const auto&... field) { (add(field), ...); });
   return form;
+}
+
+const Form& node_form() {
+  static const Form kForm = [] {
+    const auto with_defaults = [](const NodeTimes& defaults) {
+      Form form = options_form("node", defaults);
+      form.keys.insert(form.keys.begin(),
+                       Key{.name = "release",
+                           .shape = word_shape(kReleases),
+                           .means = "The release of snowflk that the nodes run",
+                           .otherwise = std::string{kReleases[defaults.minor - kOldestMinor]}});
+      return form;
+    };
+    Form form = with_defaults(node_defaults(kNewestForm));
+    const Form first = with_defaults(node_defaults(1));
+    for (Key& key : form.keys) {
+      const std::string& older = first.find(key.name)->otherwise;
+      if (older != key.otherwise) key.otherwise += fmt::format(" (form 1: {})", older);
+    }
+    return form;
+  }();
+  return kForm;
 }
 
 const Form& start_form() {
@@ -207,6 +229,9 @@ const Form& scenario_form() {
       .name = "a scenario",
       .keys = {
           {"$schema", kText, "The path of docs/scenario.schema.json, for editors"},
+          {"form", ValueShape{.kind = Kind::integer, .low = 1, .high = i64{kNewestForm}},
+           "Which defaults the nodes have. Write 2 for those of a server of snowflk 0.2. In form "
+           "1, the nodes run snowflk 0.1 without snapshots or repair; 1 if left out"},
           {"story", kText, "What happens, in a sentence or two", true},
           {"nodes", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
            "The number of nodes; 3 if left out"},
@@ -243,12 +268,11 @@ const Form& scenario_form() {
            "Faults that come by themselves: mean intervals"},
           {"workload", options_shape<WorkloadOptions>("workload"),
            "What clients do by themselves; there are no clients if left out"},
-          {"node", options_shape<NodeTimes>("node"), "The options of the nodes"},
+          {"node", form_shape(node_form()), "The options of the nodes"},
           {"start", ValueShape{.kind = Kind::by_node, .element = &kStartShape},
            "The terms, votes and logs with which these nodes start; the others start empty"},
           {"versions", kVersionOfNode,
-           "How many minor versions of the wire format these nodes are ahead of this build; "
-           "negative: behind. The others have the version of this build"},
+           "How many releases these nodes are ahead of node.release; negative: behind"},
           {"script", ValueShape{.kind = Kind::list, .element = &kStepShape},
            "What is done, step by step"},
           {"crash_point", form_shape(crash_point_form()),

@@ -5,10 +5,13 @@
 
 #include "core/base/assert.hpp"
 #include "sim/base/protocol_options.hpp"
+#include "sim/base/releases.hpp"
+#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/reference.hpp"
+#include "sim/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -45,6 +48,13 @@ void apply_duration(const Value& file, std::string_view key, Duration& member) {
 bool said(const Value& file, std::string_view group, std::string_view key) {
   const Value* object = file.find(group);
   return object != nullptr && object->find(key) != nullptr;
+}
+
+void apply_release(const Value& file, NodeTimes& node) {
+  if (!said(file, "node", "release")) return;
+  const std::string_view name = file.find("node")->find("release")->text;
+  node.minor =
+      kOldestMinor + static_cast<u32>(std::ranges::find(kReleases, name) - kReleases.begin());
 }
 
 /// Whether the scenario may name nodes. The parser checked these names against scenario.nodes, so
@@ -131,8 +141,6 @@ void fit_draw(const Scenario& scenario, WorldOptions& options) {
   }
   fit_members(scenario, options);
   fit_minorities(scenario.file, options);
-  fit_times(scenario.file, options.node);
-  fit_sizes(scenario.file, options.node);
 }
 
 /// How long faults and clients last if there is no script and no "duration".
@@ -146,6 +154,7 @@ bool has_chaos(const Value& file) {
 
 WorldOptions quiet_options(const Scenario& scenario) {
   WorldOptions options;
+  options.node = node_defaults(form_of(scenario));
   const bool lasts = scenario.script.empty() && has_chaos(scenario.file);
   options.chaos = lasts ? kChaosDefault : Duration{0};
   if (scenario.file.find("workload") == nullptr) {
@@ -158,6 +167,16 @@ WorldOptions quiet_options(const Scenario& scenario) {
   }
   if (scenario.type->newest_version() > 1) options.node.minor = wire::TypeVersion::kSince;
   options.disk.waiting_is_under_way = scenario.under_way;
+  return options;
+}
+
+WorldOptions drawn_options(const Scenario& scenario, u64 seed) {
+  WorldOptions options = swarm_options(seed, scenario.generator, scenario.mode, *scenario.type);
+  if (const u32 form = form_of(scenario); form > 1) {
+    const u32 least = node_defaults(form).minor;
+    options.node.minor = std::max(options.node.minor, least);
+    if (options.node.minor == least) options.versions.clear();
+  }
   return options;
 }
 
@@ -178,7 +197,12 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   apply(file, base.faults);
   apply(file, base.workload);
   apply(file, base.node);
+  apply_release(file, base.node);
   if (scenario.swarm) fit_draw(scenario, base);
+  if (scenario.swarm || form_of(scenario) > 1) {
+    fit_times(file, base.node);
+    fit_sizes(file, base.node);
+  }
   return base;
 }
 

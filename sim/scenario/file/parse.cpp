@@ -9,6 +9,7 @@
 #include "core/base/hash.hpp"
 #include "core/wire/number.hpp"
 #include "sim/scenario/deviations.hpp"
+#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/file/parse_parts.hpp"
 #include "sim/scenario/file/parse_step.hpp"
@@ -25,6 +26,14 @@ constexpr u64 kHashKey = 0x7363656e6172696fULL;
 /// they are checked later.
 std::optional<ParseError> check_head(const Value& file, Names& names) {
   if (file.kind != ValueKind::object) return check(file, scenario_form(), "$", names);
+  // A later form may have keys that this build does not know, so the form is checked first.
+  if (const Value* form = file.find("form"); form != nullptr && form->integer > kNewestForm) {
+    return ParseError{
+        .line = form->line,
+        .path = "$.form",
+        .text = fmt::format("form {} needs a newer snowflk: this one reads forms 1 to {}",
+                            form->integer, kNewestForm)};
+  }
   const Value* nodes = file.find("nodes");
   const bool counted = nodes != nullptr && nodes->kind == ValueKind::integer &&
                        nodes->integer >= 1 && nodes->integer <= 9;
@@ -124,6 +133,15 @@ std::optional<ParseError> wrong_draw(const Value& file, const Scenario& scenario
                                         scenario.generator, name_of(scenario.mode))};
 }
 
+std::optional<ParseError> wrong_release(const Value& file) {
+  const Value* node = file.find("node");
+  const Value* minor = node == nullptr ? nullptr : node->find("minor");
+  if (minor == nullptr || node->find("release") == nullptr) return std::nullopt;
+  return ParseError{.line = minor->line,
+                    .path = "$.node.minor",
+                    .text = "\"minor\" cannot stand beside \"release\": both set the same"};
+}
+
 std::optional<ParseError> add_script(const Value& file, Names& names, Scenario& scenario) {
   const Value* script = file.find("script");
   if (script == nullptr) return std::nullopt;
@@ -151,6 +169,9 @@ std::optional<ParseError> add_expect(const Value& file, const Names& names, Scen
 // `why` is what invalid() says of all options. To find the line that it is about, each starting log
 // and each group of options is checked alone.
 ParseError wrong_together(const Scenario& scenario, const WorldOptions& options, std::string why) {
+  WorldOptions newer = options;
+  newer.node.minor = node_defaults(kNewestForm).minor;
+  if (is_old_by_default(scenario) && !invalid(newer)) why += ": " + advice_on_form();
   const Value& file = scenario.file;
   const Value* start = file.find("start");
   for (std::size_t at = 0; start != nullptr && at < start->items.size(); ++at) {
@@ -199,6 +220,7 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   if (auto wrong = check_head(*file, names)) return std::unexpected(*wrong);
   add_head(*file, scenario);
   if (auto wrong = wrong_draw(*file, scenario)) return std::unexpected(*wrong);
+  if (auto wrong = wrong_release(*file)) return std::unexpected(*wrong);
   if (!scenario.property.empty() && !scenario.verdict) {
     return std::unexpected(ParseError{.line = file->find("property")->line,
                                       .path = "$.property",

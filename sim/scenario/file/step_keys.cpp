@@ -71,8 +71,7 @@ constexpr std::array kBesideVerbs{
             "operation that waits in this lane; in both lanes if left out"},
     StepKey{"how", word_shape(kLastingWords), &Step::how, "The fault in which these nodes stay"},
     StepKey{"version", kVersion, &Step::version,
-            "How many minor versions of the wire format the nodes are ahead of this build; "
-            "negative: behind"},
+            "How many releases the nodes are ahead of node.release; negative: behind"},
     StepKey{"pre_vote", kBoolean, &Step::pre_vote,
             "false: the node asks for votes in the next term at once, and for no pre-votes before"},
     StepKey{"bootstrap", kBoolean, &Step::bootstrap,

@@ -9,6 +9,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
 #include "core/trace/json.hpp"
+#include "sim/base/releases.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/swarm/swarm.hpp"
@@ -69,6 +70,7 @@ std::string value_text(std::string_view field, const Member& member) {
   } else if constexpr (std::is_same_v<Member, bool>) {
     return member ? "true" : "false";
   } else {
+    if (field == "minor") return json_text(kReleases[member - kOldestMinor]);
     if (field.ends_with("_ppm")) return json_text(fmt::format("{}/1000000", member));
     return fmt::format("{}", member);
   }
@@ -91,7 +93,7 @@ std::string group_text(const Options& options, const Options& quiet) {
   for_each_field(options, [&](std::string_view field, const auto& member) {
     const std::string text = value_text(field, member);
     if (text != otherwise[at]) {
-      members.add(key_of_field(field), text);
+      members.add(field == "minor" ? "release" : key_of_field(field), text);
       any = true;
     }
     at += 1;
@@ -148,15 +150,17 @@ std::string member_text_of(std::string_view key, const Value& value) {
 std::string write_world(const Scenario& scenario, const WorldOptions& options) {
   // Only a swarm can go beyond the bounds. Any other file needs no generator.
   const bool draws = options.safety_only;
-  const WorldOptions base =
-      draws ? swarm_options(options.seed, scenario.generator, scenario.mode, *scenario.type)
-            : quiet_options(scenario);
+  WorldOptions base = draws ? drawn_options(scenario, options.seed) : quiet_options(scenario);
+  // A file that sets "nodes" keeps the drawn changes of the members only if it names the founders.
+  base.node.founders = 0;
+  if (options.node.founders == 0) base.faults.change_every = Duration{0};
   std::vector<std::string> keys;
   std::vector<std::string> lines;
   const auto add = [&](std::string_view key, const std::string& value) {
     keys.emplace_back(key);
     if (!value.empty()) lines.push_back(fmt::format("  {}: {}", json_text(key), value));
   };
+  if (const Value* form = scenario.file.find("form")) add("form", json_of(*form));
   add("story", json_text(scenario.story));
   add("swarm", draws ? "true" : "");
   add("generator", draws ? fmt::format("{}", scenario.generator) : "");

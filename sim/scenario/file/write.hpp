@@ -14,7 +14,7 @@ std::string json_text(std::string_view text);
 std::string json_texts(const std::vector<std::string>& texts);
 std::string json_of(const Value& value);
 
-/// The text of `scenario`, with the `options` that differ from quiet_options(), for parse(). What a
+/// The text of `scenario` in form 1, with the `options` that differ from that form's. What a
 /// step has only in memory (not_before, frame) is left out: see search::as_written().
 /// REQUIRES: no step has claims, and `scenario.expect` is empty. `expect` is the text of the object
 /// that the file has as "expect".

@@ -6,7 +6,6 @@
 
 #include "sim/base/protocol_options.hpp"
 #include "sim/scenario/run/run_state.hpp"
-#include "sim/swarm/swarm.hpp"
 #include "sim/world/state.hpp"
 
 namespace snowflk::sim::scenario {
@@ -180,9 +179,7 @@ bool RunState::mistake(const Step& step, std::string_view why) {
 
 WorldOptions run_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = options_of(
-      scenario, scenario.swarm
-                    ? swarm_options(seed, scenario.generator, scenario.mode, *scenario.type)
-                    : quiet_options(scenario));
+      scenario, scenario.swarm ? drawn_options(scenario, seed) : quiet_options(scenario));
   options.seed = seed;
   return options;
 }

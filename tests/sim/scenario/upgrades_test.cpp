@@ -51,8 +51,8 @@ TEST_CASE("versions and upgrades stay the same when they are written and read ag
 
 TEST_CASE("an invalid version is refused with a reason") {
   CHECK(error_of(R"("script": [{"upgrade": 1}])") ==
-        "x:1: $.script[0].upgrade: \"upgrade\" needs \"version\" (how many minor versions "
-        "of the wire format the nodes are ahead of this build; negative: behind)");
+        "x:1: $.script[0].upgrade: \"upgrade\" needs \"version\" (how many releases "
+        "the nodes are ahead of node.release; negative: behind)");
   CHECK(error_of(R"("script": [{"upgrade": 1, "version": 3}])") ==
         "x:1: $.script[0].version: expected an integer from -2 to 2, found 3");
   CHECK(error_of(R"("script": [{"upgrad": 1, "version": 1}])") ==
@@ -86,7 +86,7 @@ TEST_CASE("a scene shows a node's version only if it is not that of this build")
   while (world.step(VirtualTime{1'000'000})) {
   }
   const std::string text = print(timeline::scene_of(world));
-  CHECK(story::count_of(text, "version +1 (minor versions of the wire format ahead of ours)") == 1);
+  CHECK(story::count_of(text, "version +1 (releases ahead of node.release)") == 1);
   CHECK(story::count_of(text, "version ") == 1);
 }
 

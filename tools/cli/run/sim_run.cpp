@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/random.hpp"
+#include "sim/scenario/file/defaults.hpp"
 #include "sim/story/phrases.hpp"
 #include "sim/story/story.hpp"
 #include "snowflk/protocol.hpp"
@@ -209,6 +210,9 @@ Exit run(const SimRunArguments& arguments) {
   const auto loaded = load_scenario(arguments.scenario);
   if (!loaded) return loaded.error();
   if (const std::string why = misplaced_file(arguments); !why.empty()) return refuse(why);
+  if (const auto note = sim::scenario::needs_newer_form(loaded->scenario)) {
+    complain(sim::scenario::describe(loaded->name, *note));
+  }
   if (arguments.seeds.empty()) {
     const auto seed = arguments.seed.empty() ? loaded->scenario.seed : parse_seed(arguments.seed);
     return seed ? run_one(*loaded, *seed, arguments) : refuse("--seed: " + seed.error());

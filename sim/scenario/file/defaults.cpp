@@ -1,0 +1,94 @@
+#include "sim/scenario/file/defaults.hpp"
+
+#include <utility>
+#include <vector>
+
+#include "core/base/assert.hpp"
+#include "core/machine/replica.hpp"
+#include "sim/base/pinned_bounds.hpp"
+#include "sim/base/releases.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+bool needs_newer_release(const Step& step, const machine::Type& type) {
+  if (step.verb != Verb::propose) {
+    return step.verb == Verb::change || step.verb == Verb::transfer || step.verb == Verb::call;
+  }
+  std::vector<Bytes> words;
+  for (const std::string& word : step.words) words.push_back(as_bytes(word));
+  std::vector<std::byte> command;
+  if (!kv::service_of(&type).encode(words, command)) return false;
+  const machine::Replica replica{type, {.cache_bytes = 0}};
+  return replica.judge(command, wire::kFrameMinor).since > kOldestMinor &&
+         replica.machine().older_form(command, kOldestMinor).empty();
+}
+
+/// The group and the key of an option that needs a newer release; empty: there is none.
+std::pair<std::string, std::string> newer_option(const WorldOptions& options) {
+  if (options.workload.keyspace_ppm != 0) return {"workload", "keyspace"};
+  if (options.workload.session_ppm != 0) return {"workload", "session"};
+  if (options.faults.change_every != Duration{0}) return {"faults", "change_every"};
+  if (options.faults.transfer_every != Duration{0}) return {"faults", "transfer_every"};
+  if (options.node.leases) return {"node", "leases"};
+  if (options.node.agrees_on_time) return {"node", "agrees_on_time"};
+  return {};
+}
+
+}  // namespace
+
+u32 form_of(const Scenario& scenario) {
+  const Value* form = scenario.file.find("form");
+  return form == nullptr ? 1 : static_cast<u32>(form->integer);
+}
+
+NodeTimes node_defaults(u32 form) {
+  SNOWFLK_ASSERT(form >= 1 && form <= kNewestForm);
+  NodeTimes node;
+  pin_bounds(node);
+  if (form == 1) return node;
+  // These are the defaults of a server of snowflk 0.2. They stay when the server's change.
+  // Segments, batches and the cache stay small: with a server's 64 MiB, no short run would take a
+  // snapshot, and a run with crashes would take seven times as long.
+  node.minor = 5;
+  node.election_timeout_min = milliseconds(500);
+  node.election_timeout_max = seconds(1);
+  node.heartbeat_interval = milliseconds(100);
+  node.park_timeout = seconds(2);
+  node.request_timeout = seconds(5);
+  node.scrub_interval = seconds(3600);
+  node.compacts = node.repairs = node.reserves = node.copies_hints = node.agrees_on_time = true;
+  node.lease_drift_ppm = 10'000;
+  return node;
+}
+
+bool is_old_by_default(const Scenario& scenario) {
+  if (scenario.file.find("form") != nullptr) return false;
+  const Value* node = scenario.file.find("node");
+  if (node != nullptr && (node->find("minor") != nullptr || node->find("release") != nullptr)) {
+    return false;
+  }
+  return quiet_options(scenario).node.minor == kOldestMinor;
+}
+
+std::string advice_on_form() {
+  return "without \"form\": 2, the nodes run " + release_text(kOldestMinor);
+}
+
+std::optional<ParseError> needs_newer_form(const Scenario& scenario) {
+  if (scenario.swarm || scenario.recorded || !scenario.versions.empty()) return std::nullopt;
+  if (!is_old_by_default(scenario)) return std::nullopt;
+  const std::string text = "this needs a newer release: " + advice_on_form();
+  for (const Step& step : scenario.script) {
+    if (step.verb == Verb::upgrade) return std::nullopt;
+    if (!needs_newer_release(step, *scenario.type)) continue;
+    return ParseError{.line = step.line, .path = step.path, .text = text};
+  }
+  const auto [group, key] = newer_option(options_of(scenario, quiet_options(scenario)));
+  if (group.empty()) return std::nullopt;
+  return ParseError{.line = scenario.file.find(group)->find(key)->line,
+                    .path = "$." + group + "." + key,
+                    .text = text};
+}
+
+}  // namespace snowflk::sim::scenario

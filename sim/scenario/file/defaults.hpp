@@ -1,0 +1,30 @@
+// The key "form" of a scenario, which chooses the defaults of its nodes.
+//
+// The defaults of a form never change, so a file keeps its meaning. Other defaults need a new form.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "sim/scenario/scenario.hpp"
+
+namespace snowflk::sim::scenario {
+
+inline constexpr u32 kNewestForm = 2;
+
+/// 1 if the file names no form, or if the scenario has no file.
+u32 form_of(const Scenario& scenario);
+
+/// REQUIRES: 1 <= form <= kNewestForm.
+NodeTimes node_defaults(u32 form);
+
+/// Whether the nodes run an older release only because the file names neither a form nor a release.
+bool is_old_by_default(const Scenario& scenario);
+/// Tells the author of such a file what to write.
+std::string advice_on_form();
+
+/// The first place where such a file asks for something that its nodes lack. The file is valid: the
+/// nodes refuse or ignore that.
+std::optional<ParseError> needs_newer_form(const Scenario& scenario);
+
+}  // namespace snowflk::sim::scenario
