@@ -95,6 +95,7 @@ CommandRecord CommandView::record_at(u32 offset) const {
   const u32 key_bytes = bitcask::load_le<u32>(at + 4);
   const u32 value_bytes = bitcask::load_le<u32>(at + 8);
   const u32 key_at = offset + bitcask::kRecordHeaderBytes;
+  SNOWFLK_ASSERT(u64{key_at} + key_bytes + value_bytes <= payload_.size());
   return CommandRecord{.offset = offset,
                        .length = bitcask::record_bytes(key_bytes, value_bytes),
                        .key = payload_.subspan(key_at, key_bytes),
@@ -120,6 +121,7 @@ std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 versi
 }
 
 std::optional<CommandFault> CommandView::read_header(Bytes payload, u32 offset, u16 version) {
+  SNOWFLK_ASSERT(offset + kCommandHeaderBytes <= payload.size());
   const std::byte* at = payload.data() + offset;
   if (machine::version_in(at[0]) != kCommandVersion) return CommandFault::version;
   const OpSpec* const spec = find_op(static_cast<Op>(at[1]));
@@ -136,6 +138,8 @@ std::optional<CommandFault> CommandView::read_header(Bytes payload, u32 offset, 
 }
 
 std::optional<CommandFault> CommandView::read_parts(std::vector<CommandView>& parts) const {
+  SNOWFLK_ASSERT(op_ == Op::exec);
+  SNOWFLK_ASSERT(parts.empty());
   u64 records = 0;
   for (u32 at = records_at_; at < payload_.size(); at = parts.back().end_) {
     const auto header = Records{payload_.subspan(at)}.take_value();
@@ -148,6 +152,7 @@ std::optional<CommandFault> CommandView::read_parts(std::vector<CommandView>& pa
     }
     if (part.spec().has(kOnlyAlone)) return CommandFault::op;
     if (const auto fault = part.read_records(part.spec())) return fault;
+    SNOWFLK_ASSERT(part.end_ > at);
     records += 1 + u64{part.count_};
   }
   if (records != count_) return CommandFault::shape;
@@ -173,6 +178,8 @@ std::optional<machine::AdminCommand> order_of(const CommandView& command) {
 
 /// Checks the records, and finds their end.
 std::optional<CommandFault> CommandView::read_records(const OpSpec& spec) {
+  SNOWFLK_ASSERT(op_ != Op::exec);
+  SNOWFLK_ASSERT(records_at_ <= payload_.size());
   const bool compares = has(kIfEqual);
   const u32 further_operands = spec.operands > 1 ? spec.operands - 1 : 0;
   const u32 without_key = (compares ? 1U : 0U) + (further_operands > 0 ? 1U : 0U);

@@ -37,6 +37,7 @@ class FurtherOperands {
 template <class Visit>
 void for_each_record(const Draft& draft, Visit&& visit) {
   const bool values = spec_of(draft.op).has(kBringsValues);
+  SNOWFLK_ASSERT(!values || draft.keys.size() % 2 == 0);
   for (std::size_t at = 0; at < draft.keys.size(); at += values ? 2 : 1) {
     visit(draft.keys[at], values ? draft.keys[at + 1] : Bytes{});
   }
@@ -132,6 +133,7 @@ std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
 
 std::expected<void, CommandError> read_call(const CommandSpec& spec, std::span<const Bytes> words,
                                             Draft& draft) {
+  SNOWFLK_ASSERT(spec.op != Op::exec);
   draft.op = spec.op;
   draft.flags = spec.op_flags;
   draft.name = spec.name;

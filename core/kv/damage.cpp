@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 
+#include "core/base/assert.hpp"
 #include "core/kv/ops.hpp"
 
 namespace snowflk::kv {
@@ -26,6 +27,7 @@ bool depends_on_doubt(const CommandView& command, Bytes key, const bitcask::Reco
 
 /// Whether the command leaves nothing unknown but the value of its one key.
 bool leaves_only_value(const CommandView& command, const bitcask::Records& records) {
+  SNOWFLK_ASSERT(!is_read_only(command));
   const Bytes key = command.first().key;
   if (command.key_count() != 1 || depends_on_doubt(command, key, records)) return false;
   if (command.op() == Op::delifeq || command.op() == Op::getex) return false;
@@ -53,6 +55,8 @@ std::vector<Bytes> needs_of(std::span<const CommandView> commands,
 }
 
 void run_without_value(const CommandView& command, machine::Change& state, WatchTable& watches) {
+  SNOWFLK_ASSERT(command.op() != Op::exec);
+  SNOWFLK_ASSERT(command.key_count() > 0);
   if (is_read_only(command) || !leaves_only_value(command, state.records())) {
     return put_in_doubt({&command, 1}, state, watches);
   }
@@ -71,6 +75,7 @@ void run_without_value(const CommandView& command, machine::Change& state, Watch
 
 void put_in_doubt(std::span<const CommandView> commands, machine::Change& state,
                   WatchTable& watches) {
+  SNOWFLK_ASSERT(!commands.empty());
   state.reply.error(machine::ErrorKind::unknown, kRanWithoutValue);
   std::vector<std::string> keys;
   if (std::ranges::count(commands, Op::flush, &CommandView::op) != 0) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/assert.hpp"
 #include "core/base/types.hpp"
 #include "core/kv/command_table.hpp"
 
@@ -30,6 +31,7 @@ class Natural {
                                         other.limbs_.rend());
   }
   void multiply_add(u32 factor, u64 carry) {
+    SNOWFLK_ASSERT(factor != 0);  // The highest limb is never zero.
     for (u32& limb : limbs_) {
       carry += u64{limb} * factor;
       limb = static_cast<u32>(carry);
@@ -39,6 +41,7 @@ class Natural {
   }
   /// Returns the remainder.
   u32 divide(u32 divisor) {
+    SNOWFLK_ASSERT(divisor != 0);
     u64 rest = 0;
     for (std::size_t at = limbs_.size(); at-- > 0;) {
       rest = rest << 32 | limbs_[at];
@@ -50,6 +53,7 @@ class Natural {
   }
   /// Multiplies by base^exponent, and rounds down. Returns whether something was cut off.
   bool scale(u32 base, i64 exponent) {
+    SNOWFLK_ASSERT(base >= 2);
     bool is_cut = false;
     for (i64 left = std::max(exponent, -exponent); left > 0;) {
       u32 power = 1;
@@ -68,6 +72,8 @@ class Natural {
   }
   /// `sign`: 1 or -1. REQUIRES: `other` is not larger.
   void add(const Natural& other, i64 sign) {
+    SNOWFLK_ASSERT(sign == 1 || sign == -1);
+    SNOWFLK_ASSERT(!(*this < other));
     limbs_.push_back(0);
     i64 carry = 0;
     for (std::size_t at = 0; at < limbs_.size(); ++at) {
@@ -75,6 +81,7 @@ class Natural {
       limbs_[at] = static_cast<u32>(carry);
       carry >>= 32;
     }
+    SNOWFLK_ASSERT(carry == 0);
     trim();
   }
 
@@ -98,6 +105,7 @@ struct Binary {
     if (excess <= 0) return;
     mantissa.drop_bits(excess);
     exponent += excess;
+    SNOWFLK_ASSERT(mantissa.bits() <= kSignificantBits + 1);  // Rounding up may carry.
   }
 };
 
@@ -150,6 +158,7 @@ std::optional<Binary> parse_float(std::string_view text) {
 }
 
 std::string print_float(Binary number) {
+  SNOWFLK_ASSERT(!number.is_infinite);
   number.mantissa.scale(10, kDecimals);
   number.mantissa.drop_bits(-number.exponent);
   if (number.mantissa.bits() == 0) return "0";

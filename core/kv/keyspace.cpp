@@ -1,5 +1,7 @@
 #include "core/kv/keyspace.hpp"
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::kv {
 
 WallTime StoredKeys::deadline_of(Bytes key) const {
@@ -9,11 +11,15 @@ WallTime StoredKeys::deadline_of(Bytes key) const {
 }
 
 void StoredKeys::put(const CommandRecord& record) {
+  SNOWFLK_ASSERT(change_ != nullptr);
+  SNOWFLK_ASSERT(record.value.size() <= machine::kValueBytesMax);
   change_->put(record.offset, record.length, record.key, record.value);
   set_deadline(record.key, kNoDeadline);
 }
 
 void StoredKeys::put_all(const CommandView& command) {
+  SNOWFLK_ASSERT(change_ != nullptr);
+  SNOWFLK_ASSERT(command.spec().has(kBringsValues));
   constexpr u32 kBulkKeysMin = 256;
   if (command.key_count() < kBulkKeysMin) return Keyspace::put_all(command);
   bitcask::BulkPuts bulk = change_->bulk();
@@ -25,16 +31,19 @@ void StoredKeys::put_all(const CommandView& command) {
 }
 
 void StoredKeys::put_computed(Bytes key, Bytes value, Bytes more) {
+  SNOWFLK_ASSERT(change_ != nullptr);
   change_->put_computed(key, value, more);
   set_deadline(key, deadline_of(key));  // This drops one that has passed.
 }
 
 void StoredKeys::set_deadline(Bytes key, WallTime deadline) {
+  SNOWFLK_ASSERT(change_ != nullptr);
   change_->set_deadline(key, deadline);
   watches_->touch(key, state_.index());
 }
 
 bool StoredKeys::erase(Bytes key) {
+  SNOWFLK_ASSERT(change_ != nullptr);
   const bool existed = change_->erase(key);
   if (existed) watches_->touch(key, state_.index());
   return existed;

@@ -132,6 +132,7 @@ void run_del_mset(const Call& call) {
     call.keys.erase(record.key);
     deletions -= 1;
   });
+  SNOWFLK_ASSERT(deletions == 0);
   call.reply.ok();
 }
 
@@ -163,6 +164,7 @@ void run_flush(const Call& call) {
 
 /// A record holds its key, so the value is written anew. Returns whether it was.
 bool copy_to_second(const Call& call) {
+  SNOWFLK_ASSERT(call.command.key_count() == 2);
   const Bytes to = call.command.second().key;
   const auto value = call.keys.value_of(call.key());
   if (!value || as_text(to) == as_text(call.key())) return false;
@@ -246,6 +248,8 @@ void run(const Call& call) {
 }
 
 void store_value(const Call& call) {
+  SNOWFLK_ASSERT(call.command.op() == Op::set);
+  SNOWFLK_ASSERT(!call.command.has(kKeepsDeadline) || !call.command.has(kTimed));
   const CommandRecord record = call.command.first();
   const WallTime kept =
       call.command.has(kKeepsDeadline) ? call.keys.deadline_of(record.key) : kNoDeadline;
@@ -255,6 +259,7 @@ void store_value(const Call& call) {
 }
 
 bool Call::values_exceed_reply() const {
+  SNOWFLK_ASSERT(command.op() == Op::mget);
   u64 bytes = machine::ReplyWriter::kArrayHeadBytes;
   command.for_each_key([&](const CommandRecord& record) {
     bytes += machine::ReplyWriter::kBulkHeadBytes + keys.value_bytes_at_least(record.key);

@@ -1,4 +1,5 @@
 // The ops on deadlines.
+#include "core/base/assert.hpp"
 #include "core/kv/ops.hpp"
 
 namespace snowflk::kv {
@@ -12,6 +13,7 @@ WallTime deadline_in(const Call& call) {
 }
 
 bool drop_deadline(const Call& call) {
+  SNOWFLK_ASSERT(call.command.spec().has(kChanges));
   if (call.keys.deadline_of(call.key()) == kNoDeadline) return false;
   call.keys.set_deadline(call.key(), kNoDeadline);
   return true;
@@ -20,6 +22,7 @@ bool drop_deadline(const Call& call) {
 }  // namespace
 
 void give_deadline(const Call& call) {
+  SNOWFLK_ASSERT(call.command.spec().has(kChanges));
   const WallTime deadline = deadline_in(call);
   if (deadline > call.time()) return call.keys.set_deadline(call.key(), deadline);
   call.keys.erase(call.key());

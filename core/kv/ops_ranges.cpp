@@ -3,6 +3,7 @@
 #include <bit>
 #include <vector>
 
+#include "core/base/assert.hpp"
 #include "core/kv/ops.hpp"
 
 namespace snowflk::kv {
@@ -16,6 +17,7 @@ struct Range {
 /// The operands name the first and the last of `count` places. A negative index counts from the
 /// end; one that lies before the start means the start, as in Redis.
 Range range_in(const CommandView& command, std::size_t count) {
+  SNOWFLK_ASSERT(command.spec().operands == 2);
   const i64 first = command.operand(0);
   const i64 last = command.operand(1);
   if (first < 0 && last < 0 && first > last) return {};
@@ -29,7 +31,10 @@ Range range_in(const CommandView& command, std::size_t count) {
   return {static_cast<std::size_t>(from), static_cast<std::size_t>(to + 1)};
 }
 
-Bytes bytes_of(const Call& call) { return call.keys.value_of(call.key()).value_or(Bytes{}); }
+Bytes bytes_of(const Call& call) {
+  SNOWFLK_ASSERT(call.command.sees_values());
+  return call.keys.value_of(call.key()).value_or(Bytes{});
+}
 
 std::byte mask_of(u64 bit) { return std::byte{0x80} >> bit % 8; }
 
@@ -38,6 +43,7 @@ i64 bit_at(Bytes value, u64 bit) {
 }
 
 std::vector<std::byte> padded_to(u64 size, Bytes value) {
+  SNOWFLK_ASSERT(size <= machine::kValueBytesMax);
   std::vector<std::byte> padded(std::max<u64>(size, value.size()));
   std::ranges::copy(value, padded.begin());
   return padded;
@@ -48,11 +54,13 @@ std::vector<std::byte> padded_to(u64 size, Bytes value) {
 void run_getrange(const Call& call) {
   const Bytes value = bytes_of(call);
   const auto [begin, end] = range_in(call.command, value.size());
+  SNOWFLK_ASSERT(begin <= end && end <= value.size());
   call.reply.bulk(value.subspan(begin, end - begin));
 }
 
 void run_setrange(const Call& call) {
   const Bytes part = call.command.first().value;
+  SNOWFLK_ASSERT(part.size() <= machine::kValueBytesMax);
   if (part.empty()) return call.reply.integer(std::ssize(bytes_of(call)));
   const auto offset = static_cast<u64>(call.command.operand());
   if (offset > machine::kValueBytesMax - part.size()) return call.fail(kValueTooLongText);
@@ -83,6 +91,7 @@ void run_bitcount(const Call& call) {
   const std::size_t unit = call.command.has(kInBits) ? 1 : 8;
   const Range range = range_in(call.command, value.size() * 8 / unit);
   const u64 end = range.end * unit;
+  SNOWFLK_ASSERT(end <= value.size() * 8);
   i64 count = 0;
   for (u64 bit = range.begin * unit; bit < end;) {
     const bool is_byte = bit % 8 == 0 && bit + 8 <= end;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/assert.hpp"
 #include "core/kv/glob.hpp"
 #include "core/kv/ops.hpp"
 
@@ -37,12 +38,14 @@ class Listing {
     return is_too_slow() || bytes_ > machine::kReplyBytesMax;
   }
   void refuse() const {
+    SNOWFLK_ASSERT(is_too_much());
     call_.fail(
         is_too_slow()
             ? "ERR the pattern takes too long to match: simplify it, or SCAN with a small COUNT"
             : "ERR reply is too large: use SCAN");
   }
   void write() {
+    SNOWFLK_ASSERT(!is_too_much());
     std::ranges::sort(keys_);
     call_.reply.array(static_cast<u32>(keys_.size()));
     for (const std::string_view key : keys_) call_.reply.bulk(as_bytes(key));
@@ -77,6 +80,8 @@ void run_scan(const Call& call) {
       continue;
     }
     const u64 next = (prefix + 1) << (kCursorBits - bits);
+    SNOWFLK_ASSERT(next > position);  // So every scan ends.
+    SNOWFLK_ASSERT(next <= kScanEnd);
     call.reply.array(2);
     call.reply.bulk(as_bytes(std::to_string(next == kScanEnd ? 0 : mark + next)));
     return listing.write();

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/assert.hpp"
 #include "core/kv/damage.hpp"
 #include "core/kv/ops.hpp"
 
@@ -96,6 +97,7 @@ class GatheredKeys final : public Keyspace {
     return row->value == Value::logged ? row->record.value : as_bytes(row->computed);
   }
   void replace(Bytes key, Row row) {
+    SNOWFLK_ASSERT(row.value == Value::logged || row.value == Value::computed);
     if (!has(key)) size_ += 1;
     rows_[as_text(key)] = std::move(row);
   }
@@ -131,6 +133,7 @@ bool run_parts(std::span<const CommandView> parts, machine::Change& state, Watch
   state.reply.array(static_cast<u32>(std::ssize(parts) -
                                      std::ranges::count(parts, Op::unchanged, &CommandView::op)));
   for (const CommandView& part : parts) {
+    SNOWFLK_ASSERT(!part.spec().has(kOnlyAlone));
     run({part, keys, state});
     if (keys.bytes() > kTransactionBytesMax ||
         state.reply.position() - reply_from > machine::kReplyBytesMax) {

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "core/base/assert.hpp"
 #include "core/kv/command.hpp"
 #include "core/kv/draft.hpp"
 #include "core/wire/number.hpp"
@@ -37,6 +38,7 @@ std::expected<void, CommandError> TransactionEncoder::add_unchanged(Bytes key, i
 }
 
 std::expected<void, CommandError> TransactionEncoder::add_draft(const Draft& draft) {
+  SNOWFLK_ASSERT(!spec_of(draft.op).has(kOnlyAlone));
   std::vector<std::byte> command;
   if (const auto op = encode_draft(draft, command); !op) return std::unexpected{op.error()};
   if (kCommandHeaderBytes + bytes() + bitcask::kRecordHeaderBytes + command.size() >
@@ -51,6 +53,8 @@ std::expected<void, CommandError> TransactionEncoder::add_draft(const Draft& dra
 }
 
 void TransactionEncoder::finish(std::vector<std::byte>& out) const {
+  SNOWFLK_ASSERT(kCommandHeaderBytes + parts_.size() <= machine::kCommandBytesMax);
+  SNOWFLK_ASSERT(parts_.empty() == (records_ == 0));
   out.resize(out.size() + kCommandHeaderBytes);
   store_header({.op = Op::exec}, records_, MutableBytes{out}.last(kCommandHeaderBytes));
   out.insert(out.end(), parts_.begin(), parts_.end());

@@ -2,6 +2,7 @@
 
 #include <string_view>
 
+#include "core/base/assert.hpp"
 #include "core/bitcask/io/layout.hpp"
 
 namespace snowflk::kv {
@@ -21,6 +22,7 @@ WatchTable::Changed WatchTable::since(LogIndex index, Bytes key) const {
 
 void WatchTable::save(std::vector<std::byte>& out) const {
   if (!has_begun()) return;
+  SNOWFLK_ASSERT(slots_.size() == kSlots);
   for (const std::byte byte : as_bytes(kWatchMagic)) out.push_back(byte);
   for (std::size_t slot = 0; slot < kSlots; ++slot) {
     if (slots_[slot] == 0) continue;

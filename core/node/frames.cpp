@@ -1,4 +1,5 @@
 // Validates each frame of a peer once, and gives its message to the owner that it concerns.
+#include "core/base/assert.hpp"
 #include "core/node/parts.hpp"
 
 namespace snowflk::node {
@@ -50,6 +51,8 @@ void Parts::on_introduction(const Context& context, const Introduced& said, bool
 }
 
 void Parts::on_message(const Context& context, NodeId from, const wire::Body& body) {
+  SNOWFLK_ASSERT(phase_ == Phase::running);
+  SNOWFLK_ASSERT(from != options_.self);
   const Overloaded route{
       [&](const wire::AppendEntriesView& view) {
         requests_.on_leader_heard();
@@ -121,6 +124,8 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
 }
 
 void Parts::on_message_while_damaged(const Context& context, NodeId from, const wire::Body& body) {
+  SNOWFLK_ASSERT(phase_ == Phase::refusing);
+  SNOWFLK_ASSERT(!raft_);
   if (membership_.directories().refuses(from) || !repairer_.has_begun()) return;
   if (installer_.is_installing() || repairer_.is_dropping()) return;
   const auto take = [&](const wire::InstallSnapshot& part, const std::optional<StatePiece>& piece) {

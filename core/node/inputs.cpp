@@ -1,4 +1,5 @@
 // Gives each input to the owners that it concerns.
+#include "core/base/assert.hpp"
 #include "core/node/api/part_options.hpp"
 #include "core/node/parts.hpp"
 
@@ -28,6 +29,8 @@ void Parts::step(const Now& now, const Input& input, Effects& effects) {
   }
   settle(context, ran);
   finish(context);
+  SNOWFLK_ASSERT(raft_.has_value() == (phase_ == Phase::running));
+  SNOWFLK_ASSERT(effects.halt.empty() == (phase_ != Phase::stopped));
 }
 
 void Parts::on(const Context& context, const Booted& input) {
@@ -150,6 +153,7 @@ void Parts::on(const Context& context, const ReadDone& input) {
 }
 
 void Parts::on_read_while_running(const Context& context, const ReadDone& input) {
+  SNOWFLK_ASSERT(raft_.has_value());
   ReadResult read =
       ReadResult::of(applier_.on_read(input.id, input.bytes, store_, context.out()), applier_);
   if (read.status == bitcask::ReadStatus::failed) {
@@ -172,6 +176,7 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
 }
 
 void Parts::on_read_while_not_running(const Context& context, const ReadDone& input) {
+  SNOWFLK_ASSERT(!raft_);
   if (repairer_.on_read(context, input).is_mine() || installer_.on_read(context, input).is_mine()) {
     return;
   }

@@ -1,6 +1,7 @@
 // Starts a node from its directory, changes its phase, and ends its incarnation.
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/node/api/part_options.hpp"
 #include "core/node/parts.hpp"
 
@@ -38,6 +39,7 @@ Parts::Parts(const Options& options)
 /// node.
 void Parts::reopen(const Context& context) {
   SNOWFLK_ASSERT(!raft_);
+  SNOWFLK_ASSERT(phase_ == Phase::booting || phase_ == Phase::refusing);
   if (phase_ == Phase::refusing) context.emit(Repaired{});
   phase_ = Phase::booting;
   refusing_reason_.clear();
@@ -56,6 +58,7 @@ void Parts::reopen(const Context& context) {
 
 /// REQUIRES: the disk has ended all operations.
 void Parts::cancel_background_work() {
+  SNOWFLK_ASSERT(!raft_);
   restore_ = {};
   logged_ = {};
   more_work_ = false;
@@ -131,6 +134,9 @@ void Parts::start_raft(const Context& context) {
 }
 
 void Parts::start(const Context& context) {
+  SNOWFLK_ASSERT(phase_ == Phase::booting || phase_ == Phase::waiting);
+  SNOWFLK_ASSERT(membership_.directories().begun());
+  SNOWFLK_ASSERT(restore_.done());
   const bitcask::Recovered& recovered = store_.recovered();
   Versions& versions = membership_.versions();
   incarnation_ = recovered.incarnation;
@@ -185,6 +191,7 @@ void Parts::give_up_directory(const Context& context, NodeId told_by) {
 }
 
 void Parts::leave_raft(const Context& context) {
+  SNOWFLK_ASSERT(phase_ != Phase::running);
   raft_.reset();
   replicator_.cancel();
   requests_.expire(lend(context), kNever);  // Nothing else would answer them.
@@ -217,6 +224,7 @@ void Parts::leave_if_stopping(const Context& context) {
 
 /// Tells all clients who still wait that they get no answer.
 void Parts::leave(const Context& context) {
+  SNOWFLK_ASSERT(stopping_);
   const u64 given_up = requests_.under_way();
   requests_.expire(lend(context), kNever);
   halt(context, HaltKind::stopped, "stopped as asked");

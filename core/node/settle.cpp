@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.hpp"
 #include "core/node/parts.hpp"
 
 namespace snowflk::node {
@@ -77,6 +78,7 @@ void Parts::hand_over(const Context& context, raft::StepDownReason why, bool wai
 }
 
 void Parts::apply_committed(const Context& context) {
+  SNOWFLK_ASSERT(phase_ == Phase::running);
   applier_.set_has_peers(!context.is_alone());
   // A majority without this node may commit an entry that is not durable here yet. It is applied
   // only when it is durable, because the state machine keeps the places of values in the log.
@@ -137,6 +139,7 @@ void Parts::compact(const Context& context) {
 }
 
 void Parts::receive_snapshot(const Context& context) {
+  SNOWFLK_ASSERT(phase_ == Phase::running || phase_ == Phase::refusing);
   installer_.resume(context);
   if (!installer_.is_active()) return;
   // A node that has dropped its data has room for its reserve again, and so for large files.
@@ -153,6 +156,8 @@ void Parts::receive_snapshot(const Context& context) {
 }
 
 void Parts::install(const Context& context) {
+  SNOWFLK_ASSERT(installer_.is_installing());
+  SNOWFLK_ASSERT(!raft_);
   if (store_.installed()) {
     if (!disk_is_settled()) return;
     membership_.directories().set_differs(false);
@@ -168,6 +173,7 @@ void Parts::install(const Context& context) {
 }
 
 void Parts::repair(const Context& context) {
+  SNOWFLK_ASSERT(phase_ == Phase::refusing);
   if (stopping_) return leave(context);
   if (installer_.is_installing()) return;
   if (repairer_.is_dropping()) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
 #include "core/machine/reply.hpp"
 
@@ -20,6 +21,7 @@ std::optional<Replacement> replacement_in(const std::optional<machine::AdminComm
 std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
                                           bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(last <= store.durable_index());
+  SNOWFLK_ASSERT(last <= log.last_index());
   const LogIndex index = replica_.applied().next();
   if (!recovered_.empty() && recovered_.back().index < index) {
     recovered_ = std::vector<bitcask::DerivedDurable>{};  // Unlike clear(), this frees the memory.
@@ -50,6 +52,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     return AppliedEntry{
         .index = index, .term = entry.term, .reply = why->head().bytes, .stops = true};
   }
+  SNOWFLK_ASSERT(replica_.applied() == index);
   const bool lacked_value = fetch_.damaged().has_value();
   fetch_.clear();
   for (const bitcask::Derived& derived : derived_) {
@@ -67,12 +70,14 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
 
 machine::ApplyStatus Applier::apply_command(const machine::EntryHead& head, u32 size, Bytes payload,
                                             bitcask::Store& store, bitcask::Output out) {
+  SNOWFLK_ASSERT(head.index == replica_.applied().next());
   machine::ReplyWriter reply{reply_};
   derived_.clear();
   // Every node has the same bytes and uses the same version, so every node skips the same entries.
   const machine::ApplyStatus ran =
       replica_.apply(head, payload, version_, place_of(head.index, size, store), fetch_.given(),
                      {reply, derived_, order_});
+  SNOWFLK_ASSERT(ran != machine::ApplyStatus::waits || replica_.applied() < head.index);
   if (ran == machine::ApplyStatus::waits) fetch_.ask(store, out);
   if (ran == machine::ApplyStatus::malformed) {
     reply.error(machine::ErrorKind::command, machine::kMalformedText);
@@ -83,6 +88,7 @@ machine::ApplyStatus Applier::apply_command(const machine::EntryHead& head, u32 
 /// The place of the payload in the log; and those of the values which the entry computed, if an
 /// earlier incarnation has already written them.
 machine::EntryPlace Applier::place_of(LogIndex index, u32 size, const bitcask::Store& store) {
+  SNOWFLK_ASSERT(index <= store.durable_index());
   const bitcask::RecordLocation payload = store.record_location(index, 0, std::max(size, 1U));
   machine::EntryPlace place{
       .segment = payload.segment, .offset = payload.offset, .has_peers = has_peers_};

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 
 std::optional<Bytes> ApplyAhead::payload(LogIndex index, LogIndex last, const bitcask::Store& store,
                                          bitcask::Output out) {
+  SNOWFLK_ASSERT(index <= last);
   applied(index.previous());
   if (!ahead_.empty() && ahead_.front().index == index) {
     if (!ahead_.front().arrived) return std::nullopt;
@@ -21,6 +24,7 @@ std::optional<Bytes> ApplyAhead::payload(LogIndex index, LogIndex last, const bi
 
 void ApplyAhead::ask(LogIndex first, LogIndex last, const bitcask::Store& store,
                      bitcask::Output out) {
+  SNOWFLK_ASSERT(last <= store.durable_index());
   const NodeBounds& bounds = store.bounds();
   const bool many = last - first >= bounds.many_entries;
   const std::size_t most = many ? bounds.many_entries : bounds.read_ahead_max;
@@ -52,6 +56,8 @@ void ApplyAhead::ask(LogIndex first, LogIndex last, const bitcask::Store& store,
     read.length = static_cast<u32>(ahead.offset + place.length);
   }
   issue();
+  SNOWFLK_ASSERT(ahead_.front().index == first);
+  SNOWFLK_ASSERT(ahead_.size() <= most);
 }
 
 bitcask::ReadStatus ApplyAhead::on_read(bitcask::DiskReadId id,
@@ -69,6 +75,7 @@ bitcask::ReadStatus ApplyAhead::on_read(bitcask::DiskReadId id,
 bitcask::ReadStatus ApplyAhead::take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
                                      const bitcask::Store& store, bitcask::Output out) {
   Ahead& ahead = ahead_[at];
+  SNOWFLK_ASSERT(!ahead.arrived);
   ahead.payload.resize(store.payload_location(ahead.index).length);
   const auto read = [&] { return bytes->subspan(std::min<u64>(ahead.offset, bytes->size())); };
   const auto good = bytes ? store.check_payload(ahead.index, read(), ahead.payload)

@@ -1,5 +1,7 @@
 #include "core/node/audit/auditor.hpp"
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 
 void Auditor::go_on(const Context& context, Membership& membership) {
@@ -45,6 +47,7 @@ void Auditor::follow_members(const Membership& membership) {
 
 // Only the leader may begin a comparison.
 void Auditor::on_question(const Context& context, NodeId from, const wire::Compare& question) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   if (from != context.raft->leader()) return;
   comparison_.on_question(from, question);
   on_applied(context);
@@ -52,6 +55,7 @@ void Auditor::on_question(const Context& context, NodeId from, const wire::Compa
 
 void Auditor::on_table(const Context& context, Membership& membership, NodeId from,
                        const wire::Compared& table) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   if (from != context.raft->leader()) return;
   if (comparison_.on_table(context.now, from, table)) {
     context.emit(StatesCompared{.index = table.index,

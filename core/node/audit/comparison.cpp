@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 namespace {
 
@@ -18,11 +20,13 @@ constexpr u64 kBytesPerPause = 1U << 20;
 
 /// `hashes`: by member; 0: no answer.
 bool has_majority(const raft::Configuration& members, std::span<const u64> hashes, u64 hash) {
+  SNOWFLK_ASSERT(hashes.size() == members.ids().size());
   return hash != 0 && members.majority_at([&](std::size_t at) { return hashes[at] == hash; });
 }
 
 ComparisonResult read_table(std::span<const u64> hashes, const raft::Configuration& members,
                             std::size_t leader) {
+  SNOWFLK_ASSERT(leader < hashes.size());
   u64 common = 0;  // the hash of a majority
   u64 any = 0;
   for (const u64 hash : hashes) {
@@ -37,6 +41,7 @@ ComparisonResult read_table(std::span<const u64> hashes, const raft::Configurati
   for (std::size_t at = 0; at < hashes.size(); ++at) {
     if (hashes[at] != 0 && hashes[at] != common) result.differing.push_back(members.ids()[at]);
   }
+  SNOWFLK_ASSERT(!result.differing.empty());
   if (common == 0 || hashes[leader] == 0) {
     result.agreement = Agreement::no_majority;
   } else {
@@ -103,6 +108,7 @@ std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex l
 
 void Comparison::on_reply(Instant now, NodeId from, const wire::CompareReply& reply) {
   if (reply.index != round_ || reply.slice != slice_ || (awaited_ & bit_of(from)) == 0) return;
+  SNOWFLK_ASSERT(table_.size() == members_.ids().size() * sizeof(u64));
   awaited_ &= ~bit_of(from);
   trace::store(table_.data() + place_of(from) * sizeof(u64), reply.hash);
   if (from == self_) due_at_ = now + pause(kRoundLength);
@@ -207,6 +213,7 @@ void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answere
     if (suspicion_.is_done()) suspects_ &= ~std::exchange(swept_, 0);
   }
   cursor_ = (suspects_ & answered) != 0 ? suspicion_.position() : static_cast<u32>(slice.end());
+  SNOWFLK_ASSERT((swept_ & ~suspects_) == 0);  // Only suspects are swept.
 }
 
 bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
 
 namespace snowflk::node {
@@ -13,6 +14,7 @@ constexpr unsigned kPositionBits = 32;
 }  // namespace
 
 Slice Slice::around(u64 position, u64 keys, u64 wanted) {
+  SNOWFLK_ASSERT(wanted > 0);
   unsigned bits = 0;
   while (keys >> bits > wanted) bits += 1;
   return {position << kPositionBits | bits};
@@ -80,6 +82,8 @@ void StateHash::add(Bytes key, Bytes value) {
 }
 
 void StateHash::read_next(const bitcask::Store& store, bitcask::Output out) {
+  SNOWFLK_ASSERT(!failed_);
+  SNOWFLK_ASSERT(!reader_.busy());
   if (unread_.empty()) return;
   const bitcask::RecordLocation& place = unread_.back();
   failed_ = store.was_merged(place);
@@ -96,6 +100,7 @@ bool StateHash::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::Di
     reads_ += 1;
     return true;
   }
+  SNOWFLK_ASSERT(!unread_.empty());
   const auto record = store.check_record(unread_.back(), reader_.bytes());
   failed_ = !record;
   if (failed_) return true;

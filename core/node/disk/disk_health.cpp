@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/base/maybe.hpp"
 
 namespace snowflk::node {
@@ -58,6 +59,7 @@ bool DiskHealth::watch_room(const Context& context, bool in_use) {
     if (is_full()) full_ = Full{.since = context.now};
     announce_room(context);
   }
+  SNOWFLK_ASSERT(is_full() == full_.has_value());
   if (!full_) return false;
   if (context.now >= full_->tell_at) announce_room(context);
   if (!still_full || full_->merged_at >= context.replica.applied()) return false;
@@ -99,6 +101,7 @@ bool DiskHealth::is_unfit(const Context& context) const {
 
 /// A full node lets the others campaign first, but not for ever: they may be unable to win.
 bool DiskHealth::yields_election(const Context& context) {
+  SNOWFLK_ASSERT(!context.leads());
   constexpr u32 kTurn = 3;
   return full_ && majority_has_room(context) && ++full_->timeouts % kTurn != 0;
 }
@@ -138,6 +141,7 @@ bool DiskHealth::majority_has_room(const Context& context) const {
 /// The next leader commits nothing before a majority has its whole log, even on full disks. So the
 /// uncommitted entries must fit into a reserve. At worst, each of them takes a block more.
 bool DiskHealth::strains_reserve(const Context& context) const {
+  SNOWFLK_ASSERT(context.leads());
   if (reserve_.bytes() == 0 || context.is_only_voter()) return false;
   const u64 entries = context.raft->log().last_index() - context.raft->commit_index();
   const bool pads = is_full() || context.peers().any_is_full(context.now);
@@ -155,6 +159,7 @@ bool DiskHealth::has_room(const Context& context, u64 bytes) {
 }
 
 bool DiskHealth::takes_entries(const Context& context, u32 count, u64 bytes) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   const bool fits = count == 0 || context.store.can_append(bytes);
   if (!fits) refused_room_ = std::max(refused_room_, bytes);
   if (!fits || has_spent_its_share(context)) return false;

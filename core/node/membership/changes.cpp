@@ -1,6 +1,7 @@
 // Which configuration holds, which one an operator wants, and who can lead next.
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/node/membership/membership.hpp"
 
 namespace snowflk::node {
@@ -86,6 +87,7 @@ raft::Configuration Membership::meant_by(LogIndex index, raft::Configuration nam
 }
 
 void Membership::on_applied(const Context& context, LogIndex index, Term term) {
+  SNOWFLK_ASSERT(index == context.replica.applied());
   const raft::Configured* entry = context.raft->log().configured_at(index);
   SNOWFLK_ASSERT(entry != nullptr && entry->index == index);
   const bool removed = directories_.is_removed();
@@ -123,6 +125,7 @@ bool Membership::can_take_over(const Context& context, NodeId member) const {
 }
 
 NodeId Membership::successor(const Context& context) const {
+  SNOWFLK_ASSERT(context.leads());
   return context.raft->successor(context.now,
                                  [&](NodeId member) { return can_take_over(context, member); });
 }

@@ -2,16 +2,22 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 namespace {
 
 const bitcask::RecoveredEntry& entry_at(const bitcask::Store& store, LogIndex index) {
+  SNOWFLK_ASSERT(index > store.recovered().floor);
+  SNOWFLK_ASSERT(index - store.recovered().floor <= store.recovered().entries.size());
   return store.recovered().entries[index - store.recovered().floor - 1];
 }
 
 }  // namespace
 
 bool LoggedConfigurations::go_on(const Context& context) {
+  SNOWFLK_ASSERT(!context.raft);
+  SNOWFLK_ASSERT(context.store.state() == bitcask::StoreState::ready);
   const bitcask::Store& store = context.store;
   looked_at_ = std::max(looked_at_, store.snapshot());
   while (!read_ && looked_at_ < store.last_index()) {
@@ -33,6 +39,7 @@ ReadResult LoggedConfigurations::on_read(const Context& context, const ReadDone&
   const auto intact = input.bytes ? store.check_payload(looked_at_, *input.bytes, payload)
                                   : std::unexpected{bitcask::ReadFault::too_short};
   if (auto decoded = intact ? raft::Configuration::decode(payload) : std::nullopt) {
+    SNOWFLK_ASSERT(found_.empty() || found_.back().index < looked_at_);
     found_.push_back({.index = looked_at_, .configuration = *std::move(decoded)});
     read_.reset();
     return {bitcask::ReadStatus::taken};

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 namespace {
 
@@ -29,6 +31,7 @@ void TypeVersions::introduce_to_all(const Context& context) const {
 }
 
 void TypeVersions::on_frame(const Context& context, NodeId from, const wire::TypeVersion& said) {
+  SNOWFLK_ASSERT(from != context.options.self);
   if (context.peers().epoch(from) == 0) return;  // This node asks when it learns of the connection.
   forget(from);
   heard_.push_back({.peer = from, .newest = said.newest, .mark = said.mark});
@@ -72,6 +75,8 @@ std::optional<machine::TypeSwitch> TypeVersions::take_switch(const Context& cont
   if (version == 0 || !has_applied_its_term(context)) return std::nullopt;
   if (!context.raft->transferee().nobody()) return std::nullopt;
   const machine::Machine& machine = context.replica.machine();
+  SNOWFLK_ASSERT(version > machine.type_version());
+  SNOWFLK_ASSERT(version <= own_);
   // A program that lacks the version in use would have stopped at a command.
   const bool is_empty = machine.type_version() < context.options.type->oldest_version();
   const machine::TypeSwitch wanted{.version = version, .anew = is_empty};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/base/crc32c.hpp"
 #include "core/bitcask/keys/records.hpp"
 
@@ -37,6 +38,8 @@ void BlockRepair::give_up() {
 
 /// The key in the record may be damaged too.
 void BlockRepair::find_key(const bitcask::Keydir& keys) {
+  SNOWFLK_ASSERT(step_ == Step::finding_key);
+  SNOWFLK_ASSERT(place_.has_value());
   if (table_ == keys.tables()) return give_up();
   keys.for_each_in(table_++, [&](Bytes key, u64 slot) {
     if (!bitcask::Records::is_placed(slot)) return;
@@ -79,6 +82,7 @@ Instant BlockRepair::deadline() const {
 }
 
 void BlockRepair::read_next(bitcask::Output out) {
+  SNOWFLK_ASSERT(step_ == Step::pausing || step_ == Step::writing);
   step_ = Step::reading;
   if (place_) {
     reader_.begin(bitcask::data_file(place_->segment), place_->offset, place_->length, out);
@@ -108,6 +112,8 @@ bool BlockRepair::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::
 /// The first attempt trusts the local entry table. Each further one takes the damaged rows from
 /// another peer: peers may have different entries at one index.
 void BlockRepair::try_batch(bitcask::Output out) {
+  SNOWFLK_ASSERT(!place_);
+  SNOWFLK_ASSERT(!reader_.busy());
   for (; attempt_ <= poll_.size(); ++attempt_) {
     if (!batch_.open(batches_.back(), reader_.bytes(), attempt_ > 0)) break;
     if (attempt_ > 0) poll_.prefer(attempt_ - 1);
@@ -118,6 +124,7 @@ void BlockRepair::try_batch(bitcask::Output out) {
 
 /// Asks for the next entry, or writes the batch. False: this attempt has failed.
 bool BlockRepair::advance_batch(bitcask::Output out) {
+  SNOWFLK_ASSERT(!batches_.empty());
   if (const auto index = batch_.wanted()) {
     wanted_ = *index;
     poll_.begin();
@@ -154,6 +161,8 @@ bool BlockRepair::on_reply(NodeId from, const wire::RepairReply& reply, bitcask:
 
 /// The peer's value may be an older or a newer one. Only the record's own checksum can tell.
 bool BlockRepair::take_value(Bytes value, bitcask::Output out) {
+  SNOWFLK_ASSERT(step_ == Step::asking);
+  SNOWFLK_ASSERT(place_.has_value());
   record_.clear();
   bitcask::encode_record(key_, value, record_);
   bitcask::mask_records(record_, place_->segment, place_->offset);
@@ -168,6 +177,7 @@ bool BlockRepair::take_value(Bytes value, bitcask::Output out) {
 /// Writes from the first byte that differs from what was read to the last one. If a crash cuts that
 /// short, each unit is as damaged as before, or intact.
 void BlockRepair::write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::Output out) {
+  SNOWFLK_ASSERT(step_ != Step::writing);
   const Bytes found = reader_.bytes();
   std::size_t begin = 0;
   std::size_t end = restored.size();

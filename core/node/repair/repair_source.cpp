@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.hpp"
 #include "core/base/crc32c.hpp"
 
 namespace snowflk::node {
@@ -29,6 +30,7 @@ std::optional<RepairSource::Answer> RepairSource::of_entry(NodeId peer, LogIndex
                                                            const raft::Log* log,
                                                            const bitcask::Store& store,
                                                            bitcask::Output out) {
+  SNOWFLK_ASSERT(index != LogIndex{});  // That index asks for a value.
   if (const bitcask::Survey* survey = store.survey()) {
     const auto batch = std::find_if(survey->batches.rbegin(), survey->batches.rend(),
                                     [&](const auto& extent) { return extent.has(index); });
@@ -68,6 +70,7 @@ std::nullopt_t RepairSource::read(Wanted wanted, bitcask::Output out) {
 
 /// Puts what was read into data_. Nothing: it is damaged here too.
 std::optional<bitcask::EntryRow> RepairSource::take_data(const Wanted& wanted) {
+  SNOWFLK_ASSERT(!wanted.reader.busy());
   const Bytes bytes = wanted.reader.bytes();
   const bitcask::RecordLocation& place = wanted.place;
   if (wanted.batch) {

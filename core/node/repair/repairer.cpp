@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 
 void Repairer::cancel() {
@@ -34,6 +36,7 @@ bool Repairer::go_on(const Context& context, const Membership& membership, Prng&
 }
 
 void Repairer::begin(const Context& context, Prng& random) {
+  SNOWFLK_ASSERT(!has_begun());
   const Instant now = context.now;
   const bitcask::Rot* rot = context.store.rot();
   SNOWFLK_ASSERT(rot != nullptr);
@@ -45,6 +48,7 @@ void Repairer::begin(const Context& context, Prng& random) {
 }
 
 void Repairer::ask_for_rebuild(const Context& context, const Membership& membership) {
+  SNOWFLK_ASSERT(!block_repair_.done());
   const MemberDirectories& directories = membership.directories();
   if (membership.others().empty()) {
     rebuild_.ask_at = kNever;
@@ -68,11 +72,14 @@ void Repairer::ask_for_rebuild(const Context& context, const Membership& members
 }
 
 void Repairer::on_reply(const Context& context, NodeId from, const wire::RepairReply& reply) {
+  SNOWFLK_ASSERT(context.phase == Phase::refusing);
   if (!block_repair_.on_reply(from, reply, context.out())) return;
   context.emit(CopyReceived{.from = from, .index = reply.index, .bytes = reply.data.size()});
 }
 
 bool Repairer::accepts_part(const wire::InstallSnapshot& part) {
+  SNOWFLK_ASSERT(has_begun());
+  SNOWFLK_ASSERT(!is_dropping());
   const LogEnd end{part.last_included_term, part.last_included_index};
   if (!rebuild_.accepts(end)) return false;
   rebuild_.sender_term = part.term;
@@ -81,6 +88,7 @@ bool Repairer::accepts_part(const wire::InstallSnapshot& part) {
 
 void Repairer::begin_drop(const Context& context) {
   SNOWFLK_ASSERT(!is_dropping());
+  SNOWFLK_ASSERT(context.options.repairs);
   context.emit(DataDropped{});
   data_drop_.begin();
   context.store.refuse_dropped();
@@ -108,6 +116,7 @@ void Repairer::pause_scrub(const Context& context) {
 }
 
 void Repairer::scrub(const Context& context, const Membership& membership) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   if (context.now < scrub_.deadline()) return;
   if (!context.members.can_spare(context.options.self) || membership.directories().is_removed()) {
     return scrub_.pause(context.now + context.options.scrub_interval);

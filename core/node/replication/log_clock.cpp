@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 namespace {
 
@@ -26,6 +28,7 @@ WallTime LogClock::Reading::by(Instant now) const {
 }
 
 void LogClock::on_reading(const Context& context, NodeId from, const wire::ClockReading& reading) {
+  SNOWFLK_ASSERT(from != context.options.self);
   if (reading.asks) return send_reading(context, from, false);
   readings_[from] = {reading.wall, context.now};
   std::erase_if(readings_, [&](const auto& one) { return !context.members.has(one.first); });

@@ -3,12 +3,14 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/base/maybe.hpp"
 
 namespace snowflk::node {
 namespace {
 
 std::size_t payload_offset(std::span<const wire::Entry> rows, u32 row) {
+  SNOWFLK_ASSERT(row < rows.size());
   std::size_t offset = 0;
   for (u32 i = 0; i < row; ++i) offset += rows[i].info.size;
   return offset;
@@ -54,6 +56,7 @@ bitcask::ReadStatus PendingSends::fill(Waiting& waiting, bitcask::DiskReadId id,
                                        std::expected<Bytes, bitcask::DiskError> bytes,
                                        const bitcask::Store& store, bitcask::Output out) {
   const auto wanted = std::ranges::find(waiting.wanted, id, &Wanted::id);
+  SNOWFLK_ASSERT(wanted != waiting.wanted.end());
   const u32 row = wanted->row;
   const LogIndex index = waiting.message.prev_log_index + row + 1;
   const MutableBytes payload = MutableBytes{waiting.payloads}.subspan(
@@ -76,11 +79,13 @@ bitcask::ReadStatus PendingSends::fill(Waiting& waiting, bitcask::DiskReadId id,
 
 std::span<const wire::Entry> PendingSends::entries(std::size_t at) {
   Waiting& waiting = waiting_[at];
+  SNOWFLK_ASSERT(waiting.wanted.empty());
   std::size_t offset = 0;
   for (wire::Entry& row : waiting.rows) {
     row.payload = Bytes{waiting.payloads}.subspan(offset, row.info.size);
     offset += row.info.size;
   }
+  SNOWFLK_ASSERT(offset == waiting.payloads.size());
   return waiting.rows;
 }
 

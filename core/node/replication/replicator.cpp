@@ -1,5 +1,7 @@
 #include "core/node/replication/replicator.hpp"
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 
 void Replicator::start(const Context& context, WallTime stamp) {
@@ -22,6 +24,7 @@ void Replicator::cancel() {
 std::span<const raft::ReadOutcome> Replicator::carry_out(const Context& context,
                                                          Membership& membership,
                                                          const wire::AppendEntriesView* view) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   bitcask::Store& store = context.store;
   // Changes come first, in this order. Messages that depend on them wait until all are durable.
   store_hard_state(context);
@@ -73,6 +76,7 @@ void Replicator::on_append_entries(Instant now, raft::Raft& raft, const Membersh
     message.entry_count = 0;
     entry_infos_.clear();
   }
+  SNOWFLK_ASSERT(entry_infos_.size() == message.entry_count);
   std::vector<raft::Configuration> configurations;
   if (takes_entries && view.version() >= raft::kWholeRaftSince) {
     LogIndex index = message.prev_log_index;
@@ -89,12 +93,14 @@ void Replicator::on_append_entries(Instant now, raft::Raft& raft, const Membersh
 
 LogIndex Replicator::propose(const Context& context, raft::Raft& raft, Membership& membership,
                              raft::EntryKind kind, Bytes payload) {
+  SNOWFLK_ASSERT(context.leads());
   const auto index =
       raft.propose(context.now, kind, static_cast<u32>(payload.size()), raft_output_);
   SNOWFLK_ASSERT(index.has_value());
   context.store.append(*index, context.term(), static_cast<u8>(kind),
                        clock_.stamp(context, membership.versions()), payload);
   membership.note_entry(context.store, *index, kind);
+  SNOWFLK_ASSERT(context.store.last_index() == *index);
   return *index;
 }
 
@@ -132,6 +138,7 @@ void Replicator::store_entries(const Context& context, Membership& membership,
                                const wire::AppendEntriesView& view) {
   bitcask::Store& store = context.store;
   const raft::Stored& stored = raft_output_.stored;
+  SNOWFLK_ASSERT(stored.first == store.last_index().next());
   u32 position = 0;
   LogIndex index = stored.first;
   view.for_each([&](const wire::Entry& entry) {
@@ -159,6 +166,8 @@ void Replicator::transmit(const Context& context, const Membership& membership,
 /// waits until the disk has delivered them.
 void Replicator::transmit_entries(const Context& context, NodeId to,
                                   const raft::AppendEntries& message) {
+  SNOWFLK_ASSERT(to != context.options.self);
+  SNOWFLK_ASSERT(message.entry_count > 0);
   const bitcask::Store& store = context.store;
   entries_.clear();
   bool all_in_memory = true;

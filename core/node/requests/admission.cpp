@@ -1,4 +1,5 @@
 // Validates a request, and decides what becomes of it.
+#include "core/base/assert.hpp"
 #include "core/node/requests/requests.hpp"
 
 namespace snowflk::node {
@@ -71,6 +72,7 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
 
 Requests::Admitted Requests::admit_read(const Context& context, const Origin& origin, Bytes command,
                                         LogIndex awaited) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   if (context.raft->leader().nobody()) return Admitted::wait;
   if (reads_.size() >= context.options.bounds.pending_reads_max) {
     context.answer(origin, NodeError::busy);
@@ -85,6 +87,7 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   const Context& context = lent.context;
   const Membership& membership = lent.membership;
   SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(judged.access == machine::Access::write);
   const auto refuse = [&](std::string_view text) {
     context.refuse(origin, text);
     return Admitted::done;
@@ -129,6 +132,7 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
 std::optional<Requests::Admitted> Requests::check_values(const Context& context,
                                                          const Origin& origin,
                                                          std::span<const Bytes> keys) {
+  SNOWFLK_ASSERT(context.leads());
   const auto is_in_file = [&](Bytes key) {
     return context.records().find(key).where == bitcask::Found::Where::file;
   };
@@ -143,6 +147,7 @@ std::optional<Requests::Admitted> Requests::check_values(const Context& context,
   }
   if (places.empty()) return std::nullopt;
   const WriteCheck::Verdict verdict = write_check_.of(places, context.store, context.out());
+  SNOWFLK_ASSERT(write_check_.active());
   if (verdict == WriteCheck::Verdict::intact) return std::nullopt;
   if (verdict == WriteCheck::Verdict::reading) return Admitted::wait;
   // An entry that is not applied yet may overwrite or delete the key.
@@ -155,6 +160,8 @@ std::optional<Requests::Admitted> Requests::check_values(const Context& context,
 
 Requests::Admitted Requests::admit_write(const Lent& lent, const Origin& origin, Bytes command) {
   const Context& context = lent.context;
+  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(!lent.stopping);
   const u64 uncommitted = context.raft->uncommitted_bytes();
   if (uncommitted != 0 &&
       uncommitted + command.size() > context.options.bounds.uncommitted_bytes_max) {
@@ -182,6 +189,7 @@ void Requests::propose(const Lent& lent, const Origin& origin, raft::EntryKind k
 /// Raft has just appended the entry at `index` for `origin`.
 void Requests::await_entry(const Lent& lent, const Origin& origin, LogIndex index) {
   const Context& context = lent.context;
+  SNOWFLK_ASSERT(index <= context.raft->log().last_index());
   if (origin.kind != Origin::Kind::nobody) {
     proposals_.add(Proposal{.index = index,
                             .term = context.term(),

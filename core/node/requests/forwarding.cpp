@@ -1,6 +1,7 @@
 // A follower forwards the writes of its clients to the leader.
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/base/maybe.hpp"
 #include "core/node/requests/requests.hpp"
 
@@ -17,6 +18,7 @@ Requests::Admitted Requests::forward(const Lent& lent, const Origin& origin, Byt
     context.answer(origin, machine::NodeError::no_leader);
     return Admitted::done;
   }
+  SNOWFLK_ASSERT(origin.kind == Origin::Kind::client);
   if (leader.nobody()) return Admitted::wait;
   if (awaits_leader_) return Admitted::wait;
   const u64 epoch = context.peers().epoch(leader);
@@ -49,6 +51,7 @@ void Requests::on_forward(const Lent& lent, NodeId from, const wire::Forward& fo
 
 void Requests::on_forward_reply(const Context& context, NodeId from,
                                 const wire::ForwardReply& reply) {
+  SNOWFLK_ASSERT(from != context.options.self);
   SNOWFLK_MAYBE(context.raft && context.now >= context.raft->deadline());
   // It may be that no client waits for it: it was answered already, or asked an earlier
   // incarnation.
@@ -86,6 +89,7 @@ void Requests::on_peer_down(const Context& context, const PeerDown& input) {
 
 /// The command gets no answer from a leader.
 void Requests::give_up_forward(const Context& context, const Forwarded& forwarded) {
+  SNOWFLK_ASSERT(forwarded.origin.kind != Origin::Kind::peer);  // A command is forwarded only once.
   context.answer(forwarded.origin, forwarded.refused ? machine::NodeError::no_leader
                                                      : machine::NodeError::outcome_unknown);
 }

@@ -1,9 +1,13 @@
 #include "core/node/requests/forwards.hpp"
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 
 ForwardId Forwards::add(NodeId leader, u64 epoch, const Origin& origin, Bytes command,
                         Instant deadline) {
+  SNOWFLK_ASSERT(!leader.nobody());
+  SNOWFLK_ASSERT(epoch != 0);
   last_.value += 1;
   if (empty() || waiting_.back().leader != leader || waiting_.back().epoch != epoch) run_ = last_;
   Forwarded& forwarded = waiting_.extend();
@@ -38,6 +42,7 @@ const Forwarded* Forwards::find(NodeId leader, ForwardId id) const {
 }
 
 Forwarded& Forwards::with(ForwardId id) {
+  SNOWFLK_ASSERT(id <= last_);
   std::size_t at = 0;
   while (waiting_[at].id != id) at += 1;
   return waiting_[at];

@@ -1,4 +1,5 @@
 // What a leader does with the commands of machine/node_command.hpp.
+#include "core/base/assert.hpp"
 #include "core/node/requests/requests.hpp"
 
 namespace snowflk::node {
@@ -25,6 +26,7 @@ std::string error_for(const raft::ChangeRefusal& refusal) {
 
 Requests::Admitted Requests::admit_of_node(const Lent& lent, const Origin& origin, Bytes command,
                                            const machine::NodeCommand& own) {
+  SNOWFLK_ASSERT(lent.membership.uses(*lent.context.raft, machine::kNodeCommandsSince));
   switch (own.op) {
     case machine::NodeOp::change_members: return change_members(lent, origin, own.changes);
     case machine::NodeOp::transfer: return transfer(lent, origin, own.subject);
@@ -49,6 +51,7 @@ Requests::Admitted Requests::admit_of_node(const Lent& lent, const Origin& origi
 Requests::Admitted Requests::change_members(const Lent& lent, const Origin& origin, Bytes changes) {
   using Reason = raft::ChangeRefusal::Reason;
   const Context& context = lent.context;
+  SNOWFLK_ASSERT(context.leads());
   const auto refuse = [&](std::string_view text) {
     context.refuse(origin, text);
     return Admitted::done;
@@ -69,6 +72,8 @@ Requests::Admitted Requests::change_members(const Lent& lent, const Origin& orig
 /// The answer is the member that is to lead. It only says that the transfer has begun.
 Requests::Admitted Requests::transfer(const Lent& lent, const Origin& origin, u64 target) {
   const Context& context = lent.context;
+  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(context.raft->transferee().nobody());
   const auto refuse = [&](const std::string& text) {
     context.refuse(origin, text);
     return Admitted::done;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.hpp"
 #include "core/machine/reply.hpp"
 
 namespace snowflk::node {
@@ -42,6 +43,7 @@ void Reads::round_asked(raft::ReadId id, Instant ask_again_at) {
 
 void Reads::round_answered(const raft::ReadOutcome& outcome) {
   if (!asked_ || outcome.read < first_asked_ || outcome.read > last_asked_) return;
+  SNOWFLK_ASSERT(asked_round_ < gathering_round_);
   asked_ = false;
   if (!outcome.confirmed) return;  // The round's reads join the next round.
   for (std::size_t at = 0; at < waiting_.size(); ++at) {
@@ -83,6 +85,7 @@ std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
                                                 const bitcask::Store& store, bitcask::Output out) {
   for (FetchingRead& fetching : fetching_) {
     if (!std::exchange(fetching.news, false)) continue;
+    SNOWFLK_ASSERT(fetching.read.confirmed);
     if (fetching.failed) {
       reply_.clear();
       machine::ReplyWriter{reply_}.error(machine::ErrorKind::refused, machine::kDiskErrorText);

@@ -1,5 +1,7 @@
 #include "core/node/requests/requests.hpp"
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 
 void Requests::on_request(const Lent& lent, const ClientRequest& input) {
@@ -12,6 +14,8 @@ void Requests::on_request(const Lent& lent, const ClientRequest& input) {
 }
 
 void Requests::park(const Context& context, const Origin& origin, Bytes command) {
+  SNOWFLK_ASSERT(origin.kind != Origin::Kind::nobody);
+  SNOWFLK_ASSERT(context.phase == Phase::running || context.phase == Phase::waiting);
   if (parking_.size() >= context.options.bounds.parked_requests_max) {
     return context.answer(origin, machine::NodeError::busy);
   }
@@ -79,6 +83,7 @@ void Requests::go_on(const Lent& lent) {
 
 void Requests::ask_for_round(const Lent& lent) {
   const Context& context = lent.context;
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   // The id is made of the node's id, its incarnation and a count, so no two rounds ever share one.
   last_read_ += 1;
   const raft::ReadId id{(u64{context.options.self.value} << 56) | (lent.incarnation.value << 32) |

@@ -2,6 +2,7 @@
 // a deadline has passed, or when a read needs the present time.
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/node/requests/requests.hpp"
 
 namespace snowflk::node {
@@ -17,6 +18,8 @@ constexpr i64 kTickLookMs = 1000;
 /// A full disk takes a tick as it takes a deletion. False: the log has no room now.
 bool Requests::tick(const Lent& lent) {
   const Context& context = lent.context;
+  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(!lent.stopping);
   if (!context.raft->transferee().nobody() || lent.disk.strains_reserve(context)) return false;
   if (!lent.disk.has_room(context, 0)) return false;
   propose(lent, Origin{}, raft::EntryKind::no_op, Bytes{});
@@ -42,6 +45,7 @@ void Requests::tick_if_due(const Lent& lent) {
 Requests::Admitted Requests::admit_timed_read(const Lent& lent, const Origin& origin, Bytes command,
                                               const machine::CommandInfo& judged) {
   const Context& context = lent.context;
+  SNOWFLK_ASSERT(judged.needs_time);
   if (!context.leads()) return forward(lent, origin, command, judged);
   const LogClock& clock = lent.replicator.clock();
   if (!clock.is_set(context)) return Admitted::wait;

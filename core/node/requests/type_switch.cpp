@@ -1,10 +1,12 @@
 // The switch to a newer version of a user's type, and the commands that wait for it.
+#include "core/base/assert.hpp"
 #include "core/node/requests/requests.hpp"
 
 namespace snowflk::node {
 
 void Requests::propose_switch(const Lent& lent) {
   const Context& context = lent.context;
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   TypeVersions& versions = lent.membership.type_versions();
   if (!versions.is_due(context)) return;
   if (!lent.replicator.clock().is_set(context)) return;
@@ -21,6 +23,7 @@ std::optional<Requests::Admitted> Requests::hold_for_type(const Lent& lent, cons
                                                           Bytes command,
                                                           const machine::CommandInfo& judged) {
   const Context& context = lent.context;
+  SNOWFLK_ASSERT(judged.access != machine::Access::malformed);
   const u32 needed = judged.type_version;
   const auto refuse = [&](const std::vector<NodeId>& lacking) {
     context.refuse(origin, "ERR this command needs version " + std::to_string(needed) +

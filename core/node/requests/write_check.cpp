@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 
 WriteCheck::Verdict WriteCheck::of(std::span<const bitcask::RecordLocation> places,
                                    const bitcask::Store& store, bitcask::Output out) {
+  SNOWFLK_ASSERT(!places.empty());
   std::vector<bitcask::RecordLocation> sorted{places.begin(), places.end()};
   std::ranges::sort(sorted);
   const bool continues =

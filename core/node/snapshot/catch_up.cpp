@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
+
 namespace snowflk::node {
 namespace {
 
@@ -21,6 +23,7 @@ bool CatchUp::is_served_by(const Context& context, const Facts& facts, NodeId vo
 }
 
 void CatchUp::go_on(const Context& context, const Membership& membership, const Facts& facts) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   const LogIndex snapshot = context.store.snapshot();
   const auto in_pieces = [&] {
     return membership.uses(*context.raft, wire::kSinceOf<wire::InstallState>);
@@ -47,6 +50,8 @@ void CatchUp::go_on(const Context& context, const Membership& membership, const 
 /// Followers take turns: one that never answers must not keep the others waiting.
 void CatchUp::begin_install(const Context& context, const Membership& membership,
                             const Facts& facts) {
+  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(facts.has_snapshot);
   const auto waits = [&](NodeId voter) {
     if (context.peers().epoch(voter) == 0) return false;
     if (!is_served_by(context, facts, voter, context.store.snapshot())) return false;
@@ -66,6 +71,8 @@ void CatchUp::begin_install(const Context& context, const Membership& membership
 
 /// `in_pieces`: all members can take a large state in several parts.
 void CatchUp::send_part(const Context& context, bool in_pieces) {
+  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(sender_.active());
   const u64 piece_bytes =
       in_pieces ? std::max(kPieceBytesMin, context.options.bounds.state_bytes_max / kPiecesAtBound)
                 : UINT64_MAX;
@@ -109,11 +116,13 @@ void CatchUp::give_up_install(const Context& context, Hindrance why) {
   Instant& until = laggards_.of(follower).no_snapshot_until;
   until = std::max(until, now + context.options.heartbeat_interval);
   sender_.end(context.store);
+  SNOWFLK_ASSERT(!sender_.active());
 }
 
 /// Notes since when each follower is behind, and tells those that may lack room.
 void CatchUp::watch_followers(const Context& context, const Membership& membership,
                               const Facts& facts) {
+  SNOWFLK_ASSERT(context.leads());
   if (!laggards_.is_due(context.now, context.options.heartbeat_interval, context.term())) return;
   const bitcask::Store& store = context.store;
   const raft::Raft& raft = *context.raft;
@@ -147,6 +156,8 @@ void CatchUp::watch_followers(const Context& context, const Membership& membersh
 /// The last committed entry that is held by a majority of healthy members without `follower`; 0:
 /// there is none.
 LogIndex CatchUp::held_without(const Context& context, NodeId follower) const {
+  SNOWFLK_ASSERT(context.leads());
+  SNOWFLK_ASSERT(follower != context.options.self);
   const LogIndex held = context.members.majority_reached([&](NodeId voter) {
     const raft::Progress& progress = context.raft->progress(voter);
     const bool is_fit =

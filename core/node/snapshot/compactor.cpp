@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/node/snapshot/snapshot_state.hpp"
 #include "core/trace/codec.hpp"
 
@@ -21,6 +22,7 @@ constexpr std::size_t kSegmentsInstead = 8;
 std::vector<std::byte> snapshot_state(const Context& context, const Membership& membership,
                                       WallTime last_stamp) {
   const LogIndex applied = context.replica.applied();
+  SNOWFLK_ASSERT(applied <= context.raft->commit_index());
   std::vector<std::byte> terms;
   std::vector<std::byte> machine;
   std::vector<std::byte> directories;
@@ -74,6 +76,7 @@ void Compactor::cancel() {
 Compactor::Outcome Compactor::go_on(const Context& context, const Membership& membership,
                                     const Facts& facts) {
   SNOWFLK_ASSERT(context.options.compacts);
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   bitcask::Store& store = context.store;
   bitcask::Records& records = context.records();
   const bitcask::Output out = context.out();
@@ -154,6 +157,8 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
 
 void Compactor::begin_merge_if_due(const Context& context, bool is_full, u64 room) {
   SNOWFLK_ASSERT(!is_merging());
+  SNOWFLK_ASSERT(snapshots_.step() == bitcask::SnapshotStep::idle);
+  SNOWFLK_ASSERT(context.store.can_edit());
   const bitcask::Store& store = context.store;
   if (manual_ == ManualCompaction::snapshot && store.snapshot() >= manual_at_) {
     manual_ = ManualCompaction::merge;

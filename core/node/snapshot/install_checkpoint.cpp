@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "core/base/assert.hpp"
 #include "core/bitcask/format/hint.hpp"
 
 namespace snowflk::node {
@@ -86,6 +87,7 @@ std::optional<InstallCheckpoint> CheckpointSearch::go_on(bitcask::Store& store,
 
 /// False: no file is left that could hold a checkpoint.
 bool CheckpointSearch::read_next(bitcask::Output out) {
+  SNOWFLK_ASSERT(!reader_.busy());
   while (at_ > 0) {
     const auto& [file, size] = unlisted_[--at_];
     if (file.kind != bitcask::FileKind::hint || size == 0 || size > kCheckpointBytesMax) continue;
@@ -98,6 +100,8 @@ bool CheckpointSearch::read_next(bitcask::Output out) {
 /// The checkpoint that was read, if it is valid and all its files exist. Removes those files from
 /// unlisted_.
 std::optional<InstallCheckpoint> CheckpointSearch::claim() {
+  SNOWFLK_ASSERT(!reader_.busy());
+  SNOWFLK_ASSERT(at_ < unlisted_.size());
   const bitcask::FoundFile read = unlisted_[at_];
   std::optional<InstallCheckpoint> found;
   bitcask::HintDecoder{read.file.number}.feed(

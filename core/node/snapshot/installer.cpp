@@ -1,5 +1,6 @@
 #include "core/node/snapshot/installer.hpp"
 
+#include "core/base/assert.hpp"
 #include "core/node/membership/versions.hpp"
 
 namespace snowflk::node {
@@ -26,6 +27,7 @@ void Installer::cancel(const Options& options) {
 
 void Installer::on_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
                         const std::optional<StatePiece>& piece) {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   // Only the leader of this term counts. Its heartbeats say who that is.
   if (message.term != context.term() || context.raft->leader() != from) return;
   const LogIndex index = message.last_included_index;
@@ -57,6 +59,7 @@ void Installer::take_part(const Context& context, NodeId from, const wire::Insta
 
 bool Installer::on_behind(const Context& context, NodeId from, const wire::Behind& told,
                           const Facts& facts) {
+  SNOWFLK_ASSERT(!is_installing());
   if (context.raft && context.raft->leader() != from) return false;
   if (context.raft && facts.is_merging) {
     shortage_.end();
@@ -116,6 +119,7 @@ bool Installer::go_on(const Context& context, Term term) {
 
 void Installer::install(const Context& context) const {
   SNOWFLK_ASSERT(is_installing() && !context.raft);
+  SNOWFLK_ASSERT(context.store.at_rest());
   if (context.phase == Phase::refusing) {
     return context.store.replace(receiver_.edit(), receiver_.term(), context.out());
   }

@@ -1,6 +1,7 @@
 // The bound on what a leader keeps for its followers.
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/node/snapshot/catch_up.hpp"
 
 namespace snowflk::node {
@@ -36,6 +37,7 @@ bool CatchUp::may_keep_log_after(const Context& context, const DiskRoom& room,
 }
 
 LogIndex CatchUp::kept_after(const Context& context, const DiskRoom& room) const {
+  SNOWFLK_ASSERT(context.phase == Phase::running);
   LogIndex after = context.replica.applied();
   if (sender_.active()) after = std::min(after, sender_.index());
   if (!context.leads()) return after;

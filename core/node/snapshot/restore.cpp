@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.hpp"
 #include "core/trace/codec.hpp"
 
 namespace snowflk::node {
@@ -10,6 +11,8 @@ namespace snowflk::node {
 void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundFile> files,
                     const Options& options, machine::Replica& replica, bitcask::Output out) {
   SNOWFLK_ASSERT(!begun_);
+  SNOWFLK_ASSERT(store.state() == bitcask::StoreState::ready);
+  SNOWFLK_ASSERT(replica.applied() == LogIndex{});
   begun_ = true;
   first_version_ = options.first_version;
   founders_ = options.voters;
@@ -34,6 +37,7 @@ void Restore::begin(const bitcask::Store& store, std::span<const bitcask::FoundF
 
 bool Restore::turn_to_copy(Hint& hint) {
   if (!std::exchange(hint.has_copy, false)) return false;
+  SNOWFLK_ASSERT(hint.kind == bitcask::FileKind::hint);
   hint.kind = bitcask::FileKind::hint_copy;
   used_copy_ = true;
   tries_ = {};
@@ -42,6 +46,7 @@ bool Restore::turn_to_copy(Hint& hint) {
 
 /// One of the hints has lost whole chunks at its end, which no checksum shows.
 bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
+  SNOWFLK_ASSERT(next_ + 1 == hints_.size());
   bool any = false;
   for (Hint& hint : hints_) any = turn_to_copy(hint) || any;
   if (!any) return bitcask::ReadStatus::rot;
@@ -52,6 +57,7 @@ bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
 
 /// Reads the file from its start. Its rows may be taken twice: the later ones count.
 void Restore::read_file(bitcask::Output out) {
+  SNOWFLK_ASSERT(next_ < hints_.size());
   const u64 number = hints_[next_].number;
   decoder_ = bitcask::HintDecoder{number};
   read_ = {.id = {}, .file = {hints_[next_].kind, number}, .offset = 0, .length = 0};
@@ -69,6 +75,7 @@ bitcask::ReadStatus Restore::missed(bitcask::ReadFault fault, bitcask::Output ou
 }
 
 void Restore::ask(bitcask::Output out) {
+  SNOWFLK_ASSERT(read_.offset <= hints_[next_].bytes);
   const u64 left = hints_[next_].bytes - read_.offset;
   read_.length = static_cast<u32>(std::min<u64>(left, bitcask::kReadBytesMax));
   read_.id = out.disk.read(read_.file, read_.offset, read_.length);

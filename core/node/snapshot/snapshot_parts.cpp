@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
 #include "core/bitcask/io/layout.hpp"
 
@@ -21,6 +22,7 @@ void OutgoingState::assign(Bytes state) {
 }
 
 u64 OutgoingState::parts(u64 piece_bytes) const {
+  SNOWFLK_ASSERT(piece_bytes > 0);
   return bytes_.empty() ? 1 : (bytes_.size() - 1) / piece_bytes + 1;
 }
 
@@ -35,6 +37,7 @@ SnapshotPart OutgoingState::part(u64 number, u64 first, u64 piece_bytes) const {
 }
 
 bool IncomingState::add(const SnapshotPart& part) {
+  SNOWFLK_ASSERT(part.done || part.piece);
   const StatePiece piece = part.piece.value_or(StatePiece{});
   if (piece.offset != bytes_.size()) return false;
   bytes_.insert(bytes_.end(), part.data.begin(), part.data.end());
@@ -46,6 +49,7 @@ bool IncomingState::add(const SnapshotPart& part) {
 u64 IncomingState::forget() { return std::exchange(*this, {}).parts_; }
 
 void encode(const SnapshotRow& row, std::vector<std::byte>& out) {
+  SNOWFLK_ASSERT(!row.value || (!row.deadline && !row.damaged));
   const std::size_t at = out.size();
   out.resize(at + kSnapshotRowHeadBytes);
   bitcask::store_le<u32>(out.data() + at, static_cast<u32>(row.key.size()));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.hpp"
 #include "core/bitcask/format/merged_file.hpp"
 #include "core/bitcask/format/record.hpp"
 #include "core/node/snapshot/snapshot_parts.hpp"
@@ -59,6 +60,8 @@ std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, T
 std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part,
                                                         const Options& options,
                                                         bitcask::Store& store) {
+  SNOWFLK_ASSERT(part.number == next_part_);
+  SNOWFLK_ASSERT(part_.empty());  // The state comes after all rows.
   std::optional<std::string> refusal;
   if (pieces_.add(part)) {
     next_part_ += 1;
@@ -79,6 +82,8 @@ std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part
 
 /// Moves rows into the portion that is written next, as far as there is room in the file.
 void SnapshotReceiver::add_rows(bitcask::Store& store) {
+  SNOWFLK_ASSERT(file_.step() == bitcask::FileStep::open);
+  SNOWFLK_ASSERT(taken_ <= part_.size());
   Bytes left = Bytes{part_}.subspan(taken_);
   while (!left.empty() && portion_.size() < store.portion_bytes()) {
     Bytes rest = left;
@@ -114,6 +119,7 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
 
 /// Returns whether there is more to do at once.
 bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask::Output out) {
+  SNOWFLK_ASSERT(writing_ == Writing::records);
   switch (file_.step()) {
     case bitcask::FileStep::busy: return false;
     case bitcask::FileStep::synced:
@@ -154,6 +160,7 @@ bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask
 
 /// Writes a hint, and then a checkpoint unless the hint is the last one.
 bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::Output out) {
+  SNOWFLK_ASSERT(writing_ != Writing::records);
   if (!hint_.done()) {
     return hint_.go_on(now, {.keys = keys_, .state = state_, .deadlines = &deadlines_}, store, out);
   }
@@ -197,6 +204,8 @@ bool SnapshotReceiver::take_answer() {
 
 void SnapshotReceiver::begin_install() {
   SNOWFLK_ASSERT(step_ == Step::complete);
+  SNOWFLK_ASSERT(part_.empty());
+  SNOWFLK_ASSERT(!received_.hints.empty());
   step_ = Step::installing;
 }
 

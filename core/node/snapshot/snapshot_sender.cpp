@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
 #include "core/node/snapshot/snapshot_parts.hpp"
 
@@ -30,6 +31,7 @@ void SnapshotSender::begin(NodeId to, u64 directory, Instant now, bitcask::Store
   begun_at_ = heard_at_ = now;
   const u64 series = mix64(directory ^ store.portion_bytes()) + hints_.front().number;
   go_to(series << 32);
+  SNOWFLK_ASSERT(active());
 }
 
 void SnapshotSender::end(bitcask::Store& store) {
@@ -73,6 +75,7 @@ void SnapshotSender::wants(u64 part, Instant now) {
 std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration timeout, u64 piece_bytes,
                                                   const bitcask::Store& store,
                                                   bitcask::Output out) {
+  SNOWFLK_ASSERT(active());
   if (step_ == Step::gathering) piece_.reset();
   // Go on until a read is pending: nothing else would trigger the next step soon.
   for (std::size_t before = SIZE_MAX; step_ == Step::gathering && before != added_;) {
@@ -101,6 +104,9 @@ std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration timeout,
 }
 
 void SnapshotSender::read_hint(const bitcask::Store& store, bitcask::Output out) {
+  SNOWFLK_ASSERT(!reading_);
+  SNOWFLK_ASSERT(hint_ < hints_.size());
+  SNOWFLK_ASSERT(added_ == rows_.size());  // The read replaces the rows.
   const bitcask::ManifestFile& hint = hints_[hint_];
   const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
   if (read_.file != file || read_.offset == 0) {
@@ -131,6 +137,7 @@ void SnapshotSender::add_row(Bytes key, u64 place, u64 part_bytes, std::optional
 }
 
 bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store& store) {
+  SNOWFLK_ASSERT(read_.offset + bytes.size() <= hints_[hint_].bytes);
   rows_.clear();
   keys_.clear();
   asked_ = added_ = 0;
@@ -176,9 +183,12 @@ void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output
     }
     row.id = store.read_record(location, out);
   }
+  SNOWFLK_ASSERT(asked_ - added_ <= store.bounds().install_reads_max);
 }
 
 void SnapshotSender::add_values() {
+  SNOWFLK_ASSERT(step_ == Step::gathering);
+  SNOWFLK_ASSERT(asked_ <= rows_.size());
   for (; added_ < asked_ && rows_[added_].arrived && rows_[added_].part == number_; ++added_) {
     Row& row = rows_[added_];
     if (row.key_bytes == SIZE_MAX) continue;

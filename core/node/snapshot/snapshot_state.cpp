@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/assert.hpp"
 #include "core/trace/codec.hpp"
 
 namespace snowflk::node {
@@ -96,6 +97,7 @@ std::vector<raft::TermRun> terms_until(std::vector<raft::TermRun> terms, LogInde
 }
 
 std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto) {
+  SNOWFLK_ASSERT(upto <= log.last_index());
   std::vector<raft::TermRun> terms = terms_until(log.compacted(), upto);
   for (LogIndex index = log.first_index(); index <= upto; index = index.next()) {
     const Term term = log.entry(index).term;
