@@ -5,7 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "sim/base/protocol_options.hpp"
 #include "sim/scenario/coverage/fault_report.hpp"
+#include "sim/scenario/file/defaults.hpp"
 
 namespace snowflk::sim::search {
 namespace {
@@ -71,6 +73,17 @@ bool equal(const T& a, const T& b) {
   }
 }
 
+/// As without(), but the nodes get the defaults of the scenario's form, and so keep its release.
+std::optional<WorldOptions> without_in_form(u32 form, const WorldOptions& options,
+                                            const Disturbance& gone) {
+  if (form == 1 || gone.name != "node") return without(options, gone);
+  WorldOptions quieter = options;
+  quieter.node = scenario::node_defaults(form);
+  if (options.protocol) quieter = with_protocol_nodes(quieter, options.raft);
+  if (equal(quieter, options)) return std::nullopt;
+  return quieter;
+}
+
 }  // namespace
 
 std::span<const Disturbance> disturbances() {
@@ -94,7 +107,7 @@ WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOpti
     std::vector<std::size_t> on;  // of `all`, from `next`
     std::vector<WorldOptions> simpler;
     for (std::size_t at = next; at < all.size(); ++at) {
-      if (auto quieter = without(best, all[at])) {
+      if (auto quieter = without_in_form(scenario::form_of(scenario), best, all[at])) {
         on.push_back(at);
         simpler.push_back(*std::move(quieter));
       }
