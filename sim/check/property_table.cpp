@@ -146,8 +146,8 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
     {"acknowledged_survives", "safety", "Every applied entry is a command that a client sent."},
     {"refusal_without_rot", "liveness",
      "A node refuses to take part only if it has dropped its data for room, or if the simulator "
-     "did the damage that the node names. From minor 5 on, a damaged value outside the log does "
-     "not excuse a single node."},
+     "did the damage that the node names. From snowflk 0.2 on, a damaged value outside the log "
+     "does not excuse a single node."},
     {"damaged_frame", "safety", "A node refuses a frame in which a bit was flipped."},
     {"foreign_frame", "safety, liveness",
      "A node skips frames of unknown kinds, works with versions that differ by one, and refuses "
@@ -201,8 +201,8 @@ constexpr auto kHealedProperties = std::to_array<PropertyRow>({
     {"little_room", "liveness",
      "If the run had a `capacity_bytes` or a `weak_capacity_bytes`, the disks are made nearly full "
      "at rest. Each node still does the merges that fit, and many deletions do not stop the "
-     "cluster. From minor 5 on, a follower that was full and fell behind comes back when the keys "
-     "are deleted."},
+     "cluster. From snowflk 0.2 on, a follower that was full and fell behind comes back when the "
+     "keys are deleted."},
     {"timely_expiry", "liveness",
      "At rest, a key counts down, expires in time without a write, and is erased on all nodes."},
     {"whole_scan", "safety",

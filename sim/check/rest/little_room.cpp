@@ -9,6 +9,7 @@
 
 #include "core/bitcask/compaction/merge_choice.hpp"
 #include "core/node/membership/versions.hpp"
+#include "sim/base/pinned_bounds.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -163,7 +164,7 @@ Finding judge_little_room(const WatchedWorld& trial) {
       leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::Behind>;
   // The trial does not wait for its writes, so a small bound would refuse most of them.
   const bool takes_all =
-      world.options().node.uncommitted_bytes_max == kShippedBounds.uncommitted_bytes_max;
+      world.options().node.uncommitted_bytes_max == kUsualBounds.uncommitted_bytes_max;
   return can_drop && takes_all ? RoomTrial{trial, kAmpleRoom}.strands() : std::nullopt;
 }
 
