@@ -40,10 +40,12 @@ target_compile_options(snowflk_core PRIVATE -fno-exceptions ${without_type_names
 target_precompile_headers(snowflk_core REUSE_FROM snowflk_raft_objects)
 add_library(snowflk::core ALIAS snowflk_core)
 
-snowflk_join(snowflk_core 16)
+snowflk_join(snowflk_core node node/)
+snowflk_join(snowflk_core bitcask bitcask/)
+snowflk_join(snowflk_core machines)
 # Other builds compile each file of Raft alone: the tests link a planted fault in place of one.
 if(SNOWFLK_SANITIZE OR NOT SNOWFLK_TESTS)
-  snowflk_join(snowflk_raft_objects 8)
+  snowflk_join(snowflk_raft_objects raft)
 endif()
 
 # The rest of the core with each file compiled alone, for tools/mutants.

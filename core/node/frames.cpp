@@ -51,8 +51,7 @@ void Parts::on_introduction(const Context& context, const Introduced& said, bool
 }
 
 void Parts::on_message(const Context& context, NodeId from, const wire::Body& body) {
-  SNOWFLK_ASSERT(phase_ == Phase::running);
-  SNOWFLK_ASSERT(from != options_.self);
+  SNOWFLK_ASSERT(phase_ == Phase::running && from != options_.self);
   const Overloaded route{
       [&](const wire::AppendEntriesView& view) {
         requests_.on_leader_heard();

@@ -32,7 +32,7 @@ struct WorldCounters {
 struct Surroundings {
   const WorldOptions& options;
   const Membership& membership;
-  bool healed;
+  bool healed = false;
   Present present;
   Streams& streams;
   Clients& clients;
