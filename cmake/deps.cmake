@@ -94,7 +94,10 @@ function(snowflk_need_openssl)
   if(NOT TARGET OpenSSL::SSL)
     snowflk_missing("OpenSSL 3" libssl-dev)
   endif()
-  snowflk_dep(openssl OpenSSL::SSL OpenSSL::Crypto)
+  # Only the headers: real/access/openssl_library.hpp loads the library.
+  snowflk_dep(openssl)
+  target_include_directories(snowflk_dep_openssl SYSTEM INTERFACE ${OPENSSL_INCLUDE_DIR})
+  target_link_libraries(snowflk_dep_openssl INTERFACE ${CMAKE_DL_LIBS})
 endfunction()
 
 function(snowflk_need_cli11)
@@ -117,6 +120,7 @@ function(snowflk_need_fmt)
     snowflk_missing(fmt libfmt-dev)
   endif()
   snowflk_dep(fmt fmt::fmt)
+  set(SNOWFLK_FMT_VERSION ${fmt_VERSION} CACHE INTERNAL "")
 endfunction()
 
 # Header-only: binding the 1500 symbols of the shared library at every start took `snowflk version`

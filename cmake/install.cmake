@@ -13,6 +13,7 @@ function(snowflk_install target name description)
 endfunction()
 
 # These are flags, not names: a user's own target `fmt` would take the place of the name.
+# The library loads OpenSSL itself, but a user's own code may rely on these flags for it.
 set(program_needs -lfmt -lyaml-cpp -lz -lssl -lcrypto)
 snowflk_install(snowflk_raft snowflk-raft "Raft without I/O" -lsnowflk_raft)
 snowflk_install(snowflk_bitcask snowflk-bitcask "Keys and values on disk"

@@ -16,7 +16,9 @@ set(CPACK_DEBIAN_PROGRAM_DESCRIPTION
   "snowflk replicates keys and values with Raft, and serves Redis clients.
 This package has the command, its manual and a systemd service.")
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PROGRAM_PACKAGE_DEPENDS "systemd | systemd-standalone-sysusers")
+# The program loads OpenSSL while it runs, so dpkg-shlibdeps does not see it.
+set(CPACK_DEBIAN_PROGRAM_PACKAGE_DEPENDS
+  "libssl3 | libssl3t64, systemd | systemd-standalone-sysusers")
 set(CPACK_DEBIAN_PROGRAM_PACKAGE_SUGGESTS redis-tools)
 foreach(file conffiles postinst prerm postrm)
   list(APPEND CPACK_DEBIAN_PROGRAM_PACKAGE_CONTROL_EXTRA

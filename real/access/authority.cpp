@@ -1,7 +1,6 @@
 #include "real/access/authority.hpp"
 
 #include <fcntl.h>
-#include <openssl/pem.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -149,6 +148,7 @@ std::optional<CertificateRequest> issued_as(const std::string& directory, const 
 }
 
 Result<bool> make_authority(const std::string& directory) {
+  if (auto ready = openssl::load(); !ready) return std::unexpected{ready.error()};
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   if (error) return std::unexpected{system_failure("make " + directory, error.value())};

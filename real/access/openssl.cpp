@@ -1,8 +1,6 @@
 #include "real/access/openssl.hpp"
 
 #include <arpa/inet.h>
-#include <openssl/err.h>
-#include <openssl/pem.h>
 
 #include <array>
 
@@ -56,6 +54,7 @@ std::string take_error() {
 }
 
 Result<std::vector<Owned<X509>>> read_certificates(const std::string& path) {
+  if (auto ready = load(); !ready) return std::unexpected{ready.error()};
   const auto text = read_text_file(path);
   if (!text) return std::unexpected{text.error()};
   const Owned<BIO> reader = reader_of(*text);
@@ -71,6 +70,7 @@ Result<std::vector<Owned<X509>>> read_certificates(const std::string& path) {
 }
 
 Result<Owned<EVP_PKEY>> read_private_key(const std::string& path) {
+  if (auto ready = load(); !ready) return std::unexpected{ready.error()};
   const auto text = read_text_file(path);
   if (!text) return std::unexpected{text.error()};
   Owned<EVP_PKEY> key{

@@ -1,13 +1,11 @@
 // Owned objects of OpenSSL, its errors as text, and its files. Only sources include this header.
 #pragma once
 
-#include <openssl/ssl.h>
-#include <openssl/x509v3.h>
-
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "real/access/openssl_library.hpp"
 #include "real/access/peer_name.hpp"
 #include "real/os/fd.hpp"
 

@@ -1,8 +1,5 @@
 #include "real/access/password.hpp"
 
-#include <openssl/hmac.h>
-#include <openssl/rand.h>
-
 #include <charconv>
 
 #include <fmt/format.h>
@@ -36,6 +33,7 @@ bool are_equal(const PasswordDigest& one, const PasswordDigest& other) {
 }
 
 Result<PasswordHash> PasswordHash::make(std::string_view password) {
+  if (auto ready = openssl::load(); !ready) return std::unexpected{ready.error()};
   PasswordHash hash;
   const bool salted = RAND_bytes(hash.salt_.data(), static_cast<int>(hash.salt_.size())) == 1;
   const auto digest = salted ? hash.derive(password) : std::nullopt;

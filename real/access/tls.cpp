@@ -1,7 +1,5 @@
 #include "real/access/tls.hpp"
 
-#include <openssl/err.h>
-
 #include <algorithm>
 #include <array>
 #include <ctime>
@@ -84,6 +82,7 @@ bool expect_host(SSL* ssl, std::string host) {
 }  // namespace
 
 Result<TlsContext> TlsContext::load(const TlsFiles& files) {
+  if (auto ready = openssl::load(); !ready) return std::unexpected{ready.error()};
   // Threads of a node or a client may still use OpenSSL while the program exits.
   OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
   SSL_CTX* const context = SSL_CTX_new(TLS_method());

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "real/access/openssl_library.hpp"
+
 namespace snowflk::real {
 namespace {
 
@@ -68,6 +70,8 @@ Result<Users> Users::parse(std::string_view text, const std::string& path) {
     }
   }
   if (users.size() == 0) return lasting_failure(path + " has no user: snowflk password makes one");
+  // A login cannot report that OpenSSL is missing, or may have no descriptor left to load it.
+  if (auto ready = openssl::load(); !ready) return std::unexpected{ready.error()};
   return users;
 }
 
