@@ -51,6 +51,15 @@ void finish_requests(RestTrial& trial) {
                           trial.options().election_timeout_max * repairs}));
 }
 
+/// A node may hear late that a stream is up. Then it answers the requests that have waited there.
+void finish_connections(RestTrial& trial) {
+  const World& world = trial.world();
+  for (const Pending& pending : world.schedule().in_order()) {
+    if (pending.kind != EventKind::stream_up || pending.at <= world.now()) continue;
+    trial.run_for(pending.at - world.now());
+  }
+}
+
 void finish_doubts(RestTrial& trial) {
   const World& world = trial.world();
   // A node stores the end of a doubt, which takes a comparison of all keys.
@@ -66,6 +75,7 @@ void finish_doubts(RestTrial& trial) {
 Finding judge_rest(const World& world, const Checks& checks) {
   RestTrial trial{world, checks};
   finish_requests(trial);
+  finish_connections(trial);
   if (!trial.finding()) trial.keep(judge_expiry(trial));
   finish_doubts(trial);
   keeps_nothing(trial);
