@@ -5,7 +5,6 @@ if(NOT TARGET snowflk_sim OR NOT TARGET snowflk_real OR NOT TARGET snowflk OR NO
   return()
 endif()
 
-add_executable(snowflk_bench_hello EXCLUDE_FROM_ALL hello.cc)
 file(GLOB bench_sources CONFIGURE_DEPENDS *.cpp)
 # Peers are compared with if they are installed (tools/setup bench): the simulator with libraft, the
 # storage engine with the others.
@@ -26,8 +25,8 @@ foreach(peer raft leveldb rocksdb lmdb)
     target_compile_definitions(snowflk_bench PRIVATE SNOWFLK_HAS_${name})
   endif()
 endforeach()
-add_dependencies(snowflk_bench snowflk snowflk_bench_hello)
+add_dependencies(snowflk_bench snowflk)
 target_compile_definitions(snowflk_bench PRIVATE
   SNOWFLK_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
-  SNOWFLK_COMMAND="$<TARGET_FILE:snowflk>" SNOWFLK_HELLO="$<TARGET_FILE:snowflk_bench_hello>")
+  SNOWFLK_COMMAND="$<TARGET_FILE:snowflk>")
 target_compile_options(snowflk_bench PRIVATE -Wno-mismatched-new-delete)

@@ -1,10 +1,9 @@
-// Measures how long `snowflk version` takes, compared with a dynamically linked hello-world in C++;
-// and how long a node takes from its start in an empty directory to its first reply to a SET, where
-// an fsync costs nothing.
-//
-// Both are elapsed times, as a user notices them. The two programs take turns.
+// Measures the CPU time of `snowflk version` and of /bin/true, which take turns. It also measures
+// the elapsed time from the start of a node in an empty directory to its first reply to a SET,
+// where an fsync costs nothing.
 #include <fcntl.h>
 #include <spawn.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -22,22 +21,25 @@
 namespace snowflk::bench {
 namespace {
 
-/// Runs `program` with `argument`, without its output, and waits until it ends.
-void run_once(const std::string& program, const char* argument) {
+/// Runs `program` without its output, and returns its CPU milliseconds. `argument` may be empty.
+double cpu_ms_of(const std::string& program, const char* argument) {
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
   std::string name = program;
   std::string word = argument;
-  char* arguments[] = {name.data(), word.data(), nullptr};
+  char* arguments[] = {name.data(), word.empty() ? nullptr : word.data(), nullptr};
   pid_t child = 0;
   const int error = ::posix_spawn(&child, program.c_str(), &actions, nullptr, arguments, environ);
   posix_spawn_file_actions_destroy(&actions);
   int status = 0;
-  if (error != 0 || ::waitpid(child, &status, 0) != child || status != 0) {
+  rusage used{};
+  if (error != 0 || ::wait4(child, &status, 0, &used) != child || status != 0) {
     std::fprintf(stderr, "%s %s did not run\n", program.c_str(), argument);
     std::exit(2);
   }
+  return static_cast<double>(used.ru_utime.tv_sec + used.ru_stime.tv_sec) * 1e3 +
+         static_cast<double>(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e3;
 }
 
 using Clock = std::chrono::steady_clock;
@@ -47,21 +49,15 @@ double milliseconds_since(Clock::time_point begin) {
 }
 
 void bench_version() {
-  constexpr int kStarts = 101;
+  constexpr int kStarts = 301;
   std::vector<double> ours;
-  std::vector<double> hello;
-  const auto timed = [](const char* program, const char* argument) {
-    const auto begin = Clock::now();
-    run_once(program, argument);
-    return milliseconds_since(begin);
-  };
+  std::vector<double> least;
   for (int round = 0; round < kStarts; ++round) {
-    ours.push_back(timed(SNOWFLK_COMMAND, "version"));
-    hello.push_back(timed(SNOWFLK_HELLO, ""));
+    ours.push_back(cpu_ms_of(SNOWFLK_COMMAND, "version"));
+    least.push_back(cpu_ms_of("/bin/true", ""));
   }
-  const double ratio = median(ours) / median(hello);
-  std::printf("  version_ms=%.2f hello_world_ms=%.2f ratio=%.2f ratio_to_goal=%.2f\n", median(ours),
-              median(hello), ratio, 1.5 / ratio);
+  std::printf("  version_ms=%.2f true_ms=%.2f ratio=%.2f\n", median(ours), median(least),
+              median(ours) / median(least));
 }
 
 // ---- A node ------------------------------------------------------------------------------------

@@ -11,6 +11,7 @@
 
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/help.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -143,7 +144,10 @@ void add_completion(CLI::App& root, Action& action) {
   const auto shell = std::make_shared<std::string>("bash");
   command->add_option("SHELL", *shell, "bash, zsh or fish")->capture_default_str();
   command->callback([&root, &action, shell] {
-    action = [&root, shell] { return print_completion(root, *shell); };
+    action = [&root, shell] {
+      complete_help(root);
+      return print_completion(root, *shell);
+    };
   });
 }
 

@@ -1,7 +1,6 @@
 #include "tools/cli/help.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <memory>
 #include <sstream>
 #include <string_view>
@@ -13,12 +12,9 @@
 
 #include "core/kv/service.hpp"
 #include "sim/scenario/syntax/form.hpp"
-#include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/help_table.hpp"
-#include "tools/cli/help_topics.hpp"
-#include "tools/cli/man_page.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -62,22 +58,10 @@ class HelpFormatter final : public CLI::Formatter {
   }
 };
 
-std::vector<const CLI::App*> subcommands_of(const CLI::App& command) {
-  return command.get_subcommands([](const CLI::App*) { return true; });
-}
-
 std::vector<std::string_view> subcommand_names(const CLI::App& command) {
   std::vector<std::string_view> names;
   for (const CLI::App* each : subcommands_of(command)) names.emplace_back(each->get_name());
   return names;
-}
-
-/// Null if `command` has none of that name.
-const CLI::App* subcommand_named(const CLI::App& command, std::string_view name) {
-  const auto all = subcommands_of(command);
-  const auto found =
-      std::ranges::find_if(all, [&](const CLI::App* each) { return each->get_name() == name; });
-  return found == all.end() ? nullptr : *found;
 }
 
 /// "sim campaign run"; empty for the program itself.
@@ -87,12 +71,6 @@ std::string words_of(const CLI::App& command) {
     words.insert(0, words.empty() ? at->get_name() : at->get_name() + " ");
   }
   return words;
-}
-
-/// "snowflk sim campaign run"
-std::string as_typed(const CLI::App& command) {
-  const std::string words = words_of(command);
-  return fmt::format("{}{}{}", program_name(), words.empty() ? "" : " ", words);
 }
 
 std::string examples_text(const CommandHelp& help) {
@@ -115,7 +93,7 @@ std::string exit_codes_text(const CommandHelp& help) {
   return text;
 }
 
-void complete_help(CLI::App& command) {
+void complete_help_of(CLI::App& command) {
   const std::string words = words_of(command);
   for (CLI::Option* option : command.get_options()) {
     const std::string_view value = value_name(words, option->get_name());
@@ -123,7 +101,7 @@ void complete_help(CLI::App& command) {
   }
   const CommandHelp* help = help_of(words);
   if (help == nullptr) return;
-  std::string footer = within_columns(command.get_footer(), kHelpColumns);
+  std::string footer = wrapped_help(command.get_footer());
   if (!footer.empty()) footer += "\n\n";
   command.footer(footer + examples_text(*help) + "\n\n" + exit_codes_text(*help));
 }
@@ -144,8 +122,24 @@ std::string unknown_option(const CLI::App& command, std::string_view word) {
                      sim::scenario::hint(option, names));
 }
 
-/// The complaint about `word`, which is no subcommand of `parent`. It suggests the commands of that
-/// name one level below, or else the nearest name.
+}  // namespace
+
+std::vector<const CLI::App*> subcommands_of(const CLI::App& command) {
+  return command.get_subcommands([](const CLI::App*) { return true; });
+}
+
+const CLI::App* subcommand_named(const CLI::App& command, std::string_view name) {
+  const auto all = subcommands_of(command);
+  const auto found =
+      std::ranges::find_if(all, [&](const CLI::App* each) { return each->get_name() == name; });
+  return found == all.end() ? nullptr : *found;
+}
+
+std::string as_typed(const CLI::App& command) {
+  const std::string words = words_of(command);
+  return fmt::format("{}{}{}", program_name(), words.empty() ? "" : " ", words);
+}
+
 std::string unknown_command(const CLI::App& parent, std::string_view word) {
   std::vector<std::string> below;
   for (const CLI::App* group : subcommands_of(parent)) {
@@ -161,76 +155,20 @@ std::string unknown_command(const CLI::App& parent, std::string_view word) {
                      sim::scenario::hint(word, subcommand_names(parent)));
 }
 
-/// Empty unless `words` name a topic or a property.
-std::string topic_text(const std::vector<std::string>& words) {
-  if (words.size() != 1) return {};
-  const std::string rule = property_help(words.front());
-  return rule.empty() ? topic_tables(words.front()) : within_columns(rule, kHelpColumns) + "\n";
-}
-
-Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words) {
-  if (const std::string text = topic_text(words); !text.empty()) {
-    Output out;
-    out.write(text);
-    return out.finish(Exit::pass);
-  }
-  const CLI::App* command = &root;
-  for (const std::string& word : words) {
-    const CLI::App* named = subcommand_named(*command, word);
-    if (named == nullptr) return refuse(unknown_command(*command, word));
-    command = named;
-  }
-  return print_help(*command, Exit::pass);
-}
+std::string wrapped_help(const std::string& text) { return within_columns(text, kHelpColumns); }
 
 std::string help_text(const CLI::App& command) {
   return command.get_formatter()->make_help(&command, as_typed(command),
                                             CLI::AppFormatMode::Normal);
 }
 
-Exit write_man_pages(const CLI::App& root, const std::string& directory) {
-  std::error_code error;
-  std::filesystem::create_directories(directory, error);
-  if (error) return refuse(fmt::format("{}: {}", directory, error.message()));
-  for (std::vector<const CLI::App*> left{&root}; !left.empty();) {
-    const CLI::App& command = *left.back();
-    left.pop_back();
-    std::vector<std::string> related;
-    if (&command != &root) related.push_back(as_typed(*command.get_parent()));
-    for (const CLI::App* each : subcommands_of(command)) {
-      related.push_back(as_typed(*each));
-      left.push_back(each);
-    }
-    const std::string name = as_typed(command);
-    const auto problem = write_file(fmt::format("{}/{}.1", directory, man_name(name)),
-                                    man_page(name, help_text(command), related));
-    if (problem) return refuse(*problem);
-  }
-  return Exit::pass;
-}
-
-}  // namespace
-
-void add_help(CLI::App& root, Action& action) {
-  auto& help = *root.add_subcommand("help", "Print the help of a command");
-  const auto words = std::make_shared<std::vector<std::string>>();
-  auto* named =
-      help.add_option("COMMAND", *words, "The command, such as sim run [the program itself]");
-  auto* man = help.add_option("--man", "Write a man page for each command into this directory");
-  man->option_text("DIR")->excludes(named);
-  help.callback([&root, &action, words, man] {
-    action = [&root, words, man] {
-      return man->empty() ? print_help_of(root, *words)
-                          : write_man_pages(root, man->results().front());
-    };
-  });
-
+void complete_help(CLI::App& root) {
   const auto formatter = std::make_shared<HelpFormatter>();
   for (std::vector<CLI::App*> left{&root}; !left.empty();) {
     CLI::App& command = *left.back();
     left.pop_back();
     command.formatter(formatter);
-    complete_help(command);
+    complete_help_of(command);
     for (CLI::App* each : command.get_subcommands([](CLI::App*) { return true; })) {
       left.push_back(each);
     }

@@ -1,112 +1,47 @@
-// Checks the command line, then runs the subcommand that it names.
 #include "tools/cli/program.hpp"
 
-#include <unistd.h>
-
-#include <algorithm>
-#include <csignal>
-#include <exception>
-#include <memory>
-#include <new>
-#include <sstream>
-#include <string>
-#include <vector>
-
-#include <CLI/CLI.hpp>
-#include <fmt/format.h>
-
-#include "core/base/assert.hpp"
-#include "core/kv/service.hpp"
 #include "core/typed/typed_service.hpp"
 #include "sim/base/protocol_options.hpp"
 #include "snowflk/protocol.hpp"
-#include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/current_run.hpp"
 #include "tools/cli/base/output.hpp"
-#include "tools/cli/base/stop_signals.hpp"
 #include "tools/cli/base/user_code.hpp"
-#include "tools/cli/help.hpp"
 
 namespace snowflk::tools {
-namespace {
 
-void add_commands(CLI::App& root, Action& action) {
-  auto& sim = *root.add_subcommand("sim", "Run clusters in the simulator");
-  sim.require_subcommand(1);
-  const auto offer = [&](AddCommand* add, CLI::App& parent) {
-    if (tested_raft() != nullptr && std::ranges::count(kCommandsForAnyRaft, add) == 0) return;
-    add(parent, action);
+// A program with a user's Raft has no server, and the bundled scenarios expect our own Raft.
+Subcommands all_commands() {
+  static constexpr Subcommand kAll[] = {
+      sim_command("list", add_sim_list, Needs::our_raft),
+      sim_command("run", add_sim_run),
+      sim_command("swarm", add_sim_swarm),
+      sim_command("campaign", add_sim_campaign),
+      sim_command("replay", add_sim_replay),
+      sim_command("bisect", add_sim_bisect),
+      sim_command("shrink", add_sim_shrink),
+      sim_command("explain", add_sim_explain),
+      sim_command("check", add_sim_check, Needs::our_raft),
+      sim_command("tlc", add_sim_tlc, Needs::our_raft),
+      sim_command("explore", add_sim_explore),
+      sim_command("gallery", add_sim_gallery, Needs::our_raft),
+      {.name = "serve", .add = add_serve},
+      {.name = "demo", .add = add_demo},
+      {.name = "status", .add = add_status},
+      {.name = "member", .add = add_member},
+      {.name = "merge", .add = add_merge_files},
+      {.name = "inspect", .add = add_inspect},
+      {.name = "backup", .add = add_backup},
+      {.name = "restore", .add = add_restore},
+      {.name = "config", .add = add_config},
+      {.name = "password", .add = add_password},
+      {.name = "certs", .add = add_certs},
+      {.name = "completion",
+       .add = add_completion,
+       .needs = Needs::any_raft,
+       .describes_all = true},
+      {.name = "version", .add = add_version, .needs = Needs::any_raft},
+      {.name = "help", .add = add_help, .needs = Needs::any_raft, .describes_all = true},
   };
-  for (AddCommand* add : kSimCommands) offer(add, sim);
-  for (AddCommand* add : kCommands) offer(add, root);
-  add_help(root, action);
-}
-
-/// Prints help on standard output if it was asked for, else one line on standard error.
-Exit report(const CLI::App& root, const CLI::ParseError& error,
-            std::span<const std::string> words) {
-  if (words.empty()) return print_help(root, Exit::usage);
-  if (error.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success)) {
-    std::ostringstream help;
-    root.exit(error, help, help);
-    Output out;
-    out.write(help.str());
-    return out.finish(Exit::pass);
-  }
-  const std::string wrong = wrong_word(root, words);
-  return refuse(wrong.empty() ? fmt::format("{} (see --help)", error.what()) : wrong);
-}
-
-/// Prints which assertion failed and how to repeat the run, and ends the process.
-void end_on_assertion(const AssertInfo& info) {
-  if (Output* story = CurrentStory::output()) story->flush();
-  complain(fmt::format("assertion failed: {} ({}:{})", info.expression, info.file, info.line));
-  const std::string& command = CurrentRun::command();
-  if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
-  ::_exit(static_cast<int>(Exit::assertion));
-}
-
-}  // namespace
-
-std::expected<Action, Exit> read_command_line(std::span<const std::string> words) {
-  // An action may refer to its command, so it keeps them all alive.
-  const auto root = std::make_shared<CLI::App>(
-      tested_raft() != nullptr
-          ? fmt::format("A simulator that tests {}", tested_raft()->name)
-          : fmt::format("A cluster that replicates {}, and the simulator that tests it",
-                        served().name()),
-      std::string{program_name()});
-  root->require_subcommand(1);
-  root->set_version_flag("--version", [] { return version_line(); });
-  Action action;
-  add_commands(*root, action);
-  try {
-    root->parse(std::vector<std::string>{words.rbegin(), words.rend()});
-  } catch (const CLI::ParseError& error) {
-    return std::unexpected(report(*root, error, words));
-  }
-  SNOWFLK_ASSERT(action != nullptr);
-  return [root, action] {
-    if (root->got_subcommand("sim")) end_on_signals();
-    return action();
-  };
-}
-
-int run_command(int argc, char** argv) {
-  // Output sees a reader that closes the pipe as EPIPE (tools/cli/base/output.hpp).
-  std::signal(SIGPIPE, SIG_IGN);
-  set_assert_handler(end_on_assertion);
-  try {
-    const std::vector<std::string> words{argv + std::min(argc, 1), argv + argc};
-    const auto action = read_command_line(words);
-    return static_cast<int>(action ? (*action)() : action.error());
-  } catch (const std::bad_alloc&) {
-    complain("out of memory");
-    return static_cast<int>(Exit::environment);
-  } catch (const std::exception& error) {
-    complain(error.what());
-    return static_cast<int>(Exit::assertion);
-  }
+  return kAll;
 }
 
 }  // namespace snowflk::tools
@@ -118,14 +53,14 @@ int run_program(const AnyType& type, int argc, char** argv) {
   if (const auto wrong = typed::invalid(type)) return static_cast<int>(tools::refuse(*wrong));
   // One process may run the programs of several types, one after the other.
   const tools::ServedType served{type};
-  return tools::run_command(argc, argv);
+  return tools::run_command(tools::all_commands(), argc, argv);
 }
 
 int run_program(const AnyProtocol& raft, int argc, char** argv) {
   if (argc > 0) tools::set_program_name(argv[0]);
   if (const auto wrong = sim::invalid(raft)) return static_cast<int>(tools::refuse(*wrong));
   const tools::TestedRaft tested{raft};
-  return tools::run_command(argc, argv);
+  return tools::run_command(tools::all_commands(), argc, argv);
 }
 
 }  // namespace snowflk

@@ -1,6 +1,5 @@
-// The subcommands of `snowflk`. A new one needs a file of its own, and its name in the two lists
-// below: the declarations, and the order of --help. Its examples and exit codes stand in
-// tools/cli/help_table.cpp.
+// The subcommands of `snowflk`. A new one needs a file of its own, its declaration below, and a row
+// in tools/cli/program.cpp. Its examples and exit codes stand in tools/cli/help_table.cpp.
 //
 // Each function adds its subcommand to `parent`. If the command line chooses the subcommand,
 // `action` is set to what runs it. Options are checked before anything runs, so an action never
@@ -26,22 +25,7 @@ AddCommand add_sim_run, add_sim_swarm, add_sim_campaign, add_sim_replay, add_sim
     add_sim_list;
 AddCommand add_config, add_password, add_certs;
 AddCommand add_serve, add_demo, add_status, add_member, add_merge_files, add_inspect, add_backup,
-    add_restore, add_completion, add_version;
-
-/// `snowflk sim ...`
-inline constexpr AddCommand* kSimCommands[] = {add_sim_list,     add_sim_run,     add_sim_swarm,
-                                               add_sim_campaign, add_sim_replay,  add_sim_bisect,
-                                               add_sim_shrink,   add_sim_explain, add_sim_check,
-                                               add_sim_tlc,      add_sim_explore, add_sim_gallery};
-/// `snowflk ...`, after `snowflk sim`
-inline constexpr AddCommand* kCommands[] = {
-    add_serve,   add_demo,   add_status,   add_member, add_merge_files, add_inspect, add_backup,
-    add_restore, add_config, add_password, add_certs,  add_completion,  add_version};
-
-/// A program with a user's Raft has no server, and the bundled scenarios expect our own Raft.
-inline constexpr AddCommand* kCommandsForAnyRaft[] = {
-    add_sim_run,    add_sim_swarm,   add_sim_campaign, add_sim_replay, add_sim_bisect,
-    add_sim_shrink, add_sim_explain, add_sim_explore,  add_completion, add_version};
+    add_restore, add_completion, add_version, add_help;
 
 /// "snowflk 0.2.0+0123456789ab": which build this is.
 std::string version_line();

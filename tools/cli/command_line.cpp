@@ -1,0 +1,123 @@
+#include "tools/cli/command_line.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <exception>
+#include <memory>
+#include <new>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "core/base/assert.hpp"
+#include "core/kv/service.hpp"
+#include "snowflk/protocol.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/current_run.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/base/stop_signals.hpp"
+#include "tools/cli/base/user_code.hpp"
+#include "tools/cli/help.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+bool is_offered(const Subcommand& command) {
+  return tested_raft() == nullptr || command.needs == Needs::any_raft;
+}
+
+bool is_named_by(const Subcommand& command, std::span<const std::string> words) {
+  if (!command.is_in_sim) return !words.empty() && words[0] == command.name;
+  return words.size() > 1 && words[0] == "sim" && words[1] == command.name;
+}
+
+/// Adding all commands takes milliseconds, so it adds only the named one if that is enough.
+void add_commands(CLI::App& root, Subcommands commands, std::span<const std::string> words,
+                  Action& action) {
+  const auto named = std::ranges::find_if(commands, [&](const Subcommand& command) {
+    return is_offered(command) && !command.describes_all && is_named_by(command, words);
+  });
+  if (named != commands.end()) commands = {named, 1};
+  CLI::App* sim = nullptr;
+  for (const Subcommand& command : commands) {
+    if (command.is_in_sim && sim == nullptr) {
+      sim = root.add_subcommand("sim", "Run clusters in the simulator")->require_subcommand(1);
+    }
+    if (is_offered(command)) command.add(command.is_in_sim ? *sim : root, action);
+  }
+}
+
+/// Prints help on standard output if it was asked for, else one line on standard error.
+Exit report(CLI::App& root, const CLI::ParseError& error, std::span<const std::string> words) {
+  complete_help(root);
+  if (words.empty()) return print_help(root, Exit::usage);
+  if (error.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success)) {
+    std::ostringstream help;
+    root.exit(error, help, help);
+    Output out;
+    out.write(help.str());
+    return out.finish(Exit::pass);
+  }
+  const std::string wrong = wrong_word(root, words);
+  return refuse(wrong.empty() ? fmt::format("{} (see --help)", error.what()) : wrong);
+}
+
+/// Prints which assertion failed and how to repeat the run, and ends the process.
+void end_on_assertion(const AssertInfo& info) {
+  if (Output* story = CurrentStory::output()) story->flush();
+  complain(fmt::format("assertion failed: {} ({}:{})", info.expression, info.file, info.line));
+  const std::string& command = CurrentRun::command();
+  if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
+  ::_exit(static_cast<int>(Exit::assertion));
+}
+
+}  // namespace
+
+std::expected<Action, Exit> read_command_line(Subcommands commands,
+                                              std::span<const std::string> words) {
+  // An action may refer to its command, so it keeps them all alive.
+  const auto root = std::make_shared<CLI::App>(
+      tested_raft() != nullptr
+          ? fmt::format("A simulator that tests {}", tested_raft()->name)
+          : fmt::format("A cluster that replicates {}, and the simulator that tests it",
+                        served().name()),
+      std::string{program_name()});
+  root->require_subcommand(1);
+  root->set_version_flag("--version", [] { return version_line(); });
+  Action action;
+  add_commands(*root, commands, words, action);
+  try {
+    root->parse(std::vector<std::string>{words.rbegin(), words.rend()});
+  } catch (const CLI::ParseError& error) {
+    return std::unexpected(report(*root, error, words));
+  }
+  SNOWFLK_ASSERT(action != nullptr);
+  return [root, action] {
+    if (root->get_subcommands().front()->get_name() == "sim") end_on_signals();
+    return action();
+  };
+}
+
+int run_command(Subcommands commands, int argc, char** argv) {
+  // Output sees a reader that closes the pipe as EPIPE (tools/cli/base/output.hpp).
+  std::signal(SIGPIPE, SIG_IGN);
+  set_assert_handler(end_on_assertion);
+  try {
+    const std::vector<std::string> words{argv + std::min(argc, 1), argv + argc};
+    const auto action = read_command_line(commands, words);
+    return static_cast<int>(action ? (*action)() : action.error());
+  } catch (const std::bad_alloc&) {
+    complain("out of memory");
+    return static_cast<int>(Exit::environment);
+  } catch (const std::exception& error) {
+    complain(error.what());
+    return static_cast<int>(Exit::assertion);
+  }
+}
+
+}  // namespace snowflk::tools

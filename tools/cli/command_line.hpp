@@ -1,0 +1,37 @@
+// Checks the command line, then runs the subcommand that it names.
+#pragma once
+
+#include <expected>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/help_table.hpp"
+
+namespace snowflk::tools {
+
+struct Subcommand {
+  bool is_in_sim = false;
+  std::string_view name;  // the name that `add` gives it
+  AddCommand* add = nullptr;
+  Needs needs = Needs::our_raft;
+  bool describes_all = false;  // whether it reads the options of the other commands
+};
+/// In the order of --help.
+using Subcommands = std::span<const Subcommand>;
+
+constexpr Subcommand sim_command(std::string_view name, AddCommand* add,
+                                 Needs needs = Needs::any_raft) {
+  return {.is_in_sim = true, .name = name, .add = add, .needs = needs};
+}
+
+/// Checks the words that follow the program's name, and returns what runs their command. If they
+/// are wrong or ask for --help, it prints the answer and returns the exit code.
+std::expected<Action, Exit> read_command_line(Subcommands commands,
+                                              std::span<const std::string> words);
+
+/// Runs the subcommand that the command line names. Returns the exit code.
+int run_command(Subcommands commands, int argc, char** argv);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,79 @@
+// `snowflk help`: the help of a command or a topic, and the man pages.
+#include <filesystem>
+#include <memory>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/help.hpp"
+#include "tools/cli/help_topics.hpp"
+#include "tools/cli/man_page.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// Empty unless `words` name a topic or a property.
+std::string topic_text(const std::vector<std::string>& words) {
+  if (words.size() != 1) return {};
+  const std::string rule = property_help(words.front());
+  return rule.empty() ? topic_tables(words.front()) : wrapped_help(rule) + "\n";
+}
+
+Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words) {
+  if (const std::string text = topic_text(words); !text.empty()) {
+    Output out;
+    out.write(text);
+    return out.finish(Exit::pass);
+  }
+  const CLI::App* command = &root;
+  for (const std::string& word : words) {
+    const CLI::App* named = subcommand_named(*command, word);
+    if (named == nullptr) return refuse(unknown_command(*command, word));
+    command = named;
+  }
+  return print_help(*command, Exit::pass);
+}
+
+Exit write_man_pages(const CLI::App& root, const std::string& directory) {
+  std::error_code error;
+  std::filesystem::create_directories(directory, error);
+  if (error) return refuse(fmt::format("{}: {}", directory, error.message()));
+  for (std::vector<const CLI::App*> left{&root}; !left.empty();) {
+    const CLI::App& command = *left.back();
+    left.pop_back();
+    std::vector<std::string> related;
+    if (&command != &root) related.push_back(as_typed(*command.get_parent()));
+    for (const CLI::App* each : subcommands_of(command)) {
+      related.push_back(as_typed(*each));
+      left.push_back(each);
+    }
+    const std::string name = as_typed(command);
+    const auto problem = write_file(fmt::format("{}/{}.1", directory, man_name(name)),
+                                    man_page(name, help_text(command), related));
+    if (problem) return refuse(*problem);
+  }
+  return Exit::pass;
+}
+
+}  // namespace
+
+void add_help(CLI::App& root, Action& action) {
+  auto& help = *root.add_subcommand("help", "Print the help of a command");
+  const auto words = std::make_shared<std::vector<std::string>>();
+  auto* named =
+      help.add_option("COMMAND", *words, "The command, such as sim run [the program itself]");
+  auto* man = help.add_option("--man", "Write a man page for each command into this directory");
+  man->option_text("DIR")->excludes(named);
+  help.callback([&root, &action, words, man] {
+    action = [&root, words, man] {
+      complete_help(root);
+      return man->empty() ? print_help_of(root, *words)
+                          : write_man_pages(root, man->results().front());
+    };
+  });
+}
+
+}  // namespace snowflk::tools
