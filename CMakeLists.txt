@@ -31,6 +31,10 @@ add_compile_options(-fPIC -fno-plt -fno-semantic-interposition -fvisibility-inli
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-mstringop-strategy=libcall)
 endif()
+# GCC collects its garbage less often, which saves a twentieth of its time.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  add_compile_options(--param=ggc-min-heapsize=1000000)
+endif()
 
 if(SNOWFLK_SANITIZE)
   set(sanitizer_options

@@ -1,61 +1,59 @@
-# Joined compilation: several sources of one folder are compiled as one, so that the headers that
-# they share are read once. It halves the time of a build.
+# Joined compilation: many sources are compiled as one unit, so that the headers which they share
+# are read once, and their templates are instantiated once. That is most of a compiler's work here.
 #
-# Joined files share one anonymous namespace, so no two of them may define the same name there. They
-# may also hide that a file lacks an include, so the preset clang compiles each file alone.
+# The sources of a unit share their anonymous namespaces, so no two may define the same name there.
+# A unit may also hide that a source lacks an include, so the preset clang compiles each one alone.
 include_guard(GLOBAL)
 
-option(SNOWFLK_JOIN "Compile several sources of a folder as one" ON)
+option(SNOWFLK_JOIN "Compile many sources as one" ON)
+set(SNOWFLK_JOIN_MAX 1000 CACHE STRING "The most sources in a unit; fewer rebuild faster")
 
-# snowflk_join(TARGET COUNT [ALONE file...]): joins up to COUNT sources at a time. The files after
-# ALONE are compiled alone.
-function(snowflk_join target count)
-  cmake_parse_arguments(PARSE_ARGV 2 arg "" "" "ALONE")
-  if(NOT SNOWFLK_JOIN)
+# snowflk_take(TO FROM regex...): moves a source from the list FROM to the new list TO if its path,
+# from the current folder, begins with a match.
+function(snowflk_take to from)
+  list(JOIN ARGN "|" matching)
+  set(${to})
+  foreach(source IN LISTS ${from})
+    cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
+    if(name MATCHES "^(${matching}).*cpp$")
+      list(APPEND ${to} ${source})
+      list(REMOVE_ITEM ${from} ${source})
+    endif()
+  endforeach()
+  return(PROPAGATE ${to} ${from})
+endfunction()
+
+# snowflk_join(TARGET UNIT [COLD] [regex...] [EXCEPT regex...])
+#
+# Joins the sources of TARGET that match, or all, unless an earlier call has taken them.
+# cold.cmake explains COLD.
+function(snowflk_join target unit)
+  cmake_parse_arguments(PARSE_ARGV 2 arg COLD "" EXCEPT)
+  get_target_property(sources ${target} SOURCES)
+  snowflk_take(taken sources ${arg_UNPARSED_ARGUMENTS})
+  if(arg_EXCEPT)
+    snowflk_take(excepted taken ${arg_EXCEPT})
+    list(APPEND sources ${excepted})
+  endif()
+  if(NOT SNOWFLK_JOIN OR NOT taken)
     return()
   endif()
-  # Builds with sanitizers, and those of .ci/run, are mostly whole ones: larger groups take less
-  # time in all.
-  if(SNOWFLK_SANITIZE OR DEFINED ENV{WHOLE_BUILD})
-    math(EXPR count "${count} * 2")
-  endif()
-  get_target_property(sources ${target} SOURCES)
-  list(FILTER sources EXCLUDE REGEX "TARGET_OBJECTS")
-  list(SORT sources)
-  set(folders)
-  foreach(source IN LISTS sources)
-    file(RELATIVE_PATH name ${CMAKE_CURRENT_SOURCE_DIR} ${source})
-    if(name IN_LIST arg_ALONE)
-      continue()
-    endif()
-    cmake_path(GET name PARENT_PATH folder)
-    string(MAKE_C_IDENTIFIER "${target}/${folder}" folder)
-    list(APPEND folders ${folder})
-    list(APPEND sources_of_${folder} ${source})
-  endforeach()
-  list(REMOVE_DUPLICATES folders)
-  # Folders with fewer than 20 files are joined as if they were one folder, as in .ci/clang-tidy.
-  set(small ${target}_small)
-  foreach(folder IN LISTS folders)
-    list(LENGTH sources_of_${folder} total)
-    if(total LESS 20)
-      list(APPEND sources_of_${small} ${sources_of_${folder}})
-      list(REMOVE_ITEM folders ${folder})
+  # The unit names no absolute path, so ccache finds it from another checkout.
+  string(REPLACE ";${PROJECT_SOURCE_DIR}/" ";" taken ";${taken}")
+  list(POP_FRONT taken)
+  list(SORT taken)
+  list(TRANSFORM taken REPLACE ".+" "#include \"\\0\"")
+  list(LENGTH taken count)
+  math(EXPR last "${count} - 1")
+  foreach(first RANGE 0 ${last} ${SNOWFLK_JOIN_MAX})
+    list(SUBLIST taken ${first} ${SNOWFLK_JOIN_MAX} lines)
+    list(JOIN lines "\n" text)
+    set(file ${CMAKE_CURRENT_BINARY_DIR}/joined/${unit}.${first}.cxx)
+    file(CONFIGURE OUTPUT ${file} CONTENT "@text@\n" @ONLY)
+    list(APPEND sources ${file})
+    if(arg_COLD)
+      set_source_files_properties(${file} PROPERTIES COMPILE_OPTIONS "${SNOWFLK_COLD_OPTIONS}")
     endif()
   endforeach()
-  if(sources_of_${small})
-    list(APPEND folders ${small})
-  endif()
-  foreach(folder IN LISTS folders)
-    # The groups have nearly equal sizes, so that the last one does not hold a single file.
-    list(LENGTH sources_of_${folder} total)
-    math(EXPR groups "(${total} + ${count} - 1) / ${count}")
-    set(position 0)
-    foreach(source IN LISTS sources_of_${folder})
-      math(EXPR group "${position} * ${groups} / ${total}")
-      set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${folder}_${group})
-      math(EXPR position "${position} + 1")
-    endforeach()
-  endforeach()
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+  set_target_properties(${target} PROPERTIES SOURCES "${sources}")
 endfunction()

@@ -14,8 +14,7 @@ endif()
 # These belong to snowflk_local_cluster: a server does not need them.
 file(GLOB cluster_sources CONFIGURE_DEPENDS client/*.cpp node/*.cpp os/process.cpp)
 file(GLOB_RECURSE real_sources CONFIGURE_DEPENDS *.cpp)
-get_target_property(embedded_sources snowflk_embedded SOURCES)  # embedded/CMakeLists.txt
-list(REMOVE_ITEM real_sources ${embedded_sources})
+list(REMOVE_ITEM real_sources ${embedded_sources})  # embedded/CMakeLists.txt
 list(REMOVE_ITEM real_sources ${cluster_sources})
 add_library(snowflk_real STATIC ${real_sources})
 target_link_libraries(snowflk_real
@@ -25,12 +24,13 @@ target_link_libraries(snowflk_real
 target_compile_definitions(snowflk_real PRIVATE SNOWFLK_VERSION="${PROJECT_VERSION}")
 target_link_libraries(snowflk_real PRIVATE snowflk_embedded)
 snowflk_distrust_string_warnings(snowflk_real)
-snowflk_join(snowflk_real 20)
-snowflk_precompile(snowflk_real <fmt/format.h> <core/node/api/boundary.hpp>)
+snowflk_join(snowflk_real server EXCEPT config/ os/log)
+snowflk_join(snowflk_real settings COLD)
 
 # Clients, a node in a user's process, and a cluster of processes on this machine.
 add_library(snowflk_local_cluster STATIC EXCLUDE_FROM_ALL ${cluster_sources})
 target_link_libraries(snowflk_local_cluster PUBLIC snowflk_real
   PRIVATE snowflk_warnings snowflk::dep::fmt Threads::Threads)
 snowflk_distrust_string_warnings(snowflk_local_cluster)
-snowflk_join(snowflk_local_cluster 20 ALONE client/typed_client.cpp)
+# g++ refuses a member of an anonymous type in an included source.
+snowflk_join(snowflk_local_cluster clients EXCEPT client/typed_client)

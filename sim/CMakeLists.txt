@@ -13,25 +13,27 @@ if(SNOWFLK_SANITIZE STREQUAL "thread")
   set(CMAKE_CXX_FLAGS_RELEASE "-O2")
   set(SNOWFLK_SANITIZE "")
   include(${PROJECT_SOURCE_DIR}/cmake/cold.cmake)
+elseif(SNOWFLK_SANITIZE)  # These builds run few seeds.
+  set(cold_with_sanitizers COLD)
 endif()
 
-# Reports are cold code. With sanitizers, which run few seeds, so are scenarios and searches.
-set(cold chain/*.cpp page/*.cpp story/*.cpp timeline/*.cpp trace_file/*.cpp)
-if(SNOWFLK_SANITIZE)
-  list(APPEND cold scenario/*.cpp search/*.cpp swarm/*.cpp workers/*.cpp)
-endif()
-file(GLOB_RECURSE cold_sources CONFIGURE_DEPENDS ${cold})
-list(REMOVE_ITEM sim_sources ${cold_sources})
-add_library(snowflk_sim_cold OBJECT ${cold_sources})
-target_compile_options(snowflk_sim_cold PRIVATE ${SNOWFLK_COLD_OPTIONS})
-
-add_library(snowflk_sim STATIC ${sim_sources} $<TARGET_OBJECTS:snowflk_sim_cold>)
-foreach(target snowflk_sim snowflk_sim_cold)
+# snowflk_sim_run has what `sim run` needs. That is all but the searches, and what reads past runs.
+snowflk_take(other_sources sim_sources search/ timeline/ "chain/(compare|read)"
+  "history/(edn|first_values|history_(edn|events|json|lines))" page/history_ swarm/chosen_world
+  "scenario/file/(key_tables|schema)" check/property_table)
+add_library(snowflk_sim_run OBJECT ${sim_sources})
+add_library(snowflk_sim STATIC $<TARGET_OBJECTS:snowflk_sim_run> ${other_sources})
+foreach(target snowflk_sim snowflk_sim_run)
   target_link_libraries(${target} PUBLIC snowflk_core PRIVATE
     snowflk_image snowflk_warnings snowflk::dep::fmt snowflk::dep::json)
   snowflk_distrust_string_warnings(${target})
-  # world.cpp is compiled alone, because a test links its own version of it (snowflk_planted).
-  snowflk_join(${target} 20 ALONE world/world.cpp)
 endforeach()
-snowflk_precompile(snowflk_sim <fmt/format.h> <sim/world/world.hpp>)
 add_library(snowflk::sim ALIAS snowflk_sim)
+
+# world.cpp is compiled alone, because tests link their own versions of it (snowflk_planted).
+set(cold chain/ page/ story/ swarm/ trace_file/ "scenario/(file|syntax|verbs)/")
+snowflk_join(snowflk_sim_run checks check/ history/ scenario/ EXCEPT ${cold})
+snowflk_join(snowflk_sim_run world EXCEPT ${cold} "world/world[.]")
+snowflk_join(snowflk_sim_run texts COLD ${cold})
+snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search/ history/)
+snowflk_join(snowflk_sim readers COLD)

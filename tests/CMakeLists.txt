@@ -6,7 +6,7 @@ include(${PROJECT_SOURCE_DIR}/cmake/deps.cmake)
 snowflk_need_catch()
 snowflk_need_rapidcheck()
 
-add_compile_options(${SNOWFLK_COLD_OPTIONS})
+add_compile_options(${SNOWFLK_TEST_OPTIONS})
 
 # All programs share these precompiled headers: reading Catch2's alone takes seconds.
 add_library(snowflk_test_main OBJECT main.cpp support/allocations.cpp)
@@ -30,25 +30,34 @@ add_library(snowflk_test_raft STATIC EXCLUDE_FROM_ALL
 target_link_libraries(snowflk_test_raft PUBLIC snowflk_raft PRIVATE snowflk_warnings)
 target_compile_options(snowflk_test_raft PRIVATE $<$<CONFIG:Release>:-O1>)
 
-# The directories and files that this build leaves out. Their entries have the label left_out.
-option(SNOWFLK_REPEAT_TESTS "With the address sanitizer, also run tests that repeat others" OFF)
-set(left_out_tests "^$")
-if(SNOWFLK_SANITIZE MATCHES "address" AND NOT SNOWFLK_REPEAT_TESTS)
-  # The scenarios, the swarms and the other tests of the command run the same code.
-  string(JOIN "|" left_out_tests "^(sim|paper|core/raft)(/|$)" "^properties/promises_test"
-    "^tools/campaign/campaign_jobs_test" "^tools/replay/bisect_command_test"
-    "^testing/(simulate|upgrades)_test")
-elseif(SNOWFLK_SANITIZE STREQUAL "thread")
-  # Only the tests in real/ and cluster/ have threads.
-  set(left_out_tests "^(core|sim|typed|testing|paper|properties|tools|fuzz)(/|$)")
-endif()
+# snowflk_test(NAME name [WAITS] [LONG part] COMMAND word...): an entry of ctest.
+#
+# WAITS: it runs real nodes, and mostly waits for them. Such tests start first and run one at a time,
+# beside the others. Those get a lower priority, so that the nodes keep their timeouts.
+# LONG: only `tools/test --long` runs it. It has the label long-<part>, which is a step of .ci/run.
+function(snowflk_test)
+  cmake_parse_arguments(PARSE_ARGV 0 arg WAITS "NAME;LONG" COMMAND)
+  list(POP_FRONT arg_COMMAND program)
+  if(TARGET ${program})
+    set(program $<TARGET_FILE:${program}>)
+  endif()
+  if(arg_WAITS)
+    add_test(NAME ${arg_NAME} COMMAND ${program} ${arg_COMMAND})
+    set_tests_properties(${arg_NAME} PROPERTIES RESOURCE_LOCK real_nodes COST 1000)
+  elseif(arg_LONG)
+    add_test(NAME ${arg_NAME} CONFIGURATIONS long COMMAND nice -n 5 ${program} ${arg_COMMAND})
+    set_tests_properties(${arg_NAME} PROPERTIES LABELS long-${arg_LONG})
+  else()
+    add_test(NAME ${arg_NAME} COMMAND nice -n 5 ${program} ${arg_COMMAND})
+  endif()
+endfunction()
 
-# snowflk_tests(DIRECTORY [LINK target...] [TIMEOUT seconds] [EXCLUDE regex] [SERIAL])
+# snowflk_tests(DIRECTORY [WAITS] [LINK target...] [TIMEOUT seconds] [EXCLUDE regex])
 #
 # Makes the program test_<directory with _> from all *.cpp under DIRECTORY, linked with LINK. Makes
 # nothing if the directory has no sources, or if one of the targets does not exist.
 function(snowflk_tests directory)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "SERIAL" "TIMEOUT;EXCLUDE" "LINK")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "TIMEOUT;EXCLUDE" "LINK")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${directory}/*.cpp)
   if(arg_EXCLUDE)
     list(FILTER sources EXCLUDE REGEX "${arg_EXCLUDE}")
@@ -64,12 +73,13 @@ function(snowflk_tests directory)
 
   string(REPLACE "/" "_" program "test_${directory}")
   add_executable(${program} ${sources})
-  if(directory MATCHES "${left_out_tests}")
+  # Only the tests in real/ and cluster/ have threads.
+  if(SNOWFLK_SANITIZE STREQUAL "thread" AND NOT directory MATCHES "^(real|cluster)$")
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL TRUE)
   endif()
   target_link_libraries(${program} PRIVATE snowflk_test_main snowflk_warnings ${arg_LINK})
   target_precompile_headers(${program} REUSE_FROM snowflk_test_main)
-  snowflk_join(${program} 12)
+  snowflk_join(${program} ${program})
   snowflk_distrust_string_warnings(${program})
   # For tests that run the command or read files of the tree.
   target_compile_definitions(${program} PRIVATE
@@ -87,17 +97,12 @@ function(snowflk_tests directory)
     list(APPEND stems ${stem})
     file(RELATIVE_PATH name ${CMAKE_CURRENT_SOURCE_DIR} ${source})
     string(REGEX REPLACE "\\.cpp$" "" name ${name})
-    add_test(NAME ${name} COMMAND ${program} --filenames-as-tags "[#${stem}]" --order decl)
+    snowflk_test(NAME ${name} ${arg_UNPARSED_ARGUMENTS}
+      COMMAND ${program} --filenames-as-tags "[#${stem}]" --order decl)
     set_tests_properties(${name} PROPERTIES
       TIMEOUT 300 FAIL_REGULAR_EXPRESSION "No test cases matched")
     if(arg_TIMEOUT)
       set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT})
-    endif()
-    if(arg_SERIAL)
-      set_tests_properties(${name} PROPERTIES RUN_SERIAL TRUE)
-    endif()
-    if(name MATCHES "${left_out_tests}")
-      set_tests_properties(${name} PROPERTIES LABELS left_out)
     endif()
   endforeach()
 endfunction()
@@ -125,7 +130,7 @@ snowflk_tests(real LINK snowflk_real)
 if(SNOWFLK_SANITIZE)
   set(not_sanitized EXCLUDE "planted|campaign_ledger_test|campaign_test|explore_runs_test|interrupt_test")
 endif()
-snowflk_tests(tools LINK snowflk_sim snowflk_tools snowflk_commands snowflk_tidy_rules
+snowflk_tests(tools LINK snowflk_program snowflk_tidy_rules
   snowflk_plant_rules snowflk_test_property TIMEOUT 900 ${not_sanitized})
 if(TARGET test_tools)
   add_dependencies(test_tools snowflk counter)
@@ -140,13 +145,13 @@ if(SNOWFLK_SANITIZE)
       "|faults_test|lost_disk_test|stock_tools_test|kept_data_test|typed_test|journal_test")
   endif()
 endif()
-snowflk_tests(cluster LINK snowflk_local_cluster SERIAL EXCLUDE ${left_out})
+snowflk_tests(cluster WAITS LINK snowflk_local_cluster EXCLUDE ${left_out})
 if(TARGET test_cluster)
   add_executable(till cluster/till.cc)
   target_link_libraries(till PRIVATE snowflk::snowflk snowflk_core_options snowflk_warnings)
   set_target_properties(till PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
   add_dependencies(test_cluster snowflk counter locks profiles till)
-  add_test(NAME typed/upgrades/long CONFIGURATIONS long
+  snowflk_test(NAME typed/upgrades/long LONG modes
     COMMAND till sim swarm --seeds 1..2000 --jobs 2)
   if(NOT SNOWFLK_SANITIZE)
     add_library(failing_calls MODULE cluster/failing_calls.cc)
@@ -155,29 +160,29 @@ if(TARGET test_cluster)
   endif()
 endif()
 
-add_test(NAME cluster/named_nodes
+snowflk_test(NAME cluster/named_nodes WAITS
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster/named_nodes.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(cluster/named_nodes PROPERTIES
-  TIMEOUT 300 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
+  TIMEOUT 300 SKIP_RETURN_CODE 77)
 
-add_test(NAME cluster/operations
+snowflk_test(NAME cluster/operations WAITS
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster/operations.sh $<TARGET_FILE:snowflk>)
-set_tests_properties(cluster/operations PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
+set_tests_properties(cluster/operations PROPERTIES TIMEOUT 600)
 
 # Redis' libraries use a cluster. With sanitizers, the tests of real/redis run the same code.
 if(NOT SNOWFLK_SANITIZE)
-  add_test(NAME clients/sentinel
+  snowflk_test(NAME clients/sentinel WAITS
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clients/sentinel.sh $<TARGET_FILE:snowflk>)
-  add_test(NAME clients/everyday
+  snowflk_test(NAME clients/everyday WAITS
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clients/everyday.sh $<TARGET_FILE:snowflk>)
-  set_tests_properties(clients/sentinel clients/everyday PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
+  set_tests_properties(clients/sentinel clients/everyday PROPERTIES TIMEOUT 600)
 endif()
 
 # The page that shows a run, in a browser. A sanitizer would see nothing new there.
 if(NOT SNOWFLK_SANITIZE)
-  add_test(NAME viewer/page
+  snowflk_test(NAME viewer/page WAITS
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/viewer/page.sh $<TARGET_FILE:snowflk>)
-  set_tests_properties(viewer/page PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
+  set_tests_properties(viewer/page PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77)
 endif()
 
 # Each example holds in random worlds, except the one with a planted mistake.
@@ -186,40 +191,40 @@ if(SNOWFLK_SANITIZE)
   set(example_seeds 1..20)
 endif()
 foreach(example counter locks my_raft profiles stock)
-  add_test(NAME examples/${example} COMMAND ${example} sim swarm --seeds ${example_seeds} --jobs 2)
-  add_test(NAME examples/${example}/long CONFIGURATIONS long
+  snowflk_test(NAME examples/${example} COMMAND ${example} sim swarm --seeds ${example_seeds} --jobs 2)
+  snowflk_test(NAME examples/${example}/long LONG ${example}
     COMMAND ${example} sim swarm --seeds 1..20000 --jobs 2)
 endforeach()
-add_test(NAME examples/answers COMMAND counter sim swarm --seeds 1..2 --quiet)
+snowflk_test(NAME examples/answers COMMAND counter sim swarm --seeds 1..2 --quiet)
 set_tests_properties(examples/answers PROPERTIES PASS_REGULAR_EXPRESSION
   "command add: answered=[1-9][0-9]* without_error=[1-9].*command get: .*Counter has no `void check")
-add_test(NAME examples/gallery
+snowflk_test(NAME examples/gallery
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/gallery.sh $<TARGET_FILE:counter>)
-add_test(NAME examples/notes
+snowflk_test(NAME examples/notes
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/notes.sh $<TARGET_FILE:notes>)
-add_test(NAME examples/bare_raft COMMAND bare_raft)
+snowflk_test(NAME examples/bare_raft COMMAND bare_raft)
 # Projects of users, outside the tree.
 if(NOT SNOWFLK_SANITIZE)
   set(scripts ${CMAKE_CURRENT_SOURCE_DIR}/examples)
-  add_test(NAME examples/installed_parts COMMAND ${scripts}/installed_parts.sh ${PROJECT_BINARY_DIR})
-  add_test(NAME examples/old_compiler COMMAND ${scripts}/old_compiler.sh)
-  add_test(NAME examples/fetch_content COMMAND ${scripts}/fetch_content.sh)
-  add_test(NAME examples/fetch_content/long CONFIGURATIONS long
+  snowflk_test(NAME examples/installed_parts COMMAND ${scripts}/installed_parts.sh ${PROJECT_BINARY_DIR})
+  snowflk_test(NAME examples/old_compiler COMMAND ${scripts}/old_compiler.sh)
+  snowflk_test(NAME examples/fetch_content COMMAND ${scripts}/fetch_content.sh)
+  snowflk_test(NAME examples/fetch_content/long LONG tools
     COMMAND ${scripts}/fetch_content.sh --all)
   set_tests_properties(examples/installed_parts examples/fetch_content PROPERTIES TIMEOUT 600)
   set_tests_properties(examples/old_compiler PROPERTIES SKIP_RETURN_CODE 77)
   set_tests_properties(examples/fetch_content/long PROPERTIES TIMEOUT 3600 PROCESSORS 2)
 endif()
-add_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..6)
+snowflk_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..6)
 set_tests_properties(examples/raffle PROPERTIES WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}
   PASS_REGULAR_EXPRESSION "rebuilt_state does not hold: entry")
 # The compiler names a field that cannot be stored.
-add_test(NAME examples/unknown_field
+snowflk_test(NAME examples/unknown_field
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -I ${PROJECT_SOURCE_DIR}/core/public
     ${CMAKE_CURRENT_SOURCE_DIR}/examples/unknown_field.cc)
 set_tests_properties(examples/unknown_field PROPERTIES
   PASS_REGULAR_EXPRESSION "Owner.*handle.*cannot store this field|cannot store this field.*Owner.*handle")
-add_test(NAME examples/base_class
+snowflk_test(NAME examples/base_class
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -I ${PROJECT_SOURCE_DIR}/core/public
     ${CMAKE_CURRENT_SOURCE_DIR}/examples/base_class.cc)
 set_tests_properties(examples/base_class PROPERTIES
@@ -228,7 +233,7 @@ set_tests_properties(examples/base_class PROPERTIES
 if(NOT SNOWFLK_SANITIZE)
   add_executable(endless examples/endless.cc)
   target_link_libraries(endless PRIVATE snowflk::snowflk snowflk_warnings)
-  add_test(NAME examples/endless COMMAND endless sim swarm --seeds 1..1 --failures none)
+  snowflk_test(NAME examples/endless COMMAND endless sim swarm --seeds 1..1 --failures none)
   set_tests_properties(examples/endless PROPERTIES TIMEOUT 120
     PASS_REGULAR_EXPRESSION "Endless has been at the command for 10 seconds of processor time: wait ")
 endif()
@@ -236,17 +241,17 @@ endif()
 if(NOT SNOWFLK_SANITIZE)
   add_executable(two_types examples/two_types.cc)
   target_link_libraries(two_types PRIVATE snowflk::snowflk snowflk_warnings)
-  add_test(NAME examples/two_types COMMAND two_types sim swarm --seeds 1..2 --failures none)
+  snowflk_test(NAME examples/two_types COMMAND two_types sim swarm --seeds 1..2 --failures none)
 endif()
 # What docs/build-on/YOUR_TYPE.md tells to type, in a folder outside the tree.
 if(NOT SNOWFLK_SANITIZE)
-  add_test(NAME examples/your_type
+  snowflk_test(NAME examples/your_type
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_type.sh ${PROJECT_BINARY_DIR})
   set_tests_properties(examples/your_type PROPERTIES TIMEOUT 300)
 endif()
 # The same for docs/test/YOUR_RAFT.md, and a Raft that others wrote.
 if(NOT SNOWFLK_SANITIZE)
-  add_test(NAME examples/your_raft
+  snowflk_test(NAME examples/your_raft
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_raft.sh ${PROJECT_BINARY_DIR})
   set_tests_properties(examples/your_raft PROPERTIES TIMEOUT 600)
   add_subdirectory(libraft)
@@ -262,23 +267,23 @@ if(NOT SNOWFLK_SANITIZE)
   target_link_libraries(three_nodes_shared PRIVATE three_nodes_library)
   set_target_properties(three_nodes_library three_nodes_shared
     PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
-  add_test(NAME examples/three_nodes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/three_nodes.sh
+  snowflk_test(NAME examples/three_nodes WAITS COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/three_nodes.sh
     $<TARGET_FILE:three_nodes> $<TARGET_FILE:three_nodes_shared>)
-  set_tests_properties(examples/three_nodes PROPERTIES TIMEOUT 120 RUN_SERIAL TRUE)
+  set_tests_properties(examples/three_nodes PROPERTIES TIMEOUT 120)
 endif()
 
 # The gates get the corpora as input; in the preset `fuzz` also what libFuzzer derives from them.
-snowflk_tests(fuzz LINK snowflk_image snowflk_sim snowflk_real snowflk_tools EXCLUDE fuzz_main)
+snowflk_tests(fuzz LINK snowflk_program EXCLUDE fuzz_main)
 if(SNOWFLK_FUZZ)
   file(GLOB fuzz_sources CONFIGURE_DEPENDS fuzz/*.cpp)
   list(FILTER fuzz_sources EXCLUDE REGEX _test.cpp$)
   add_executable(snowflk_fuzz ${fuzz_sources})
   target_link_libraries(snowflk_fuzz PRIVATE
-    snowflk_image snowflk_sim snowflk_real snowflk_tools snowflk_warnings)
+    snowflk_program snowflk_core_options snowflk_warnings)
   target_link_options(snowflk_fuzz PRIVATE -fsanitize=fuzzer)
 endif()
 
-add_test(NAME fuzz/long CONFIGURATIONS long COMMAND ${PROJECT_SOURCE_DIR}/tools/fuzz)
+snowflk_test(NAME fuzz/long LONG fuzz COMMAND ${PROJECT_SOURCE_DIR}/tools/fuzz)
 set_tests_properties(fuzz/long PROPERTIES TIMEOUT 7200 RUN_SERIAL TRUE)
 
 # Every scenario passes with every seed, random worlds pass, and equal seeds have the kept digests,
@@ -296,43 +301,44 @@ file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/*.
 foreach(scenario IN LISTS scenarios)
   file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR} ${scenario})
   string(REGEX REPLACE "\\.json$" "" name ${name})
-  add_test(NAME ${name} COMMAND snowflk sim run ${scenario} --seeds ${scenario_seeds})
-  add_test(NAME ${name}/long CONFIGURATIONS long
+  snowflk_test(NAME ${name} COMMAND snowflk sim run ${scenario} --seeds ${scenario_seeds})
+  snowflk_test(NAME ${name}/long LONG scenarios
     COMMAND snowflk sim run ${scenario} --seeds 1..1000)
 endforeach()
 if(scenarios)
-  add_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
-  add_test(NAME swarm/long CONFIGURATIONS long
-    COMMAND snowflk sim swarm --seeds 501..50000 --jobs 2)
-  add_test(NAME swarm/lite COMMAND snowflk sim swarm --mode lite --seeds ${lite_seeds} --jobs 2)
-  add_test(NAME swarm/lite/long CONFIGURATIONS long
+  snowflk_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
+  snowflk_test(NAME swarm/long LONG swarm-1 COMMAND snowflk sim swarm --seeds 501..25000 --jobs 2)
+  snowflk_test(NAME swarm/more/long LONG swarm-2
+    COMMAND snowflk sim swarm --seeds 25001..50000 --jobs 2)
+  snowflk_test(NAME swarm/lite COMMAND snowflk sim swarm --mode lite --seeds ${lite_seeds} --jobs 2)
+  snowflk_test(NAME swarm/lite/long LONG modes
     COMMAND snowflk sim swarm --mode lite --seeds 1..100000 --jobs 2)
-  add_test(NAME swarm/protocol
+  snowflk_test(NAME swarm/protocol
     COMMAND snowflk sim swarm --mode protocol --seeds ${lite_seeds} --jobs 2)
-  add_test(NAME swarm/protocol/long CONFIGURATIONS long
+  snowflk_test(NAME swarm/protocol/long LONG modes
     COMMAND snowflk sim swarm --mode protocol --seeds 1..300000 --jobs 2)
-  add_test(NAME swarm/beyond
+  snowflk_test(NAME swarm/beyond
     COMMAND snowflk sim swarm --mode beyond --seeds ${swarm_seeds} --jobs 2)
-  add_test(NAME swarm/beyond/long CONFIGURATIONS long
+  snowflk_test(NAME swarm/beyond/long LONG beyond
     COMMAND snowflk sim swarm --mode beyond --seeds 501..20000 --jobs 2)
   # Each class of faults has hit each phase of the protocol that it can hit.
-  add_test(NAME swarm/ledger/long CONFIGURATIONS long
+  snowflk_test(NAME swarm/ledger/long LONG modes
     COMMAND snowflk sim swarm --seeds 1..5000 --jobs 2 --ledger ${PROJECT_BINARY_DIR}/ledger.json)
   set_tests_properties(swarm/ledger/long PROPERTIES FAIL_REGULAR_EXPRESSION "never hit: ")
   set_tests_properties(swarm swarm/lite swarm/protocol swarm/beyond PROPERTIES PROCESSORS 2)
 endif()
 # With the bounds of docs/test/EXPLORE.md.
-add_test(NAME explore/exhaustive/long CONFIGURATIONS long
+snowflk_test(NAME explore/exhaustive/long LONG searches
   COMMAND snowflk sim explore --exhaustive --nodes 3 --terms 2 --entries 2 --crashes 1 --drops 2
     --jobs 2 --save none)
 set_tests_properties(explore/exhaustive/long PROPERTIES
   PASS_REGULAR_EXPRESSION "complete=yes violations=0" TIMEOUT 900 PROCESSORS 2)
 # The strategies that try runs give no false alarm.
-add_test(NAME explore/priorities/long CONFIGURATIONS long
+snowflk_test(NAME explore/priorities/long LONG searches
   COMMAND snowflk sim explore --priorities --budget-runs 20000 --jobs 2 --save none)
-add_test(NAME explore/forks/long CONFIGURATIONS long
+snowflk_test(NAME explore/forks/long LONG searches
   COMMAND snowflk sim explore --forks --budget-runs 10000 --jobs 2 --save none)
-add_test(NAME explore/crash_points/long CONFIGURATIONS long
+snowflk_test(NAME explore/crash_points/long LONG searches
   COMMAND snowflk sim explore --crash-points --seed 1 --budget-runs 2000 --jobs 2 --save none)
 set_tests_properties(explore/crash_points/long PROPERTIES
   PASS_REGULAR_EXPRESSION " violations=0")  # it may end before all points were tried
@@ -341,9 +347,9 @@ if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/golden/digests.txt)
   if(SNOWFLK_SANITIZE)
     set(part --quick)
   endif()
-  add_test(NAME digests
+  snowflk_test(NAME digests
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> ${part})
-  add_test(NAME digests/long CONFIGURATIONS long
+  snowflk_test(NAME digests/long LONG scenarios
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk>)
 endif()
 
@@ -359,54 +365,63 @@ if(TARGET test_tools AND NOT SNOWFLK_SANITIZE)
     snowflk_planted(${name})
   endforeach()
   # What docs/try/TUTORIAL.md tells to do, in a copy of the tree.
-  add_test(NAME examples/tutorial COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/tutorial.sh
+  snowflk_test(NAME examples/tutorial COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/tutorial.sh
     $<TARGET_FILE:snowflk> $<TARGET_FILE:snowflk_planted_B27> $<TARGET_FILE:snowflk_plant>)
   set_tests_properties(examples/tutorial PROPERTIES TIMEOUT 300)
   # What docs/build-on/TESTING.md and the README tell to type, in a folder outside the tree.
   snowflk_fault(double_vote)
-  add_test(NAME examples/your_tests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_tests.sh
+  snowflk_test(NAME examples/your_tests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_tests.sh
     ${PROJECT_BINARY_DIR} $<TARGET_OBJECTS:snowflk_fault_double_vote>)
   set_tests_properties(examples/your_tests PROPERTIES TIMEOUT 600)
-  add_test(NAME digests/extra_draw CONFIGURATIONS long
+  snowflk_test(NAME digests/extra_draw LONG scenarios
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk_planted_extra_draw>)
 endif()
 
 # The benches build, and one of them runs. No other test would notice if they were broken.
-add_test(NAME bench/core_step CONFIGURATIONS long COMMAND ${PROJECT_SOURCE_DIR}/tools/bench core_step)
+snowflk_test(NAME bench/core_step LONG tools COMMAND ${PROJECT_SOURCE_DIR}/tools/bench core_step)
 set_tests_properties(bench/core_step PROPERTIES TIMEOUT 900 PROCESSORS 2)
 
 # The job file for Slurm, under a real Slurm.
-add_test(NAME tools/slurm_campaign CONFIGURATIONS long
+snowflk_test(NAME tools/slurm_campaign LONG tools
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/campaign/slurm_campaign.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(tools/slurm_campaign PROPERTIES
   TIMEOUT 900 SKIP_RETURN_CODE 77 PROCESSORS 2)
 
 # The real TLC, if the environment names tla2tools.jar and raft.tla.
-add_test(NAME tools/tlc
+snowflk_test(NAME tools/tlc
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/tlc/tlc.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(tools/tlc PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 
 # These read the tree, so a sanitizer would see nothing new in them.
 if(NOT SNOWFLK_SANITIZE)
   # The tables of the manual name what the code has, and its links lead somewhere.
-  add_test(NAME tools/manual
+  snowflk_test(NAME tools/manual
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/manual.sh $<TARGET_FILE:snowflk>)
   # An installation has man pages, completions that work in each shell, and a service.
-  add_test(NAME tools/installed
+  snowflk_test(NAME tools/installed
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/installed.sh ${PROJECT_BINARY_DIR})
   set_tests_properties(tools/installed PROPERTIES SKIP_RETURN_CODE 77)
+  # tools/setup installs each program that a test starts.
+  snowflk_test(NAME tools/programs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/programs.sh)
+  set_tests_properties(tools/programs PROPERTIES SKIP_RETURN_CODE 77)
+  # The part of the command that tools/snowflk builds first does what the whole one does.
+  snowflk_test(NAME tools/start COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/start.sh
+    $<TARGET_FILE:snowflk> $<TARGET_FILE:snowflk_runner>)
+  # .ci/run chooses the right checks for a change, and has a step for each long test.
+  snowflk_test(NAME tools/ci COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/ci.sh ${PROJECT_BINARY_DIR})
   # A mutant proves nothing if it no longer applies.
-  add_test(NAME mutants/check COMMAND ${PROJECT_SOURCE_DIR}/tools/mutants --check)
+  snowflk_test(NAME mutants/check COMMAND ${PROJECT_SOURCE_DIR}/tools/mutants --check)
   set_tests_properties(mutants/check PROPERTIES ENVIRONMENT PLANT=$<TARGET_FILE:snowflk_plant>)
   # The tree keeps its own rules.
-  add_test(NAME tidy/tree COMMAND snowflk_tidy tree ${PROJECT_SOURCE_DIR})
+  snowflk_test(NAME tidy/tree COMMAND snowflk_tidy tree ${PROJECT_SOURCE_DIR})
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
-    add_test(NAME tidy/core_symbols COMMAND snowflk_tidy symbols $<TARGET_FILE:snowflk_core>)
+    snowflk_test(NAME tidy/core_symbols COMMAND snowflk_tidy symbols $<TARGET_FILE:snowflk_core>)
   endif()
 endif()
 
 # The longest tests start first, so that the suite does not end by waiting for a single one.
-foreach(name tools/mutants/planted_mutant_test tools/mutants/planted_shrink_test digests properties/promises_test
+foreach(name swarm swarm/beyond swarm/lite swarm/protocol examples/your_tests examples/your_type
+    tools/mutants/planted_mutant_test tools/mutants/planted_shrink_test digests properties/promises_test
     properties/figure3_properties_test tools/campaign/campaign_ledger_test tools/explore/explore_runs_test
     tools/replay/bisect_command_test tools/campaign/campaign_test sim/search/exhaustive_test
     sim/search/recorder_test)

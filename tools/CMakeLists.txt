@@ -62,43 +62,37 @@ foreach(topic election replication reads leases sessions snapshot members storag
 endforeach()
 file(GENERATE OUTPUT ${bundled_source} CONTENT "${bundled_text}};\n  return kAll;\n}\n")
 
-# CLI11's header takes seconds to read, and defines objects in every file that includes it. So it is
-# precompiled, and only for the files that include it.
-set(cli_sources)
-foreach(source IN LISTS command_sources)
-  file(STRINGS ${source} cli REGEX "#include <CLI/CLI.hpp>")
-  if(cli)
-    list(APPEND cli_sources ${source})
-  endif()
-endforeach()
-list(REMOVE_ITEM command_sources ${cli_sources} ${CMAKE_CURRENT_SOURCE_DIR}/cli/main.cpp)
-
-add_library(snowflk_tools OBJECT ${command_sources})
-add_dependencies(snowflk_tools snowflk_build_id)
-snowflk_precompile(snowflk_tools <fmt/format.h> <sim/workers/runner.hpp>)
-add_library(snowflk_commands OBJECT ${cli_sources})
-snowflk_precompile(snowflk_commands <CLI/CLI.hpp> <fmt/format.h> <sim/workers/runner.hpp>)
-foreach(target snowflk_tools snowflk_commands)
-  target_link_libraries(${target} PRIVATE
-    snowflk_core snowflk_sim snowflk_local_cluster snowflk_warnings snowflk::dep::fmt snowflk::dep::json)
+# snowflk_tools_run has what `sim run` and `sim swarm` need.
+list(FILTER command_sources EXCLUDE REGEX "(main|fmt_library)[.]cpp$")
+snowflk_take(run_sources command_sources "cli/(base/|run/|command_line|help[.]|help_table|version)")
+snowflk_take(others run_sources "cli/run/(failed_run|sim_check|watched_effort|worker_threads)")
+add_library(snowflk_tools_run OBJECT ${run_sources})
+add_library(snowflk_tools OBJECT ${command_sources} ${others})
+add_dependencies(snowflk_tools_run snowflk_build_id)
+foreach(target snowflk_tools_run snowflk_tools)
+  target_link_libraries(${target} PRIVATE snowflk_core_options snowflk_warnings
+    snowflk::dep::cli11 snowflk::dep::fmt snowflk::dep::json snowflk::dep::zlib)
   snowflk_distrust_string_warnings(${target})
   target_compile_options(${target} PRIVATE ${SNOWFLK_COLD_OPTIONS})
 endforeach()
-snowflk_join(snowflk_tools 16 ALONE cli/base/build_id.cpp)
-target_sources(snowflk_tools PRIVATE ${tlc_source} ${viewer_source} ${bundled_source})
-target_link_libraries(snowflk_tools PUBLIC snowflk::dep::zlib)
-snowflk_join(snowflk_commands 12)
-target_link_libraries(snowflk_commands PRIVATE snowflk::dep::cli11)
+snowflk_join(snowflk_tools_run run_commands EXCEPT cli/base/build_id)
+snowflk_join(snowflk_tools server_commands "cli/(data|demo|server)/")
+snowflk_join(snowflk_tools other_commands)
+target_sources(snowflk_tools_run PRIVATE ${viewer_source} ${bundled_source})
+target_sources(snowflk_tools PRIVATE ${tlc_source})
+
+# Of the copies of an inline function, the linker keeps the first. So hot code comes before cold.
+set(run_objects raft_objects core image sim_run tools_run)
+set(all_objects raft_objects core image embedded sim_run real local_cluster sim tools_run tools)
+foreach(objects run_objects all_objects)
+  list(TRANSFORM ${objects} REPLACE ".+" "$<TARGET_OBJECTS:snowflk_\\0>")
+endforeach()
 
 # The whole command as one library: a program that replicates a type of its own links it
 # (snowflk/replicated.hpp).
 snowflk_need_yaml()
 find_package(Threads REQUIRED)
-add_library(snowflk_program STATIC)
-foreach(target snowflk_raft_objects snowflk_core snowflk_image snowflk_sim snowflk_sim_cold
-    snowflk_embedded snowflk_real snowflk_local_cluster snowflk_tools snowflk_commands)
-  target_sources(snowflk_program PRIVATE $<TARGET_OBJECTS:${target}>)
-endforeach()
+add_library(snowflk_program STATIC ${all_objects})
 set_target_properties(snowflk_program PROPERTIES OUTPUT_NAME snowflk LINKER_LANGUAGE CXX)
 target_compile_features(snowflk_program PUBLIC cxx_std_20)
 target_include_directories(snowflk_program SYSTEM INTERFACE ${PROJECT_SOURCE_DIR}/core/public)
@@ -107,6 +101,22 @@ target_link_libraries(snowflk_program
     Threads::Threads)
 add_library(snowflk::snowflk ALIAS snowflk_program)
 
-add_executable(snowflk cli/main.cpp)
+add_executable(snowflk cli/main.cpp ${all_objects})
 target_link_libraries(snowflk PRIVATE snowflk_program snowflk_core_options snowflk_warnings)
-set_target_properties(snowflk PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+# Binding the symbols of shared C++ libraries takes longer than all else in a start. So the command
+# contains them, if it can contain them all.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -static-libstdc++ SNOWFLK_HAS_STATIC_LIBSTDCXX)
+if(SNOWFLK_HAS_STATIC_LIBSTDCXX AND SNOWFLK_YAML_ARCHIVE AND SNOWFLK_FMT_VERSION MATCHES "^9[.]"
+   AND NOT SNOWFLK_SANITIZE)
+  target_sources(snowflk PRIVATE cli/fmt_library.cpp)
+  target_link_libraries(snowflk PRIVATE snowflk::dep::fmt)
+  snowflk_distrust_string_warnings(snowflk)
+  target_link_options(snowflk PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)
+endif()
+
+add_executable(snowflk_runner cli/runner_main.cpp ${run_objects})
+target_link_libraries(snowflk_runner PRIVATE
+  snowflk_core_options snowflk_warnings snowflk::dep::fmt snowflk::dep::zlib Threads::Threads)
+set_target_properties(snowflk snowflk_runner
+  PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)

@@ -11,7 +11,8 @@ add_library(snowflk_embedded STATIC ${sources})
 target_link_libraries(snowflk_embedded
   PUBLIC snowflk_core PRIVATE snowflk_image snowflk_warnings Threads::Threads)
 snowflk_distrust_string_warnings(snowflk_embedded)
-snowflk_join(snowflk_embedded 20)
+snowflk_join(snowflk_embedded embedded)
+set(embedded_sources ${sources} PARENT_SCOPE)
 
 # What users link: the same objects, and those of the core, in one archive.
 add_library(snowflk_bitcask STATIC)

@@ -1,5 +1,7 @@
 # libraft in the simulator. Its interface and its faults are those of version 0.15, so the tests are
 # skipped with another one.
+# tools/test may install it after the first build. Then this pattern makes CMake look again.
+file(GLOB header CONFIGURE_DEPENDS /usr/include/raft.h)
 find_package(PkgConfig QUIET)
 if(PkgConfig_FOUND)
   pkg_check_modules(LIBRAFT QUIET IMPORTED_TARGET raft)

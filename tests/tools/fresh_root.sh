@@ -4,25 +4,14 @@
 # usage: fresh_root.sh PACKAGES
 #   PACKAGES   the directory that tools/package has filled
 #
-# It needs root, and `tools/setup fresh-root`. $MIRROR replaces the default mirror of debootstrap.
+# It needs root, and `tools/setup fresh-root`.
 #
 # Exit: 0 all of it works, 1 something does not.
 set -euo pipefail
 packages=$(readlink -f "${1:?usage: fresh_root.sh PACKAGES}")
-[ "$(id -u)" = 0 ] || { echo "fresh_root.sh: debootstrap needs root" >&2; exit 1; }
-work=$(mktemp -d)
-root=$work/root
-trap 'rm -rf --one-file-system "$work"' EXIT
-trap 'echo "line $LINENO fails" >&2; exit 1' ERR
+# shellcheck source=tests/tools/new_root.sh
+. "$(dirname "$(readlink -f "$0")")/new_root.sh"
 
-quietly() { "$@" >"$work/log" 2>&1 || { tail -n 30 "$work/log" >&2; return 1; }; }
-# Mounts and processes end with the command.
-inside() {
-  unshare --fork --pid --kill-child --mount-proc="$root/proc" chroot "$root" \
-    env -i PATH=/usr/sbin:/usr/bin LANG=C.UTF-8 DEBIAN_FRONTEND=noninteractive \
-    bash -e -o pipefail -c "cd /tmp; $1"
-}
-show() { echo "\$ $1"; inside "$1"; }
 install() {
   echo "\$ apt-get install $1"
   quietly inside "apt-get install -y --no-install-recommends $1"
@@ -31,13 +20,6 @@ install() {
 echo '$ lintian'
 lintian --allow-root --fail-on error "$packages"/*.deb
 
-release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
-components=main
-! grep -qx ID=ubuntu /etc/os-release || components=main,universe
-echo "\$ debootstrap $release"
-quietly debootstrap --variant=minbase --components=$components "$release" "$root" \
-  ${MIRROR:+"$MIRROR"}
-cp /etc/hosts "$root/etc"
 cp "$packages"/*.deb "$root/tmp"
 
 # Nothing else is installed yet, so a missing dependency shows.

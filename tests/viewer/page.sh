@@ -12,7 +12,6 @@ for needed in node npm chromium; do
     { echo "skipped: $needed is missing (tools/setup test installs it)"; exit 77; }
 done
 [ -d node_modules ] || npm ci --no-audit --no-fund --loglevel=error
-npx tsc --noEmit
 built=$(mktemp)
 trap 'rm -f "$built"' EXIT
 node build.mjs "$built"

@@ -17,7 +17,7 @@ namespace snowflk::tools {
 namespace {
 
 /// As many whole sentences as fit into `columns`, or else as many words.
-std::string beginning_of(const std::string& story, std::size_t columns) {
+std::string story_within(const std::string& story, std::size_t columns) {
   if (story.size() <= columns) return story;
   const std::size_t stop = story.rfind(". ", columns - 1);
   if (stop != std::string::npos) return story.substr(0, stop + 1);
@@ -39,7 +39,7 @@ void print_list(const Catalogue& catalogue, Output& out) {
       out.line(heading + ":");
     }
     const std::string name = fmt::format("  {:<{}}  ", listed.loaded.name, widths[heading]);
-    out.line(name + beginning_of(listed.loaded.scenario.story, kColumns - name.size()));
+    out.line(name + story_within(listed.loaded.scenario.story, kColumns - name.size()));
   }
   out.line("");
   if (!catalogue.left_out.empty()) out.line(sim::story::wrapped(left_out_sentence(catalogue)));

@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# Runs the README's first two commands on the last commit, in a new root of this machine's release.
+# No test may be skipped there but that of TLC.
+#
+# usage: readme_in_fresh_root.sh
+#
+# It needs root, and `tools/setup fresh-root`.
+#
+# Exit: 0 both commands pass, 1 one does not.
+set -euo pipefail
+top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
+# shellcheck source=tests/tools/new_root.sh
+. "$top/tests/tools/new_root.sh"
+
+git clone -q --no-hardlinks "$top" "$root/tmp/snowflk"
+printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"  # A package starts no service.
+chmod +x "$root/usr/sbin/policy-rc.d"
+# npm trusts the authorities that this machine trusts.
+cp /etc/ssl/certs/ca-certificates.crt "$root/root/authorities.crt"
+echo cafile=/root/authorities.crt >"$root/root/.npmrc"
+
+mapfile -t commands < <(grep -m 2 -oP '^    \Ktools/.*' "$top/README.md")
+[ "${commands[1]}" = tools/test ]
+for command in "${commands[@]}"; do
+  time show "cd snowflk; $command" | tee "$work/printed"
+done
+diff <(grep -oP '\S+(?= \(Skipped\))' "$work/printed") <(echo tools/tlc)
+tail -n 1 "$work/printed"
