@@ -32,9 +32,9 @@ using sim::exhaustive::Search;
 using Clock = std::chrono::steady_clock;
 
 /// A running search is kept for the first time after kKeepEvery. Keeping it takes at most
-/// 1/kKeepShare of the time.
+/// 1/kSearchKeepShare of the time.
 constexpr std::chrono::seconds kKeepEvery{1};
-constexpr int kKeepShare = 25;
+constexpr int kSearchKeepShare = 25;
 
 std::optional<u64> parse_bytes(std::string_view text) {
   u64 number = 0;
@@ -122,7 +122,7 @@ class Keeper {
     if (failed_ || path_ == "none" || begun < next_) return;
     failed_ = !keep(progress, path_);
     const Clock::time_point ended = Clock::now();
-    next_ = ended + std::max<Clock::duration>(kKeepEvery, kKeepShare * (ended - begun));
+    next_ = ended + std::max<Clock::duration>(kKeepEvery, kSearchKeepShare * (ended - begun));
   }
 
  private:
