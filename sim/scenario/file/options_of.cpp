@@ -141,6 +141,8 @@ void fit_draw(const Scenario& scenario, WorldOptions& options) {
   }
   fit_members(scenario, options);
   fit_minorities(scenario.file, options);
+  fit_times(scenario.file, options.node);
+  fit_sizes(scenario.file, options.node);
 }
 
 /// How long faults and clients last if there is no script and no "duration".
@@ -199,10 +201,6 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   apply(file, base.node);
   apply_release(file, base.node);
   if (scenario.swarm) fit_draw(scenario, base);
-  if (scenario.swarm || form_of(scenario) > 1) {
-    fit_times(file, base.node);
-    fit_sizes(file, base.node);
-  }
   return base;
 }
 

@@ -75,6 +75,9 @@ Result check_digits(const Value& value, const std::string& path) {
 }
 
 Result check_word(const Value& value, const ValueShape& shape, const std::string& path) {
+  if (value.kind == ValueKind::number && std::ranges::count(shape.words, value.text) != 0) {
+    return unexpected(value, path, fmt::format("\"{}\" in quotes", value.text));
+  }
   if (value.kind == ValueKind::text &&
       std::ranges::find(shape.words, value.text) != shape.words.end()) {
     return std::nullopt;

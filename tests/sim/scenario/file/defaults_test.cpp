@@ -47,10 +47,14 @@ TEST_CASE("the defaults of form 2 never change") {
       "agrees_on_time": true, "scrub_interval": "1h", "lease_drift": "1%"})")));
 }
 
-TEST_CASE("the defaults of form 2 give way to what the file sets") {
-  CHECK(remark_on(R"("form": 2, "node": {"segment_bytes": 65536})").empty());
-  CHECK(remark_on(R"("form": 2, "node": {"election_timeout_min": "2s"})").empty());
-  CHECK(remark_on(R"("form": 2, "node": {"election_timeout_max": "60ms"})").empty());
+TEST_CASE("a setting that contradicts a default of form 2 is refused") {
+  for (const std::string setting :
+       {R"("election_timeout_min": "2s")", R"("election_timeout_max": "300ms")",
+        R"("heartbeat_interval": "2s")"}) {
+    CAPTURE(setting);
+    CHECK(remark_on(R"("form": 2, "node": {)" + setting + "}").starts_with("refused:1: $.node"));
+  }
+  CHECK(remark_on(R"("form": 2, "node": {"election_timeout_max": "2s"})").empty());
   CHECK(remark_on(R"("form": 2, "mode": "protocol")").empty());
 }
 
@@ -88,6 +92,8 @@ TEST_CASE("a file without a form is told of form 2 if it needs a newer release")
 }
 
 TEST_CASE("a release is another name for a minor") {
+  CHECK(
+      remark_on(R"("node": {"release": 0.2})").ends_with(R"(expected "0.2" in quotes, found 0.2)"));
   CHECK(run_options(scenario_of(R"("node": {"release": "0.2"})"), 1).node.minor == 5);
   CHECK(run_options(scenario_of(R"("form": 2, "node": {"release": "0.1"})"), 1).node.minor == 4);
   CHECK(remark_on(R"("node": {"release": "7.0"})").starts_with("refused:1: $.node.release: "));
