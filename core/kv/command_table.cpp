@@ -42,7 +42,7 @@ constexpr std::array kCommands = [] {
       {"client", "subcommand [argument ...]", kServer, "connection", "2.4.0",
        "Names and shows client connections."},
       {"cluster", "subcommand [argument ...]", kServer, "cluster", "3.0.0",
-       "Shows the cluster as clients expect it."},
+       "Answers that cluster mode is off."},
       {"command", "[subcommand] [argument ...]", kServer, "server", "2.8.13",
        "Describes the commands."},
       {"config", "subcommand [argument ...]", kServer | kAdmin, "server", "2.0.0",

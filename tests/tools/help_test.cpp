@@ -95,8 +95,12 @@ TEST_CASE("help, --help and the program alone print the same help") {
 
 TEST_CASE("help explains the keys of scenarios, the checks, and one property") {
   const Scratch scratch;
-  CHECK(contains(snowflk(scratch, "help scenario").out, "| `power_cut` |"));
-  CHECK(contains(snowflk(scratch, "help checks").out, "| `vote_once` | safety |"));
+  CHECK(contains(snowflk(scratch, "help scenario --markdown").out, "| `power_cut` |"));
+  CHECK(contains(snowflk(scratch, "help checks --markdown").out, "| `vote_once` | safety |"));
+  CHECK(contains(snowflk(scratch, "help checks").out, "\nvote_once: safety\n  A node votes once"));
+  const auto lines = lines_of(snowflk(scratch, "help scenario").out);
+  REQUIRE_FALSE(lines.empty());
+  for (const auto& line : lines) CHECK(line.size() <= 100);
   const Ran one = snowflk(scratch, "help vote_once");
   CHECK(one.exit == 0);
   CHECK(one.out.starts_with("vote_once (safety): A node votes once"));

@@ -1,6 +1,8 @@
 // `snowflk help`: the help of a command or a topic, and the man pages.
 #include <filesystem>
 #include <memory>
+#include <sstream>
+#include <string>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -15,15 +17,41 @@
 namespace snowflk::tools {
 namespace {
 
-/// Empty unless `words` name a topic or a property.
-std::string topic_text(const std::vector<std::string>& words) {
-  if (words.size() != 1) return {};
-  const std::string rule = property_help(words.front());
-  return rule.empty() ? topic_tables(words.front()) : wrapped_help(rule) + "\n";
+/// Gives each row of these Markdown tables a line for its first two cells, and a paragraph.
+std::string as_plain_text(std::string tables) {
+  std::erase(tables, '`');
+  std::istringstream lines{tables};
+  std::string text;
+  bool is_in_rows = false;
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with('|')) {
+      is_in_rows = false;
+      text += line + '\n';
+    } else if (line.starts_with("| ---")) {
+      is_in_rows = true;
+    } else if (is_in_rows) {
+      line = line.substr(2, line.size() - 4);
+      line.replace(line.find(" | "), 3, ": ");
+      const std::size_t meaning = line.find(" | ");
+      text += wrapped_help(line.substr(0, meaning)) + '\n';
+      std::istringstream paragraph{wrapped_help(line.substr(meaning + 3))};
+      for (std::string part; std::getline(paragraph, part);) text += "  " + part + '\n';
+    }
+  }
+  return text;
 }
 
-Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words) {
-  if (const std::string text = topic_text(words); !text.empty()) {
+/// Empty unless `words` name a topic or a property.
+std::string topic_text(const std::vector<std::string>& words, bool as_markdown) {
+  if (words.size() != 1) return {};
+  const std::string rule = property_help(words.front());
+  if (!rule.empty()) return wrapped_help(rule) + "\n";
+  const std::string tables = topic_tables(words.front());
+  return as_markdown ? tables : as_plain_text(tables);
+}
+
+Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words, bool as_markdown) {
+  if (const std::string text = topic_text(words, as_markdown); !text.empty()) {
     Output out;
     out.write(text);
     return out.finish(Exit::pass);
@@ -67,10 +95,12 @@ void add_help(CLI::App& root, Action& action) {
       help.add_option("COMMAND", *words, "The command, such as sim run [the program itself]");
   auto* man = help.add_option("--man", "Write a man page for each command into this directory");
   man->option_text("DIR")->excludes(named);
-  help.callback([&root, &action, words, man] {
-    action = [&root, words, man] {
+  const CLI::Option* markdown =
+      help.add_flag("--markdown")->description("Print scenario or checks as tables of Markdown");
+  help.callback([&root, &action, words, man, markdown] {
+    action = [&root, words, man, markdown] {
       complete_help(root);
-      return man->empty() ? print_help_of(root, *words)
+      return man->empty() ? print_help_of(root, *words, !markdown->empty())
                           : write_man_pages(root, man->results().front());
     };
   });

@@ -61,6 +61,7 @@ std::vector<CommandHelp> help_of_program() {
          Needs::our_raft},
         {"sim run figure8", "Tells Figure 8 of the Raft paper as a story.", Needs::store},
         {"sim swarm --seeds 1..100", "Tests 100 random clusters with random faults."},
+        {"help scenario", "Lists the keys of scenarios; `help checks` lists what is checked."},
         {"help sim run", "Prints the options, examples and exit codes of one command."}},
        std::move(all)},
       {"help",

@@ -24,7 +24,7 @@ std::string property_tables() {
 }  // namespace
 
 std::string topic_tables(std::string_view topic) {
-  if (topic == "scenario") return sim::scenario::reference_tables();
+  if (topic == "scenario" || topic == "scenarios") return sim::scenario::reference_tables();
   if (topic == "checks") return property_tables();
   return {};
 }

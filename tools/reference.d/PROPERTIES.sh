@@ -6,4 +6,4 @@ cat <<'TEXT'
 `snowflk help checks` prints these tables. [CHECKS.md](../test/CHECKS.md) says how a run is judged.
 
 TEXT
-"$SNOWFLK" help checks
+"$SNOWFLK" help checks --markdown

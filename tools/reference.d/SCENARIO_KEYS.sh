@@ -6,4 +6,4 @@ cat <<'TEXT'
 `snowflk help scenario` prints these tables. [SCENARIOS.md](../test/SCENARIOS.md) shows their use.
 
 TEXT
-"$SNOWFLK" help scenario
+"$SNOWFLK" help scenario --markdown
