@@ -35,9 +35,9 @@ selects() {  # selects FILE SOURCES TESTS: a change of FILE does
 }
 all='core/kv/a.cpp real/node/b.cpp tests/cluster/b_test.cpp tests/core/kv/a_test.cpp'
 selects README.md '' ''
-selects core/kv/deep/inner.hpp core/kv/a.cpp 'test_core_kv ^core/kv/.*_test$'
-selects real/node/b.cpp real/node/b.cpp 'test_cluster ^cluster/.*_test$'
-selects tests/cluster/new_test.cpp tests/cluster/new_test.cpp 'test_cluster ^cluster/.*_test$'
+selects core/kv/deep/inner.hpp core/kv/a.cpp 'test_core_kv ^core/kv/[^/]*_test$'
+selects real/node/b.cpp real/node/b.cpp 'test_cluster ^cluster/[^/]*_test$'
+selects tests/cluster/new_test.cpp tests/cluster/new_test.cpp 'test_cluster ^cluster/[^/]*_test$'
 selects tests/support/new.cpp tests/support/new.cpp ''
 selects .clang-tidy "$all" ''
 diff <(.ci/changed sources - | paste -sd ' ') <(echo "$all")
