@@ -25,6 +25,7 @@ cp "$packages"/*.deb "$root/tmp"
 # Nothing else is installed yet, so a missing dependency shows.
 install './snowflk_*.deb'
 show 'snowflk version'
+show 'echo secret | snowflk password admin'
 show 'snowflk sim run figure8 | tail -n 1'
 show 'snowflk sim run /usr/share/doc/snowflk/scenarios/replication/figure8.json | tail -n 1'
 show 'timeout --foreground --preserve-status -s INT 8 snowflk demo'

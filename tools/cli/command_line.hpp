@@ -12,10 +12,10 @@
 namespace snowflk::tools {
 
 struct Subcommand {
-  bool is_in_sim = false;
   std::string_view name;  // the name that `add` gives it
   AddCommand* add = nullptr;
   Needs needs = Needs::our_raft;
+  bool is_in_sim = false;
   bool describes_all = false;  // whether it reads the options of the other commands
 };
 /// In the order of --help.
@@ -23,7 +23,7 @@ using Subcommands = std::span<const Subcommand>;
 
 constexpr Subcommand sim_command(std::string_view name, AddCommand* add,
                                  Needs needs = Needs::any_raft) {
-  return {.is_in_sim = true, .name = name, .add = add, .needs = needs};
+  return {.name = name, .add = add, .needs = needs, .is_in_sim = true};
 }
 
 /// Checks the words that follow the program's name, and returns what runs their command. If they
