@@ -105,8 +105,9 @@ TEST_CASE("a release is another name for a minor") {
 
 TEST_CASE("a scenario of form 2 is written with its meaning") {
   for (const std::string members :
-       {R"("nodes": 5)", R"("node": {"release": "0.1", "compacts": false, "segment_bytes": 65536})",
-        R"("mode": "protocol")", R"("swarm": true)", R"("swarm": true, "mode": "beyond")",
+       {R"("nodes": 5)", R"("node": {"release": "0.1", "compacts": false})",
+        R"("node": {"segment_bytes": 65536, "batch_bytes_max": 16384})", R"("mode": "protocol")",
+        R"("swarm": true)", R"("swarm": true, "mode": "beyond")",
         R"("swarm": true, "mode": "protocol")"}) {
     Scenario scenario = scenario_of(R"("form": 2, )" + members);
     for (scenario.seed = 1; scenario.seed <= (scenario.swarm ? 40U : 1U); ++scenario.seed) {
