@@ -9,6 +9,7 @@
 #include "core/bitcask/keys/operands.hpp"
 #include "core/bitcask/keys/pending_derived.hpp"
 #include "tests/catch.hpp"
+#include "tests/support/allocations.hpp"
 
 namespace snowflk::bitcask {
 namespace {
@@ -84,6 +85,22 @@ TEST_CASE("operands are found by their location until they are cleared") {
   CHECK(!operands.find(location_of(1)));
   operands.add(location_of(1), {});
   CHECK(operands.find(location_of(1))->empty());
+}
+
+TEST_CASE("the slot of a pending value keeps a small buffer, but no large one") {
+  constexpr u64 kValues = 100;
+  PendingDerived pending;
+  u64 index = 0;
+  const auto allocations_for = [&](const std::string& value) {
+    const u64 before = testing::allocations();
+    for (u64 count = 0; count < kValues; ++count) {
+      pending.done(pending.add(LogIndex{++index}, 0, as_bytes("key"), as_bytes(value)));
+    }
+    return testing::allocations() - before;
+  };
+  allocations_for("small");
+  CHECK(allocations_for("small") == 0);
+  CHECK(allocations_for(std::string(8000, 'v')) >= kValues);
 }
 
 TEST_CASE("pending values are found until they are done, in any order") {
