@@ -113,6 +113,14 @@ if(SNOWFLK_HAS_STATIC_LIBSTDCXX AND SNOWFLK_YAML_ARCHIVE AND SNOWFLK_FMT_VERSION
   target_link_libraries(snowflk PRIVATE snowflk::dep::fmt)
   snowflk_distrust_string_warnings(snowflk)
   target_link_options(snowflk PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)
+  # A start touches fewer pages with these. A C library that names DT_RELR can load the result.
+  set(compact LINKER:--gc-sections,-z,pack-relative-relocs)
+  check_linker_flag(CXX ${compact} SNOWFLK_CAN_PACK_RELOCATIONS)
+  include(CheckCXXSymbolExists)
+  check_cxx_symbol_exists(DT_RELR elf.h SNOWFLK_CAN_LOAD_PACKED_RELOCATIONS)
+  if(SNOWFLK_CAN_PACK_RELOCATIONS AND SNOWFLK_CAN_LOAD_PACKED_RELOCATIONS)
+    target_link_options(snowflk PRIVATE ${compact})
+  endif()
 endif()
 
 add_executable(snowflk_runner cli/runner_main.cpp ${run_objects})

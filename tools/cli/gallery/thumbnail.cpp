@@ -1,8 +1,6 @@
 #include "tools/cli/gallery/thumbnail.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <numbers>
 
 #include <fmt/format.h>
 
@@ -69,15 +67,24 @@ std::string draw_node(const sim::story::Actor& actor, Point at, long radius) {
   return svg + circle("up", radius, fill_of_term(actor.term.value)) + label(at, "name", name);
 }
 
+/// `length` times the sine, by Bhaskara's formula. It errs by less than 0.2 %, and spares each start
+/// of the program the loading of libm.
+constexpr long times_sine(long length, long degrees) {
+  const long product = degrees % 180 * (180 - degrees % 180);
+  const long rounded = (8 * length * product / (40'500 - product) + 1) / 2;
+  return degrees % 360 < 180 ? rounded : -rounded;
+}
+static_assert(times_sine(58, 72) == 55 && times_sine(58, 210) == -29 && times_sine(58, 450) == 58);
+
 /// n1 is at the top, and the others follow clockwise.
 std::string draw_ring(const sim::World& world, long middle, bool is_alone) {
   const long reach = is_alone ? 58 : 52;
   // An odd ring has no node at the bottom, so it can move down.
   const long centre = kHeight / 2 + (world.size() % 2 == 0 ? 0 : 54 / world.size());
   const auto place = [&](NodeId node) {
-    const double angle = 2 * std::numbers::pi * (node.value - 1) / world.size();
-    return Point{.x = middle + std::lround(static_cast<double>(reach) * std::sin(angle)),
-                 .y = centre - std::lround(static_cast<double>(reach) * std::cos(angle))};
+    const long degrees = 360L * (node.value - 1) / world.size();
+    return Point{.x = middle + times_sine(reach, degrees),
+                 .y = centre - times_sine(reach, degrees + 90)};
   };
   std::string links;
   std::string nodes;
