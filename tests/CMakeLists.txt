@@ -349,6 +349,7 @@ if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/golden/digests.txt)
   endif()
   snowflk_test(NAME digests
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> ${part})
+  set_tests_properties(digests PROPERTIES COST 500)  # It is long, so it starts early.
   snowflk_test(NAME digests/long LONG scenarios
     COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk>)
 endif()
