@@ -67,8 +67,8 @@ std::string draw_node(const sim::story::Actor& actor, Point at, long radius) {
   return svg + circle("up", radius, fill_of_term(actor.term.value)) + label(at, "name", name);
 }
 
-/// `length` times the sine, by Bhaskara's formula. It errs by less than 0.2 %, and spares each start
-/// of the program the loading of libm.
+/// `length` times the sine, by Bhaskara's formula. It errs by less than 0.2 %, and spares each
+/// start of the program the loading of libm.
 constexpr long times_sine(long length, long degrees) {
   const long product = degrees % 180 * (180 - degrees % 180);
   const long rounded = (8 * length * product / (40'500 - product) + 1) / 2;
