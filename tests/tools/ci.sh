@@ -13,7 +13,7 @@ trap 'rm -rf "$work"' EXIT
 
 long=$("$top/.ci/run" --help | sed -n 's/^Steps: .*; //p' | tr ' ' '\n')
 diff <(echo "suite-under-asan"$'\n'"$long") <(awk '!/^#/ { print $1 }' "$top/.ci/held")
-diff <(grep ^long- <<<"$long" | grep -vx long-cases | sort) \
+diff <(grep ^long- <<<"$long" | sort) \
   <(grep -oP 'LABELS "\Klong-[^"]+' "$build/tests/CTestTestfile.cmake" | sort -u)
 
 cd "$work"
