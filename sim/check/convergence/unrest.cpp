@@ -66,11 +66,20 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
          !world.node(leader).directories().refuses(node);
 }
 
+/// A missing key shows in the hash of every slice. The dispute stays on the first of them, so it
+/// can hide that the nodes with the key have different values.
+bool seems_to_have_majority(const World& world, NodeId node) {
+  const auto has_key = [&](NodeId id) { return planted_in(world.host(id)) != Planted::absent; };
+  return has_key(node) && world.members().holds_for_majority(has_key);
+}
+
 /// What is wrong with the state of `node`, in a sentence; empty: nothing.
 std::string state_apart(const World& world, NodeId node, NodeId leader) {
   if (world.options().protocol) return {};
   if (is_split(world)) {
-    if (world.node(node).comparison().is_in_doubt()) return {};
+    const node::Comparison& compared = world.node(node).comparison();
+    if (compared.is_in_doubt()) return {};
+    if (compared.is_disputed() && seems_to_have_majority(world, node)) return {};
     return fmt::format("no state has a majority, but n{} does not say so", node.value);
   }
   if (planted_in(world.host(node)) == planted_in(world.host(leader))) return {};

@@ -112,8 +112,10 @@ Finding CleanStops::answers(const StepView& view) const {
     const auto decoded = machine::decode_reply(reply.reply);
     if (!decoded || decoded->head().kind != machine::ReplyKind::error) continue;
     // A node that is itself stopping may pass the refusal on: it cannot wait for the next leader.
-    const bool passes_on =
-        peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply> && !told_[view.node.value - 1];
+    // So may one whose leader has answered a later command of the client, which keeps their order.
+    const bool passes_on = peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply> &&
+                           as_text(view.heard).contains(machine::kNoLeaderText) &&
+                           !told_[view.node.value - 1];
     if (passes_on && as_text(decoded->head().bytes) == machine::kNoLeaderText) {
       return unanswered(
           fmt::format("node {} passed the refusal of a former leader on to a client at {}, and did "

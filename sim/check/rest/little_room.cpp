@@ -26,6 +26,15 @@ u64 reserve_of(const node::Node& node) {
   return bytes;
 }
 
+/// The last segment that has left the node's log, or is leaving it; 0: there is none.
+u64 last_compacted(const node::Node& node) {
+  u64 last = 0;
+  for (const auto& row : node.store().manifest().segments) {
+    if (row.compacted) last = row.segment;
+  }
+  return last;
+}
+
 class RoomTrial {
  public:
   /// Each disk has room for so many halves of its reserve.
@@ -80,13 +89,24 @@ class RoomTrial {
     });
     ask(call, seconds(1));
     for (const NodeId id : world_.member_ids()) trial_.controls().give(id, ScriptedInput::compact);
-    run_for(seconds(2));
-    trial_.wait(seconds(20), [&] {  // Small bounds make many merges of one.
-      return std::ranges::none_of(world_.member_ids(),
-                                  [&](NodeId id) { return world_.node(id).is_compacting(); });
-    });
+    // A segment that leaves the log after the compaction need not be merged.
+    std::map<NodeId, u64> last_segment;
+    const auto all_are_done = [&] {
+      bool done = true;
+      for (const NodeId id : world_.member_ids()) {
+        const node::Node& node = world_.node(id);
+        if (node.was_told_to_merge() || !last_segment.contains(id)) {
+          last_segment[id] = last_compacted(node);
+        }
+        done = done && !node.is_compacting();
+      }
+      return done;
+    };
+    const VirtualTime earliest = world_.now() + seconds(2);
+    // Small bounds make many merges of one.
+    trial_.wait(seconds(22), [&] { return all_are_done() && world_.now() >= earliest; });
     for (const NodeId id : world_.member_ids()) {
-      if (has_cheap_merge(world_.node(id))) {
+      if (has_cheap_merge(world_.node(id), last_segment[id])) {
         return broken(fmt::format("n{} left out a merge for which it had room", id.value));
       }
     }
@@ -113,7 +133,7 @@ class RoomTrial {
   }
 
   /// Whether a small copy would give back a third of a file.
-  [[nodiscard]] bool has_cheap_merge(const node::Node& node) const {
+  [[nodiscard]] bool has_cheap_merge(const node::Node& node, u64 last_segment) const {
     std::map<u64, u64> live;
     node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
       if (!bitcask::Records::is_placed(slot)) return;
@@ -122,7 +142,8 @@ class RoomTrial {
     });
     return std::ranges::any_of(node.store().counted().segments, [&](const auto& row) {
       const u64 copied = bitcask::merged_bytes(live[row.segment]);
-      return row.compacted && !row.doomed && copied <= reserve_ / 2 && 3 * copied <= 2 * row.bytes;
+      if (!row.compacted || row.doomed || row.segment > last_segment) return false;
+      return copied <= reserve_ / 2 && 3 * copied <= 2 * row.bytes;
     });
   }
 
