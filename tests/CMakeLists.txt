@@ -220,7 +220,7 @@ if(NOT SNOWFLK_SANITIZE)
   set_tests_properties(examples/old_compiler PROPERTIES SKIP_RETURN_CODE 77)
   set_tests_properties(examples/fetch_content/long PROPERTIES TIMEOUT 3600 PROCESSORS 2)
 endif()
-snowflk_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..6)
+snowflk_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..20)
 set_tests_properties(examples/raffle PROPERTIES WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}
   PASS_REGULAR_EXPRESSION "rebuilt_state does not hold: entry")
 # The compiler names a field that cannot be stored.

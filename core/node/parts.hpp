@@ -65,6 +65,7 @@ class Parts {
   void receive_snapshot(const Context& context);
   void install(const Context& context);
   void repair(const Context& context);
+  void flush(const Context& context);
   void finish(const Context& context);
   void end_effects(const Context& context);
   [[nodiscard]] Instant deadline(const Context& context) const;
@@ -112,7 +113,7 @@ class Parts {
   Phase phase_ = Phase::booting;
   bool reopens_ = false;  // It has given up its id, and starts again soon.
   bool stopping_ = false;
-  bool more_work_ = false;  // Background work can go on at once.
+  bool more_work_ = false;  // This step has made work ready that the next one can do at once.
   std::string refusing_reason_;
   Instant stop_deadline_ = kNever;
   Instant hand_over_deadline_ = kNever;

@@ -20,6 +20,7 @@ void begin_version_if_due(const Requests::Lent& lent, Requests& requests) {
 /// `ran`: the node was running before the input. If it was not, it does not halt in this step, so
 /// that observers see the state in which it started.
 void Parts::settle(const Context& context, bool ran) {
+  more_work_ = false;
   if (phase_ == Phase::booting && context.now >= stop_deadline_) return leave(context);
   if (reopens_ && phase_ == Phase::booting && !membership_.directories().owes_reason() &&
       disk_is_settled()) {
@@ -41,7 +42,11 @@ void Parts::settle(const Context& context, bool ran) {
     requests_.propose_switch(lent);
     requests_.go_on(lent);
   } while (replicator_.has_durable_message(store_));
+  if (requests_.wants_round(context)) more_work_ = true;
   reaper_.go_on(context.now, context.records());
+  // The reserve and the compactor have their turn before the installs, on which they depend.
+  const auto installs = [&] { return std::pair{needs_reserve(), catch_up_.sender().index()}; };
+  const auto before = installs();
   if (disk_.watch_room(context, needs_reserve())) compactor_.compact_all(context, membership_);
   if (disk_.gives_way(context)) hand_over(context, raft::StepDownReason::disk_full, true);
   if (options_.compacts) compact(context);
@@ -52,7 +57,10 @@ void Parts::settle(const Context& context, bool ran) {
                    .has_snapshot = compactor_.has_intact_snapshot(store_)});
   receive_snapshot(context);
   if (phase_ != Phase::running) return;
+  if (installs() != before) more_work_ = true;
+  const bool awaited_room = disk_.awaits_room();
   if (const auto why = disk_.watch_progress(context)) hand_over(context, *why, false);
+  if (awaited_room && !disk_.awaits_room() && requests_.parked() != 0) more_work_ = true;
   // A leader that is stopping hands over, also if it has only just won an election. It first
   // finishes its requests, because the next leader could overwrite uncommitted entries. A single
   // voter has no successor, so it keeps leading.
@@ -74,7 +82,9 @@ void Parts::hand_over(const Context& context, raft::StepDownReason why, bool wai
     if (!next.nobody()) raft_->transfer(context.now, next, replicator_.raft_output());
     handle_raft_output(context);
   }
-  if (!waits || raft_->transferee().nobody()) step_down(context, why);
+  if (waits && !raft_->transferee().nobody()) return;
+  step_down(context, why);
+  more_work_ = true;  // The owners that have had their turn end their work as a leader.
 }
 
 void Parts::apply_committed(const Context& context) {
@@ -131,7 +141,7 @@ void Parts::compact(const Context& context) {
                         .rebuild_waits = catch_up_.rebuild_waits(context),
                         .last_stamp = replicator_.clock().last_stamp(),
                         .files = listing_.files()});
-  more_work_ = outcome.has_more_work;
+  if (outcome.has_more_work || outcome.took_snapshot) more_work_ = true;
   if (outcome.is_at_rest) catch_up_.on_merged();
   if (!outcome.took_snapshot) return;
   raft_->compact(store_.floor());
@@ -144,10 +154,11 @@ void Parts::receive_snapshot(const Context& context) {
   if (!installer_.is_active()) return;
   // A node that has dropped its data has room for its reserve again, and so for large files.
   if (!raft_ && disk_.is_full() && !needs_reserve()) disk_.take_reserve_back(context);
-  if (installer_.go_on(context, raft_ ? context.term() : repairer_.sender_term())) {
-    more_work_ = true;
-  }
+  const bool lacked_space = installer_.lacks_space();
+  const bool goes_on = installer_.go_on(context, raft_ ? context.term() : repairer_.sender_term());
+  if (goes_on || (lacked_space && !installer_.lacks_space())) more_work_ = true;
   if (!installer_.is_installing()) return;
+  more_work_ = true;
   if (phase_ == Phase::running) phase_ = Phase::booting;
   raft_.reset();
   replicator_.cancel();
@@ -194,15 +205,27 @@ void Parts::repair(const Context& context) {
     if (settled) reopen(context);
     return;
   }
-  more_work_ = false;
   receive_snapshot(context);
+}
+
+void Parts::flush(const Context& context) {
+  if (!raft_) return store_.flush(context.now, LogIndex{}, context.out());
+  const std::size_t operations = outbox_.disk().operations().size();
+  const std::size_t sealed = store_.sealed_segments();
+  const bool was_quiet = store_.is_quiet();
+  const bool had_space = !disk_.out_of_space(context);
+  store_.flush(context.now, raft_->commit_index(), context.out());
+  if (had_space && disk_.out_of_space(context)) more_work_ = true;  // A leader steps down.
+  // A batch makes room in the log. A sealed segment or a witness may make a snapshot due.
+  if (disk_.awaits_room() && outbox_.disk().operations().size() != operations) more_work_ = true;
+  if (!options_.compacts) return;
+  if (store_.sealed_segments() != sealed || (store_.is_quiet() && !was_quiet)) more_work_ = true;
 }
 
 void Parts::finish(const Context& context) {
   const bool waits = phase_ == Phase::booting || phase_ == Phase::waiting;
   if (phase_ == Phase::running || waits || is_repairing()) {
-    const LogIndex commit = raft_ ? raft_->commit_index() : LogIndex{};
-    store_.flush(context.now, commit, context.out());
+    flush(context);
     update_phase(context);
   }
   membership_.store_ids(context);
@@ -218,19 +241,19 @@ void Parts::end_effects(const Context& context) {
 }
 
 Instant Parts::deadline(const Context& context) const {
+  if (more_work_ && phase_ != Phase::stopped) return Instant{0};
   switch (phase_) {
     case Phase::stopped: return kNever;
     case Phase::waiting:
-      return std::min({store_.deadline(), requests_.parking_deadline(), membership_.deadline()});
-    case Phase::booting:
-      return std::min({store_.deadline(), requests_.parking_deadline(), stop_deadline_});
+      return std::min({store_.deadline(), requests_.expiry(), membership_.deadline()});
+    case Phase::booting: return std::min({store_.deadline(), requests_.expiry(), stop_deadline_});
     case Phase::refusing:
       if (installer_.is_installing()) return store_.deadline();
       if (repairer_.is_dropping() || !is_repairing() || !repairer_.is_under_way()) return kNever;
-      return more_work_ ? Instant{0} : std::min(repairer_.deadline(), installer_.deadline());
+      return std::min(repairer_.deadline(), installer_.deadline());
     case Phase::running: break;
   }
-  if (context.outbox.budget().spent() || more_work_) return Instant{0};  // There may be more.
+  if (context.outbox.budget().spent()) return Instant{0};  // There may be more.
   return std::min({stop_deadline_, hand_over_deadline_, raft_->deadline(), store_.deadline(),
                    requests_.deadline(), compactor_.deadline(), catch_up_.deadline(),
                    installer_.deadline(), repairer_.scrub_deadline(), auditor_.deadline(),

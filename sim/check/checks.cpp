@@ -9,6 +9,7 @@
 #include "sim/check/clients/log_replay.hpp"
 #include "sim/check/clients/plain_run.hpp"
 #include "sim/check/node/frame_reading.hpp"
+#include "sim/check/node/true_deadline.hpp"
 #include "sim/check/state/keydir_matches_map.hpp"
 #include "sim/check/state/true_alarms.hpp"
 #include "sim/check/state/typed_rules.hpp"
@@ -54,6 +55,7 @@ StepView Checks::observe(const World& world, const StepRecord& record) {
   if (whole_nodes_) keep(true_removal_.observe(world, record.node));
   if (world.options().node.leases) keep(leases_.observe(world, record.node));
   if (!view.heard_from.nobody()) keep(frame_reading(record));
+  if (whole_nodes_ && !record.stopped && !violation_) keep(true_deadline(view));
   return view;
 }
 

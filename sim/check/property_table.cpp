@@ -154,6 +154,9 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
      "others."},
     {"bounded_steps", "safety, liveness",
      "One step does a bounded amount of work, and the node asks to be called again for the rest."},
+    {"true_deadline", "liveness",
+     "A node that has work ready asks to be woken at once. After about one step in 128, a copy of "
+     "a node that has not asked is woken, and must do nothing."},
     {"spinning_node", "liveness",
      "A node does not ask again and again for a deadline that has passed, and does not take "
      "100,000 inputs in 10 ms."},

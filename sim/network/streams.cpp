@@ -155,6 +155,7 @@ void Streams::crash(NodeId node, BreakKind kind, Schedule& schedule, EventId cau
   for (Pair& pair : pairs_) {
     if (pair.ends.first != node && pair.ends.second != node) continue;
     end_of(pair, node).told_up = false;
+    end_of(pair, node).last_arrival = {};  // The next incarnation waits for no old timeout.
     break_pair(pair.ends.first, pair.ends.second, kind, schedule, cause);
   }
 }

@@ -28,6 +28,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     recovered_next_ = 0;
   }
   if (index > last || fetch_.reads_several()) return std::nullopt;
+  if (fetch_.is_reading() && !store.payload(index)) return std::nullopt;  // The value comes first.
   const raft::EntryInfo& entry = log.entry(index);
   const machine::EntryHead head{.index = index, .term = entry.term, .time = store.time_at(index)};
   reply_.clear();

@@ -11,6 +11,12 @@ namespace {
 /// A log with room for fewer bytes of payload counts as full.
 constexpr u64 kLeastRoom = 4096;
 
+bool can_take(const Context& context, u64 bytes) {
+  const bool fits = context.store.can_append(bytes);
+  SNOWFLK_MAYBE(fits);
+  return fits && context.records().pending().bytes() <= context.options.bounds.derived_bytes_max;
+}
+
 }  // namespace
 
 void DiskHealth::open(const Context& context, std::span<const bitcask::FoundFile> files) {
@@ -83,7 +89,8 @@ std::optional<raft::StepDownReason> DiskHealth::watch_progress(const Context& co
   write_watch_.look(context.now, owes, durable);
   read_watch_.look(context.now, reads_ended_ < reads_begun_, reads_ended_);
   const bool full = out_of_space(context);
-  if (!full) refused_room_ = 0;
+  // The wait outlasts the request, which may give up sooner than a stall is noticed.
+  if (!full && refused_room_ != 0 && can_take(context, refused_room_)) refused_room_ = 0;
   if (!context.leads() || context.is_only_voter() || !is_unfit(context)) return std::nullopt;
   return full ? raft::StepDownReason::disk_full : raft::StepDownReason::disk_stalled;
 }
@@ -150,10 +157,7 @@ bool DiskHealth::strains_reserve(const Context& context) const {
 }
 
 bool DiskHealth::has_room(const Context& context, u64 bytes) {
-  const bool fits = context.store.can_append(bytes);
-  SNOWFLK_MAYBE(fits);
-  const bool has =
-      fits && context.records().pending().bytes() <= context.options.bounds.derived_bytes_max;
+  const bool has = can_take(context, bytes);
   if (!has) refused_room_ = std::max(refused_room_, bytes);
   return has;
 }

@@ -85,6 +85,8 @@ class DiskHealth {
   [[nodiscard]] bool strains_reserve(const Context& context) const;
   /// Whether a leader can append so many bytes now.
   bool has_room(const Context& context, u64 bytes);
+  /// Whether the log has refused an append, and has had no room for it since.
+  [[nodiscard]] bool awaits_room() const { return refused_room_ != 0; }
   /// Whether a follower takes `count` entries of so many bytes.
   bool takes_entries(const Context& context, u32 count, u64 bytes);
   /// Whether a full follower takes no more entries.

@@ -39,9 +39,7 @@ class Proposals {
       proposal.origin = Origin{};
       if (proposal.term == term) break;
     }
-    while (!waiting_.empty() && waiting_.front().origin.kind == Origin::Kind::nobody) {
-      waiting_.pop_front();
-    }
+    drop_unwanted();
   }
 
   /// Calls unknown(proposal) for each whose deadline has passed.
@@ -58,6 +56,7 @@ class Proposals {
     for (std::size_t at = 0; at < waiting_.size(); ++at) {
       if (waiting_[at].origin.is_client(client)) waiting_[at].origin = Origin{};
     }
+    drop_unwanted();
   }
 
   [[nodiscard]] Instant deadline() const {
@@ -66,6 +65,11 @@ class Proposals {
   [[nodiscard]] std::size_t size() const { return waiting_.size(); }
 
  private:
+  void drop_unwanted() {
+    while (!waiting_.empty() && waiting_.front().origin.kind == Origin::Kind::nobody) {
+      waiting_.pop_front();
+    }
+  }
   template <class Answer>
   void drop_front(Answer answer) {
     if (waiting_.front().origin.kind != Origin::Kind::nobody) answer(waiting_.front(), false);

@@ -135,13 +135,14 @@ void Reads::forget(ClientId client) {
   if (!gathered()) asked_ = false;
 }
 
-Instant Reads::deadline() const {
+Instant Reads::expiry() const {
   Instant earliest = waiting_.empty() ? kNever : waiting_.front().deadline;
   for (const FetchingRead& fetching : fetching_) {
     earliest = std::min(earliest, fetching.read.deadline);
   }
-  if (asked_) earliest = std::min(earliest, ask_again_at_);
   return earliest;
 }
+
+Instant Reads::deadline() const { return std::min(expiry(), asked_ ? ask_again_at_ : kNever); }
 
 }  // namespace snowflk::node

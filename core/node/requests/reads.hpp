@@ -97,6 +97,8 @@ class Reads {
     if (waiting_.empty()) asked_ = false;
   }
   void forget(ClientId client);
+  /// When the next read expires.
+  [[nodiscard]] Instant expiry() const;
   [[nodiscard]] Instant deadline() const;
 
  private:

@@ -57,7 +57,14 @@ class Requests {
   void expire(const Lent& lent, Instant time);
   /// Answers the proposals, whose outcome the node will never learn.
   void give_up_proposals(const Context& context, Instant time = kNever);
-  [[nodiscard]] Instant parking_deadline() const { return parking_.deadline(); }
+  /// When the next request expires. This is the deadline of a node that is not running.
+  [[nodiscard]] Instant expiry() const {
+    return std::min({parking_.deadline(), forwards_.deadline(), reads_.expiry()});
+  }
+  /// Whether reads have come too late for the round of this step.
+  [[nodiscard]] bool wants_round(const Context& context) const {
+    return reads_.round_due() && !context.raft->leader().nobody();
+  }
   [[nodiscard]] Instant deadline() const {
     return std::min({parking_.deadline(), forwards_.deadline(), proposals_.deadline(),
                      reads_.deadline(), tick_at_});

@@ -101,8 +101,12 @@ Compactor::Outcome Compactor::go_on(const Context& context, const Membership& me
   // Each snapshot lets segments leave the log, and only these can be merged.
   const bool idle =
       !is_merging() && snapshots_.step() == bitcask::SnapshotStep::idle && store.can_edit();
+  const ManualCompaction manual = manual_;
   if (idle) begin_merge_if_due(context, facts.room.is_full, room);
+  const bool was_merging = is_merging();
   if (merges_.go_on(context.now, records, store, out)) outcome.has_more_work = true;
+  // The files of a merge count only when a snapshot lists them.
+  if ((was_merging && !is_merging()) || manual_ != manual) outcome.has_more_work = true;
   if (context.options.copies_hints) {
     hint_copies_.go_on(facts.files, !facts.room.is_full && !snapshots_.is_distrusted(), store, out);
   }

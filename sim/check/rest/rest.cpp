@@ -35,12 +35,16 @@ bool serves_again(RestTrial& trial, NodeId node) {
 
 void finish_requests(RestTrial& trial) {
   const World& world = trial.world();
-  // Nodes that wait to be added introduce themselves all the time, and one that is down may not
-  // know of its removal.
+  // Nodes that wait to be added introduce themselves all the time, and one that is down or cut
+  // off may not know of its removal.
   for (const NodeId node : world.nodes()) {
     const bool is_removed = world.is_up(node) && world.node(node).directories().is_removed();
     if (world.members().has(node) || is_removed) continue;
-    trial.controls().leave_out(node, LastingFault::down);
+    if (world.is_left_out(node)) {
+      trial.controls().crash(node, CrashKind::process);
+    } else {
+      trial.controls().leave_out(node, LastingFault::down);
+    }
   }
   for (const NodeId node : world.member_ids()) {
     trial.expect(serves_again(trial, node), fmt::format("n{} takes no write", node.value));
@@ -49,15 +53,6 @@ void finish_requests(RestTrial& trial) {
   const i64 repairs = trial.options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
   trial.run_for(std::max({trial.options().request_timeout, trial.options().park_timeout,
                           trial.options().election_timeout_max * repairs}));
-}
-
-/// A node may hear late that a stream is up. Then it answers the requests that have waited there.
-void finish_connections(RestTrial& trial) {
-  const World& world = trial.world();
-  for (const Pending& pending : world.schedule().in_order()) {
-    if (pending.kind != EventKind::stream_up || pending.at <= world.now()) continue;
-    trial.run_for(pending.at - world.now());
-  }
 }
 
 void finish_doubts(RestTrial& trial) {
@@ -75,7 +70,6 @@ void finish_doubts(RestTrial& trial) {
 Finding judge_rest(const World& world, const Checks& checks) {
   RestTrial trial{world, checks};
   finish_requests(trial);
-  finish_connections(trial);
   if (!trial.finding()) trial.keep(judge_expiry(trial));
   finish_doubts(trial);
   keeps_nothing(trial);

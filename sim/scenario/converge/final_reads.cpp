@@ -13,8 +13,13 @@ namespace {
 
 bool all_follow(const World& world, NodeId leader) {
   return std::ranges::all_of(world.nodes(), [&](NodeId node) {
+    if (!is_in_core(world, node)) return true;
     const auto raft = world.raft(node);
-    return !is_in_core(world, node) || (raft && raft->leader == leader);
+    if (!raft || leader.nobody() || raft->leader != leader) return false;
+    // A node may notice late that its leader has lost its power. The leader, which has started
+    // again, ignores it until it has introduced itself on a new stream.
+    return world.options().protocol || !world.node(leader).options().introduces || node == leader ||
+           world.links().streams().stands(node, leader);
   });
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/convergence/participants.hpp"
+#include "sim/scenario/converge/dispute.hpp"
 #include "sim/world/script/replacement.hpp"
 
 namespace snowflk::sim::scenario {
@@ -52,6 +53,8 @@ bool admit_new_directories(RunState& run, VirtualTime limit) {
       if (run.world.now() >= limit) return true;  // find_rest() says what is missing.
       ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node));
       if (!run.run_for(kPause)) return false;
+      // The majority for the replacement may need a snapshot, and a leader in doubt sends none.
+      if (waits_for_replacement(run.world, node) && !end_dispute(run)) return false;
     }
   }
   return true;

@@ -110,6 +110,7 @@ void Links::calm(NetworkOptions options) {
   options.queue_max = 0;
   options.bytes_per_second = 0;
   network_.set_options(options);
+  streams_.set_options(options);
 }
 
 void Links::hasten() {

@@ -153,7 +153,8 @@ TEST_CASE("a recorded run of mixed versions delivers the same frames again") {
       Watching again{nullptr};
       const WorldOptions options = run_options(scenario, seed);
       static_cast<void>(run_in(scenario, options, &first));
-      const search::Recording recording = recorder.recording(scenario, options, false);
+      const search::Recording recording =
+          search::with_wakes_if_due(recorder.recording(scenario, options, false));
       const RunResult result = run_in(recording.scenario, recording.options, &again);
       CHECK_FALSE(result.violation);
       CHECK(first.newer > 0);

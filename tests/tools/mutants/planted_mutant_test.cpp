@@ -53,8 +53,8 @@ TEST_CASE("protocol nodes find a mutant of Raft, and the shrunk failure passes w
 TEST_CASE("sim explain says which classes of faults a failing seed needs, and until when") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
-  CHECK(run_program(scratch, mutant, "sim swarm --generator 7 --seeds 25..25").exit == 3);
-  const Ran told = run_program(scratch, mutant, "sim explain snowflk-swarm-seed25.trace --jobs 2");
+  CHECK(run_program(scratch, mutant, "sim swarm --generator 7 --seeds 46..46").exit == 3);
+  const Ran told = run_program(scratch, mutant, "sim explain snowflk-swarm-seed46.trace --jobs 2");
   CHECK(told.exit == 0);
   CHECK(contains(told.out, "commit_restriction does not hold: "));
   CHECK(contains(told.out, "class of faults      without it\n"));
@@ -67,14 +67,14 @@ TEST_CASE("sim explain says which classes of faults a failing seed needs, and un
   CHECK(std::stoi(counts[2].str()) > 0);
   CHECK(std::stoi(counts[3].str()) < std::stoi(counts[1].str()));
   const Ran json =
-      run_program(scratch, mutant, "sim explain snowflk-swarm-seed25.trace --jobs 2 --json");
+      run_program(scratch, mutant, "sim explain snowflk-swarm-seed46.trace --jobs 2 --json");
   const auto object = nlohmann::json::parse(json.out);
   CHECK(object["property"] == "commit_restriction");
   CHECK(object["classes"].size() == std::stoul(counts[1].str()));
   CHECK(object["enough"].size() == std::stoul(counts[3].str()));
-  // The run fails at 8.5 s.
+  // The run fails at 3.7 s.
   CHECK(object["decided_at_ns"] > 0);
-  CHECK(object["decided_at_ns"] < 8'600'000'000);
+  CHECK(object["decided_at_ns"] < 3'800'000'000);
 }
 
 TEST_CASE("if an assertion ends a run, every event before it can be shown") {

@@ -139,7 +139,9 @@ function eventsToCompare(count) {
   for (let event = 1; event <= run.events; ++event) {
     if (/is up:|snapshot|removes its/.test(run.textOf(event))) rare.push(event);
   }
-  return [...events, ...rare.filter((_, at) => at % Math.ceil(rare.length / count) === 0)];
+  events.push(...rare.filter((_, at) => at % Math.ceil(rare.length / count) === 0));
+  // The caption of the healing shows the links that are joined after its event.
+  return events.map((event) => (event === run.head.healing.event ? event + 1 : event));
 }
 
 test('the stage shows the state that `sim replay --at` prints', { skip }, async () => {

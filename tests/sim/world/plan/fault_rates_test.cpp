@@ -99,7 +99,7 @@ void note_rare_classes(Shares& shares) {
   }
 }
 
-/// What the faults have caused in the first kSeeds seeds, whatever worlds they draw.
+/// What the faults have caused, also in the worlds with an early focus.
 struct Effects {
   u64 torn_tails = 0;
   u64 truncations = 0;
@@ -129,14 +129,12 @@ TEST_CASE("Each class of faults occurs in at least a quarter of the seeds that e
     if (may_have_server_focus(seed)) continue;
     seen += 1;
     WorldOptions options = swarm_options(seed, 9);
-    const bool has_few_classes = may_have_early_focus(seed, options.nodes);
-    if (has_few_classes && seen > kSeeds) continue;
     options.check_expensive_invariants = false;
     World world{options};
     while (const auto record = world.step(VirtualTime{options.chaos.value})) {
-      if (seen <= kSeeds) note_effects(effects, *record);
+      note_effects(effects, *record);
     }
-    if (has_few_classes) continue;
+    if (may_have_early_focus(seed, options.nodes)) continue;
     drawn += 1;
     note_classes(shares, world);
     note_messages(shares, world, options);
@@ -149,9 +147,9 @@ TEST_CASE("Each class of faults occurs in at least a quarter of the seeds that e
     CHECK(share.fired * 4 >= share.enabled);
   }
   // Faults must have consequences: torn batches, truncated logs, flipped bits.
-  CHECK(effects.torn_tails >= kSeeds / 6);
-  CHECK(effects.truncations >= kSeeds / 4);
-  CHECK(effects.rotten_bits >= kSeeds / 2);
+  CHECK(effects.torn_tails >= seen / 6);
+  CHECK(effects.truncations >= seen / 4);
+  CHECK(effects.rotten_bits >= seen / 2);
 }
 
 }  // namespace snowflk::sim

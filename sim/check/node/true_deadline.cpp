@@ -1,0 +1,56 @@
+#include "sim/check/node/true_deadline.hpp"
+
+#include <fmt/format.h>
+
+#include "core/base/hash.hpp"
+#include "core/node/node.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// The time decides, so a recorded schedule is judged at the same steps as its run.
+bool is_drawn_for_waking(const StepView& view) {
+  constexpr u64 kStepsPerCopy = 128;
+  constexpr u64 kRowsPerCopy = 1024;
+  const u64 drawn = mix64(static_cast<u64>(view.at.value) + view.node.value);
+  if (drawn % kStepsPerCopy != 0) return false;
+  // A large node is copied less often, so the cost of a step does not grow with the data.
+  const u64 entries =
+      view.log == nullptr ? 0 : view.log->last_index().next() - view.log->first_index();
+  const u64 rows = view.state->replica().records().keydir().size() + entries;
+  return drawn / kStepsPerCopy % (1 + rows / kRowsPerCopy) == 0;
+}
+
+/// Empty: the step has done nothing.
+std::string work_in(const node::Effects& effects) {
+  if (!effects.sends.empty()) return fmt::format("sends {}", frame_name(effects.sends[0].frame));
+  if (!effects.replies.empty()) return "answers a client";
+  if (!effects.disk.empty() || !effects.reads.empty()) return "uses its disk";
+  return effects.events.empty() && effects.halt.empty() ? "" : "changes its state";
+}
+
+}  // namespace
+
+Finding true_deadline(const StepView& view) {
+  if (view.state == nullptr || !view.halt.empty() || view.deadline <= view.clock) return {};
+  if (!is_drawn_for_waking(view)) return std::nullopt;
+  // A merge takes several steps before its first effect.
+  constexpr int kStepsMax = 100;
+  node::Node copy = *view.state;
+  node::Effects effects;
+  for (int step = 0; step < kStepsMax; ++step) {
+    copy.step({.monotonic = view.clock, .wall = view.wall}, node::DeadlinePassed{}, effects);
+    if (const std::string work = work_in(effects); !work.empty()) {
+      return Violation{.property = "true_deadline",
+                       .kind = ViolationKind::liveness,
+                       .sentence = fmt::format("node {} does not ask to be woken at {}, but if it "
+                                               "is, it {}",
+                                               view.node.value, text_of(view.at), work)};
+    }
+    if (effects.deadline > view.clock) break;
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim
