@@ -88,7 +88,7 @@ std::string state_apart(const World& world, NodeId node, NodeId leader) {
 
 }  // namespace
 
-std::string unrest(const World& world) {
+std::string unrest_of_nodes(const World& world) {
   const NodeId leader = world.leader();
   if (leader.nobody()) return "there is no leader";
   if (!can_lead(world, leader)) {
@@ -111,8 +111,13 @@ std::string unrest(const World& world) {
     if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;
     if (auto why = state_apart(world, NodeId{id}, leader); !why.empty()) return why;
   }
-  if (!world.clients().done()) return "clients still wait for answers";
   return {};
+}
+
+std::string unrest(const World& world) {
+  std::string why = unrest_of_nodes(world);
+  if (why.empty() && !world.clients().done()) why = "clients still wait for answers";
+  return why;
 }
 
 bool has_rare_state(const World& world, NodeId node) {

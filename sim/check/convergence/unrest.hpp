@@ -9,6 +9,8 @@ namespace snowflk::sim {
 
 /// Why the cluster is not at rest yet; empty: it is.
 std::string unrest(const World& world);
+/// The same, whatever the clients do.
+std::string unrest_of_nodes(const World& world);
 
 /// Whether no majority shares the state of the node.
 bool has_rare_state(const World& world, NodeId node);

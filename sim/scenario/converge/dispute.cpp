@@ -16,8 +16,9 @@ bool needs_snapshot(const World& world, NodeId node, NodeId leader) {
 }
 
 bool any_needs_snapshot(const World& world, NodeId leader) {
-  return std::ranges::any_of(world.member_ids(),
-                             [&](NodeId node) { return needs_snapshot(world, node, leader); });
+  return std::ranges::any_of(world.member_ids(), [&](NodeId node) {
+    return world.is_up(node) && !world.is_left_out(node) && needs_snapshot(world, node, leader);
+  });
 }
 
 /// A minority, so that the others go on serving.
@@ -44,6 +45,7 @@ bool end_dispute(RunState& run) {
   const NodeId leader = world.leader();
   if (leader.nobody() || !world.node(leader).comparison().is_in_doubt()) return true;
   if (is_split(world) && !any_needs_snapshot(world, leader)) return true;
+  if (unrest_of_nodes(world).empty()) return true;  // A restart would only disturb the clients.
   const auto rare = is_split(world) ? std::vector<NodeId>{} : nodes_to_stop(world, leader);
   for (const NodeId node : rare) run.controls().crash(node, CrashKind::process);
   // Without a majority, only a restart with --trust-state ends the doubt of the others.
