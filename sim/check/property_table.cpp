@@ -112,7 +112,7 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
     {"stamp_pace", "safety",
      "With `agrees_on_time`, stamps keep pace with the leader's monotonic clock. They jump ahead "
      "only to a time that the wall clocks of a majority have shown. No command has a stamp that is "
-     "earlier than all wall clocks."},
+     "earlier than all wall clocks. Time that a script lets pass on one node may be added."},
     {"metadata_in_turn", "safety",
      "A node writes a generation of its metadata only when the previous one is durable."},
     {"id_stored_twice", "liveness",

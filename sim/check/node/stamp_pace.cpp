@@ -1,6 +1,7 @@
 #include "sim/check/node/stamp_pace.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -9,11 +10,20 @@
 
 namespace snowflk::sim {
 
+void StampPace::note_leap(const StepView& view) {
+  const auto before = std::exchange(readings_[view.node.value - 1], Reading{view.at, view.clock});
+  if (!before) return;
+  const Duration passed = view.at - before->at;
+  const Duration drift{(passed.value / 1'000'000 + 1) * kDriftPpmMax};
+  leaps_ = leaps_ + std::max(view.clock - before->clock - passed - drift, Duration{0});
+}
+
 Finding StampPace::observe(const StepView& view) {
   if (!applies_ || view.state == nullptr) return std::nullopt;
   const node::Options& options = view.state->options();
   applies_ = options.agrees_on_time && options.version >= wire::ClockReading::kSince;
   if (!applies_) return std::nullopt;
+  note_leap(view);
   constexpr i64 kRoundingMs = 3;
   const i64 ms = view.at.value / milliseconds(1).value;
   const i64 fastest = ms + ms * kDriftPpmMax / 1'000'000;
@@ -35,7 +45,7 @@ Finding StampPace::observe(const StepView& view) {
   const i64 stamp = view.state->store().time_at(last).value;
   const i64 base = stamp - view.clock.value / milliseconds(1).value;
   i64 behind = seen.term == view.term ? std::max<i64>(seen.base - base, 0) : 0;
-  const i64 ahead = stamp - fastest - agreed_lead_;
+  const i64 ahead = stamp - fastest - agreed_lead_ - leaps_.value / milliseconds(1).value;
   seen = {.lead = seen.lead, .term = view.term, .index = last, .base = base + behind};
   if (view.log->entry(last).kind == raft::EntryKind::command) {
     behind = std::max(behind, earliest_wall_ - stamp);
