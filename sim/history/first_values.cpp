@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sim/history/model.hpp"
+#include "sim/history/sessions.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -38,7 +39,7 @@ History with_first_values(const History& history, std::string_view value) {
   for (const Operation& operation : history.operations()) {
     process = std::max(process, operation.process + 1);
     history.words(operation, words);
-    const auto command = parse_command(words);
+    const auto command = parse_command(without_call(words));
     for (std::size_t at = 0; command && at < command->key_count(); ++at) {
       keys.emplace(command->key(at));
     }

@@ -2,10 +2,22 @@
 
 #include <algorithm>
 
+#include "core/kv/command_table.hpp"
 #include "sim/base/encoding.hpp"
 #include "sim/history/model.hpp"
+#include "sim/history/sessions.hpp"
 
 namespace snowflk::sim {
+namespace {
+
+/// Whether the command is an operator's, or opens or closes a session. The judge skips those.
+bool touches_no_key(std::string_view name) {
+  const kv::CommandSpec* spec = kv::command_table().find(as_bytes(name));
+  return spec != nullptr && (spec->flags & (kv::kOfNode | kv::kAdmin)) != 0 &&
+         spec->name != "snowflk.call";
+}
+
+}  // namespace
 
 std::optional<EventType> parse_event_type(std::string_view word) {
   if (word == "invoke") return EventType::invoke;
@@ -23,8 +35,8 @@ std::optional<OperationId> HistoryEvents::running(u64 process) const {
 
 Validity HistoryEvents::invoke(u64 process, Instant at, const std::vector<std::string>& words) {
   const std::vector<std::string_view> views(words.begin(), words.end());
-  const auto command = parse_command(views);
-  if (!command) {
+  const auto command = parse_command(without_call(views));
+  if (!command && !touches_no_key(views.front())) {
     return std::unexpected("expected a supported command, found " + command.error());
   }
   if (running(process)) {

@@ -3,8 +3,10 @@
 #include <nlohmann/json.hpp>
 
 #include "core/kv/command_table.hpp"
+#include "sim/base/json_bytes.hpp"
 #include "sim/history/history_events.hpp"
 #include "sim/history/model.hpp"
+#include "sim/history/sessions.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -29,18 +31,6 @@ bool too_deep(std::string_view text) {
     if (depth > kDepthMax) return true;
   }
   return false;
-}
-
-std::optional<std::string> bytes_from_hex(const std::string& hex) {
-  if (hex.size() % 2 != 0) return std::nullopt;
-  std::string out;
-  for (std::size_t at = 0; at < hex.size(); at += 2) {
-    u8 byte = 0;
-    const auto [end, error] = std::from_chars(hex.data() + at, hex.data() + at + 2, byte, 16);
-    if (error != std::errc{} || end != hex.data() + at + 2) return std::nullopt;
-    out += static_cast<char>(byte);
-  }
-  return out;
 }
 
 /// A word or value: a string, a number, or {"hex": "00ff"} for bytes that are not UTF-8.
@@ -144,8 +134,10 @@ Validity add_command(const Json& json, const PlainEvent& event, HistoryEvents& e
         "expected as \"reply\" null, an integer, a string, {\"status\": ...}, {\"error\": ...}, "
         "{\"hex\": ...} or an array of these");
   }
-  if (reply == reply::kNil && kv::is_word(as_bytes(event.f), "snowflk.exec")) {
-    reply = reply::kAborted;
+  if (const auto begun = events.running(event.process); begun && reply == reply::kNil) {
+    std::vector<std::string_view> words;
+    events.history().words(events.history().operation(*begun), words);
+    if (kv::is_word(as_bytes(without_call(words).front()), "snowflk.exec")) reply = reply::kAborted;
   }
   return events.finish(event.process, event.at, event.type, reply);
 }

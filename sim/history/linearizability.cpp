@@ -4,7 +4,6 @@
 #include <bit>
 #include <numeric>
 
-#include "core/kv/command_table.hpp"
 #include "sim/history/linear_explain.hpp"
 #include "sim/history/linear_zones.hpp"
 #include "sim/history/sessions.hpp"
@@ -105,17 +104,19 @@ class KeySearch {
 }  // namespace
 
 LinearVerdict judge_linearizable(const History& history, const LinearLimits& limits) {
-  const auto reads = [](std::string_view name) {
-    const kv::CommandSpec* spec = kv::command_table().find(as_bytes(name));
-    return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
-  };
-  const std::optional<MergedCalls> merged = merge_calls(history, reads);
+  const std::optional<MergedCalls> merged = merge_calls(history);
   const History& plain = merged ? merged->history : history;
   LinearProblem problem = make_linear_problem(plain);
   LinearSearch search{problem, memo_slots(problem, limits)};
   LinearVerdict verdict;
   verdict.partitions = problem.partition_count();
   verdict.skipped = problem.skipped;
+  if (merged && merged->differing) {
+    verdict.judgement = Judgement::not_linearizable;
+    verdict.operations = {merged->differing->first, merged->differing->second};
+    verdict.sentence = repeated_call_text(history, *merged->differing);
+    return verdict;
+  }
   verdict.operations = conflicting_zones(problem);
   if (!verdict.operations.empty()) {
     verdict.judgement = Judgement::not_linearizable;
@@ -258,6 +259,12 @@ std::string describe(const History& history, OperationId id) {
     out += " with unknown outcome (from " + instant_text(operation.invoked_at) + " on)";
   }
   return out;
+}
+
+std::string repeated_call_text(const History& history,
+                               std::pair<OperationId, OperationId> attempts) {
+  return describe(history, attempts.second) +
+         " repeats a call that got another reply: " + describe(history, attempts.first);
 }
 
 }  // namespace snowflk::sim

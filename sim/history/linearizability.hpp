@@ -63,6 +63,9 @@ std::string reply_text(std::string_view reply);
 
 /// An operation in messages: `process 3: GET x -> "1" (0.104 s to 0.120 s)`.
 std::string describe(const History& history, OperationId id);
+/// The sentence for MergedCalls::differing.
+std::string repeated_call_text(const History& history,
+                               std::pair<OperationId, OperationId> attempts);
 
 /// `text` in double quotes, cut after `size_max` bytes, with unprintable characters escaped.
 std::string quoted(std::string_view text, std::size_t size_max);

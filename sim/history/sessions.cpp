@@ -42,7 +42,8 @@ void merge(const History& history, std::span<const OperationId> attempts, Merged
     into.history.rewrite(id, 0, ending(attempt, Outcome::failed));
     if (told != Outcome::ok) continue;
     const Operation& before = history.operation(answered.value_or(id));
-    if (history.reply(before) != history.reply(attempt)) {
+    const bool both_are_known = before.reply_size != 0 && attempt.reply_size != 0;
+    if (both_are_known && history.reply(before) != history.reply(attempt)) {
       into.differing = {answered.value_or(id), id};
     }
     if (attempt.returned_event <= before.returned_event) answered = id;
@@ -61,6 +62,20 @@ std::optional<machine::SessionTag> tag_of(const History& history, const Operatio
   const auto sequence = wire::parse_integer(history.word(operation, 2));
   if (!session || !sequence) return std::nullopt;
   return machine::SessionTag{static_cast<u64>(*session), static_cast<u64>(*sequence)};
+}
+
+std::span<const std::string_view> without_call(std::span<const std::string_view> words) {
+  const bool is_call = words.size() > kCallWords &&
+                       kv::is_word(as_bytes(words[0]), "snowflk.call") &&
+                       wire::parse_integer(words[1]) && wire::parse_integer(words[2]);
+  return is_call ? words.subspan(kCallWords) : words;
+}
+
+std::optional<MergedCalls> merge_calls(const History& history) {
+  return merge_calls(history, [](std::string_view name) {
+    const kv::CommandSpec* spec = kv::command_table().find(as_bytes(name));
+    return spec != nullptr && (spec->flags & kv::kReadOnly) != 0;
+  });
 }
 
 std::optional<MergedCalls> merge_calls(const History& history,

@@ -16,6 +16,9 @@ namespace snowflk::sim {
 /// The session and the number of a call; nothing if `operation` is no SNOWFLK.CALL.
 std::optional<machine::SessionTag> tag_of(const History& history, const Operation& operation);
 
+/// The command in a SNOWFLK.CALL; any other command itself.
+std::span<const std::string_view> without_call(std::span<const std::string_view> words);
+
 struct MergedCalls {
   /// Its operations have the same ids. Later attempts count as failed.
   History history;
@@ -25,5 +28,7 @@ struct MergedCalls {
 /// Nothing if `history` has no call. reads(name) says whether a command changes nothing.
 std::optional<MergedCalls> merge_calls(const History& history,
                                        const std::function<bool(std::string_view)>& reads);
+/// The same for the commands of the key-value store.
+std::optional<MergedCalls> merge_calls(const History& history);
 
 }  // namespace snowflk::sim

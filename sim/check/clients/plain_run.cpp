@@ -171,9 +171,7 @@ PlainRun::PlainRun(const History& history, const CommittedLog& log, const WorldO
   if (merged && merged->differing) {
     finding_ = Violation{.property = "exactly_once",
                          .kind = ViolationKind::linearizability,
-                         .sentence = describe(history, merged->differing->second) +
-                                     " repeats a call that got another reply: " +
-                                     describe(history, merged->differing->first)};
+                         .sentence = repeated_call_text(history, *merged->differing)};
   }
   history_ = merged ? merged->history : history;
   for (const OperationId id : of_node) {

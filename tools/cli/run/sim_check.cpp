@@ -13,6 +13,7 @@
 #include "sim/history/first_values.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
+#include "sim/history/sessions.hpp"
 #include "sim/page/history_page.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/commands.hpp"
@@ -170,7 +171,8 @@ Exit run_check(const CheckArguments& arguments) {
                  [&] { return judge_linearizable(*history, limits); });
   if (!arguments.page.empty()) {
     const std::string page = with_clock("looking for the longest orders", [&] {
-      return page_of(*history, verdict, limits, arguments);
+      const auto merged = sim::merge_calls(*history);
+      return page_of(merged ? merged->history : *history, verdict, limits, arguments);
     });
     if (!write_page(arguments.page, page)) return Exit::environment;
   }
