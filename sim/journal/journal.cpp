@@ -57,6 +57,15 @@ void carry_head(Archive& archive, Head& head) {
     if (archive.ended()) return;
   }
   carry(archive, head.options.agrees_on_time);
+  if constexpr (Archive::kLoads) {
+    if (archive.ended()) return;
+  }
+  carry(archive, head.options.joint_changes);
+  auto bounds = static_cast<u32>(kBoundRows.size());
+  carry(archive, bounds);
+  for (u32 at = 0; at < bounds && at < kBoundRows.size(); ++at) {
+    carry(archive, head.options.bounds.*kBoundRows[at].field.member);
+  }
 }
 
 // Inputs have no lists of members, so this names them. On loading, `files` stores Booted's files.

@@ -129,13 +129,17 @@ NodeRow row_of(const node::Node& state, story::Standing standing) {
 }
 
 void Columns::event(const World& world, const StepRecord& record) {
+  if (const auto& numbers = world.replay().numbers(); !numbers.empty() && data_.events() == 0) {
+    data_ = PageData{numbers};
+    seen_.resize(numbers.size() + 1);
+  }
   Event event{.microseconds = static_cast<u64>(record.at.value) / 1000,
-              .node = static_cast<u8>(record.node.value),
+              .node = data_.lane(record.node),
               .kind = kind_of(record.what),
               .text = event_text(world, record)};
   if (record.cause.value != 0) event.before = number(record.event.value - record.cause.value);
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
-    event.peer = static_cast<u8>(frame->from.value);
+    event.peer = data_.lane(frame->from);
     read_message(record.bytes, event);
   }
   event.weight = weight_of(record, event);
@@ -145,7 +149,7 @@ void Columns::event(const World& world, const StepRecord& record) {
   if (!record.node.nobody()) {
     note_log(world, record);
     note_node(world, record.node);
-    DirectoryView& directory = seen_[record.node.value].directory;
+    DirectoryView& directory = seen_[data_.lane(record.node)].directory;
     if (directory.observe(world.host(record.node), record)) note_files(world, record.node);
   }
   const bool heals = std::holds_alternative<Healed>(record.what);
@@ -185,13 +189,13 @@ void Columns::note_timer(const World& world, NodeId node) {
   const bool waits = host.running && raft && raft->role != raft::Role::leader;
   const Instant timer = host.node.raft() != nullptr ? host.node.raft()->deadline() : host.deadline;
   const Instant election = waits ? timer : kNever;
-  if (std::exchange(seen_[node.value].election, election) == election) return;
+  if (std::exchange(seen_[data_.lane(node)].election, election) == election) return;
   const Duration left = host.clock.when(election, world.now()) - world.now();
-  data_.set_timer(node.value, election == kNever ? 0 : static_cast<u64>(left.value) / 1000);
+  data_.set_timer(data_.lane(node), election == kNever ? 0 : static_cast<u64>(left.value) / 1000);
 }
 
 void Columns::note_files(const World& world, NodeId node) {
-  data_.set_files(node.value, seen_[node.value].directory.files(world.host(node)));
+  data_.set_files(data_.lane(node), seen_[data_.lane(node)].directory.files(world.host(node)));
 }
 
 void Columns::note_node(const World& world, NodeId node) {
@@ -199,7 +203,11 @@ void Columns::note_node(const World& world, NodeId node) {
   NodeRow row = actor.state != nullptr ? row_of(*actor.state, actor.standing)
                                        : row_of_protocol(*actor.protocol, actor.standing);
   if (!world.is_up(node)) row.work = 0;
-  data_.set_node(node.value, row);
+  if (actor.raft) {
+    row.vote = data_.lane(actor.raft->vote);
+    row.leader = data_.lane(actor.raft->leader);
+  }
+  data_.set_node(data_.lane(node), row);
   note_timer(world, node);
 }
 
@@ -211,15 +219,15 @@ void Columns::note_log(const World& world, const StepRecord& record) {
     for (LogIndex index = first; index <= last && index <= log.last_index(); index = index.next()) {
       const u32 term = number(log.term_at(index).value);
       if (index.value > kCommandsShown) {
-        data_.set_entry(record.node.value, number(index.value), term);
+        data_.set_entry(data_.lane(record.node), number(index.value), term);
       } else {
         const story::Actor actor = story::actor_of(world, record.node);
-        data_.set_command(record.node.value, number(index.value), term,
+        data_.set_command(data_.lane(record.node), number(index.value), term,
                           story::phrase_entry(actor, index));
       }
     }
   };
-  if (!std::exchange(seen_[record.node.value].has_log, true)) {
+  if (!std::exchange(seen_[data_.lane(record.node)].has_log, true)) {
     return note(log.first_index(), log.last_index());
   }
   for (const node::Event& event : record.effects->events) {

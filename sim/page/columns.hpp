@@ -58,7 +58,7 @@ class Columns final : public scenario::Watcher {
 
   const scenario::Scenario& scenario_;
   PageData data_;
-  std::vector<Seen> seen_;     // by node id
+  std::vector<Seen> seen_;     // by lane
   std::size_t next_step_ = 0;  // No step before it has a note that is still to come.
   std::vector<Sent> sent_;
   std::vector<std::size_t> first_sent_{0};  // by event: where its messages begin in sent_

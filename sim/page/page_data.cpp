@@ -116,6 +116,17 @@ PageData::PageData(u32 nodes)
       files_now_(nodes + 1),
       cut_from_(nodes + 1) {}
 
+PageData::PageData(const std::vector<NodeId>& numbers)
+    : PageData(static_cast<u32>(numbers.size())) {
+  numbers_ = numbers;
+}
+
+u8 PageData::lane(NodeId node) const {
+  if (numbers_.empty()) return static_cast<u8>(node.value);
+  const auto found = std::ranges::find(numbers_, node);
+  return static_cast<u8>(found == numbers_.end() ? 0 : found - numbers_.begin() + 1);
+}
+
 u32 PageData::id_of(const std::string& text) {
   if (text.empty()) return 0;
   const auto next = static_cast<u32>(text_ends_.size());
@@ -229,6 +240,11 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   trace::JsonWriter json{head};
   json.begin_object().member("format", "snowflk.page/1").member("events", events());
   json.member("nodes", rows_.size() - 1);
+  if (!numbers_.empty()) {
+    json.key("numbers").begin_array();
+    for (const NodeId number : numbers_) json.value(number.value);
+    json.end_array();
+  }
   if (!about.empty()) (head += ',') += about;
   write_names(json, "kinds", names.kinds);
   write_names(json, "messages", names.messages);

@@ -128,6 +128,11 @@ class PageData {
  public:
   /// `nodes`: how many the cluster has.
   explicit PageData(u32 nodes);
+  /// For nodes whose numbers have gaps. All columns then name a node by its lane(). REQUIRES: there
+  /// are at most 255.
+  explicit PageData(const std::vector<NodeId>& numbers);
+  /// 0: it is nobody, or has none.
+  [[nodiscard]] u8 lane(NodeId node) const;
 
   /// Returns the number of the event. The first has number 1.
   u32 add(const Event& event);
@@ -172,6 +177,7 @@ class PageData {
   std::vector<Weight> weights_{Weight::routine};
   u64 now_ = 0;
 
+  std::vector<NodeId> numbers_;             // empty: the lane of a node is its number
   std::vector<std::vector<NodeRow>> rows_;  // by node id
   std::vector<std::vector<LogRow>> logs_;
   std::vector<std::vector<TimerRow>> timers_;

@@ -31,10 +31,10 @@ std::string until(const NodeScene& node) {
 }
 
 void append_nodes(std::string& out, const Scene& scene) {
-  out += fmt::format("  {:<5}{:<14}{:>6}{:>6}{:>8}  {:<16}{:>8}{:>9}{:>9}\n", "node", "role",
+  out += fmt::format("  {:<4} {:<14}{:>6}{:>6}{:>8}  {:<16}{:>8}{:>9}{:>9}\n", "node", "role",
                      "term", "vote", "leader", "log", "commit", "applied", "durable");
   for (const NodeScene& node : scene.nodes) {
-    out += fmt::format("  {:<5}{:<14}{:>6}{:>6}{:>8}  {:<16}{:>8}{:>9}{:>9}\n", name_of(node.node),
+    out += fmt::format("  {:<4} {:<14}{:>6}{:>6}{:>8}  {:<16}{:>8}{:>9}{:>9}\n", name_of(node.node),
                        node.standing, node.term.value, name_of(node.vote), name_of(node.leader),
                        log_text(node), node.commit.value, node.applied.value, node.durable.value);
     if (node.version != 0) {
@@ -56,7 +56,7 @@ void append_disks_and_clocks(std::string& out, const Scene& scene) {
     if (!headed) out += "disks and clocks\n";
     headed = true;
     out += fmt::format(
-        "  {:<5}start {}, {} files, {} KiB, {} log and {} background operations wait{}{}; "
+        "  {:<4} start {}, {} files, {} KiB, {} log and {} background operations wait{}{}; "
         "wakes {}, drift {:+} ppm, wall clock offset {}\n",
         name_of(node.node), node.starts, node.files, node.disk_bytes / 1024, node.waiting_log,
         node.waiting_background, node.disk_faults.empty() ? "" : "; ", node.disk_faults,

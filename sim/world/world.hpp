@@ -86,9 +86,9 @@ class World {
   [[nodiscard]] bool is_paused(NodeId id) const { return host(id).paused; }
   [[nodiscard]] bool is_left_out(NodeId id) const { return host(id).lasting != LastingFault::none; }
   [[nodiscard]] const Host& host(NodeId id) const {
-    SNOWFLK_ASSERT(id.value - 1 < size());
-    return lives_.hosts()[id.value - 1];
+    return id.value - 1 < size() ? lives_.hosts()[id.value - 1] : recorded_host(id);
   }
+  [[nodiscard]] const JournalReplay& replay() const { return replay_; }
   /// The leader of the latest term among the nodes that are up; nobody: there is none.
   [[nodiscard]] NodeId leader() const;
   /// The latest configuration that a node has known to be committed.
@@ -158,10 +158,14 @@ class World {
             .faults = faults_,
             .counters = counters_};
   }
+  /// Borrows `tap`, and so do copies of the world.
+  void tap_inputs(const InputTap& tap) { buffers_.tap = &tap; }
   /// Sets violation(), unless there is one.
   void report(const Violation& violation);
 
  private:
+  /// REQUIRES: it is the only one (JournalReplay::numbers()).
+  [[nodiscard, gnu::cold]] const Host& recorded_host(NodeId id) const;
   bool take_next(VirtualTime limit, StepRecord& record);
   void add_to_digest(const StepRecord& record);
 

@@ -15,12 +15,13 @@ using testing::Scratch;
 /// A server alone, with a small journal.
 class Recorded {
  public:
-  Recorded() {
+  explicit Recorded(u32 id = 1) {
     const auto ports = free_ports(first_port(), 2);
     REQUIRE(ports);
     port_ = ports->front();
-    std::ofstream{config()} << "cluster_id: 7\nnode_id: 1\npeers:\n"
-                            << "  - { id: 1, address: 127.0.0.1:" << ports->back() << " }\n"
+    std::ofstream{config()} << "cluster_id: 7\nnode_id: " << id << "\npeers:\n"
+                            << "  - { id: " << id << ", address: 127.0.0.1:" << ports->back()
+                            << " }\n"
                             << "listen_clients: 127.0.0.1:" << port_ << "\n"
                             << "data_dir: " << directory_.path() << "/data\n"
                             << "journal: " << journal() << "\njournal_size: 1MiB\n"
@@ -87,6 +88,22 @@ TEST_CASE("the journal of a killed server is repeated with equal effects") {
   const Ran page = testing::snowflk(scratch, "sim replay --page run.html " + server.journal());
   CHECK(page.exit == 0);
   CHECK(std::filesystem::file_size(scratch.path("run.html")) > 10'000);
+}
+
+TEST_CASE("the journal of a node with a high number shows that number") {
+  Recorded server{1000};
+  server.set(20, 20);
+  server.kill();
+  const Scratch scratch;
+  const auto replay = [&](const std::string& options) {
+    const Ran ran = testing::snowflk(scratch, "sim replay " + options + " " + server.journal());
+    INFO(options << ": " << ran.err);
+    CHECK(ran.exit == 0);
+    return ran.out;
+  };
+  CHECK(replay("--page run.html").contains("verdict=pass"));
+  CHECK(replay("--find key:19").contains("n1000 request arrived: SET key:19"));
+  CHECK(replay("--at 60").contains("n1000 leader"));
 }
 
 TEST_CASE("a full journal goes on in a new file, which begins with the state of the node") {

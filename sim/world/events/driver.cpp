@@ -162,6 +162,7 @@ void drive(World& world, Host& at, const node::Input& input, StepBuffers& buffer
   SNOWFLK_ASSERT(!at.paused);
   node::Effects& effects = buffers.effects;
   record.stepped = true;
+  if (buffers.tap != nullptr) (*buffers.tap)(at, input, record);
   step_marks() = step_marks() + 1;
   at.node.step(at.clock.now(world.now()), input, effects);
   step_marks() = step_marks() + 1;

@@ -1,6 +1,7 @@
 // The simulator's driver: steps a node, and carries out its effects in the world.
 #pragma once
 
+#include <functional>
 #include <vector>
 
 #include "core/node/api/boundary.hpp"
@@ -11,11 +12,15 @@ namespace snowflk::sim {
 
 class World;
 
+/// Sees an input before the node of the host takes it. The record has no effects yet.
+using InputTap = std::function<void(const Host&, const node::Input&, const StepRecord&)>;
+
 /// What the record of an event borrows. It is reused from event to event.
 struct StepBuffers {
   node::Effects effects;
   std::vector<SendNote> notes;
   std::vector<std::byte> forged;  // an impossible frame
+  const InputTap* tap = nullptr;
 };
 
 /// Gives `input` to the node. REQUIRES: it is running, and is not paused.

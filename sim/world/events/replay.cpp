@@ -1,6 +1,6 @@
 #include "sim/world/events/replay.hpp"
 
-#include <algorithm>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -14,27 +14,27 @@
 namespace snowflk::sim {
 namespace {
 
-/// The highest number of a node that the journal shows. Members may have come since the founders.
-NodeId highest_in(const journal::Recording& journal) {
+/// The nodes that the journal shows, ascending. Members may have come since the founders.
+std::vector<NodeId> nodes_in(const journal::Recording& journal) {
   const node::Options& options = journal.head().options;
-  NodeId highest = std::max(options.voters.back(), options.self);
+  std::set<NodeId> nodes{options.voters.begin(), options.voters.end()};
+  nodes.insert(options.self);
   std::vector<bitcask::FoundFile> files;
   for (u64 number = 0; number < journal.steps(); ++number) {
     std::visit(
-        Overloaded{[&](const node::FrameReceived& it) { highest = std::max(highest, it.from); },
-                   [&](const node::PeerUp& it) { highest = std::max(highest, it.peer); },
-                   [&](const node::PeerDown& it) { highest = std::max(highest, it.peer); },
-                   [](const auto&) {}},
+        Overloaded{[&](const node::FrameReceived& it) { nodes.insert(it.from); },
+                   [&](const node::PeerUp& it) { nodes.insert(it.peer); },
+                   [&](const node::PeerDown& it) { nodes.insert(it.peer); }, [](const auto&) {}},
         journal.step(number, files).input);
   }
-  return highest;
+  return {nodes.begin(), nodes.end()};
 }
 
 /// Options of a world whose nodes are like this one.
-WorldOptions options_like(const node::Options& node, NodeId highest) {
+WorldOptions options_like(const node::Options& node, u32 hosts) {
   WorldOptions options;
   options.type = node.type;
-  options.nodes = highest.value;
+  options.nodes = hosts;
   options.chaos = Duration{0};
   options.workload.clients = options.workload.operations = 0;
   options.node.election_timeout_min = node.election_timeout_min;
@@ -116,16 +116,22 @@ std::expected<World, std::string> World::repeating(
     std::shared_ptr<const journal::Recording> journal) {
   const node::Options& options = journal->head().options;
   if (auto why = node::invalid(options)) return std::unexpected{"its node's options: " + *why};
-  const NodeId highest = highest_in(*journal);
-  if (highest.value > kNodesMax) {
-    return std::unexpected{fmt::format("the simulator shows members 1 to {}, and one has number {}",
-                                       kNodesMax, highest.value)};
+  std::vector<NodeId> nodes = nodes_in(*journal);
+  const bool all_fit = nodes.back().value <= kNodesMax;
+  World world{options_like(options, all_fit ? nodes.back().value : 1)};
+  if (!all_fit) {
+    world.host(NodeId{1}).id = options.self;
+    world.replay_.set_numbers(std::move(nodes));
   }
-  World world{options_like(options, highest)};
   if (!world.replay_.begin(world, std::move(journal))) {
     return std::unexpected{"its state is damaged"};
   }
   return world;
+}
+
+const Host& World::recorded_host(NodeId id) const {
+  SNOWFLK_ASSERT(lives_.hosts().front().id == id);
+  return lives_.hosts().front();
 }
 
 bool JournalReplay::begin(World& world, std::shared_ptr<const journal::Recording> journal) {

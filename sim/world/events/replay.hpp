@@ -23,6 +23,10 @@ class JournalReplay {
   bool begin(World& world, std::shared_ptr<const journal::Recording> journal);
   /// Handles EventKind::recorded. False: the node has stopped.
   bool step(World& world, const Pending& pending, node::Effects& effects, StepRecord& record);
+  /// If a node's number is above kNodesMax, the world has a host only for the recorded node, and
+  /// these are all nodes that the journal shows, ascending. Otherwise it is empty.
+  [[nodiscard]] const std::vector<NodeId>& numbers() const { return numbers_; }
+  void set_numbers(std::vector<NodeId> numbers) { numbers_ = std::move(numbers); }
 
  private:
   void expect_step(World& world, u64 number) const;
@@ -30,6 +34,7 @@ class JournalReplay {
   std::shared_ptr<const journal::Recording> journal_;  // null: the cluster is simulated
   Digest repeated_;                        // of all effects since the journal's beginning
   std::vector<bitcask::FoundFile> files_;  // of the latest step
+  std::vector<NodeId> numbers_;
 };
 
 }  // namespace snowflk::sim

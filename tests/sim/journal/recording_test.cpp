@@ -1,8 +1,10 @@
 #include "sim/base/options.hpp"
 #include "sim/journal/journal.hpp"
+#include "sim/swarm/swarm.hpp"
 #include "sim/world/events/effects_digest.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
+#include "tests/support/cases.hpp"
 
 namespace snowflk::sim::journal {
 namespace {
@@ -78,6 +80,50 @@ TEST_CASE("any bytes are read as a journal or refused") {
     flipped[at] = static_cast<char>(flipped[at] ^ 0x10);
     const auto damaged = Recording::read(flipped, kv::key_value_type());
     if (damaged) CHECK((*damaged)->steps() < 5);
+  }
+}
+
+/// The journal of one start of a node.
+struct Journalled {
+  std::string file{kMark};
+  Digest effects;
+  u64 inputs = 0;
+};
+
+std::vector<Journalled> journals_of(const WorldOptions& options, NodeId id) {
+  World world{options};
+  std::vector<Journalled> journals;
+  const InputTap tap = [&](const Host& at, const node::Input& input, const StepRecord&) {
+    if (at.id != id) return;
+    std::vector<std::byte> payload;
+    if (std::holds_alternative<node::Booted>(input)) {
+      append_head({.build = "test", .type = {}, .options = at.node.options()}, payload);
+      put(journals.emplace_back().file, std::exchange(payload, {}));
+    }
+    append_step(short_digest(journals.back().effects), at.clock.now(world.now()), input, payload);
+    put(journals.back().file, payload);
+    journals.back().inputs += 1;
+  };
+  world.tap_inputs(tap);
+  while (const auto record = world.step(VirtualTime{options.chaos.value})) {
+    if (world.host(id).diverged) break;  // No input has changed that state.
+    if (record->stepped && record->node == id)
+      add_effects(journals.back().effects, *record->effects);
+  }
+  return journals;
+}
+
+TEST_CASE("the journals of a node in a random world are repeated with equal effects") {
+  for (u32 seed = 1; seed <= snowflk::testing::cases_of(4, 20, 200); ++seed) {
+    CAPTURE(seed);
+    const WorldOptions options = swarm_options(seed);
+    const auto journals = journals_of(options, NodeId{1 + seed % options.nodes});
+    CHECK(!journals.empty());
+    for (const Journalled& journal : journals) {
+      const World world = repeated(journal.file);
+      CHECK(!world.violation());
+      CHECK(world.counters().inputs == journal.inputs);
+    }
   }
 }
 

@@ -96,6 +96,9 @@ Exit verdict(const JournalReplay& wanted, const Finished& run, bool is_whole, Ou
 
 Exit write_page(const JournalReplay& wanted, Opened& opened) {
   if (const auto lost = overwriting({{"--page", wanted.page}}, wanted.file)) return refuse(*lost);
+  if (opened.world.replay().numbers().size() > UINT8_MAX) {
+    return refuse("--page: a page shows at most 255 nodes, and this journal names more");
+  }
   const auto loaded =
       load_text(wanted.file,
                 fmt::format(R"({{"story": "What a server did, from its journal.", "nodes": {}}})",

@@ -5,7 +5,7 @@ import { NOTABLE, type Run } from './run.ts';
 
 /** "n2 gets request vote from n1: term 3; votes for n1 in term 3" */
 function sentenceOf(run: Run, event: number): string {
-  const node = run.node[event] === 0 ? '' : `n${run.node[event]}`;
+  const node = run.node[event] === 0 ? '' : run.nameOf(run.node[event]);
   const [title, text] = [run.titleOf(event).replaceAll('_', ' '), run.textOf(event)];
   if (run.peer[event] !== 0) return `${node} gets ${title}${text && `: ${text}`}`;
   const client = { invoked: 'A client asks', returned: 'A client has its answer to' };

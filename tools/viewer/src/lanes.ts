@@ -105,7 +105,7 @@ export class Lanes {
     context.fillStyle = colours.text;
     context.fillText('clients', 2, this.laneOf(0));
     for (let node = 1; node <= run.nodes; ++node)
-      context.fillText(`n${node}`, 14, this.laneOf(node));
+      context.fillText(run.nameOf(node), 14, this.laneOf(node));
   }
 
   /** A band in the colour of the term: high for a leader, low for others, none while it is down. */

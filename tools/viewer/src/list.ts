@@ -20,7 +20,7 @@ export class List {
       const hit = hits[after(hits, event) - 1] === event;
       if (hit) line.classList.add('hit');
       if (run.kind[event] & FAULT) line.classList.add('fault');
-      const node = run.node[event] === 0 ? '  ' : `n${run.node[event]}`;
+      const node = run.node[event] === 0 ? '  ' : run.nameOf(run.node[event]);
       const text = run.textOf(event);
       line.append(
         element('span', {}, String(event).padStart(8)),

@@ -108,7 +108,9 @@ export function marksOf(run: Run, caption: Caption | undefined): Marks {
   // Neither a value in quotes nor the key of an operation is a name.
   const text = caption.text.replace(/process \d+: .*? \(/g, '').replace(/"(?:[^"\\]|\\.)*"/g, '');
   for (const sentence of marks.broken ? [text] : text.split(/[.;] /)) {
-    const nodes = [...sentence.matchAll(/\bn(\d+)\b/g)].map((found) => Number(found[1]));
+    const named = [...sentence.matchAll(/\bn(\d+)\b/g)].map((found) => Number(found[1]));
+    const { numbers } = run.head;
+    const nodes = numbers ? named.map((number) => numbers.indexOf(number) + 1) : named;
     for (const node of nodes) marks.nodes.add(node);
     for (const [, one, word, other] of sentence.matchAll(ENTRIES)) {
       marks.entries.push({ first: +one, last: word === 'to' ? +other : +one, nodes });

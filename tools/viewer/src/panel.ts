@@ -42,7 +42,7 @@ export class Panel {
 
   private describe(event: number): HTMLElement {
     const { run } = this;
-    const node = run.node[event] === 0 ? '' : `n${run.node[event]}: `;
+    const node = run.node[event] === 0 ? '' : `${this.run.nameOf(run.node[event])}: `;
     const place = element('div', { id: 'event' });
     place.append(element('p', {}, element('b', {}, node + run.titleOf(event))));
     if (run.textOf(event)) place.append(element('p', {}, run.textOf(event)));
@@ -84,12 +84,12 @@ export class Panel {
     table.append(element('tr', {}, ...heads.map((head) => element('th', { scope: 'col' }, head))));
     for (const state of states) {
       const runs = state.term > 0 || state.last > 0;
-      const vote = state.vote === 0 ? '-' : `n${state.vote}`;
+      const vote = state.vote === 0 ? '-' : this.run.nameOf(state.vote);
       const cells = runs
         ? [state.term, vote, state.last, state.commit, state.applied, state.durable, state.keys]
         : ['', '', '', '', '', '', ''];
       const row = element('tr', state.changed ? { class: 'changed' } : {});
-      row.append(element('td', {}, `n${state.node}`), element('td', {}, state.standing));
+      row.append(element('td', {}, this.run.nameOf(state.node)), element('td', {}, state.standing));
       for (const cell of cells) row.append(element('td', { class: 'number' }, String(cell)));
       table.append(row);
     }
@@ -98,7 +98,8 @@ export class Panel {
       element(
         'p',
         {},
-        `n${state.node} does not reach ${state.cutOffFrom.map((n) => `n${n}`).join(', ')}.`,
+        `${this.run.nameOf(state.node)} does not reach ` +
+          `${state.cutOffFrom.map((n) => this.run.nameOf(n)).join(', ')}.`,
       ),
     );
     return element('div', {}, table, ...lines);
@@ -117,7 +118,7 @@ export class Panel {
       const row = element(
         'div',
         { class: 'log' },
-        element('span', { class: 'name' }, `n${state.node}`),
+        element('span', { class: 'name' }, this.run.nameOf(state.node)),
       );
       const entries = entriesAt(this.run, state.node, event, first, Math.min(end, state.last));
       for (let index = first; index <= end; ++index) {

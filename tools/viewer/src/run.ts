@@ -31,6 +31,7 @@ interface Head {
   format: string;
   events: number;
   nodes: number;
+  numbers?: number[]; // of the nodes in the lanes 1, 2, 3 ..., if they have others
   live?: boolean; // of a real cluster, which goes on
   begins?: number; // microseconds. A real cluster keeps only its newest events.
   story: string;
@@ -171,16 +172,21 @@ export class Run {
   textOf(event: number): string {
     return this.textOfId(this.columns.text[event]);
   }
+  /** "n2" */
+  nameOf(node: number): string {
+    return `n${this.head.numbers?.[node - 1] ?? node}`;
+  }
   /** "append_entries from n1", "disk op finished" */
   titleOf(event: number): string {
     if (this.message[event] !== 0 || this.peer[event] !== 0) {
-      return `${this.head.messages[this.message[event]] || 'message'} from n${this.peer[event]}`;
+      const name = this.head.messages[this.message[event]] || 'message';
+      return `${name} from ${this.nameOf(this.peer[event])}`;
     }
     return this.kindOf(event).replaceAll('_', ' ');
   }
   /** "n2 append_entries from n1: term 3, heartbeat, commit index 0" */
   lineOf(event: number): string {
-    const node = this.node[event] === 0 ? '' : `n${this.node[event]} `;
+    const node = this.node[event] === 0 ? '' : `${this.nameOf(this.node[event])} `;
     const text = this.textOf(event);
     return `${node}${this.titleOf(event)}${text ? `: ${text}` : ''}`;
   }

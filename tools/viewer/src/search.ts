@@ -24,7 +24,7 @@ export function search(run: Run, query: string): Uint32Array {
       ((run.kind[event] * 256 + run.message[event]) * 16 + run.peer[event]) * 16 + run.node[event];
     let ofTitle = inTitle.get(title);
     if (ofTitle === undefined) {
-      const node = run.node[event] === 0 ? '' : `n${run.node[event]} `;
+      const node = run.node[event] === 0 ? '' : `${run.nameOf(run.node[event])} `;
       ofTitle = found(`${node}${run.titleOf(event)}`.toLowerCase());
       inTitle.set(title, ofTitle);
     }

@@ -62,7 +62,7 @@ function setClasses(place: HTMLElement, ...names: (string | false)[]): void {
 
 /** Its elements last, because new ones would take longer to lay out than a frame has. */
 class Row {
-  private readonly name: HTMLElement;
+  private readonly name = element('b');
   /** Stands for the entries that only the snapshot has, or for a log that ends before the span. */
   private readonly block = element('span');
   private readonly cells: HTMLElement[];
@@ -72,7 +72,6 @@ class Row {
   readonly place: HTMLElement;
 
   constructor(node: number, cells: number) {
-    this.name = element('b', {}, `n${node}`);
     this.cells = Array.from({ length: cells }, () =>
       element('span', {}, element('b'), element('small')),
     );
@@ -90,6 +89,7 @@ class Row {
     const { run, moment, span, marks, leaders } = table;
     const { node, standing } = state;
     this.place.toggleAttribute('hidden', run.rowStart[node] === run.rowStart[node + 1]);
+    setText(this.name, run.nameOf(node));
     setClasses(this.name, marks.nodes.has(node) && 'marked', standing === 'down' && 'down');
     const files = filesAt(run, node, moment);
     const covered = this.showBlock(table, log);

@@ -9,6 +9,7 @@ import { layOut, type Box, type Layout } from './geometry.ts';
 import { Wires } from './wires.ts';
 
 class Figure {
+  private readonly name = element('b');
   private readonly role = element('span', { class: 'role' });
   private readonly term = element('span', { class: 'term' });
   private readonly vote = element('span', { class: 'vote' });
@@ -18,8 +19,7 @@ class Figure {
   readonly place: HTMLElement;
 
   constructor(readonly node: number) {
-    const name = element('b', {}, `n${node}`);
-    this.body = element('div', { class: 'body' }, name, this.role, this.term, this.vote);
+    this.body = element('div', { class: 'body' }, this.name, this.role, this.term, this.vote);
     this.place = element('div', { class: 'node', 'data-node': `${node}` }, this.timer, this.body);
     this.place.append(this.slot);
   }
@@ -28,9 +28,13 @@ class Figure {
     const { standing, term, vote, work } = state;
     const absence = run.rowStart[this.node] === run.rowStart[this.node + 1] ? 'no record' : '';
     const repairs = standing === 'refusing' && work.includes('repair');
+    setText(this.name, run.nameOf(this.node));
     setText(this.role, repairs ? 'repairing' : standing === 'absent' ? absence : standing);
     setText(this.term, state.first > 0 || term > 0 ? `term ${term}` : '');
-    setText(this.vote, vote === 0 ? '' : hasNoVote(run, state) ? 'no vote' : `voted n${vote}`);
+    setText(
+      this.vote,
+      vote === 0 ? '' : hasNoVote(run, state) ? 'no vote' : `voted ${run.nameOf(vote)}`,
+    );
     this.place.dataset.role = standing;
     this.place.style.setProperty('--term', colourOfTerm(term));
     this.place.classList.toggle('marked', marks.nodes.has(state.node));
