@@ -51,7 +51,8 @@ set(bundled_text "#pragma GCC diagnostic ignored \"-Woverlength-strings\"
 #include \"tools/cli/run/bundled_scenarios.hpp\"
 std::span<const snowflk::tools::BundledScenario> snowflk::tools::bundled_scenarios() {
   static const BundledScenario kAll[] = {\n")
-foreach(topic election replication reads leases sessions snapshot members storage controls swarm)
+foreach(topic election replication reads leases sessions keys snapshot members storage controls
+    swarm)
   file(GLOB files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/${topic}/*.json)
   foreach(file IN LISTS files)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})

@@ -90,7 +90,8 @@ void Parts::on(const Context& context, const Campaign&) {
   handle_raft_output(context);
 }
 
-void Parts::on(const Context& context, const Compact&) {
+void Parts::on(const Context& context, const Compact& input) {
+  if (options_.compacts_on_request) compactor_.release_log(context, input.up_to);
   compactor_.compact_all(context, membership_);
 }
 

@@ -242,7 +242,8 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.joint_changes = options.node.joint_changes;
   made.leases = options.node.leases;
   made.drift_ppm_max = options.node.lease_drift_ppm;
-  made.compacts = options.node.compacts;
+  made.compacts = options.node.compacts || options.node.compacts_on_request;
+  made.compacts_on_request = options.node.compacts_on_request;
   made.repairs = options.node.repairs;
   made.reserves = options.node.reserves;
   made.copies_hints = options.node.copies_hints;

@@ -210,6 +210,7 @@ struct NodeTimes : NodeBounds {
   bool repairs = false;
   bool reserves = false;
   bool copies_hints = false;
+  bool compacts_on_request = false;
   bool agrees_on_time = false;
   bool gathers_requests = false;
   Duration scrub_interval{};
@@ -244,6 +245,8 @@ struct NodeTimes : NodeBounds {
               "A node that hears a leader gives no other node its vote"},
         Field{"compacts", &NodeTimes::compacts,
               "Nodes take snapshots and merge files, so that their logs stay short"},
+        Field{"compacts_on_request", &NodeTimes::compacts_on_request,
+              "Entries leave a log only by the step compact, and exactly as far as it says"},
         Field{"repairs", &NodeTimes::repairs, "Nodes repair damaged data from their peers"},
         Field{"reserves", &NodeTimes::reserves,
               "Nodes keep room on their disks for deletions and merges"},

@@ -309,6 +309,7 @@ SNOWFLK_ENUM(ScriptedInput,
 struct InputGiven {
   static constexpr std::string_view kName = "input_given";
   ScriptedInput input = ScriptedInput::stop;
+  LogIndex up_to = {};  // of node::Compact; not a field
   SNOWFLK_FIELDS(InputGiven, input);
 };
 

@@ -240,9 +240,16 @@ NodeId Clients::choose_node(Client& client, u32 number) const {
 }
 
 OperationId Clients::ask(NodeId node, std::span<const std::string_view> words, Duration timeout,
-                         Schedule& schedule, EventId cause) {
+                         Schedule& schedule, EventId cause, std::optional<OperationId> behind) {
   SNOWFLK_ASSERT(node.value >= 1);
   SNOWFLK_ASSERT(node.value <= nodes_);
+  if (behind) {
+    const auto same = static_cast<u32>(history_.operation(*behind).process % kProcessStep);
+    const u64 open = client_of(same).connection;
+    if (open != 0 && !connection_of(open).dead && node_of(open) == node) {
+      return send(same, words, schedule, cause);
+    }
+  }
   const u32 id = add_client(seed_, timeout, true);
   client_of(id).connection = connect(id, node);
   return send(id, words, schedule, cause);

@@ -51,9 +51,9 @@ class Clients {
   /// No operation is left to begin, and no client waits.
   [[nodiscard]] bool done() const;
   /// For scripts: a new client asks `node` and waits for `timeout`. An unknown command is answered
-  /// at once, as a server does.
+  /// at once, as a server does. If the client of `behind` is still connected to `node`, it asks.
   OperationId ask(NodeId node, std::span<const std::string_view> words, Duration timeout,
-                  Schedule& schedule, EventId cause);
+                  Schedule& schedule, EventId cause, std::optional<OperationId> behind = {});
 
   // ---- Events at a client; nothing: there is nothing to record --------------------------------
 
@@ -135,7 +135,7 @@ class Clients {
     std::vector<Asked> asked;  // without an answer, oldest first
     u32 more = 0;              // commands that it sends before it waits
     bool reads = false;        // whether these are reads
-    bool scripted = false;     // asks once, for a script
+    bool scripted = false;     // asks only for a script
     Duration timeout;
     Prng think, choice, commands, values, delay;
     Session session;

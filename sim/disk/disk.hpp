@@ -136,6 +136,7 @@ class Disk {
   /// Reads that are issued before `until` begin only then; both lanes go on.
   void stall_reads(VirtualTime until) { reads_stalled_until_ = until; }
   void set_full(bool full) { full_ = full; }
+  [[nodiscard]] bool is_full() const { return full_; }
   /// Flips a drawn bit of a durable byte. Nothing: no byte is durable, or the drawn one is spared.
   std::optional<DiskRotted> rot(Prng& prng, bool spares_metadata = false);
   /// Puts a blemish on a drawn settled page of a segment; with `recent`, on one of the last three.
@@ -166,6 +167,7 @@ class Disk {
   [[nodiscard]] bool has_misled() const { return has_misled_; }
   /// From now on, syncs report success and make nothing durable.
   void set_lying(bool lies) { lies_ = lies; }
+  [[nodiscard]] bool is_lying() const { return lies_; }
   void set_options(const DiskOptions& options) { options_ = options; }
   /// Later draws come from other streams (Prng::fork).
   void fork(u64 number) {
@@ -182,6 +184,7 @@ class Disk {
   /// The task that waits is done next, or refused with `error`. REQUIRES: waiting(lane).
   void finish_held(bitcask::Lane lane, std::optional<bitcask::DiskError> error, Schedule& schedule,
                    u32 incarnation);
+  [[nodiscard]] bool is_held() const { return lanes_[0].held || lanes_[1].held; }
   /// While held, reads are done only by finish_held_read().
   void hold_reads(bool held, Schedule& schedule);
   /// The next event ends a held read: one of `file` from `offset`, or of any file if none is given.

@@ -45,6 +45,7 @@ void put_files(NodeId node, const StartingLog& start, const WorldOptions& option
   store.batch_bytes_max = options.node.batch_bytes_max;
   store.cache_bytes = options.node.value_cache_bytes;
   store.bootstrap = true;
+  store.segment_per_entry = options.node.compacts_on_request;
   const bitcask::ImageLog log{.term = start.term,
                               .vote = start.voted_for,
                               .commit = start.commit_index,

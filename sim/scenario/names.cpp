@@ -12,8 +12,11 @@ std::string_view name_of(Subject subject) {
     case Subject::vote: return "vote";
     case Subject::follows: return "follows";
     case Subject::members: return "members";
+    case Subject::voters: return "voters";
+    case Subject::joint: return "joint";
     case Subject::leases: return "leases";
     case Subject::log: return "log";
+    case Subject::first_index: return "first_index";
     case Subject::last_index: return "last_index";
     case Subject::commit: return "commit";
     case Subject::commit_min: return "commit_min";
@@ -34,6 +37,8 @@ std::string_view name_of(Subject subject) {
     case Subject::leaderships_max: return "leaderships_max";
     case Subject::events_min: return "events_min";
     case Subject::events_max: return "events_max";
+    case Subject::events_min_at: return "events_min_at";
+    case Subject::events_max_at: return "events_max_at";
   }
   return "?";
 }

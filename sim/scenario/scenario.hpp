@@ -46,8 +46,11 @@ enum class Subject : u8 {
   vote,                  // `node` voted for `other` in its current term; number 0: for nobody
   follows,               // `node` takes `other` for its leader; number 0: nobody
   members,               // the configuration of `node` is `text`, or `text` is "removed"
+  voters,                // the voters of `node`, the new ones during a change, are `nodes`
+  joint,                 // `number` 1: the configuration of `node` is joint; 0: it is not
   leases,                // `number` nodes have a lease now
   log,                   // the entries of `node` have these `terms`
+  first_index,           // the log of `node` begins at `number`
   last_index,            // the last index of `node` is `number`
   commit,                // the commit index of `node` is `number`
   commit_min,            // the commit index of `node` is `number` or more
@@ -68,6 +71,8 @@ enum class Subject : u8 {
   leaderships_max,       // nodes became leader at most `number` times so far
   events_min,            // the event `word` happened at least `number` times so far
   events_max,            // the event `word` happened at most `number` times so far
+  events_min_at,         // as events_min, at `node`
+  events_max_at,         // as events_max, at `node`; the last subject
 };
 std::string_view name_of(Subject subject);
 
@@ -76,6 +81,7 @@ struct Claim {
   Subject subject = Subject::role;
   NodeRef node;
   NodeRef other;
+  std::vector<NodeRef> nodes;
   std::string word;
   std::string text;
   Scalar value;
@@ -186,6 +192,9 @@ struct Step {
   i64 ns = 0;
   Duration by;
   u64 number = 1;
+  u64 client = 0;
+  u64 up_to = 0;
+  std::vector<NodeRef> ask;
   std::optional<u64> flip;
   std::string impossible;
   std::optional<u64> term;
@@ -238,7 +247,8 @@ struct Scenario {
   bool checked = true;               // false: only a watcher judges the run; no file can say so
   std::vector<std::string> by_hand;  // some of kByHandWords: these happen only by the script
   std::vector<StartingLog> start;
-  std::vector<i64> versions;  // by id - 1; may be shorter than the cluster
+  std::vector<Step> compacted;  // These steps make the snapshots of `start`, before the script.
+  std::vector<i64> versions;    // by id - 1; may be shorter than the cluster
   std::vector<Step> script;
   Deviations deviations;
   std::vector<Claim> expect;

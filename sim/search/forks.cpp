@@ -84,7 +84,6 @@ class FamilyTree {
 
   Family explore(const scenario::Scenario& scenario, const WorldOptions& options) {
     RunState first{scenario, options, nullptr};
-    if (scenario.deviations.priorities) first.change().prioritize(*scenario.deviations.priorities);
     about_to_({});
     if (do_script(first)) go_on(first, {});
     for (u32 fork = 1; fork <= limits_.forks && !family_.finding && !kept_.empty(); ++fork) {

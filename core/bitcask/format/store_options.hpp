@@ -29,6 +29,7 @@ struct StoreOptions {
   u16 meta_format = kMetaFormat;  // the newest that is understood (meta.hpp)
   u64 first_number = 1;           // of new files; smaller numbers may have been in use
   NodeBounds bounds = {};
+  bool segment_per_entry = false;  // With this, the log can be cut after any entry.
 };
 
 }  // namespace snowflk::bitcask

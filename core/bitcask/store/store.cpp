@@ -218,7 +218,7 @@ void Store::make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned mis
 void Store::write_rehome(Output out) {
   const LogJudgement& judgement = recovery_.judgement();
   BuiltLog& log = recovery_.log();
-  writer_.start(rotation_.take(), options_.batch_bytes_max);
+  writer_.start(rotation_.take(), options_.segment_per_entry ? 1 : options_.batch_bytes_max);
   durable_index_ = log.last_placed();
   starts_ = std::move(log.starts);
   starts_.push_back(
@@ -264,6 +264,11 @@ void Store::flush(Instant now, LogIndex commit, Output out) {
   if (state_ != StoreState::ready) return;
   meta_.flush(out);
   if (installing_) return;  // The install discards all segments.
+  if (options_.segment_per_entry && !writer_.flying() && writer_.flight().count != 0 &&
+      writer_.position() != kSegmentHeaderBytes) {
+    writer_.seal();
+    static_cast<void>(find_room(out));
+  }
   cut(commit, out);
   witness(now, commit, out);
 }

@@ -22,9 +22,10 @@ void Store::forget_recovered() {
 bool Store::can_append(u64 bytes) const {
   if (state_ != StoreState::ready) return false;
   const Gather& gather = writer_.gather();
-  if (gather.derived_load() > writer_.load_max()) return false;
+  if (gather.derived_load() > options_.batch_bytes_max) return false;
   const u64 load = gather.entry_load() + kEntryRowBytes + align_up(bytes, kPayloadAlign);
-  if (gather.must_write() && load > std::min(writer_.load_max(), sizes_.gathered)) return false;
+  if (gather.must_write() && load > std::min(options_.batch_bytes_max, sizes_.gathered))
+    return false;
   if (rotation_.ready()) return true;
   if (writer_.fits(writer_.next_body(align_up(bytes, kPayloadAlign)))) return true;
   // Nothing else waits: the entry is accepted, and a segment that holds it is made.

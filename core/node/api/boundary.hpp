@@ -105,7 +105,10 @@ struct Stop {};
 struct Campaign {};
 /// Take a snapshot now, and merge every file with dead records. Nothing happens if the node does
 /// not run, or while a member runs a version that has no snapshots.
-struct Compact {};
+struct Compact {
+  /// With Options::compacts_on_request, the last entry to leave the log; 0: the last applied one.
+  LogIndex up_to = {};
+};
 
 using Input = std::variant<Booted, DeadlinePassed, FrameReceived, PeerUp, PeerDown, ClientRequest,
                            ClientGone, DiskDone, DiskRefused, ReadDone, Stop, Campaign, Compact>;

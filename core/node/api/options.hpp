@@ -72,6 +72,9 @@ struct Options {
   /// Whether a leader stamps entries by the wall clocks of a majority, and not by its own. Off in
   /// some simulated worlds.
   bool agrees_on_time = true;
+  /// Whether entries leave the log only by a Compact, and exactly as far as it says. Each entry
+  /// then takes a segment, so this suits only short scripted runs.
+  bool compacts_on_request = false;
 
   bool check_expensive_invariants = false;  // the O(n) parts, on in the simulator
 };

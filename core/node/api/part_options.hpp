@@ -39,7 +39,8 @@ inline bitcask::StoreOptions store_options(const Options& options, u64 entropy) 
                                .bootstrap = options.bootstrap,
                                .has_ids = knows_ids(options),
                                .meta_format = meta_format_of(options.version),
-                               .bounds = options.bounds};
+                               .bounds = options.bounds,
+                               .segment_per_entry = options.compacts_on_request};
 }
 
 inline bitcask::Records::Options records_options(const Options& options) {

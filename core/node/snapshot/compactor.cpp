@@ -69,6 +69,7 @@ void Compactor::cancel() {
   snapshots_ = {};
   merges_ = {};
   merged_after_ = 0;
+  released_ = {};
   manual_ = ManualCompaction::none;
   hint_copies_.forget_work();
 }
@@ -121,6 +122,7 @@ Compactor::Outcome Compactor::go_on(const Context& context, const Membership& me
 /// What stays of the log, so that followers need no snapshot.
 bitcask::Snapshots::Kept Compactor::kept_of_log(const Context& context, const Facts& facts) const {
   SNOWFLK_ASSERT(facts.kept_after <= context.replica.applied());
+  if (context.options.compacts_on_request) return {.after = released_};
   if (context.is_alone()) return {.after = context.replica.applied()};
   if (facts.room.is_full) return {.after = facts.kept_after};
   const bool for_repairs = context.now < expects_repairs_until_ && !compacts_all();
@@ -149,6 +151,10 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   }
   if (facts.rebuild_waits) return true;
   if (manual_ == ManualCompaction::snapshot && store.snapshot() < manual_at_) return true;
+  if (context.options.compacts_on_request) {
+    const bool can_cut = store.floor() < released_ && store.leaving_segments(released_, 0) != 0;
+    return can_cut || !merges_.ready().empty();
+  }
   if (!facts.room.is_full && snapshots_.wastes_space(context.records(), store)) return true;
   const bool hurries = store.is_quiet() || facts.room.is_full || store.is_retiring();
   const std::size_t worth_it = hurries ? 1 : kSegmentsMin;
@@ -171,6 +177,7 @@ void Compactor::begin_merge_if_due(const Context& context, bool is_full, u64 roo
              merges_.ready().empty()) {
     manual_ = ManualCompaction::none;  // The last merge has found nothing to do.
   }
+  if (context.options.compacts_on_request && !compacts_all()) return;
   // Deletions take too little of the log to cause a snapshot.
   const bool has_garbage = store.is_quiet() && merges_.is_outdated(context.records());
   if (merged_after_ == store.snapshots() && !has_garbage) return;
@@ -183,6 +190,11 @@ void Compactor::compact_all(const Context& context, const Membership& membership
   if (!context.raft || !membership.can_compact(context.options, *context.raft)) return;
   manual_ = ManualCompaction::snapshot;
   manual_at_ = context.replica.applied();
+}
+
+void Compactor::release_log(const Context& context, LogIndex up_to) {
+  const LogIndex applied = context.replica.applied();
+  released_ = up_to == LogIndex{} ? applied : std::min(up_to, applied);
 }
 
 void Compactor::renew_snapshot(const Context& context) {

@@ -37,6 +37,8 @@ class Compactor {
                               const Facts& facts);
   /// Takes a snapshot soon, and then merges every file with dead records.
   void compact_all(const Context& context, const Membership& membership);
+  /// Lets the entries up to `up_to` leave the log, as Compact::up_to says.
+  void release_log(const Context& context, LogIndex up_to);
   /// Replaces a damaged snapshot. The state in memory is intact, so this needs no peer.
   void renew_snapshot(const Context& context);
   /// Keeps more of the log for a while, because peers may ask for repairs.
@@ -99,9 +101,10 @@ class Compactor {
   u64 seen_snapshots_ = 0;
   ManualCompaction manual_ = ManualCompaction::none;
   LogIndex manual_at_;  // the last entry that was applied when it began
+  LogIndex released_;   // by release_log()
   Instant expects_repairs_until_;
   SNOWFLK_STATE(snapshots_, merges_, hint_copies_, merged_after_, seen_snapshots_, manual_,
-                manual_at_, expects_repairs_until_);
+                manual_at_, released_, expects_repairs_until_);
 };
 
 }  // namespace snowflk::node

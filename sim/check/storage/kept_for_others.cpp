@@ -84,6 +84,7 @@ Finding KeptForOthers::observe(const StepView& view) {
 
 Finding KeptForOthers::judge_log(const StepView& view, const Member& member) {
   const node::Node& node = *view.state;
+  if (node.options().compacts_on_request) return std::nullopt;
   // Until the node knows a leader, log_kept_for_repairs forbids some cuts, and there may be no
   // other.
   if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;

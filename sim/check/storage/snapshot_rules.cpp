@@ -125,7 +125,7 @@ Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart&
   // The step itself may have sealed a segment.
   const bool is_long = sealed >= kSealedForFollower + since.sealed_for_install;
   if (floor == before || is_long || view.role != raft::Role::leader) return std::nullopt;
-  if (node.is_short_of_room()) return std::nullopt;
+  if (node.is_short_of_room() || node.options().compacts_on_request) return std::nullopt;
   for (const NodeId voter : node.members().ids()) {
     const auto said = since.no_room_at.find(voter);
     if (said != since.no_room_at.end() &&

@@ -67,11 +67,13 @@ bool switches_type(RunState& run, VirtualTime limit) {
   return !run.violation && find_rest(run, limit);
 }
 
-/// A healthy cluster wastes nothing. Damaged disks, left-out nodes and a dispute may cost more.
+/// A healthy cluster wastes nothing. Damaged disks, left-out nodes, a dispute and a segment for
+/// each entry may cost more.
 bool rests_well(RunState& run) {
   const World& world = run.world;
   if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
   if (!unrest_of(run).empty() || is_split(world)) return true;
+  if (world.options().node.compacts_on_request) return true;
   run.violation = judge_rest(world, run.checks);
   return !run.violation;
 }

@@ -97,22 +97,27 @@ const Form& node_form() {
 const Form& start_form() {
   static const Form kForm{
       .name = "a starting state",
-      .keys = {{"term", kNumber, "The current term; the term of the last entry if left out"},
-               {"vote", kVoter, "The node that it voted for in that term; 0: none"},
-               {"log", kTerms,
-                "The terms of its entries from index 1 on; each entry sets key x to its own index"},
-               {"members", kTextsByName,
-                "The entries that are configurations instead, by index: {\"2\": \"voters n1 n2, "
-                "learners n3\"}"},
-               {"commit", kNumber, "Its commit index"}}};
+      .keys = {
+          {"term", kNumber, "The current term; the term of the last entry if left out"},
+          {"vote", kVoter, "The node that it voted for in that term; 0: none"},
+          {"log", kTerms,
+           "The terms of its entries from index 1 on; each entry sets key x to its own index"},
+          {"members", kTextsByName,
+           "The entries that are configurations instead, by index: {\"2\": \"voters n1 n2, "
+           "learners n3\"}"},
+          {"learners", kNodeList,
+           "Entry 1 is a configuration in which these nodes are learners, and all others voters"},
+          {"commit", kNumber, "Its commit index; if left out, that of \"snapshot\", or 0"},
+          {"snapshot", kTerm,
+           "The entries up to this one have left the log, and a snapshot has all committed ones. "
+           "This needs node.compacts_on_request"}}};
   return kForm;
 }
 
 std::vector<Key> event_counts() {
   std::vector<Key> keys;
   for (const std::string_view word : event_words()) {
-    keys.push_back(Key{
-        .name = word, .shape = kNumber, .means = "How often it happened, at all nodes together"});
+    keys.push_back(Key{.name = word, .shape = kNumber, .means = "How often it happened"});
   }
   return keys;
 }
@@ -125,6 +130,8 @@ const Form& event_form() {
 }  // namespace
 
 const Form& expectation_form() {
+  static const ValueShape kEvents = form_shape(event_form());
+  static const ValueShape kEventsOfNode{.kind = Kind::by_node, .element = &kEvents};
   static const Form kForm{
       .name = "an expectation",
       .keys = {
@@ -139,8 +146,14 @@ const Form& expectation_form() {
           {"members", kTextOfNode,
            "The configuration of each of these nodes: \"voters n1 n2 n4 (joint with n1 n2 n3), "
            "learners n5\", or \"removed\""},
+          {"voters", kNodesOfNode,
+           "The voters in the configuration of each of these nodes; in a joint one, the new "
+           "voters"},
+          {"joint", kFlagOfNode, "Whether the configuration of each of these nodes is joint"},
           {"leases", kNumber, "How many nodes have a lease now"},
           {"log", kLogOfNode, "The terms of all entries in the log of each of these nodes"},
+          {"first_index", kNumberOfNode,
+           "The index at which the log of each of these nodes begins"},
           {"last_index", kNumberOfNode, "The index of the last entry of each of these nodes"},
           {"commit", kNumberOfNode, "The commit index of each of these nodes"},
           {"commit_min", kNumberOfNode, "The commit index of each of these nodes is at least this"},
@@ -166,10 +179,14 @@ const Form& expectation_form() {
           {"elections_max", kNumber,
            "No more elections than this were started so far, by all nodes together"},
           {"leaderships_max", kNumber, "No more elections than this were won so far"},
-          {"events_min", form_shape(event_form()),
-           "These events happened at least this often so far"},
-          {"events_max", form_shape(event_form()),
-           "These events happened at most this often so far"},
+          {"events_min", kEvents,
+           "These events happened at least this often so far, at all nodes together"},
+          {"events_max", kEvents,
+           "These events happened at most this often so far, at all nodes together"},
+          {"events_min_at", kEventsOfNode,
+           "These events happened at least this often at each of these nodes"},
+          {"events_max_at", kEventsOfNode,
+           "These events happened at most this often at each of these nodes"},
       }};
   return kForm;
 }

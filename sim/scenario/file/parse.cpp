@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 
 #include "core/base/hash.hpp"
-#include "core/wire/number.hpp"
 #include "sim/scenario/deviations.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/file/parse_parts.hpp"
+#include "sim/scenario/file/parse_start.hpp"
 #include "sim/scenario/file/parse_step.hpp"
 #include "sim/scenario/file/protocol_limits.hpp"
 #include "sim/scenario/syntax/reference.hpp"
@@ -48,34 +48,6 @@ std::optional<ParseError> check_head(const Value& file, Names& names) {
   return check(head, scenario_form(), "$", names);
 }
 
-void add_start(const Value& file, Scenario& scenario) {
-  const Value* start = file.find("start");
-  if (start == nullptr) return;
-  scenario.start.resize(scenario.nodes);
-  for (std::size_t at = 0; at < start->items.size(); ++at) {
-    const u32 node = *parse_node_number(start->keys[at]);
-    const Value& state = start->items[at];
-    StartingLog& log = scenario.start[node - 1];
-    if (const Value* terms = state.find("log")) {
-      for (const Value& term : terms->items) {
-        log.entry_terms.push_back(Term{static_cast<u64>(term.integer)});
-      }
-    }
-    if (!log.entry_terms.empty()) log.term = log.entry_terms.back();
-    if (const Value* term = state.find("term")) log.term = Term{static_cast<u64>(term->integer)};
-    if (const Value* vote = state.find("vote")) log.voted_for = NodeId{node_ref(*vote).number};
-    if (const Value* members = state.find("members")) {
-      for (std::size_t i = 0; i < members->items.size(); ++i) {
-        const i64 index = wire::parse_integer(members->keys[i]).value_or(0);
-        log.members[static_cast<u64>(index)] = members->items[i].text;
-      }
-    }
-    if (const Value* commit = state.find("commit")) {
-      log.commit_index = LogIndex{static_cast<u64>(commit->integer)};
-    }
-  }
-}
-
 void add_versions(const Value& file, Scenario& scenario) {
   const Value* versions = file.find("versions");
   if (versions == nullptr) return;
@@ -107,7 +79,6 @@ void add_head(const Value& file, Scenario& scenario) {
   scenario.rest_after_steps = flag_of(file, "rest_after_steps", false);
   scenario.under_way = flag_of(file, "under_way", false);
   for (const Value* word : items_of(file.find("by_hand"))) scenario.by_hand.push_back(word->text);
-  add_start(file, scenario);
   add_versions(file, scenario);
 }
 
@@ -206,6 +177,21 @@ ParseError wrong_together(const Scenario& scenario, const WorldOptions& options,
   return ParseError{.line = file.line, .path = "$", .text = std::move(why)};
 }
 
+std::optional<ParseError> wrong_compaction(const Scenario& scenario, const WorldOptions& options) {
+  if (options.node.compacts_on_request) return std::nullopt;
+  for (const auto* steps : {&scenario.compacted, &scenario.script}) {
+    for (const Step& step : *steps) {
+      if (step.up_to == 0) continue;
+      return ParseError{
+          .line = step.line,
+          .path = step.path,
+          .text =
+              "a log is cut at a given entry only with \"node\": {\"compacts_on_request\": true}"};
+    }
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine::Type& type,
@@ -219,6 +205,7 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   if (raft != nullptr) scenario.mode = Mode::protocol;
   if (auto wrong = check_head(*file, names)) return std::unexpected(*wrong);
   add_head(*file, scenario);
+  if (auto wrong = add_start(*file, scenario)) return std::unexpected(*wrong);
   if (auto wrong = wrong_draw(*file, scenario)) return std::unexpected(*wrong);
   if (auto wrong = wrong_release(*file)) return std::unexpected(*wrong);
   if (!scenario.property.empty() && !scenario.verdict) {
@@ -241,6 +228,7 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   if (auto why = invalid(options)) {
     return std::unexpected(wrong_together(scenario, options, *std::move(why)));
   }
+  if (auto wrong = wrong_compaction(scenario, options)) return std::unexpected(*wrong);
   return scenario;
 }
 

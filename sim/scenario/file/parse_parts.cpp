@@ -1,45 +1,24 @@
 #include "sim/scenario/file/parse_parts.hpp"
 
-#include <algorithm>
-#include <array>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
+#include "sim/base/json_bytes.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
 
-constexpr std::array kSubjects{Subject::role,
-                               Subject::role_not,
-                               Subject::term,
-                               Subject::term_min,
-                               Subject::vote,
-                               Subject::follows,
-                               Subject::members,
-                               Subject::leases,
-                               Subject::log,
-                               Subject::last_index,
-                               Subject::commit,
-                               Subject::commit_min,
-                               Subject::commit_max,
-                               Subject::applied,
-                               Subject::value,
-                               Subject::value_at,
-                               Subject::state,
-                               Subject::state_at,
-                               Subject::reply,
-                               Subject::outcome,
-                               Subject::leader,
-                               Subject::leaders,
-                               Subject::logs_equal,
-                               Subject::term_max,
-                               Subject::leaders_per_term_max,
-                               Subject::elections_max,
-                               Subject::leaderships_max,
-                               Subject::events_min,
-                               Subject::events_max};
+Subject subject_named(std::string_view key) {
+  auto subject = Subject::role;
+  while (name_of(subject) != key) {
+    SNOWFLK_ASSERT(subject != Subject::events_max_at);
+    subject = static_cast<Subject>(std::to_underlying(subject) + 1);
+  }
+  return subject;
+}
 
 u64 number_of(const Value& value) {
   return value.kind == ValueKind::boolean ? u64{value.boolean} : static_cast<u64>(value.integer);
@@ -71,7 +50,7 @@ void add_by_word(const Value& by_word, const Claim& base, std::vector<Claim>& cl
       claim.value = scalar(item);
     } else if (claim.subject == Subject::outcome) {
       claim.text = item.text;
-    } else if (claim.subject == Subject::events_min || claim.subject == Subject::events_max) {
+    } else if (claim.subject >= Subject::events_min) {
       claim.number = number_of(item);
     } else {
       claim.expected = item;
@@ -117,6 +96,12 @@ void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claim
         claim.text = item.text;
       });
       return;
+    case Subject::voters:
+      add_each(value, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
+        claim.node = node_ref(key);
+        for (const Value& voter : item.items) claim.nodes.push_back(node_ref(voter));
+      });
+      return;
     case Subject::log:
       add_each(value, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
         claim.node = node_ref(key);
@@ -125,6 +110,8 @@ void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claim
       return;
     case Subject::term:
     case Subject::term_min:
+    case Subject::joint:
+    case Subject::first_index:
     case Subject::last_index:
     case Subject::commit:
     case Subject::commit_min:
@@ -136,6 +123,8 @@ void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claim
     case Subject::outcome:
     case Subject::events_min:
     case Subject::events_max: add_by_word(value, base, claims); return;
+    case Subject::events_min_at:
+    case Subject::events_max_at:
     case Subject::state_at:
     case Subject::value_at: add_values_at(value, base, claims); return;
     case Subject::leader:
@@ -180,17 +169,15 @@ NodeRef node_ref(const Value& value) {
 Scalar scalar(const Value& value) {
   if (value.kind == ValueKind::null) return std::nullopt;
   if (value.kind == ValueKind::integer) return fmt::format("{}", value.integer);
+  if (value.kind == ValueKind::object) return bytes_from_hex(value.items.front().text);
   return value.text;
 }
 
 std::vector<Claim> claims_of(const Value& expectation, const std::string& path) {
   std::vector<Claim> claims;
   for (std::size_t at = 0; at < expectation.items.size(); ++at) {
-    const auto subject = std::ranges::find(kSubjects, expectation.keys[at],
-                                           [](Subject candidate) { return name_of(candidate); });
-    SNOWFLK_ASSERT(subject != kSubjects.end());
     Claim base;
-    base.subject = *subject;
+    base.subject = subject_named(expectation.keys[at]);
     base.path = fmt::format("{}.{}", path, expectation.keys[at]);
     base.line = expectation.items[at].line;
     add_claims(expectation.items[at], base, claims);

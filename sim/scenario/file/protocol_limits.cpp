@@ -63,7 +63,9 @@ std::string why_not(const Step& step, const AnyProtocol* raft) {
 
 std::optional<ParseError> claim_for_whole_nodes(std::span<const Claim> claims) {
   for (const Claim& claim : claims) {
-    if (claim.subject != Subject::members && claim.subject != Subject::leases) continue;
+    constexpr std::array kOfWholeNodes{Subject::members, Subject::voters, Subject::joint,
+                                       Subject::leases};
+    if (std::ranges::count(kOfWholeNodes, claim.subject) == 0) continue;
     return ParseError{
         .line = claim.line, .path = claim.path, .text = needs_whole_nodes(name_of(claim.subject))};
   }

@@ -113,7 +113,9 @@ Json schema_of(const ValueShape& shape, Definitions& definitions) {
       return pattern(
           "^([0-9]+/[0-9]+|0(\\.[0-9]+)?|1(\\.0+)?|(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)%)$");
     case Kind::word: return words_of(shape);
-    case Kind::scalar: return Json{{"type", {"string", "integer", "null"}}};
+    case Kind::scalar:
+      return Json{{"type", {"string", "integer", "null", "object"}},
+                  {"required", Json::array({"hex"})}};
     case Kind::any: return Json::object();
     case Kind::node: return node_or("");
     case Kind::voter: return node_or("0");

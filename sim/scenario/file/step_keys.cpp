@@ -32,6 +32,14 @@ constexpr std::array kBesideVerbs{
             "A name for the leader that was found, or for the proposal; later steps use it"},
     StepKey{"within", kDuration, &Step::within, "How long \"until\" may take; 10 s if left out"},
     StepKey{"to", kNode, &Step::nodes, "The node that gets the command; the leader if left out"},
+    StepKey{"ask", kNode, &Step::ask,
+            "The node that is asked for the transfer; the leader if left out"},
+    StepKey{"client", kTerm, &Step::client,
+            "Commands with the same number share a connection, as long as it lasts and they go to "
+            "the same node"},
+    StepKey{"up_to", kTerm, &Step::up_to,
+            "The last entry that leaves the log; the last applied one if left out. This needs "
+            "node.compacts_on_request"},
     StepKey{"link", kLinks, &Step::links, "Only messages on these links; on any if left out"},
     StepKey{"newest", kBoolean, &Step::newest, "Take the newest message, not the oldest"},
     StepKey{"all", kBoolean, &Step::all,
@@ -148,11 +156,11 @@ void add_link(const Value& value, Step& step) {
   if (link->both_ways) step.links.push_back(LinkRef{.from = to, .to = from});
 }
 
-void add_node(const Value& value, Step& step) {
+void add_node(const Value& value, std::vector<NodeRef> Step::* nodes, Step& step) {
   if (value.kind == ValueKind::text && value.text == kAllNodes) {
     step.all_nodes = true;
   } else {
-    step.nodes.push_back(node_ref(value));
+    (step.*nodes).push_back(node_ref(value));
   }
 }
 
@@ -167,10 +175,10 @@ std::string list_or_one(const std::vector<std::string>& items) {
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
 
-std::string nodes_text(const Step& step) {
+std::string nodes_text(const Step& step, const std::vector<NodeRef>& nodes) {
   if (step.all_nodes) return json_text(kAllNodes);
   std::vector<std::string> items;
-  for (const NodeRef& node : step.nodes) {
+  for (const NodeRef& node : nodes) {
     items.push_back(node.number != 0 ? fmt::format("{}", node.number) : json_text(node.name));
   }
   return list_or_one(items);
@@ -201,10 +209,10 @@ void read_value(const StepKey& key, const Value& value, Step& step) {
                             (step.*words).push_back(scalar(word).value_or(""));
                           }
                         },
-                        [&](std::vector<NodeRef> Step::*) {
+                        [&](std::vector<NodeRef> Step::* nodes) {
                           for (const Value* item : items_of(&value)) {
                             takes_links_too(key) && is_link(*item) ? add_link(*item, step)
-                                                                   : add_node(*item, step);
+                                                                   : add_node(*item, nodes, step);
                           }
                         },
                         [&](std::vector<LinkRef> Step::*) {
@@ -235,9 +243,10 @@ std::string write_value(const StepKey& key, const Step& step) {
                    return std::string{(step.*flag).value_or(false) ? "true" : "false"};
                  },
                  [&](std::vector<std::string> Step::* words) { return json_texts(step.*words); },
-                 [&](std::vector<NodeRef> Step::*) {
-                   return takes_links_too(key) && !step.links.empty() ? links_text(step)
-                                                                      : nodes_text(step);
+                 [&](std::vector<NodeRef> Step::* nodes) {
+                   return takes_links_too(key) && !step.links.empty()
+                              ? links_text(step)
+                              : nodes_text(step, step.*nodes);
                  },
                  [&](std::vector<LinkRef> Step::*) { return links_text(step); },
                  [&](std::vector<Claim> Step::*) {

@@ -9,6 +9,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
 #include "core/trace/json.hpp"
+#include "sim/base/json_bytes.hpp"
 #include "sim/base/releases.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
@@ -18,14 +19,14 @@ namespace snowflk::sim::scenario {
 
 std::string json_text(std::string_view text) {
   std::string out;
-  trace::append_json_string(out, as_bytes(text));
+  is_utf8(text) ? put_json(text, out) : trace::append_json_string(out, as_bytes(text));
   return out;
 }
 
 std::string json_texts(const std::vector<std::string>& texts) {
   std::vector<std::string> items;
   items.reserve(texts.size());
-  for (const std::string& text : texts) items.push_back(json_text(text));
+  for (const std::string& text : texts) put_json(text, items.emplace_back());
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -86,6 +87,9 @@ Mistake broken_of_raft(const Claim& claim, const RaftView& raft, const std::stri
       return fmt::format("the log of {} has the terms [{}], expected [{}]", who,
                          fmt::join(found, " "), fmt::join(claim.terms, " "));
     }
+    case Subject::first_index:
+      return unequal(fmt::format("the first index of {}", who), claim.number,
+                     raft.log->first_index().value);
     case Subject::last_index:
       return unequal(fmt::format("the last index of {}", who), claim.number,
                      raft.log->last_index().value);
@@ -99,6 +103,8 @@ Mistake broken_of_raft(const Claim& claim, const RaftView& raft, const std::stri
     case Subject::role_not:
     case Subject::applied:
     case Subject::members:
+    case Subject::voters:
+    case Subject::joint:
     case Subject::leases:
     case Subject::value:
     case Subject::value_at:
@@ -112,6 +118,8 @@ Mistake broken_of_raft(const Claim& claim, const RaftView& raft, const std::stri
     case Subject::leaders_per_term_max:
     case Subject::elections_max:
     case Subject::leaderships_max:
+    case Subject::events_min_at:
+    case Subject::events_max_at:
     case Subject::events_min:
     case Subject::events_max: break;
   }
@@ -197,8 +205,22 @@ Mistake broken_members(const Claim& claim, const World& world, const Bindings& b
   }
   const std::string found =
       node.directories().is_removed() ? "removed" : sim::text_of(node.members());
-  if (found == claim.text) return std::nullopt;
-  return fmt::format("{} has \"{}\", expected \"{}\"", bindings.print(id), found, claim.text);
+  const auto unless = [&](bool holds, const std::string& expected) -> Mistake {
+    if (holds) return std::nullopt;
+    return fmt::format("{} has \"{}\", expected {}", bindings.print(id), found, expected);
+  };
+  if (claim.subject == Subject::members) return unless(found == claim.text, '"' + claim.text + '"');
+  if (claim.subject == Subject::joint) {
+    return unless(node.members().is_joint() == (claim.number == 1),
+                  claim.number == 1 ? "a joint configuration" : "no joint configuration");
+  }
+  std::set<u32> expected;
+  std::set<u32> voters;
+  for (const NodeRef& voter : claim.nodes) expected.insert(bindings.node(voter).value);
+  for (const raft::Member& member : node.members().members()) {
+    if (member.is_voter) voters.insert(member.id.value);
+  }
+  return unless(voters == expected, fmt::format("the voters [{}]", fmt::join(expected, ", ")));
 }
 
 Mistake broken_leases(const Claim& claim, const World& world) {
@@ -287,11 +309,15 @@ Mistake above(std::string_view what, u64 found, u64 most) {
   return fmt::format("{} {} times, expected {} at most", what, found, most);
 }
 
-Mistake broken_count(const Claim& claim, const Tally& tally) {
-  const u64 found = tally.count(claim.word);
-  if (claim.subject == Subject::events_max) return above(claim.word, found, claim.number);
+Mistake broken_count(const Claim& claim, const Tally& tally, const Bindings& bindings) {
+  const NodeId node = names_a_node(claim) ? bindings.node(claim.node) : NodeId{};
+  const u64 found = tally.count(claim.word, node);
+  const std::string what = claim.word + (node.nobody() ? "" : " at " + bindings.print(node));
+  if (claim.subject == Subject::events_max || claim.subject == Subject::events_max_at) {
+    return above(what, found, claim.number);
+  }
   if (found >= claim.number) return std::nullopt;
-  return fmt::format("{} {} times, expected {} at least", claim.word, found, claim.number);
+  return fmt::format("{} {} times, expected {} at least", what, found, claim.number);
 }
 
 }  // namespace
@@ -367,6 +393,7 @@ std::optional<std::string> broken(const Claim& claim, const World& world, const 
     case Subject::vote:
     case Subject::follows:
     case Subject::log:
+    case Subject::first_index:
     case Subject::last_index:
     case Subject::commit:
     case Subject::commit_min:
@@ -376,6 +403,8 @@ std::optional<std::string> broken(const Claim& claim, const World& world, const 
     case Subject::value_at: return broken_at_node(claim, world, bindings);
     case Subject::state:
     case Subject::value: return broken_values(claim, world, bindings);
+    case Subject::voters:
+    case Subject::joint:
     case Subject::members: return broken_members(claim, world, bindings);
     case Subject::leases: return broken_leases(claim, world);
     case Subject::reply:
@@ -396,8 +425,10 @@ std::optional<std::string> broken(const Claim& claim, const World& world, const 
       return above("nodes stood for election", tally.count("election_started"), claim.number);
     case Subject::leaderships_max:
       return above("nodes became leader", tally.count("became_leader"), claim.number);
+    case Subject::events_min_at:
+    case Subject::events_max_at:
     case Subject::events_min:
-    case Subject::events_max: return broken_count(claim, tally);
+    case Subject::events_max: return broken_count(claim, tally, bindings);
   }
   SNOWFLK_ASSERT(false);
   return std::nullopt;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/protocol_options.hpp"
+#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/world/state.hpp"
 
@@ -177,6 +178,13 @@ bool RunState::mistake(const Step& step, std::string_view why) {
   return false;
 }
 
+bool RunState::has_no_effect(const Step& step, std::string_view why) {
+  if (form_of(*scenario) > 1) return mistake(step, why);
+  say(why);
+  passed_over = true;
+  return true;
+}
+
 WorldOptions run_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = options_of(
       scenario, scenario.swarm ? drawn_options(scenario, seed) : quiet_options(scenario));
@@ -229,7 +237,6 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
   run.copied_every = can_fork(options) ? manner.copied_every : 0;
-  if (scenario.deviations.priorities) run.change().prioritize(*scenario.deviations.priorities);
   static_cast<void>(do_script(run));
   finish(run);
   std::optional<Digest> state;

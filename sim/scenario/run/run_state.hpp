@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -44,6 +45,7 @@ struct RunParts {
   std::vector<VirtualTime> steps_began;  // before they waited
   std::vector<PickedMessage> picked;
   std::vector<OperationId> proposals;
+  std::map<u64, std::optional<OperationId>> last_of_client;  // by Step::client
 
   // Of the scenario's deviations:
   std::size_t forks_done = 0;
@@ -114,6 +116,8 @@ struct RunState : RunParts {
   /// The script asks for something impossible, which says nothing about the core. Returns false. If
   /// the step is optional, or the schedule is recorded, it is skipped, and the result is true.
   bool mistake(const Step& step, std::string_view why);
+  /// The step changes nothing. That is a mistake from form 2 on; in form 1 the story says so.
+  bool has_no_effect(const Step& step, std::string_view why);
 
  private:
   void tell_touched();

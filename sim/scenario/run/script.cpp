@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/run/run_state.hpp"
+#include "sim/scenario/run/step_effect.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/story/entries.hpp"
 
@@ -31,10 +32,43 @@ bool do_step(RunState& run, const Step& step) {
   if (!wait_for(run, step)) return false;
   if (!step.note.empty()) run.say(step.note);
   if (const std::string text = telling(run, step); !text.empty()) run.say(text);
+  const std::optional<Digest> before = reach_of(run, step);
   if (!act(run, step)) return false;
   if (!run.settle()) return false;
+  if (before && !run.passed_over && !run.chaos_is_over && before == reach_of(run, step) &&
+      !run.has_no_effect(step, fmt::format("\"{}\" changes nothing here", name_of(step.verb)))) {
+    return false;
+  }
   if (run.passed_over) run.steps_passed_over.push_back(run.steps_done - 1);
   return !run.scenario->comes_to_rest() || come_to_rest(run);
+}
+
+/// The nodes make the snapshots of `start` themselves, so that the checks have seen all entries.
+/// Meanwhile no timer fires.
+bool compact_starting_logs(RunState& run) {
+  std::vector<std::string> by_hand = run.scenario->by_hand;
+  std::erase(by_hand, "disks");
+  std::erase(by_hand, "reads");
+  take_over(run, by_hand);
+  for (const NodeId node : run.world.nodes()) run.controls().hold_timers(node, true);
+  for (const Step& step : run.scenario->compacted) {
+    const NodeId id = node_of(run, step);
+    const auto wait = [&](auto is_done) {
+      const auto done = [&] { return is_done(run.world.node(id)); };
+      return run.run_until(run.world.now() + step.within, step.within, done) ||
+             (!run.violation && run.mistake(step, "the node does not get to this snapshot"));
+    };
+    const LogIndex commit = run.scenario->start[id.value - 1].commit_index;
+    if (!wait([&](const node::Node& node) { return node.applied_index() >= commit; })) return false;
+    if (!act(run, step)) return false;
+    const auto has_ended = [&](const node::Node& node) {
+      return node.store().floor().value == step.up_to && !node.is_compacting();
+    };
+    if (!wait(has_ended)) return false;
+  }
+  run.tally = {};
+  take_over(run, run.scenario->by_hand);
+  return true;
 }
 
 }  // namespace
@@ -51,7 +85,7 @@ void take_over(RunState& run, const std::vector<std::string>& words) {
   }
   run.controls().hold_streams(has("streams"));
   for (const NodeId node : run.world.nodes()) {
-    run.controls().hold_timers(node, has("timers"));
+    run.controls().hold_timers(node, has("timers"), run.scenario->recorded);
     run.controls().hold_disk(node, bitcask::Lane::log, has("disks"));
     run.controls().hold_disk(node, bitcask::Lane::background, has("disks"));
     run.controls().hold_reads(node, has("reads"));
@@ -110,7 +144,9 @@ bool all_orders_came(RunState& run) {
 // All nodes are started in the first instant; the script begins after that.
 bool do_script(RunState& run) {
   const Scenario& scenario = *run.scenario;
-  if (!scenario.by_hand.empty()) take_over(run, scenario.by_hand);
+  if (scenario.deviations.priorities) run.change().prioritize(*scenario.deviations.priorities);
+  if (!scenario.compacted.empty() && !compact_starting_logs(run)) return false;
+  if (!scenario.by_hand.empty() && scenario.compacted.empty()) take_over(run, scenario.by_hand);
   if (scenario.recorded) run.controls().dismiss_supervisor();
   if (!scenario.script.empty() && !run.run_for(Duration{0})) return false;
   if (scenario.comes_to_rest() && !come_to_rest(run)) return false;

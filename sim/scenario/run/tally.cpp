@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <bit>
+#include <numeric>
 #include <variant>
 
+#include "sim/base/options.hpp"
 #include "sim/scenario/syntax/words.hpp"
 
 namespace snowflk::sim::scenario {
@@ -14,7 +16,7 @@ constexpr std::size_t kOfRaft = std::variant_size_v<raft::Event>;
 
 constexpr std::size_t kOfNodes = kOfNode + kOfRaft + std::variant_size_v<bitcask::Event>;
 
-constexpr u32 kNodesMax = 9;
+constexpr std::size_t kCountsPerWord = kNodesMax + 1;
 
 /// The place of the event's name in event_words().
 std::size_t place(const node::Event& event) {
@@ -43,31 +45,35 @@ std::optional<std::size_t> foreign_place(const StepRecord& record) {
 
 }  // namespace
 
-Tally::Tally() : counts_(event_words().size()), stood_(kNodesMax + 1) {}
+Tally::Tally() : counts_(event_words().size() * kCountsPerWord) {}
 
 void Tally::observe(const StepRecord& record) {
-  if (const auto of_versions = foreign_place(record)) counts_[kOfNodes + *of_versions] += 1;
+  const auto add = [&](std::size_t word) {
+    counts_[word * kCountsPerWord + record.node.value] += 1;
+  };
+  if (const auto of_versions = foreign_place(record)) add(kOfNodes + *of_versions);
   for (const node::Event& event : record.effects->events) {
-    counts_[place(event)] += 1;
+    add(place(event));
     const auto* of_raft = std::get_if<raft::Event>(&event);
     if (of_raft == nullptr) continue;
-    if (std::holds_alternative<raft::PreVoteStarted>(*of_raft) ||
-        std::holds_alternative<raft::ElectionStarted>(*of_raft)) {
-      stood_[record.node.value] += 1;
-    }
     if (const auto* won = std::get_if<raft::BecameLeader>(of_raft)) {
       leaders_[won->term.value] |= 1U << (record.node.value - 1);
     }
   }
 }
 
-u64 Tally::count(std::string_view word) const {
+u64 Tally::count(std::string_view word, NodeId node) const {
   const auto words = event_words();
   const auto found = std::ranges::find(words, word);
-  return found == words.end() ? 0 : counts_[static_cast<std::size_t>(found - words.begin())];
+  if (found == words.end()) return 0;
+  const auto by_node = std::span{counts_}.subspan(
+      static_cast<std::size_t>(found - words.begin()) * kCountsPerWord, kCountsPerWord);
+  return node.nobody() ? std::reduce(by_node.begin(), by_node.end()) : by_node[node.value];
 }
 
-u64 Tally::stood(NodeId node) const { return stood_[node.value]; }
+u64 Tally::stood(NodeId node) const {
+  return count(raft::PreVoteStarted::kName, node) + count(raft::ElectionStarted::kName, node);
+}
 
 Tally::Crowd Tally::largest_crowd() const {
   Crowd largest;

@@ -14,8 +14,8 @@ class Tally {
   Tally();
   void observe(const StepRecord& record);
 
-  /// How often the event `word` (event_words()) happened, at all nodes together.
-  [[nodiscard]] u64 count(std::string_view word) const;
+  /// How often the event `word` (event_words()) happened at `node`; for nobody, at all nodes.
+  [[nodiscard]] u64 count(std::string_view word, NodeId node = {}) const;
   /// How often `node` began to ask for pre-votes or for votes.
   [[nodiscard]] u64 stood(NodeId node) const;
   /// The most leaders that one term had, and that term.
@@ -26,8 +26,7 @@ class Tally {
   [[nodiscard]] Crowd largest_crowd() const;
 
  private:
-  std::vector<u64> counts_;     // by the order of event_words()
-  std::vector<u64> stood_;      // by node id
+  std::vector<u64> counts_;     // by the order of event_words(), and then by node id
   std::map<u64, u32> leaders_;  // by term: a bit for each leader, id - 1
 };
 

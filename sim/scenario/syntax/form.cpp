@@ -9,6 +9,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/nearest.hpp"
 #include "core/bitcask/io/disk.hpp"
+#include "sim/base/json_bytes.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "sim/scenario/syntax/words.hpp"
@@ -206,6 +207,12 @@ Result check_map(const Value& value, const ValueShape& shape, const std::string&
 }
 
 Result check_scalar(const Value& value, const std::string& path) {
+  if (value.kind == ValueKind::object && value.keys == std::vector<std::string>{"hex"}) {
+    const Value& hex = value.items.front();
+    if (hex.kind == ValueKind::text && bytes_from_hex(hex.text)) return std::nullopt;
+    return ParseError{hex.line, path + ".hex",
+                      "expected a text with two hexadecimal digits for each byte"};
+  }
   if (value.kind == ValueKind::text || value.kind == ValueKind::integer ||
       value.kind == ValueKind::null) {
     return std::nullopt;

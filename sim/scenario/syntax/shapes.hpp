@@ -47,6 +47,9 @@ inline constexpr ValueShape kNumberOfNode{.kind = Kind::by_node, .element = &kNu
 inline constexpr ValueShape kNumberOfAll{.kind = Kind::of_all, .element = &kNumber};
 inline constexpr ValueShape kVoteOfNode{.kind = Kind::by_node, .element = &kVoter};
 inline constexpr ValueShape kTextOfNode{.kind = Kind::by_node, .element = &kText};
+inline constexpr ValueShape kFlagOfNode{.kind = Kind::by_node, .element = &kBoolean};
+inline constexpr ValueShape kNodeList{.kind = Kind::list, .element = &kNode};
+inline constexpr ValueShape kNodesOfNode{.kind = Kind::by_node, .element = &kNodeList};
 inline constexpr ValueShape kLogOfNode{.kind = Kind::by_node, .element = &kTerms};
 inline constexpr ValueShape kValues{.kind = Kind::by_name, .element = &kScalar};
 inline constexpr ValueShape kTextsByName{.kind = Kind::by_name, .element = &kText};

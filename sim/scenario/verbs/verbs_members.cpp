@@ -57,9 +57,9 @@ bool do_change(RunState& run, const Step& step) {
 }
 
 bool do_transfer(RunState& run, const Step& step) {
-  Step to_leader = step;
-  to_leader.nodes.clear();
-  return propose_as(run, to_leader, {"RAFT.TRANSFER", std::to_string(node_of(run, step).value)});
+  Step asking = step;
+  asking.nodes = step.ask;
+  return propose_as(run, asking, {"RAFT.TRANSFER", std::to_string(node_of(run, step).value)});
 }
 
 std::vector<std::string> words_of_call(const Step& step, std::string_view session) {
@@ -105,7 +105,7 @@ constexpr std::array kVerbsOfMembers{
     VerbRow{.verb = Verb::transfer,
             .key = {"transfer", kNode, &Step::nodes,
                     "An operator asks the leader to hand over to this node"},
-            .may_have = {"as"},
+            .may_have = {"ask", "as"},
             .act = do_transfer},
     VerbRow{.verb = Verb::call,
             .key = {"call", kScalars, &Step::words,

@@ -10,6 +10,7 @@
 #include "sim/scenario/verbs/message_traits.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/story/phrases.hpp"
+#include "sim/world/script/replacement.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -36,14 +37,21 @@ bool do_propose(RunState& run, const Step& step) {
   const NodeId leader = run.world.leader();
   const NodeId to = !step.nodes.empty() ? node_of(run, step) : leader.nobody() ? NodeId{1} : leader;
   const std::vector<std::string_view> words{step.words.begin(), step.words.end()};
-  const OperationId operation = run.controls().propose(to, words, kScriptTimeout);
+  // Without some of its steps, a schedule may give a node another directory than it had.
+  if (run.scenario->recorded && adds_wrong_directory(run.world, words)) {
+    return run.mistake(step, "the node that is to be added has another directory");
+  }
+  std::optional<OperationId>& last = run.last_of_client[step.client];
+  const OperationId operation = run.controls().propose(to, words, kScriptTimeout, last);
+  if (step.client != 0) last = operation;
   run.proposals.push_back(operation);
   if (!step.as.empty()) run.bindings.name_reply(step.as, operation);
   const History& history = run.world.history();
   const Operation& asked = history.operation(operation);
   const std::string command = story::phrase_command(history, asked);
   SNOWFLK_ASSERT(asked.outcome == Outcome::pending);  // The parser has checked the words.
-  run.say(fmt::format("client {} asks {}: {}", asked.process, run.bindings.print(to), command));
+  run.say(fmt::format("client {} asks {}: {}", asked.process % kProcessStep, run.bindings.print(to),
+                      command));
   return true;
 }
 
@@ -221,7 +229,7 @@ constexpr std::array kVerbsOfMessages{
     VerbRow{.verb = Verb::propose,
             .key = {"propose", kScalars, &Step::words,
                     "A client sends this command: [\"SET\", \"x\", 1]"},
-            .may_have = {"to", "as"},
+            .may_have = {"to", "as", "client"},
             .wrong = wrong_proposal,
             .act = do_propose},
     VerbRow{

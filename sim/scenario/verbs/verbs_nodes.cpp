@@ -33,10 +33,6 @@ u8 under_way_of(const Step& step) {
 }
 
 void crash_now(RunState& run, const Step& step, NodeId node, CrashKind kind) {
-  if (!run.world.is_up(node) && kind == CrashKind::process) {
-    run.say(run.bindings.print(node) + " is down already");
-    run.passed_over = true;
-  }
   if (step.keep.empty()) {
     run.controls().crash(node, kind, unsynced_of(step), false, under_way_of(step));
   } else {
@@ -59,6 +55,11 @@ void crash_later(RunState& run, const Step& step, NodeId node, CrashKind kind) {
 bool do_crash(RunState& run, const Step& step) {
   const CrashKind kind = step.verb == Verb::crash ? CrashKind::process : CrashKind::machine;
   for (const NodeId node : nodes_of(run, step)) {
+    const bool is_down = step.at.empty() && kind == CrashKind::process && !run.world.is_up(node);
+    if (is_down && !step.all_nodes &&
+        !run.has_no_effect(step, run.bindings.print(node) + " is down already")) {
+      return false;
+    }
     step.at.empty() ? crash_now(run, step, node, kind) : crash_later(run, step, node, kind);
   }
   return true;
@@ -193,8 +194,6 @@ std::string tell_leave_out(const RunState& run, const Step& step) {
 
 // ---- Deadlines and clocks ---------------------------------------------------------------------
 
-/// The next deadline of a node need not be its election timeout, so up to kDeadlinesMax of them
-/// pass.
 std::string tell_campaign(const RunState& run, const Step& step) {
   if (step.pre_vote) return fmt::format("election timeout passes: {}", print_nodes(run, step));
   return fmt::format("{} starts an election without a pre-vote", print_nodes(run, step));
@@ -208,10 +207,18 @@ bool do_campaign(RunState& run, const Step& step) {
     return run.mistake(
         step, fmt::format("{} is {}: it has no election timeout", run.bindings.print(node), role));
   }
+  const u64 before = run.tally.stood(node);
+  const auto tell_outcome = [&] {
+    // A user's Raft need not report its pre-votes.
+    if (run.tally.stood(node) == before && run.scenario->raft == nullptr) {
+      run.say(run.bindings.print(node) + " does not stand for election");
+    }
+    return true;
+  };
   if (!step.pre_vote) {
     if (role == "leader") return run.mistake(step, run.bindings.print(node) + " leads already");
     run.controls().give(node, ScriptedInput::campaign);
-    return true;
+    return run.settle() && tell_outcome();
   }
   // Other deadlines of the node may come first.
   const bool leads = role == "leader";
@@ -220,18 +227,38 @@ bool do_campaign(RunState& run, const Step& step) {
     return host.node.raft() != nullptr ? host.node.raft()->heartbeat_deadline() : host.deadline;
   };
   const Instant next = heartbeat();
-  const u64 before = run.tally.stood(node);
   for (int at = 0; at < kDeadlinesMax && run.tally.stood(node) == before; ++at) {
     run.controls().pass_deadline(node);
     if (!run.settle()) return false;
-    if (role_of(run.world, node) == "leader" && (!leads || heartbeat() != next)) return true;
+    if (leads != (role_of(run.world, node) == "leader")) return true;
+    if (leads && heartbeat() != next) return true;
   }
-  return true;
+  return tell_outcome();
+}
+
+/// Empty: it can.
+std::string_view why_no_compaction(const RunState& run, const Step& step, NodeId id) {
+  const node::Node& node = run.world.node(id);
+  if (!node.options().compacts)
+    return "takes no snapshots: that needs \"form\": 2, or node.compacts";
+  if (!run.world.is_up(id) || node.phase() != node::Phase::running) return "does not run";
+  if (!node.can_compact()) return "takes no snapshot until the cluster uses snowflk 0.2";
+  if (node.applied_index() == LogIndex{}) return "has applied no entry";
+  if (step.up_to > node.applied_index().value) return "has not applied that entry";
+  const bool is_gone = step.up_to != 0 && step.up_to <= node.store().floor().value;
+  return is_gone ? "no longer has that entry in its log" : "";
 }
 
 bool do_compact(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    run.controls().give(node, ScriptedInput::compact);
+    if (step.all_nodes && (!run.world.is_up(node) || !run.world.members().has(node))) continue;
+    // A recording repeats the input, whatever came of it.
+    const std::string_view why = run.scenario->recorded ? "" : why_no_compaction(run, step, node);
+    if (why.empty()) {
+      run.controls().give(node, ScriptedInput::compact, LogIndex{step.up_to});
+    } else if (!run.mistake(step, fmt::format("{} {}", run.bindings.print(node), why))) {
+      return false;
+    }
     if (!run.settle()) return false;
   }
   return true;
@@ -373,6 +400,7 @@ constexpr std::array kVerbsOfNodes{
             .key = {"compact", kNodes, &Step::nodes,
                     "These nodes take a snapshot now, and merge every file with dead records, as "
                     "snowflk merge does"},
+            .may_have = {"up_to"},
             .story = "told to merge",
             .act = do_compact},
     VerbRow{.verb = Verb::wake,

@@ -180,7 +180,7 @@ void Script::check_disk_patience(const ReplayStep& step) {
 }
 
 /// A leader whose followers have been silent for longer than an election timeout notices that at
-/// its next deadline. It then stands for election, but its pre-votes are not delivered.
+/// its next deadline.
 void Script::step_down(u32 node) {
   let_pass(kFollowersSilent);
   time_out(node);
@@ -198,6 +198,7 @@ void Script::campaign(const ReplayStep& step) {
     }
   }
   let_pass(action.steps_down ? kFollowersSilent : kNoLeaderHeard);
+  if (action.steps_down) say({{"campaign", action.node + 1}});  // It steps down first.
   time_out(action.node);
   settle();
   for (u32 asked = 0; asked < nodes_; ++asked) {

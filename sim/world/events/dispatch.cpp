@@ -143,14 +143,17 @@ bool on_wake(World& world, const Pending& pending, StepBuffers& buffers, StepRec
   Host& at = world.host(record.node);
   if (pending.argument != at.wake_number) return false;  // an earlier one took its place
   at.wake_at = kEndOfTime;
-  if (at.timers_held) return false;
+  if (at.is_deadline_held()) return false;
   if (!at.is_due(world.now())) {
     at.set_deadline(at.deadline, world.schedule());  // the deadline has moved to a later time
     return false;
   }
   record.cause = at.deadline_cause;
   record.what = DeadlineReached{};
-  drive(world, at, node::DeadlinePassed{}, buffers, record);
+  // Any input lets a node go on. The end of a connection that it never had fires no overdue timer.
+  const node::Input input =
+      at.timers_held ? node::Input{node::ClientGone{}} : node::DeadlinePassed{};
+  drive(world, at, input, buffers, record);
   return true;
 }
 
@@ -158,8 +161,9 @@ bool on_scripted_input(World& world, const Pending& pending, StepBuffers& buffer
                        StepRecord& record) {
   Host& at = world.host(record.node);
   if (!at.running) return false;
-  const auto given = static_cast<ScriptedInput>(pending.argument);
-  record.what = InputGiven{.input = given};
+  const auto given = static_cast<ScriptedInput>(pending.argument & 0xff);
+  const LogIndex up_to{pending.argument >> 8};
+  record.what = InputGiven{.input = given, .up_to = up_to};
   switch (given) {
     case ScriptedInput::deadline:
       record.what = DeadlineReached{};
@@ -167,7 +171,7 @@ bool on_scripted_input(World& world, const Pending& pending, StepBuffers& buffer
       break;
     case ScriptedInput::stop: drive(world, at, node::Stop{}, buffers, record); break;
     case ScriptedInput::campaign: drive(world, at, node::Campaign{}, buffers, record); break;
-    case ScriptedInput::compact: drive(world, at, node::Compact{}, buffers, record); break;
+    case ScriptedInput::compact: drive(world, at, node::Compact{up_to}, buffers, record); break;
   }
   return true;
 }

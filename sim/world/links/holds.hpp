@@ -44,6 +44,7 @@ class Holds {
   void release(const MessageFilter& filter);
   void release_all() { filters_.clear(); }
   [[nodiscard]] bool empty() const { return filters_.empty(); }
+  [[nodiscard]] std::size_t filters() const { return filters_.size(); }
   [[nodiscard]] bool matches(NodeId from, NodeId to, Bytes frame) const;
 
   void keep(HeldMessage message);

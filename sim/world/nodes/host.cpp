@@ -22,7 +22,7 @@ void Host::order_crash(const OrderedCrash& crash, Schedule& schedule) const {
 // scheduled again, so moving it costs nothing.
 void Host::set_deadline(Instant next, Schedule& schedule) {
   deadline = next;
-  if (deadline == kNever || timers_held) return;
+  if (deadline == kNever || is_deadline_held()) return;
   constexpr Duration kTimerGrain = microseconds(1);  // no timer fires at once
   const VirtualTime soonest = schedule.now() + kTimerGrain;
   if (wake_at != kEndOfTime) {

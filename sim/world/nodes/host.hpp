@@ -55,9 +55,10 @@ struct Host {
   LastingFault lasting = LastingFault::none;
   bool disk_full = false;
   bool clients_cut = false;
-  bool timers_held = false;             // A script has suspended the node's timers.
-  Instant deadline = kNever;            // The node asked to be woken at this time.
-  EventId deadline_cause;               // the step that asked for it
+  bool timers_held = false;   // A script has suspended the node's timers.
+  bool work_held = false;     // It has also suspended the work that the node could do at once.
+  Instant deadline = kNever;  // The node asked to be woken at this time.
+  EventId deadline_cause;     // the step that asked for it
   VirtualTime wake_at = kEndOfTime;     // The current wake-up event is due at this time.
   u64 wake_number = 0;                  // A wake-up event with another number is stale.
   std::vector<Pending> backlog;         // what came while it was paused, in order
@@ -83,6 +84,9 @@ struct Host {
     SNOWFLK_ASSERT(running);
     return deadline != kNever && clock.monotonic(now) >= deadline;
   }
+  [[nodiscard]] bool is_deadline_held() const {
+    return timers_held && (work_held || deadline != Instant{0});
+  }
   void set_deadline(Instant next, Schedule& schedule);
   void set_drift(i64 ppm, Schedule& schedule);
 
@@ -97,7 +101,7 @@ struct Host {
   SNOWFLK_STATE(id, node, clock, disk, entropy, starts, version, next_version, newest_version,
                 frames_sent, running, paused, awake_since, comes_back, given_up, mended,
                 has_started, wiped, bootstraps, trusted, misled, forgot, began_anew, rolled_back,
-                diverged, copy, lasting, disk_full, clients_cut, timers_held, deadline,
+                diverged, copy, lasting, disk_full, clients_cut, timers_held, work_held, deadline,
                 deadline_cause, wake_at, wake_number, backlog, client_backlog);
 };
 

@@ -1,5 +1,6 @@
 #include "sim/world/script/replacement.hpp"
 
+#include <algorithm>
 #include <array>
 #include <string>
 
@@ -44,6 +45,18 @@ void append_change(const World& world, std::string_view verb, NodeId node,
     words.push_back("n" + std::to_string(node.value) + ":" +
                     std::to_string(1 + world.history().operations().size()));
   }
+}
+
+bool adds_wrong_directory(const World& world, std::span<const std::string_view> words) {
+  if (words.front() != "RAFT.CHANGE") return false;
+  for (std::size_t at = 1; at + 2 < words.size(); ++at) {
+    const auto is_named = [&](NodeId node) {
+      return words[at + 1] == std::to_string(node.value) &&
+             words[at + 2] == std::to_string(directory_of(world, node));
+    };
+    if (words[at] == "add" && std::ranges::none_of(world.nodes(), is_named)) return true;
+  }
+  return false;
 }
 
 }  // namespace snowflk::sim

@@ -22,4 +22,7 @@ bool can_be_added(const World& world, NodeId node);
 void append_change(const World& world, std::string_view verb, NodeId node,
                    std::vector<std::string>& words);
 
+/// Whether `words` are a RAFT.CHANGE that adds a node with a directory that it does not have.
+bool adds_wrong_directory(const World& world, std::span<const std::string_view> words);
+
 }  // namespace snowflk::sim

@@ -74,11 +74,12 @@ void ScriptControls::leave_out(NodeId id, LastingFault fault) {
 
 // ---- Time -----------------------------------------------------------------------------------
 
-void ScriptControls::hold_timers(NodeId id, bool held) {
+void ScriptControls::hold_timers(NodeId id, bool held, bool with_work) {
   Host& at = world_.host(id);
   at.timers_held = held;
+  at.work_held = held && (with_work || !at.node.is_whole());
   at.wake_at = kEndOfTime;
-  if (!held && at.running) at.set_deadline(at.deadline, world_.schedule());
+  if (at.running) at.set_deadline(at.deadline, world_.schedule());
 }
 
 void ScriptControls::pass_deadline(NodeId id) {
@@ -95,10 +96,10 @@ void ScriptControls::advance_clock(NodeId id, Duration by) {
   at.set_drift(at.clock.drift_ppm(), world_.schedule());  // The deadline comes sooner now.
 }
 
-void ScriptControls::give(NodeId id, ScriptedInput input) {
+void ScriptControls::give(NodeId id, ScriptedInput input, LogIndex up_to) {
   const Host& at = world_.host(id);
   if (!at.running) return;
-  order({.argument = static_cast<u64>(input),
+  order({.argument = up_to.value << 8 | static_cast<u64>(input),
          .node = id.value,
          .incarnation = at.starts,
          .kind = EventKind::scripted_input});
@@ -159,8 +160,8 @@ bool ScriptControls::hear_stream(NodeId id, NodeId peer, bool up) {
 // ---- Clients --------------------------------------------------------------------------------
 
 OperationId ScriptControls::propose(NodeId id, std::span<const std::string_view> words,
-                                    Duration timeout) {
-  return world_.clients().ask(id, words, timeout, world_.schedule(), {});
+                                    Duration timeout, std::optional<OperationId> behind) {
+  return world_.clients().ask(id, words, timeout, world_.schedule(), {}, behind);
 }
 
 void ScriptControls::deliver_unheld() {

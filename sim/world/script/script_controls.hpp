@@ -43,12 +43,13 @@ class ScriptControls {
 
   // ---- Time ----------------------------------------------------------------------------------
 
-  /// While held, a deadline of `id` passes only by pass_deadline().
-  void hold_timers(NodeId id, bool held);
+  /// While held, a deadline of `id` passes only by pass_deadline(). A node that asks to be woken
+  /// at once is woken all the same, unless `with_work`.
+  void hold_timers(NodeId id, bool held, bool with_work = false);
   /// The clock of `id` jumps to its deadline, which passes. No effect on a node that is down.
   void pass_deadline(NodeId id);
   /// `id` gets this input. No effect on a node that is down.
-  void give(NodeId id, ScriptedInput input);
+  void give(NodeId id, ScriptedInput input, LogIndex up_to = {});
   void set_drift(NodeId id, i64 ppm) { world_.host(id).set_drift(ppm, world_.schedule()); }
   /// Both clocks of `id` go forward by `by`. REQUIRES: by >= 0.
   void advance_clock(NodeId id, Duration by);
@@ -92,7 +93,9 @@ class ScriptControls {
 
   // ---- Clients -------------------------------------------------------------------------------
 
-  OperationId propose(NodeId id, std::span<const std::string_view> words, Duration timeout);
+  /// `behind`: see Clients::ask().
+  OperationId propose(NodeId id, std::span<const std::string_view> words, Duration timeout,
+                      std::optional<OperationId> behind = {});
   /// The client stops waiting for `operation` and closes its connection. False: it has its answer.
   bool give_up(OperationId operation);
 

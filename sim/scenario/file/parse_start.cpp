@@ -1,0 +1,87 @@
+#include "sim/scenario/file/parse_start.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/wire/number.hpp"
+#include "sim/scenario/file/parse_parts.hpp"
+#include "sim/scenario/syntax/reference.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+u64 count_at(const Value* object, std::string_view key, u64 otherwise) {
+  const Value* value = object == nullptr ? nullptr : object->find(key);
+  return value == nullptr ? otherwise : static_cast<u64>(value->integer);
+}
+
+StartingLog starting_log(const Value& state) {
+  StartingLog log;
+  for (const Value* term : items_of(state.find("log"))) {
+    log.entry_terms.push_back(Term{static_cast<u64>(term->integer)});
+  }
+  log.term = {count_at(&state, "term", log.entry_terms.empty() ? 0 : log.entry_terms.back().value)};
+  if (const Value* vote = state.find("vote")) log.voted_for = NodeId{node_ref(*vote).number};
+  if (const Value* members = state.find("members")) {
+    for (std::size_t i = 0; i < members->items.size(); ++i) {
+      const i64 index = wire::parse_integer(members->keys[i]).value_or(0);
+      log.members[static_cast<u64>(index)] = members->items[i].text;
+    }
+  }
+  log.commit_index = {count_at(&state, "commit", count_at(&state, "snapshot", 0))};
+  return log;
+}
+
+/// Returns why it cannot; empty: it has.
+std::string_view add_learners(const Value& learners, u64 founders, StartingLog& log) {
+  if (log.entry_terms.empty()) return "entry 1 names the learners, so \"log\" needs an entry";
+  if (log.members.contains(1)) return "\"members\" has another configuration for entry 1";
+  const auto number = [](const Value& item) { return u64{node_ref(item).number}; };
+  if (std::ranges::any_of(learners.items, [&](u64 id) { return id > founders; }, number)) {
+    return "a node that is no founder cannot be a learner at the start";
+  }
+  std::string voting;
+  std::string learning;
+  for (u64 id = 1; id <= founders; ++id) {
+    (std::ranges::count(learners.items, id, number) != 0 ? learning : voting) +=
+        fmt::format(" n{}", id);
+  }
+  if (voting.empty()) return "a cluster needs a voter";
+  log.members[1] = "voters" + voting + (learning.empty() ? "" : ", learners" + learning);
+  return {};
+}
+
+}  // namespace
+
+std::optional<ParseError> add_start(const Value& file, Scenario& scenario) {
+  const Value* start = file.find("start");
+  if (start == nullptr) return std::nullopt;
+  const u64 said = std::min<u64>(count_at(file.find("node"), "founders", 0), scenario.nodes);
+  const u64 founders = said == 0 ? scenario.nodes : said;
+  scenario.start.resize(scenario.nodes);
+  for (std::size_t at = 0; at < start->items.size(); ++at) {
+    const u32 node = *parse_node_number(start->keys[at]);
+    const Value& state = start->items[at];
+    const std::string path = "$.start." + start->keys[at];
+    StartingLog& log = scenario.start[node - 1] = starting_log(state);
+    if (const Value* learners = state.find("learners")) {
+      const std::string why{add_learners(*learners, founders, log)};
+      if (!why.empty()) return ParseError{learners->line, path + ".learners", why};
+    }
+    const Value* snapshot = state.find("snapshot");
+    if (snapshot == nullptr) continue;
+    Step& step = scenario.compacted.emplace_back();
+    step.verb = Verb::compact;
+    step.nodes.push_back({.number = node, .name = {}});
+    step.up_to = static_cast<u64>(snapshot->integer);
+    step.path = path + ".snapshot";
+    step.line = snapshot->line;
+    if (step.up_to > std::min<u64>(log.commit_index.value, log.entry_terms.size())) {
+      return ParseError{step.line, step.path, "expected the index of a committed entry of \"log\""};
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim::scenario

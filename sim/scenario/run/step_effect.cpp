@@ -1,0 +1,47 @@
+#include "sim/scenario/run/step_effect.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace snowflk::sim::scenario {
+namespace {
+
+constexpr auto kSwitchingVerbs = [] {
+  using enum Verb;
+  return std::array{isolate, cut,     heal,  split,  bridge,  ring,      jam,
+                    hold,    release, crash, stop,   restart, pause,     resume,
+                    compact, wake,    drift, jump,   advance, hold_disk, release_disk,
+                    fill,    free,    lie,   honest, mend};
+}();
+
+void add_host(const World& world, const Host& host, Digest& digest) {
+  for (const bool flag : {host.paused, host.clients_cut, host.disk.is_full(), host.disk.is_lying(),
+                          host.disk.is_held()}) {
+    digest.add(u64{flag});
+  }
+  digest.add(host.backlog.size());
+  digest.add(host.disk.damages().size());
+  digest.add(static_cast<u64>(host.clock.drift_ppm()));
+  digest.add(static_cast<u64>(host.clock.wall_offset().value));
+  digest.add(static_cast<u64>(host.clock.monotonic(world.now()).value));
+  for (const NodeId to : world.nodes()) {
+    if (to != host.id) digest.add(static_cast<u64>(world.links().network().link(host.id, to)));
+  }
+}
+
+}  // namespace
+
+std::optional<Digest> reach_of(const RunState& run, const Step& step) {
+  const Scenario& scenario = *run.scenario;
+  // A random fault may have done the same a moment before, or the step may end one.
+  if (scenario.recorded || scenario.swarm || scenario.file.find("faults") != nullptr) return {};
+  if (std::ranges::count(kSwitchingVerbs, step.verb) == 0 || !step.at.empty()) return {};
+  Digest digest;
+  digest.add(run.world.counters().events);
+  digest.add(run.world.links().holds().filters());
+  digest.add(run.world.links().holds().messages().size());
+  for (const Host& host : run.world.lives().hosts()) add_host(run.world, host, digest);
+  return digest;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,91 @@
+// A step does what it says, or the run says why it cannot.
+#include "tests/sim/scenario/scenario_of.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+/// The sentence with which the scenario is refused or fails; empty: it passes.
+std::string complaint_of(const std::string& members) {
+  const auto scenario = parse(R"({"story": "s", )" + members + "}");
+  if (!scenario) return scenario.error().text;
+  return run(*scenario, 1, nullptr).violation.value_or(Violation{}).sentence;
+}
+
+/// n1 leads, and all have applied two entries. Then `steps` follow.
+std::string after_a_write(const std::string& head, const std::string& steps) {
+  return complaint_of(head + R"("rest_after_steps": true, "by_hand": ["timers"], "script": [
+    {"campaign": 1}, {"propose": ["SET", "x", 1]}, {"campaign": 1}, )" +
+                      steps + "]");
+}
+
+constexpr const char* kNewForm = R"("form": 2, )";
+constexpr const char* kOnRequest = R"("form": 2, "node": {"compacts_on_request": true}, )";
+
+TEST_CASE("a step that changes nothing is a mistake, unless it is optional or of form 1") {
+  for (const std::string step :
+       {R"("heal": "all")", R"("heal": "1->2")", R"("restart": "all")", R"("resume": "all")",
+        R"("release": "any")", R"("release_disk": 1)", R"("free": 1)", R"("honest": 1)",
+        R"("mend": 1)", R"("split": "all")", R"("jump": 1, "ms": 0)"}) {
+    CAPTURE(step);
+    CHECK(after_a_write(kNewForm, "{" + step + "}").ends_with("changes nothing here"));
+    CHECK(after_a_write(kNewForm, "{" + step + R"(, "optional": true})").empty());
+    CHECK(after_a_write("", "{" + step + "}").empty());
+  }
+  for (const std::string step : {R"({"cut": "1->2"})", R"({"isolate": 2})", R"({"crash": 2})",
+                                 R"({"hold_disk": 2})", R"({"fill": 2})", R"({"jam": "1->2"})"}) {
+    CAPTURE(step);
+    CHECK(after_a_write(kNewForm, step).empty());
+    CHECK(after_a_write(kNewForm, step + ", " + step).starts_with("$.script[4]"));
+  }
+}
+
+TEST_CASE("compact says why a node takes no snapshot") {
+  CHECK(after_a_write("", R"({"compact": 1})").contains("n1 takes no snapshots"));
+  CHECK(after_a_write(kNewForm, R"({"crash": 2}, {"compact": 2})").ends_with("n2 does not run"));
+  CHECK(after_a_write(kNewForm, R"({"compact": 1, "up_to": 1})").contains("compacts_on_request"));
+  CHECK(after_a_write(kOnRequest, R"({"compact": 1, "up_to": 9})").contains("has not applied"));
+  CHECK(after_a_write(kOnRequest, R"({"compact": 1}, {"compact": 1, "up_to": 1})")
+            .contains("no longer has"));
+}
+
+TEST_CASE("expectations on the first index, the voters and one node's events can fail") {
+  const auto expecting = [](const std::string& claim) {
+    return after_a_write(kNewForm, R"({"expect": {)" + claim + "}}");
+  };
+  CHECK(expecting(R"("first_index": {"1": 2})").ends_with("of n1 is 1, expected 2"));
+  CHECK(expecting(R"("voters": {"2": [3, 1, 2]}, "joint": {"2": false})").empty());
+  CHECK(expecting(R"("voters": {"2": [1, 2]})").ends_with("expected the voters [1, 2]"));
+  CHECK(expecting(R"("joint": {"2": true})").ends_with("expected a joint configuration"));
+  CHECK(expecting(R"("events_min_at": {"2": {"became_leader": 1}})").contains("at n2 0 times"));
+  CHECK(expecting(R"("events_max_at": {"1": {"became_leader": 0}})").contains("at n1 1 times"));
+}
+
+TEST_CASE("a transfer goes to the node that is asked") {
+  CHECK(after_a_write(kNewForm, R"({"transfer": 2, "ask": 3}, {"expect": {"leader": 2}})").empty());
+  CHECK(after_a_write(kNewForm,
+                      R"({"crash": 3}, {"transfer": 2, "ask": 3}, {"expect": {"leader": 1}})")
+            .empty());
+}
+
+TEST_CASE("a start with impossible learners or an impossible snapshot is refused") {
+  const auto starting = [](const std::string& head, const std::string& state) {
+    return complaint_of(head + R"("start": {"1": {)" + state + "}}");
+  };
+  CHECK(starting(kNewForm, R"("learners": [3])").contains("needs an entry"));
+  CHECK(starting(kNewForm, R"("log": [1], "learners": [1, 2, 3])").contains("needs a voter"));
+  CHECK(starting(kNewForm, R"("log": [1], "snapshot": 1)").contains("compacts_on_request"));
+  CHECK(starting(kOnRequest, R"("log": [1], "snapshot": 2)").contains("a committed entry"));
+  CHECK(starting(kOnRequest, R"("log": [1, 1], "commit": 1, "snapshot": 2)")
+            .contains("a committed entry"));
+}
+
+TEST_CASE("a word of a command can be any bytes") {
+  CHECK(after_a_write(kNewForm, R"({"propose": ["SET", "y", {"hex": "00ff"}]},
+    {"propose": ["STRLEN", "y"], "as": "r"}, {"expect": {"reply": {"r": 2}}})")
+            .empty());
+  CHECK(
+      after_a_write(kNewForm, R"({"propose": ["GET", {"hex": "f"}]})").contains("two hexadecimal"));
+}
+
+}  // namespace
+}  // namespace snowflk::sim::scenario
