@@ -43,8 +43,8 @@ WorldOptions without_draws(WorldOptions options) {
   options.disk.weak_capacity_bytes = 0;
   options.disk.weak_delay = Duration{0};
   options.faults = FaultOptions{};
-  options.workload.clients = 0;
-  options.workload.operations = 0;
+  options.workload = quiet.workload;
+  options.safety_only = false;  // The file of a schedule cannot say it.
   options.chaos = Duration{0};
   return options;
 }
@@ -136,6 +136,7 @@ void Recorder::add_to_node(const World& world, const StepRecord& record) {
                       : given->input == ScriptedInput::compact ? Verb::compact
                                                                : Verb::stop;
     add(record, verb, record.node).pre_vote = !campaigns;
+    steps_.back().step.up_to = given->up_to.value;
   }
   if (const auto* left_out = std::get_if<NodeLeftOut>(&record.what)) {
     add(record, Verb::leave_out, record.node).how = name_of(left_out->fault);
@@ -281,10 +282,11 @@ void Recorder::add_request(const World& world, const StepRecord& record,
   Step& step = add(record, Verb::propose, record.node);
   step.words.assign(words.begin(), words.end());
   step.as = name_of(request.operation);
+  step.client = request.connection;
   asked_on_[request.connection] = request.operation;
 }
 
-// A client that has its answer needs no step: each recorded proposal has a client of its own.
+// A client that has its answer needs no step.
 void Recorder::add_leaving(const World& world, const StepRecord& record, u64 connection) {
   const auto asked = asked_on_.find(connection);
   if (asked == asked_on_.end()) return;

@@ -1,6 +1,7 @@
 #include "sim/search/rewrites.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "sim/search/step_parts.hpp"
@@ -162,19 +163,6 @@ std::vector<Recording> coarser_within(const Recording& recording, std::size_t fr
   return coarser;
 }
 
-Recording with_short_words(const Recording& recording, std::size_t from, std::size_t to,
-                           std::size_t bytes) {
-  Recording changed = recording;
-  for (std::size_t at = from; at < to; ++at) {
-    auto& words = changed.scenario.script[at].words;
-    if (changed.scenario.script[at].verb != Verb::propose) continue;
-    for (std::size_t word = 1; word < words.size(); ++word) {
-      words[word].resize(std::min(words[word].size(), bytes));
-    }
-  }
-  return changed;
-}
-
 Recording with_wakes_if_due(const Recording& recording) {
   Recording patient = recording;
   for (Step& step : patient.scenario.script) step.if_due = step.verb == Verb::wake;
@@ -228,6 +216,37 @@ Recording with_timers_from(const Recording& recording, std::size_t from) {
   release.words = std::move(by_hand);
   release.not_before = recording.scenario.script[from - 1].not_before;
   script.insert(script.begin() + static_cast<std::ptrdiff_t>(from), std::move(release));
+  return changed;
+}
+
+Recording with_nothing_by_hand(const Recording& recording) {
+  using enum Verb;
+  constexpr std::array kByHand{deliver,     duplicate, exchange,     wake,
+                               campaign,    by_hand,   stream_up,    stream_down,
+                               finish_read, hold_disk, release_disk, run};
+  Recording changed = with_disks_by_themselves(recording, false);
+  changed.scenario.by_hand.clear();
+  auto& script = changed.scenario.script;
+  Step end;
+  end.verb = run;
+  end.span = seconds(3);
+  end.not_before = script.back().not_before;
+  script.push_back(end);
+  std::vector<std::size_t> gone;
+  for (std::size_t at = 0; at + 1 < script.size(); ++at) {
+    if (std::ranges::count(kByHand, script[at].verb) != 0) gone.push_back(at);
+  }
+  remove_steps_but_their_waits(changed, gone);
+  return changed;
+}
+
+Recording with_compaction(const Recording& recording) {
+  Recording changed = recording;
+  Step compact;
+  compact.verb = Verb::compact;
+  compact.all_nodes = true;
+  changed.scenario.script.push_back(compact);
+  changed.options.node.compacts_on_request = true;
   return changed;
 }
 

@@ -66,6 +66,12 @@ Recording with_short_words(const Recording& recording, std::size_t from, std::si
 
 /// Clients send their commands without a session.
 Recording without_sessions(const Recording& recording);
+/// Only commands and faults stay. All else happens by itself, and for a while after the last step.
+Recording with_nothing_by_hand(const Recording& recording);
+/// In the end all nodes are told to compact, so that no commands are needed to fill segments.
+Recording with_compaction(const Recording& recording);
+/// Each command has a client of its own.
+Recording with_separate_clients(const Recording& recording);
 /// For the commands of a user's type: a number or a text is replaced everywhere by a simpler one.
 /// After that, fewer commands may do.
 std::vector<Recording> simpler_arguments(const Recording& recording);

@@ -1,4 +1,4 @@
-// The changes of rewrites.hpp to the commands of a user's type.
+// The changes of rewrites.hpp to the commands of clients.
 #include <algorithm>
 #include <set>
 
@@ -18,26 +18,67 @@ struct Simpler {
   }
 };
 
-/// Calls `visit` with each argument of each proposal.
+/// The arguments of an operator's command name nodes and directories, so they must stay.
+bool is_of_client(const scenario::Step& step) {
+  if (step.verb != scenario::Verb::propose) return false;
+  return !step.words.front().starts_with("RAFT.") && !step.words.front().starts_with("raft.");
+}
+
+std::vector<Bytes> args_of(const std::vector<std::string>& words) {
+  std::vector<Bytes> args;
+  for (const std::string& word : words) args.push_back(as_bytes(word));
+  return args;
+}
+
+/// How many words stand before the command of a call in a session.
+std::size_t wrapping_of(const std::vector<std::string>& words) {
+  return words.size() - kv::without_session(args_of(words)).size();
+}
+
+/// Calls `visit` with each argument of each command of a client.
 template <class Script, class Visit>
 void for_each_argument(Script& script, const Visit& visit) {
   for (auto& step : script) {
-    if (step.verb != scenario::Verb::propose) continue;
+    if (!is_of_client(step)) continue;
     for (std::size_t at = 1; at < step.words.size(); ++at) visit(step.words[at]);
   }
 }
 
 }  // namespace
 
+Recording with_short_words(const Recording& recording, std::size_t from, std::size_t to,
+                           std::size_t bytes) {
+  constexpr std::size_t kNameBytesMax = 20;  // of an option, a number, or a part of a transaction
+  const kv::Service& service = kv::service_of(recording.options.type);
+  Recording changed = recording;
+  for (scenario::Step& step : std::span{changed.scenario.script}.subspan(from, to - from)) {
+    if (!is_of_client(step)) continue;
+    for (const std::size_t spared : {bytes, kNameBytesMax}) {
+      std::vector<std::string> words = step.words;
+      for (std::string& word : std::span{words}.subspan(wrapping_of(words) + 1)) {
+        if (word.size() > spared) word.resize(bytes);
+      }
+      std::vector<std::byte> payload;
+      if (!service.encode(args_of(words), payload)) continue;
+      step.words = std::move(words);
+      break;
+    }
+  }
+  return changed;
+}
+
+Recording with_separate_clients(const Recording& recording) {
+  Recording changed = recording;
+  for (scenario::Step& step : changed.scenario.script) step.client = 0;
+  return changed;
+}
+
 Recording without_sessions(const Recording& recording) {
   Recording plain = recording;
   for (scenario::Step& step : plain.scenario.script) {
     if (step.verb != scenario::Verb::propose) continue;
-    std::vector<Bytes> args;
-    for (const std::string& word : step.words) args.push_back(as_bytes(word));
-    const std::size_t wrapping = args.size() - kv::without_session(args).size();
     step.words.erase(step.words.begin(),
-                     step.words.begin() + static_cast<std::ptrdiff_t>(wrapping));
+                     step.words.begin() + static_cast<std::ptrdiff_t>(wrapping_of(step.words)));
   }
   return plain;
 }

@@ -34,8 +34,10 @@ Step as_order(const Step& finish) {
   return order;
 }
 
-/// The number of successive `finish` steps of `node`, from `at` on, that do not fail.
-std::size_t finishes_from(const std::vector<Step>& script, std::size_t at, u32 node) {
+/// The number of successive `finish` steps of one node, from `at` on, that do not fail.
+std::size_t finishes_from(const std::vector<Step>& script, std::size_t at) {
+  if (script[at].verb != Verb::finish || script[at].all) return 0;
+  const u32 node = script[at].nodes[0].number;
   std::size_t end = at;
   while (end < script.size() && is_at(script[end], Verb::finish, node) &&
          script[end].error.empty()) {
@@ -44,19 +46,17 @@ std::size_t finishes_from(const std::vector<Step>& script, std::size_t at, u32 n
   return end - at;
 }
 
-/// Replaces the `count` `finish` steps from `at` on with one.
-Recording with_one_finish(const Recording& recording, std::size_t at, std::size_t count) {
-  const std::vector<Step>& before = recording.scenario.script;
+/// One step for the `count` `finish` steps from `at` on.
+Step one_finish(const std::vector<Step>& before, std::size_t at, std::size_t count) {
   const bool is_one_lane =
       std::all_of(before.begin() + static_cast<std::ptrdiff_t>(at),
                   before.begin() + static_cast<std::ptrdiff_t>(at + count),
                   [&](const Step& step) { return step.lane == before[at].lane; });
-  Recording shorter = without_steps(recording, at + 1, at + count);
-  Step& all = shorter.scenario.script[at];
+  Step all = before[at];
   all.all = true;
   all.operation.clear();
   if (!is_one_lane) all.lane.clear();
-  return shorter;
+  return all;
 }
 
 }  // namespace
@@ -150,18 +150,21 @@ Recording without_idle_releases(const Recording& recording) {
 
 Recording with_all_finished(const Recording& recording) {
   Recording shorter = recording;
-  for (std::size_t at = 0; at < shorter.scenario.script.size(); ++at) {
-    if (auto with_one = with_finishes_at(shorter, at)) shorter = *std::move(with_one);
+  const std::vector<Step>& before = recording.scenario.script;
+  shorter.scenario.script.clear();
+  for (std::size_t at = 0, count = 0; at < before.size(); at += std::max<std::size_t>(count, 1)) {
+    count = finishes_from(before, at);
+    shorter.scenario.script.push_back(count < 2 ? before[at] : one_finish(before, at, count));
   }
   return shorter;
 }
 
 std::optional<Recording> with_finishes_at(const Recording& recording, std::size_t at) {
-  const Step& first = recording.scenario.script[at];
-  if (first.verb != Verb::finish || first.all) return std::nullopt;
-  const std::size_t count = finishes_from(recording.scenario.script, at, first.nodes[0].number);
+  const std::size_t count = finishes_from(recording.scenario.script, at);
   if (count < 2) return std::nullopt;
-  return with_one_finish(recording, at, count);
+  Recording shorter = without_steps(recording, at + 1, at + count);
+  shorter.scenario.script[at] = one_finish(recording.scenario.script, at, count);
+  return shorter;
 }
 
 }  // namespace snowflk::sim::search

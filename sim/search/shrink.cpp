@@ -27,21 +27,26 @@ class Shrinker {
   Shrunk run() {
     begin("fewer steps");
     prune(try_out(best_, effort_));
-    each(&Shrinker::unify_versions, &Shrinker::shorten_words);
+    each(&Shrinker::unify_versions, &Shrinker::simplify_clients, &Shrinker::shorten_words);
     release_all();
     for (const std::size_t smallest : {64U, 8U, 1U}) {
+      // An exact schedule makes the better test, so it stays while it shrinks well.
+      if (size() > smallest * 20 + 80)
+        each(&Shrinker::release_everything, &Shrinker::compact_by_hand);
       drop_steps(smallest);
       each(&Shrinker::finish_all);
       if (smallest <= 8) each(&Shrinker::coarsen);
+      each(&Shrinker::simplify_clients);
       release_all();
     }
+    each(&Shrinker::release_everything, &Shrinker::compact_by_hand);
     each(&Shrinker::quieten_world, &Shrinker::shorten_words, &Shrinker::drop_under_way,
          &Shrinker::shorten_crashes, &Shrinker::ask_leaders, &Shrinker::drop_nodes,
          &Shrinker::drop_waits);
     drop_steps(1);
     while (!exhausted() && (tidy() || coarsen() || drop_windows() || drop_pairs())) drop_steps(1);
-    each(&Shrinker::simplify_commands, &Shrinker::quieten_nodes, &Shrinker::release_reads,
-         &Shrinker::release_streams, &Shrinker::shorten_words_of_each,
+    each(&Shrinker::simplify_clients, &Shrinker::simplify_commands, &Shrinker::quieten_nodes,
+         &Shrinker::release_reads, &Shrinker::release_streams, &Shrinker::shorten_words_of_each,
          &Shrinker::drop_idle_releases);
     return without_needless_steps();
   }
@@ -201,13 +206,12 @@ class Shrinker {
     const std::size_t before = size();
     while (!exhausted()) {
       const u64 steps = size();
-      const auto make = [&](u64 index) {
-        const std::size_t second = steps - 1 - index / steps;
-        const std::size_t first = index % steps;
-        if (first >= second) return without_steps(best_, second, second + 1);
+      const auto make = [&](u64 first) {
+        std::size_t second = steps - 1;
+        while (first >= second) first -= second--;
         return without_steps(without_steps(best_, second, second + 1), first, first + 1);
       };
-      if (!adopt_first(steps * steps, make)) break;
+      if (!adopt_first(steps * (steps - 1) / 2, make)) break;
     }
     return size() < before;
   }
@@ -218,6 +222,29 @@ class Shrinker {
     const Recording plain = without_upgrades(best_);
     attempt("one version",
             {without_starting_versions(plain), plain, without_starting_versions(best_)});
+  }
+
+  /// Most failures of storage and commands need no certain order of messages. Then the seed decides
+  /// who leads, so this tries several.
+  void release_everything() {
+    constexpr u64 kSeeds = 8;
+    if (size() <= kStepsFew || best_.options.protocol || best_.scenario.by_hand.empty()) return;
+    begin("only commands and faults");
+    const Recording free = with_nothing_by_hand(best_);
+    const auto make = [&](u64 index) {
+      Recording drawn = without_sessions(free);
+      if (index >= kSeeds) drawn = with_leader_asked(drawn, 0, drawn.scenario.script.size());
+      if (index % kSeeds != 0) drawn.options.seed = drawn.scenario.seed = index;
+      return drawn;
+    };
+    if (adopt_first(2 * kSeeds, make)) drop_nodes();
+  }
+
+  void compact_by_hand() {
+    const NodeTimes& node = best_.options.node;
+    if (size() <= kStepsFew || !best_.scenario.by_hand.empty()) return;
+    if (node.compacts && !node.compacts_on_request)
+      attempt("a compaction", {with_compaction(best_)});
   }
 
   void release_reads() {
@@ -253,7 +280,8 @@ class Shrinker {
     begin("disks at once");
     const std::size_t before = size();
     attempt_smaller("disks at once", {with_all_finished(best_)});
-    for (std::size_t at = 0; at < size() && !exhausted(); ++at) {
+    constexpr std::size_t kStepsMax = 500;  // Each place costs a run.
+    for (std::size_t at = 0; at < size() && size() <= kStepsMax && !exhausted(); ++at) {
       if (const auto shorter = with_finishes_at(best_, at)) {
         adopt_first(1, [&](u64) { return *shorter; });
       }
@@ -323,10 +351,15 @@ class Shrinker {
                             with_short_words(split, 0, size(), kWordBytesShort)});
   }
 
+  /// The id of a session depends on all entries before it, so none of them could go.
+  void simplify_clients() {
+    attempt("commands without sessions", {without_sessions(best_)});
+    attempt("a client for each command", {with_separate_clients(best_)});
+  }
+
   /// A command of a user's type may be needed only for the arguments of a later one.
   void simplify_commands() {
     if (kv::service_of(best_.options.type).type() == nullptr) return;
-    attempt("commands without sessions", {without_sessions(best_)});
     drop_steps(1);
     while (attempt("simpler arguments", simpler_arguments(best_))) drop_steps(1);
   }
@@ -421,6 +454,7 @@ class Shrinker {
     return changed || size() < before;
   }
 
+  static constexpr std::size_t kStepsFew = 40;
   static constexpr std::size_t kWordBytesLeast = 1;
   static constexpr std::size_t kWordBytesShort = 8;
 

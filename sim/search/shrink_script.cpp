@@ -92,7 +92,7 @@ std::string place_of_claim(const Failure& failure) {
 
 Shrunk shrink_script(const Recording& original, Failure failure, const ShrinkOptions& options,
                      Effort& effort) {
-  if (!original.scenario.script.empty()) {
+  if (is_of_claim(failure) && !original.scenario.script.empty()) {
     failure.finding = failure.sentence.substr(place_of_claim(failure).size());
   }
   Recording world = original;

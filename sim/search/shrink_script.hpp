@@ -1,4 +1,5 @@
-// Shrinks a scenario that fails by a claim of its own: an `expect` or an `until`.
+// Shrinks a scenario that fails by a claim of its own: an `expect` or an `until`. It also shrinks
+// a script whose run cannot be recorded.
 //
 // A schedule has neither the names nor the claims of a script, so it cannot fail in this way. The
 // scenario keeps its form, and loses the faults, steps and claims that the failure does not need.
@@ -14,7 +15,7 @@ std::string place_of_claim(const Failure& failure);
 
 /// In a scenario with a script, the claim must go on finding the same: nearly every claim fails
 /// somehow once the steps before it are gone. The result is for scenario::write_world().
-/// REQUIRES: `original` fails like `failure`, which is_of_claim().
+/// REQUIRES: `original` fails like `failure`.
 Shrunk shrink_script(const Recording& original, Failure failure, const ShrinkOptions& options,
                      Effort& effort);
 

@@ -23,7 +23,8 @@ bool halve(Number& number, Number least) {
 
 /// Each makes a world smaller. False: it cannot.
 using Cut = bool (*)(WorldOptions&);
-constexpr std::array<Cut, 7> kCuts{
+constexpr std::array<Cut, 8> kCuts{
+    [](WorldOptions& world) { return std::exchange(world.workload.session_ppm, 0U) != 0; },
     [](WorldOptions& world) { return halve(world.chaos, milliseconds(250)); },
     [](WorldOptions& world) { return halve(world.workload.operations, 0U); },
     [](WorldOptions& world) {
@@ -104,15 +105,22 @@ class WorldShrinker {
 
 WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
                            const Failure& failure, u64 runs_max, Effort& effort) {
-  WorldShrinker shrinker{scenario, failure, runs_max, effort};
+  // Most runs pass, and most of their time goes into the healing and the trials at rest.
+  Recording unhealed{.scenario = scenario, .options = options};
+  unhealed.scenario.heal = false;
+  const bool needs_healing = !try_out(unhealed, effort).failure.is_like(failure);
+  const scenario::Scenario& tried = needs_healing ? scenario : unhealed.scenario;
+  WorldShrinker shrinker{tried, failure, runs_max, effort};
   WorldOptions best = options;
   for (int round = 0; round < kRoundsMax && shrinker.runs_left() != 0; ++round) {
-    best = simpler_options(scenario, best, failure, effort);
+    best = simpler_options(tried, best, failure, effort);
     effort.pass = "a smaller world";
     shrinker.ship_bounds(best);
     if (!shrinker.cut(best)) break;
   }
-  return best;
+  const bool fails =
+      try_out({.scenario = scenario, .options = best}, effort).failure.is_like(failure);
+  return fails || effort.stopped() ? best : options;
 }
 
 }  // namespace snowflk::sim::search

@@ -1,11 +1,12 @@
 #include "sim/search/written.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 
 #include "sim/scenario/file/write.hpp"
-#include "sim/scenario/run/run_state.hpp"
+#include "sim/search/guarded_run.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/shrink_script.hpp"
 #include "sim/workers/runner.hpp"
@@ -16,18 +17,6 @@ using scenario::Step;
 using scenario::Verb;
 
 namespace {
-
-/// The same steps, but the last one has no effect on any node: it may be the one that makes an
-/// assertion fail.
-Recording without_last_effect(const Recording& recording) {
-  Recording probe = recording;
-  probe.scenario.heal = false;
-  if (probe.scenario.script.empty()) return probe;
-  Step& last = probe.scenario.script.back();
-  const bool moves = last.verb == Verb::deliver || last.verb == Verb::duplicate;
-  last.verb = moves ? Verb::drop : Verb::none;
-  return probe;
-}
 
 void say_which(Step& step, const scenario::PickedMessage& picked) {
   step.frame = 0;
@@ -97,20 +86,26 @@ Duration rounded_up(Duration wait, Duration unit) {
 }  // namespace
 
 Recording as_written(const Recording& recording, Effort& effort) {
-  const Recording probe = without_last_effect(recording);
-  UntilStopped watcher{effort};
-  // Only the script runs. The checks at the end call a user's code, which may end this process.
-  scenario::RunState result{probe.scenario, probe.options, &watcher};
-  static_cast<void>(do_script(result));
   Recording written = recording;
+  written.scenario.heal = false;  // Only the script matters here.
+  const auto result = run_guarded(written.scenario, written.options, nullptr, effort);
+  if (effort.stopped()) return recording;
+  written.scenario.heal = recording.scenario.heal;
   auto& script = written.scenario.script;
-  for (std::size_t at = 0; at < std::min(script.size(), result.steps_began.size()); ++at) {
+  script.resize(std::min(script.size(), result.steps_began.size()));
+  for (std::size_t at = 0; at < script.size(); ++at) {
     const Duration wait = script[at].not_before - result.steps_began[at];
     script[at].after = std::max(script[at].after, std::max(wait, Duration{0}));
     script[at].not_before = VirtualTime{};
   }
   for (const scenario::PickedMessage& picked : result.picked) {
     say_which(script[picked.step], picked);
+  }
+  // A file cannot name a proposal that is gone.
+  for (const std::size_t at : result.steps_passed_over) {
+    if (script[at].verb != Verb::give_up) continue;
+    script[at].verb = Verb::run;
+    script[at].span = std::exchange(script[at].after, {});
   }
   return written;
 }

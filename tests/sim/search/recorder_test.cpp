@@ -8,6 +8,7 @@
 
 #include "sim/scenario/file/write.hpp"
 #include "sim/search/rewrites.hpp"
+#include "sim/search/written.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/cases.hpp"
 
@@ -293,7 +294,32 @@ bool is_told_whole(const scenario::Scenario& scenario, u64 seed, Reads reads) {
   return first.of_nodes == again.of_nodes;
 }
 
-// The connections of clients are not recorded, and they decide a deadline now and then.
+TEST_CASE("the recording of a random world runs from its file as it does in memory") {
+  const auto scenario = scenario::parse(R"({"story": "Any.", "swarm": true})");
+  REQUIRE(scenario);
+  const u64 worlds = snowflk::testing::cases_of(2, 12, 200);
+  u64 whole = 0;
+  for (u64 seed = 1; seed <= worlds; ++seed) {
+    CAPTURE(seed);
+    Recorder recorder{Reads::by_hand};
+    Inputs first{&recorder};
+    const WorldOptions options = scenario::run_options(*scenario, seed);
+    static_cast<void>(scenario::run_in(*scenario, options, &first));
+    const Recording recording = recorder.recording(*scenario, options, false);
+    Inputs again{nullptr};
+    const auto in_memory = scenario::run_in(recording.scenario, recording.options, &again);
+    CHECK(in_memory.violation.value_or(Violation{}).sentence.empty());
+    if (first.of_nodes == again.of_nodes) whole += 1;
+    Effort effort;
+    const auto read = scenario::parse(file_of(as_written(recording, effort), {}, "a test"));
+    if (!read) FAIL(scenario::describe("written", read.error()));
+    CHECK(scenario::run(*read, seed, nullptr).digest == in_memory.digest);
+  }
+  CHECK(whole * 2 >= worlds);
+}
+
+// A client that leaves with all its answers is not recorded, and that moves a deadline now and
+// then.
 TEST_CASE("with the times of its reads, most runs are repeated input by input") {
   const auto scenario =
       scenario::parse(R"({"story": "Any.", "swarm": true, "generator": 4, "duration": "4s"})");

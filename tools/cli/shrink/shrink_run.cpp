@@ -26,7 +26,7 @@ using sim::search::Shrunk;
 /// smaller first. If no run can be recorded, the result is that world, and is not `recorded`.
 Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max, Effort& effort) {
   const auto& scenario = failed.loaded.scenario;
-  const std::size_t long_schedule = scenario.mode == sim::Mode::protocol ? 300 : 3'000;  // steps
+  const std::size_t long_schedule = scenario.mode == sim::Mode::protocol ? 300 : 1'500;  // steps
   const sim::WorldOptions drawn = sim::scenario::run_options(scenario, failed.seed);
   if (auto before = sim::search::recorded_before(scenario, drawn, failure, effort)) {
     return *std::move(before);
@@ -113,6 +113,8 @@ std::expected<bool, FileProblem> shrink_into(ShrunkFile& file, const FailedRun& 
     if (effort.stopped()) return false;
     if (shrunk.recording.scenario.recorded) {
       shrunk = smallest(shrunk.recording, failure, options, effort);
+    } else if (!scenario.script.empty()) {
+      shrunk = sim::search::shrink_script(shrunk.recording, failure, options, effort);
     }
   }
   if (auto problem = write_last(file, shrunk, effort.stopped())) {

@@ -99,8 +99,8 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   const std::string schedule = fmt::format(" events={} faults={}", scenario.script.size(),
                                            sim::search::count_faults(scenario));
   out.line(fmt::format("shrunk nodes={}{} inputs={} runs={} minimal={}", scenario.nodes,
-                       scenario.recorded || (of_claim && !scenario.script.empty()) ? schedule : "",
-                       trial.events, runs, minimal ? "yes" : "no"));
+                       scenario.recorded || !scenario.script.empty() ? schedule : "", trial.events,
+                       runs, minimal ? "yes" : "no"));
   return out.finish(code);
 }
 

@@ -1,0 +1,92 @@
+#include "sim/search/guarded_run.hpp"
+
+#include <sys/mman.h>
+
+#include <exception>
+
+#include "sim/workers/runner.hpp"
+
+namespace snowflk::sim::search {
+namespace {
+
+/// A counter that a child process of ours increases and that outlives the child.
+class SharedCount {
+ public:
+  SharedCount()
+      : page_(::mmap(nullptr, sizeof(u64), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
+                     0)) {
+    SNOWFLK_ASSERT(page_ != MAP_FAILED);
+  }
+  ~SharedCount() { ::munmap(page_, sizeof(u64)); }
+  SharedCount(const SharedCount&) = delete;
+  SharedCount& operator=(const SharedCount&) = delete;
+  u64& value() { return *static_cast<u64*>(page_); }
+
+ private:
+  void* page_;
+};
+
+/// Passes all events on to a recorder, if there is one.
+class Recorded final : public UntilStopped {
+ public:
+  Recorded(Recorder* recorder, Effort& effort) : UntilStopped(effort), recorder_(recorder) {}
+  void event(const World& world, const StepRecord& record) override {
+    if (recorder_ != nullptr) recorder_->event(world, record);
+  }
+  void say(const World& world, std::string_view text) override {
+    if (recorder_ != nullptr) recorder_->say(world, text);
+  }
+
+ private:
+  Recorder* recorder_;
+};
+
+struct LastInput : std::exception {};
+
+void run_tapped(scenario::RunState& run, const InputTap& tap) {
+  run.change().tap_inputs(tap);
+  static_cast<void>(do_script(run));
+  finish(run);
+}
+
+/// The number of the input, from 1, in or after which the process dies; UINT64_MAX: it survives.
+u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options, Effort& effort) {
+  SharedCount count;
+  const auto work = [&](u64) {
+    scenario::RunState run{scenario, options, nullptr};
+    run_tapped(run, [&](const auto&...) { count.value() += 1; });
+    count.value() = UINT64_MAX;
+    return std::string{};
+  };
+  static_cast<void>(run_seeds(
+      SeedRange{.first = 0, .last = 0}, 1, work, [](const SeedResult&) { return false; },
+      [&] { return effort.goes_on(); }));
+  return count.value();
+}
+
+}  // namespace
+
+scenario::RunParts run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
+                               Recorder* recorder, Effort& effort) {
+  u64 left = fatal_input(scenario, options, effort);
+  if (left == 0) return {scenario, options, nullptr};
+  Recorded watcher{recorder, effort};
+  scenario::RunState run{scenario, options, &watcher};
+  const node::Effects none;
+  try {
+    run_tapped(run, [&](const Host& at, const node::Input&, const StepRecord& record) {
+      if (--left != 0) return;
+      StepRecord last = record;
+      last.effects = &none;
+      // The trials at rest run on copies of the world, and are not recorded.
+      if (&at == &run.world.host(at.id)) watcher.event(run.world, last);
+      throw LastInput{};
+    });
+  } catch (const LastInput&) {
+    SNOWFLK_ASSERT(left == 0);
+  }
+  run.watcher = nullptr;
+  return std::move(static_cast<scenario::RunParts&>(run));
+}
+
+}  // namespace snowflk::sim::search
