@@ -1,0 +1,76 @@
+#!/usr/bin/env bash
+# The part of tools/mutants that judges `sim shrink`. It runs within that script, and uses its
+# functions and variables.
+# shellcheck disable=SC2154
+
+steps_max=40
+seconds_max=60
+shrunk=$work/shrunk
+mkdir -p "$shrunk"
+
+# Sets $said to "CHECK|SEED|STEPS|CPU SECONDS|RESULT". It is empty if the swarm finds no failure.
+shrink_first_failure() {  # shrink_first_failure NAME
+  local name=$1 file=$shrunk/$1.json check seed begun code=0 steps result=small
+  build "$name" snowflk || fail "$name does not build"
+  swarm "$name"
+  [[ $said != survived* ]] || { said=; return; }
+  check=$(check_of)
+  seed=$(head -n 1 "$work/failing")
+  rm -f "$file"
+  begun=$(cpu_seconds)
+  (ulimit -v "$memory_kib" &&
+    exec timeout --foreground --preserve-status "$seconds_max" "$work/bin/$name" sim shrink \
+      scenarios/swarm/everything.json --seed "$seed" --out "$file" --json) \
+    >"$work/out" 2>"$work/err" || code=$?
+  steps=$(number_of steps)
+  [ "$steps" -le "$steps_max" ] || result=large
+  grep -q '"schedule":true' "$work/out" || result='no schedule' steps=-
+  said="${check%%: *}|$seed|$steps|$(($(cpu_seconds) - begun))"
+  if [[ $code != [08] ]]; then
+    result="ERROR: exit code $code"
+  elif [ ! -e "$file" ]; then
+    result='no result in time'
+  elif ! is_kill "$(run "$name" sim run "$file" --quiet --failures none)"; then
+    result='ERROR: it passes with the mutant'
+  elif [ "$(run unbroken sim run "$file" --quiet --failures none)" != 0 ]; then
+    result='ERROR: it fails without the mutant'
+  fi
+  said+="|$result"
+}
+
+table=
+for name in $names; do
+  killer=$(field "$name" killed_by)
+  kept=$rows/$name.shrunk
+  key=$(key_of "$name" "$budget")
+  if is_kept "$kept" "$key"; then
+    said=$(tail -n 1 "$kept")
+  else
+    shrink_first_failure "$name"
+    keep "$kept" "$key" "$said"
+  fi
+  [ -n "$said" ] || continue
+  row="| $name | ${said//|/ | } |"
+  echo "$row"
+  table+=$row$'\n'
+done
+
+rows_with() { grep -c "$1" <<<"$table" || true; }
+summary="mutants=$(wc -w <<<"$names") failures=$(rows_with .) small=$(rows_with '| small |')"
+summary+=" errors=$(rows_with ERROR)"
+cat >"${kills%/*}/SHRUNK.md" <<TEXT
+# How small the failures of the mutants become
+
+\`tools/mutants --shrink --budget $budget\` wrote this page at commit $commit, with generator
+$generator. It shrinks the first seed that fails for at most $seconds_max seconds.
+The result must fail with the mutant, and pass without it. A small result is a schedule of at most
+$steps_max steps.
+
+    $summary
+
+| mutant | check | seed | steps | CPU s | result |
+| --- | --- | --- | --- | --- | --- |
+${table%$'\n'}
+TEXT
+echo "$summary"
+[ "$(rows_with ERROR)" = 0 ]
