@@ -133,7 +133,10 @@ void Parts::apply_committed(const Context& context) {
 void Parts::compact(const Context& context) {
   disk_.look_ahead(context, catch_up_.keeps_files(context, disk_.room()), listing_.bytes());
   const DiskRoom room = disk_.room();
-  catch_up_.bound_what_is_kept(context, room);
+  const bool was_sending = catch_up_.sender().active();
+  if (!options_.compacts_on_request) catch_up_.bound_what_is_kept(context, room);
+  if (was_sending && !catch_up_.sender().active())
+    more_work_ = true;  // It judges the next one too.
   const Compactor::Outcome outcome =
       compactor_.go_on(context, membership_,
                        {.room = room,

@@ -111,6 +111,9 @@ std::optional<std::string> contradiction(const StartingLog& one, const StartingL
 
 std::optional<std::string> invalid_starts(const WorldOptions& options) {
   if (options.start.size() > options.nodes) return "there are more starting logs than nodes";
+  if (!options.start.empty() && options.node.introductions && options.versions.empty()) {
+    return "nodes with starting logs know each other, so they cannot have \"introductions\"";
+  }
   for (const StartingLog& start : options.start) {
     if (auto why = invalid_start(start, founders_of(options))) return why;
     if (!start.members.empty() &&

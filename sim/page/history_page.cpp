@@ -21,11 +21,12 @@ constexpr std::size_t kKeyNames = 4;
 class CommandReader {
  public:
   explicit CommandReader(const History& history) : history_(history) {}
-  Command operator()(OperationId id) {
+  /// REQUIRES: it is judged.
+  Command operator()(OperationId id) { return parse(id).value(); }
+  /// An error for what the judge skips, such as the commands of operators.
+  std::expected<Command, std::string> parse(OperationId id) {
     history_.words(history_.operation(id), words_);
-    const auto command = parse_command(words_);
-    SNOWFLK_ASSERT(command.has_value());  // A file with other commands is refused.
-    return *command;
+    return parse_command(words_);
   }
 
  private:
@@ -71,9 +72,9 @@ void complete_keys(const History& history, std::vector<ShownKey>& shown) {
   }
   for (OperationId id; id.value < is_judged.size(); ++id.value) {
     if (is_judged[id.value]) continue;
-    const Command command = command_of(id);
-    for (std::size_t at = 0; at < command.key_count(); ++at) {
-      const auto found = by_name.find(command.key(at));
+    const auto command = command_of.parse(id);
+    for (std::size_t at = 0; command && at < command->key_count(); ++at) {
+      const auto found = by_name.find(command->key(at));
       if (found == by_name.end()) continue;
       std::vector<OperationId>& ignored = found->second->ignored;
       if (ignored.empty() || ignored.back() != id) ignored.push_back(id);

@@ -30,7 +30,9 @@ void write_message(JsonWriter& json, Bytes frame) {
     return;
   }
   const u16 minor = wire::frame_minor(frame).value_or(wire::kFrameMinor);
-  const auto decoded = wire::decode(ClusterId{kClusterIdOfWorlds}, frame, minor);
+  wire::FrameHeader header;  // The frames of a journal are those of a real cluster.
+  trace::Reader{frame}.read(header);
+  const auto decoded = wire::decode(header.cluster, frame, minor);
   if (!decoded) {
     json.member("m", name_of_unread(decoded.error()));
     return;

@@ -40,6 +40,7 @@ shrink_first_failure() {  # shrink_first_failure NAME
 
 table=
 for name in $names; do
+  # shellcheck disable=SC2034  # key_of reads it.
   killer=$(field "$name" killed_by)
   kept=$rows/$name.shrunk
   key=$(key_of "$name" "$budget")

@@ -194,7 +194,7 @@ void Compactor::compact_all(const Context& context, const Membership& membership
 
 void Compactor::release_log(const Context& context, LogIndex up_to) {
   const LogIndex applied = context.replica.applied();
-  released_ = up_to == LogIndex{} ? applied : std::min(up_to, applied);
+  released_ = std::max(released_, up_to == LogIndex{} ? applied : std::min(up_to, applied));
 }
 
 void Compactor::renew_snapshot(const Context& context) {

@@ -67,6 +67,9 @@ Finding removed_stays_out(const StepView& view) {
   const raft::Raft& raft = *view.raft;
   const raft::Configuration& members = raft.configuration();
   if (members.votes(view.node) || (!members.has(view.node) && raft.is_changing())) return {};
+  // Only a starting log can make a voter a learner. The node is needed until that is committed.
+  const bool is_founder = !view.state->options().joins;
+  if (is_founder && members.has(view.node) && raft.configuration_index() > view.commit) return {};
   return disturbs(view, "removed_stays_out", "asks for votes, though it is no voter");
 }
 

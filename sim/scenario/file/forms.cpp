@@ -107,7 +107,8 @@ const Form& start_form() {
            "learners n3\"}"},
           {"learners", kNodeList,
            "Entry 1 is a configuration in which these nodes are learners, and all others voters"},
-          {"commit", kNumber, "Its commit index; if left out, that of \"snapshot\", or 0"},
+          {"commit", kNumber,
+           "Its commit index; if left out, that of \"snapshot\", 1 with \"learners\", or 0"},
           {"snapshot", kTerm,
            "The entries up to this one have left the log, and a snapshot has all committed ones. "
            "This needs node.compacts_on_request"}}};
@@ -151,7 +152,7 @@ const Form& expectation_form() {
            "voters"},
           {"joint", kFlagOfNode, "Whether the configuration of each of these nodes is joint"},
           {"leases", kNumber, "How many nodes have a lease now"},
-          {"log", kLogOfNode, "The terms of all entries in the log of each of these nodes"},
+          {"log", kLogOfNode, "The terms of all entries of each of these nodes, from index 1 on"},
           {"first_index", kNumberOfNode,
            "The index at which the log of each of these nodes begins"},
           {"last_index", kNumberOfNode, "The index of the last entry of each of these nodes"},

@@ -184,11 +184,15 @@ WorldOptions drawn_options(const Scenario& scenario, u64 seed) {
 
 WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   const Value& file = scenario.file;
-  if (!scenario.swarm || file.find("nodes") != nullptr) base.nodes = scenario.nodes;
+  if (!scenario.swarm || has_any(file, {"nodes", "start"})) base.nodes = scenario.nodes;
   if (names_nodes(scenario)) base.nodes = std::max(base.nodes, scenario.nodes);
   if (scenario.mode == Mode::protocol) base = with_protocol_nodes(base, scenario.raft);
   base.type = scenario.type;
   base.start = scenario.start;
+  if (!scenario.start.empty()) {  // Its directories are those of a running cluster of one release.
+    base.node.introductions = false;
+    base.versions.clear();
+  }
   if (!scenario.versions.empty()) base.versions = scenario.versions;
   if (base.versions.size() > base.nodes) base.versions.resize(base.nodes);
   apply_duration(file, "duration", base.chaos);

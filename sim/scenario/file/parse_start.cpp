@@ -29,7 +29,8 @@ StartingLog starting_log(const Value& state) {
       log.members[static_cast<u64>(index)] = members->items[i].text;
     }
   }
-  log.commit_index = {count_at(&state, "commit", count_at(&state, "snapshot", 0))};
+  const u64 least = count_at(&state, "snapshot", state.find("learners") != nullptr ? 1 : 0);
+  log.commit_index = {count_at(&state, "commit", least)};
   return log;
 }
 

@@ -75,6 +75,10 @@ std::optional<ParseError> claim_for_whole_nodes(std::span<const Claim> claims) {
 }  // namespace
 
 std::optional<ParseError> beyond_protocol(const Scenario& scenario) {
+  if (!scenario.compacted.empty()) {
+    const Step& step = scenario.compacted.front();
+    return ParseError{.line = step.line, .path = step.path, .text = needs_whole_nodes("snapshot")};
+  }
   for (const Step& step : scenario.script) {
     if (std::string why = why_not(step, scenario.raft); !why.empty()) {
       return ParseError{.line = step.line, .path = step.path, .text = std::move(why)};

@@ -24,7 +24,7 @@ std::string node_or_nobody(NodeId node) {
 
 using Mistake = std::optional<std::string>;
 
-std::string print(const Scalar& value) { return value ? fmt::format("\"{}\"", *value) : "nil"; }
+std::string print(const Scalar& value) { return value ? json_text(*value) : "nil"; }
 
 Mistake less(std::string_view what, u64 least, u64 found) {
   if (found >= least) return std::nullopt;

@@ -31,6 +31,9 @@ bool items_fit(const Value& expected, const Value& found, const Fits& fits) {
 
 // The recursion is at most as deep as the file is nested: kDepthMax.
 bool is_equal(const Value& expected, const Value& found) {
+  if (found.kind == ValueKind::text && expected.keys == std::vector<std::string>{"hex"}) {
+    return expected.items.front().kind == ValueKind::text && scalar(expected) == found.text;
+  }
   if (has_items(expected)) return items_fit(expected, found, is_equal);
   return !has_items(found) && plain_text(expected) == plain_text(found);
 }
@@ -99,7 +102,7 @@ std::optional<std::string> other_reply(const Value& expected, std::string_view r
 std::string print(const Value& value) {
   if (has_items(value)) return json_of(value);
   const Scalar text = plain_text(value);
-  return text ? fmt::format("\"{}\"", *text) : "nil";
+  return text ? json_text(*text) : "nil";
 }
 
 }  // namespace snowflk::sim::scenario

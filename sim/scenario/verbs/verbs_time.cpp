@@ -1,4 +1,5 @@
 // Verbs that let time pass, wait for a condition or check one, and say what happens by itself.
+#include <algorithm>
 #include <array>
 
 #include <fmt/format.h>
@@ -35,11 +36,17 @@ bool disks_idle(const World& world) {
   return true;
 }
 
+bool any_node_works(const World& world) {
+  return std::ranges::any_of(world.lives().hosts(), [](const Host& host) {
+    return host.running && !host.paused && host.deadline == Instant{0} && !host.is_deadline_held();
+  });
+}
+
 bool is_met(const RunState& run, const Step& step) {
   if (!step.claims.empty()) return !first_broken(run, step.claims);
   if (step.word == "leader") return new_leader(run);
   if (step.word == "answered") return all_answered(run);
-  return run.world.idle() && disks_idle(run.world);
+  return run.world.idle() && disks_idle(run.world) && !any_node_works(run.world);
 }
 
 std::string awaited(const RunState& run, const Step& step) {

@@ -154,7 +154,9 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
   };
   if (!arguments.tla.empty() &&
       (sim::members_may_change(sim::scenario::run_options(loaded.scenario, seed)) ||
-       std::ranges::any_of(loaded.scenario.script, changes))) {
+       std::ranges::any_of(loaded.scenario.script, changes) ||
+       std::ranges::any_of(loaded.scenario.start,
+                           [](const auto& log) { return !log.members.empty(); }))) {
     return refuse(
         "--tla: the members of this world may change, and the TLA+ specification has a fixed set "
         "of servers");

@@ -79,9 +79,35 @@ TEST_CASE("a start with impossible learners or an impossible snapshot is refused
             .contains("a committed entry"));
 }
 
+TEST_CASE("a follower gets a snapshot, however many entries a script has left in the log") {
+  std::string steps = R"({"crash": 3}, {"propose": ["SET", "x", 2]}, {"compact": 1})";
+  for (int write = 0; write < 20; ++write) steps += R"(, {"propose": ["INCR", "x"]})";
+  CHECK(after_a_write(kOnRequest, steps).empty());
+}
+
+TEST_CASE("a cluster is not idle while a node compacts") {
+  CHECK(complaint_of(std::string{kOnRequest} + R"("script": [{"until": {"applied": {"1": 1}}},
+    {"run": "1s"}, {"compact": 1, "up_to": 1}, {"until": "idle"},
+    {"expect": {"first_index": {"1": 2}}}])")
+            .empty());
+}
+
+TEST_CASE("random worlds keep the nodes and logs of a start") {
+  const std::string log = R"({"log": [1, 1], "learners": [3], "commit": 0})";
+  const Scenario scenario =
+      scenario_of(R"("form": 2, "swarm": true, "mode": "lite", "duration": "1s",
+    "start": {"1": )" +
+                  log + R"(, "2": )" + log + R"(, "3": )" + log + "}");
+  for (u64 seed = 1; seed <= 20; ++seed) {
+    const auto violation = run(scenario, seed, nullptr).violation;
+    INFO("seed " << seed << ": " << violation.value_or(Violation{}).sentence);
+    CHECK(!violation);
+  }
+}
+
 TEST_CASE("a word of a command can be any bytes") {
   CHECK(after_a_write(kNewForm, R"({"propose": ["SET", "y", {"hex": "00ff"}]},
-    {"propose": ["STRLEN", "y"], "as": "r"}, {"expect": {"reply": {"r": 2}}})")
+    {"propose": ["GET", "y"], "as": "r"}, {"expect": {"reply": {"r": {"hex": "00ff"}}}})")
             .empty());
   CHECK(
       after_a_write(kNewForm, R"({"propose": ["GET", {"hex": "f"}]})").contains("two hexadecimal"));
