@@ -116,6 +116,9 @@ void Checks::observe_events(const StepView& view) {
   keep(commit_restriction_.observe(view));
   observe_figure3(view);
   if (whole_nodes_) {
+    if (view.raft != nullptr && view.raft->configuration().is_only_voter(view.node)) {
+      only_voters_.insert(view.node);
+    }
     keep(typed_states_.observe(view));
     keep(state_digest_.observe(view));
     keep(stamps_never_fall_.observe(view));
@@ -171,9 +174,10 @@ Finding Checks::compare_keydirs(const World& world, const PlainRun& plain) const
     const Instant now{world.now().value};
     // If the world has tampered with a key, the check of convergence judges that key.
     const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};
-    // A single node may have lost a value before it got its first peer.
-    const bool inherits =
-        id.value > 1 && founders_of(world.options()) == 1 && was_blemished(world.host(NodeId{1}));
+    // A node may have lost a value while it was the only voter.
+    const bool inherits = std::ranges::any_of(only_voters_, [&](NodeId other) {
+      return other != id && was_blemished(world.host(other));
+    });
     if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, spared, inherits)) {
       return finding;
     }

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 
 #include "sim/base/options.hpp"
 #include "sim/check/clients/committed_log.hpp"
@@ -102,6 +103,7 @@ class Checks {
   TrueRemoval true_removal_;
   Leases leases_;
   CommittedLog committed_log_;
+  std::set<NodeId> only_voters_;  // Each of these has been the only voter at some time.
   u64 starting_entries_ = 0;
   bool whole_nodes_;
   bool user_raft_;
