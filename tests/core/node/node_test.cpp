@@ -223,6 +223,7 @@ TEST_CASE("a leader that is told to stop first commits what it has accepted") {
   const auto write = cluster.request(leader, {"SET", "k", "v"});
   cluster.step(leader, node::Stop{});
   CHECK(count_events<raft::SteppedDown>(cluster.host(leader)) == 0);
+  CHECK(count_events<raft::TransferBegun>(cluster.host(leader)) == 0);
   cluster.settle();
   CHECK(cluster.reply(write) == "+OK");
   CHECK(count_events<raft::SteppedDown>(cluster.host(leader)) == 1);
