@@ -62,6 +62,7 @@ class Parts {
   void hand_over(const Context& context, raft::StepDownReason why, bool waits);
   void apply_committed(const Context& context);
   void compact(const Context& context);
+  void tend_storage(const Context& context);
   void receive_snapshot(const Context& context);
   void install(const Context& context);
   void repair(const Context& context);

@@ -44,6 +44,22 @@ void Parts::settle(const Context& context, bool ran) {
   } while (replicator_.has_durable_message(store_));
   if (requests_.wants_round(context)) more_work_ = true;
   reaper_.go_on(context.now, context.records());
+  tend_storage(context);
+  if (phase_ != Phase::running) return;
+  // A leader that is stopping hands over, also if it has only just won an election. It first
+  // finishes its requests, because the next leader could overwrite uncommitted entries. A single
+  // voter has no successor, so it keeps leading.
+  if (stopping_ && context.leads() && !context.is_only_voter() &&
+      requests_.proposed() + requests_.reading() == 0) {
+    hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
+    hand_over(context, raft::StepDownReason::stopping, true);
+  }
+  auditor_.go_on(context, membership_);
+  if (stopping_ && ran) leave_if_stopping(context);
+}
+
+/// Room, snapshots, merges and installs. A received snapshot makes the node start again.
+void Parts::tend_storage(const Context& context) {
   // The reserve and the compactor have their turn before the installs, on which they depend.
   const auto installs = [&] { return std::pair{needs_reserve(), catch_up_.sender().index()}; };
   const auto before = installs();
@@ -61,16 +77,6 @@ void Parts::settle(const Context& context, bool ran) {
   const bool awaited_room = disk_.awaits_room();
   if (const auto why = disk_.watch_progress(context)) hand_over(context, *why, false);
   if (awaited_room && !disk_.awaits_room() && requests_.parked() != 0) more_work_ = true;
-  // A leader that is stopping hands over, also if it has only just won an election. It first
-  // finishes its requests, because the next leader could overwrite uncommitted entries. A single
-  // voter has no successor, so it keeps leading.
-  if (stopping_ && context.leads() && !context.is_only_voter() &&
-      requests_.proposed() + requests_.reading() == 0) {
-    hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
-    hand_over(context, raft::StepDownReason::stopping, true);
-  }
-  auditor_.go_on(context, membership_);
-  if (stopping_ && ran) leave_if_stopping(context);
 }
 
 /// A leader that should not lead tries one transfer, and steps down if that fails. Unless it
@@ -135,8 +141,9 @@ void Parts::compact(const Context& context) {
   const DiskRoom room = disk_.room();
   const bool was_sending = catch_up_.sender().active();
   if (!options_.compacts_on_request) catch_up_.bound_what_is_kept(context, room);
-  if (was_sending && !catch_up_.sender().active())
+  if (was_sending && !catch_up_.sender().active()) {
     more_work_ = true;  // It judges the next one too.
+  }
   const Compactor::Outcome outcome =
       compactor_.go_on(context, membership_,
                        {.room = room,

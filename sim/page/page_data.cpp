@@ -106,6 +106,12 @@ void pack_rows(Packer& packer, const std::vector<std::vector<NodeRow>>& rows) {
   packer.add("row_work", rows, &NodeRow::work);
 }
 
+void write_numbers(trace::JsonWriter& json, std::span<const NodeId> numbers) {
+  json.key("numbers").begin_array();
+  for (const NodeId number : numbers) json.value(number.value);
+  json.end_array();
+}
+
 }  // namespace
 
 PageData::PageData(u32 nodes)
@@ -240,11 +246,7 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   trace::JsonWriter json{head};
   json.begin_object().member("format", "snowflk.page/1").member("events", events());
   json.member("nodes", rows_.size() - 1);
-  if (!numbers_.empty()) {
-    json.key("numbers").begin_array();
-    for (const NodeId number : numbers_) json.value(number.value);
-    json.end_array();
-  }
+  if (!numbers_.empty()) write_numbers(json, numbers_);
   if (!about.empty()) (head += ',') += about;
   write_names(json, "kinds", names.kinds);
   write_names(json, "messages", names.messages);

@@ -31,8 +31,9 @@ class Shrinker {
     release_all();
     for (const std::size_t smallest : {64U, 8U, 1U}) {
       // An exact schedule makes the better test, so it stays while it shrinks well.
-      if (size() > smallest * 20 + 80)
+      if (size() > smallest * 20 + 80) {
         each(&Shrinker::release_everything, &Shrinker::compact_by_hand);
+      }
       drop_steps(smallest);
       each(&Shrinker::finish_all);
       if (smallest <= 8) each(&Shrinker::coarsen);
@@ -243,8 +244,9 @@ class Shrinker {
   void compact_by_hand() {
     const NodeTimes& node = best_.options.node;
     if (size() <= kStepsFew || !best_.scenario.by_hand.empty()) return;
-    if (node.compacts && !node.compacts_on_request)
+    if (node.compacts && !node.compacts_on_request) {
       attempt("a compaction", {with_compaction(best_)});
+    }
   }
 
   void release_reads() {

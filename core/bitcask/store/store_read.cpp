@@ -24,8 +24,9 @@ bool Store::can_append(u64 bytes) const {
   const Gather& gather = writer_.gather();
   if (gather.derived_load() > options_.batch_bytes_max) return false;
   const u64 load = gather.entry_load() + kEntryRowBytes + align_up(bytes, kPayloadAlign);
-  if (gather.must_write() && load > std::min(options_.batch_bytes_max, sizes_.gathered))
+  if (gather.must_write() && load > std::min(options_.batch_bytes_max, sizes_.gathered)) {
     return false;
+  }
   if (rotation_.ready()) return true;
   if (writer_.fits(writer_.next_body(align_up(bytes, kPayloadAlign)))) return true;
   // Nothing else waits: the entry is accepted, and a segment that holds it is made.

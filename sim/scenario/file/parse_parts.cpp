@@ -74,6 +74,13 @@ void add_numbers(const Value& by_node, const Claim& base, std::vector<Claim>& cl
   });
 }
 
+void add_voters(const Value& by_node, const Claim& base, std::vector<Claim>& claims) {
+  add_each(by_node, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
+    claim.node = node_ref(key);
+    for (const Value& voter : item.items) claim.nodes.push_back(node_ref(voter));
+  });
+}
+
 void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claims) {
   switch (base.subject) {
     case Subject::role:
@@ -96,12 +103,7 @@ void add_claims(const Value& value, const Claim& base, std::vector<Claim>& claim
         claim.text = item.text;
       });
       return;
-    case Subject::voters:
-      add_each(value, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
-        claim.node = node_ref(key);
-        for (const Value& voter : item.items) claim.nodes.push_back(node_ref(voter));
-      });
-      return;
+    case Subject::voters: add_voters(value, base, claims); return;
     case Subject::log:
       add_each(value, base, claims, [](Claim& claim, const std::string& key, const Value& item) {
         claim.node = node_ref(key);

@@ -239,8 +239,9 @@ bool do_campaign(RunState& run, const Step& step) {
 /// Empty: it can.
 std::string_view why_no_compaction(const RunState& run, const Step& step, NodeId id) {
   const node::Node& node = run.world.node(id);
-  if (!node.options().compacts)
+  if (!node.options().compacts) {
     return "takes no snapshots: that needs \"form\": 2, or node.compacts";
+  }
   if (!run.world.is_up(id) || node.phase() != node::Phase::running) return "does not run";
   if (!node.can_compact()) return "takes no snapshot until the cluster uses snowflk 0.2";
   if (node.applied_index() == LogIndex{}) return "has applied no entry";

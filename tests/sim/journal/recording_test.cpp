@@ -107,8 +107,9 @@ std::vector<Journalled> journals_of(const WorldOptions& options, NodeId id) {
   world.tap_inputs(tap);
   while (const auto record = world.step(VirtualTime{options.chaos.value})) {
     if (world.host(id).diverged) break;  // No input has changed that state.
-    if (record->stepped && record->node == id)
+    if (record->stepped && record->node == id) {
       add_effects(journals.back().effects, *record->effects);
+    }
   }
   return journals;
 }
