@@ -157,6 +157,21 @@ Spoiling spoiling_of(const Step& step) {
           .impossible = word == kImpossibleWords.end() ? Impossible::none : kind};
 }
 
+/// A stream keeps its order, and the order of a client's commands relies on that. So if commands
+/// share a client, the forwards that this one would overtake are lost, and likewise their replies.
+void lose_overtaken(RunState& run, u64 number) {
+  if (run.last_of_client.upper_bound(0) == run.last_of_client.end()) return;
+  const auto held = run.world.links().holds().messages();
+  const auto taken = std::ranges::find(held, number, &HeldMessage::number);
+  if (taken->kind != wire::Forward::kName && taken->kind != wire::ForwardReply::kName) return;
+  std::vector<u64> lost;
+  for (const HeldMessage& older : std::span{held.begin(), taken}) {
+    if (older.from != taken->from || older.to != taken->to || older.kind != taken->kind) continue;
+    lost.push_back(older.number);
+  }
+  for (const u64 each : lost) run.controls().drop(each);
+}
+
 bool do_with_messages(RunState& run, const Step& step) {
   const std::vector<u64> numbers = fitting(run, step);
   if (numbers.empty()) {
@@ -167,6 +182,7 @@ bool do_with_messages(RunState& run, const Step& step) {
     if (step.verb == Verb::drop) {
       run.controls().drop(number);
     } else {
+      lose_overtaken(run, number);
       run.controls().deliver(number, step.verb == Verb::duplicate, spoiling_of(step));
     }
   }

@@ -1,4 +1,4 @@
-// `snowflk sim shrink` of a scenario that fails by a claim of its own.
+// `snowflk sim shrink` of a scenario that fails by a claim of its own, or cannot be recorded.
 #include <filesystem>
 #include <string>
 
@@ -45,6 +45,16 @@ TEST_CASE("a false expectation keeps the steps that lead to what it finds") {
       CHECK(!contains(less, gone));
     }
   }
+}
+
+TEST_CASE("a script that no schedule can repeat loses its needless steps") {
+  const Scratch scratch;
+  scratch.file("s.json", R"({"story": "Disks lie.", "script": [{"until": "leader"}, {"lie": "all"},
+    {"propose": ["SET", "x", "süß"]}, {"until": "answered"},
+    {"power_cut": "all", "unsynced": "lost"}, {"restart": "all"}, {"run": "2s"}]})");
+  CHECK(contains(snowflk(scratch, "sim shrink s.json --out less.json").out, " events=5 "));
+  CHECK(contains(read_whole(scratch.path("less.json")), "süß"));
+  CHECK(snowflk(scratch, "sim run less.json --failures none").exit == 3);
 }
 
 TEST_CASE("an until that does not come keeps the step that prevents it") {

@@ -105,6 +105,13 @@ TEST_CASE("random worlds keep the nodes and logs of a start") {
   }
 }
 
+TEST_CASE("a recorded schedule adds no node with a wrong directory") {
+  const std::string head = R"("form": 2, "nodes": 4, "node": {"founders": 3}, )";
+  const std::string step = R"({"propose": ["RAFT.CHANGE", "add", 4, 1, "n4:1"]})";
+  CHECK(after_a_write(head, step).contains("after the healing"));
+  CHECK(after_a_write(head + R"("recorded": true, )", step).empty());
+}
+
 TEST_CASE("a word of a command can be any bytes") {
   CHECK(after_a_write(kNewForm, R"({"propose": ["SET", "y", {"hex": "00ff"}]},
     {"propose": ["GET", "y"], "as": "r"}, {"expect": {"reply": {"r": {"hex": "00ff"}}}})")
