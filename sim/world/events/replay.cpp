@@ -45,7 +45,7 @@ WorldOptions options_like(const node::Options& node, u32 hosts) {
   options.node.segment_bytes = node.segment_bytes;
   options.node.batch_bytes_max = node.batch_bytes_max;
   options.node.value_cache_bytes = node.value_cache_bytes;
-  options.node.minor = node.version;
+  options.node.minor = std::clamp<u32>(node.version, kOldestMinor, wire::kFrameMinor);
   options.node.compacts = node.compacts;
   options.node.repairs = node.repairs;
   options.node.reserves = node.reserves;
@@ -118,7 +118,9 @@ std::expected<World, std::string> World::repeating(
   if (auto why = node::invalid(options)) return std::unexpected{"its node's options: " + *why};
   std::vector<NodeId> nodes = nodes_in(*journal);
   const bool all_fit = nodes.back().value <= kNodesMax;
-  World world{options_like(options, all_fit ? nodes.back().value : 1)};
+  const WorldOptions around = options_like(options, all_fit ? nodes.back().value : 1);
+  if (auto why = invalid(around)) return std::unexpected{"its node's options: " + *why};
+  World world{around};
   if (!all_fit) {
     world.host(NodeId{1}).id = options.self;
     world.replay_.set_numbers(std::move(nodes));
