@@ -14,6 +14,7 @@
 #include "sim/scenario/file/parse_start.hpp"
 #include "sim/scenario/file/parse_step.hpp"
 #include "sim/scenario/file/protocol_limits.hpp"
+#include "sim/scenario/syntax/padded.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "snowflk/protocol.hpp"
 
@@ -198,6 +199,7 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
                                           const AnyProtocol* raft) {
   auto file = parse_json(bytes);
   if (!file) return std::unexpected(file.error());
+  if (auto wrong = expand_padded(*file)) return std::unexpected(*wrong);
   Names names;
   Scenario scenario;
   scenario.type = names.type = &type;

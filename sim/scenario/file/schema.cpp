@@ -115,7 +115,8 @@ Json schema_of(const ValueShape& shape, Definitions& definitions) {
     case Kind::word: return words_of(shape);
     case Kind::scalar:
       return Json{{"type", {"string", "integer", "null", "object"}},
-                  {"required", Json::array({"hex"})}};
+                  {"anyOf", Json::array({Json{{"required", Json::array({"hex"})}},
+                                         Json{{"required", Json::array({"text", "padded_to"})}}})}};
     case Kind::any: return Json::object();
     case Kind::node: return node_or("");
     case Kind::voter: return node_or("0");

@@ -12,6 +12,7 @@
 #include "sim/base/json_bytes.hpp"
 #include "sim/base/releases.hpp"
 #include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/syntax/padded.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/swarm/swarm.hpp"
 
@@ -26,7 +27,7 @@ std::string json_text(std::string_view text) {
 std::string json_texts(const std::vector<std::string>& texts) {
   std::vector<std::string> items;
   items.reserve(texts.size());
-  for (const std::string& text : texts) put_json(text, items.emplace_back());
+  for (const std::string& text : texts) put_padded(text, items.emplace_back());
   return fmt::format("[{}]", fmt::join(items, ", "));
 }
 

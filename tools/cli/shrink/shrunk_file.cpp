@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/search/written.hpp"
-#include "tools/cli/run/load_scenario.hpp"
+#include "tools/cli/base/user_code.hpp"
 
 namespace snowflk::tools {
 
@@ -13,9 +13,13 @@ using sim::search::Effort;
 using sim::search::Recording;
 
 std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort& effort) {
-  const auto again = load_text(path_, sim::search::file_of(recording, failure_, origin_));
-  if (!again) return FileProblem{Exit::assertion, path_ + ": it cannot be read"};
-  const auto trial = sim::search::try_out(again->scenario, again->scenario.seed, effort);
+  const auto again = sim::scenario::parse(sim::search::file_of(recording, failure_, origin_),
+                                          served(), tested_raft());
+  if (!again) {
+    return FileProblem{Exit::usage, fmt::format("{}: the shrunk scenario cannot be kept: {}",
+                                                origin_, again.error().text)};
+  }
+  const auto trial = sim::search::try_out(*again, again->seed, effort);
   if (effort.stopped()) return std::nullopt;
   if (!trial.failure.is_like(failure_)) {
     return FileProblem{
@@ -40,10 +44,8 @@ void ShrunkFile::keep(const Recording& recording, const Effort& search) {
   effort.steps = search.steps;
   effort.may_go_on = search.may_go_on;
   const Recording written = sim::search::as_written(recording, effort);
-  if (effort.stopped() || write(written, effort)) {
-    next_ = Clock::time_point::max();
-    return;
-  }
+  // A smaller scenario may fit where this one does not. The last write reports a problem.
+  if (!effort.stopped()) static_cast<void>(write(written, effort));
   const Clock::time_point ended = Clock::now();
   next_ = ended + std::max<Clock::duration>(kKeepEvery, kKeepShare * (ended - begun));
 }

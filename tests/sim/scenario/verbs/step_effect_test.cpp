@@ -120,5 +120,21 @@ TEST_CASE("a word of a command can be any bytes") {
       after_a_write(kNewForm, R"({"propose": ["GET", {"hex": "f"}]})").contains("two hexadecimal"));
 }
 
+TEST_CASE("a long word has a short form") {
+  const auto with_size = [](const std::string& size) {
+    return after_a_write(kNewForm,
+                         R"({"propose": ["SET", "y", {"text": "ab", "padded_to": )" + size + R"(}]},
+      {"propose": ["GET", "y"], "as": "r"}, {"expect": {"reply": {"r": "ab..."}}})");
+  };
+  CHECK(with_size("5").empty());
+  CHECK(!with_size("6").empty());
+  for (const char* wrong : {"1", "-1", "4194305", "null", "\"5\""}) {
+    CHECK(with_size(wrong).contains("a size from its length to 4 MiB"));
+  }
+  std::string many = "5";
+  for (int word = 0; word < 64; ++word) many += R"(}, {"text": "", "padded_to": 4194304)";
+  CHECK(with_size(many).contains("the padded texts have more than"));
+}
+
 }  // namespace
 }  // namespace snowflk::sim::scenario

@@ -1,0 +1,59 @@
+#include "sim/scenario/syntax/padded.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/base/json_bytes.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+constexpr i64 kPaddedBytesMax = 256L << 20;  // of all such texts in a file
+
+// The recursion is at most as deep as the file is nested: kDepthMax.
+std::optional<ParseError> expand_within(Value& value, i64& bytes_left) {
+  const Value* const size = value.find("padded_to");
+  const Value* const start = value.find("text");
+  if (size == nullptr || start == nullptr || value.items.size() != 2) {
+    for (Value& item : value.items) {
+      if (auto wrong = expand_within(item, bytes_left)) return wrong;
+    }
+    return std::nullopt;
+  }
+  if (start->kind != ValueKind::text || size->kind != ValueKind::integer ||
+      size->integer < std::ssize(start->text) || std::cmp_greater(size->integer, kFileBytesMax)) {
+    return ParseError{
+        value.line, {}, R"("padded_to" needs a text, and a size from its length to 4 MiB)"};
+  }
+  bytes_left -= size->integer;
+  if (bytes_left < 0) {
+    return ParseError{
+        value.line, {}, fmt::format("the padded texts have more than {} bytes", kPaddedBytesMax)};
+  }
+  Value whole = *start;
+  whole.text.resize(static_cast<std::size_t>(size->integer), '.');
+  value = std::move(whole);
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<ParseError> expand_padded(Value& file) {
+  i64 bytes_left = kPaddedBytesMax;
+  return expand_within(file, bytes_left);
+}
+
+void put_padded(std::string_view word, std::string& out) {
+  constexpr std::size_t kDotsMany = 32;
+  const std::string_view start = word.substr(0, word.find_last_not_of('.') + 1);
+  if (word.size() - start.size() < kDotsMany || !is_utf8(start)) {
+    put_json(word, out);
+    return;
+  }
+  out += R"({"text": )";
+  put_json(start, out);
+  out += fmt::format(R"(, "padded_to": {}}})", word.size());
+}
+
+}  // namespace snowflk::sim::scenario
