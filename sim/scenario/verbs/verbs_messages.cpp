@@ -83,21 +83,16 @@ std::vector<MessageFilter> filters_of(const RunState& run, const Step& step) {
 /// number among those of its type on its link; else the newest, because most messages arrive soon
 /// after they were sent.
 u64 the_recorded(const RunState& run, const Step& step, std::span<const u64> numbers) {
-  const auto held = run.world.links().holds().messages();
-  const auto number_of = [&](auto is_meant) -> std::optional<u64> {
-    for (const HeldMessage& message : held) {
-      if (std::ranges::find(numbers, message.number) == numbers.end()) continue;
-      if (is_meant(message)) return message.number;
-    }
-    return std::nullopt;
-  };
-  if (const auto equal = number_of(
-          [&](const HeldMessage& message) { return frame_hash(message.bytes) == step.frame; })) {
-    return *equal;
+  const HeldMessage* equal = nullptr;
+  std::optional<u64> counted;
+  for (const HeldMessage& message : run.world.links().holds().messages()) {
+    if (!std::ranges::binary_search(numbers, message.number)) continue;
+    if (!counted && message.ordinal == step.ordinal) counted = message.number;
+    // A message of an earlier stream can no longer arrive.
+    if (equal != nullptr && message.epoch <= equal->epoch) continue;
+    if (frame_hash(message.bytes) == step.frame) equal = &message;
   }
-  const auto counted =
-      number_of([&](const HeldMessage& message) { return message.ordinal == step.ordinal; });
-  return counted.value_or(numbers.back());
+  return equal != nullptr ? equal->number : counted.value_or(numbers.back());
 }
 
 /// The numbers of all held messages that fit, oldest first.
