@@ -1,5 +1,8 @@
 #include "sim/world/nodes/host.hpp"
 
+#include <algorithm>
+#include <iterator>
+
 namespace snowflk::sim {
 namespace {
 
@@ -61,6 +64,15 @@ void Host::resume(Schedule& schedule) {
 void Host::cut_clients(bool cut, Schedule& schedule) {
   clients_cut = cut || cuts_links(lasting);
   if (clients_cut) return;
+  // The pause may end at the same moment, and the requests that wait for it are older.
+  const auto is_request = [](const Pending& one) { return one.kind == EventKind::client_request; };
+  if (std::ranges::any_of(backlog, is_request)) {
+    const auto is_input = [&](const Pending& one) {
+      return is_request(one) || one.kind == EventKind::client_gone;
+    };
+    std::ranges::copy_if(client_backlog, std::back_inserter(backlog), is_input);
+    std::erase_if(client_backlog, is_input);
+  }
   release_backlog(client_backlog, schedule);
 }
 
