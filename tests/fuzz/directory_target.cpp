@@ -65,6 +65,15 @@ class Script {
   }
   /// A small number, one just below 2^62 or 2^64, or any other.
   u64 odd_number() {
+    const u64 value = any_odd_number();
+    reaches_limit_ |= value <= kCountMax && value > kCountMax - 16;
+    return value;
+  }
+  /// Whether a counter may be so near its limit that one start takes it beyond.
+  [[nodiscard]] bool reaches_limit() const { return reaches_limit_; }
+
+ private:
+  u64 any_odd_number() {
     switch (number(1) % 4) {
       case 0: return number(1);
       case 1: return UINT64_MAX - number(1);
@@ -74,8 +83,8 @@ class Script {
     return 0;
   }
 
- private:
   Bytes rest_;
+  bool reaches_limit_ = false;
 };
 
 FileBytes& some_file(Files& files, Script& script) {
@@ -329,7 +338,7 @@ void look_into(const Files& files) {
   SNOWFLK_ASSERT(tools::inspect_as_text(recovery, judgement).starts_with("node="));
 }
 
-void start_on(const Files& files) {
+void start_on(const Files& files, bool reaches_limit) {
   StoreRig rig{CrashDisk{files}};
   rig.settle();
   if (rig.store.state() != StoreState::ready) {
@@ -346,6 +355,7 @@ void start_on(const Files& files) {
   SNOWFLK_ASSERT(rig.store.state() == StoreState::ready);
   rig.reopen();
   rig.settle();
+  if (reaches_limit && !rig.store.reason().empty()) return;
   SNOWFLK_ASSERT(rig.store.state() == StoreState::ready);
   SNOWFLK_ASSERT(rig.store.last_index().value == last + 1);
   SNOWFLK_ASSERT(rig.payload(rig.store.last_index()) == "one more");
@@ -363,7 +373,7 @@ void node_directory(Bytes input) {
   bitcask::Script script{input};
   const bitcask::Files files = bitcask::made_of(script);
   bitcask::look_into(files);
-  bitcask::start_on(files);
+  bitcask::start_on(files, script.reaches_limit());
 }
 
 }  // namespace snowflk::fuzz
