@@ -56,6 +56,8 @@ CleanStops::CleanStops(const WorldOptions& options)
 Finding CleanStops::observe(const StepView& view) {
   if (view.told_to_stop) told_[view.node.value - 1] = view.clock;
   only_stops_ &= view.undisturbed;
+  // A program that is too old for its log halts by itself. To the others that is a crash.
+  only_stops_ &= view.halt.empty() || told_[view.node.value - 1].has_value();
   if (only_stops_ && !view.replies.empty()) {
     if (Finding finding = answers(view)) return finding;
   }

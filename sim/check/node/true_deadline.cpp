@@ -4,7 +4,7 @@
 
 #include "core/base/hash.hpp"
 #include "core/node/node.hpp"
-#include "sim/base/frames_seen.hpp"
+#include "sim/base/user_frame.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -46,7 +46,8 @@ bool LostVote::lose_copy(const Fault& part, StepRecord& record) {
   const u64 byte = *slot + world_.faults().place_stream(FaultClass::lost_vote).below(64);
   const bitcask::FileId file{bitcask::FileKind::meta, part.part};
   if (part.nth == kFileLost) {
-    if (!at.disk.lose_file(file)) return false;
+    // With priorities the next start can come first, and it has listed its files.
+    if (at.running || !at.disk.lose_file(file)) return false;
     record.what = FileLost{.file = file};
     return true;
   }
