@@ -27,7 +27,11 @@ bool serves_again(RestTrial& trial, NodeId node) {
   const World& world = trial.world();
   const VirtualTime end = world.now() + kReconnecting;
   while (world.now() < end && !trial.violation()) {
-    if (trial.ask(node, kRestWrite)) return true;
+    // A user's type refuses this write by itself, also without a leader.
+    if (trial.ask(node, kRestWrite)) {
+      const raft::Raft* const raft = world.host(node).node.raft();
+      if (raft != nullptr && !raft->leader().nobody()) return true;
+    }
     trial.run_for(trial.heartbeat());
   }
   return false;
