@@ -3,11 +3,15 @@
 #include <signal.h>
 
 #include <algorithm>
+#include <iterator>
 #include <numeric>
 #include <regex>
+#include <sstream>
+#include <thread>
 
 #include "core/base/prng.hpp"
 #include "tests/tools/campaign/campaign.hpp"
+#include "tests/tools/started.hpp"
 #include "tools/cli/campaign/campaign_report.hpp"
 #include "tools/cli/campaign/campaign_results.hpp"
 #include "tools/cli/campaign/campaign_summary.hpp"
@@ -20,7 +24,6 @@ using snowflk::testing::lines_of;
 using snowflk::testing::merged_of;
 using snowflk::testing::Ran;
 using snowflk::testing::read_whole;
-using snowflk::testing::run_program;
 using snowflk::testing::Scratch;
 using snowflk::testing::snowflk;
 using snowflk::testing::timeless;
@@ -144,18 +147,17 @@ TEST_CASE("a ledger of shards that were killed, resumed and merged twice counts 
   const Scratch scratch;
   REQUIRE(snowflk(scratch, kRun + "k --out whole").exit == 0);
   const std::string line = kRun + "k --shard 0/1";
+  std::istringstream words{line};
+  const std::vector<std::string> arguments{std::istream_iterator<std::string>{words}, {}};
   int kills = 0;
   int exit = -1;
   while (exit != 0 && kills < 30) {
+    const snowflk::testing::Started started{scratch, arguments};
     // Each try may take longer than the last, so that the loop ends on a machine of any speed.
-    const std::string after = std::to_string(40 + 25 * kills);
-    const std::string signal = kills % 3 == 2 ? "TERM" : "KILL";
-    exit = run_program(scratch,
-                       "timeout --preserve-status -s " + signal + " 0." +
-                           std::string(after.size() < 3 ? 3 - after.size() : 0, '0') + after +
-                           " " SNOWFLK_BINARY_DIR "/bin/snowflk " + line,
-                       "")
-               .exit;
+    std::this_thread::sleep_for(std::chrono::milliseconds{40 + 25 * kills});
+    started.kill(kills % 3 == 2 ? SIGTERM : SIGKILL);
+    exit = started.wait();
+    CAPTURE(exit, read_whole(scratch.path("stderr")));
     kills += 1;
     const bool stopped = exit == 128 + SIGKILL || exit == 128 + SIGTERM || exit == 8;
     REQUIRE((exit == 0 || stopped));
