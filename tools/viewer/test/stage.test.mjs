@@ -124,7 +124,7 @@ function compare(shown, real, where) {
   const terms = shown.entries.map(({ term }) => term);
   assert.deepEqual(
     terms,
-    terms.toSorted((a, b) => a - b),
+    [...terms].sort((a, b) => a - b),
     where,
   );
   if (indexes.at(-1) === real.log_last) assert.equal(terms.at(-1), real.last_term, where);
@@ -262,7 +262,7 @@ test('stepping passes every caption, both ways, and a link leads to each', { ski
     }, by);
   const all = await page.evaluate(() => [...window.snowflk.cursor.captions.keys()]);
   assert.deepEqual(await walk(1), all);
-  assert.deepEqual(await walk(-1), all.toReversed());
+  assert.deepEqual(await walk(-1), [...all].reverse());
   for (const _ of all) {
     await page.keyboard.press(']');
     const [text, link] = [await note(page), new URL(page.url()).hash];
