@@ -75,8 +75,9 @@ Phases phases_of(const World& world, NodeId id, NodeId leader) {
 }
 
 /// Whether a fault of this class can hit this phase, and often enough to ask for it:
-/// - A node that reads or repairs its directory sends no datagram, so faults of links cannot hit
-/// it.
+/// - A node that reads or repairs its directory has no Raft and sends no datagram.
+/// - Only a follower is rolled back, and only while all nodes follow one leader.
+/// - A divergence is planted only in a node that has a Raft and does not merge.
 /// - A coup waits for a write that is not committed, and a failed write is work of the disk. So
 ///   neither comes at rest.
 /// - Votes are lost so rarely that only elections are asked for.
@@ -84,7 +85,12 @@ bool can_meet(std::string_view fault, LedgerPhase phase) {
   const bool of_links = fault == "loss" || fault == "duplicate" || fault == "flip" ||
                         fault == "queue" || fault == "straggler" || fault == "late_answer" ||
                         fault == "impossible";
-  if (of_links) return phase != LedgerPhase::recovery && phase != LedgerPhase::repair;
+  const bool has_raft = phase != LedgerPhase::recovery && phase != LedgerPhase::repair;
+  if (of_links) return has_raft;
+  if (fault == "roll_back") {
+    return has_raft && phase != LedgerPhase::election && phase != LedgerPhase::replication;
+  }
+  if (fault == "diverge") return has_raft && phase != LedgerPhase::merge;
   if (fault == "coup") return phase != LedgerPhase::rest;
   if (fault == "lost_vote") return phase == LedgerPhase::election;
   const bool of_writes = fault == "write_error" || fault == "sync_error" ||
