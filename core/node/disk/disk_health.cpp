@@ -35,10 +35,13 @@ void DiskHealth::size_segments(const Context& context) const {
   }
   const u64 small =
       std::max(bitcask::align_up(reserved / 16, bitcask::kBlockBytes), bitcask::kSegmentBytesMin);
+  // Only a snapshot frees space, and it holds the replies of all sessions.
+  const u64 headroom =
+      std::clamp(context.replica.sessions().bytes() + reserved / 16, reserved / 8, reserved / 2);
   context.store.set_sizes({.most = is_full() ? small : reserved,
                            .least = small,
                            .gathered = reserved / 4,
-                           .headroom = is_full() ? reserved / 8 : 0});
+                           .headroom = is_full() ? headroom : 0});
 }
 
 void DiskHealth::on_done(const Context& context, u64 up_to) {
