@@ -12,6 +12,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include "core/base/types.hpp"
 #include "real/os/fd.hpp"
 
 // clang-format off
