@@ -18,9 +18,9 @@ using scenario::RunResult;
 std::string encode(const RunResult& result) {
   const Violation none;
   const Violation& violation = result.violation ? *result.violation : none;
-  return fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}", violation.property,
-                     static_cast<unsigned>(violation.kind), violation.rule, result.events,
-                     result.steps_done, fmt::join(result.steps_passed_over, ","),
+  return fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}", violation.property,
+                     static_cast<unsigned>(violation.kind), violation.rule, result.exceeds_model,
+                     result.events, result.steps_done, fmt::join(result.steps_passed_over, ","),
                      violation.sentence);
 }
 
@@ -42,6 +42,7 @@ Trial decode(std::string_view text) {
   trial.failure.property = take_until(text, '\n');
   trial.failure.kind = static_cast<ViolationKind>(number_of(take_until(text, '\n')));
   trial.failure.rule = take_until(text, '\n');
+  trial.failure.exceeds_model = take_until(text, '\n') == "true";
   trial.events = number_of(take_until(text, '\n'));
   trial.steps_done = number_of(take_until(text, '\n'));
   std::string_view steps = take_until(text, '\n');

@@ -21,15 +21,17 @@ struct Failure {
   std::string property;  // of a check; "assertion: EXPRESSION"; "crash: SIGNAL"; empty: it passed
   ViolationKind kind = ViolationKind::safety;  // of a check; safety for the others
   std::string sentence;
-  std::string rule = {};     // the broken rule, if the check covers several
-  std::string finding = {};  // if set, a failure is like this one only if its sentence ends so
+  std::string rule = {};       // the broken rule, if the check covers several
+  std::string finding = {};    // if set, a failure is like this one only if its sentence ends so
+  bool exceeds_model = false;  // as in RunResult
 
   [[nodiscard]] bool none() const { return property.empty(); }
   /// Whether both runs failed in the same way. A run that passed is like none, and a mistake in the
-  /// script is not like a failure of the core.
+  /// script is not like a failure of the core. Nor is a run that exceeds the fault model, unless
+  /// `other` does.
   [[nodiscard]] bool is_like(const Failure& other) const {
     return !none() && property == other.property && kind == other.kind && rule == other.rule &&
-           sentence.ends_with(other.finding);
+           sentence.ends_with(other.finding) && (!exceeds_model || other.exceeds_model);
   }
 };
 

@@ -253,6 +253,7 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                    .faults = run.fired,
                    .answers = count_answers(run.world.history(), kv::service_of(options.type)),
                    .steps_done = run.steps_done,
+                   .exceeds_model = run.exceeds_model,
                    .steps_passed_over = std::move(run.steps_passed_over),
                    .steps_began = std::move(run.steps_began),
                    .picked = std::move(run.picked)};

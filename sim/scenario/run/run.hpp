@@ -81,12 +81,14 @@ struct RunResult {
   FiredFaults faults;                // how often each happened
   std::vector<AnswerCount> answers;  // for each command of a user's type
   std::size_t steps_done = 0;        // of the script, with one that failed
+  /// A step has made a fault that a correct cluster need not survive, and that no swarm draws.
+  bool exceeds_model = false;
   // Of a recorded schedule:
   std::vector<std::size_t> steps_passed_over;  // skipped: they found nothing to act on
   std::vector<VirtualTime> steps_began;        // when each step began, before its wait
   std::vector<PickedMessage> picked;           // by steps that act on one message, in order
   SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, events, end, digest, state, faults,
-                answers, steps_done, steps_passed_over, steps_began, picked);
+                answers, steps_done, exceeds_model, steps_passed_over, steps_began, picked);
 };
 
 /// The options of a run: those of the file, and for the others defaults or the seed's draw.

@@ -40,6 +40,7 @@ struct RunParts {
   std::vector<Order> orders;
   std::size_t steps_done = 0;  // of the script, with the current one
   bool passed_over = false;    // the current step found nothing to act on
+  bool exceeds_model = false;  // as in RunResult
   // Of a recorded schedule:
   std::vector<std::size_t> steps_passed_over;
   std::vector<VirtualTime> steps_began;  // before they waited

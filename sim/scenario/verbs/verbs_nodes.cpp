@@ -102,6 +102,7 @@ bool do_roll_back(RunState& run, const Step& step) {
     if (!run.world.host(node).copy) {
       return run.mistake(step, fmt::format("{} was never copied", run.bindings.print(node)));
     }
+    if (!would_notice_copy(run.world, run.world.host(node))) run.exceeds_model = true;
     run.controls().crash(node, CrashKind::process);
     if (!run.settle()) return false;
     roll_back(run.controls().host(node));
@@ -111,6 +112,8 @@ bool do_roll_back(RunState& run, const Step& step) {
 
 bool do_diverge(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
+    const node::Options healed = node_options(run.world.options(), node);
+    if (!audits(healed) || !healed.repairs || !healed.compacts) run.exceeds_model = true;
     if (diverge(run.controls().host(node))) continue;
     return run.mistake(step, fmt::format("{} must run, merge no files, and have applied "
                                          "MSET planted wrong planted right",
@@ -158,6 +161,7 @@ bool do_process(RunState& run, const Step& step) {
     if (!why.empty()) continue;
     if (step.verb == Verb::stop) run.controls().give(node, ScriptedInput::stop);
     if (step.verb == Verb::restart) {
+      if (step.wrong_members && !run.world.host(node).knows_members()) run.exceeds_model = true;
       run.controls().restart(node, step.bootstrap, step.wrong_members);
     }
     if (step.verb == Verb::pause) run.controls().pause(node);

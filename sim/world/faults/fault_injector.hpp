@@ -59,7 +59,6 @@ class FaultInjector {
   void replace_later(const Fault& fault);
   bool replace(const Fault& fault);
   void order_by_mistake(const Fault& fault);
-  [[nodiscard]] bool would_notice_copy(const Host& at) const;
   bool use_older_copy(const Fault& fault, StepRecord& record);
   bool plant_divergence(const Fault& fault, StepRecord& record);
 

@@ -168,19 +168,6 @@ void FaultInjector::order_by_mistake(const Fault& fault) {
 
 // ---- Faults that no checksum shows ----------------------------------------------------------
 
-/// Whether the cluster would notice a rollback to the node's older copy. An unnoticed one can break
-/// any promise (docs/run/SERVER.md), and so can a node that is asked for its vote in a term that it
-/// has forgotten.
-bool FaultInjector::would_notice_copy(const Host& at) const {
-  if (!at.copy) return false;
-  const raft::Raft& leader = *world_.node(world_.leader()).raft();
-  const bool same_term = at.copy->term == leader.hard_state().current_term;
-  if (!same_term && world_.options().network.straggler_ppm != 0) return false;
-  const bool was_replaced = at.copy->id != at.node.whole().directories().own();
-  if (was_replaced) return at.node.options().introduces;
-  return at.copy->last_index < leader.progress(at.id).match_index;
-}
-
 // The operator does the next of three things: copy, roll back, admit.
 bool FaultInjector::use_older_copy(const Fault& fault, StepRecord& record) {
   Host& at = hit(fault, record);
@@ -188,9 +175,8 @@ bool FaultInjector::use_older_copy(const Fault& fault, StepRecord& record) {
     ask_to_replace(world_, ScriptControls{world_}, at.id, directory_of(world_, at.id));
     return false;
   }
-  if (!all_follow_one_leader() || world_.leader() == at.id) return false;
-  if (!audits(at.node.options()) || !audits(world_.node(world_.leader()).options())) return false;
-  if (!would_notice_copy(at) || world_.faults().place_stream(fault.kind).chance({1, 4})) {
+  if (!all_follow_one_leader() || !is_audited(world_, at)) return false;
+  if (!would_notice_copy(world_, at) || world_.faults().place_stream(fault.kind).chance({1, 4})) {
     copy_directory(at);
     record.what = NodeTampered{.how = Tampering::copy};
     return true;

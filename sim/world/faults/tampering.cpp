@@ -27,6 +27,23 @@ void roll_back(Host& at) {
   at.rolled_back = at.forgot = true;
 }
 
+bool is_audited(const World& world, const Host& at) {
+  const NodeId leader = world.leader();
+  if (leader.nobody() || leader == at.id) return false;
+  return audits(at.node.options()) && audits(world.node(leader).options());
+}
+
+bool would_notice_copy(const World& world, const Host& at) {
+  if (!at.copy || !is_audited(world, at)) return false;
+  const raft::Raft& leader = *world.node(world.leader()).raft();
+  const bool same_term = at.copy->term == leader.hard_state().current_term;
+  if (!same_term && world.options().network.straggler_ppm != 0) return false;
+  const bool was_replaced = at.copy->id != at.node.whole().directories().own();
+  if (was_replaced) return at.node.options().introduces;
+  return leader.configuration().has(at.id) &&
+         at.copy->last_index < leader.progress(at.id).match_index;
+}
+
 Planted planted_in(const Host& at) {
   const bitcask::Found found = at.node.whole().replica().records().find(as_bytes(kPlantedKey));
   if (found.where == bitcask::Found::Where::absent) return Planted::absent;

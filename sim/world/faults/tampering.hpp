@@ -16,6 +16,12 @@ class World;
 void copy_directory(Host& at);
 /// Puts the copy back. REQUIRES: there is one, and the node is down.
 void roll_back(Host& at);
+/// Whether another node leads, and both run a release that compares what they hold.
+bool is_audited(const World& world, const Host& at);
+/// Whether the cluster would notice a rollback to the node's older copy. An unnoticed one can break
+/// any promise (docs/run/SERVER.md), and so can a node that is asked for its vote in a term that it
+/// has forgotten.
+bool would_notice_copy(const World& world, const Host& at);
 
 inline constexpr std::string_view kPlantedKey = "planted";
 /// Writes that key. The log keeps both values side by side; the second one counts.

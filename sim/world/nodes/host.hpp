@@ -79,6 +79,8 @@ struct Host {
   /// The crash is the next event, after those that were ordered before.
   void order_crash(const OrderedCrash& crash, Schedule& schedule) const;
 
+  /// The directory of a node that has not taken part yet may not name its members.
+  [[nodiscard]] bool knows_members() const { return has_started && !wiped; }
   /// Whether the deadline has come by the host's own clock. REQUIRES: it is running.
   [[nodiscard]] bool is_due(VirtualTime now) const {
     SNOWFLK_ASSERT(running);

@@ -25,8 +25,7 @@ void renew_whole_node(Host& at, const Surroundings& world) {
   options.version = minor_of(world.options.node.minor, at.next_version);
   if (options.version < raft::kWholeRaftSince) options.joins = false;
   if (!has_ids(options.version)) options.repairs = options.reserves = false;
-  // The directory of a node that has not taken part yet may not name its members.
-  if (at.has_started && !at.wiped && world.faults.misleads(at.id)) at.misled = at.comes_back = true;
+  if (at.knows_members() && world.faults.misleads(at.id)) at.misled = at.comes_back = true;
   if (at.misled) mislead(options);
   for (u32 turn = at.starts / 2;
        at.starts % 2 == 0 && !world.healed && turn < world.options.node.older_starts; ++turn) {

@@ -59,6 +59,30 @@ TEST_CASE("a recording of a failed run fails in the same way, without any draws"
   CHECK(try_out(failed.recording).failure.is_like(failed.failure));
 }
 
+TEST_CASE("a failure outside the fault model is not like one inside it") {
+  const auto failure_of = [](const std::string& keys, const std::string& steps) {
+    const auto scenario =
+        scenario::parse(R"({"story": "A fault.", "heal": false, )" + keys + R"("script": [)" +
+                        steps + R"(, {"expect": {"term": {"1": 99}}}]})");
+    if (!scenario) FAIL(scenario::describe(steps, scenario.error()));
+    return try_out(*scenario, 1).failure;
+  };
+  const auto check = [](const Failure& inside, const Failure& outside) {
+    CAPTURE(inside.sentence, outside.sentence);
+    CHECK(!outside.is_like(inside));
+    CHECK(outside.is_like(outside));
+    CHECK(inside.is_like(outside));
+  };
+  const std::string written = R"({"run": "10ms"}, {"campaign": 1}, {"run": "1s"}, {"copy": 2},
+    {"propose": ["MSET", "planted", "wrong", "planted", "right"]}, {"run": "1s"}, )";
+  for (const std::string fault : {R"({"diverge": 2})", R"({"roll_back": 2})"}) {
+    check(failure_of(R"("form": 2, )", written + fault), failure_of("", written + fault));
+  }
+  const std::string misled = R"({"restart": 2, "wrong_members": true})";
+  check(failure_of("", written + R"({"crash": 2}, )" + misled),
+        failure_of("", written + R"({"wipe": 2}, )" + misled));
+}
+
 TEST_CASE("a run that fails in the reads after the healing is recorded with its clients") {
   const auto scenario = scenario::parse(R"({
     "story": "There is no time to read all keys.", "nodes": 3, "duration": "500ms",
