@@ -67,6 +67,8 @@ bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, By
                       std::vector<std::byte>& frame) {
   if (hearer.raft() == nullptr) return false;
   if (hearer.directories().refuses(from) || hearer.versions().refuses(from)) return false;
+  // This frame may be the first to show that its sender is too old.
+  if (wire::frame_minor(sent) < hearer.versions().needed()) return false;
   // A node without room for entries ignores them, so it would not see the contradiction.
   const bool needs_room = kind == Impossible::lacks_a_committed_entry;
   if (needs_room && (hearer.is_full() || !hearer.store().can_append(0))) return false;
