@@ -19,7 +19,11 @@ Size allowance(std::string_view path, const Size& has, const World& world, NodeI
   // A queue keeps the slots that it needed at its fullest. Clients that gave up count too.
   const u64 operations = world.history().operations().size();
   const u64 slots = has.numbers / 16;  // at most
-  const u64 record = world.host(id).disk.counters().largest_write;
+  // A record that came with a snapshot was written in parts here, and whole at another node.
+  u64 record = 0;
+  for (const NodeId any : world.nodes()) {
+    record = std::max(record, world.host(any).disk.counters().largest_write);
+  }
   const u64 cache = world.options().node.value_cache_bytes;
   Size size{.numbers = 4 * kKiB, .buffers = 16 * kKiB + 3 * record};
   if (path.starts_with("raft.log") || path.starts_with("store.entries")) {
