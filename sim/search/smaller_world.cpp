@@ -12,7 +12,6 @@ namespace {
 
 constexpr u64 kSeedsPerCut = 24;
 constexpr u64 kProtocolSeedsPerCut = 400;  // Their runs are that much cheaper.
-constexpr u32 kValueBytesMax = 60'000;
 constexpr int kRoundsMax = 3;
 
 template <class Number>
@@ -24,7 +23,7 @@ bool halve(Number& number, Number least) {
 
 /// Each makes a world smaller. False: it cannot.
 using Cut = bool (*)(WorldOptions&);
-constexpr std::array<Cut, 10> kCuts{
+constexpr std::array<Cut, 9> kCuts{
     [](WorldOptions& world) { return std::exchange(world.workload.session_ppm, 0U) != 0; },
     [](WorldOptions& world) {
       world.faults.change_every = Duration{0};
@@ -48,11 +47,6 @@ constexpr std::array<Cut, 10> kCuts{
     [](WorldOptions& world) { return halve(world.workload.pipeline, 1U); },
     [](WorldOptions& world) { return halve(world.workload.keys, 1U); },
     [](WorldOptions& world) { return halve(world.workload.value_bytes, 8U); },
-    // A failure that needs full files or disks gets their bytes from fewer writes.
-    [](WorldOptions& world) {
-      world.workload.value_bytes *= 2;
-      return world.workload.value_bytes <= kValueBytesMax && halve(world.workload.operations, 8U);
-    },
 };
 
 class WorldShrinker {
