@@ -312,10 +312,9 @@ foreach(scenario IN LISTS scenarios)
 endforeach()
 if(scenarios)
   snowflk_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
-  snowflk_test(NAME swarm/long LONG swarm-1 COMMAND snowflk sim swarm --seeds 501..25000 --jobs 2)
   # Each class of faults has hit each phase of the protocol that it can hit. The rarest pairs come
-  # about once in 5,000 seeds.
-  snowflk_test(NAME swarm/ledger/long LONG swarm-2 COMMAND snowflk sim swarm --seeds 25001..50000
+  # about once in 15,000 seeds.
+  snowflk_test(NAME swarm/ledger/long LONG swarm COMMAND snowflk sim swarm --seeds 1..50000
     --jobs 2 --ledger ${PROJECT_BINARY_DIR}/ledger.json)
   set_tests_properties(swarm/ledger/long PROPERTIES FAIL_REGULAR_EXPRESSION "never hit: ")
   snowflk_test(NAME swarm/lite COMMAND snowflk sim swarm --mode lite --seeds ${lite_seeds} --jobs 2)
