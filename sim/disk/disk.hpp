@@ -237,7 +237,7 @@ class Disk {
   [[nodiscard]] std::vector<DiskDamage> damages() const;
   /// Whether it was ever damaged, has failed a read, or has lied about a sync.
   [[nodiscard]] bool was_harmed() const {
-    return was_damaged_ || counters_.read_errors + counters_.ordered_errors + counters_.lies != 0;
+    return was_harmed_ || counters_.read_errors + counters_.lies != 0;
   }
   [[nodiscard]] u64 used_bytes() const;
 
@@ -362,7 +362,7 @@ class Disk {
   bool full_ = false;
   bool lies_ = false;
   bool has_misled_ = false;
-  bool was_damaged_ = false;
+  bool was_harmed_ = false;
   std::string chosen_;  // see choose()
   SectorFaults sector_faults_;
   std::vector<Lost> lost_;
@@ -378,7 +378,7 @@ class Disk {
   DiskCounters counters_;
   SNOWFLK_STATE(options_, lanes_, reads_, reads_are_held_, held_reads_, inodes_, names_,
                 durable_names_, unsynced_names_, last_inode_, node_, stalled_until_,
-                reads_stalled_until_, last_finished_, full_, lies_, has_misled_, was_damaged_,
+                reads_stalled_until_, last_finished_, full_, lies_, has_misled_, was_harmed_,
                 chosen_, sector_faults_, lost_, damages_, fail_next_, fail_reads_, begun_,
                 under_way_at_crash_, latency_, errors_, crashes_, writeback_, counters_);
 };

@@ -51,7 +51,7 @@ constexpr u64 page_start(u64 offset) { return offset / kPageBytes * kPageBytes; 
 // ---- The record -----------------------------------------------------------------------------
 
 void Disk::note_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes) {
-  was_damaged_ = true;
+  was_harmed_ = true;
   damages_.push_back(
       {.damage = {.kind = kind, .file = file, .offset = offset, .bytes = bytes}, .inode = inode});
 }

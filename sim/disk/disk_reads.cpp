@@ -43,6 +43,7 @@ Disk::Read Disk::finish_read(u64 slot) {
   const auto order = take_order(job.asked);
   if (order && order->bytes == 0) {
     counters_.ordered_errors += 1;
+    was_harmed_ = true;
   } else if (content == nullptr || happens(errors_, options_.read_error_ppm)) {
     if (content != nullptr) counters_.read_errors += 1;  // A file that was removed is no fault.
   } else {

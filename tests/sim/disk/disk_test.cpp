@@ -347,6 +347,17 @@ TEST_CASE("A script can make the next operation of a kind fail") {
   CHECK_FALSE(bench.finish().refused);
 }
 
+TEST_CASE("Only a failed read can excuse a report of damage, also if a script orders it") {
+  DiskBench bench = with_segment();
+  bench.disk.fail_next(DiskActionKind::write);
+  bench.write(kSegment, 0, 1);
+  CHECK(bench.finish().refused);
+  CHECK_FALSE(bench.disk.was_harmed());
+  bench.disk.fail_next(DiskActionKind::read);
+  CHECK_FALSE(bench.read(kSegment, 0, 1));
+  CHECK(bench.disk.was_harmed());
+}
+
 TEST_CASE("Rot flips one bit of a durable page, and reports its place") {
   DiskBench bench = with_segment();
   Prng prng{1, 1, 1};
