@@ -8,6 +8,23 @@ seconds_max=60
 shrunk=$work/shrunk
 mkdir -p "$shrunk"
 
+# Waits for a process, and stops it once it and its workers have used $seconds_max CPU seconds. So
+# the result does not depend on what else the machine does.
+wait_within_cpu_time() {  # wait_within_cpu_time PROCESS
+  local ticks=0 process workers fields
+  while [ -e "/proc/$1" ] && [ "$ticks" -lt $((seconds_max * 100)) ]; do
+    sleep 0.3
+    ticks=0 workers=
+    read -r workers <"/proc/$1/task/$1/children" || true
+    for process in "$1" $workers; do
+      read -r -a fields <"/proc/$process/stat" || continue
+      ticks=$((ticks + fields[13] + fields[14] + fields[15] + fields[16]))
+    done
+  done 2>/dev/null
+  kill "$1" 2>/dev/null || true
+  wait "$1"
+}
+
 # Sets $said to "CHECK|SEED|STEPS|CPU SECONDS|RESULT". It is empty if the swarm finds no failure.
 shrink_first_failure() {  # shrink_first_failure NAME
   local name=$1 file=$shrunk/$1.json check seed begun code=0 steps result=small
@@ -18,10 +35,9 @@ shrink_first_failure() {  # shrink_first_failure NAME
   seed=$(head -n 1 "$work/failing")
   rm -f "$file"
   begun=$(cpu_seconds)
-  (ulimit -v "$memory_kib" &&
-    exec timeout --foreground --preserve-status "$seconds_max" "$work/bin/$name" sim shrink \
-      scenarios/swarm/everything.json --seed "$seed" --out "$file" --json) \
-    >"$work/out" 2>"$work/err" || code=$?
+  (ulimit -v "$memory_kib" && exec "$work/bin/$name" sim shrink scenarios/swarm/everything.json \
+    --seed "$seed" --out "$file" --json) >"$work/out" 2>"$work/err" &
+  wait_within_cpu_time $! || code=$?
   steps=$(number_of steps)
   [ "$steps" -le "$steps_max" ] || result=large
   grep -q '"schedule":true' "$work/out" || result='no schedule' steps=-
@@ -63,7 +79,7 @@ cat >"${kills%/*}/SHRUNK.md" <<TEXT
 # How small the failures of the mutants become
 
 \`tools/mutants --shrink --budget $budget\` wrote this page at commit $commit, with generator
-$generator. It shrinks the first seed that fails for at most $seconds_max seconds.
+$generator. It shrinks the first seed that fails for at most $seconds_max CPU seconds.
 The result must fail with the mutant, and pass without it. A small result is a schedule of at most
 $steps_max steps.
 
