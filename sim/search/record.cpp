@@ -112,31 +112,45 @@ std::optional<Recording> in_any_form(const Recording& told, const Failure& failu
   return std::nullopt;
 }
 
+/// The ways in which a schedule can end, the cheapest to run first.
+std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Scenario& scenario,
+                                   const WorldOptions& options, const Failure& failure) {
+  Recording whole = recorder.recording(scenario, options, false);
+  std::vector<Recording> tellings;
+  const auto add_healed = [&](Recording told) {
+    told.scenario.heal = true;
+    tellings.push_back(told);
+    if (options.workload.clients == 0 || options.raft != nullptr) return;
+    tellings.push_back(with_final_reads(told, options));
+  };
+  const bool is_stuck = failure.kind == ViolationKind::liveness && recorder.saw_healing();
+  if (!is_stuck) tellings.push_back(whole);
+  add_healed(recorder.recording(scenario, options, true));
+  if (is_stuck) tellings.push_back(whole);
+  // A trial at rest may need what the clients wrote after the healing.
+  if (recorder.saw_healing()) add_healed(std::move(whole));
+  return tellings;
+}
+
 }  // namespace
 
 std::expected<Recording, std::string> record_failure(const scenario::Scenario& scenario,
                                                      const WorldOptions& options,
                                                      const Failure& failure, Effort& effort) {
   effort.pass = "a schedule";
-  const bool until_healing = failure.kind == ViolationKind::liveness;
+  std::vector<Recording> inexact;
   // Most runs fail without the exact duration of their reads.
   for (const Reads reads : {Reads::by_themselves, Reads::by_hand}) {
     Recorder recorder{reads};
     run_guarded(scenario, options, &recorder, effort);
-    std::vector<Recording> tellings{recorder.recording(scenario, options, until_healing)};
-    if (until_healing && options.workload.clients > 0 && options.raft == nullptr) {
-      tellings.push_back(with_final_reads(tellings.front(), options));
-    }
+    std::vector<Recording> tellings = tellings_of(recorder, scenario, options, failure);
     for (const Recording& told : tellings) {
       if (auto whole = in_any_form(told, failure, effort)) return *std::move(whole);
     }
-    // Some failures of liveness need the exact events after the healing. The trials at rest find
-    // failures of safety too.
-    const Recording other_end = recorder.recording(scenario, options, !until_healing);
-    if (auto whole = in_any_form(other_end, failure, effort)) return *std::move(whole);
-    for (const Recording& told : tellings) {
-      if (auto other = with_other_draws(told, options, failure, effort)) return *std::move(other);
-    }
+    if (inexact.empty()) inexact = std::move(tellings);
+  }
+  for (const Recording& told : inexact) {
+    if (auto other = with_other_draws(told, options, failure, effort)) return *std::move(other);
   }
   return std::unexpected(
       "the run cannot be written as a schedule: repeated step by step, it ends differently");

@@ -33,6 +33,7 @@ class Recorder final : public scenario::Watcher {
   /// ends at the healing, and what follows happens by itself.
   [[nodiscard]] Recording recording(const scenario::Scenario& of, const WorldOptions& options,
                                     bool until_healing) const;
+  [[nodiscard]] bool saw_healing() const { return before_healing_ != SIZE_MAX; }
 
  private:
   struct Recorded {

@@ -66,6 +66,9 @@ Recording with_short_words(const Recording& recording, std::size_t from, std::si
 
 /// Clients send their commands without a session.
 Recording without_sessions(const Recording& recording);
+/// Removes the command at `at`. The tokens of later transactions then name the entry before.
+/// Nothing if that step is no command, or if no token follows.
+std::optional<Recording> without_write_before_tokens(const Recording& recording, std::size_t at);
 /// Only commands and faults stay. All else happens by itself, and for a while after the last step.
 Recording with_nothing_by_hand(const Recording& recording);
 /// In the end all nodes are told to compact, so that no commands are needed to fill segments.

@@ -1,7 +1,9 @@
 // The changes of rewrites.hpp to the commands of clients.
 #include <algorithm>
+#include <charconv>
 #include <set>
 
+#include "core/kv/watch_table.hpp"
 #include "sim/search/rewrites.hpp"
 
 namespace snowflk::sim::search {
@@ -81,6 +83,27 @@ Recording without_sessions(const Recording& recording) {
                      step.words.begin() + static_cast<std::ptrdiff_t>(wrapping_of(step.words)));
   }
   return plain;
+}
+
+std::optional<Recording> without_write_before_tokens(const Recording& recording, std::size_t at) {
+  if (!is_of_client(recording.scenario.script[at])) return std::nullopt;
+  Recording shorter = without_steps(recording, at, at + 1);
+  bool has_token = false;
+  for (scenario::Step& step : std::span{shorter.scenario.script}.subspan(at)) {
+    for (std::size_t word = 2; word < step.words.size(); ++word) {
+      if (step.words[word - 2] != "UNCHANGED") continue;
+      std::string& digits = step.words[word];
+      i64 number = 0;
+      std::from_chars(digits.data(), digits.data() + digits.size(), number);
+      kv::WatchToken token = kv::WatchToken::of(std::max<i64>(number, 0));
+      if (token.index == LogIndex{}) continue;
+      token.index.value -= 1;
+      digits = std::to_string(token.number());
+      has_token = true;
+    }
+  }
+  if (!has_token) return std::nullopt;
+  return shorter;
 }
 
 std::vector<Recording> simpler_arguments(const Recording& recording) {

@@ -297,7 +297,9 @@ class Shrinker {
     constexpr u64 kFinishesMany = 8;
     constexpr std::size_t kPlacesMax = 64;
     if (count_finishes(best_, node) < kFinishesMany) return;
-    const std::size_t stride = size() / kPlacesMax + 1;
+    constexpr std::size_t kStepsRunMax = 32'000;  // A long schedule gets fewer places.
+    const std::size_t places = std::clamp<std::size_t>(kStepsRunMax / size(), 4, kPlacesMax);
+    const std::size_t stride = size() / places + 1;
     std::vector<Recording> later;
     for (std::size_t from = size(); from > stride; from -= stride) {
       later.push_back(with_disk_held_from(best_, node, from - 1));
@@ -357,6 +359,16 @@ class Shrinker {
   void simplify_clients() {
     attempt("commands without sessions", {without_sessions(best_)});
     attempt("a client for each command", {with_separate_clients(best_)});
+  }
+
+  /// The token of a WATCH names an entry, so no write before it could go alone.
+  void drop_writes_before_tokens() {
+    begin("fewer steps");
+    for (std::size_t at = size(); at > 0 && !exhausted(); at = std::min(at - 1, size())) {
+      if (const auto shorter = without_write_before_tokens(best_, at - 1)) {
+        adopt_first(1, [&](u64) { return *shorter; });
+      }
+    }
   }
 
   /// A command of a user's type may be needed only for the arguments of a later one.
@@ -447,6 +459,7 @@ class Shrinker {
       }
     }
     changed |= finish_all();
+    drop_writes_before_tokens();
     for (std::size_t at = 0; at < size() && !exhausted(); ++at) {
       if (best_.scenario.script[at].verb != Verb::wake) continue;
       changed |= adopt_first(1, [&](u64) { return with_campaign_at(best_, at); }).has_value();

@@ -11,6 +11,7 @@ namespace snowflk::sim::search {
 namespace {
 
 constexpr u64 kSeedsPerCut = 24;
+constexpr u64 kSeedsPerQuickCut = 3;
 constexpr u64 kProtocolSeedsPerCut = 400;  // Their runs are that much cheaper.
 constexpr int kRoundsMax = 3;
 
@@ -56,10 +57,11 @@ class WorldShrinker {
       : scenario_(scenario), failure_(failure), runs_max_(runs_max), effort_(effort) {}
 
   /// False: `best` has not changed.
-  bool cut(WorldOptions& best) {
+  bool cut(WorldOptions& best, u64 seeds_max) {
+    const u64 seeds = std::min(seeds_max, seeds_allowed());
     bool changed = false;
     for (const Cut make_smaller : kCuts) {
-      for (WorldOptions next = best; make_smaller(next) && take(next, seeds(), best); next = best) {
+      for (WorldOptions next = best; make_smaller(next) && take(next, seeds, best); next = best) {
         changed = true;
       }
     }
@@ -80,7 +82,7 @@ class WorldShrinker {
 
  private:
   /// Forks and crash points name events of one run, and so belong to its seed.
-  [[nodiscard]] u64 seeds() const {
+  [[nodiscard]] u64 seeds_allowed() const {
     const scenario::Deviations& deviations = scenario_.deviations;
     if (!deviations.forks.empty() || deviations.crash_point) return 1;
     return scenario_.mode == Mode::protocol ? kProtocolSeedsPerCut : kSeedsPerCut;
@@ -116,11 +118,15 @@ WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOption
   const scenario::Scenario& tried = needs_healing ? scenario : unhealed.scenario;
   WorldShrinker shrinker{tried, failure, runs_max, effort};
   WorldOptions best = options;
+  // A common failure survives most cuts, and then all later runs are cheap.
+  effort.pass = "a smaller world";
+  shrinker.cut(best, kSeedsPerQuickCut);
   for (int round = 0; round < kRoundsMax && shrinker.runs_left() != 0; ++round) {
     best = simpler_options(tried, best, failure, effort);
     effort.pass = "a smaller world";
     shrinker.ship_bounds(best);
-    if (!shrinker.cut(best)) break;
+    const bool is_thorough = round == 0 || scenario.mode == Mode::protocol;
+    if (!shrinker.cut(best, is_thorough ? UINT64_MAX : kSeedsPerQuickCut)) break;
   }
   const bool fails =
       try_out({.scenario = scenario, .options = best}, effort).failure.is_like(failure);

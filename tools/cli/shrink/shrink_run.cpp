@@ -21,9 +21,9 @@ using sim::search::Failure;
 using sim::search::Recording;
 using sim::search::Shrunk;
 
-/// The run as a schedule. A shrunk scenario is one already. Any other run is recorded with as few
-/// classes of faults as the failure needs. If that gives a long schedule or none, its world is made
-/// smaller first. If no run can be recorded, the result is that world, and is not `recorded`.
+/// The run as a schedule. A shrunk scenario is one already. A short run is recorded with as few
+/// classes of faults as the failure needs. The world of any other run is made smaller first. If no
+/// run can be recorded, the result is that world, and is not `recorded`.
 Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max, Effort& effort) {
   const auto& scenario = failed.loaded.scenario;
   const std::size_t long_schedule = scenario.mode == sim::Mode::protocol ? 300 : 1'500;  // steps
@@ -34,13 +34,15 @@ Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max
   const auto record = [&](const sim::WorldOptions& options) {
     return sim::search::record_failure(scenario, options, failure, effort);
   };
-  const auto simpler = sim::search::simpler_options(scenario, drawn, failure, effort);
-  auto first = record(simpler);
-  if (first && first->scenario.script.size() < long_schedule) return *std::move(first);
-  const auto smaller = sim::search::smaller_world(scenario, simpler, failure, runs_max, effort);
+  sim::WorldOptions smaller = drawn;
+  if (sim::search::try_out(scenario, failed.seed, effort).events < 4 * long_schedule) {
+    smaller = sim::search::simpler_options(scenario, drawn, failure, effort);
+    auto first = record(smaller);
+    if (first && first->scenario.script.size() < long_schedule) return *std::move(first);
+  }
+  smaller = sim::search::smaller_world(scenario, smaller, failure, runs_max, effort);
   if (auto second = record(smaller)) return *std::move(second);
-  if (!first) first = record(drawn);
-  if (first) return *std::move(first);
+  if (auto whole = record(drawn)) return *std::move(whole);
   Recording world{.scenario = scenario, .options = smaller};
   world.scenario.nodes = smaller.nodes;
   world.scenario.recorded = false;
