@@ -5,9 +5,9 @@
 
 #include <fmt/format.h>
 
-#include "core/base/quantity.hpp"
 #include "sim/check/convergence/answered_reads.hpp"
 #include "sim/check/convergence/participants.hpp"
+#include "sim/check/convergence/serving.hpp"
 #include "sim/scenario/converge/find_rest.hpp"
 
 namespace snowflk::sim::scenario {
@@ -33,11 +33,8 @@ bool serves_writes(RunState& run, VirtualTime limit) {
     while (is_in_core(run.world, node) && try_to_write(run, node) != Outcome::ok) {
       if (run.violation) return false;
       if (!majority_is_possible(run.world)) return true;
-      if (run.world.now() < limit) continue;
-      run.fail(ViolationKind::liveness, "serving",
-               fmt::format("{} after the healing, n{} takes part but accepts no write",
-                           print(run.world.options().converge_within), node.value));
-      return false;
+      run.violation = judge_failed_write(run.world, node, limit);
+      if (run.violation) return false;
     }
   }
   return find_rest(run, limit);

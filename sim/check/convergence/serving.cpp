@@ -1,0 +1,66 @@
+#include "sim/check/convergence/serving.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/base/quantity.hpp"
+#include "sim/check/convergence/answered_reads.hpp"
+#include "sim/check/convergence/participants.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool all_follow(const World& world, NodeId leader) {
+  return std::ranges::all_of(world.nodes(), [&](NodeId node) {
+    if (!is_in_core(world, node)) return true;
+    const auto raft = world.raft(node);
+    if (!raft || leader.nobody() || raft->leader != leader) return false;
+    // A node may notice late that its leader has lost its power. The leader, which has started
+    // again, ignores it until it has introduced itself on a new stream.
+    return world.options().protocol || !world.node(leader).options().introduces || node == leader ||
+           world.links().streams().stands(node, leader);
+  });
+}
+
+/// A sum that changes when a node starts again, as after a repair.
+u64 incarnations(const World& world) {
+  if (!world.options().node.repairs) return 0;
+  u64 sum = 0;
+  for (const NodeId node : world.nodes()) sum += world.node(node).incarnation().value;
+  return sum;
+}
+
+Violation not_serving(std::string sentence) {
+  return {.property = "serving", .kind = ViolationKind::liveness, .sentence = std::move(sentence)};
+}
+
+}  // namespace
+
+ReadRound::ReadRound(const World& world)
+    : core_(core_size(world)),
+      core_leads_(!world.leader().nobody() && is_in_core(world, world.leader())),
+      followed_(all_follow(world, world.leader())),
+      term_(leading_term(world)),
+      incarnations_(incarnations(world)) {}
+
+Finding ReadRound::judge(const World& world) const {
+  if (world.options().safety_only || !core_leads_ || core_size(world) != core_) return std::nullopt;
+  const auto read = unanswered_read(world);
+  if (!read) return std::nullopt;
+  return not_serving(fmt::format("the cluster was at rest, but n{} did not answer operation {}",
+                                 read->node.value, read->operation.value + 1));
+}
+
+bool ReadRound::was_disturbed(const World& world) const {
+  return !followed_ || leading_term(world) != term_ || incarnations(world) != incarnations_;
+}
+
+Finding judge_failed_write(const World& world, NodeId node, VirtualTime limit) {
+  if (world.now() < limit) return std::nullopt;
+  return not_serving(fmt::format("{} after the healing, n{} takes part but accepts no write",
+                                 print(world.options().converge_within), node.value));
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,31 @@
+// The property `serving`: a cluster at rest answers reads, and each node that takes part accepts
+// writes.
+#pragma once
+
+#include "sim/base/step_view.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+/// Judges one round of final reads. It is made when the round begins.
+class ReadRound {
+ public:
+  explicit ReadRound(const World& world);
+
+  /// REQUIRES: the cluster is at rest again.
+  [[nodiscard]] Finding judge(const World& world) const;
+  /// Whether an election or a repair may have cost a read its answer.
+  [[nodiscard]] bool was_disturbed(const World& world) const;
+
+ private:
+  u32 core_;
+  bool core_leads_;
+  bool followed_;
+  Term term_;
+  u64 incarnations_;
+};
+
+/// Judges a write that `node` has not accepted. It may do so until `limit`.
+Finding judge_failed_write(const World& world, NodeId node, VirtualTime limit);
+
+}  // namespace snowflk::sim
