@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "sim/base/command_text.hpp"
 #include "sim/check/clients/typed_replay.hpp"
 #include "sim/history/linearizability.hpp"
 
@@ -17,7 +18,8 @@ Violation violation(std::string_view property, ViolationKind kind, std::string s
 std::string joined(std::span<const std::string_view> words) {
   std::string text;
   for (const std::string_view word : words) {
-    text += (text.empty() ? "" : " ") + std::string{word.substr(0, 40)};
+    if (!text.empty()) text += ' ';
+    append_value(text, word);
   }
   return text;
 }

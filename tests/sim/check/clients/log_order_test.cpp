@@ -103,6 +103,13 @@ TEST_CASE("a write that is applied only after its reply counts as lost") {
   CHECK_FALSE(run.sentence().empty());
 }
 
+TEST_CASE("a finding escapes the bytes of a command") {
+  Run run;
+  run.done(1, "INCR \xff", ":1");
+  run.applies("INCR \xff");
+  CHECK(run.sentence().contains(R"((INCR "\xff"))"));
+}
+
 TEST_CASE("a command that was executed twice, or despite a refusal, is found") {
   Run twice;
   twice.done(1, "INCR n", ":1");
