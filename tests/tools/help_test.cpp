@@ -96,6 +96,11 @@ TEST_CASE("help, --help and the program alone print the same help") {
 TEST_CASE("help explains the keys of scenarios, the checks, and one property") {
   const Scratch scratch;
   CHECK(contains(snowflk(scratch, "help scenario --markdown").out, "| `power_cut` |"));
+  const std::string row = snowflk(scratch, "help scenario transfer").out;
+  CHECK((contains(row, "ask") && !contains(row, "power_cut")));
+  const std::string table = snowflk(scratch, "help scenario faults").out;
+  CHECK((contains(table, "crash_every") && !contains(table, "think_mean")));
+  CHECK(contains(snowflk(scratch, "help scenario nothing").err, "one of its tables or rows"));
   CHECK(contains(snowflk(scratch, "help checks --markdown").out, "| `vote_once` | safety |"));
   CHECK(contains(snowflk(scratch, "help checks").out, "\nvote_once: safety\n  A node votes once"));
   const auto lines = lines_of(snowflk(scratch, "help scenario").out);

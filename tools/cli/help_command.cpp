@@ -43,10 +43,11 @@ std::string as_plain_text(std::string tables) {
 
 /// Empty unless `words` name a topic or a property.
 std::string topic_text(const std::vector<std::string>& words, bool as_markdown) {
-  if (words.size() != 1) return {};
+  if (words.empty() || words.size() > 2) return {};
   const std::string rule = property_help(words.front());
-  if (!rule.empty()) return wrapped_help(rule) + "\n";
-  const std::string tables = topic_tables(words.front());
+  if (!rule.empty() && words.size() == 1) return wrapped_help(rule) + "\n";
+  std::string tables = topic_tables(words.front());
+  if (words.size() == 2) tables = part_of_tables(tables, words.back());
   return as_markdown ? tables : as_plain_text(tables);
 }
 
@@ -55,6 +56,10 @@ Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words, 
     Output out;
     out.write(text);
     return out.finish(Exit::pass);
+  }
+  if (!words.empty() && !topic_tables(words.front()).empty()) {
+    return refuse(
+        fmt::format("help {} takes the name of one of its tables or rows", words.front()));
   }
   const CLI::App* command = &root;
   for (const std::string& word : words) {

@@ -67,6 +67,7 @@ std::vector<CommandHelp> help_of_program() {
       {"help",
        {{"help", "Lists all commands."},
         {"help scenario", "Lists the keys and verbs of scenarios."},
+        {"help scenario compact", "Explains one key or one table."},
         {"help checks", "Lists the properties that the simulator checks."},
         {"help vote_once", "Explains one property."},
         {"help member add", "Explains one command.", Needs::our_raft}},

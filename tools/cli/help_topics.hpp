@@ -9,6 +9,9 @@ namespace snowflk::tools {
 /// The Markdown tables of the topic "scenario" or "checks". Empty for any other word.
 std::string topic_tables(std::string_view topic);
 
+/// The table `name` of these tables, or else their rows of that name. Empty if there is neither.
+std::string part_of_tables(const std::string& tables, std::string_view name);
+
 /// The kind and the rule of a property, in one line. Empty if there is no such property.
 std::string property_help(std::string_view name);
 

@@ -8,6 +8,7 @@
 
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -52,11 +53,25 @@ std::string meaning_of(const Key& key) {
   return meaning;
 }
 
+/// The keys that go with a verb. Empty for any other key of a step.
+std::string keys_beside(std::string_view verb) {
+  std::string text;
+  for (const VerbRow& row : verb_rows()) {
+    if (row.key.name != verb) continue;
+    for (const auto& [how, keys] : {std::pair{"needs", row.needs}, {"may have", row.may_have}}) {
+      if (keys.begin() != keys.end())
+        text += fmt::format(". It {} `{}`", how, fmt::join(keys, "`, `"));
+    }
+  }
+  return text;
+}
+
 std::string table_of(const Form& form) {
   std::string table = fmt::format("## {}\n\n| key | value | meaning |\n| --- | --- | --- |\n",
                                   definition_name(form.name));
   for (const Key& key : form.keys) {
-    table += fmt::format("| `{}` | {} | {} |\n", key.name, type_of(key.shape), meaning_of(key));
+    table += fmt::format("| `{}` | {} | {}{} |\n", key.name, type_of(key.shape), meaning_of(key),
+                         &form == &step_form() ? keys_beside(key.name) : "");
   }
   return table + "\n";
 }
