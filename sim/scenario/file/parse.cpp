@@ -231,6 +231,9 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
     return std::unexpected(wrong_together(scenario, options, *std::move(why)));
   }
   if (auto wrong = wrong_compaction(scenario, options)) return std::unexpected(*wrong);
+  if (auto wrong = loses_committed_entry(scenario, founders_of(options))) {
+    return std::unexpected(*wrong);
+  }
   return scenario;
 }
 

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/wire/number.hpp"
+#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/parse_parts.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 
@@ -80,6 +81,27 @@ std::optional<ParseError> add_start(const Value& file, Scenario& scenario) {
     step.line = snapshot->line;
     if (step.up_to > std::min<u64>(log.commit_index.value, log.entry_terms.size())) {
       return ParseError{step.line, step.path, "expected the index of a committed entry of \"log\""};
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<ParseError> loses_committed_entry(const Scenario& scenario, u32 founders) {
+  if (form_of(scenario) == 1 || std::ranges::count(scenario.by_hand, "timers") != 0) return {};
+  for (std::size_t at = 0; at < scenario.start.size(); ++at) {
+    const StartingLog& log = scenario.start[at];
+    const u64 index = log.commit_index.value;
+    if (index == 0) continue;
+    // A node whose log names no members takes the founders for the voters.
+    const auto lacks = [&](const StartingLog& other) {
+      return other.members.empty() && (other.entry_terms.size() < index ||
+                                       other.entry_terms[index - 1] != log.entry_terms[index - 1]);
+    };
+    if (std::ranges::count_if(std::span{scenario.start}.first(founders), lacks) > founders / 2) {
+      return ParseError{scenario.file.find("start")->line, fmt::format("$.start.{}", at + 1),
+                        fmt::format("entry {} is committed here, but most nodes lack it: give "
+                                    "them this entry too",
+                                    index)};
     }
   }
   return std::nullopt;

@@ -5,6 +5,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
+#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/world/faults/tampering.hpp"
@@ -77,6 +78,10 @@ std::string tell_crash(const RunState& run, const Step& step) {
 }
 
 bool do_upgrade(RunState& run, const Step& step) {
+  // No entry begins the first version of a world, so nothing would keep an older program out.
+  if (form_of(*run.scenario) > 1 && step.version < first_version(run.world.options())) {
+    return run.mistake(step, "the cluster never ran this version: begin with it in \"versions\"");
+  }
   for (const NodeId node : nodes_of(run, step)) {
     run.controls().upgrade(node, step.version, under_way_of(step));
   }
@@ -244,7 +249,7 @@ bool do_campaign(RunState& run, const Step& step) {
 std::string_view why_no_compaction(const RunState& run, const Step& step, NodeId id) {
   const node::Node& node = run.world.node(id);
   if (!node.options().compacts) {
-    return "takes no snapshots: that needs \"form\": 2, or node.compacts";
+    return "takes no snapshots: that needs node.compacts, the default of \"form\": 2";
   }
   if (!run.world.is_up(id) || node.phase() != node::Phase::running) return "does not run";
   if (!node.can_compact()) return "takes no snapshot until the cluster uses snowflk 0.2";

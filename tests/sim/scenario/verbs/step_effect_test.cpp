@@ -79,6 +79,17 @@ TEST_CASE("a start with impossible learners or an impossible snapshot is refused
             .contains("a committed entry"));
 }
 
+TEST_CASE("a start is refused if the nodes that lack a committed entry can elect a leader") {
+  const std::string start = R"("start": {"1": {"log": [1], "learners": [3]})";
+  CHECK(complaint_of(kNewForm + start + "}").contains("most nodes lack it"));
+  CHECK(complaint_of(kNewForm + start + R"(, "2": {"log": [1], "learners": [3]}})").empty());
+  CHECK(complaint_of(kNewForm + start + R"(}, "by_hand": ["timers"], "heal": false)").empty());
+}
+
+TEST_CASE("a node cannot go back to a version that its cluster never ran") {
+  CHECK(after_a_write(kNewForm, R"({"upgrade": 1, "version": -1})").contains("never ran"));
+}
+
 TEST_CASE("a follower gets a snapshot, however many entries a script has left in the log") {
   std::string steps = R"({"crash": 3}, {"propose": ["SET", "x", 2]}, {"compact": 1})";
   for (int write = 0; write < 20; ++write) steps += R"(, {"propose": ["INCR", "x"]})";
