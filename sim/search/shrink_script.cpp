@@ -90,11 +90,16 @@ std::string place_of_claim(const Failure& failure) {
   return failure.sentence.substr(0, failure.sentence.find("): ") + 1);
 }
 
-Shrunk shrink_script(const Recording& original, Failure failure, const ShrinkOptions& options,
-                     Effort& effort) {
-  if (is_of_claim(failure) && !original.scenario.script.empty()) {
+Failure with_finding(Failure failure, const scenario::Scenario& scenario) {
+  if (is_of_claim(failure) && !scenario.script.empty()) {
     failure.finding = failure.sentence.substr(place_of_claim(failure).size());
   }
+  return failure;
+}
+
+Shrunk shrink_script(const Recording& original, Failure failure, const ShrinkOptions& options,
+                     Effort& effort) {
+  failure = with_finding(std::move(failure), original.scenario);
   Recording world = original;
   world.options = simpler_options(world.scenario, world.options, failure, effort);
   world.options = smaller_world(world.scenario, world.options, failure, options.runs_max, effort);

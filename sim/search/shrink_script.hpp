@@ -13,8 +13,11 @@ bool is_of_claim(const Failure& failure);
 /// Where the claim stands in its file: "$.script[3] (line 7)". REQUIRES: is_of_claim(failure).
 std::string place_of_claim(const Failure& failure);
 
-/// In a scenario with a script, the claim must go on finding the same: nearly every claim fails
-/// somehow once the steps before it are gone. The result is for scenario::write_world().
+/// In a scenario with a script, a claim must go on finding the same: nearly every claim fails
+/// somehow once the steps before it are gone.
+Failure with_finding(Failure failure, const scenario::Scenario& scenario);
+
+/// The result is for scenario::write_world().
 /// REQUIRES: `original` fails like `failure`.
 Shrunk shrink_script(const Recording& original, Failure failure, const ShrinkOptions& options,
                      Effort& effort);

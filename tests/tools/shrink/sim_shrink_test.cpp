@@ -40,6 +40,8 @@ TEST_CASE("a false expectation keeps the steps that lead to what it finds") {
     scratch.file("s.json", two_writes(rest));
     const std::string less = shrunk_claim(scratch, R"(has "2" for key x, expected "1")", 3);
     CAPTURE(less);
+    const Ran explained = snowflk(scratch, "sim explain less.json");
+    CHECK((explained.exit == 0 && !contains(explained.out, "fails alike")));
     CHECK(contains(less, "\n    {\"propose\": [\"SET\", \"x\", 2]}"));
     for (const char* gone : {R"("x", 1])", R"("y")", R"("crash")", R"("role")"}) {
       CHECK(!contains(less, gone));

@@ -10,7 +10,7 @@
 #include "core/trace/json.hpp"
 #include "sim/search/explain.hpp"
 #include "sim/search/explain_drawn.hpp"
-#include "sim/search/shrink.hpp"
+#include "sim/search/shrink_script.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/base/output.hpp"
@@ -185,7 +185,8 @@ Exit run(const ExplainArguments& arguments) {
   const sim::search::Recording recording{
       .scenario = scenario, .options = sim::scenario::run_options(scenario, failed->seed)};
   WatchedEffort effort{arguments.jobs};
-  const Failure failure = sim::search::try_out(recording, effort).failure;
+  const Failure failure = sim::search::with_finding(sim::search::try_out(recording, effort).failure,
+                                                    recording.scenario);
   effort.clear();
   if (effort.stopped()) {
     complain(kStopped);

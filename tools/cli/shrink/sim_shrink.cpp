@@ -113,8 +113,9 @@ Exit run(const ShrinkArguments& arguments) {
   const auto failed = load_failed_run(arguments.file, arguments.seed);
   if (!failed) return failed.error();
   WatchedEffort effort{arguments.jobs};
-  const Failure failure =
-      sim::search::try_out(failed->loaded.scenario, failed->seed, effort).failure;
+  const Failure failure = sim::search::with_finding(
+      sim::search::try_out(failed->loaded.scenario, failed->seed, effort).failure,
+      failed->loaded.scenario);
   ShrunkFile file{arguments.out.empty() ? shrunk_file_name(*failed) : arguments.out, failure,
                   failed->origin};
   const auto tell_so_far = [&](bool minimal) {
@@ -126,7 +127,11 @@ Exit run(const ShrinkArguments& arguments) {
     if (!arguments.page.empty()) complain("there is no page, because the run itself had not ended");
     return tell_so_far(false);
   }
-  if (failure.none()) return refuse(fmt::format("{} passes", failed->origin));
+  if (failure.none()) {
+    const bool is_control = failed->loaded.scenario.verdict.has_value();
+    return refuse(fmt::format("{} passes{}", failed->origin,
+                              is_control ? ": remove its \"verdict\" to shrink that failure" : ""));
+  }
   if (failure.kind == sim::ViolationKind::mistake) {
     return refuse(fmt::format("{}: {}", failed->loaded.name, failure.sentence));
   }
