@@ -50,7 +50,8 @@ constexpr RunFileOption kRunFileOptions[] = {
     {"--trace", &SimRunArguments::trace, [](const std::string& path) { return trace_file(path); },
      "Write every event with its cause to this file"},
     {"--chain", &SimRunArguments::chain, [](const std::string& path) { return chain_file(path); },
-     "Write digests of the events and of the whole state to this file; see docs/test/BISECT.md"},
+     "Write digests of the events and of the whole state to this file, without --trace; see "
+     "docs/test/BISECT.md"},
     {"--tla", &SimRunArguments::tla, tla_file,
      "Write the actions of Raft's specification to this file; see docs/test/TRACES.md"},
     {"--history", &SimRunArguments::history, history_file,
@@ -163,6 +164,10 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
   }
   if (!arguments.tla.empty() && loaded.scenario.raft != nullptr) {
     return refuse("--tla: the simulator cannot read the messages of " + loaded.scenario.raft->name);
+  }
+  const auto has_entries = [](const auto& log) { return !log.entry_terms.empty(); };
+  if (!arguments.history.empty() && std::ranges::any_of(loaded.scenario.start, has_entries)) {
+    complain("--history: the file lacks the writes of \"start\", so sim check may need --initial");
   }
   // In a process of its own, so that a crash becomes a JSON object too.
   if (arguments.json && !wants_files(arguments)) {
