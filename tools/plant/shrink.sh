@@ -90,4 +90,6 @@ $steps_max steps.
 ${table%$'\n'}
 TEXT
 echo "$summary"
-[ "$(rows_with ERROR)" = 0 ]
+[ "$(rows_with ERROR)" = 0 ] || exit 1
+# The share is asked only of the whole table.
+[[ $kills != docs/* ]] || [ $(($(rows_with '| small |') * 100)) -ge $(($(rows_with .) * 95)) ]
