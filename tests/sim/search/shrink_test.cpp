@@ -104,15 +104,16 @@ TEST_CASE("a transaction keeps its result when a write before its token goes") {
   const auto scenario = scenario::parse(R"({
     "story": "A watched key stays unchanged.", "form": 2, "nodes": 1, "script": [
       {"after": "1s", "propose": ["SET", "other", "1"]},
-      {"after": "10ms", "propose": ["SET", "a", "1"]},
-      {"after": "10ms", "propose": ["SNOWFLK.EXEC", "3", "UNCHANGED", "a", "7", "2", "INCR", "a"]}],
+      {"after": "1s", "propose": ["SET", "a", "1"]},
+      {"after": "10ms", "propose": ["SNOWFLK.WATCH", "a"]},
+      {"after": "10ms", "propose": ["SNOWFLK.EXEC", "3", "UNCHANGED", "a", "9", "2", "INCR", "a"]}],
     "expect": {"value": {"a": "2"}}})");
   REQUIRE(scenario.has_value());
   const Recording whole{.scenario = *scenario, .options = scenario::run_options(*scenario, 1)};
   CHECK(try_out(whole).failure.none());
   CHECK(try_out(without_steps(whole, 0, 1)).failure.property == "expectation");
   CHECK(try_out(without_write_before_tokens(whole, 0).value()).failure.none());
-  CHECK(!without_write_before_tokens(whole, 2));
+  CHECK(!without_write_before_tokens(whole, 3));
 }
 
 TEST_CASE("a shrunk recording fails in the same way, and each of its steps is necessary") {
