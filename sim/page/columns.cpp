@@ -200,6 +200,7 @@ void Columns::note_files(const World& world, NodeId node) {
 
 void Columns::note_node(const World& world, NodeId node) {
   const story::Actor actor = story::actor_of(world, node);
+  SNOWFLK_ASSERT(actor.state != nullptr || actor.protocol != nullptr);
   NodeRow row = actor.state != nullptr ? row_of(*actor.state, actor.standing)
                                        : row_of_protocol(*actor.protocol, actor.standing);
   if (!world.is_up(node)) row.work = 0;

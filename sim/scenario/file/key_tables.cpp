@@ -59,8 +59,8 @@ std::string keys_beside(std::string_view verb) {
   for (const VerbRow& row : verb_rows()) {
     if (row.key.name != verb) continue;
     for (const auto& [how, keys] : {std::pair{"needs", row.needs}, {"may have", row.may_have}}) {
-      if (keys.begin() != keys.end())
-        text += fmt::format(". It {} `{}`", how, fmt::join(keys, "`, `"));
+      if (keys.begin() == keys.end()) continue;
+      text += fmt::format(". It {} `{}`", how, fmt::join(keys, "`, `"));
     }
   }
   return text;
