@@ -112,7 +112,7 @@ std::optional<Recording> in_any_form(const Recording& told, const Failure& failu
   return std::nullopt;
 }
 
-/// The ways in which a schedule can end, the cheapest to run first.
+/// The ways in which a schedule can end, in the order in which they are tried.
 std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Scenario& scenario,
                                    const WorldOptions& options, const Failure& failure) {
   Recording whole = recorder.recording(scenario, options, false);

@@ -121,7 +121,9 @@ Belief belief_of(const raft::Progress& progress) {
 u32 number_in(SmallWorld& world, const raft::Configuration& configuration) {
   SmallConfiguration made;
   for (const raft::Member& member : configuration.members()) {
-    const auto bit = static_cast<u8>(1U << small(member.id));
+    const u8 id = small(member.id);
+    SNOWFLK_ASSERT(id < kNodesMax);
+    const auto bit = static_cast<u8>(1U << id);
     made.members |= bit;
     if (member.is_voter) made.voters |= bit;
     if (member.is_outgoing) made.outgoing |= bit;
