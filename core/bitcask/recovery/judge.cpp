@@ -160,9 +160,11 @@ class Judge {
     return {.incarnation = {header.kept_incarnation}, .sequence = header.kept_sequence};
   }
 
+  // Everything after batch `upto` is dead, even a stray copy of an earlier batch. The start that
+  // named `upto` has ignored that copy too.
   void judge_kept(const Group& group, u64 upto) {
     u64 last = 0;
-    for (std::size_t at = group.begin; at < group.end; ++at) {
+    for (std::size_t at = group.begin; at < group.end && last < upto; ++at) {
       JudgedPiece& judged = out_.pieces[at];
       if (judged.sequence == 0 || judged.sequence > upto) continue;  // dead
       judged.standing = Standing::witnessed;

@@ -113,6 +113,32 @@ TEST_CASE("either head unit of a batch is enough") {
   }
 }
 
+TEST_CASE("a stray copy that one start accepts does not stop a later start") {
+  StoreRig before = three_batches();
+  before.now = before.store.deadline();
+  before.settle();  // Batch 4 witnesses the last entry.
+  const Files whole = before.disk.files();
+  constexpr u64 kHalfBlock = kBlockBytes / 2;
+  for (u64 from = batch_at(0); from <= batch_at(4); from += kHalfBlock) {
+    for (u64 to = batch_at(0); to <= batch_at(8); to += kHalfBlock) {
+      INFO("a block was copied from " << from << " to " << to);
+      Files files = whole;
+      std::copy_n(&whole.at(kFirst)[from], kBlockBytes, &files[kFirst][to]);
+      StoreRig rig = open(files);
+      if (to <= batch_at(6) && rig.store.state() == StoreState::refusing) continue;
+      for (u64 entries = 3; entries <= 5; ++entries) {
+        REQUIRE(rig.store.reason().empty());
+        REQUIRE(rig.store.last_index() == LogIndex{entries});
+        CHECK(rig.payload(LogIndex{3}) == "entry 3");
+        rig.append("more", 3);
+        rig.settle();
+        rig.reopen();
+        rig.settle();
+      }
+    }
+  }
+}
+
 TEST_CASE("an entry that was committed here is never dropped as torn") {
   StoreRig before = three_batches();
   before.commit = LogIndex{3};
