@@ -13,6 +13,7 @@
 #include "sim/check/state/keydir_matches_map.hpp"
 #include "sim/check/state/true_alarms.hpp"
 #include "sim/check/state/typed_rules.hpp"
+#include "sim/check/storage/disk_rules.hpp"
 #include "sim/check/storage/refusals.hpp"
 #include "sim/world/faults/tampering.hpp"
 #include "sim/world/world.hpp"
@@ -52,6 +53,7 @@ StepView Checks::observe(const World& world, const StepRecord& record) {
   StepView view = world.view(record);
   observe_node(view);
   if (world.violation()) keep(Finding{world.violation()});
+  if (whole_nodes_ && !violation_) keep(disk_rules(world.host(record.node), *record.effects));
   if (whole_nodes_) keep(true_removal_.observe(world, record.node));
   if (world.options().node.leases) keep(leases_.observe(world, record.node));
   if (!view.heard_from.nobody()) keep(frame_reading(record));

@@ -111,8 +111,8 @@ class World {
   [[nodiscard]] const WorldCounters& counters() const { return counters_; }
   /// Of all inputs and effects so far.
   [[nodiscard]] Digest digest() const { return digest_.finished(); }
-  /// The first violation that only a driver can see: a node broke a rule of sim/world/disk_rules, a
-  /// user's Raft broke one of snowflk/protocol.hpp, or a replay differs from its journal.
+  /// The first violation that only a driver can see: a user's Raft broke a rule of
+  /// snowflk/protocol.hpp, or a replay differs from its journal.
   [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
 
   // ---- The workload --------------------------------------------------------------------------

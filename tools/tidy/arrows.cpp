@@ -52,7 +52,7 @@ const std::array kLayers{
            {"base", "workers", "swarm", "network", "disk", "history", "clients", "state", "journal",
             "protocol", "world", "check", "story", "trace_file", "scenario", "chain", "search",
             "timeline", "page"}},
-    Layers{"sim/world", {"links", "plan", "nodes", "disk_rules"}},
+    Layers{"sim/world", {"links", "plan", "nodes"}},
     Layers{"sim/check", {"spec", "raft", "node", "clients", "state", "storage", "convergence"}},
     Layers{"sim/scenario", {"syntax"}},
     Layers{"tools/cli",

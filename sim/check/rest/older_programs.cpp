@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/node/membership/versions.hpp"
-#include "sim/world/disk_rules/metadata.hpp"
+#include "sim/check/storage/metadata.hpp"
 
 namespace snowflk::sim {
 

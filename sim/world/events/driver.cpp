@@ -6,9 +6,6 @@
 #include "core/node/membership/member_directories.hpp"
 #include "sim/base/step_marks.hpp"
 #include "sim/protocol/protocol_node.hpp"
-#include "sim/world/disk_rules/metadata.hpp"
-#include "sim/world/disk_rules/patch_restores.hpp"
-#include "sim/world/disk_rules/whole_snapshot.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -56,9 +53,6 @@ void WorldDriver::record(std::span<const node::Event> events) {
       world_.clients().greet_leader(world_.schedule());
     }
     if (own == nullptr) continue;
-    if (std::holds_alternative<node::SnapshotTaken>(*own) && !world_.violation()) {
-      if (const Finding finding = whole_snapshot(host_)) world_.report(*finding);
-    }
     // A node that waits with a reused directory counts as new: it will start in a term of which it
     // has not heard.
     const bool waits = std::holds_alternative<node::Waiting>(*own);
@@ -72,12 +66,6 @@ void WorldDriver::record(std::span<const node::Event> events) {
 // A trap on an operation fires when it is done (dispatch.cpp), not when it is issued.
 void WorldDriver::perform(const bitcask::DiskOp& op) {
   if (dead()) return;
-  if (host_.node.is_whole()) {
-    for (const auto check : {metadata_in_turn, id_stored_twice, patch_restores}) {
-      if (world_.violation()) break;
-      if (const Finding finding = check(host_, op)) world_.report(*finding);
-    }
-  }
   host_.disk.issue(op, world_.schedule(), host_.starts, world_.current());
 }
 

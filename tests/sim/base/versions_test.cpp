@@ -4,6 +4,7 @@
 #include <map>
 
 #include "sim/check/node/frame_reading.hpp"
+#include "sim/check/storage/disk_rules.hpp"
 #include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 
@@ -71,8 +72,10 @@ Made run(World& world, Duration span) {
   while (const auto record = world.step(end)) {
     note(*record, made);
     if (const Finding finding = frame_reading(*record)) FAIL(finding->sentence);
+    if (!record->stepped) continue;
+    const Finding on_disk = disk_rules(world.host(record->node), *record->effects);
+    if (on_disk) FAIL(on_disk->sentence);
   }
-  CHECK_FALSE(world.violation());
   made.breaks = world.links().streams().breaks();
   return made;
 }

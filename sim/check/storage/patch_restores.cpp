@@ -1,4 +1,4 @@
-#include "sim/world/disk_rules/patch_restores.hpp"
+#include "sim/check/storage/patch_restores.hpp"
 
 #include <algorithm>
 

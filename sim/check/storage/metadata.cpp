@@ -1,4 +1,4 @@
-#include "sim/world/disk_rules/metadata.hpp"
+#include "sim/check/storage/metadata.hpp"
 
 #include <array>
 #include <vector>

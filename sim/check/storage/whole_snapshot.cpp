@@ -1,4 +1,4 @@
-#include "sim/world/disk_rules/whole_snapshot.hpp"
+#include "sim/check/storage/whole_snapshot.hpp"
 
 #include <algorithm>
 

@@ -1,0 +1,12 @@
+// Runs the checks that compare a step of a whole node with the bytes on its disk.
+#pragma once
+
+#include "sim/base/step_view.hpp"
+#include "sim/world/nodes/host.hpp"
+
+namespace snowflk::sim {
+
+/// REQUIRES: `effects` are those of the world's last event.
+Finding disk_rules(const Host& host, const node::Effects& effects);
+
+}  // namespace snowflk::sim
