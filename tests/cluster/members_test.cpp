@@ -51,6 +51,9 @@ TEST_CASE("a learner serves reads, and votes only once it is promoted") {
   CHECK(ask(cluster.node(1), {"SET", "k", "v"}) == "OK");
   CHECK(cluster.fails(1, "member promote 2 --timeout 100ms", 2, "member 2 does not answer"));
   CHECK(cluster.fails(1, "status", 4, "member 2: it is down"));
+  const std::string version = cluster.run("version").out;  // "snowflk 0.2.0+..."
+  const std::string release = version.substr(0, version.find_first_of("+\n"));
+  CHECK(cluster.fails(1, "status", 4, release.substr(release.find(' ')) + "\n"));
   CHECK(cluster.fails(1, "status --json", 4, R"("healthy":false)"));
   cluster.start(2, {});
   CHECK(cluster.ends_with_line(1, "member promote 2", "voters: 1,2"));

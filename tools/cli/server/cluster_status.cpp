@@ -15,7 +15,7 @@ using real::Report;
 using StatusJson = nlohmann::ordered_json;
 
 constexpr std::array kStatusColumns{"node", "seat",    "role", "term",  "commit", "applied",
-                                    "lag",  "version", "keys", "bytes", "digest"};
+                                    "lag",  "version", "keys", "bytes", "digest", "program"};
 constexpr std::array kMemberColumns{"node", "seat", "role", "address"};
 
 bool is_among(const std::vector<NodeId>& ids, NodeId id) {
