@@ -237,12 +237,9 @@ TEST_CASE("a search that is stopped by a signal has no verdict, and is kept") {
       const Scratch scratch;
       const std::string budget = strategy == "crash-points" ? "" : " --budget 10m";
       const std::string file = "snowflk-explore-" + strategy + ".search";
-      // A background job of a shell ignores SIGINT, so `timeout` sends it.
-      const Ran ran = run_program(scratch,
-                                  "timeout --preserve-status -s " + signal +
-                                      " 1.5 " SNOWFLK_BINARY_DIR "/bin/snowflk sim explore --" +
-                                      strategy + budget,
-                                  "");
+      const Ran ran =
+          run_program(scratch, SNOWFLK_SOURCE_DIR "/tests/tools/stop_at_work.sh " + signal,
+                      SNOWFLK_BINARY_DIR "/bin/snowflk sim explore --" + strategy + budget);
       CHECK(ran.exit == 8);
       CHECK(contains(ran.out, "stopped: by a signal\n"));
       CHECK(contains(ran.out, "to go on: snowflk sim explore --" + strategy + " --resume " + file));

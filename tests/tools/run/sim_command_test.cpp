@@ -350,11 +350,9 @@ TEST_CASE("a ledger that cannot be written is reported before anything is run") 
 TEST_CASE("a swarm that is stopped by a signal prints its summary, and has no verdict") {
   const Scratch scratch;
   for (const std::string signal : {"INT", "TERM"}) {
-    const Ran ran = run_program(scratch,
-                                "timeout --preserve-status -s " + signal +
-                                    " 1.5 " SNOWFLK_BINARY_DIR
-                                    "/bin/snowflk sim swarm --seeds 1..1000000 --ledger l",
-                                "");
+    const Ran ran =
+        run_program(scratch, SNOWFLK_SOURCE_DIR "/tests/tools/stop_at_work.sh " + signal,
+                    SNOWFLK_BINARY_DIR "/bin/snowflk sim swarm --seeds 1..1000000 --ledger l");
     CHECK(ran.exit == 8);
     CHECK(contains(lines_of(ran.out).back(), " not_run="));
     CHECK(contains(read_whole(scratch.path("l")), "\"pairs\""));
