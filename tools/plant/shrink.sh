@@ -25,13 +25,24 @@ wait_within_cpu_time() {  # wait_within_cpu_time PROCESS
   wait "$1"
 }
 
+# Gives the results of swarm, and builds the mutant if it fails. If --matrix has run the swarm with
+# the same budget, its results are used.
+find_failure() {  # find_failure NAME
+  said=
+  if is_kept "$rows/$1.swarm" "$key"; then
+    said=$(tail -n 1 "$rows/$1.swarm" | cut -d '|' -f 2)
+    cp "$rows/$1.swarm.failing" "$work/failing"
+  fi
+  [[ $said = survived* ]] || build "$1" snowflk || fail "$1 does not build"
+  [ -n "$said" ] || swarm "$1"
+}
+
 # Sets $said to "CHECK|SEED|STEPS|CPU SECONDS|RESULT". It is empty if the swarm finds no failure.
 shrink_first_failure() {  # shrink_first_failure NAME
   local name=$1 file=$shrunk/$1.json check seed begun code=0 steps result=small
-  build "$name" snowflk || fail "$name does not build"
-  swarm "$name"
+  find_failure "$name"
   [[ $said != survived* ]] || { said=; return; }
-  check=$(check_of)
+  check=${said%%[,:]*}
   seed=$(head -n 1 "$work/failing")
   rm -f "$file"
   begun=$(cpu_seconds)
@@ -41,7 +52,7 @@ shrink_first_failure() {  # shrink_first_failure NAME
   steps=$(number_of steps)
   [ "$steps" -le "$steps_max" ] || result=large
   grep -q '"schedule":true' "$work/out" || result='no schedule' steps=-
-  said="${check%%: *}|$seed|$steps|$(($(cpu_seconds) - begun))"
+  said="$check|$seed|$steps|$(($(cpu_seconds) - begun))"
   if [[ $code != [08] ]]; then
     result="ERROR: exit code $code"
   elif [ ! -e "$file" ]; then
