@@ -75,6 +75,7 @@ bool rests_well(RunState& run) {
   if (!unrest_of(run).empty() || is_split(world)) return true;
   if (world.options().node.compacts_on_request) return true;
   run.violation = judge_rest(world, run.checks);
+  if (run.violation) run.say("a trial on a copy of this cluster fails; its events are not shown");
   return !run.violation;
 }
 

@@ -17,7 +17,7 @@ TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27";
   scratch.file("short.json",
                R"({"story": "Short.", "swarm": true, "generator": 9, "duration": "4s"})");
-  for (const std::string strategy : {"forks --seed 300", "priorities --seed 700"}) {
+  for (const std::string strategy : {"forks --seed 300", "priorities --seed 950"}) {
     CAPTURE(strategy);
     const Ran found =
         run_program(scratch, mutant,
@@ -33,6 +33,18 @@ TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
     CHECK(run_program(scratch, mutant, "sim run small.json").exit == 3);
     CHECK(snowflk(scratch, "sim run small.json").exit == 0);
   }
+}
+
+TEST_CASE("the story says so if a check fails only in a trial at rest") {
+  const Scratch scratch;
+  scratch.file("late.json", R"({"story": "Late.", "swarm": true, "generator": 9, "duration": "4s",
+      "seed": 828, "priorities": {"depth": 3, "steps": 2000, "window": "20ms"}})");
+  const std::string told = "a trial on a copy of this cluster fails";
+  const Ran broken =
+      run_program(scratch, SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27", "sim run late.json");
+  CHECK(contains(broken.out, "commit_restriction does not hold: "));
+  CHECK(contains(broken.out, told));
+  CHECK_FALSE(contains(snowflk(scratch, "sim run late.json").out, told));
 }
 
 TEST_CASE("protocol nodes find a mutant of Raft, and the shrunk failure passes without it") {
