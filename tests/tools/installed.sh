@@ -27,6 +27,9 @@ DESTDIR=$work install_to /usr
 cmp etc/snowflk/node.yml usr/share/doc/snowflk/docs/node.yml
 grep -qF -- '--config "/etc/snowflk/node.yml"' usr/lib/systemd/system/snowflk.service
 [ -e usr/share/doc/snowflk/scenarios/election/../../docs/scenario.schema.json ]
+grep -roP --include='*.md' '\]\(\K[\w./-]+(?=[)#])' usr/share/doc/snowflk |
+  while IFS=: read -r page link; do [ -e "${page%/*}/$link" ] || echo "$page: $link"; done |
+  diff /dev/null -
 export HOME=$work PATH=$work/usr/bin:$PATH
 
 # Each command has a man page with all words of its help, apart from the titles.
