@@ -93,6 +93,18 @@ TEST_CASE("help, --help and the program alone print the same help") {
   CHECK(alone.out == snowflk(scratch, "--help").out);
 }
 
+TEST_CASE("help names what may have been meant") {
+  const Scratch scratch;
+  const std::pair<std::string, std::string> advice[] = {
+      {"senario", R"(The nearest topic of help is "scenario".)"},
+      {"vote_onc", R"(The nearest topic of help is "vote_once".)"},
+      {"settings", R"(The other topics of help are "scenario" and "checks".)"},
+      {"scenario propos", R"(The nearest is "propose".)"},
+      {"scenario everything", R"(The tables are "scenario", "network", )"},
+      {"scenario node release", "It takes only one name."}};
+  for (const auto& [words, sentence] : advice) check_refused(scratch, "help " + words, sentence);
+}
+
 TEST_CASE("help explains the keys of scenarios, the checks, and one property") {
   const Scratch scratch;
   CHECK(contains(snowflk(scratch, "help scenario --markdown").out, "| `power_cut` |"));

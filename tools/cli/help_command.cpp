@@ -57,14 +57,21 @@ Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words, 
     out.write(text);
     return out.finish(Exit::pass);
   }
-  if (!words.empty() && !topic_tables(words.front()).empty()) {
-    return refuse(
-        fmt::format("help {} takes the name of one of its tables or rows", words.front()));
+  if (const std::string tables = words.empty() ? "" : topic_tables(words.front());
+      !tables.empty()) {
+    const std::string advice =
+        words.size() == 2 ? advice_on_parts(tables, words.back()) : "It takes only one name.";
+    return refuse(fmt::format("help {} takes the name of one of its tables or rows. {}",
+                              words.front(), advice));
   }
   const CLI::App* command = &root;
   for (const std::string& word : words) {
     const CLI::App* named = subcommand_named(*command, word);
-    if (named == nullptr) return refuse(unknown_command(*command, word));
+    if (named == nullptr) {
+      const std::string unknown = unknown_command(*command, word);
+      if (command != &root) return refuse(unknown);
+      return refuse(unknown + (unknown.ends_with('?') ? " " : ". ") + advice_on_topics(word));
+    }
     command = named;
   }
   return print_help(*command, Exit::pass);

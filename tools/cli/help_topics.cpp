@@ -1,9 +1,13 @@
 #include "tools/cli/help_topics.hpp"
 
+#include <algorithm>
 #include <sstream>
+#include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "core/base/nearest.hpp"
 #include "sim/check/property_table.hpp"
 #include "sim/scenario/file/key_tables.hpp"
 
@@ -44,6 +48,29 @@ std::string part_of_tables(const std::string& tables, std::string_view name) {
     if (line.starts_with(fmt::format("| `{}` |", name))) part += fmt::format("{}{}\n", head, line);
   }
   return part;
+}
+
+std::string advice_on_parts(const std::string& tables, std::string_view word) {
+  std::vector<std::string_view> titles;
+  std::vector<std::string_view> names;
+  for (std::string_view rest = tables; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    if (line.starts_with("## ")) names.push_back(titles.emplace_back(line.substr(3)));
+    if (line.starts_with("| `")) names.push_back(line.substr(3, line.find('`', 3) - 3));
+  }
+  if (const auto near = nearest(word, names)) return fmt::format("The nearest is \"{}\".", *near);
+  return fmt::format("The tables are \"{}\".", fmt::join(titles, "\", \""));
+}
+
+std::string advice_on_topics(std::string_view word) {
+  std::vector<std::string_view> names{"scenario", "checks"};
+  for (const sim::PropertyGroup& group : sim::property_groups()) {
+    for (const sim::PropertyRow& row : group.rows) names.push_back(row.name);
+  }
+  const auto near = nearest(word, names);
+  return near ? fmt::format("The nearest topic of help is \"{}\".", *near)
+              : R"(The other topics of help are "scenario" and "checks".)";
 }
 
 std::string property_help(std::string_view name) {
