@@ -21,9 +21,13 @@ inline constexpr i64 kDriftPpmMax = 50'000;
 class Clock {
  public:
   Clock() = default;
+  /// Unless it is `synchronized`, the wall clock is also ahead by `origin`.
   /// REQUIRES: |drift_ppm| <= kDriftPpmMax.
-  Clock(Instant origin, i64 drift_ppm, Duration wall_offset)
-      : base_(origin), drift_ppm_(drift_ppm), wall_offset_(wall_offset) {
+  Clock(Instant origin, i64 drift_ppm, Duration wall_offset, bool synchronized = false)
+      : base_(origin),
+        drift_ppm_(drift_ppm),
+        wall_offset_(wall_offset),
+        wall_origin_(synchronized ? origin : Instant{}) {
     SNOWFLK_ASSERT(drift_ppm <= kDriftPpmMax);
     SNOWFLK_ASSERT(drift_ppm >= -kDriftPpmMax);
   }
@@ -34,7 +38,11 @@ class Clock {
   }
 
   [[nodiscard]] WallTime wall(VirtualTime at) const {
-    return WallTime{kWorldBeganMs + (monotonic(at).value + wall_offset_.value) / 1'000'000};
+    return WallTime{kWorldBeganMs + wall_since_start(at).value / 1'000'000};
+  }
+  /// How far the wall clock is ahead of the true time.
+  [[nodiscard]] Duration wall_error(VirtualTime at) const {
+    return wall_since_start(at) - (at - VirtualTime{});
   }
 
   [[nodiscard]] node::Now now(VirtualTime at) const {
@@ -81,6 +89,10 @@ class Clock {
  private:
   static constexpr i64 kMillion = 1'000'000;
 
+  [[nodiscard]] Duration wall_since_start(VirtualTime at) const {
+    return monotonic(at) - wall_origin_ + wall_offset_;
+  }
+
   /// How long `span` is by this clock, without overflow. A longer span never gives a shorter
   /// result.
   [[nodiscard]] Duration elapsed(Duration span) const {
@@ -93,7 +105,8 @@ class Clock {
   Instant base_;
   i64 drift_ppm_ = 0;
   Duration wall_offset_;
-  SNOWFLK_STATE(since_, base_, drift_ppm_, wall_offset_);
+  Instant wall_origin_;  // It never changes.
+  SNOWFLK_STATE(since_, base_, drift_ppm_, wall_offset_, SNOWFLK_NOT_STATE(wall_origin_));
 };
 
 }  // namespace snowflk::sim

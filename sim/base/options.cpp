@@ -126,7 +126,7 @@ std::optional<std::string> invalid_starts(const WorldOptions& options) {
 
 std::optional<std::string> invalid_versions(const WorldOptions& options) {
   if (options.node.minor < kOldestMinor || options.node.minor > wire::kFrameMinor) {
-    return "the minor of the nodes is not 4 or 5";
+    return R"(the minor of the nodes is not 4 or 5; "release" takes the name of a release)";
   }
   if (options.node.founders > options.nodes) return "there are more founders than nodes";
   for (u32 at = founders_of(options); at < options.nodes; ++at) {

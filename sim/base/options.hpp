@@ -133,12 +133,16 @@ struct DiskOptions {
 struct ClockOptions {
   static constexpr std::string_view kName = "clock";
   u32 drift_ppm_max = 200;  // 0 to 50,000
+  bool synchronized = false;
   Duration wall_offset_max;
   static constexpr auto fields() {
     return field_list(Field{"drift_ppm_max", &ClockOptions::drift_ppm_max,
                             "The largest error of a clock's rate, in parts per million"},
+                      Field{"synchronized", &ClockOptions::synchronized,
+                            "All wall clocks begin at the same time. If false, each begins up to "
+                            "1000 s ahead"},
                       Field{"wall_offset_max_ns", &ClockOptions::wall_offset_max,
-                            "The largest error of a wall clock at the start"});
+                            "The largest error that is added to a wall clock at the start"});
   }
 };
 

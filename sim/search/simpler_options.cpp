@@ -32,6 +32,13 @@ void reset_field(WorldOptions& options) {
   options.*kGroup.*kReset.member = GroupOf<kGroup>{}.*kReset.member;
 }
 
+/// Clocks that are not synchronized would add an error.
+void reset_clocks(WorldOptions& options) {
+  const bool synchronized = options.clock.synchronized;
+  options.clock = ClockOptions{};
+  options.clock.synchronized = synchronized;
+}
+
 template <auto kGroup, std::size_t kField>
 void add_field(std::vector<Disturbance>& all) {
   const auto add = [&]<class Member>(const Field<GroupOf<kGroup>, Member>& field) {
@@ -59,7 +66,7 @@ std::vector<Disturbance> all_disturbances() {
   all.push_back({"network", reset_group<&WorldOptions::network>});
   add_fields<&WorldOptions::network>(all);
   all.push_back({"node", reset_group<&WorldOptions::node>});
-  all.push_back({"drift", reset_group<&WorldOptions::clock>});
+  all.push_back({"drift", reset_clocks});
   return all;
 }
 

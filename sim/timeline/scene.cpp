@@ -65,7 +65,8 @@ NodeScene node_scene(const World& world, NodeId id) {
   scene.clock = host.clock.monotonic(world.now());
   scene.deadline = host.running ? host.deadline : kNever;
   scene.drift_ppm = host.clock.drift_ppm();
-  scene.wall_offset = host.clock.wall_offset();
+  scene.wall_offset =
+      milliseconds(host.clock.wall_error(world.now()).value / milliseconds(1).value);
   std::vector<bitcask::FoundFile> files;
   host.disk.list(files);
   scene.files = files.size();

@@ -32,7 +32,7 @@ struct NodeScene {
   Instant clock;
   Instant deadline;
   i64 drift_ppm = 0;
-  Duration wall_offset;
+  Duration wall_offset;  // from the true time, in whole milliseconds
   // Its disk.
   u64 files = 0;
   u64 disk_bytes = 0;

@@ -33,7 +33,7 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
                                          options.clock.wall_offset_max);
     hosts.push_back(Host{.id = NodeId{id},
                          .node = HostedNode{options, NodeId{id}},
-                         .clock = Clock{origin, drift, wall},
+                         .clock = Clock{origin, drift, wall, options.clock.synchronized},
                          .disk = Disk{options.seed, NodeId{id}, disk_options(options, NodeId{id})},
                          .entropy = stream_of(options.seed, id, Stream::entropy),
                          .awake_since = {},

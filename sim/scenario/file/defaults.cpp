@@ -62,6 +62,12 @@ NodeTimes node_defaults(u32 form) {
   return node;
 }
 
+ClockOptions clock_defaults(u32 form) {
+  ClockOptions clock;
+  clock.synchronized = form > 1;
+  return clock;
+}
+
 bool is_old_by_default(const Scenario& scenario) {
   if (scenario.file.find("form") != nullptr) return false;
   const Value* node = scenario.file.find("node");

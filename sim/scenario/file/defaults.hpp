@@ -1,4 +1,4 @@
-// The key "form" of a scenario, which chooses the defaults of its nodes.
+// The key "form" of a scenario, which chooses the defaults of its nodes and their clocks.
 //
 // The defaults of a form never change, so a file keeps its meaning. Other defaults need a new form.
 #pragma once
@@ -17,6 +17,7 @@ u32 form_of(const Scenario& scenario);
 
 /// REQUIRES: 1 <= form <= kNewestForm.
 NodeTimes node_defaults(u32 form);
+ClockOptions clock_defaults(u32 form);
 
 /// Whether the nodes run an older release only because the file names neither a form nor a release.
 bool is_old_by_default(const Scenario& scenario);

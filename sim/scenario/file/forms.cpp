@@ -72,6 +72,21 @@ Form options_form(std::string_view name, const Options& defaults = {}) {
   return form;
 }
 
+/// The keys of `form`, which also name their default in form 1 where that differs.
+Form with_first_defaults(Form form, const Form& first) {
+  for (Key& key : form.keys) {
+    const std::string& older = first.find(key.name)->otherwise;
+    if (older != key.otherwise) key.otherwise += fmt::format(" (form 1: {})", older);
+  }
+  return form;
+}
+
+const Form& clock_form() {
+  static const Form kForm = with_first_defaults(options_form("clock", clock_defaults(kNewestForm)),
+                                                options_form("clock", clock_defaults(1)));
+  return kForm;
+}
+
 const Form& node_form() {
   static const Form kForm = [] {
     const auto with_defaults = [](const NodeTimes& defaults) {
@@ -83,13 +98,8 @@ const Form& node_form() {
                            .otherwise = std::string{kReleases[defaults.minor - kOldestMinor]}});
       return form;
     };
-    Form form = with_defaults(node_defaults(kNewestForm));
-    const Form first = with_defaults(node_defaults(1));
-    for (Key& key : form.keys) {
-      const std::string& older = first.find(key.name)->otherwise;
-      if (older != key.otherwise) key.otherwise += fmt::format(" (form 1: {})", older);
-    }
-    return form;
+    return with_first_defaults(with_defaults(node_defaults(kNewestForm)),
+                               with_defaults(node_defaults(1)));
   }();
   return kForm;
 }
@@ -278,12 +288,15 @@ const Form& scenario_form() {
            "as long as the script; 10 s without a script"},
           {"heal", kBoolean,
            "In the end all faults stop, and the cluster must converge; true if left out"},
-          {"converge_within", kDuration, "How long it may take to converge"},
+          {.name = "converge_within",
+           .shape = kDuration,
+           .means = "How long it may take to converge",
+           .otherwise = snowflk::print(WorldOptions{}.converge_within)},
           {"network", options_shape<NetworkOptions>("network"), "Delays and faults of the network"},
           {"disk", options_shape<DiskOptions>("disk"), "Times and faults of the disks"},
-          {"clock", options_shape<ClockOptions>("clock"), "How wrong the nodes' clocks are"},
+          {"clock", form_shape(clock_form()), "How wrong the nodes' clocks are"},
           {"faults", options_shape<FaultOptions>("faults"),
-           "Faults that come by themselves: mean intervals"},
+           "Faults that come by themselves: mean intervals, where 0s means never"},
           {"workload", options_shape<WorkloadOptions>("workload"),
            "What clients do by themselves; there are no clients if left out"},
           {"node", form_shape(node_form()), "The options of the nodes"},

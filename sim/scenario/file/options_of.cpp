@@ -157,6 +157,7 @@ bool has_chaos(const Value& file) {
 WorldOptions quiet_options(const Scenario& scenario) {
   WorldOptions options;
   options.node = node_defaults(form_of(scenario));
+  options.clock = clock_defaults(form_of(scenario));
   const bool lasts = scenario.script.empty() && has_chaos(scenario.file);
   options.chaos = lasts ? kChaosDefault : Duration{0};
   if (scenario.file.find("workload") == nullptr) {

@@ -230,6 +230,8 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   if (scenario.under_way) add("under_way", "true");
   if (!scenario.by_hand.empty()) add("by_hand", json_texts(scenario.by_hand));
   if (!scenario.heal) add("heal", "false");
+  // Without a script, the default duration depends on which groups of options a file has.
+  if (scenario.script.empty()) add("duration", value_text("duration", options.chaos));
   if (options.converge_within != quiet.converge_within) {
     add("converge_within", value_text("converge_within", options.converge_within));
   }

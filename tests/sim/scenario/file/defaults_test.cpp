@@ -39,8 +39,25 @@ TEST_CASE("keys expire in form 2, and a file without a form runs as in form 1") 
   CHECK(without.digest == run(scenario_of(R"("form": 1, )" + kExpiringKey), 1, nullptr).digest);
 }
 
+TEST_CASE("in form 2 the wall clocks agree, so a new key outlives its leader") {
+  const std::string script = R"("script": [{"until": "leader", "as": "first"},
+      {"propose": ["SET", "x", "1", "EX", 20], "as": "set"}, {"until": "answered"},
+      {"crash": "first"}, {"until": "leader"},
+      {"propose": ["GET", "x"], "as": "get"}, {"until": "answered"}],
+      "heal": false, "expect": {"reply": {"set": "OK", "get": "1"}})";
+  const auto failures = [&](const std::string& members) {
+    const Scenario scenario = scenario_of(members + script);
+    int count = 0;
+    for (u64 seed = 1; seed <= 100; ++seed) count += run(scenario, seed, nullptr).violation ? 1 : 0;
+    return count;
+  };
+  CHECK(failures(R"("form": 2, )") == 0);
+  CHECK(failures(R"("form": 2, "clock": {"synchronized": false}, )") > 0);
+}
+
 TEST_CASE("the defaults of form 2 never change") {
-  CHECK(spelled_out(scenario_of(R"("form": 2)")) == spelled_out(scenario_of(R"("node": {
+  CHECK(spelled_out(scenario_of(R"("form": 2)")) == spelled_out(scenario_of(R"(
+      "duration": "0s", "clock": {"synchronized": true}, "node": {
       "minor": 5, "election_timeout_min": "500ms", "election_timeout_max": "1s",
       "heartbeat_interval": "100ms", "park_timeout": "2s", "request_timeout": "5s",
       "compacts": true, "repairs": true, "reserves": true, "copies_hints": true,
