@@ -86,7 +86,7 @@ done
 rows_with() { grep -c "$1" <<<"$table" || true; }
 summary="mutants=$(wc -w <<<"$names") failures=$(rows_with .) small=$(rows_with '| small |')"
 summary+=" errors=$(rows_with ERROR)"
-cat >"${kills%/*}/SHRUNK.md" <<TEXT
+cat >"$sizes" <<TEXT
 # How small the failures of the mutants become
 
 \`tools/mutants --shrink --budget $budget\` wrote this page at commit $commit, with generator
@@ -103,4 +103,4 @@ TEXT
 echo "$summary"
 [ "$(rows_with ERROR)" = 0 ] || exit 1
 # The share is asked only of the whole table.
-[[ $kills != docs/* ]] || [ $(($(rows_with '| small |') * 100)) -ge $(($(rows_with .) * 95)) ]
+[[ $sizes != docs/* ]] || [ $(($(rows_with '| small |') * 100)) -ge $(($(rows_with .) * 95)) ]
