@@ -289,6 +289,9 @@ bool Disk::lose_file(bitcask::FileId file) {
 }
 
 bool Disk::wipe() {
+  // The node has a new directory even if the old one was still empty.
+  damages_.clear();
+  note_damage(DamageKind::wiped, {}, 0, 0, 0);
   if (names_.empty() && durable_names_.empty()) return false;
   names_.clear();
   durable_names_.clear();
@@ -297,8 +300,6 @@ bool Disk::wipe() {
   lost_.clear();
   sector_faults_.clear();
   counters_.wipes += 1;
-  damages_.clear();
-  note_damage(DamageKind::wiped, {}, 0, 0, 0);
   return true;
 }
 

@@ -50,6 +50,7 @@ bool is_excused(RunState& run) {
   } else {
     run.fail(ViolationKind::liveness, "convergence",
              fmt::format("no majority takes part, and the damage does not explain it: {}", *why));
+    run.violation->rule = "no-majority";
   }
   return !run.violation;
 }
