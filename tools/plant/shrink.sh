@@ -86,7 +86,7 @@ done
 rows_with() { grep -c "$1" <<<"$table" || true; }
 summary="mutants=$(wc -w <<<"$names") failures=$(rows_with .) small=$(rows_with '| small |')"
 summary+=" errors=$(rows_with ERROR)"
-cat >"$sizes" <<TEXT
+cat >"$sizes/SHRUNK.md" <<TEXT
 # How small the failures of the mutants become
 
 \`tools/mutants --shrink --budget $budget\` wrote this page at commit $commit, with generator
