@@ -341,7 +341,7 @@ snowflk_test(NAME explore/priorities/long LONG searches
   COMMAND snowflk sim explore --priorities --budget-runs 20000 --jobs 2 --save none)
 snowflk_test(NAME explore/forks/long LONG searches
   COMMAND snowflk sim explore --forks --budget-runs 10000 --jobs 2 --save none)
-snowflk_test(NAME explore/crash_points/long LONG searches
+snowflk_test(NAME explore/crash_points/long LONG crashes
   COMMAND snowflk sim explore --crash-points --seed 1 --budget-runs 2000 --jobs 2 --save none)
 set_tests_properties(explore/crash_points/long PROPERTIES
   PASS_REGULAR_EXPRESSION " violations=0")  # it may end before all points were tried
