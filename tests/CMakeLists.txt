@@ -428,7 +428,7 @@ foreach(name swarm swarm/beyond swarm/lite swarm/protocol examples/your_tests ex
     tools/mutants/planted_mutant_test tools/mutants/planted_shrink_test digests properties/promises_test
     properties/figure3_properties_test tools/campaign/campaign_ledger_test tools/explore/explore_runs_test
     tools/replay/bisect_command_test tools/campaign/campaign_test sim/search/exhaustive_test
-    sim/search/recorder_test)
+    sim/search/recorded_worlds_test)
   if(TEST ${name})
     set_tests_properties(${name} PROPERTIES COST 100)
   endif()

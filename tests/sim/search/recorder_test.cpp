@@ -4,11 +4,11 @@
 
 #include <array>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "sim/scenario/file/write.hpp"
 #include "sim/search/rewrites.hpp"
-#include "sim/search/written.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/cases.hpp"
 
@@ -71,6 +71,12 @@ scenario::Scenario of_faults(const std::string& faults) {
   return *scenario;
 }
 
+auto written_parts(const scenario::Step& step) {
+  return std::tie(step.verb, step.nodes, step.file, step.error, step.byte, step.other_file,
+                  step.other_byte, step.bytes, step.flip, step.lane, step.under_way, step.once,
+                  step.version, step.ppm, step.ms, step.ns);
+}
+
 /// Checks that the steps in the recording's file equal those of the recording.
 void check_file_of(const Recording& recording) {
   const std::string text = scenario::write(recording.scenario, recording.options, "{}");
@@ -80,23 +86,8 @@ void check_file_of(const Recording& recording) {
   for (std::size_t at = 0; at < read->script.size(); ++at) {
     const scenario::Step& written = read->script[at];
     const scenario::Step& meant = recording.scenario.script[at];
-    INFO(scenario::write_step(meant));
-    CHECK(written.verb == meant.verb);
-    CHECK(written.nodes == meant.nodes);
-    CHECK(written.file == meant.file);
-    CHECK(written.error == meant.error);
-    CHECK(written.byte == meant.byte);
-    CHECK(written.other_file == meant.other_file);
-    CHECK(written.other_byte == meant.other_byte);
-    CHECK(written.bytes == meant.bytes);
-    CHECK(written.flip == meant.flip);
-    CHECK(written.lane == meant.lane);
-    CHECK(written.under_way == meant.under_way);
-    CHECK(written.once == meant.once);
-    CHECK(written.version == meant.version);
-    CHECK(written.ppm == meant.ppm);
-    CHECK(written.ms == meant.ms);
-    CHECK(written.ns == meant.ns);
+    if (written_parts(written) == written_parts(meant)) continue;
+    FAIL_CHECK(scenario::write_step(meant) << " is read as " << scenario::write_step(written));
   }
 }
 
@@ -253,85 +244,6 @@ TEST_CASE("streams are recorded, but most runs can be repeated without them too"
   }
   CHECK(told >= runs * 58 / 60);
   CHECK(by_themselves >= runs * 48 / 60);
-}
-
-/// What each node received, and when: from its peers, its clock and its disk.
-class Inputs final : public scenario::Watcher {
- public:
-  explicit Inputs(Recorder* recorder) : recorder_(recorder) {}
-  void event(const World& world, const StepRecord& record) override {
-    if (recorder_ != nullptr) recorder_->event(world, record);
-    const bool counts = std::holds_alternative<NodeBooted>(record.what) ||
-                        std::holds_alternative<FrameDelivered>(record.what) ||
-                        std::holds_alternative<DeadlineReached>(record.what) ||
-                        std::holds_alternative<DiskOpFinished>(record.what) ||
-                        std::holds_alternative<ReadFinished>(record.what);
-    if (!counts) return;
-    Digest digest;
-    digest.add(static_cast<u64>(record.at.value));
-    digest.add(record.what.index());
-    digest.add(record.bytes);
-    of_nodes[record.node].push_back(digest);
-  }
-  void say(const World& world, std::string_view text) override {
-    if (recorder_ != nullptr) recorder_->say(world, text);
-  }
-
-  std::map<NodeId, std::vector<Digest>> of_nodes;
-
- private:
-  Recorder* recorder_;
-};
-
-bool is_told_whole(const scenario::Scenario& scenario, u64 seed, Reads reads) {
-  Recorder recorder{reads};
-  Inputs first{&recorder};
-  Inputs again{nullptr};
-  const WorldOptions options = scenario::run_options(scenario, seed);
-  static_cast<void>(scenario::run_in(scenario, options, &first));
-  const Recording recording = with_wakes_if_due(recorder.recording(scenario, options, false));
-  static_cast<void>(scenario::run_in(recording.scenario, recording.options, &again));
-  return first.of_nodes == again.of_nodes;
-}
-
-TEST_CASE("the recording of a random world runs from its file as it does in memory") {
-  const auto scenario = scenario::parse(R"({"story": "Any.", "swarm": true})");
-  REQUIRE(scenario);
-  const u64 worlds = snowflk::testing::cases_of(2, 12, 200);
-  u64 whole = 0;
-  for (u64 seed = 1; seed <= worlds; ++seed) {
-    CAPTURE(seed);
-    Recorder recorder{Reads::by_hand};
-    Inputs first{&recorder};
-    const WorldOptions options = scenario::run_options(*scenario, seed);
-    static_cast<void>(scenario::run_in(*scenario, options, &first));
-    const Recording recording = recorder.recording(*scenario, options, false);
-    Inputs again{nullptr};
-    const auto in_memory = scenario::run_in(recording.scenario, recording.options, &again);
-    CHECK(in_memory.violation.value_or(Violation{}).sentence.empty());
-    if (first.of_nodes == again.of_nodes) whole += 1;
-    Effort effort;
-    const auto read = scenario::parse(file_of(as_written(recording, effort), {}, "a test"));
-    if (!read) FAIL(scenario::describe("written", read.error()));
-    CHECK(scenario::run(*read, seed, nullptr).digest == in_memory.digest);
-  }
-  CHECK(whole * 2 >= worlds);
-}
-
-// A client that leaves with all its answers is not recorded, and that moves a deadline now and
-// then.
-TEST_CASE("with the times of its reads, most runs are repeated input by input") {
-  const auto scenario =
-      scenario::parse(R"({"story": "Any.", "swarm": true, "generator": 4, "duration": "4s"})");
-  REQUIRE(scenario);
-  u64 told = 0;
-  u64 told_without = 0;
-  for (u64 seed = 1; seed <= 20; ++seed) {
-    if (is_told_whole(*scenario, seed, Reads::by_hand)) told += 1;
-    if (is_told_whole(*scenario, seed, Reads::by_themselves)) told_without += 1;
-  }
-  CHECK(told >= 16);
-  CHECK(told_without < told / 2);
 }
 
 TEST_CASE("jumps of the wall clocks are recorded to the nanosecond") {

@@ -1,5 +1,5 @@
 // Each file that `sim run` writes of a random world is read by the command that is meant for it.
-// recorder_test.cpp does the same for recordings, recording_test.cpp for journals, and
+// recorded_worlds_test.cpp does the same for recordings, recording_test.cpp for journals, and
 // tools/viewer/test/stage.test.mjs for pages.
 #include "tests/support/cases.hpp"
 #include "tests/tools/command.hpp"
