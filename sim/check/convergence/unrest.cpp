@@ -1,6 +1,7 @@
 #include "sim/check/convergence/unrest.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include <fmt/format.h>
 
@@ -66,6 +67,11 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
          !world.node(leader).directories().refuses(node);
 }
 
+bool has_majority(const World& world, Planted state) {
+  return world.members().holds_for_majority(
+      [&](NodeId node) { return planted_in(world.host(node)) == state; });
+}
+
 /// A missing key shows in the hash of every slice. The dispute stays on the first of them, so it
 /// can hide that the nodes with the key have different values.
 bool seems_to_have_majority(const World& world, NodeId node) {
@@ -121,13 +127,13 @@ std::string unrest(const World& world) {
 }
 
 bool has_rare_state(const World& world, NodeId node) {
-  return !world.members().holds_for_majority(
-      [&](NodeId other) { return planted_in(world.host(other)) == planted_in(world.host(node)); });
+  return !has_majority(world, planted_in(world.host(node)));
 }
 
 bool is_split(const World& world) {
-  const auto is_rare = [&](NodeId node) { return has_rare_state(world, node); };
-  return any_has_diverged(world) && std::ranges::all_of(world.member_ids(), is_rare);
+  constexpr std::array kStates{Planted::right, Planted::wrong, Planted::absent};
+  return any_has_diverged(world) &&
+         std::ranges::none_of(kStates, [&](Planted state) { return has_majority(world, state); });
 }
 
 }  // namespace snowflk::sim
