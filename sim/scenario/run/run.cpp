@@ -7,6 +7,7 @@
 #include "sim/base/protocol_options.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/run/run_state.hpp"
+#include "sim/world/faults/tampering.hpp"
 #include "sim/world/state.hpp"
 
 namespace snowflk::sim::scenario {
@@ -253,7 +254,7 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                    .faults = run.fired,
                    .answers = count_answers(run.world.history(), kv::service_of(options.type)),
                    .steps_done = run.steps_done,
-                   .exceeds_model = run.exceeds_model,
+                   .exceeds_model = run.exceeds_model || divergence_must_stay(run.world),
                    .steps_passed_over = std::move(run.steps_passed_over),
                    .steps_began = std::move(run.steps_began),
                    .picked = std::move(run.picked)};

@@ -117,8 +117,6 @@ bool do_roll_back(RunState& run, const Step& step) {
 
 bool do_diverge(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
-    const node::Options healed = node_options(run.world.options(), node);
-    if (!audits(healed) || !healed.repairs || !healed.compacts) run.exceeds_model = true;
     if (diverge(run.controls().host(node))) continue;
     return run.mistake(step, fmt::format("{} must run, merge no files, and have applied "
                                          "MSET planted wrong planted right",

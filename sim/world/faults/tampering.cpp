@@ -75,4 +75,12 @@ bool any_has_diverged(const World& world) {
   return std::ranges::any_of(world.nodes(), [&](NodeId id) { return world.host(id).diverged; });
 }
 
+bool divergence_must_stay(const World& world) {
+  return std::ranges::any_of(world.nodes(), [&](NodeId id) {
+    if (!world.host(id).diverged) return false;
+    const node::Options healed = node_options(world.options(), id);
+    return !audits(healed) || !healed.repairs || !healed.compacts;
+  });
+}
+
 }  // namespace snowflk::sim

@@ -35,5 +35,7 @@ Planted planted_in(const Host& at);
 bool diverge(Host& at);
 /// Whether diverge() has changed any node. Snapshots may have taken that to others.
 bool any_has_diverged(const World& world);
+/// Whether diverge() has changed a node whose options do not let it find or repair that.
+bool divergence_must_stay(const World& world);
 
 }  // namespace snowflk::sim
