@@ -125,10 +125,20 @@ std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Sce
   };
   const bool is_stuck = failure.kind == ViolationKind::liveness && recorder.saw_healing();
   if (!is_stuck) tellings.push_back(whole);
-  add_healed(recorder.recording(scenario, options, true));
+  Recording before_healing = recorder.recording(scenario, options, true);
+  const std::size_t healing = before_healing.scenario.script.size();
+  add_healed(std::move(before_healing));
+  if (!recorder.saw_healing()) return tellings;
+  // A failure may need what the clients wrote after the healing.
+  const auto& script = whole.scenario.script;
+  const auto is_request = [](const Step& step) { return step.verb == scenario::Verb::propose; };
+  const auto requests_end = static_cast<std::size_t>(
+      script.rend() - std::find_if(script.rbegin(), script.rend(), is_request));
+  if (requests_end > healing && requests_end < script.size() / 2) {
+    add_healed(without_steps(whole, requests_end, script.size()));
+  }
   if (is_stuck) tellings.push_back(whole);
-  // A trial at rest may need what the clients wrote after the healing.
-  if (recorder.saw_healing()) add_healed(std::move(whole));
+  add_healed(std::move(whole));
   return tellings;
 }
 

@@ -1,11 +1,12 @@
 #include "sim/search/smaller_world.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "sim/base/pinned_bounds.hpp"
+#include "sim/search/guarded_run.hpp"
 #include "sim/search/simpler_options.hpp"
+#include "sim/search/world_cuts.hpp"
 
 namespace snowflk::sim::search {
 namespace {
@@ -14,41 +15,11 @@ constexpr u64 kSeedsPerCut = 24;
 constexpr u64 kSeedsPerQuickCut = 3;
 constexpr u64 kProtocolSeedsPerCut = 400;  // Their runs are that much cheaper.
 constexpr int kRoundsMax = 3;
-
-template <class Number>
-bool halve(Number& number, Number least) {
-  if (number <= least) return false;
-  number = std::max(number / 2, least);
-  return true;
-}
-
-/// Each makes a world smaller. False: it cannot.
-using Cut = bool (*)(WorldOptions&);
-constexpr std::array<Cut, 9> kCuts{
-    [](WorldOptions& world) { return std::exchange(world.workload.session_ppm, 0U) != 0; },
-    [](WorldOptions& world) {
-      world.faults.change_every = Duration{0};
-      return std::exchange(world.node.founders, 0U) != 0;
-    },
-    [](WorldOptions& world) { return halve(world.chaos, milliseconds(250)); },
-    [](WorldOptions& world) { return halve(world.workload.operations, 0U); },
-    [](WorldOptions& world) {
-      if (world.nodes <= 3) return false;
-      world.nodes = 3;
-      world.node.founders = std::min(world.node.founders, 3U);
-      if (world.versions.size() > 3) world.versions.resize(3);
-      for (u32* minority : {&world.faults.left_out_max, &world.disk.weak_nodes}) {
-        *minority = std::min(*minority, 1U);
-      }
-      world.faults.rot_nodes_max =
-          std::min(world.faults.rot_nodes_max, world.safety_only ? 3U : 1U);
-      return true;
-    },
-    [](WorldOptions& world) { return halve(world.workload.clients, world.workload.readers + 1); },
-    [](WorldOptions& world) { return halve(world.workload.pipeline, 1U); },
-    [](WorldOptions& world) { return halve(world.workload.keys, 1U); },
-    [](WorldOptions& world) { return halve(world.workload.value_bytes, 8U); },
-};
+constexpr u64 kStepsShort = 400;  // Delta debugging does well from here on.
+constexpr u64 kVariantsAtOnce = 16;
+constexpr u64 kVariantsWithoutGain = 600;
+constexpr u64 kVariantEvents = 1'500'000;  // of all variants together
+constexpr u64 kTrialEvents = 4'000;        // about what the trials at rest add to a run
 
 class WorldShrinker {
  public:
@@ -60,7 +31,7 @@ class WorldShrinker {
   bool cut(WorldOptions& best, u64 seeds_max) {
     const u64 seeds = std::min(seeds_max, seeds_allowed());
     bool changed = false;
-    for (const Cut make_smaller : kCuts) {
+    for (const Cut make_smaller : world_cuts()) {
       for (WorldOptions next = best; make_smaller(next) && take(next, seeds, best); next = best) {
         changed = true;
       }
@@ -78,6 +49,37 @@ class WorldShrinker {
     }
   }
 
+  /// Looks for a variant of `best` that fails after fewer steps, and goes on from it. The budget
+  /// counts events, so a short world gets more tries.
+  void hasten(WorldOptions& best) {
+    // A script and the deviations of a scenario name times and events of this world.
+    if (seeds_allowed() == 1 || !scenario_.script.empty()) return;
+    u64 steps = end_at_failure(best);
+    const u64 events_before = effort_.events;
+    u64 next = 0;
+    for (u64 end = kVariantsWithoutGain; steps > kStepsShort;) {
+      const u64 events =
+          effort_.events - events_before + (scenario_.heal ? next * kTrialEvents : 0);
+      const u64 tries = std::min(kVariantsAtOnce, runs_left());
+      if (next >= end || events >= kVariantEvents || tries == 0 || effort_.stopped()) return;
+      const auto make = [&](u64 index) {
+        return Recording{.scenario = scenario_, .options = variant(best, next + index)};
+      };
+      const auto found = first_like(failure_, tries, make, effort_);
+      if (!found) {
+        next += tries;
+        continue;
+      }
+      WorldOptions varied = make(found->index).options;
+      next += found->index + 1;
+      const u64 varied_steps = end_at_failure(varied);
+      if (varied_steps >= steps) continue;
+      steps = varied_steps;
+      best = std::move(varied);
+      end = next + kVariantsWithoutGain;
+    }
+  }
+
   [[nodiscard]] u64 runs_left() const { return runs_max_ - std::min(runs_max_, effort_.runs); }
 
  private:
@@ -86,6 +88,20 @@ class WorldShrinker {
     const scenario::Deviations& deviations = scenario_.deviations;
     if (!deviations.forks.empty() || deviations.crash_point) return 1;
     return scenario_.mode == Mode::protocol ? kProtocolSeedsPerCut : kSeedsPerCut;
+  }
+
+  /// Lets the faults of `world` end when it fails. Returns the steps up to then, or to the healing.
+  u64 end_at_failure(WorldOptions& world) {
+    scenario::Scenario unhealed = scenario_;
+    unhealed.heal = false;
+    Recorder recorder{Reads::by_themselves};
+    run_guarded(unhealed, world, &recorder, effort_);
+    const auto script = recorder.recording(unhealed, world, false).scenario.script;
+    if (script.empty()) return 0;
+    WorldOptions shorter = world;
+    shorter.chaos = Duration{script.back().not_before.value} + milliseconds(1);
+    if (shorter.chaos < world.chaos) take(shorter, 1, world);
+    return script.size();
   }
 
   bool take(const WorldOptions& next, u64 seeds, WorldOptions& best) {
@@ -126,7 +142,9 @@ WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOption
     effort.pass = "a smaller world";
     shrinker.ship_bounds(best);
     const bool is_thorough = round == 0 || scenario.mode == Mode::protocol;
-    if (!shrinker.cut(best, is_thorough ? UINT64_MAX : kSeedsPerQuickCut)) break;
+    const bool was_cut = shrinker.cut(best, is_thorough ? UINT64_MAX : kSeedsPerQuickCut);
+    if (round == 0) shrinker.hasten(best);
+    if (round > 0 && !was_cut) break;
   }
   const bool fails =
       try_out({.scenario = scenario, .options = best}, effort).failure.is_like(failure);

@@ -1,5 +1,5 @@
 // Makes the world of a failed run smaller: fewer nodes, clients and operations, a shorter time of
-// faults, and shipped bounds.
+// faults, and shipped bounds. If its run is still long, it looks for a variant that fails sooner.
 //
 // A smaller world gives a shorter schedule. Where a run cannot be recorded as a schedule, the
 // smaller world is the result itself.

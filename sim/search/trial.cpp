@@ -96,6 +96,7 @@ std::optional<Found> first_like(const Failure& wanted, u64 count,
   const auto judge = [&](const SeedResult& result) {
     effort.runs += 1;
     Trial trial = trial_of(result);
+    effort.events += trial.events;
     if (!trial.failure.is_like(wanted)) return true;
     found = Found{.index = result.seed, .trial = std::move(trial)};
     return false;

@@ -48,6 +48,7 @@ class Effort {
  public:
   u32 jobs = 1;
   u64 runs = 0;                // how many it took so far; the same with any number of jobs
+  u64 events = 0;              // of the runs that first_like() has judged
   std::string_view pass = {};  // what it does now: "fewer steps"
   std::size_t steps = 0;       // of the smallest schedule so far; 0: there is none yet
   /// Asked a few times a second, also while a run goes on. Once it returns false, that run is given

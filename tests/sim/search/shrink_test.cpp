@@ -8,6 +8,7 @@
 #include "sim/search/record.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/shrink.hpp"
+#include "sim/search/smaller_world.hpp"
 #include "sim/search/written.hpp"
 #include "tests/catch.hpp"
 
@@ -81,6 +82,32 @@ TEST_CASE("a failure outside the fault model is not like one inside it") {
   const std::string misled = R"({"restart": 2, "wrong_members": true})";
   check(failure_of("", written + R"({"crash": 2}, )" + misled),
         failure_of("", written + R"({"wipe": 2}, )" + misled));
+}
+
+TEST_CASE("a drawn divergence exceeds the fault model if the nodes cannot repair it") {
+  const auto scenario = scenario::parse(R"({"form": 2, "story": "A state changes.", "nodes": 3,
+    "duration": "3s", "heal": false, "faults": {"diverge_every": "300ms", "rot_nodes_max": 1}})");
+  if (!scenario) FAIL(scenario::describe("divergence", scenario.error()));
+  WorldOptions options = scenario::run_options(*scenario, 1);
+  CHECK(!scenario::run_in(*scenario, options, nullptr).exceeds_model);
+  options.node.repairs = false;
+  CHECK(scenario::run_in(*scenario, options, nullptr).exceeds_model);
+}
+
+TEST_CASE("a failure that comes late is found again in a world where it comes early") {
+  const auto scenario = scenario::parse(R"({
+    "story": "Leaders seldom change.", "nodes": 3, "duration": "120s", "heal": false,
+    "faults": {"process_crash_every": "100s"}, "expect": {"events_max": {"became_leader": 1}}})");
+  if (!scenario) FAIL(scenario::describe("seldom", scenario.error()));
+  const Trial late = try_out(*scenario, 1);
+  REQUIRE(!late.failure.none());
+  Effort effort;
+  const WorldOptions drawn = scenario::run_options(*scenario, 1);
+  const WorldOptions smaller = smaller_world(*scenario, drawn, late.failure, 2'000, effort);
+  const Trial early = try_out({.scenario = *scenario, .options = smaller});
+  CHECK(early.failure.is_like(late.failure));
+  CHECK(smaller.faults.process_crash_every < drawn.faults.process_crash_every);
+  CHECK(early.events < 600);
 }
 
 TEST_CASE("a run that fails in the reads after the healing is recorded with its clients") {
