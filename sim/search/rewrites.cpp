@@ -62,6 +62,10 @@ bool is_between(const Step& step, const scenario::LinkRef& link) {
   return other == link || (other.from == link.to && other.to == link.from);
 }
 
+bool is_message(const Step& step) {
+  return step.verb == Verb::deliver || step.verb == Verb::duplicate || step.verb == Verb::exchange;
+}
+
 }  // namespace
 
 Recording without_steps(const Recording& recording, std::size_t from, std::size_t to) {
@@ -195,6 +199,39 @@ Recording with_streams_by_themselves(const Recording& recording) {
   std::erase_if(changed.scenario.script, [](const Step& step) {
     return step.verb == Verb::stream_up || step.verb == Verb::stream_down;
   });
+  return changed;
+}
+
+Recording with_free_start(const Recording& recording, std::string_view what, std::size_t until) {
+  Recording changed = recording;
+  auto& script = changed.scenario.script;
+  Step hold;
+  hold.verb = Verb::by_hand;
+  hold.words = recording.scenario.by_hand;
+  hold.not_before = script[until - 1].not_before;
+  std::erase(changed.scenario.by_hand, what);
+  std::vector<std::size_t> gone;
+  for (std::size_t at = 0; at < until; ++at) {
+    Step& step = script[at];
+    if (what == "reads" ? step.verb == Verb::finish_read : is_message(step)) gone.push_back(at);
+    if (step.verb != Verb::by_hand) continue;
+    hold.words = step.words;
+    std::erase(step.words, what);
+  }
+  script.insert(script.begin() + static_cast<std::ptrdiff_t>(until), std::move(hold));
+  remove_steps_but_their_waits(changed, gone);
+  return changed;
+}
+
+Recording with_silent_nodes_down(const Recording& recording) {
+  Recording changed = recording;
+  auto& script = changed.scenario.script;
+  for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
+    const auto is_heard = [&](const Step& step) { return is_message(step) && touches(step, node); };
+    const auto silence = std::find_if(script.rbegin(), script.rend(), is_heard).base();
+    if (3 * (script.end() - silence) <= std::ssize(script)) continue;
+    script.insert(silence, step_of(Verb::crash, node, VirtualTime{}));
+  }
   return changed;
 }
 

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "sim/search/recorder.hpp"
@@ -90,6 +91,12 @@ Recording with_reads_by_themselves(const Recording& recording);
 
 /// Streams open and break by themselves, and that takes no time.
 Recording with_streams_by_themselves(const Recording& recording);
+
+/// Before step `until`, "messages" or "reads" need no steps. From there on they are by hand again.
+Recording with_free_start(const Recording& recording, std::string_view what, std::size_t until);
+/// A node that has no message in the last third of the schedule crashes after its last one. So it
+/// stays behind also where messages need no steps.
+Recording with_silent_nodes_down(const Recording& recording);
 
 /// Deadlines pass by themselves from step `from` on.
 Recording with_timers_from(const Recording& recording, std::size_t from);

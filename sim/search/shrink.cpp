@@ -32,7 +32,7 @@ class Shrinker {
     for (const std::size_t smallest : {64U, 8U, 1U}) {
       // An exact schedule makes the better test, so it stays while it shrinks well.
       if (size() > smallest * 20 + 80) {
-        each(&Shrinker::release_everything, &Shrinker::compact_by_hand);
+        each(&Shrinker::release_everything, &Shrinker::compact_by_hand, &Shrinker::release_start);
       }
       drop_steps(smallest);
       each(&Shrinker::finish_all);
@@ -40,7 +40,7 @@ class Shrinker {
       each(&Shrinker::simplify_clients);
       release_all();
     }
-    each(&Shrinker::release_everything, &Shrinker::compact_by_hand);
+    each(&Shrinker::release_everything, &Shrinker::compact_by_hand, &Shrinker::release_start);
     each(&Shrinker::quieten_world, &Shrinker::shorten_words, &Shrinker::drop_under_way,
          &Shrinker::shorten_crashes, &Shrinker::ask_leaders, &Shrinker::drop_nodes,
          &Shrinker::drop_waits);
@@ -231,14 +231,29 @@ class Shrinker {
     constexpr u64 kSeeds = 8;
     if (size() <= kStepsFew || best_.options.protocol || best_.scenario.by_hand.empty()) return;
     begin("only commands and faults");
-    const Recording free = with_nothing_by_hand(best_);
+    const Recording all_up = with_nothing_by_hand(best_);
+    const Recording some_down = with_nothing_by_hand(with_silent_nodes_down(best_));
+    const bool differ = some_down.scenario.script.size() != all_up.scenario.script.size();
     const auto make = [&](u64 index) {
-      Recording drawn = without_sessions(free);
+      Recording drawn = without_sessions(index < 2 * kSeeds ? all_up : some_down);
       if (index >= kSeeds) drawn = with_leader_asked(drawn, 0, drawn.scenario.script.size());
       if (index % kSeeds != 0) drawn.options.seed = drawn.scenario.seed = index;
       return drawn;
     };
-    if (adopt_first(2 * kSeeds, make)) drop_nodes();
+    if (adopt_first((differ ? 3 : 2) * kSeeds, make)) drop_nodes();
+  }
+
+  /// Often only the last messages or reads need a certain order.
+  void release_start() {
+    for (const std::string_view what : {"messages", "reads"}) {
+      if (size() <= kStepsFew || best_.options.protocol || !has_by_hand(best_, what)) continue;
+      std::vector<Recording> candidates;
+      for (std::size_t exact = 0; exact < size() * 3 / 4;
+           exact = std::max(exact * 3 / 2, exact + 2)) {
+        candidates.push_back(with_free_start(best_, what, size() - exact));
+      }
+      attempt_smaller("a free start", std::move(candidates));
+    }
   }
 
   void compact_by_hand() {

@@ -273,6 +273,26 @@ TEST_CASE("released timers and disks run by themselves only from that step on") 
   CHECK(count_of(held, Verb::finish) == 2);
 }
 
+TEST_CASE("messages flow by themselves up to a step, and a silent node crashes") {
+  const auto scenario = scenario::parse(R"({"story": "n3 is cut off.", "nodes": 3, "recorded": true,
+    "by_hand": ["timers", "messages"], "script": [{"campaign": 1}, {"exchange": [1, 3]},
+    {"propose": ["SET", "a", "1"]}, {"exchange": [1, 2]}, {"exchange": [1, 2]}]})");
+  if (!scenario) FAIL(scenario::describe("cut off", scenario.error()));
+  const Recording exact{.scenario = *scenario, .options = scenario::run_options(*scenario, 1)};
+
+  const scenario::Scenario free = with_free_start(exact, "messages", 4).scenario;
+  CHECK(free.by_hand == std::vector<std::string>{"timers"});
+  REQUIRE(free.script.size() == 4);
+  CHECK(free.script[2].verb == scenario::Verb::by_hand);
+  CHECK(free.script[2].words == scenario->by_hand);
+  CHECK(free.script[3].verb == scenario::Verb::exchange);
+
+  const auto script = with_silent_nodes_down(exact).scenario.script;
+  REQUIRE(script.size() == 6);
+  CHECK(script[2].verb == scenario::Verb::crash);
+  CHECK(script[2].nodes[0].number == 3);
+}
+
 TEST_CASE("consecutive disk operations are done in one step, unless one of them fails") {
   using scenario::Verb;
   Recording recording;
