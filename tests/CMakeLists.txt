@@ -52,6 +52,12 @@ function(snowflk_test)
   endif()
 endfunction()
 
+# This limit ends a test that hangs. With sanitizers, a simulated run is up to ten times slower.
+set(test_seconds_max 300)
+if(SNOWFLK_SANITIZE)
+  set(test_seconds_max 900)
+endif()
+
 # snowflk_tests(DIRECTORY [WAITS] [LINK target...] [TIMEOUT seconds] [EXCLUDE regex])
 #
 # Makes the program test_<directory with _> from all *.cpp under DIRECTORY, linked with LINK. Makes
@@ -100,7 +106,7 @@ function(snowflk_tests directory)
     set(command ${program} --filenames-as-tags "[#${stem}]" --order decl)
     snowflk_test(NAME ${name} ${arg_UNPARSED_ARGUMENTS} COMMAND ${command})
     set_tests_properties(${name} PROPERTIES
-      TIMEOUT 300 FAIL_REGULAR_EXPRESSION "No test cases matched")
+      TIMEOUT ${test_seconds_max} FAIL_REGULAR_EXPRESSION "No test cases matched")
     if(arg_TIMEOUT)
       set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT})
     endif()
