@@ -8,7 +8,7 @@ void Auditor::go_on(const Context& context, Membership& membership) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   if (!audits(context.options)) return;
   follow_members(membership);
-  if (context.is_alone()) return;
+  if (context.is_alone()) return end_dispute(context, membership);
   const NodeId self = context.options.self;
   const bool leads = context.leads() && context.members.has(self) &&
                      membership.uses(*context.raft, wire::Compare::kSince);
@@ -43,6 +43,16 @@ void Auditor::go_on(const Context& context, Membership& membership) {
 void Auditor::follow_members(const Membership& membership) {
   if (comparison_.has_members(membership.members(), membership.configured())) return;
   comparison_.set_members(membership.members(), membership.configured());
+}
+
+// The only member is its own majority, once no truncation can bring the others back.
+void Auditor::end_dispute(const Context& context, Membership& membership) {
+  SNOWFLK_ASSERT(context.is_alone());
+  const LogIndex applied = context.replica.applied();
+  if (!comparison_.is_disputed() || applied < membership.configured()) return;
+  comparison_.end_dispute();
+  membership.directories().set_doubt(comparison_.doubt());
+  context.emit(StatesCompared{.index = applied});
 }
 
 // Only the leader may begin a comparison.

@@ -42,6 +42,7 @@ class Auditor {
 
  private:
   void follow_members(const Membership& membership);
+  void end_dispute(const Context& context, Membership& membership);
 
   Comparison comparison_;
   SNOWFLK_STATE(comparison_);

@@ -10,7 +10,7 @@
 //   sends no snapshot: it might overwrite the right state. The dispute stands until a majority has
 //   agreed with a leader on all keys, because any key may have caused a reply that differed.
 //   Answers that are missing never end it, and a node that is in doubt stays so after a restart,
-//   unless the operator trusts its state.
+//   unless the operator trusts its state or removes all other members.
 //
 // A round follows soon after an election or the start of a member, and then one at each interval.
 // After a difference the rounds sweep all keys with short pauses, beginning where it was found.
@@ -101,6 +101,8 @@ class Comparison {
   [[nodiscard]] u32 doubt() const { return is_in_doubt() ? disputed_in_ : 0; }
   /// Continues from what doubt() has returned before a restart.
   void resume(u32 doubt);
+  /// To be called when no other member is left.
+  void end_dispute() { result_ = {}; }
   /// Whether the last table has outvoted this node.
   [[nodiscard]] bool is_outvoted() const;
   /// The last entry after which this node has agreed with a majority; 0: none since its start.
