@@ -22,17 +22,18 @@ struct Meaning {
   u64 command_hash = 0;  // of a call, without its session
 };
 
-/// Sessions as docs/build-on/FORMAT.md describes them.
+/// Sessions as docs/run/SERVER.md describes them.
 class SessionModel {
  public:
   explicit SessionModel(const NodeBounds& bounds) : bounds_(bounds) {}
 
   /// Returns whether the entry at `index` is a call that runs.
   bool take(const Meaning& meaning, u64 index, WallTime time) {
-    std::erase_if(open_, [&](const auto& it) {
+    const auto has_expired = [&](const auto& it) {
       return static_cast<u64>(time.value - it.second.used_at.value) > bounds_.session_ms_max;
-    });
+    };
     if (meaning.kind == Meaning::Kind::open) {
+      std::erase_if(open_, has_expired);  // Until now, their replies have counted for the bound.
       open_[index << 16 | (static_cast<u64>(time.value) & 0xffff)] = {0, index, time};
       keep_bounds();
       return false;
@@ -43,7 +44,7 @@ class SessionModel {
       open_.erase(session);
       return false;
     }
-    if (meaning.tag.sequence <= session->second.sequence) return false;
+    if (has_expired(*session) || meaning.tag.sequence <= session->second.sequence) return false;
     session->second = {meaning.tag.sequence, index, time};
     return true;
   }
