@@ -143,7 +143,7 @@ void Checks::compare_states(const World& world, const PlainRun& plain) {
   if (is_typed && !violation_) keep(typed_rules(plain, kv::service_of(world.options().type)));
 }
 
-void Checks::finish(const World& world) {
+void Checks::finish(const World& world, bool searches) {
   if (violation_) return;
   const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
   keep(Finding{plain.finding()});
@@ -153,7 +153,9 @@ void Checks::finish(const World& world) {
     return compare_states(world, plain);
   }
   HistoryVerdict verdict =
-      judge_history(plain.history(), plain.log(), starting_entries_, kSearchLimits);
+      searches ? judge_history(plain.history(), plain.log(), starting_entries_, kSearchLimits)
+               : HistoryVerdict{.finding =
+                                    judge_by_log(plain.history(), plain.log(), starting_entries_)};
   search_was_cut_ = verdict.search_was_cut;
   keep(std::move(verdict.finding));
   if (!violation_ && whole_nodes_) compare_states(world, plain);

@@ -51,9 +51,9 @@ class Checks {
   /// At fixed points: compares each node's keys and values with the reference model, and checks
   /// that each node that refuses to run has a reason to.
   void look(const World& world);
-  /// At the end, unless a check has found a violation: judges the clients' history twice, with the
-  /// log as its witness and without, then calls look().
-  void finish(const World& world);
+  /// At the end, unless a check has found a violation: judges the clients' history with the log as
+  /// its witness, and also without if it `searches`. Then it calls look().
+  void finish(const World& world, bool searches = true);
 
   /// The first violation that was found.
   [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }

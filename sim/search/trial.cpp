@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/check/clients/judge_history.hpp"
 #include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
@@ -89,9 +90,11 @@ std::optional<Found> first_like(const Failure& wanted, u64 count,
                                 const std::function<Recording(u64)>& make, Effort& effort) {
   if (count == 0) return std::nullopt;
   std::optional<Found> found;
+  const scenario::RunManner manner{.searches_history = wanted.rule == kOnlyBySearch};
   const auto work = [&](u64 index) {
     const Recording recording = make(index);
-    return encode(scenario::run_in(recording.scenario, recording.options, nullptr));
+    return encode(
+        scenario::run_in(recording.scenario, recording.options, nullptr, nullptr, manner));
   };
   const auto judge = [&](const SeedResult& result) {
     effort.runs += 1;

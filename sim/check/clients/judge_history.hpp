@@ -10,6 +10,9 @@
 
 namespace snowflk::sim {
 
+/// The rule of a violation that the search has found, and the witness has not.
+inline constexpr std::string_view kOnlyBySearch = "only-by-search";
+
 struct HistoryVerdict {
   /// The witness's finding, or else the search's. Its sentence names the few operations that fit no
   /// order, and says whether the other judge agrees.

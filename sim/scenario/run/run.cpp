@@ -226,7 +226,7 @@ std::string missed_deviation(const RunState& run) {
 // The results are not needed here: run.violation says the same.
 void finish(RunState& run) {
   if (!run.violation) static_cast<void>(do_rest(run));
-  if (!run.violation && run.scenario->checked) run.checks.finish(run.world);
+  if (!run.violation && run.scenario->checked) run.checks.finish(run.world, run.searches_history);
   static_cast<void>(run.adopt_finding());
   if (run.watcher != nullptr) run.watcher->ended(run.world);
   add_counters(run.world, run.fired);
@@ -237,6 +237,7 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                  Explorer* explorer, const RunManner& manner) {
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
+  run.searches_history = manner.searches_history;
   run.copied_every = can_fork(options) ? manner.copied_every : 0;
   static_cast<void>(do_script(run));
   finish(run);

@@ -98,6 +98,7 @@ WorldOptions run_options(const Scenario& scenario, u64 seed);
 struct RunManner {
   u64 copied_every = 0;     // every N events the run goes on with a copy of its world; 0: never
   bool with_state = false;  // the result has a digest of the state at the end
+  bool searches_history = true;  // false: only the log judges the history, which is much faster
 };
 
 /// `watcher` may be null.
