@@ -1,6 +1,7 @@
 #include "sim/search/record.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "sim/search/guarded_run.hpp"
@@ -127,8 +128,10 @@ std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Sce
   if (!is_stuck) tellings.push_back(whole);
   Recording before_healing = recorder.recording(scenario, options, true);
   const std::size_t healing = before_healing.scenario.script.size();
-  add_healed(std::move(before_healing));
+  add_healed(before_healing);
   if (!recorder.saw_healing()) return tellings;
+  std::ranges::move(recorder.losses(), std::back_inserter(before_healing.scenario.script));
+  add_healed(std::move(before_healing));
   // A failure may need what the clients wrote after the healing.
   const auto& script = whole.scenario.script;
   const auto is_request = [](const Step& step) { return step.verb == scenario::Verb::propose; };

@@ -183,6 +183,7 @@ void Recorder::count_sends(const StepRecord& record) {
     const Sent sent{
         .by = record.event, .from = record.node, .to = send.to, .frame = frame_hash(frame)};
     ordinals_.try_emplace(sent, count);
+    if (send.channel == node::Channel::datagram) datagram_kinds_.emplace(frame_name(send.frame));
     frames_[record.event].emplace_back(send.to, std::move(frame));
   }
 }
@@ -293,6 +294,17 @@ void Recorder::add_leaving(const World& world, const StepRecord& record, u64 con
   if (world.history().operation(asked->second).outcome == Outcome::ok) return;
   add(record, Verb::give_up, record.node).word = name_of(asked->second);
   steps_.back().step.nodes.clear();
+}
+
+std::vector<Step> Recorder::losses() const {
+  std::vector<Step> drops;
+  for (const std::string& kind : datagram_kinds_) {
+    Step& drop = drops.emplace_back();
+    drop.verb = Verb::drop;
+    drop.word = kind;
+    drop.all = true;
+  }
+  return drops;
 }
 
 Recording Recorder::recording(const scenario::Scenario& of, const WorldOptions& options,

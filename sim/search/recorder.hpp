@@ -9,6 +9,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "sim/scenario/run/run.hpp"
@@ -34,6 +35,9 @@ class Recorder final : public scenario::Watcher {
   [[nodiscard]] Recording recording(const scenario::Scenario& of, const WorldOptions& options,
                                     bool until_healing) const;
   [[nodiscard]] bool saw_healing() const { return before_healing_ != SIZE_MAX; }
+  /// Steps that drop all datagrams that still wait. Without them, the healing delivers those that
+  /// the run has lost.
+  [[nodiscard]] std::vector<scenario::Step> losses() const;
 
  private:
   struct Recorded {
@@ -96,6 +100,7 @@ class Recorder final : public scenario::Watcher {
     friend auto operator<=>(const Kind&, const Kind&) = default;
   };
   std::map<Kind, u64> counts_;
+  std::set<std::string> datagram_kinds_;
   std::size_t before_healing_ = SIZE_MAX;
 };
 

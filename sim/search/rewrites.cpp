@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <utility>
 
 #include "sim/search/step_parts.hpp"
@@ -14,14 +15,6 @@ using scenario::Step;
 using scenario::Verb;
 
 namespace {
-
-bool touches(const Step& step, u32 node) {
-  const auto is_node = [&](const NodeRef& ref) { return ref.number == node; };
-  return std::ranges::any_of(step.nodes, is_node) ||
-         std::ranges::any_of(step.links, [&](const scenario::LinkRef& link) {
-           return is_node(link.from) || is_node(link.to);
-         });
-}
 
 /// Node `gone` is removed, so nodes with higher numbers move down by one.
 void renumber(NodeRef& ref, u32 gone) {
@@ -62,11 +55,34 @@ bool is_between(const Step& step, const scenario::LinkRef& link) {
   return other == link || (other.from == link.to && other.to == link.from);
 }
 
-bool is_message(const Step& step) {
-  return step.verb == Verb::deliver || step.verb == Verb::duplicate || step.verb == Verb::exchange;
+/// The verb, and what it is about. The second may be empty.
+std::array<std::string_view, 2> kinds_of(const Step& step) {
+  if (step.verb == Verb::propose) return {name_of(step.verb), step.words.front()};
+  return {name_of(step.verb), is_message(step) ? step.word : std::string_view{}};
 }
 
 }  // namespace
+
+std::vector<std::string> kinds_of_steps(const Recording& recording) {
+  const auto& script = recording.scenario.script;
+  std::map<std::string_view, std::size_t> counts;
+  for (const Step& step : script) {
+    for (const std::string_view kind : kinds_of(step)) counts[kind] += 1;
+  }
+  std::vector<std::string> kinds;
+  for (const auto& [kind, count] : counts) {
+    if (!kind.empty() && count > 2) kinds.emplace_back(kind);
+  }
+  std::ranges::stable_sort(kinds, std::greater{}, [&](const auto& kind) { return counts[kind]; });
+  return kinds;
+}
+
+Recording without_kind(const Recording& recording, std::string_view kind) {
+  Recording shorter = recording;
+  std::erase_if(shorter.scenario.script,
+                [&](const Step& step) { return std::ranges::count(kinds_of(step), kind) != 0; });
+  return shorter;
+}
 
 Recording without_steps(const Recording& recording, std::size_t from, std::size_t to) {
   Recording shorter = recording;
@@ -183,108 +199,6 @@ Recording without_early_wakes(const Recording& recording,
   std::erase_if(script, [](const Step& step) { return step.verb == Verb::none; });
   for (Step& step : script) step.if_due = false;
   return fewer;
-}
-
-Recording with_reads_by_themselves(const Recording& recording) {
-  Recording changed = recording;
-  std::erase(changed.scenario.by_hand, "reads");
-  std::erase_if(changed.scenario.script,
-                [](const Step& step) { return step.verb == Verb::finish_read; });
-  return changed;
-}
-
-Recording with_streams_by_themselves(const Recording& recording) {
-  Recording changed = recording;
-  std::erase(changed.scenario.by_hand, "streams");
-  std::erase_if(changed.scenario.script, [](const Step& step) {
-    return step.verb == Verb::stream_up || step.verb == Verb::stream_down;
-  });
-  return changed;
-}
-
-Recording with_free_start(const Recording& recording, std::string_view what, std::size_t until) {
-  Recording changed = recording;
-  auto& script = changed.scenario.script;
-  Step hold;
-  hold.verb = Verb::by_hand;
-  hold.words = recording.scenario.by_hand;
-  hold.not_before = script[until - 1].not_before;
-  std::erase(changed.scenario.by_hand, what);
-  std::vector<std::size_t> gone;
-  for (std::size_t at = 0; at < until; ++at) {
-    Step& step = script[at];
-    if (what == "reads" ? step.verb == Verb::finish_read : is_message(step)) gone.push_back(at);
-    if (step.verb != Verb::by_hand) continue;
-    hold.words = step.words;
-    std::erase(step.words, what);
-  }
-  script.insert(script.begin() + static_cast<std::ptrdiff_t>(until), std::move(hold));
-  remove_steps_but_their_waits(changed, gone);
-  return changed;
-}
-
-Recording with_silent_nodes_down(const Recording& recording) {
-  Recording changed = recording;
-  auto& script = changed.scenario.script;
-  for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    const auto is_heard = [&](const Step& step) { return is_message(step) && touches(step, node); };
-    const auto silence = std::find_if(script.rbegin(), script.rend(), is_heard).base();
-    if (3 * (script.end() - silence) <= std::ssize(script)) continue;
-    script.insert(silence, step_of(Verb::crash, node, VirtualTime{}));
-  }
-  return changed;
-}
-
-Recording with_timers_from(const Recording& recording, std::size_t from) {
-  Recording changed = recording;
-  auto& script = changed.scenario.script;
-  std::vector<std::string> by_hand = recording.scenario.by_hand;
-  std::erase(by_hand, "timers");
-  const auto begin = script.begin() + static_cast<std::ptrdiff_t>(from);
-  script.erase(
-      std::remove_if(begin, script.end(), [](const Step& step) { return step.verb == Verb::wake; }),
-      script.end());
-  if (from == 0) {
-    changed.scenario.by_hand = std::move(by_hand);
-    return changed;
-  }
-  Step release;
-  release.verb = Verb::by_hand;
-  release.words = std::move(by_hand);
-  release.not_before = recording.scenario.script[from - 1].not_before;
-  script.insert(script.begin() + static_cast<std::ptrdiff_t>(from), std::move(release));
-  return changed;
-}
-
-Recording with_nothing_by_hand(const Recording& recording) {
-  using enum Verb;
-  constexpr std::array kByHand{deliver,     duplicate, exchange,     wake,
-                               campaign,    by_hand,   stream_up,    stream_down,
-                               finish_read, hold_disk, release_disk, run};
-  Recording changed = with_disks_by_themselves(recording, false);
-  changed.scenario.by_hand.clear();
-  auto& script = changed.scenario.script;
-  Step end;
-  end.verb = run;
-  end.span = seconds(3);
-  end.not_before = script.back().not_before;
-  script.push_back(end);
-  std::vector<std::size_t> gone;
-  for (std::size_t at = 0; at + 1 < script.size(); ++at) {
-    if (std::ranges::count(kByHand, script[at].verb) != 0) gone.push_back(at);
-  }
-  remove_steps_but_their_waits(changed, gone);
-  return changed;
-}
-
-Recording with_compaction(const Recording& recording) {
-  Recording changed = recording;
-  Step compact;
-  compact.verb = Verb::compact;
-  compact.all_nodes = true;
-  changed.scenario.script.push_back(compact);
-  changed.options.node.compacts_on_request = true;
-  return changed;
 }
 
 Recording with_all_under_way_at(const Recording& recording, std::size_t at) {

@@ -15,6 +15,10 @@ namespace snowflk::sim::search {
 Recording without_steps(const Recording& recording, std::size_t from, std::size_t to);
 /// Removes these steps, which are in ascending order. Each one's wait goes to the step after it.
 void remove_steps_but_their_waits(Recording& recording, std::span<const std::size_t> steps);
+/// The kinds of steps of which the script has several, the most frequent first. A kind is a verb,
+/// the name of a command, or the type of a message.
+std::vector<std::string> kinds_of_steps(const Recording& recording);
+Recording without_kind(const Recording& recording, std::string_view kind);
 /// Steps [from, to) wait for nothing.
 Recording without_waits(const Recording& recording, std::size_t from, std::size_t to);
 
@@ -72,8 +76,9 @@ Recording without_sessions(const Recording& recording);
 std::optional<Recording> without_write_before_tokens(const Recording& recording, std::size_t at);
 /// Only commands and faults stay. All else happens by itself, and for a while after the last step.
 Recording with_nothing_by_hand(const Recording& recording);
-/// In the end all nodes are told to compact, so that no commands are needed to fill segments.
-Recording with_compaction(const Recording& recording);
+/// Before step `at` all nodes are told to compact, so that no commands are needed to fill segments.
+/// At the end of the script, the compaction runs by itself.
+Recording with_compaction(const Recording& recording, std::size_t at);
 /// Each command has a client of its own.
 Recording with_separate_clients(const Recording& recording);
 /// For the commands of a user's type: a number or a text is replaced everywhere by a simpler one.
@@ -94,6 +99,8 @@ Recording with_streams_by_themselves(const Recording& recording);
 
 /// Before step `until`, "messages" or "reads" need no steps. From there on they are by hand again.
 Recording with_free_start(const Recording& recording, std::string_view what, std::size_t until);
+/// From step `from` on, only commands and faults stay.
+Recording with_free_end(const Recording& recording, std::size_t from);
 /// A node that has no message in the last third of the schedule crashes after its last one. So it
 /// stays behind also where messages need no steps.
 Recording with_silent_nodes_down(const Recording& recording);

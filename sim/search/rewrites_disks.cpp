@@ -34,6 +34,13 @@ Step as_order(const Step& finish) {
   return order;
 }
 
+/// Appends `step`. If it holds all disks, that of `node` is released again.
+void add_with_free_disk(std::vector<Step>& script, const Step& step, u32 node) {
+  script.push_back(step);
+  const bool holds_all = step.verb == Verb::by_hand && std::ranges::count(step.words, "disks") != 0;
+  if (holds_all) script.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
+}
+
 /// The number of successive `finish` steps of one node, from `at` on, that do not fail.
 std::size_t finishes_from(const std::vector<Step>& script, std::size_t at) {
   if (script[at].verb != Verb::finish || script[at].all) return 0;
@@ -78,7 +85,7 @@ Recording with_disk_by_itself(const Recording& recording, u32 node, bool holds) 
     for (Step& step : inserted[at]) after.push_back(std::move(step));
     if (at == before.size()) break;
     if (!is_at(before[at], Verb::finish, node)) {
-      after.push_back(before[at]);
+      add_with_free_disk(after, before[at], node);
     } else if (!before[at].error.empty()) {
       after.push_back(as_order(before[at]));
     }
@@ -107,7 +114,7 @@ Recording with_disk_released_from(const Recording& recording, u32 node, std::siz
   steps.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   for (std::size_t at = from; at < script.size(); ++at) {
     if (!is_at(script[at], Verb::finish, node)) {
-      steps.push_back(script[at]);
+      add_with_free_disk(steps, script[at], node);
     } else if (!script[at].error.empty()) {
       steps.push_back(as_order(script[at]));
     }

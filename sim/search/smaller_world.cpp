@@ -14,6 +14,7 @@ namespace {
 constexpr u64 kSeedsPerCut = 24;
 constexpr u64 kSeedsPerQuickCut = 3;
 constexpr u64 kProtocolSeedsPerCut = 400;  // Their runs are that much cheaper.
+constexpr u64 kCutEvents = 60'000;         // of all seeds of a cut, so a long world gets fewer
 constexpr int kRoundsMax = 3;
 constexpr u64 kStepsShort = 400;  // Delta debugging does well from here on.
 constexpr u64 kVariantsAtOnce = 16;
@@ -29,9 +30,10 @@ class WorldShrinker {
 
   /// False: `best` has not changed.
   bool cut(WorldOptions& best, u64 seeds_max) {
-    const u64 seeds = std::min(seeds_max, seeds_allowed());
     bool changed = false;
     for (const Cut make_smaller : world_cuts()) {
+      const u64 affordable = std::max(kCutEvents / std::max<u64>(cost_, 1), kSeedsPerQuickCut);
+      const u64 seeds = std::min({seeds_max, seeds_allowed(), affordable});
       for (WorldOptions next = best; make_smaller(next) && take(next, seeds, best); next = best) {
         changed = true;
       }
@@ -112,7 +114,12 @@ class WorldShrinker {
       if (index != 0) tried.options.seed = index;
       return tried;
     };
+    const u64 runs = effort_.runs;
+    const u64 events = effort_.events;
     const auto found = first_like(failure_, std::min(seeds, runs_left()), make, effort_);
+    if (effort_.runs > runs)
+      cost_ =
+          (effort_.events - events) / (effort_.runs - runs) + (scenario_.heal ? kTrialEvents : 0);
     if (found) best = make(found->index).options;
     return found.has_value();
   }
@@ -121,6 +128,7 @@ class WorldShrinker {
   const Failure& failure_;
   u64 runs_max_;
   Effort& effort_;
+  u64 cost_ = 0;  // the mean events of the latest tries
 };
 
 }  // namespace

@@ -7,6 +7,14 @@ namespace snowflk::sim::search {
 using scenario::Step;
 using scenario::Verb;
 
+bool touches(const Step& step, u32 node) {
+  const auto is_node = [&](const scenario::NodeRef& ref) { return ref.number == node; };
+  return std::ranges::any_of(step.nodes, is_node) ||
+         std::ranges::any_of(step.links, [&](const scenario::LinkRef& link) {
+           return is_node(link.from) || is_node(link.to);
+         });
+}
+
 u64 count_finishes(const Recording& recording, u32 node) {
   return static_cast<u64>(std::ranges::count_if(recording.scenario.script, [&](const Step& step) {
     return step.verb == Verb::finish && step.nodes[0].number == node;

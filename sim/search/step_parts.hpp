@@ -26,6 +26,14 @@ inline bool is_end(scenario::Verb verb) {
   return verb == Verb::crash || verb == Verb::power_cut || verb == Verb::upgrade;
 }
 
+inline bool is_message(const scenario::Step& step) {
+  using scenario::Verb;
+  return step.verb == Verb::deliver || step.verb == Verb::duplicate || step.verb == Verb::exchange;
+}
+
+/// Whether the step names `node`, also as an end of a link.
+bool touches(const scenario::Step& step, u32 node);
+
 /// The number of disk operations of `node` that the schedule completes by hand.
 u64 count_finishes(const Recording& recording, u32 node);
 bool drives_disk(const Recording& recording, u32 node);

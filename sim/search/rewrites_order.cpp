@@ -1,0 +1,166 @@
+// Rewrites that change what a schedule drives by hand.
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <utility>
+
+#include "sim/search/rewrites.hpp"
+#include "sim/search/step_parts.hpp"
+
+namespace snowflk::sim::search {
+
+using scenario::Step;
+using scenario::Verb;
+
+namespace {
+
+bool holds_disk(const Recording& recording, u32 node, std::size_t before) {
+  bool held = has_by_hand(recording, "disks");
+  for (const Step& step : std::span{recording.scenario.script}.first(before)) {
+    if (step.verb == Verb::by_hand) held = std::ranges::count(step.words, "disks") != 0;
+    if (is_at(step, Verb::hold_disk, node)) held = true;
+    if (is_at(step, Verb::release_disk, node)) held = false;
+  }
+  return held;
+}
+
+/// What is by hand before step `before`.
+std::vector<std::string> by_hand_at(const Recording& recording, std::size_t before) {
+  std::vector<std::string> words = recording.scenario.by_hand;
+  for (const Step& step : std::span{recording.scenario.script}.first(before)) {
+    if (step.verb == Verb::by_hand) words = step.words;
+  }
+  return words;
+}
+
+/// From step `at` on, `words` are by hand. That verb holds all disks or none, so further steps
+/// leave each disk as it was.
+void insert_by_hand(Recording& recording, std::size_t at, std::vector<std::string> words) {
+  auto& script = recording.scenario.script;
+  std::vector<Step> steps(1);
+  for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
+    if (!holds_disk(recording, node, at)) steps.push_back(step_of(Verb::release_disk, node, {}));
+  }
+  std::erase(words, "disks");
+  if (steps.size() > recording.scenario.nodes) {
+    steps.resize(1);
+  } else {
+    words.emplace_back("disks");
+  }
+  steps[0].verb = Verb::by_hand;
+  steps[0].words = std::move(words);
+  steps[0].not_before = script[at - 1].not_before;
+  script.insert(script.begin() + static_cast<std::ptrdiff_t>(at), steps.begin(), steps.end());
+}
+
+}  // namespace
+
+Recording with_reads_by_themselves(const Recording& recording) {
+  Recording changed = recording;
+  std::erase(changed.scenario.by_hand, "reads");
+  std::erase_if(changed.scenario.script,
+                [](const Step& step) { return step.verb == Verb::finish_read; });
+  return changed;
+}
+
+Recording with_streams_by_themselves(const Recording& recording) {
+  Recording changed = recording;
+  std::erase(changed.scenario.by_hand, "streams");
+  std::erase_if(changed.scenario.script, [](const Step& step) {
+    return step.verb == Verb::stream_up || step.verb == Verb::stream_down;
+  });
+  return changed;
+}
+
+Recording with_free_start(const Recording& recording, std::string_view what, std::size_t until) {
+  Recording changed = recording;
+  auto& script = changed.scenario.script;
+  std::erase(changed.scenario.by_hand, what);
+  std::vector<std::size_t> gone;
+  for (std::size_t at = 0; at < until; ++at) {
+    Step& step = script[at];
+    if (what == "reads" ? step.verb == Verb::finish_read : is_message(step)) gone.push_back(at);
+    if (step.verb == Verb::by_hand) std::erase(step.words, what);
+  }
+  insert_by_hand(changed, until, by_hand_at(recording, until));
+  remove_steps_but_their_waits(changed, gone);
+  return changed;
+}
+
+Recording with_silent_nodes_down(const Recording& recording) {
+  Recording changed = recording;
+  auto& script = changed.scenario.script;
+  for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
+    const auto is_heard = [&](const Step& step) { return is_message(step) && touches(step, node); };
+    const auto silence = std::find_if(script.rbegin(), script.rend(), is_heard).base();
+    if (3 * (script.end() - silence) <= std::ssize(script)) continue;
+    script.insert(silence, step_of(Verb::crash, node, VirtualTime{}));
+  }
+  return changed;
+}
+
+Recording with_timers_from(const Recording& recording, std::size_t from) {
+  Recording changed = recording;
+  auto& script = changed.scenario.script;
+  std::vector<std::string> by_hand = by_hand_at(recording, from);
+  std::erase(by_hand, "timers");
+  const auto begin = script.begin() + static_cast<std::ptrdiff_t>(from);
+  script.erase(
+      std::remove_if(begin, script.end(), [](const Step& step) { return step.verb == Verb::wake; }),
+      script.end());
+  for (Step& step : std::span{script}.subspan(from)) {
+    if (step.verb == Verb::by_hand) std::erase(step.words, "timers");
+  }
+  if (from == 0) {
+    changed.scenario.by_hand = std::move(by_hand);
+  } else {
+    insert_by_hand(changed, from, std::move(by_hand));
+  }
+  return changed;
+}
+
+Recording with_nothing_by_hand(const Recording& recording) {
+  using enum Verb;
+  constexpr std::array kByHand{deliver,     duplicate, exchange,     wake,
+                               campaign,    by_hand,   stream_up,    stream_down,
+                               finish_read, hold_disk, release_disk, run};
+  Recording changed = with_disks_by_themselves(recording, false);
+  changed.scenario.by_hand.clear();
+  auto& script = changed.scenario.script;
+  Step end;
+  end.verb = run;
+  end.span = seconds(3);
+  end.not_before = script.back().not_before;
+  script.push_back(end);
+  std::vector<std::size_t> gone;
+  for (std::size_t at = 0; at + 1 < script.size(); ++at) {
+    if (std::ranges::count(kByHand, script[at].verb) != 0) gone.push_back(at);
+  }
+  remove_steps_but_their_waits(changed, gone);
+  return changed;
+}
+
+Recording with_free_end(const Recording& recording, std::size_t from) {
+  const auto& script = recording.scenario.script;
+  Recording changed = without_steps(recording, from, script.size());
+  changed.scenario.script.emplace_back().verb = Verb::by_hand;
+  std::ranges::move(with_nothing_by_hand(without_steps(recording, 0, from)).scenario.script,
+                    std::back_inserter(changed.scenario.script));
+  return changed;
+}
+
+Recording with_compaction(const Recording& recording, std::size_t at) {
+  Recording changed = recording;
+  auto& script = changed.scenario.script;
+  if (at == script.size() && !by_hand_at(recording, at).empty()) {
+    script.emplace_back().verb = Verb::by_hand;
+    at += 1;
+  }
+  Step& compact = *script.emplace(script.begin() + static_cast<std::ptrdiff_t>(at));
+  compact.verb = Verb::compact;
+  compact.all_nodes = true;
+  changed.options.node.compacts_on_request = true;
+  return changed;
+}
+
+}  // namespace snowflk::sim::search
