@@ -27,6 +27,10 @@ void Raft::append_as_leader(EntryKind kind, u32 size, Output& out) {
 // at nextIndex"
 void Raft::replicate(NodeId to, Output& out) {
   SNOWFLK_ASSERT(to != options_.self);
+  // A voter may have an uncommitted promotion of this learner from an earlier term, and so need its
+  // vote. With a newer log than all voters the learner would refuse that, and it never stands
+  // itself. So it gets no entry until a majority has one of this term.
+  if (!configuration().votes(to) && !committed_in_current_term()) return;
   Progress& progress = progress_[position(to)];
   const bool compacted = progress.next_index < log_.first_index();
   const bool agrees = progress.next_index == progress.match_index.next();
@@ -109,7 +113,9 @@ void Raft::broadcast_heartbeat(Instant now, Output& out) {
   for (const NodeId member : configuration().ids()) {
     if (member == options_.self) continue;
     Progress& progress = progress_[position(member)];
-    if (progress.state == ProgressState::probe) {
+    // replicate() decides when a learner gets its first probe.
+    const bool may_probe = progress.probe_sent || configuration().votes(member);
+    if (progress.state == ProgressState::probe && may_probe) {
       send_entries(member, progress, out);  // The last probe may be lost: send another.
     } else {
       send_heartbeat(member, out);
