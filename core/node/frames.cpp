@@ -107,7 +107,7 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
         if constexpr (std::is_same_v<Message, raft::TimeoutNow>) {
           if (!is_fit_to_lead(context)) return;
         } else if constexpr (std::is_same_v<Message, raft::LeaseRequest>) {
-          membership_.want_promise(context, message.duration);
+          if (message.term >= context.term()) membership_.want_promise(context, message.duration);
         } else if constexpr (std::is_same_v<Message, raft::RequestVote> ||
                              std::is_same_v<Message, raft::TransferVote>) {
           LogClock::tell(context, membership_.versions(), from);

@@ -161,14 +161,14 @@ bool DiskHealth::strains_reserve(const Context& context) const {
 
 bool DiskHealth::has_room(const Context& context, u64 bytes) {
   const bool has = can_take(context, bytes);
-  if (!has) refused_room_ = std::max(refused_room_, bytes);
+  if (!has) refused_room_ = std::max({refused_room_, bytes, u64{1}});  // A tick has no bytes.
   return has;
 }
 
 bool DiskHealth::takes_entries(const Context& context, u32 count, u64 bytes) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const bool fits = count == 0 || context.store.can_append(bytes);
-  if (!fits) refused_room_ = std::max(refused_room_, bytes);
+  if (!fits) refused_room_ = std::max({refused_room_, bytes, u64{1}});
   if (!fits || has_spent_its_share(context)) return false;
   if (full_ && majority_has_room(context)) full_->spent += bytes;
   return true;
