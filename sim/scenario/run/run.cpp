@@ -1,5 +1,6 @@
 #include "sim/scenario/run/run.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -199,6 +200,18 @@ RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunMan
 
 namespace {
 
+/// A new cluster needs all its founders. So it need not converge if one of them is lost before.
+bool cannot_begin(const RunState& run) {
+  const WorldOptions& options = run.world.options();
+  if (!run.violation || run.violation->property != "convergence") return false;
+  const auto founders = run.world.lives().hosts().first(founders_of(options));
+  const auto is_harmed = [](const Host& at) {
+    return at.lasting != LastingFault::none || !at.disk.damages().empty();
+  };
+  return options.node.introductions && !std::ranges::all_of(founders, &Host::has_started) &&
+         std::ranges::any_of(founders, is_harmed);
+}
+
 /// Says which of the scenario's deviations was never reached; empty: all were. A run that ended in
 /// a violation need not reach them, even if it had to end so (then judge_verdict() has removed the
 /// violation).
@@ -243,22 +256,23 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
   finish(run);
   std::optional<Digest> state;
   if (manner.with_state) state = state::digest_of(run.world);
-  return RunResult{.seed = options.seed,
-                   .violation = run.violation,
-                   .excuse = std::move(run.excuse),
-                   .missed = missed_deviation(run),
-                   .search_was_cut = run.checks.search_was_cut(),
-                   .events = run.world.counters().events,
-                   .end = run.world.now(),
-                   .digest = run.world.digest(),
-                   .state = state,
-                   .faults = run.fired,
-                   .answers = count_answers(run.world.history(), kv::service_of(options.type)),
-                   .steps_done = run.steps_done,
-                   .exceeds_model = run.exceeds_model || divergence_must_stay(run.world),
-                   .steps_passed_over = std::move(run.steps_passed_over),
-                   .steps_began = std::move(run.steps_began),
-                   .picked = std::move(run.picked)};
+  return RunResult{
+      .seed = options.seed,
+      .violation = run.violation,
+      .excuse = std::move(run.excuse),
+      .missed = missed_deviation(run),
+      .search_was_cut = run.checks.search_was_cut(),
+      .events = run.world.counters().events,
+      .end = run.world.now(),
+      .digest = run.world.digest(),
+      .state = state,
+      .faults = run.fired,
+      .answers = count_answers(run.world.history(), kv::service_of(options.type)),
+      .steps_done = run.steps_done,
+      .exceeds_model = run.exceeds_model || divergence_must_stay(run.world) || cannot_begin(run),
+      .steps_passed_over = std::move(run.steps_passed_over),
+      .steps_began = std::move(run.steps_began),
+      .picked = std::move(run.picked)};
 }
 
 }  // namespace snowflk::sim::scenario

@@ -94,6 +94,15 @@ TEST_CASE("a drawn divergence exceeds the fault model if the nodes cannot repair
   CHECK(scenario::run_in(*scenario, options, nullptr).exceeds_model);
 }
 
+TEST_CASE("a founder that is lost before its cluster begins exceeds the fault model") {
+  const auto scenario = scenario::parse(R"({"story": "n2 never starts.", "nodes": 3,
+    "node": {"introductions": true}, "script": [{"leave_out": 2, "how": "down"}]})");
+  REQUIRE(scenario.has_value());
+  const Failure failure = try_out(*scenario, 1).failure;
+  CHECK(failure.property == "convergence");
+  CHECK(failure.exceeds_model);
+}
+
 TEST_CASE("a failure that comes late is found again in a world where it comes early") {
   const auto scenario = scenario::parse(R"({
     "story": "Leaders seldom change.", "nodes": 3, "duration": "120s", "heal": false,
