@@ -15,6 +15,7 @@ class Glob {
   [[nodiscard]] bool matches(std::string_view text);
   /// If so, matches() may have missed a match.
   [[nodiscard]] bool is_spent() const { return steps_ > kStepsMax; }
+  [[nodiscard]] u64 steps() const { return steps_; }
 
  private:
   static constexpr u64 kStepsMax = 1U << 24;

@@ -21,6 +21,8 @@ constexpr unsigned kCursorBits = 32;
 constexpr u64 kScanEnd = u64{1} << kCursorBits;
 constexpr u64 kScanCountMax = 10'000;
 constexpr u64 kKeysMax = 100'000;
+constexpr u64 kWorkOfKey = 64;  // See machine::Query::spend().
+constexpr u64 kWorkOfStep = 4;  // of a pattern
 
 /// The keys that fit the pattern of a call.
 class Listing {
@@ -28,8 +30,12 @@ class Listing {
   explicit Listing(const Call& call) : call_(call), glob_(as_text(call.key())) {}
 
   void offer(Bytes key) {
+    call_.state.spend(kWorkOfKey + key.size());
     if (is_too_much() || call_.state.records().deadlines().has_expired(key)) return;
-    if (call_.command.has(kOfOtherType) || !glob_.matches(as_text(key))) return;
+    const u64 steps = glob_.steps();
+    const bool fits = !call_.command.has(kOfOtherType) && glob_.matches(as_text(key));
+    call_.state.spend((glob_.steps() - steps) * kWorkOfStep);
+    if (!fits) return;
     keys_.push_back(as_text(key));
     bytes_ += machine::ReplyWriter::kBulkHeadBytes + key.size();
   }
@@ -72,6 +78,7 @@ void run_scan(const Call& call) {
   for (;; ++bits) {
     const u64 prefix = position >> (kCursorBits - bits);
     Listing listing{call};
+    call.state.spend(keys.size() / std::max<u64>(keys.tables(), 1) * kWorkOfKey);  // a whole table
     keys.for_each_with_prefix(bits, prefix, [&](Bytes key, u64) {
       if (keys.hash_of(key) >> kCursorBits >= position) listing.offer(key);
     });
@@ -105,6 +112,7 @@ void run_randomkey(const Call& call) {
   std::vector<Bytes> found;
   for (u64 table = drawn >> 32; found.empty(); ++table) {
     records.keydir().for_each_in(table % records.keydir().tables(), [&](Bytes key, u64) {
+      call.state.spend(kWorkOfKey + key.size());
       if (!records.deadlines().has_expired(key)) found.push_back(key);
     });
   }

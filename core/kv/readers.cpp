@@ -207,7 +207,14 @@ Read read_flush(Words words, Draft& /*draft*/) {
 }
 
 Read read_scan(Words words, Draft& draft) {
-  if (!read_number(words[0], draft.operands[0])) return refusal(kInvalidCursorText);
+  // Redis reads a cursor with strtoul(), and so takes more forms than for other numbers.
+  std::string_view cursor = as_text(words[0]);
+  const bool has_sign = cursor.size() > 1 && (cursor[0] == '+' || cursor[0] == '-');
+  const bool has_minus = cursor.contains('-');
+  cursor.remove_prefix(std::min(cursor.find_first_not_of('0', has_sign ? 1 : 0), cursor.size()));
+  if (!cursor.empty() && (has_minus || !read_number(as_bytes(cursor), draft.operands[0]))) {
+    return refusal(kInvalidCursorText);
+  }
   draft.apart[0] = as_bytes("*");
   draft.keys = std::span{draft.apart}.first(1);
   draft.operands[1] = 10;

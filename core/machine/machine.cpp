@@ -46,6 +46,7 @@ void Change::put_computed(Bytes key, Bytes value, Bytes more) {
   computed_.insert(computed_.end(), value.begin(), value.end());
   computed_.insert(computed_.end(), more.begin(), more.end());
   const Bytes whole = Bytes{computed_}.subspan(from);
+  spend(whole.size());
   const u32 sub = next_sub_++;
   if (const auto derived = derived_before(sub)) return records_.put(key, whole, *derived);
   outcome_.derived.push_back(records_.put_computed(head_.index, sub, key, whole));

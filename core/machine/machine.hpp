@@ -85,16 +85,24 @@ class Query {
   [[nodiscard]] bool is_damaged(Bytes key) const;
   /// Nothing if the key is absent. Borrowed until the records change. REQUIRES: at_hand(key).
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key) const {
-    return records_.value_of(key, given_.operands);
+    const auto value = records_.value_of(key, given_.operands);
+    if (value) spend(value->size());
+    return value;
   }
   /// The size of the value, or the smallest that it can have if it is not at hand; 0: no such key.
   [[nodiscard]] u64 value_bytes_at_least(Bytes key) const;
+
+  /// Counts work for the budget of the node's step. A unit is about as much as one byte costs. The
+  /// values that a command sees or computes are counted already.
+  void spend(u64 work) const { work_ += work; }
+  [[nodiscard]] u64 work() const { return work_; }
 
  private:
   const bitcask::Records& records_;
   const LoadedValues given_;
   LogIndex index_;
   u64 nonce_;
+  mutable u64 work_ = 0;
 };
 
 /// A command that the node itself carries out. It changes nothing in the machine.

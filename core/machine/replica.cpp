@@ -105,6 +105,7 @@ ApplyStatus Replica::apply(const EntryHead& head, Bytes command, u16 version,
     records_.set_time(before);  // Reads and snapshots see the state before the entry.
     return ran;
   }
+  last_work_ = command.size() + change.work();
   chain(head, command, outcome.reply.since(reply_from));
   return ran;
 }

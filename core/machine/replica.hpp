@@ -34,6 +34,7 @@ class Replica {
   /// Passes over an entry that has no command. REQUIRES: head.index == applied().next().
   void skip(const EntryHead& head) {
     records_.set_time(head.time);
+    last_work_ = 0;
     chain(head, Bytes{}, Bytes{});
   }
   /// The digest forgets the entries so far, except for their number.
@@ -45,13 +46,17 @@ class Replica {
     digest_ = digest;
   }
   /// Answers a command that changes nothing from the present state. REQUIRES: the machine judges it
-  /// as one that reads.
-  ApplyStatus read(Bytes command, const LoadedValues& given, ReplyWriter& reply,
-                   u64 nonce = 0) const {
+  /// as one that reads. If `work` is not null, it gets what the attempt has cost (Query::spend).
+  ApplyStatus read(Bytes command, const LoadedValues& given, ReplyWriter& reply, u64 nonce = 0,
+                   u64* work = nullptr) const {
     const auto call = decode_session_call(command);  // A read may run twice, so it needs none.
-    return machine_->read(call ? call->command : command,
-                          Query{records_, given, reply, applied_, nonce});
+    const Query query{records_, given, reply, applied_, nonce};
+    const ApplyStatus ran = machine_->read(call ? call->command : command, query);
+    if (work != nullptr) *work = command.size() + query.work();
+    return ran;
   }
+  /// What the entry that was just applied or skipped has cost.
+  [[nodiscard]] u64 last_work() const { return last_work_; }
 
   /// The last entry applied; zero at first.
   [[nodiscard]] LogIndex applied() const { return applied_; }
@@ -77,9 +82,11 @@ class Replica {
   Held machine_;
   Sessions sessions_;
   std::vector<std::byte> computed_;  // the values that the entry has computed
+  u64 last_work_ = 0;
   LogIndex applied_;
   u64 digest_ = 0;
-  SNOWFLK_STATE(records_, machine_, sessions_, SNOWFLK_NOT_STATE(computed_), applied_, digest_);
+  SNOWFLK_STATE(records_, machine_, sessions_, SNOWFLK_NOT_STATE(computed_, last_work_), applied_,
+                digest_);
 };
 
 }  // namespace snowflk::machine

@@ -78,7 +78,7 @@ void Parts::on(const Context&, const ClientGone& input) { requests_.on_client_go
 
 void Parts::on(const Context& context, const Stop&) {
   stopping_ = true;
-  stop_deadline_ = context.now + options_.election_timeout_max * 4;
+  stop_deadline_ = context.now + longest_stop(options_);
   // A node that starts again from a snapshot still has requests to answer.
   if (phase_ == Phase::booting && requests_.under_way() + requests_.parked() > 0) return;
   if (phase_ != Phase::running) halt(context, HaltKind::stopped, "stopped as asked");

@@ -82,6 +82,7 @@ class Parts {
   void give_up_directory(const Context& context, NodeId told_by);
   void leave_raft(const Context& context);
   void leave_if_stopping(const Context& context);
+  [[nodiscard]] bool may_leave_at_once() const;
   void leave(const Context& context);
   void halt(const Context& context, HaltKind kind, std::string_view reason);
 

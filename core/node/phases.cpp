@@ -222,6 +222,12 @@ void Parts::leave_if_stopping(const Context& context) {
   leave(context);
 }
 
+/// A node that was asked to stop may lose its place in the cluster meanwhile. It then has nothing
+/// to finish.
+bool Parts::may_leave_at_once() const {
+  return stopping_ && (phase_ == Phase::waiting || phase_ == Phase::refusing);
+}
+
 /// Tells all clients who still wait that they get no answer.
 void Parts::leave(const Context& context) {
   SNOWFLK_ASSERT(stopping_);

@@ -22,6 +22,7 @@ void begin_version_if_due(const Requests::Lent& lent, Requests& requests) {
 void Parts::settle(const Context& context, bool ran) {
   more_work_ = false;
   if (phase_ == Phase::booting && context.now >= stop_deadline_) return leave(context);
+  if (may_leave_at_once()) return leave(context);
   if (reopens_ && phase_ == Phase::booting && !membership_.directories().owes_reason() &&
       disk_is_settled()) {
     reopen(context);
@@ -108,6 +109,7 @@ void Parts::apply_committed(const Context& context) {
                       " of the log cannot be applied: " + std::string{as_text(entry->reply)});
     }
     outbox_.budget().spend_entry();
+    outbox_.budget().spend_work(context.replica.last_work());
     // Replies can differ although states do not: under an earlier minor, or while a user's program
     // is replaced. That must not keep members apart for good. So the digest begins anew with the
     // comparisons, and with each leader.
@@ -195,7 +197,6 @@ void Parts::install(const Context& context) {
 
 void Parts::repair(const Context& context) {
   SNOWFLK_ASSERT(phase_ == Phase::refusing);
-  if (stopping_) return leave(context);
   if (installer_.is_installing()) return;
   if (repairer_.is_dropping()) {
     // This ends with a start that finds the data gone, and so asks for a snapshot.
@@ -252,6 +253,7 @@ void Parts::end_effects(const Context& context) {
 
 Instant Parts::deadline(const Context& context) const {
   if (more_work_ && phase_ != Phase::stopped) return Instant{0};
+  if (may_leave_at_once()) return Instant{0};
   switch (phase_) {
     case Phase::stopped: return kNever;
     case Phase::waiting:

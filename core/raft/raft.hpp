@@ -163,6 +163,9 @@ class Raft {
   void use_leases() { uses_leases_ = true; }
   /// A leader uses no lease for the rest of its term.
   void end_lease() { lease_ended_in_ = hard_state_.current_term; }
+  [[nodiscard]] bool has_ended_lease() const {
+    return uses_leases_ && role_ == Role::leader && !wants_lease();
+  }
   [[nodiscard]] bool has_lease(Instant now) const;
   /// This server makes no longer promises; 0: none. The caller has stored `longest`, and gives it
   /// to keep_promise() at each start.

@@ -47,6 +47,7 @@ struct StepView {
   Instant deadline = kNever;      // when it must be stepped at the latest, by that clock
   bool told_to_campaign = false;  // a script ordered an election without a pre-vote
   bool told_to_stop = false;
+  bool booted = false;        // This is the first step of its process.
   bool undisturbed = false;   // so far no process crashed, no link was cut, and no order was forced
   bool began_anew = false;    // if it has started in this step: with a new directory
   bool rolled_back = false;   // its directory was ever set back to an older copy

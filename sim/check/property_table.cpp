@@ -66,7 +66,8 @@ constexpr auto kRaftProperties = std::to_array<PropertyRow>({
      "A leader looks for the last common entry term by term, not entry by entry."},
     {"clean_stops", "liveness",
      "A node that is told to stop first answers the requests that it has accepted, and a leader "
-     "first commits its entries. Where nodes are only stopped and started one by one, no client "
+     "first commits its entries. In any phase it ends within four `election_timeout_max`. "
+     "Where nodes are only stopped and started one by one, no client "
      "gets `outcome unknown` or the refusal of a former leader, and a former leader stays for a "
      "moment after it has heard of the next."},
     {"leader_has_room", "liveness", "A leader whose log has no room for another entry steps down."},

@@ -192,6 +192,7 @@ StepView World::view(const StepRecord& record) const {
   view.node = record.node;
   view.at = Instant{record.at.value};
   view.event = record.event.value;
+  view.booted = record.booted;
   view.events = buffers_.effects.events;
   view.sends = buffers_.effects.sends;
   view.replies = buffers_.effects.replies;

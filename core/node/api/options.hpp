@@ -41,8 +41,8 @@ struct Options {
   /// Whether a leader answers reads by a lease. Then no member's clock may run faster or slower
   /// than real time by more than so many parts per million.
   bool leases = false;
-  u32 drift_ppm_max = 10'000;
-  NodeBounds bounds;  // Only simulated nodes have others than the shipped ones.
+  u32 drift_ppm_max = 110'000;  // Linux lets a time daemon slew a clock by a little over 10 %.
+  NodeBounds bounds;            // Only simulated nodes have others than the shipped ones.
   /// Whether a leader that no majority answers steps down, and whether a node that hears a leader
   /// refuses its vote to others. Safety depends on neither. Only simulated nodes do without.
   bool check_quorum = true;
@@ -95,6 +95,9 @@ constexpr u16 meta_format_of(u16 version) {
 }
 static_assert(meta_format_of(wire::kFrameMinor) == bitcask::kMetaFormat,
               "a new minor comes with a new format of the metadata");
+
+/// A node that is asked to stop halts within this time.
+inline Duration longest_stop(const Options& options) { return options.election_timeout_max * 4; }
 
 inline constexpr u32 kDriftPpmMax = 500'000;
 

@@ -64,11 +64,13 @@ WaitingRead* Reads::first_ready(LogIndex applied) {
 // Thesis §6.4, 4. and 5.: "It waits for its state machine to advance at least as far as the
 // readIndex", then it "issues the query against its state machine".
 std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
-                                             const bitcask::Store& store, bitcask::Output out) {
-  if (auto fetched = answer_fetched(replica, store, out)) return fetched;
+                                             const bitcask::Store& store, bitcask::Output out,
+                                             StepBudget& budget) {
+  if (auto fetched = answer_fetched(replica, store, out, budget)) return fetched;
   while (WaitingRead* read = first_ready(replica.applied())) {
+    if (budget.spent()) break;
     fetch_.clear();
-    if (answer(read->command, replica, fetch_)) {
+    if (answer(read->command, replica, fetch_, budget)) {
       const ReadAnswer answered{.origin = read->origin, .reply = reply_};
       pop_ready();
       return answered;
@@ -82,14 +84,16 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
 }
 
 std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
-                                                const bitcask::Store& store, bitcask::Output out) {
+                                                const bitcask::Store& store, bitcask::Output out,
+                                                StepBudget& budget) {
   for (FetchingRead& fetching : fetching_) {
+    if (budget.spent()) break;
     if (!std::exchange(fetching.news, false)) continue;
     SNOWFLK_ASSERT(fetching.read.confirmed);
     if (fetching.failed) {
       reply_.clear();
       machine::ReplyWriter{reply_}.error(machine::ErrorKind::refused, machine::kDiskErrorText);
-    } else if (!answer(fetching.read.command, replica, fetching.fetch)) {
+    } else if (!answer(fetching.read.command, replica, fetching.fetch, budget)) {
       fetching.fetch.ask(store, out);
       continue;
     }
@@ -101,10 +105,13 @@ std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
 }
 
 /// Runs the read and writes its reply. Returns false if it needs values that are not in memory.
-bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch) {
+bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch,
+                   StepBudget& budget) {
   reply_.clear();
   machine::ReplyWriter reply{reply_};
-  const machine::ApplyStatus ran = replica.read(command, fetch.given(), reply, ++attempts_);
+  u64 work = 0;
+  const machine::ApplyStatus ran = replica.read(command, fetch.given(), reply, ++attempts_, &work);
+  budget.spend_work(work);
   SNOWFLK_ASSERT(ran != machine::ApplyStatus::malformed);  // Validated at admission.
   if (ran == machine::ApplyStatus::done) return true;
   const auto damaged = fetch.damaged();

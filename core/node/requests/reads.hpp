@@ -13,6 +13,7 @@
 #include "core/machine/replica.hpp"
 #include "core/node/apply/fetch.hpp"
 #include "core/node/outbox/origin.hpp"
+#include "core/node/outbox/step_budget.hpp"
 #include "core/raft/output.hpp"
 
 namespace snowflk::node {
@@ -70,10 +71,12 @@ class Reads {
   [[nodiscard]] WaitingRead* first_ready(LogIndex applied);
   /// Removes the first read: it was answered, or waits for values.
   void pop_ready() { waiting_.pop_front(); }
-  /// The next answer that `replica` can give in its present state; nothing if there is none. A read
-  /// whose values are not in memory asks for them and waits apart from the others.
+  /// The next answer that `replica` can give in its present state; nothing if there is none, or if
+  /// the budget is spent. A read whose values are not in memory asks for them and waits apart from
+  /// the others.
   std::optional<ReadAnswer> next_answer(const machine::Replica& replica,
-                                        const bitcask::Store& store, bitcask::Output out);
+                                        const bitcask::Store& store, bitcask::Output out,
+                                        StepBudget& budget);
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
@@ -104,8 +107,9 @@ class Reads {
  private:
   [[nodiscard]] bool gathered() const;
   std::optional<ReadAnswer> answer_fetched(const machine::Replica& replica,
-                                           const bitcask::Store& store, bitcask::Output out);
-  bool answer(Bytes command, const machine::Replica& replica, Fetch& fetch);
+                                           const bitcask::Store& store, bitcask::Output out,
+                                           StepBudget& budget);
+  bool answer(Bytes command, const machine::Replica& replica, Fetch& fetch, StepBudget& budget);
 
   Ring<WaitingRead> waiting_;  // in the order they came, so the confirmed ones are in front
   std::vector<FetchingRead> fetching_;

@@ -69,7 +69,8 @@ void Requests::go_on(const Lent& lent) {
   }
   if (reads_.round_due() || reads_.round_overdue(context.now)) ask_for_round(lent);
   while (!context.outbox.budget().spent()) {
-    const auto answered = reads_.next_answer(context.replica, context.store, context.out());
+    const auto answered =
+        reads_.next_answer(context.replica, context.store, context.out(), context.outbox.budget());
     if (!answered) break;
     context.answer(answered->origin, answered->reply);
   }

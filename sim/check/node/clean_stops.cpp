@@ -54,6 +54,7 @@ CleanStops::CleanStops(const WorldOptions& options)
       handed_over_(options.nodes) {}
 
 Finding CleanStops::observe(const StepView& view) {
+  if (view.booted) told_[view.node.value - 1].reset();
   if (view.told_to_stop) told_[view.node.value - 1] = view.clock;
   only_stops_ &= view.undisturbed;
   // A program that is too old for its log halts by itself. To the others that is a crash.
@@ -63,7 +64,7 @@ Finding CleanStops::observe(const StepView& view) {
   }
   if (!told_[view.node.value - 1]) return std::nullopt;
   if (Finding finding = steps_down(view)) return finding;
-  if (view.halt.empty()) return std::nullopt;
+  if (view.halt.empty()) return stays(view);
   Finding finding = halts(view);
   if (!finding && only_stops_) finding = lingers(view);
   handed_over_[view.node.value - 1].reset();
@@ -83,6 +84,13 @@ Finding CleanStops::steps_down(const StepView& view) {
       "node {} was told to stop, and gave up its leadership at {} before it had committed {} "
       "accepted commands",
       view.node.value, text_of(view.at), view.state->proposed()));
+}
+
+Finding CleanStops::stays(const StepView& view) const {
+  if (view.deadline <= *told_[view.node.value - 1] + grace_) return std::nullopt;
+  return unanswered(
+      fmt::format("node {} was told to stop, but at {} it plans to run on past its deadline",
+                  view.node.value, text_of(view.at)));
 }
 
 Finding CleanStops::halts(const StepView& view) const {

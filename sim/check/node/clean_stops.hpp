@@ -19,6 +19,7 @@ class CleanStops {
  private:
   [[nodiscard]] Finding steps_down(const StepView& view);
   [[nodiscard]] Finding lingers(const StepView& view) const;
+  [[nodiscard]] Finding stays(const StepView& view) const;
   [[nodiscard]] Finding halts(const StepView& view) const;
   [[nodiscard]] Finding answers(const StepView& view) const;
 

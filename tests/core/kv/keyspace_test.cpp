@@ -69,7 +69,10 @@ TEST_CASE("an expired key is absent for every command before it is reaped") {
   db.tick(1);
   CHECK(db("DBSIZE") == "1");
   CHECK(db("KEYS *") == "kept");
-  CHECK(db("SCAN 0") == "0 kept");
+  for (const std::string zero : {"0", "00", "+0", "-0"}) CHECK(db("SCAN " + zero) == "0 kept");
+  for (const std::string wrong : {"+", "-", "-1", "0-1", "0+0", "0x0", "++0"}) {
+    CHECK(refusal_of({"SCAN", wrong}).contains("invalid cursor"));
+  }
   for (int round = 0; round < 8; ++round, db.tick(0)) CHECK(db("RANDOMKEY") == "kept");
   CHECK(db.exec("GET a;TTL a;PERSIST a;EXPIRE a 9;COPY a e") == "nil -2 0 0 0");
   CHECK(db("DEL a") == "0");

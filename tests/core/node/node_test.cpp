@@ -346,6 +346,29 @@ TEST_CASE("a step sends a limited amount of replies, however many are due") {
   }
 }
 
+TEST_CASE("a step does a limited amount of work, however short the replies are") {
+  const std::string pattern = "*" + std::string(200, 'k') + "x";
+  const std::vector<std::vector<std::string_view>> commands{{"KEYS", pattern},
+                                                            {"SCAN", "0", "MATCH", pattern},
+                                                            {"BITCOUNT", "k"},
+                                                            {"SET", "k", "w", "IFEQ", "x"}};
+  BenchCluster cluster(3);
+  const u32 leader = cluster.elect();
+  REQUIRE(cluster.ask(leader, {"SET", std::string(400, 'k'), "v"}) == "+OK");
+  REQUIRE(cluster.ask(leader, {"SET", "k", std::string(100'000, 'v')}) == "+OK");
+  for (const auto& words : commands) {
+    CAPTURE(words.front());
+    const std::string reply = cluster.ask(leader, words);
+    cluster.host(leader).most_replies = 0;
+    std::vector<node::RequestId> asked(200);
+    for (node::RequestId& request : asked) request = cluster.request(leader, words);
+    cluster.run(milliseconds(30));
+    CHECK(
+        std::ranges::all_of(asked, [&](node::RequestId id) { return cluster.reply(id) == reply; }));
+    CHECK(cluster.host(leader).most_replies < 50);
+  }
+}
+
 TEST_CASE("one batch costs one sync of the log") {
   BenchCluster cluster(1, 64ULL << 20);  // One segment holds it all: a new one costs syncs too.
   cluster.elect();
