@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 
 #include <array>
+#include <sstream>
 
 #include "real/config/config.hpp"
 
@@ -14,6 +15,31 @@ int no_passphrase(char* /*buffer*/, int /*size*/, int /*writes*/, void* /*data*/
 Owned<BIO> reader_of(const std::string& text) {
   ERR_clear_error();
   return Owned<BIO>{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))};
+}
+
+/// OpenSSL passes over a block whose lines are indented, or whose first line has the byte order
+/// mark of a file that was appended. This takes both away, and drops comments.
+Result<std::string> read_pem(const std::string& path) {
+  const auto text = read_text_file(path);
+  if (!text) return std::unexpected{text.error()};
+  std::string plain;
+  std::istringstream lines{*text};
+  for (std::string line; std::getline(lines, line);) {
+    line.erase(0, line.find_first_not_of(" \t\xef\xbb\xbf"));
+    if (!line.starts_with('#')) plain.append(line).append("\n");
+  }
+  return plain;
+}
+
+/// How many certificates begin, and how many end, in `text`.
+std::size_t count_borders(std::string_view text) {
+  constexpr std::string_view kBorder = " CERTIFICATE--";
+  std::size_t count = 0;
+  for (auto at = text.find(kBorder); at != std::string_view::npos;
+       at = text.find(kBorder, at + 1)) {
+    count += 1;
+  }
+  return count;
 }
 
 std::string address_text(const std::string& bytes) {
@@ -55,7 +81,7 @@ std::string take_error() {
 
 Result<std::vector<Owned<X509>>> read_certificates(const std::string& path) {
   if (auto ready = load(); !ready) return std::unexpected{ready.error()};
-  const auto text = read_text_file(path);
+  const auto text = read_pem(path);
   if (!text) return std::unexpected{text.error()};
   const Owned<BIO> reader = reader_of(*text);
   std::vector<Owned<X509>> all;
@@ -66,12 +92,17 @@ Result<std::vector<Owned<X509>>> read_certificates(const std::string& path) {
   const std::string why = take_error();
   if (!is_whole) return lasting_failure(path + " has a damaged certificate: " + why);
   if (all.empty()) return lasting_failure(path + " has no certificate in the PEM format");
+  if (count_borders(*text) != 2 * all.size() || text->contains('\0')) {
+    return lasting_failure(path +
+                           " has a certificate that cannot be read: each must be text, between the "
+                           "lines -----BEGIN CERTIFICATE----- and -----END CERTIFICATE-----");
+  }
   return all;
 }
 
 Result<Owned<EVP_PKEY>> read_private_key(const std::string& path) {
   if (auto ready = load(); !ready) return std::unexpected{ready.error()};
-  const auto text = read_text_file(path);
+  const auto text = read_pem(path);
   if (!text) return std::unexpected{text.error()};
   Owned<EVP_PKEY> key{
       PEM_read_bio_PrivateKey(reader_of(*text).get(), nullptr, no_passphrase, nullptr)};

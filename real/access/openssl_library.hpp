@@ -40,11 +40,12 @@
   EACH(X509_STORE_CTX_free) EACH(X509_STORE_CTX_get0_chain) EACH(X509_STORE_CTX_get_error) \
   EACH(X509_STORE_CTX_init) EACH(X509_STORE_CTX_new) EACH(X509_STORE_CTX_set_purpose) \
   EACH(X509_STORE_add_cert) EACH(X509_STORE_get0_objects) EACH(X509_VERIFY_PARAM_set1_ip_asc) \
-  EACH(X509_add_ext) EACH(X509_check_private_key) EACH(X509_cmp) EACH(X509_free) \
+  EACH(X509_add_ext) EACH(X509_check_private_key) EACH(X509_free) \
   EACH(X509_get0_notAfter) EACH(X509_get_ext_d2i) EACH(X509_get_serialNumber) \
   EACH(X509_get_subject_name) EACH(X509_getm_notAfter) EACH(X509_getm_notBefore) EACH(X509_new) \
   EACH(X509_set_issuer_name) EACH(X509_set_pubkey) EACH(X509_set_version) EACH(X509_sign) \
-  EACH(X509_time_adj_ex) EACH(X509_verify_cert) EACH(X509_verify_cert_error_string)
+  EACH(X509_time_adj_ex) EACH(X509_verify_cert) EACH(X509_verify_cert_error_string) \
+  EACH(EVP_PKEY_eq) EACH(X509_get0_pubkey) EACH(X509_subject_name_cmp)
 // clang-format on
 
 namespace snowflk::real {

@@ -70,6 +70,12 @@ Result<void> use_certificate(SSL_CTX* context, const TlsFiles& files) {
   return {};
 }
 
+/// An authority may get a certificate with new dates. It keeps its name and its key.
+bool is_same_authority(const X509* a, const X509* b) {
+  return X509_subject_name_cmp(a, b) == 0 &&
+         EVP_PKEY_eq(X509_get0_pubkey(a), X509_get0_pubkey(b)) == 1;
+}
+
 bool expect_host(SSL* ssl, std::string host) {
   if (host.empty()) return true;
   if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), host.c_str()) == 1) return true;
@@ -89,7 +95,10 @@ Result<TlsContext> TlsContext::load(const TlsFiles& files) {
   if (context == nullptr) return lasting_failure("cannot set TLS up: " + openssl::take_error());
   TlsContext loaded;
   loaded.context_.reset(context, SSL_CTX_free);
-  SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
+  // The system's configuration may ask for more.
+  if (SSL_CTX_get_min_proto_version(context) < TLS1_2_VERSION) {
+    SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
+  }
   SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20");
   // No session is resumed, so each connection is judged by the present authorities.
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET);
@@ -118,6 +127,7 @@ i64 TlsContext::ends() const {
 
 std::string TlsContext::why_untrusted() const {
   for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
+    if (purpose == X509_PURPOSE_SSL_SERVER && !name()) continue;  // It is a client's.
     const int error = X509_STORE_CTX_get_error(verify_own(context_.get(), purpose).get());
     if (error == X509_V_ERR_INVALID_PURPOSE) return "it needs the usages serverAuth and clientAuth";
     if (error != X509_V_OK) return X509_verify_cert_error_string(error);
@@ -235,7 +245,7 @@ bool TlsSession::is_distrusted_by(const TlsContext& context) const {
   const auto* trusted = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context.context_.get()));
   for (int at = 0; at < sk_X509_OBJECT_num(trusted); ++at) {
     const X509* const authority = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(trusted, at));
-    if (authority != nullptr && X509_cmp(authority, root) == 0) return false;
+    if (authority != nullptr && is_same_authority(authority, root)) return false;
   }
   return true;
 }

@@ -88,6 +88,33 @@ TEST_CASE("half a configuration of TLS or users is refused") {
   }
 }
 
+TEST_CASE("an appended authority is trusted or refused, and never passed over") {
+  const Scratch own;
+  const Scratch other;
+  TlsFiles files = certify(own.path(), 7, 1);
+  const std::string first = read_text_file(certify(other.path(), 7, 1).ca).value();
+  const std::string second = read_text_file(files.ca).value();
+  files.ca = own.path() + "/both";
+  const auto outcome_of = [&](const std::string& appended) {
+    std::ofstream{files.ca} << first << appended;
+    const auto context = TlsContext::load(files);
+    return context ? context->why_untrusted() : context.error().text;
+  };
+  const auto with_lines = [&](const std::string& begin, const std::string& end) {
+    std::string text = begin;
+    for (const char letter : second) text += letter == '\n' ? end + begin : std::string{letter};
+    return text;
+  };
+  CHECK(outcome_of(with_lines("  ", "\n")).empty());
+  CHECK(outcome_of(with_lines("\t", "\r\n")).empty());
+  CHECK(outcome_of("\xef\xbb\xbf" + second).empty());
+  CHECK(outcome_of(with_lines("# ", "\n")).contains("issuer"));
+  for (const std::string& wrong :
+       {with_lines("> ", "\n"), with_lines("", "\\n"), second.substr(1), second.substr(30)}) {
+    CHECK(outcome_of(wrong).starts_with(files.ca + " has a "));
+  }
+}
+
 TEST_CASE("each open port without protection gets a warning") {
   Config config;
   const Users known = Users::parse(kThreeUsers, "users").value();

@@ -1,6 +1,7 @@
 // `snowflk certs`: makes an authority, and certificates for nodes and clients.
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <sstream>
@@ -10,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "real/access/authority.hpp"
+#include "real/access/tls.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/server/ask_node.hpp"
@@ -76,11 +78,23 @@ real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOpt
   return requests;
 }
 
+/// The files may be damaged, expired, or from another authority.
+void warn_if_unusable(const real::TlsFiles& files) {
+  const auto context = real::TlsContext::load(files);
+  const std::string why = context ? context->why_untrusted() : context.error().text;
+  if (!why.empty()) complain(fmt::format("warning: {} cannot be used: {}", files.cert, why));
+}
+
 /// Returns what it has done.
 real::Result<std::string> provide_certificate(CertificateRequest request,
                                               const CertsOptions& options) {
   const real::TlsFiles files = real::files_of_certificate(options.directory, request.name);
   const auto old = real::issued_as(options.directory, request.name);
+  std::error_code unknown;
+  if (!old && std::filesystem::exists(files.cert, unknown)) {
+    complain(
+        fmt::format("warning: {} cannot be read, so it is replaced without its hosts", files.cert));
+  }
   if (old && !options.renews) {
     const auto unfit = [&](const std::string& why) {
       return real::lasting_failure(fmt::format("{} {}: --renew replaces it", files.cert, why));
@@ -89,11 +103,13 @@ real::Result<std::string> provide_certificate(CertificateRequest request,
     for (const std::string& host : request.hosts) {
       if (std::ranges::count(old->hosts, host) == 0) return unfit("does not name " + host);
     }
+    warn_if_unusable(files);
     return fmt::format("kept {} as it is; --renew replaces it", files.cert);
   }
   if (old) request.hosts.insert(request.hosts.end(), old->hosts.begin(), old->hosts.end());
   const auto issued = real::issue_certificate(options.directory, request);
   if (!issued) return std::unexpected{issued.error()};
+  warn_if_unusable(files);
   return fmt::format("made {} and {} for {}", files.cert, files.key,
                      request.peer ? real::text_of(request.peer) : "a client");
 }
