@@ -1,6 +1,4 @@
 // A node in a user's process (snowflk/node.hpp): what runs on the threads that call it.
-#include <signal.h>
-
 #include <atomic>
 #include <utility>
 
@@ -9,6 +7,7 @@
 #include "real/node/call_room.hpp"
 #include "real/node/node_thread.hpp"
 #include "real/node/running_nodes.hpp"
+#include "real/os/threads.hpp"
 #include "snowflk/node.hpp"
 
 namespace snowflk {
@@ -18,26 +17,6 @@ std::atomic<std::size_t>& count_of_nodes() {
   static std::atomic<std::size_t> count = 0;
   return count;
 }
-
-/// Threads that begin while it lives get none of the program's signals. A write beyond `ulimit -f`
-/// is then a failed call like any other.
-class BlockedSignals {
- public:
-  BlockedSignals() {
-    sigset_t set;
-    ::sigfillset(&set);
-    for (const int own : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGSYS, SIGPROF}) {
-      ::sigdelset(&set, own);
-    }
-    ::pthread_sigmask(SIG_BLOCK, &set, &before_);
-  }
-  BlockedSignals(const BlockedSignals&) = delete;
-  BlockedSignals& operator=(const BlockedSignals&) = delete;
-  ~BlockedSignals() { ::pthread_sigmask(SIG_SETMASK, &before_, nullptr); }
-
- private:
-  sigset_t before_{};
-};
 
 void end_call(detail::PendingCall& pending, const std::string& name, real::CallEnd end) {
   try {
@@ -152,11 +131,11 @@ struct AnyNode::State {
 AnyNode::AnyNode(const AnyType& type, const NodeConfig& config, detail::AnyCallbacks callbacks)
     : state_(std::make_unique<State>(type, config, std::move(callbacks))) {
   {
-    const BlockedSignals blocked;
+    const real::BlockedSignals blocked;
     state_->thread.start();
   }
   state_->thread.await_start();
-  const BlockedSignals blocked;
+  const real::BlockedSignals blocked;
   state_->callbacks.start();
 }
 

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <memory>
+#include <mutex>
 #include <string>
 
 #include <nlohmann/json.hpp>
-#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/sinks/base_sink.h>
 #include <spdlog/spdlog.h>
 
 #include "real/os/clock.hpp"
@@ -48,6 +50,34 @@ class JsonFormatter final : public spdlog::formatter {
   NodeId self_;
 };
 
+std::atomic<u64>& count_of_dropped() {
+  static std::atomic<u64> count = 0;
+  return count;
+}
+
+class DroppingSink final : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  explicit DroppingSink(std::function<bool(std::string_view)> write) : write_(std::move(write)) {}
+
+ protected:
+  void sink_it_(const spdlog::details::log_msg& said) override {
+    spdlog::memory_buf_t text;
+    if (untold_ != 0) {
+      const std::string gap =
+          fmt::format("{} lines were dropped here, because nobody read the log in time", untold_);
+      formatter_->format({said.logger_name, spdlog::level::warn, gap}, text);
+    }
+    formatter_->format(said, text);
+    untold_ = write_({text.data(), text.size()}) ? 0 : untold_ + 1;
+    if (untold_ != 0) count_of_dropped() += 1;
+  }
+  void flush_() override {}
+
+ private:
+  std::function<bool(std::string_view)> write_;
+  u64 untold_ = 0;
+};
+
 }  // namespace
 
 std::string json_log_line(LogLevel level, NodeId self, std::string_view message) {
@@ -72,15 +102,19 @@ void ThreadLog::write(LogLevel level, std::string_view line) const {
   if (takes(level)) write_(kLevelNames[std::to_underlying(level)], line);
 }
 
-void start_log(std::string_view level, NodeId self, bool as_json) {
+void start_log(std::string_view level, NodeId self, bool as_json,
+               std::function<bool(std::string_view)> write) {
   auto logger = std::make_shared<spdlog::logger>("node " + std::to_string(self.value),
-                                                 std::make_shared<spdlog::sinks::stderr_sink_mt>());
+                                                 std::make_shared<DroppingSink>(std::move(write)));
   logger->set_pattern("%Y-%m-%dT%H:%M:%S.%e %n %l: %v");
   if (as_json) logger->set_formatter(std::make_unique<JsonFormatter>(self));
   logger->set_level(spdlog::level::from_str(std::string{level}));
-  logger->flush_on(spdlog::level::trace);
   spdlog::set_default_logger(std::move(logger));
 }
+
+void end_log() { spdlog::default_logger_raw()->set_level(spdlog::level::off); }
+
+u64 dropped_log_lines() { return count_of_dropped(); }
 
 bool logs(LogLevel level) {
   return thread_log != nullptr ? thread_log->takes(level) : spdlog::should_log(level_of(level));

@@ -1,4 +1,4 @@
-// The server's log: lines on standard error, or wherever a thread sends its own.
+// The server's log: lines for the whole process, or wherever a thread sends its own.
 //
 // Only log.cpp includes the library that writes them: it has all its code in headers, and every
 // file that includes them compiles it again.
@@ -17,7 +17,12 @@ namespace snowflk::real {
 enum class LogLevel : u8 { trace, debug, info, warn, error };
 
 /// Starts the log for lines of `level` ("trace" to "error", or "off") and above. Lines show `self`.
-void start_log(std::string_view level, NodeId self, bool as_json = false);
+/// They go to `write`, which returns false if it drops one. The log then says how many it lacks.
+void start_log(std::string_view level, NodeId self, bool as_json,
+               std::function<bool(std::string_view)> write);
+/// From now on the log takes no lines.
+void end_log();
+u64 dropped_log_lines();
 /// A line of a log in JSON, with the present time, and without its end.
 std::string json_log_line(LogLevel level, NodeId self, std::string_view message);
 

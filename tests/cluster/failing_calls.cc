@@ -2,7 +2,8 @@
 //
 // The variable FAILING_CALLS names a file of rules, which is read at each call. A rule is a line
 // "CALL ERRNO EVERY PART": one in EVERY such calls fails if the name of its file contains PART.
-// With the errno 0, a read or a write takes only half of its bytes.
+// With the errno 0, a read or a write takes only half of its bytes. With -1, the call prints
+// "hangs" and never returns.
 #include <fcntl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -60,6 +61,10 @@ std::optional<int> fault_of(const char* call, int fd, const char* name) {
 
 bool fails(const char* call, int fd, const char* name = nullptr, size_t* count = nullptr) {
   const auto error = fault_of(call, fd, name);
+  if (error == -1) {
+    ::syscall(SYS_write, STDERR_FILENO, "hangs\n", 6);
+    for (;;) ::pause();
+  }
   if (error == 0 && count != nullptr) *count = (*count + 1) / 2;
   if (error.value_or(0) == 0) return false;
   errno = *error;

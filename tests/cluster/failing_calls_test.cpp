@@ -227,6 +227,28 @@ class FewDescriptors {
   rlimit before_{};
 };
 
+TEST_CASE("if the disk or the loop hangs, one signal ends the node in time, and two at once") {
+  const Fault hang = GENERATE(Fault{"fdatasync", -1, "seg-"}, Fault{"send", -1, "socket"});
+  const bool twice = GENERATE(false, true);
+  CAPTURE(hang.call, twice);
+  const FailingCalls calls;
+  LoneNode server;
+  server.start({"--bootstrap", "--heartbeat-interval=20ms", "--election-timeout-min=100ms",
+                twice ? "--election-timeout-max=10s" : "--election-timeout-max=200ms"},
+               calls.starter());
+  REQUIRE(server.serves());
+  calls.set({hang});
+  auto client = RespClient::connect({"127.0.0.1", server.node().port}, kEnough);
+  REQUIRE(client);
+  CHECK(!client->call({"SET", "k", "v"}, milliseconds(100)));
+  REQUIRE(server.logs("hangs"));
+  if (twice) server.node().process->signal(SIGINT);
+  server.stop();
+  CHECK(server.last_line().contains("has not stopped in time"));
+  server.start();
+  CHECK(answers(server.node(), {"GET", "serves"}, "yes"));
+}
+
 TEST_CASE("an embedded store works in a program that has few descriptors left") {
   const TemporaryDirectory directory;
   const std::string path = directory.path() + "/store";

@@ -177,7 +177,6 @@ TEST_CASE("a command that ends every node is got past with a program that throws
       return named;
     }));
   }
-  for (LocalNode& node : nodes) node.process.reset();  // The supervisor kills them.
   for (LocalNode& node : nodes) tills.run(node, "mended");
   INFO(tills.logs());
   CHECK(client(till::v1::Sell{"tea", 1}) == 4);

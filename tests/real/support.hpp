@@ -25,7 +25,7 @@ namespace snowflk::real::test {
 
 /// Turns off the server's log.
 [[maybe_unused]] inline const bool kQuiet = [] {
-  start_log("off", NodeId{0});
+  end_log();
   return true;
 }();
 

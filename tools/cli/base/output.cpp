@@ -73,8 +73,7 @@ void clear_status() {
   static_cast<void>(write_all(STDERR_FILENO, "\r\x1b[K"));
 }
 
-void complain(std::string_view text) {
-  clear_status();
+std::string complaint(std::string_view text) {
   std::string line = fmt::format("{}: ", program_name());
   for (const char c : text) {
     const auto code = static_cast<unsigned char>(c);
@@ -84,8 +83,12 @@ void complain(std::string_view text) {
       line += fmt::format("\\x{:02x}", code);
     }
   }
-  line += '\n';
-  static_cast<void>(write_all(STDERR_FILENO, line));
+  return line + '\n';
+}
+
+void complain(std::string_view text) {
+  clear_status();
+  static_cast<void>(write_all(STDERR_FILENO, complaint(text)));
 }
 
 Exit refuse(std::string_view sentence) {

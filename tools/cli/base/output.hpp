@@ -43,8 +43,9 @@ std::string_view program_name();
 /// `path` is how it was started: its last part is the name.
 void set_program_name(std::string_view path);
 
-/// Prints one line on standard error: the program's name and `text`, with control characters
-/// escaped.
+/// One line with the program's name and `text`, with control characters escaped.
+std::string complaint(std::string_view text);
+/// Prints that line on standard error.
 void complain(std::string_view text);
 /// Prints what is wrong with the command line or an input, and returns the exit code for that.
 Exit refuse(std::string_view sentence);

@@ -19,9 +19,9 @@
 #include "real/client/join.hpp"
 #include "real/config/config.hpp"
 #include "real/os/log.hpp"
+#include "real/os/log_writer.hpp"
 #include "real/server/server.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/server/journal_file.hpp"
@@ -46,18 +46,25 @@ struct ServeOptions {
 
 using Judged = std::expected<void, real::Failure>;
 
-/// Prints a sentence in the form of the log, whatever its level is set to.
-void tell_operator(const real::Config& config, real::LogLevel level, const std::string& text) {
-  if (config.log_format != "json") {
-    return complain(level == real::LogLevel::warn ? "warning: " + text : text);
+/// What the process has besides its server. The signals' thread may write a line, so it ends first.
+struct ServingProcess {
+  real::LogWriter errors{STDERR_FILENO};
+  ServerSignals signals;
+
+  /// Prints a sentence in the form of the log, whatever its level is set to.
+  void tell(const real::Config& config, real::LogLevel level, const std::string& text) {
+    if (config.log_format == "json") {
+      errors.write(real::json_log_line(level, config.options.self, text) + "\n");
+    } else {
+      errors.write(complaint(level == real::LogLevel::warn ? "warning: " + text : text));
+    }
   }
-  write_all(STDERR_FILENO, real::json_log_line(level, config.options.self, text) + "\n");
-}
+};
 
 /// Refuses a variable that looks like a mistyped key. Other variables with the prefix may belong to
 /// somebody else (Kubernetes sets SNOWFLK_PORT for a service named snowflk), so they only cause a
 /// message.
-Judged judge_unknown_variables(const real::Config& config) {
+Judged judge_unknown_variables(const real::Config& config, ServingProcess& process) {
   constexpr std::string_view kPrefix = "SNOWFLK_";
   std::vector<std::string> known;
   for (const auto& key : real::keys()) known.push_back(real::variable_of(key));
@@ -75,7 +82,7 @@ Judged judge_unknown_variables(const real::Config& config) {
       return std::unexpected{
           real::Failure{fmt::format("{}; did you mean '{}{}'?", what, kPrefix, *near)}};
     }
-    tell_operator(config, real::LogLevel::info, what + ": it is ignored");
+    process.tell(config, real::LogLevel::info, what + ": it is ignored");
   }
   return {};
 }
@@ -101,7 +108,7 @@ Judged read_flags(real::Config& config, const ServeOptions& options) {
   return {};
 }
 
-Judged configure(real::Config& config, const ServeOptions& options) {
+Judged configure(real::Config& config, const ServeOptions& options, ServingProcess& process) {
   if (!options.file.empty()) {
     if (auto done = read_config_file(config, options.file); !done) return done;
   }
@@ -109,11 +116,11 @@ Judged configure(real::Config& config, const ServeOptions& options) {
   if (auto done = read_flags(config, options); !done) return done;
   config.options.bootstrap = options.bootstrap;
   config.options.trusts_state = options.trusts_state;
-  return judge_unknown_variables(config);
+  return judge_unknown_variables(config, process);
 }
 
-real::Result<std::unique_ptr<real::Server>> start_server(real::Config config, int signals,
-                                                         int samples) {
+real::Result<std::unique_ptr<real::Server>> start_server(real::Config config,
+                                                         ServerSignals& signals, int samples) {
   const auto descriptors = real::reserve_descriptors(config);
   if (!descriptors) return std::unexpected{descriptors.error()};
   std::unique_ptr<real::StepWatcher> watcher;
@@ -121,23 +128,24 @@ real::Result<std::unique_ptr<real::Server>> start_server(real::Config config, in
     watcher = std::make_unique<JournalFile>(config.journal, config.journal_bytes, config.options);
   }
   if (samples >= 0) watcher = std::make_unique<StepSampler>(samples, std::move(watcher));
-  const auto on_signal = [signals, may_cut = config.cut_signals](real::Server& server) {
-    on_server_signal(signals, may_cut, server);
+  const auto on_signal = [&signals, may_cut = config.cut_signals](real::Server& server) {
+    signals.pass_on(server, may_cut);
   };
   return real::Server::start(std::move(config), {.descriptors = *descriptors,
-                                                 .control = signals,
+                                                 .control = signals.descriptor(),
                                                  .on_control = on_signal,
                                                  .watcher = std::move(watcher),
                                                  .on_loaded = [] { notify_systemd("READY=1"); }});
 }
 
 /// The failure is lasting if a restart does not help.
-Judged run_node(real::Config& config, const ServeOptions& options) {
+Judged run_node(real::Config& config, const ServeOptions& options, ServingProcess& process) {
   using real::lasting_failure;
-  if (auto read = configure(config, options); !read) return lasting_failure(read.error().text);
+  if (auto read = configure(config, options, process); !read)
+    return lasting_failure(read.error().text);
   std::string warning;
   if (auto learned = real::learn_of_cluster(config, warning); !learned) return learned;
-  if (!warning.empty()) tell_operator(config, real::LogLevel::warn, warning);
+  if (!warning.empty()) process.tell(config, real::LogLevel::warn, warning);
   if (auto settled = real::settle(config); !settled) return lasting_failure(settled.error().text);
   std::error_code missing;  // if it cannot be reached either, opening it says why
   const auto place = std::filesystem::status(config.data_dir, missing);
@@ -148,10 +156,10 @@ Judged run_node(real::Config& config, const ServeOptions& options) {
     return lasting_failure(
         fmt::format("there is no directory {}; {}", config.data_dir, kFirstStartAdvice));
   }
-  real::start_log(config.log_level, config.options.self, config.log_format == "json");
-  const auto signals = take_server_signals();
-  if (!signals) return std::unexpected{signals.error()};
-  const auto server = start_server(config, signals->get(), options.samples);
+  real::start_log(config.log_level, config.options.self, config.log_format == "json",
+                  [&process](std::string_view line) { return process.errors.write(line); });
+  process.signals.allow_for_stop(node::longest_stop(config.options) + seconds(1));
+  const auto server = start_server(config, process.signals, options.samples);
   if (!server) return std::unexpected{server.error()};
   time_user_code();
   real::ServerEnd end = (*server)->run();
@@ -165,9 +173,17 @@ Judged run_node(real::Config& config, const ServeOptions& options) {
 Exit serve(const ServeOptions& options) {
   real::Config config;
   config.options.type = &served();
-  const Judged ended = run_node(config, options);
+  ServingProcess process;
+  const Judged begun = process.signals.start();
+  if (const Judged both = begun ? process.errors.start() : begun; !both) {
+    complain(both.error().text);
+    return Exit::environment;
+  }
+  const Judged ended = run_node(config, options, process);
+  real::end_log();
+  if (!ended) process.tell(config, real::LogLevel::error, ended.error().text);
+  process.errors.flush(seconds(1));
   if (ended) return Exit::pass;
-  tell_operator(config, real::LogLevel::error, ended.error().text);
   return ended.error().lasting ? Exit::usage : Exit::environment;
 }
 

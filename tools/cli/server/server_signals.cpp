@@ -1,44 +1,93 @@
 #include "tools/cli/server/server_signals.hpp"
 
 #include <signal.h>
-#include <sys/signalfd.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdlib>
 
+#include "real/os/clock.hpp"
 #include "real/os/log.hpp"
+#include "real/os/threads.hpp"
 #include "real/server/server.hpp"
 
 namespace snowflk::tools {
+namespace {
 
-real::Result<real::Fd> take_server_signals() {
+using real::LogLevel;
+
+constexpr Duration kLastMoment = milliseconds(100);
+
+sigset_t signals_of_server() {
   sigset_t set;
   ::sigemptyset(&set);
   for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2}) ::sigaddset(&set, signal);
-  if (const int error = ::pthread_sigmask(SIG_BLOCK, &set, nullptr); error != 0) {
-    return std::unexpected{real::system_failure("block signals", error)};
-  }
-  ::signal(SIGXFSZ, SIG_IGN);  // A file beyond `ulimit -f` is then a failed call like any other.
-  real::Fd fd{::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)};
-  if (!fd.open()) return std::unexpected{real::system_failure("make a signalfd")};
-  return fd;
+  return set;
 }
 
-void on_server_signal(int signals, bool may_cut, real::Server& server) {
-  using real::LogLevel;
-  signalfd_siginfo signal{};
-  if (::read(signals, &signal, sizeof signal) != static_cast<ssize_t>(sizeof signal)) return;
-  if (signal.ssi_signo == SIGHUP) {
+/// Negative: none has come.
+int next_signal(Instant until) {
+  const sigset_t set = signals_of_server();
+  if (until == kNever) return ::sigwaitinfo(&set, nullptr);
+  const i64 left = std::max<i64>((until - real::monotonic_now()).value, 0);
+  const timespec span{.tv_sec = left / seconds(1).value, .tv_nsec = left % seconds(1).value};
+  return ::sigtimedwait(&set, nullptr, &span);
+}
+
+}  // namespace
+
+real::Result<void> ServerSignals::start() {
+  const sigset_t set = signals_of_server();
+  ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
+  ::signal(SIGXFSZ, SIG_IGN);  // A file beyond `ulimit -f` is then a failed call like any other.
+  ready_ = real::Fd{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+  if (!ready_.open()) return std::unexpected{real::system_failure("make an eventfd")};
+  return real::start_thread(thread_, [this] { watch(); });
+}
+
+ServerSignals::~ServerSignals() {
+  if (!thread_.joinable()) return;
+  is_over_ = true;
+  ::pthread_kill(thread_.native_handle(), SIGHUP);
+  thread_.join();
+}
+
+// Ending the process loses nothing: all that the node has acknowledged is durable.
+void ServerSignals::watch() {
+  for (Instant end = kNever; real::monotonic_now() < end;) {
+    const int signal = next_signal(end);
+    if (is_over_) return;
+    if (signal == SIGTERM || signal == SIGINT) {
+      const Duration span{stop_ns_};
+      if (span == Duration{}) std::_Exit(0);
+      end = std::min(end, real::monotonic_now() + (end == kNever ? span : kLastMoment));
+      stops_ += 1;
+    }
+    if (signal == SIGHUP) reloads_ = true;
+    if (signal == SIGUSR1 || signal == SIGUSR2) cut_ = signal;
+    ::eventfd_write(ready_.get(), 1);
+  }
+  real::log(LogLevel::warn, "the node has not stopped in time, so the process ends now");
+  std::this_thread::sleep_for(std::chrono::nanoseconds{kLastMoment.value});  // for that line
+  std::_Exit(0);
+}
+
+void ServerSignals::pass_on(real::Server& server, bool may_cut) {
+  eventfd_t count = 0;
+  ::eventfd_read(ready_.get(), &count);
+  if (reloads_.exchange(false)) {
     [[maybe_unused]] const auto logged = server.reload();
-    return;
   }
-  if (signal.ssi_signo != SIGUSR1 && signal.ssi_signo != SIGUSR2) {
+  for (u32 left = stops_.exchange(0); left > 0; --left) {
     notify_systemd("STOPPING=1");
-    return server.stop();
+    server.stop();
   }
-  const bool cut = signal.ssi_signo == SIGUSR1;
+  const int signal = cut_.exchange(0);
+  if (signal == 0) return;
+  const bool cut = signal == SIGUSR1;
   if (!may_cut) {
     return real::log(LogLevel::info, "{} is ignored: cut_signals is off",
                      cut ? "SIGUSR1" : "SIGUSR2");
