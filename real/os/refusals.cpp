@@ -33,4 +33,15 @@ std::optional<std::string> Refusals::tell(Instant now, std::string_view what) {
   return text;
 }
 
+// A stranger may choose a part of the reason. So past a number of them, all share one limit.
+void RepeatedLines::log(LogLevel level, Instant now, std::string_view reason,
+                        std::string_view line) {
+  constexpr std::size_t kReasonsMax = 32;
+  constexpr std::size_t kReasonBytesMax = 100;
+  reason = reason.substr(0, kReasonBytesMax);
+  if (by_reason_.size() >= kReasonsMax && !by_reason_.contains(reason)) reason = {};
+  if (const auto told = by_reason_[std::string{reason}].tell(now, line))
+    real::log(level, "{}", *told);
+}
+
 }  // namespace snowflk::real

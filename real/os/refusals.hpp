@@ -1,11 +1,13 @@
 // Limits the log lines about a failure that repeats: one at once, then ever fewer.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "core/base/types.hpp"
+#include "real/os/log.hpp"
 
 namespace snowflk::real {
 
@@ -19,6 +21,15 @@ class Refusals {
   Instant next_{0};
   Duration wait_{0};
   u64 untold_ = 0;
+};
+
+/// Logs what a stranger can repeat. Each reason is limited by itself, so that one hides no other.
+class RepeatedLines {
+ public:
+  void log(LogLevel level, Instant now, std::string_view reason, std::string_view line);
+
+ private:
+  std::map<std::string, Refusals, std::less<>> by_reason_;
 };
 
 }  // namespace snowflk::real

@@ -68,7 +68,8 @@ Link* Links::adopt(Fd fd, bool connecting, Instant now) {
   auto stream =
       Stream::adopt(std::move(fd), poller_, {.source = Source::peer, .number = number}, connecting);
   if (!stream) {
-    log(LogLevel::warn, "the connection of a peer was dropped: {}", stream.error().text);
+    refusals_.log(LogLevel::warn, now, "adopt",
+                  "the connection of a peer was dropped: " + stream.error().text);
     return nullptr;
   }
   return &links_.try_emplace(number, number, std::move(*stream), now).first->second;
@@ -143,7 +144,8 @@ bool Links::close(u64 number, Instant now) {
   links_.erase(found);
   Peer* peer = find_peer(id);
   if (peer == nullptr) {
-    log(LogLevel::warn, "a connection to the peer port, from {}, is closed: {}", from, why);
+    refusals_.log(LogLevel::warn, now, why,
+                  fmt::format("a connection to the peer port, from {}, is closed: {}", from, why));
     return false;
   }
   if (peer->link == number || peer->dialled == number) {
@@ -153,7 +155,7 @@ bool Links::close(u64 number, Instant now) {
   if (has_failed_tls) peer->tries_plain = config_.tls_peers == TlsMode::optional;
   // The log tells of a peer that is back but refused, once for each reason.
   if (was_up || (has_failed_tls && std::exchange(peer->refusal, why) != why)) peer->failures = 0;
-  if (peer->link == 0) log_failure(*peer, why);
+  if (peer->link == 0) log_failure(*peer, why, now);
   if (epoch == 0) return false;
   target_.step(node::PeerDown{.peer = id, .epoch = epoch});
   return true;

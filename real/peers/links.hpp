@@ -91,6 +91,8 @@ class Links {
   void ask_for_reports();
   /// The peers whose links are up, listed or not, ascending.
   [[nodiscard]] std::vector<NodeId> connected() const;
+  /// The numbers that two nodes use at once.
+  [[nodiscard]] std::vector<NodeId> contested(Instant now) const;
   /// Null unless it is up.
   [[nodiscard]] const Link* link_to(NodeId id) const;
 
@@ -120,6 +122,12 @@ class Links {
     bool tries_plain = false;  // Its last handshake has failed, and TLS is optional.
     std::string refusal{};     // what was last logged about its TLS
     u64 failures = 0;          // since it was last up
+    u64 takeovers = 0;         // how often in a row a new link has soon replaced a live one
+    Instant contested_until{0};
+
+    [[nodiscard]] bool is_contested(Instant now) const {
+      return takeovers > 4 && now < contested_until;
+    }
   };
 
   Links(const Config& config, const Secrets& secrets, Poller& poller, StepTarget& target,
@@ -137,7 +145,8 @@ class Links {
   [[nodiscard]] bool needs_address(const Peer& peer) const;
   void look_up(Peer& peer, Instant now);
   void dial(Peer& peer, const Endpoint& endpoint, Instant now);
-  void log_failure(Peer& peer, std::string_view why);
+  void log_failure(Peer& peer, std::string_view why, Instant now);
+  void note_new_link(Peer& peer, const Link& link);
   void widen(const Peer& peer, const Endpoint& endpoint);
   void dial_later(Peer& peer, Instant now) const;
   Link* adopt(Fd fd, bool connecting, Instant now);
@@ -173,7 +182,7 @@ class Links {
   bool cut_off_ = false;
   u64 frames_passed_over_ = 0;
   u64 handshakes_refused_ = 0;
-  Refusals crowding_;
+  RepeatedLines refusals_;
   u64 last_number_ = 0;
   u64 forgotten_epochs_ = 0;  // the highest of a forgotten peer, because the core may remember it
   Dialling dialling_ = Dialling::lower_ids;

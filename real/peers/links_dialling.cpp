@@ -97,7 +97,7 @@ void Links::on_names(Instant now) {
     Peer& peer = *find_peer(host.member);
     peer.asked = false;
     if (!host.endpoints) {
-      log_failure(peer, host.endpoints.error().text);
+      log_failure(peer, host.endpoints.error().text, now);
       continue;
     }
     const Endpoint& endpoint = (*host.endpoints)[peer.tries % host.endpoints->size()];
@@ -126,7 +126,7 @@ void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
   if (cut_off_) return dial_later(peer, now);
   peer.tries += 1;
   auto fd = endpoint.dial();
-  if (!fd) return log_failure(peer, fd.error().text);  // on_time() tries again.
+  if (!fd) return log_failure(peer, fd.error().text, now);  // on_time() tries again.
   Link* link = adopt(std::move(*fd), true, now);
   if (link == nullptr) return;
   link->state = LinkState::connecting;
@@ -136,10 +136,11 @@ void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
 }
 
 /// Logs one line for a peer that is away, not one for each try to connect.
-void Links::log_failure(Peer& peer, std::string_view why) {
+void Links::log_failure(Peer& peer, std::string_view why, Instant now) {
   peer.failures += 1;
   if (peer.failures > 1) return;
-  log(peer.listed ? LogLevel::warn : LogLevel::info, "peer {} is down: {}", peer.id.value, why);
+  const std::string line = fmt::format("peer {} is down: {}", peer.id.value, why);
+  peer.listed ? log(LogLevel::warn, "{}", line) : refusals_.log(LogLevel::info, now, "down", line);
 }
 
 }  // namespace snowflk::real

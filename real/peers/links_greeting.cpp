@@ -27,9 +27,8 @@ bool Links::make_room_for_stranger(Instant now) {
   if (greeting + count_unlisted() < config_.limits.strangers_max) return true;
   if (greeting == 0) return false;
   links_.erase(std::ranges::find_if(links_, is_greeting));
-  const auto line =
-      crowding_.tell(now, "the peer port is crowded: a connection without a hello is closed");
-  if (line) log(LogLevel::warn, "{}", *line);
+  refusals_.log(LogLevel::warn, now, "crowded",
+                "the peer port is crowded: a connection without a hello is closed");
   return true;
 }
 
@@ -129,8 +128,36 @@ std::string_view Links::why_unwanted(const Link& link, NodeId from) const {
   return "too many nodes that are no members are connected";
 }
 
+/// A node that restarts may replace its link once. Two nodes with one number do so again and again.
+void Links::note_new_link(Peer& peer, const Link& link) {
+  const Instant now = link.heard;
+  const std::string from = remote_name(link.stream.fd());
+  if (const Link* older = link_to(peer.id); older != nullptr && older->ending.empty()) {
+    peer.takeovers = now < peer.contested_until ? peer.takeovers + 1 : 1;
+    peer.contested_until = now + seconds(3);
+    if (peer.is_contested(now)) {
+      return refusals_.log(LogLevel::error, now, "contested",
+                           fmt::format("two nodes have the number {}, and take the link from each "
+                                       "other: {} and {}. Stop one of them",
+                                       peer.id.value, remote_name(older->stream.fd()), from));
+    }
+  }
+  const std::string line = fmt::format("peer {} is up ({}){}", peer.id.value, from,
+                                       link.stream.is_plain() ? "" : " with TLS");
+  peer.listed ? log(LogLevel::info, "{}", line) : refusals_.log(LogLevel::info, now, "up", line);
+}
+
+std::vector<NodeId> Links::contested(Instant now) const {
+  std::vector<NodeId> ids;
+  for (const Peer& peer : peers_) {
+    if (peer.is_contested(now)) ids.push_back(peer.id);
+  }
+  return ids;
+}
+
 void Links::come_up(Link& link) {
   Peer& peer = find_or_add(link.peer);
+  note_new_link(peer, link);
   if (peer.dialled == link.number) peer.dialled = 0;
   if (const auto older = links_.find(peer.link); older != links_.end()) {
     // The peer has started again and no longer has the older connection, even if our kernel still
@@ -148,8 +175,6 @@ void Links::come_up(Link& link) {
   peer.failures = 0;
   peer.refusal.clear();
   peer.tries_plain = false;
-  log(LogLevel::info, "peer {} is up ({}){}", peer.id.value, remote_name(link.stream.fd()),
-      link.stream.is_plain() ? "" : " with TLS");
   target_.step(node::PeerUp{.peer = peer.id, .epoch = link.epoch});
 }
 

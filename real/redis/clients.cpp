@@ -24,6 +24,7 @@ constexpr std::size_t kReadAheadBytes = 256 << 10;  // from a client whose reque
 constexpr u64 kReplyRoomBytes = 1 << 20;            // replies of one client, present or expected
 constexpr u64 kStrangerReplyBytes = 1 << 10;        // the same before its login
 constexpr int kAcceptsPerTurn = 64;
+constexpr Duration kClientsTurn = milliseconds(5);  // of one settle()
 constexpr Duration kLookInterval = milliseconds(100);
 constexpr Duration kBacklogPatience = seconds(1);
 
@@ -130,7 +131,7 @@ void Clients::adopt(Fd fd, Instant now) {
   auto stream =
       Stream::adopt(std::move(fd), poller_, {.source = Source::client, .number = id}, false);
   if (!stream) {
-    log(LogLevel::warn, "a client was refused: {}", stream.error().text);
+    refusals_.log(LogLevel::warn, now, "adopt", "a client was refused: " + stream.error().text);
     return;
   }
   counters_.connections += 1;
@@ -158,7 +159,9 @@ void Clients::close(u64 id, Instant now) {
   } else if (client.is_stranger()) {
     log_refusal(client, client.ending, now);
   } else {
-    log(LogLevel::info, "client {} ({}) is cut off: {}", id, client.session.address, client.ending);
+    refusals_.log(
+        LogLevel::info, now, client.ending,
+        fmt::format("client {} ({}) is cut off: {}", id, client.session.address, client.ending));
   }
   count_out(client);
   strangers_.erase({client.stranger_since, id});
@@ -222,6 +225,7 @@ void Clients::reply(const node::Reply& reply) {
   const auto found = clients_.find(reply.client.value);
   if (found == clients_.end() || !found->second.awaits(reply.request)) return;
   Client& client = found->second;
+  if (!may_keep_reply(client, reply.reply.size())) return;
   resp_.clear();
   const bool written = machine::write_resp(reply.reply, client.session.protocol, resp_);
   SNOWFLK_ASSERT(written);  // The core has validated each reply, also those from peers.
@@ -233,6 +237,7 @@ void Clients::reply(const node::Reply& reply) {
   measure_reply(client, reply.request);
   client.waiting -= 1;
   client.answer(reply.request, resp_);
+  count(client);
   touch(client);
 }
 
@@ -287,7 +292,13 @@ bool Clients::settle(node::Now now) {
   let_in_crowded_out();
   turn_.swap(touched_);
   touched_.clear();
-  for (const u64 id : turn_) {
+  turn_ends_ = monotonic_now() + kClientsTurn;
+  for (auto next = turn_.begin(); next != turn_.end(); ++next) {
+    if (next != turn_.begin() && monotonic_now() >= turn_ends_) {
+      touched_.insert(touched_.begin(), next, turn_.end());  // They come first in the next call.
+      break;
+    }
+    const u64 id = *next;
     const auto found = clients_.find(id);
     if (found == clients_.end()) continue;
     Client& client = found->second;
@@ -301,7 +312,7 @@ bool Clients::settle(node::Now now) {
       continue;
     }
     watch(client);
-    if (client.starved && has_room(client)) touch(client);  // send() has made room.
+    if (client.starved && has_room(client)) touch(client);  // It has room again, or lacked time.
   }
   measure_rate(now.monotonic);
   make_room(now.monotonic);

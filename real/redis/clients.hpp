@@ -43,7 +43,7 @@ class Clients {
 
   // ---- The end of a turn --------------------------------------------------------------------
   /// For each client with work to do: parses requests, steps the core, sends replies. True if there
-  /// is work for another call.
+  /// is work for another call. A call ends after a few milliseconds, and the clients take turns.
   bool settle(node::Now now);
 
   [[nodiscard]] std::string listening_at() const { return port_.text(); }
@@ -101,6 +101,7 @@ class Clients {
   void count(Client& client);
   void count_out(const Client& client);
   [[nodiscard]] bool is_crowded() const;
+  bool may_keep_reply(Client& client, u64 bytes);
   void let_in_crowded_out();
   void make_room(Instant now);
   void end_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&), u64 goal);
@@ -127,7 +128,7 @@ class Clients {
   Logins logins_{secrets_.users};
   std::set<std::pair<Instant, u64>> strangers_;  // since when, and the id
   std::set<u64> handshakes_;                     // the clients that await one
-  std::map<std::string, Refusals> refusals_;     // by reason; there are few
+  RepeatedLines refusals_;
   Counters counters_;
   Instant measured_at_{0};
   u64 measured_commands_ = 0;
@@ -139,6 +140,7 @@ class Clients {
   Instant poll_at_ = kNever;
   Instant make_room_at_{0};
   Instant look_at_ = kNever;
+  Instant turn_ends_{0};
   std::vector<u64> touched_;
   std::vector<u64> turn_;           // scratch of settle()
   std::vector<std::byte> command_;  // scratch: borrowed by the core for one step

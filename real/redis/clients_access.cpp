@@ -80,9 +80,7 @@ void Clients::shake_hands(Client& client, Instant now) {
 void Clients::log_refusal(const Client& client, std::string_view why, Instant now) {
   const std::string what =
       fmt::format("the client at {} is refused: {}", client.session.address, why);
-  if (const auto line = refusals_[std::string{why}].tell(now, what)) {
-    log(LogLevel::warn, "{}", *line);
-  }
+  refusals_.log(LogLevel::warn, now, why, what);
 }
 
 /// Answers a call that the client may not make. `spec`: null if the call is of no known command.

@@ -3,6 +3,7 @@
 
 #include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
+#include "real/os/clock.hpp"
 #include "real/redis/clients.hpp"
 #include "real/redis/connection_commands.hpp"
 #include "real/redis/member_addresses.hpp"
@@ -45,6 +46,8 @@ bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
   // A command about the connection, such as one that sets its protocol, must affect only later
   // requests. Reads and writes never wait together, so a read sees exactly the writes before it.
   if (client.waiting > 0) {
+    // The core answers reads in their order, so a pipeline of these would delay all other clients.
+    if (spec.op == kv::Op::keys || spec.op == kv::Op::scan) return true;
     const u16 waiting = client.waiting_kind == RequestKind::read ? kv::kReadOnly : kv::kWrite;
     // No read may see a state from before the WATCH that it follows.
     if (kind != waiting || !client.session.transaction.awaited.empty() ||
@@ -78,6 +81,8 @@ void Clients::go_on(Client& client, node::Now now) {
     counters_.commands += 1;
     if (!client.leaving) client.stream.input.consume(client.parser.consumed());
     if (args.size() > kKeptWords) client.parser = wire::RequestParser{};
+    client.starved = !client.stream.input.empty() && monotonic_now() >= turn_ends_;
+    if (client.starved) return;
   }
 }
 

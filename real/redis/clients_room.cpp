@@ -49,6 +49,17 @@ bool Clients::is_crowded() const {
   return unsent_bytes_ + promised_bytes_ >= config_.limits.client_bytes_max / 2;
 }
 
+/// Many replies may come between two calls of make_room(). At twice the bound, a long one
+/// ends its connection.
+bool Clients::may_keep_reply(Client& client, u64 bytes) {
+  const bool is_full = input_bytes_ + unsent_bytes_ >= 2 * config_.limits.client_bytes_max;
+  if (is_full && bytes > Client::kExpectedBytesMin) {
+    client.end("all clients together use too much memory for its reply (client_memory_max)");
+    touch(client);
+  }
+  return client.ending.empty();
+}
+
 void Clients::let_in_crowded_out() {
   if (crowded_out_.empty() || is_crowded()) return;
   for (const u64 id : crowded_out_) {

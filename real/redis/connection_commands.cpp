@@ -257,6 +257,20 @@ void tell_status(Call& call) {
   for (const Report& report : reports) wire::append_bulk(call.out, report.lines());
 }
 
+constexpr std::size_t kOwnWordsMax = 1024;
+constexpr std::size_t kOwnBytesMax = 64 << 10;
+
+/// Each word of these commands may cost a search or a long answer, or the connection keeps it.
+bool is_too_long(const kv::CommandSpec& spec, std::span<const Bytes> args) {
+  constexpr auto kBounded =
+      std::to_array<std::string_view>({"client", "command", "config", "hello", "info"});
+  if (std::ranges::count(kBounded, spec.name) == 0) return false;
+  if (spec.name == "command" && args.size() > 1 && is_word(args[1], "getkeys")) return false;
+  std::size_t bytes = 0;
+  for (const Bytes word : args) bytes += word.size();
+  return args.size() > kOwnWordsMax || bytes > kOwnBytesMax;
+}
+
 struct Handler {
   std::string_view name;
   void (*carry_out)(Call&);
@@ -301,6 +315,10 @@ void carry_out(const kv::CommandSpec& spec, Call& call) {
   const auto handler = std::ranges::find(kHandlers, spec.name, &Handler::name);
   // Every connection command of the table is here: a test goes through it.
   SNOWFLK_ASSERT(handler != kHandlers.end());
+  if (is_too_long(spec, call.args)) {
+    return answer_error(call, "ERR this command has at most " + std::to_string(kOwnWordsMax) +
+                                  " words and " + std::to_string(kOwnBytesMax) + " bytes");
+  }
   handler->carry_out(call);
 }
 

@@ -1,7 +1,6 @@
 #include "real/redis/sentinel.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include <fmt/format.h>
 
@@ -23,7 +22,8 @@ std::vector<Notification> Sentinel::follow(NodeId leader, std::span<const Member
   const Address from = announced_.given() ? announced_ : to;
   const std::string& name = config_.sentinel_name;
   std::vector<Notification> news;
-  if (std::exchange(announced_, to) != to) {
+  announced_ = to;
+  if (from != to) {
     news.push_back({"+switch-master",
                     fmt::format("{} {} {} {} {}", name, from.host, from.port, to.host, to.port)});
   }

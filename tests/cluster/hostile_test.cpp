@@ -6,6 +6,7 @@
 #include "real/net/socket.hpp"
 #include "tests/catch.hpp"
 #include "tests/cluster/support.hpp"
+#include "tests/tools/command.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -88,6 +89,23 @@ TEST_CASE("garbage on the client port gets an error or closes the connection, an
   CHECK(visit(node.port, std::string(100'000, 'x'), seconds(5)).closed);
   CHECK(node.running());
   CHECK(serves(node));
+}
+
+TEST_CASE("a hundred probes of each port give a few lines of the log") {
+  TestCluster cluster;
+  const LocalNode& node = cluster.leader();
+  for (int i = 0; i < 100; ++i) {
+    for (const u16 port : {node.peer_port, node.port}) {
+      REQUIRE(
+          visit(port, "POST / HTTP/1.1\r\nHost: a.name.of.this.node\r\n\r\n", seconds(5)).closed);
+    }
+  }
+  const auto lines = testing::lines_of(testing::read_whole(node.log));
+  for (const char* part : {"to the peer port", "it speaks HTTP"}) {
+    const auto count =
+        std::ranges::count_if(lines, [&](const std::string& it) { return it.contains(part); });
+    CHECK((count >= 1 && count <= 10));
+  }
 }
 
 TEST_CASE("a client that never reads its replies is cut off, and others are served") {

@@ -236,6 +236,67 @@ TEST_CASE("a pipeline of many requests is answered completely and in order") {
   CHECK(client.got == expected);
 }
 
+TEST_CASE("long replies that come in one turn are kept only up to twice the common limit") {
+  Limits limits;
+  limits.client_bytes_max = 64 << 20;
+  Counter counter{limits};
+  Plain client{counter.port()};
+  std::string sent;
+  for (int i = 0; i < 200; ++i) sent += "GETDEL big\r\n";
+  client.send(sent);
+  REQUIRE(counter.hears(200));
+  std::string logged;
+  const ThreadLog lines{"info", [&](std::string_view, std::string_view line) { logged += line; }};
+  const std::string value(1 << 20, 'v');
+  for (std::size_t i = 0; i < 200; ++i) counter.answer_with(i, value);
+  REQUIRE(counter.closes(client));
+  CHECK(logged.contains("too much memory for its reply"));
+  CHECK(counter.core.told == std::vector<std::string>{"gone 1"});  // Some requests had no reply.
+}
+
+TEST_CASE("a client has one listing of keys in the core at a time") {
+  Counter counter;
+  Plain client{counter.port()};
+  client.send("KEYS a\r\nSCAN 0\r\nKEYS b\r\n");
+  for (std::size_t i = 0; i < 3; ++i) {
+    REQUIRE(counter.hears(i + 1));
+    counter.idle();
+    REQUIRE(counter.core.requests.size() == i + 1);
+    counter.answer(i, 0);
+  }
+}
+
+TEST_CASE("clients with costly pipelines take turns, and a turn ends in time") {
+  Counter counter;
+  Plain busy{counter.port()};
+  Plain bystander{counter.port()};
+  REQUIRE(turn_until([&] { counter.turn(); }, [&] { return counter.clients->connected() == 2; }));
+  std::string sent = "CLIENT REPLY OFF\r\n";
+  for (int i = 0; i < 2000; ++i) sent += "COMMAND DOCS\r\n";
+  busy.send(sent);
+  bystander.send("PING\r\n");
+  const auto one_turn = [&] {
+    for (const Ready& each : counter.poller.wait(milliseconds(1))) {
+      counter.clients->on_ready(each, monotonic_now());
+    }
+    counter.clients->settle(now());
+    bystander.receive();
+  };
+  REQUIRE(turn_until(one_turn, [&] { return bystander.got == "+PONG\r\n"; }));
+  CHECK(counter.clients->counters().commands < 1000);
+}
+
+TEST_CASE("a command about the server is refused with too many words") {
+  Counter counter;
+  for (std::string line :
+       {"COMMAND DOCS", "COMMAND INFO", "CONFIG GET", "CLIENT LIST ID", "INFO"}) {
+    Plain client{counter.port()};
+    for (int i = 0; i < 1024; ++i) line += " 1";
+    client.send(line + "\r\n");
+    CHECK(counter.gets(client, "-ERR this command has at most 1024 words and 65536 bytes\r\n"));
+  }
+}
+
 TEST_CASE("an empty buffer gives back the memory of a large burst") {
   ByteQueue queue;
   queue.back().resize(4 << 20);

@@ -71,6 +71,13 @@ TEST_CASE("subscribers hear of a new leader once") {
   CHECK(client.got.ends_with(bulks(">3", {"punsubscribe"}) + "_\r\n:0\r\n+OK\r\n"));
 }
 
+TEST_CASE("a node that starts announces no switch from the leader to itself") {
+  const SentinelCounter node;
+  const auto news = Sentinel{node.config}.follow({2}, node.healthy.members, monotonic_now());
+  REQUIRE(news.size() == 1);
+  CHECK(news[0].channel == "+slave");
+}
+
 TEST_CASE("a node without a leader sends away clients of Sentinel, and others only if it is set") {
   SentinelCounter node;
   node.config.close_without_leader = GENERATE(false, true);
