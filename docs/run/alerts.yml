@@ -84,3 +84,10 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "The users or certificates on disk are wrong." }
+      - alert: SnowflkProtectionDiffers
+        expr: >
+          snowflk_protection_digest != on (cluster_id) group_left
+          quantile by (cluster_id) (0.5, snowflk_protection_digest)
+        for: 15m
+        labels: { severity: warning }
+        annotations: { summary: "Other members have other users or modes of TLS." }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/hash.hpp"
 #include "real/access/openssl_library.hpp"
 
 namespace snowflk::real {
@@ -70,6 +71,9 @@ Result<Users> Users::parse(std::string_view text, const std::string& path) {
     }
   }
   if (users.size() == 0) return lasting_failure(path + " has no user: snowflk password makes one");
+  for (const auto& [name, user] : users.by_name_) {
+    users.digest_ = static_cast<u32>(hash64(as_bytes(user->line()), users.digest_));
+  }
   // A login cannot report that OpenSSL is missing, or may have no descriptor left to load it.
   if (auto ready = openssl::load(); !ready) return std::unexpected{ready.error()};
   return users;

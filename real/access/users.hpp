@@ -45,9 +45,12 @@ class Users {
   /// The user of a new connection; null: it must log in.
   [[nodiscard]] SharedUser anonymous() const;
   [[nodiscard]] std::size_t size() const { return by_name_.size(); }
+  /// Equal users, rights and hashes give equal digests. Without the salts it tells no password.
+  [[nodiscard]] u32 digest() const { return digest_; }
 
  private:
   std::map<std::string, SharedUser, std::less<>> by_name_;
+  u32 digest_ = 0;
 };
 
 }  // namespace snowflk::real

@@ -72,6 +72,14 @@ std::vector<NodeId> ClusterView::members() const {
   return ids;
 }
 
+std::vector<Report> ClusterView::members_but(NodeId id) const {
+  std::vector<Report> reports;
+  for (const NodeId member : members()) {
+    if (member != id) reports.push_back(of(member));
+  }
+  return reports;
+}
+
 std::vector<NodeId> ClusterView::newcomers() const {
   const std::vector<NodeId> listed = members();
   std::vector<NodeId> ids;

@@ -27,6 +27,8 @@ struct ClusterView {
   /// The leader; or else the node with the latest configuration.
   [[nodiscard]] const Report& best_informed() const;
   [[nodiscard]] std::vector<NodeId> members() const;
+  /// The reports of the members, except that of `id`.
+  [[nodiscard]] std::vector<Report> members_but(NodeId id) const;
   /// The nodes that are no members, and wait to be added.
   [[nodiscard]] std::vector<NodeId> newcomers() const;
   /// Where others reach `id`; nothing if that is not known.

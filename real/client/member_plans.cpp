@@ -10,6 +10,7 @@
 #include "core/base/quantity.hpp"
 #include "core/node/membership/versions.hpp"
 #include "real/os/clock.hpp"
+#include "real/peers/protection.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -225,6 +226,10 @@ NextStep plan_change(const WantedMembers& wanted, const ClusterView& view, const
             {"RAFT.CHANGE", "ADDRESS", id, address}};
   }
   const auto added = those_listed(wanted.added, leader, "members", false);
+  for (const NodeId id : added) {
+    const auto why = why_too_weak(id, view);
+    if (why && !wanted.allows_weaker) return {StepKind::refuse, *why};
+  }
   if (!added.empty()) return add_learners(added, wanted.removed, view, leader);
   for (const NodeId id : wanted.promoted.empty() ? wanted.added : wanted.promoted) {
     auto wait = wait_for_member(id, leader.number("configuration"), view, leader);
@@ -269,6 +274,15 @@ std::optional<NextStep> wait_for_member(NodeId id, u64 index, const ClusterView&
                   leader.number("commit"), node.number("bytes") >> 20);
   if (!node.text("problem").empty()) text = fmt::format("{} says: {}", name, node.text("problem"));
   return NextStep{StepKind::wait, text, {}, node.number("applied") + node.number("bytes")};
+}
+
+std::optional<std::string> why_too_weak(NodeId id, const ClusterView& view) {
+  const std::string weakness = weakness_of(view.of(id), view.members_but(id));
+  if (weakness.empty()) return std::nullopt;
+  return fmt::format(
+      "node {} guards less than the members: {}. Restart it with their settings, or admit it with "
+      "--allow-weaker",
+      id.value, weakness);
 }
 
 Planner plan_members(const WantedMembers& wanted) { return std::bind_front(plan_change, wanted); }

@@ -39,8 +39,11 @@ struct WantedMembers {
   std::vector<NodeId> promoted{};
   std::vector<NodeId> removed{};  // in the same change as the promotions
   std::optional<Member> moved{};
+  bool allows_weaker = false;  // A newcomer may guard less than the members.
 };
 
+/// Why `id` guards too little to be admitted; nothing if it does not.
+std::optional<std::string> why_too_weak(NodeId id, const ClusterView& view);
 Planner plan_members(const WantedMembers& wanted);
 /// `target`: nobody if any other voter will do.
 Planner plan_transfer(NodeId target);

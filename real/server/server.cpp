@@ -192,6 +192,19 @@ void Server::log_divergence() {
   divergence_note_ = std::move(note);
 }
 
+/// Logs that the leader has given up its lease for the rest of its term (docs/adr/0020).
+void Server::log_lease() {
+  const raft::Raft* const raft = node_.raft();
+  if (raft == nullptr || !raft->has_ended_lease() || !raft->transferee().nobody()) {
+    lease_note_ = {};
+  } else if (lease_note_.empty()) {
+    lease_note_ =
+        "the leader reads without a lease since a failed transfer or a replacement. After snowflk "
+        "member transfer, the next one has a lease again";
+    log(LogLevel::warn, "{}", lease_note_);
+  }
+}
+
 void Server::turn() {
   const auto ready = poller_.wait(unfinished_ ? Duration{0} : wakes_at() - monotonic_now());
   now_ = real::now();
@@ -242,6 +255,7 @@ void Server::finish_turn() {
   join_once_judged();
   log_membership();
   log_divergence();
+  log_lease();
   if (const auto news = type_renewal_.take_news(); !news.empty()) log(LogLevel::info, "{}", news);
   const Instant end = now_.monotonic + kTurnMax;
   unfinished_ = true;

@@ -83,6 +83,7 @@ class Server final : private StepTarget, public StatusSource {
   void log_membership();
   void log_divergence();
   void log_damage();
+  void log_lease();
   void log_open_ports();
   void turn();
   void dispatch(const Ready& ready);
@@ -126,6 +127,7 @@ class Server final : private StepTarget, public StatusSource {
   std::string membership_note_;   // as it was logged last
   std::string divergence_note_;   // likewise
   std::string damage_;            // likewise
+  std::string_view lease_note_;   // likewise
   std::set<std::string> warned_;  // of open ports
   bool reload_failed_ = false;
   u64 stops_ = 0;  // how often it was asked to stop

@@ -1,11 +1,13 @@
 // What a server says of itself and of its cluster: in INFO, RAFT.STATUS, metrics and to its peers.
 #include <algorithm>
 
+#include "core/base/hash.hpp"
 #include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
 #include "core/node/snapshot/laggards.hpp"
 #include "real/os/clock.hpp"
+#include "real/peers/protection.hpp"
 #include "real/server/server.hpp"
 
 namespace snowflk::real {
@@ -141,6 +143,8 @@ Readings Server::readings() const {
                 .certificate_ends = secrets_.certificate_ends,
                 .reload_failed = reload_failed_,
                 .is_stopping = stops_ > 0};
+  read.protection =
+      static_cast<u32>(hash64(as_bytes(protection_of(config_, secrets_.users).lines()), 0));
   for (const Member& member : std::exchange(read.node.members, {})) {
     if (member.id != config_.options.self) {
       read.peers.emplace_back(member.id, links_->is_up(member.id));
@@ -159,7 +163,13 @@ Report Server::report() const {
   report.add("keys", node.keys);
   report.add("bytes", node.files.bytes);
   report.add("problem", own_problem(node));
+  report.append(protection_of(config_, secrets_.users));
+  report.add("reload_failed", reload_failed_ ? 1U : 0U);
+  report.add("linked", links_->connected());
+  report.add("contested", links_->contested(now_.monotonic));
   if (node_.raft() == nullptr) return report;
+  if (config_.service().type() != nullptr) report.add("type_version", node.type_version);
+  report.add("lease", lease_note_);
   report.add("role", name_of(node.role));
   report.add("term", node.term.value);
   report.add("leader", node.leader.value);

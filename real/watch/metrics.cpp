@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "real/os/log.hpp"
+
 namespace snowflk::real {
 namespace {
 
@@ -62,6 +64,8 @@ void add_node_metrics(MetricsPage& page, const Config& config, const Readings& r
   page.add("snowflk_ready", "Whether /ready answers 200.", read.why_not_ready(now).empty());
   page.add("process_cpu_seconds_total", "Processor time of the process.",
            static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
+  page.add("snowflk_log_lines_dropped_total", "Lines of the log that nobody read in time.",
+           dropped_log_lines());
   long pages = 0;
   std::ifstream{"/proc/self/statm"} >> pages >> pages;
   page.add("process_resident_memory_bytes", "Resident memory of the process.",
@@ -120,6 +124,10 @@ void add_client_metrics(MetricsPage& page, const Config& config, const Readings&
   if (read.certificate_ends != 0) page.row("", read.certificate_ends);
   page.add("snowflk_reload_failed", "Whether the last reload of users and certificates has failed.",
            read.reload_failed);
+  page.begin("snowflk_protection_digest",
+             "A number that is equal at members with equal users and modes of TLS.");
+  if (!config.listen_clients.given()) return;
+  page.row(fmt::format(R"(cluster_id="{}")", config.options.cluster.value), read.protection);
 }
 
 void add_storage_metrics(MetricsPage& page, const Config& config, const Readings& read) {

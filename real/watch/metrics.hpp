@@ -19,6 +19,7 @@ struct Readings {
   u64 proposals_pending = 0;
   u64 peer_handshakes_refused = 0;
   i64 certificate_ends = 0;  // 0: there is none
+  u32 protection = 0;        // a digest of the users and the modes of TLS
   bool reload_failed = false;
   bool is_stopping = false;
   std::vector<std::pair<NodeId, bool>> peers{};  // the other members, and whether each is linked

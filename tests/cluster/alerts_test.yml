@@ -45,6 +45,12 @@ tests:
         values: 2593500x20 2593500x20
       - series: snowflk_reload_failed
         values: 0x20 1x20
+      - series: snowflk_protection_digest{cluster_id="7",instance="n1"}
+        values: 5x20 5x20
+      - series: snowflk_protection_digest{cluster_id="7",instance="n2"}
+        values: 5x20 5x20
+      - series: snowflk_protection_digest{cluster_id="7",instance="n3"}
+        values: 5x20 9x20
     promql_expr_test:
       - expr: count_over_time(ALERTS[20m])
         eval_time: 20m
@@ -68,3 +74,4 @@ tests:
           - { labels: '{alertname="SnowflkLoginsRefused"}', value: 1 }
           - { labels: '{alertname="SnowflkCertificateEnds"}', value: 1 }
           - { labels: '{alertname="SnowflkReloadFailed"}', value: 1 }
+          - { labels: '{alertname="SnowflkProtectionDiffers"}', value: 1 }

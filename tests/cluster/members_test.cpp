@@ -187,6 +187,7 @@ TEST_CASE("a restore voids the members and addresses of the backup") {
   const testing::Ran three = cluster.run("restore saved three --cluster-id 8");
   CHECK(three.out.starts_with("cluster=8 node=3"));
   CHECK(three.out.ends_with(" members=1,2,3\n"));
+  CHECK(three.err.contains("raise each counter of fencing tokens"));
   CHECK(three.err.contains("In the restored cluster 1,2,3 are voters"));
   CHECK(cluster.run("restore saved two --cluster-id 8 --members 3,2 --json")
             .out.ends_with(",\"members\":[2,3]}\n"));

@@ -144,15 +144,45 @@ says exit=0 run admin member remove 4
 soon status=503 get 9304 /ready
 
 echo "== A reload"
+cp 1.yml node.yml
+reload() {  # as systemd does it
+  sed -n "s|@bin@/snowflk|$snowflk|; s|@etc@/snowflk|.|; s/^ExecReload=//p" \
+    "$top/cmake/install/snowflk.service.in" | MAINPID=${pids[1]} sh -e
+}
 echo 'late read secret-"late' >>users
-kill -HUP "${pids[1]}"
+says 'users:4: .* exit=1' reload
 soon '^snowflk_reload_failed 1' get 9301 /metrics
 says 'cannot reload: users:4: ' cat 1.log
 says PONG as read ping
 sed -i '/^late\|^write/d' users
-kill -HUP "${pids[1]}"
+says exit=0 reload
 soon '^snowflk_reload_failed 0' get 9301 /metrics
 says WRONGPASS as write ping
+says 'warning: member 1: it has other users' run admin status
+
+echo "== An authority with new dates, and a system that asks for TLS 1.3"
+openssl x509 -in certs/ca.crt -signkey certs/ca.key -days 99 -out renewed.crt
+mv renewed.crt certs/ca.crt
+lines=$(wc -l <1.log)
+says exit=0 reload
+soon 'has reloaded' tail -n "+$((lines + 1))" 1.log
+says PONG as read ping
+says '^ exit=1' grep 'is down' <(tail -n "+$((lines + 1))" 1.log)
+with_tls_1_2() {
+  openssl s_client -connect "$host:6304" -tls1_2 -cert certs/client-a.crt \
+    -key certs/client-a.key </dev/null
+}
+says 'Cipher is ECDHE' with_tls_1_2
+kill "${pids[4]}"
+wait "${pids[4]}"
+printf '%s\n' openssl_conf=a '[a]' ssl_conf=b '[b]' system_default=c '[c]' MinProtocol=TLSv1.3 >tls
+OPENSSL_CONF=tls start 4
+soon 'alert protocol version' with_tls_1_2
+cp -r certs mixed
+cp mixed/node1.key mixed/client-a.key
+says 'warning: .* is not the key' "$snowflk" certs mixed --client a
+echo nonsense >mixed/client-a.crt
+says 'warning: .* cannot be read' "$snowflk" certs mixed --client a
 
 echo "== No password is kept"
 { as admin info; as admin config get '*'; as admin client list; get 9301 /metrics; } >shown

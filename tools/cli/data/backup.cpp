@@ -104,6 +104,9 @@ Exit run(const CopyArguments& arguments) {
   const bitcask::Identity whose = owner ? owner->identity : source->meta.identity;
   std::string members;
   if (owner) {
+    complain(
+        "counters are back at their values in the backup. Before clients connect, raise each "
+        "counter of fencing tokens above all tokens that were ever given, such as with INCRBY");
     const std::string numbers = numbers_of(owner->members);
     members = arguments.json ? R"(,"members":[)" + numbers + "]" : " members=" + numbers;
     if (arguments.members.empty() && members_have_changed(*source)) {

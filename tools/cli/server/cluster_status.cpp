@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/wire/frame.hpp"
+#include "real/peers/protection.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -47,9 +48,24 @@ std::string_view role_of(const ClusterView& view, NodeId id) {
   return id == leader_of(view) ? "leader" : "unknown";
 }
 
+/// A running member to which `node` has no link; nobody if there is none. Of two such members, the
+/// later one has the problem. An earlier version does not report its links.
+NodeId missing_link(const ClusterView& view, const Report& node) {
+  if (node.text("linked").empty() || node.text("state") != "running") return {};
+  for (const NodeId other : view.members()) {
+    if (other >= node.id("id") || view.of(other).text("state") != "running") continue;
+    if (!node.lists("linked", other)) return other;
+  }
+  return {};
+}
+
 /// Empty: nothing is wrong with member `id`.
 std::string problem_of_member(const ClusterView& view, NodeId id) {
   const Report& node = view.of(id);
+  if (std::ranges::any_of(view.nodes,
+                          [&](const Report& it) { return it.lists("contested", id); })) {
+    return "two nodes have this number. The logs of the others have their addresses";
+  }
   if (node.number("connected") == 0) {
     return fmt::format("it is down, or node {} cannot reach it", view.cluster.number("asked"));
   }
@@ -61,7 +77,25 @@ std::string problem_of_member(const ClusterView& view, NodeId id) {
   if (!leader.nobody() && node.id("leader") != leader) return "it does not follow the leader";
   const bool lags = node.number("applied") < view.of(leader).number("commit");
   if (lags && view.of(leader).lists("slow", id)) return "it is far behind the leader";
-  return {};
+  const NodeId apart = missing_link(view, node);
+  if (apart.nobody()) return {};
+  return fmt::format("it has no link to member {}. If one has moved, run member address",
+                     apart.value);
+}
+
+/// These leave the cluster healthy. For one, members differ while they are secured one by one.
+std::vector<std::string> warnings_in(const ClusterView& view) {
+  std::vector<std::string> warnings;
+  const std::vector<Report> members = view.members_but({});
+  for (const Report& node : members) {
+    const auto warn = [&](std::string_view what) {
+      if (!what.empty()) warnings.push_back(fmt::format("member {}: {}", node.number("id"), what));
+    };
+    warn(real::oddity_of(node, members));
+    if (node.number("reload_failed") != 0) warn("its last reload has failed: see its log");
+    warn(node.text("lease"));
+  }
+  return warnings;
 }
 
 /// The same for a node that is no member. It does no harm to the cluster.
@@ -102,7 +136,7 @@ StatusJson row_of(const ClusterView& view, NodeId id) {
   row["lag"] = has_state && is_member ? StatusJson(commit - node.number("applied")) : StatusJson{};
   row["version"] = number("minor");
   row["program"] = text(node.text("program"));
-  for (const char* name : {"keys", "bytes"}) row[name] = number(name);
+  for (const char* name : {"type_version", "keys", "bytes"}) row[name] = number(name);
   row["digest"] = text(has_state ? fmt::format("{:016x}", node.number("digest")) : "");
   row["address"] = text(addresses ? real::addresses_of(*addresses) : "");
   row["problem"] = text(is_member ? problem_of_member(view, id) : note_of_other(view, id));
@@ -167,8 +201,16 @@ std::vector<std::string> problems_of(const ClusterView& view) {
   return problems;
 }
 
+bool lacks_link(const ClusterView& view) {
+  return std::ranges::any_of(view.members(),
+                             [&](NodeId id) { return !missing_link(view, view.of(id)).nobody(); });
+}
+
 std::string status_as_text(const ClusterView& view) {
-  std::string text = table_of(view, kStatusColumns) + "\n";
+  std::vector<const char*> columns{kStatusColumns.begin(), kStatusColumns.end()};
+  if (!view.type.empty()) columns.push_back("type_version");
+  std::string text = table_of(view, columns) + "\n";
+  for (const std::string& warning : warnings_in(view)) text += "\nwarning: " + warning;
   for (const NodeId id : shown_nodes(view)) {
     const std::string note = is_among(view.members(), id) ? "" : note_of_other(view, id);
     if (!note.empty()) text += fmt::format("\nnode {}: {}", id.value, note);
@@ -188,6 +230,7 @@ std::string status_as_json(const ClusterView& view) {
   json["asked"] = view.cluster.number("asked");
   json["leader"] = leader.nobody() ? StatusJson{} : StatusJson(leader.value);
   json["problems"] = problems;
+  json["warnings"] = warnings_in(view);
   json["nodes"] = StatusJson::array();
   for (const NodeId id : shown_nodes(view)) json["nodes"].push_back(row_of(view, id));
   return json.dump();

@@ -13,6 +13,8 @@ using real::ClusterView;
 
 /// What is wrong, a sentence each. Empty: the cluster is healthy.
 std::vector<std::string> problems_of(const ClusterView& view);
+/// Whether two running members have no link to each other.
+bool lacks_link(const ClusterView& view);
 
 // `snowflk status` and `snowflk member list`. None ends with a newline.
 std::string status_as_text(const ClusterView& view);

@@ -32,6 +32,7 @@ struct MemberOptions {
   NodeOptions node;
   std::string timeout = "30s";
   bool learner = false;
+  bool allows_weaker = false;
   bool json = false;
 };
 
@@ -94,7 +95,9 @@ Exit wait_for(Run run, const MemberOptions& options, const Wanted& wanted) {
 }
 
 Exit add_and_remove(const MemberOptions& options) {
-  WantedMembers wanted{.added = ascending(options.members), .removed = ascending(options.removed)};
+  WantedMembers wanted{.added = ascending(options.members),
+                       .removed = ascending(options.removed),
+                       .allows_weaker = options.allows_weaker};
   if (!options.learner) wanted.promoted = wanted.added;
   const auto both = std::ranges::find_first_of(wanted.added, wanted.removed);
   if (both != wanted.added.end()) {
@@ -135,6 +138,8 @@ Exit replace_at(ClusterContact& contact, Duration timeout, const MemberOptions& 
                             "and --node-id {}, and give --at the address of another member",
                             options.node.at, member, member));
   }
+  const auto weak = view ? real::why_too_weak(id, *view) : std::nullopt;
+  if (weak && !options.allows_weaker) return refuse(*weak);
   const auto answer = contact.call({"RAFT.REPLACE", member, *directory});
   if (!answer && answer.error().lasting) return refuse_for(answer.error());
   if (!answer) {
@@ -193,6 +198,10 @@ struct MemberCommands {
         name, numbers, most == 1 ? "The number of the member" : "The numbers of the members");
     return option->required()->expected(1, most)->check(CLI::Range(1, INT_MAX));
   }
+  void take_allow_weaker(CLI::App& command) const {
+    command.add_flag("--allow-weaker", options->allows_weaker,
+                     "Admit a node whose users or TLS guard less than those of the members");
+  }
   CLI::Option* take_members(CLI::App& command, int most) const {
     return take(command, "MEMBER", options->members, most);
   }
@@ -205,6 +214,7 @@ void add_changes(const MemberCommands& commands) {
                            "Each becomes a learner, and then a voter once it has caught up.");
   commands.take_members(adds, kChangedMax);
   adds.add_flag("--learner", options.learner, "Let them stay learners, which do not vote");
+  commands.take_allow_weaker(adds);
   auto& promotes = commands.add_waiting("promote", "Turn learners into voters", promote_members,
                                         "It waits until they have caught up.");
   commands.take_members(promotes, kChangedMax);
@@ -218,6 +228,7 @@ void add_changes(const MemberCommands& commands) {
       "The newcomers are started with --join. The voters change once all have caught up.");
   MemberCommands::take(swaps, "--add", options.members, kChangedMax)->delimiter(',');
   MemberCommands::take(swaps, "--remove", options.removed, kChangedMax)->delimiter(',');
+  commands.take_allow_weaker(swaps);
   auto& moves = commands.add_waiting(
       "address", "Announce the new address of a member", move_member,
       "A node whose setting peers has an address for the member keeps using that one.");
@@ -247,6 +258,7 @@ void add_member(CLI::App& root, Action& action) {
       "must be up. It waits until the member has caught up. It is refused if the member takes part "
       "already.");
   commands.take_members(replaces, 1);
+  commands.take_allow_weaker(replaces);
   auto& gives_up = commands.add(
       "give-up", "Use the newest version without members that were not upgraded", give_up);
   commands.take_members(gives_up, kGivenUpMax);

@@ -20,7 +20,12 @@ struct StatusOptions {
 };
 
 Exit show_cluster(ClusterContact& contact, const StatusOptions& options, Output& out) {
-  const auto view = contact.look();
+  auto view = contact.look();
+  // A member that has just started or joined may need a second to reach all others.
+  for (int looks = 0; looks < 6 && view && lacks_link(*view) && !options.watch; ++looks) {
+    real::sleep_for(milliseconds(250));
+    view = contact.look();
+  }
   if (!view) return refuse_for(view.error());
   if (options.watch && !options.json) out.write(stdout_is_terminal() ? "\x1b[H\x1b[2J" : "\n");
   out.line(options.json ? status_as_json(*view) : status_as_text(*view));

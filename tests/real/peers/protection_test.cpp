@@ -1,0 +1,43 @@
+// Which node guards less than its cluster, and which one only differs.
+#include "real/peers/protection.hpp"
+
+#include "tests/catch.hpp"
+#include "tests/real/access/samples.hpp"
+
+namespace snowflk::real::test {
+namespace {
+
+Report guarded_by(const std::string& users, TlsMode clients = TlsMode::on,
+                  TlsMode peers = TlsMode::on) {
+  Config config;
+  config.listen_clients = {"127.0.0.1", 1};
+  config.tls_clients = clients;
+  config.tls_peers = peers;
+  return protection_of(config, users.empty() ? Users{} : Users::parse(users, "users").value());
+}
+
+TEST_CASE("a node is too weak only if each member guards more") {
+  const std::string readers = kThreeUsers + "default read nopass";
+  const std::vector members{guarded_by(kThreeUsers, TlsMode::mutual), guarded_by(readers),
+                            Report{}};
+  CHECK(weakness_of(guarded_by(""), members).contains("without a login are admin, not read"));
+  CHECK(weakness_of(guarded_by(readers, TlsMode::optional), members).contains("tls_clients"));
+  CHECK(weakness_of(guarded_by(readers, TlsMode::on, TlsMode::off), members).contains("tls_peers"));
+  CHECK(weakness_of(guarded_by(readers), members).empty());
+  // An earlier version reports nothing.
+  CHECK(weakness_of(Report{}, members).empty());
+  CHECK(weakness_of(guarded_by(""), std::span{members}.last(1)).empty());
+}
+
+TEST_CASE("a node with another password differs, but not one with another order of lines") {
+  const std::string ann = "ann read " + kSesame + "\n";
+  const std::vector members{guarded_by(ann + kThreeUsers),
+                            guarded_by(kThreeUsers + ann, TlsMode::on, TlsMode::mutual),
+                            guarded_by(kThreeUsers + "ann read " + kOther)};
+  CHECK(oddity_of(members[0], members).empty());
+  CHECK(oddity_of(members[1], members).empty());
+  CHECK(oddity_of(members[2], members).contains("other users, rights or passwords"));
+}
+
+}  // namespace
+}  // namespace snowflk::real::test
