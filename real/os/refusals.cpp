@@ -40,8 +40,8 @@ void RepeatedLines::log(LogLevel level, Instant now, std::string_view reason,
   constexpr std::size_t kReasonBytesMax = 100;
   reason = reason.substr(0, kReasonBytesMax);
   if (by_reason_.size() >= kReasonsMax && !by_reason_.contains(reason)) reason = {};
-  if (const auto told = by_reason_[std::string{reason}].tell(now, line))
-    real::log(level, "{}", *told);
+  const auto told = by_reason_[std::string{reason}].tell(now, line);
+  if (told) real::log(level, "{}", *told);
 }
 
 }  // namespace snowflk::real

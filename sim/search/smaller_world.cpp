@@ -117,9 +117,8 @@ class WorldShrinker {
     const u64 runs = effort_.runs;
     const u64 events = effort_.events;
     const auto found = first_like(failure_, std::min(seeds, runs_left()), make, effort_);
-    if (effort_.runs > runs)
-      cost_ =
-          (effort_.events - events) / (effort_.runs - runs) + (scenario_.heal ? kTrialEvents : 0);
+    const u64 trials = scenario_.heal ? kTrialEvents : 0;
+    if (effort_.runs > runs) cost_ = (effort_.events - events) / (effort_.runs - runs) + trials;
     if (found) best = make(found->index).options;
     return found.has_value();
   }

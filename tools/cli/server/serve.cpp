@@ -141,8 +141,8 @@ real::Result<std::unique_ptr<real::Server>> start_server(real::Config config,
 /// The failure is lasting if a restart does not help.
 Judged run_node(real::Config& config, const ServeOptions& options, ServingProcess& process) {
   using real::lasting_failure;
-  if (auto read = configure(config, options, process); !read)
-    return lasting_failure(read.error().text);
+  const Judged read = configure(config, options, process);
+  if (!read) return lasting_failure(read.error().text);
   std::string warning;
   if (auto learned = real::learn_of_cluster(config, warning); !learned) return learned;
   if (!warning.empty()) process.tell(config, real::LogLevel::warn, warning);
