@@ -110,8 +110,8 @@ void CatchUp::give_up_install(const Context& context, Hindrance why) {
   const Instant now = context.now;
   const NodeId follower = sender_.to();
   context.emit(InstallGivenUp{.member = follower, .why = why});
-  laggards_.give_up(
-      follower, why == Hindrance::no_room ? now : now + context.options.election_timeout_max * 8);
+  const Instant later = now + context.options.election_timeout_max * 8;
+  laggards_.give_up(follower, why == Hindrance::no_room ? now : later, later);
   // Even an idle leader waits for a heartbeat interval before it tries again.
   Instant& until = laggards_.of(follower).no_snapshot_until;
   until = std::max(until, now + context.options.heartbeat_interval);

@@ -68,6 +68,8 @@ bool CatchUp::keeps_files(const Context& context, const DiskRoom& room) {
 /// clients.
 void CatchUp::bound_what_is_kept(const Context& context, const DiskRoom& room) {
   if (!sender_.active()) return;
+  const bool is_stuck = laggards_.is_stuck(context.now, context.store.is_quiet());
+  if (is_stuck && !context.store.withholds_files()) return;  // Giving up would free nothing.
   if (!may_keep_log_after(context, room, sender_.index()) ||
       (room.is_short && context.store.withholds_files())) {
     give_up_install(context, room.is_short ? Hindrance::own_room : Hindrance::too_slow);

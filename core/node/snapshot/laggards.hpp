@@ -45,17 +45,20 @@ class Laggards {
   }
 
   /// Notes that an install was given up. No other begins before merged(): it would hold on to the
-  /// same obsolete files.
-  void give_up(NodeId voter, Instant paused_until) {
+  /// same obsolete files. The merges should have ended by `merged_by`.
+  void give_up(NodeId voter, Instant paused_until, Instant merged_by) {
     of(voter).paused_until = paused_until;
-    awaits_merges_ = true;
+    merged_by_ = merged_by;
   }
   /// No snapshot and no merge is due.
-  void merged() { awaits_merges_ = false; }
+  void merged() { merged_by_ = kNever; }
+  /// A full disk may never take the next snapshot. An idle leader then sends the one that it has.
+  [[nodiscard]] bool is_stuck(Instant now, bool quiet) const { return quiet && now >= merged_by_; }
   /// Whether an install may begin. `quiet`: the leader is idle, so an install holds back no files.
   [[nodiscard]] bool may_begin(NodeId voter, Instant now, bool quiet) const {
     const Follower follower = of(voter);
-    if (awaits_merges_ || now < follower.no_snapshot_until) return false;
+    const bool awaits_merges = merged_by_ != kNever && !is_stuck(now, quiet);
+    if (awaits_merges || now < follower.no_snapshot_until) return false;
     return quiet || now >= follower.paused_until;
   }
 
@@ -63,8 +66,8 @@ class Laggards {
   std::vector<Follower> followers_;
   Term term_;
   Instant look_at_;
-  bool awaits_merges_ = false;
-  SNOWFLK_STATE(followers_, term_, look_at_, awaits_merges_);
+  Instant merged_by_ = kNever;  // never: no install waits for merges
+  SNOWFLK_STATE(followers_, term_, look_at_, merged_by_);
 };
 
 }  // namespace snowflk::node
