@@ -94,10 +94,17 @@ void Store::end_survey() {
   const u64 last_hint = listed.hints.empty() ? 0 : listed.hints.back().number;
   rotation_.start(manifest_of_all(recovery_, options_.members),
                   std::max(recovery_.next_segment(), last_hint + 1));
+  // A copy of the metadata that cannot be read now may name a later manifest at the next start.
+  const auto is_later = [&](const FoundFile& found) {
+    return found.file.kind == FileKind::manifest && found.file.number > listed.generation;
+  };
+  const bool may_be_old =
+      recovery_.faulty_meta() != 0 && std::ranges::any_of(recovery_.files(), is_later);
+  const bool is_last = listed.generation != 0 && !may_be_old;
   // An earlier repair may have received a part of a snapshot. No manifest has listed that.
   for (const auto& [file, size] : recovery_.files()) {
     const bool of_snapshot = file.kind == FileKind::merged || file.kind == FileKind::hint;
-    if (listed.generation != 0 && of_snapshot && file.number > last_hint) rotation_.discard(file);
+    if (is_last && of_snapshot && file.number > last_hint) rotation_.discard(file);
   }
   recovery_ = Recovery{};
   surveying_ = false;
