@@ -73,7 +73,9 @@ std::vector<std::string> kinds_of_steps(const Recording& recording) {
   for (const auto& [kind, count] : counts) {
     if (!kind.empty() && count > 2) kinds.emplace_back(kind);
   }
-  std::ranges::stable_sort(kinds, std::greater{}, [&](const auto& kind) { return counts[kind]; });
+  std::ranges::sort(kinds, [&](const std::string& a, const std::string& b) {
+    return counts[a] != counts[b] ? counts[a] > counts[b] : a < b;
+  });
   return kinds;
 }
 
