@@ -39,7 +39,7 @@ class ShrunkFile {
   sim::search::Failure failure_;
   std::string origin_;
   std::optional<Content> last_;
-  Clock::time_point next_ = Clock::now() + std::chrono::seconds{1};
+  Clock::time_point next_ = Clock::now();
 
   static constexpr std::chrono::seconds kKeepEvery{5};
 };
