@@ -209,6 +209,9 @@ prometheus --config.file prometheus.yml --storage.tsdb.path series \
   --web.listen-address "$host:9390" 2>prometheus.log &
 pids[6]=$!
 soon ',"3"]' get 9390 '/api/v1/query?query=sum(snowflk_ready)'
+# Only node 1 has reloaded its users so far.
+soon "SnowflkProtectionDiffers[^}]*$host:9301" get 9390 /api/v1/alerts
+kill -HUP "${pids[2]}" "${pids[3]}"
 soon '"alerts":\[\]' get 9390 /api/v1/alerts
 kill -9 "${pids[2]}" "${pids[3]}"
 soon 'SnowflkNoLeader","alertstate":"firing"' get 9390 '/api/v1/query?query=ALERTS'
