@@ -11,7 +11,6 @@
 #include "sim/check/node/frame_reading.hpp"
 #include "sim/check/node/true_deadline.hpp"
 #include "sim/check/state/keydir_matches_map.hpp"
-#include "sim/check/state/true_alarms.hpp"
 #include "sim/check/state/typed_rules.hpp"
 #include "sim/check/storage/disk_rules.hpp"
 #include "sim/check/storage/refusals.hpp"
@@ -92,7 +91,9 @@ void Checks::observe_node(const StepView& view) {
     keep(stamp_pace_.observe(view));
   }
   if (!view.events.empty()) observe_events(view);
-  if (whole_nodes_ && (!view.events.empty() || !view.reads.empty())) keep(true_alarms(view));
+  if (whole_nodes_ && (!view.events.empty() || !view.reads.empty())) {
+    keep(true_alarms_.observe(view));
+  }
   // Refinement comes last: it finds most of what the other checks find, but their reports name the
   // broken promise.
   keep(refinement_.observe(view));
@@ -136,7 +137,7 @@ void Checks::look(const World& world) {
 }
 
 void Checks::compare_states(const World& world, const PlainRun& plain) {
-  keep(unexcused_refusal(world));
+  keep(unexcused_refusal(world, any_has_diverged(world) || true_alarms_.learner_has_more()));
   if (violation_) return;
   const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
   keep(is_typed ? compare_typed_states(world, plain) : compare_keydirs(world, plain));

@@ -31,6 +31,7 @@
 #include "sim/check/raft/state_machine_safety.hpp"
 #include "sim/check/raft/undisturbed_leader.hpp"
 #include "sim/check/state/state_digest.hpp"
+#include "sim/check/state/true_alarms.hpp"
 #include "sim/check/state/typed_states.hpp"
 #include "sim/check/storage/kept_for_others.hpp"
 #include "sim/check/storage/promises_kept.hpp"
@@ -100,6 +101,7 @@ class Checks {
   SnapshotRules snapshot_rules_;
   KeptForOthers kept_for_others_;
   Refinement refinement_;
+  TrueAlarms true_alarms_;
   TrueRemoval true_removal_;
   Leases leases_;
   CommittedLog committed_log_;

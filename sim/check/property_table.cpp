@@ -106,7 +106,8 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
      "to apply an entry whose input value is damaged."},
     {"true_alarms", "liveness",
      "A node reports that states differ, or that its directory is an older copy, only if the "
-     "simulator has done that. It finds damage, or turns to the copy of a hint, only if its disk "
+     "simulator has done that, or has damaged a value of a single voter with learners. It finds "
+     "damage, or turns to the copy of a hint, only if its disk "
      "was damaged or has failed. So no repair hides a node that damages its own files."},
     {"stamps_never_fall", "safety",
      "The time stamps of the committed log never fall, whatever the nodes' clocks do."},

@@ -3,13 +3,22 @@
 #include "core/base/describe.hpp"
 
 namespace snowflk::sim {
+namespace {
 
-Finding true_alarms(const StepView& view) {
+bool votes_alone_with_learners(const StepView& view) {
+  if (view.raft == nullptr) return false;
+  const raft::Configuration& members = view.raft->configuration();
+  return members.is_only_voter(view.node) && members.ids().size() > 1;
+}
+
+}  // namespace
+
+Finding TrueAlarms::observe(const StepView& view) {
   std::string claim;
   // A repair would hide that the node has damaged its own files.
   const bool may_find_damage = view.disk_harmed || view.any_diverged;
   for_each_event(view, Overloaded{[&](const node::StatesCompared& event) {
-                                    if (view.any_diverged) return;
+                                    if (view.any_diverged || learner_has_more_) return;
                                     claim = "that states differ after entry " +
                                             std::to_string(event.index.value);
                                   },
@@ -18,6 +27,7 @@ Finding true_alarms(const StepView& view) {
                                     claim = "that its directory is an older copy";
                                   },
                                   [&](const bitcask::RotFound& event) {
+                                    learner_has_more_ |= votes_alone_with_learners(view);
                                     if (may_find_damage) return;
                                     claim = "damage in file " + std::to_string(event.segment);
                                   },

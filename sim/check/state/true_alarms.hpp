@@ -6,6 +6,13 @@
 
 namespace snowflk::sim {
 
-Finding true_alarms(const StepView& view);
+class TrueAlarms {
+ public:
+  Finding observe(const StepView& view);
+  [[nodiscard]] bool learner_has_more() const { return learner_has_more_; }
+
+ private:
+  bool learner_has_more_ = false;  // The only voter has lost a value that a learner may have.
+};
 
 }  // namespace snowflk::sim

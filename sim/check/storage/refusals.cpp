@@ -104,12 +104,12 @@ std::vector<DiskDamage> excuses(const World& world, NodeId node) {
   return damages;
 }
 
-Finding unexcused_refusal(const World& world) {
+Finding unexcused_refusal(const World& world, bool states_may_differ) {
   for (u32 id = 1; id <= world.size(); ++id) {
     if (!refuses(world, NodeId{id}) || !excuses(world, NodeId{id}).empty()) continue;
     const bitcask::Rot* rot = world.node(NodeId{id}).store().rot();
     const bool is_outvoted = rot != nullptr && rot->rule == bitcask::rules::kStateDiffers;
-    if (is_outvoted && any_has_diverged(world)) continue;
+    if (is_outvoted && states_may_differ) continue;
     return Violation{
         .property = "refusal_without_rot",
         .kind = ViolationKind::liveness,

@@ -22,7 +22,7 @@ std::string refusal_reason(const World& world, NodeId node);
 std::vector<DiskDamage> excuses(const World& world, NodeId node);
 
 /// A node that refuses although the place that it names was not damaged.
-Finding unexcused_refusal(const World& world);
+Finding unexcused_refusal(const World& world, bool states_may_differ);
 
 /// "seg-0000000000000001.log at byte 4711: a flipped bit; ...", with only the first few of many.
 std::string phrase_damages(std::span<const DiskDamage> damages);

@@ -57,7 +57,7 @@ TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a clust
   REQUIRE(ScriptControls{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
   restart_after_power_cut(run, NodeId{1});
   CHECK(refuses(run.world, NodeId{1}));
-  CHECK_FALSE(unexcused_refusal(run.world));
+  CHECK_FALSE(unexcused_refusal(run.world, false));
   CHECK(why() == "the other 2 of 3 nodes are a majority");
 
   const CheckedRun stuck = two_of_three_refuse();
