@@ -371,7 +371,8 @@ if(TARGET test_tools AND NOT SNOWFLK_SANITIZE)
       test_core_raft test_core_typed test_core_wire test_sim test_typed)
     snowflk_mutate(${program})
   endforeach()
-  foreach(name uninitialised_read uninitialised_timeout pointer_order extra_draw B27 B29 B43 B50 S01)
+  foreach(name uninitialised_read uninitialised_timeout pointer_order static_counter extra_draw
+      B27 B29 B43 B50 S01)
     snowflk_planted(${name})
   endforeach()
   # What docs/try/TUTORIAL.md tells to do, in a copy of the tree.

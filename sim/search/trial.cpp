@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/check/clients/judge_history.hpp"
+#include "sim/search/twice.hpp"
 #include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
@@ -65,11 +66,26 @@ Trial trial_of(const SeedResult& result) {
   return trial;
 }
 
-Trial one(const std::function<RunResult()>& run, Effort& effort) {
+using Run = std::function<RunResult(const scenario::RunManner&)>;
+
+RunResult judged(const Run& run, const Effort& effort, const scenario::RunManner& manner = {}) {
+  if (!effort.twice) return run(manner);
+  RunResult first = run(kFirstOfTwo);
+  if (!first.violation) first.violation = difference_of(first, run(kSecondOfTwo));
+  return first;
+}
+
+Run run_of(const Recording& recording) {
+  return [&recording](const scenario::RunManner& manner) {
+    return scenario::run_in(recording.scenario, recording.options, nullptr, nullptr, manner);
+  };
+}
+
+Trial one(const Run& run, Effort& effort) {
   Trial trial;
   effort.runs += 1;
   static_cast<void>(run_seeds(
-      SeedRange{.first = 0, .last = 0}, 1, [&](u64) { return encode(run()); },
+      SeedRange{.first = 0, .last = 0}, 1, [&](u64) { return encode(judged(run, effort)); },
       [&](const SeedResult& result) {
         trial = trial_of(result);
         return false;
@@ -93,8 +109,7 @@ std::optional<Found> first_like(const Failure& wanted, u64 count,
   const scenario::RunManner manner{.searches_history = wanted.rule == kOnlyBySearch};
   const auto work = [&](u64 index) {
     const Recording recording = make(index);
-    return encode(
-        scenario::run_in(recording.scenario, recording.options, nullptr, nullptr, manner));
+    return encode(judged(run_of(recording), effort, manner));
   };
   const auto judge = [&](const SeedResult& result) {
     effort.runs += 1;
@@ -109,10 +124,7 @@ std::optional<Found> first_like(const Failure& wanted, u64 count,
   return found;
 }
 
-Trial try_out(const Recording& recording, Effort& effort) {
-  return one([&] { return scenario::run_in(recording.scenario, recording.options, nullptr); },
-             effort);
-}
+Trial try_out(const Recording& recording, Effort& effort) { return one(run_of(recording), effort); }
 
 Trial try_out(const Recording& recording) {
   Effort alone;
@@ -120,12 +132,20 @@ Trial try_out(const Recording& recording) {
 }
 
 Trial try_out(const scenario::Scenario& scenario, u64 seed, Effort& effort) {
-  return one([&] { return scenario::run(scenario, seed, nullptr); }, effort);
+  return one([&](const auto& manner) { return scenario::run(scenario, seed, nullptr, manner); },
+             effort);
 }
 
 Trial try_out(const scenario::Scenario& scenario, u64 seed) {
   Effort alone;
   return try_out(scenario, seed, alone);
+}
+
+Failure first_failure(const scenario::Scenario& scenario, u64 seed, Effort& effort) {
+  Failure failure = try_out(scenario, seed, effort).failure;
+  if (!failure.none() || effort.stopped()) return failure;
+  effort.twice = true;
+  return try_out(scenario, seed, effort).failure;
 }
 
 }  // namespace snowflk::sim::search

@@ -47,6 +47,7 @@ struct Trial {
 class Effort {
  public:
   u32 jobs = 1;
+  bool twice = false;          // A run that passes is compared with a second one.
   u64 runs = 0;                // how many it took so far; the same with any number of jobs
   u64 events = 0;              // of the runs that first_like() has judged
   std::string_view pass = {};  // what it does now: "fewer steps"
@@ -96,5 +97,8 @@ Trial try_out(const Recording& recording);
 /// Runs a scenario once, as `sim run` does.
 Trial try_out(const scenario::Scenario& scenario, u64 seed, Effort& effort);
 Trial try_out(const scenario::Scenario& scenario, u64 seed);
+
+/// The failure that a search begins with. If one run passes, this sets `effort.twice`.
+Failure first_failure(const scenario::Scenario& scenario, u64 seed, Effort& effort);
 
 }  // namespace snowflk::sim::search

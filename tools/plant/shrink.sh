@@ -37,6 +37,13 @@ find_failure() {  # find_failure NAME
   [ -n "$said" ] || swarm "$1"
 }
 
+# Prints the exit code of a scenario with its own seed. Some failures show only in a second run.
+run_twice() {  # run_twice PROGRAM FILE
+  local seed
+  seed=$(sed -n 's/^  "seed": \([0-9]*\).*/\1/p' "$2")
+  run "$1" sim run "$2" --seeds "${seed:-1}..${seed:-1}" --twice 1 --quiet --failures none
+}
+
 # Sets $said to "CHECK|SEED|STEPS|CPU SECONDS|RESULT". It is empty if the swarm finds no failure.
 shrink_first_failure() {  # shrink_first_failure NAME
   local name=$1 file=$shrunk/$1.json check seed begun code=0 steps result=small
@@ -57,9 +64,9 @@ shrink_first_failure() {  # shrink_first_failure NAME
     result="ERROR: exit code $code"
   elif [ ! -e "$file" ]; then
     result='no result in time'
-  elif ! is_kill "$(run "$name" sim run "$file" --quiet --failures none)"; then
+  elif ! is_kill "$(run_twice "$name" "$file")"; then
     result='ERROR: it passes with the mutant'
-  elif [ "$(run unbroken sim run "$file" --quiet --failures none)" != 0 ]; then
+  elif [ "$(run_twice unbroken "$file")" != 0 ]; then
     result='ERROR: it fails without the mutant'
   fi
   said+="|$result"

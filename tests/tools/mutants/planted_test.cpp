@@ -24,6 +24,19 @@ TEST_CASE("a campaign that runs every seed twice catches an uninitialised read")
   CHECK(contains(ran.out, "the first event and field that differ: snowflk sim bisect "));
 }
 
+TEST_CASE("a failure that only a second run shows is shrunk and explained") {
+  const Scratch scratch;
+  const auto run = [&](const std::string& arguments) {
+    return planted(scratch, "static_counter", "sim " + arguments);
+  };
+  const Ran shrunk = run("shrink " + kIsolatedLeader + " --seed 3 --out small.json");
+  INFO(shrunk.out << shrunk.err);
+  CHECK(shrunk.exit == 0);
+  CHECK(contains(shrunk.out, "sim run small.json --seeds 3..3 --twice 100%"));
+  CHECK(run("run small.json --seeds 3..3 --twice 100%").exit == 6);
+  CHECK(contains(run("explain small.json").out, "determinism"));
+}
+
 TEST_CASE("a campaign that runs every seed twice catches an order by addresses") {
   const Scratch scratch;
   const Ran ran = planted(scratch, "pointer_order", "sim swarm --seeds 1..30 --twice 1");

@@ -19,7 +19,7 @@ Finished failed_run() {
   run.result.digest = Digest{.high = 1, .low = 2};
   run.result.steps_passed_over = {3, 5};
   run.result.picked = {{.step = 1, .place = 2, .of = 3, .frame = 4, .ordinal = 5}};
-  run.other_digest = Digest{.high = 3, .low = 4};
+  run.difference = sim::Violation{.property = "determinism", .sentence = "two digests"};
   run.ledger.emplace().marks[0] = 1;
   run.failure_file = "seven.trace";
   return run;
@@ -39,7 +39,7 @@ TEST_CASE("a run that is packed and unpacked has every member again") {
   CHECK(again.result.steps_passed_over == run.result.steps_passed_over);
   REQUIRE(again.result.picked.size() == 1);
   CHECK(again.result.picked[0].ordinal == 5);
-  CHECK(again.other_digest == run.other_digest);
+  CHECK(again.difference.value_or(sim::Violation{}).sentence == "two digests");
   REQUIRE(again.ledger);
   CHECK(again.ledger->marks == run.ledger->marks);
   CHECK(again.failure_file == "seven.trace");

@@ -1,6 +1,7 @@
 #include "tools/cli/run/judge_seeds.hpp"
 
 #include "core/base/assert.hpp"
+#include "sim/search/twice.hpp"
 #include "tools/cli/base/current_run.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/run/pack_run.hpp"
@@ -15,10 +16,6 @@ constexpr u64 kMillion = 1'000'000;
 u64 nanoseconds_since(Clock::time_point begin) {
   return static_cast<u64>((Clock::now() - begin) / std::chrono::nanoseconds{1});
 }
-
-/// How many events lie between two copies of the world in the second run of a seed. It is a prime,
-/// so that nothing periodic hides between the copies.
-constexpr u64 kCopiedEvery = 499;
 
 Finished finished_of(const sim::SeedResult& result) {
   if (result.status == sim::RunStatus::finished) return unpack(result.text);
@@ -76,13 +73,10 @@ JudgeSummary judge_seeds(const RunSeed& run_seed, const JudgeOptions& options,
                          const std::function<bool(Finished&)>& report) {
   const Clock::time_point begin = Clock::now();
   const auto work = [&](u64 seed) {
-    const bool twice = is_run_twice(seed, options.twice_ppm);
-    Finished run = run_seed(seed, {.copied_every = 0, .with_state = twice});
-    if (twice) {
-      const Finished again = run_seed(seed, {.copied_every = kCopiedEvery, .with_state = true});
-      if (again.result.digest != run.result.digest) run.other_digest = again.result.digest;
-      run.copies_differ = !run.other_digest && again.result.state != run.result.state;
-    }
+    if (!is_run_twice(seed, options.twice_ppm)) return pack(run_seed(seed, {}));
+    Finished run = run_seed(seed, sim::search::kFirstOfTwo);
+    const Finished again = run_seed(seed, sim::search::kSecondOfTwo);
+    run.difference = sim::search::difference_of(run.result, again.result);
     return pack(run);
   };
   JudgeSummary summary;

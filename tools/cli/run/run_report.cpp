@@ -6,6 +6,7 @@
 
 #include "core/trace/json.hpp"
 #include "sim/base/random.hpp"
+#include "sim/search/twice.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/program_id.hpp"
@@ -49,13 +50,13 @@ std::string shell_word(std::string_view word) {
 
 std::string_view verdict_of(const Finished& run) {
   if (!run.crash.empty()) return "assertion";
-  if (run.other_digest || run.copies_differ) return "nondeterminism";
+  if (run.difference) return "nondeterminism";
   return run.result.violation ? name_of(run.result.violation->kind) : "pass";
 }
 
 Exit exit_of(const Finished& run) {
   if (!run.crash.empty()) return Exit::assertion;
-  if (run.other_digest || run.copies_differ) return Exit::nondeterminism;
+  if (run.difference) return Exit::nondeterminism;
   if (!run.result.violation) return Exit::pass;
   switch (run.result.violation->kind) {
     case sim::ViolationKind::mistake: return Exit::usage;
@@ -68,25 +69,17 @@ Exit exit_of(const Finished& run) {
 
 std::string property_of(const Finished& run) {
   if (!run.crash.empty()) return "assertion";
-  if (run.other_digest) return "determinism";
-  if (run.copies_differ) return "world_as_value";
+  if (run.difference) return run.difference->property;
   return run.result.violation ? run.result.violation->property : std::string{};
 }
 
 std::string sentence_of(const Finished& run) {
   if (!run.crash.empty()) return run.crash;
-  if (run.other_digest) {
-    return fmt::format(
-        "seed {}, run twice, gave two digests: {} and {}{}", run.result.seed,
-        sim::trace_file::print(run.result.digest), sim::trace_file::print(*run.other_digest),
-        tested_raft() != nullptr ? ". Does the class use rand(), a real clock or a static variable?"
-                                 : "");
-  }
-  if (run.copies_differ) {
-    return fmt::format(
-        "seed {}, run twice, had the same events but ended in two different states: the second run "
-        "sometimes continued from a copy of its world",
-        run.result.seed);
+  if (run.difference) {
+    const bool of_class =
+        tested_raft() != nullptr && property_of(run) == sim::search::kDigestsDiffer;
+    return run.difference->sentence +
+           (of_class ? ". Does the class use rand(), a real clock or a static variable?" : "");
   }
   return run.result.violation ? run.result.violation->sentence : std::string{};
 }
@@ -109,7 +102,7 @@ std::string repeat_command(const Loaded& loaded, u64 seed) {
 std::string repeat_command(const Loaded& loaded, const Finished& run) {
   if (!run.repeated_by.empty()) return run.repeated_by;
   const u64 seed = run.result.seed;
-  if (!run.other_digest && !run.copies_differ) return repeat_command(loaded, seed);
+  if (!run.difference) return repeat_command(loaded, seed);
   std::string command = repeat_command(loaded, seed);
   if (loaded.name != "swarm") {
     command = fmt::format("{} sim run {} --seeds {}..{}", program_name(), shell_word(loaded.name),
@@ -172,7 +165,7 @@ std::string failure_lines(const Loaded& loaded, const Finished& run) {
   }
   if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", run.page);
   if (const std::string command = bisect_command(loaded, run);
-      run.other_digest && !command.empty()) {
+      property_of(run) == sim::search::kDigestsDiffer && !command.empty()) {
     lines += fmt::format("the first event and field that differ: {}\n", command);
   }
   return lines + fmt::format("to repeat it: {}\n", repeat_command(loaded, run));

@@ -17,16 +17,14 @@ namespace snowflk::tools {
 struct Finished {
   sim::scenario::RunResult result;
   u64 wall_ns = 0;
-  bool twice = false;                  // the seed was run twice, to compare the two runs
-  std::optional<Digest> other_digest;  // the digest of the second run, if it differs
-  bool copies_differ = false;          // the digests are equal, but not the states at the end
-  std::string crash;                   // the assertion or the signal that ended the run, if one did
+  bool twice = false;                                 // the seed was run twice
+  std::optional<sim::Violation> difference;           // between the two runs
+  std::string crash;                                  // the assertion or signal that ended the run
   std::optional<sim::scenario::LedgerCounts> ledger;  // if one was asked for
   std::string failure_file;                           // the trace of a failure, if one was written
   std::string page;                                   // and its page
   std::string repeated_by;  // a command; empty: the run has a scenario and a seed
-  SNOWFLK_STATE(result, wall_ns, twice, other_digest, copies_differ, crash, ledger, failure_file,
-                page, repeated_by);
+  SNOWFLK_STATE(result, wall_ns, twice, difference, crash, ledger, failure_file, page, repeated_by);
 };
 
 /// "pass", "mistake", "safety", "liveness", "linearizability", "nondeterminism" or "assertion".

@@ -185,8 +185,8 @@ Exit run(const ExplainArguments& arguments) {
   const sim::search::Recording recording{
       .scenario = scenario, .options = sim::scenario::run_options(scenario, failed->seed)};
   WatchedEffort effort{arguments.jobs};
-  const Failure failure = sim::search::with_finding(sim::search::try_out(recording, effort).failure,
-                                                    recording.scenario);
+  const Failure failure = sim::search::with_finding(
+      sim::search::first_failure(scenario, failed->seed, effort), recording.scenario);
   effort.clear();
   if (effort.stopped()) {
     complain(kStopped);

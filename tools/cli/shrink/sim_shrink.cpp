@@ -8,6 +8,7 @@
 #include "core/trace/json.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/search/shrink_script.hpp"
+#include "sim/search/twice.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/base/output.hpp"
@@ -94,8 +95,10 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   } else if (!scenario.recorded) {
     out.line("no schedule of this run fails alike, so the result keeps the form of the scenario");
   }
-  out.line(fmt::format("the smallest scenario that fails alike: {} ({} sim run {})", file.path(),
-                       program_name(), file.path()));
+  const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", scenario.seed);
+  out.line(fmt::format("the smallest scenario that fails alike: {} ({} sim run {}{})", file.path(),
+                       program_name(), file.path(),
+                       sim::search::needs_two_runs(failure.property) ? twice : ""));
   const std::string schedule = fmt::format(" events={} faults={}", scenario.script.size(),
                                            sim::search::count_faults(scenario));
   out.line(fmt::format("shrunk nodes={}{} inputs={} runs={} minimal={}", scenario.nodes,
@@ -114,7 +117,7 @@ Exit run(const ShrinkArguments& arguments) {
   if (!failed) return failed.error();
   WatchedEffort effort{arguments.jobs};
   const Failure failure = sim::search::with_finding(
-      sim::search::try_out(failed->loaded.scenario, failed->seed, effort).failure,
+      sim::search::first_failure(failed->loaded.scenario, failed->seed, effort),
       failed->loaded.scenario);
   ShrunkFile file{arguments.out.empty() ? shrunk_file_name(*failed) : arguments.out, failure,
                   failed->origin};

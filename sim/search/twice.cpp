@@ -1,0 +1,30 @@
+#include "sim/search/twice.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/trace_file/trace_file.hpp"
+
+namespace snowflk::sim::search {
+
+Violation two_digests(const scenario::RunResult& first, const Digest& second) {
+  return {.property = kDigestsDiffer,
+          .sentence = fmt::format("seed {}, run twice, gave two digests: {} and {}", first.seed,
+                                  trace_file::print(first.digest), trace_file::print(second))};
+}
+
+std::optional<Violation> difference_of(const scenario::RunResult& first,
+                                       const scenario::RunResult& second) {
+  if (first.digest != second.digest) return two_digests(first, second.digest);
+  if (first.state == second.state) return std::nullopt;
+  return Violation{.property = kStatesDiffer,
+                   .sentence = fmt::format("seed {}, run twice, had the same events but ended in "
+                                           "two different states: the second run "
+                                           "sometimes continued from a copy of its world",
+                                           first.seed)};
+}
+
+bool needs_two_runs(std::string_view property) {
+  return property == kDigestsDiffer || property == kStatesDiffer;
+}
+
+}  // namespace snowflk::sim::search
