@@ -31,6 +31,8 @@ show 'snowflk sim run /usr/share/doc/snowflk/scenarios/replication/figure8.json 
 show 'timeout --foreground --preserve-status -s INT 8 snowflk demo'
 show 'snowflk demo --chaos 1 --for 3s | tail -n 1'
 
+show 'test -s /etc/snowflk/node.yml; ! dpkg -S /etc/snowflk/node.yml'
+
 install 'man-db systemd'
 show 'man snowflk | sed -n 1,8p'
 show 'man -w snowflk-sim-campaign-run'
