@@ -1,7 +1,7 @@
 // Data directories that earlier versions wrote are still served.
 //
 // tests/kept/make shows what is in those of disk format 0: several segments, restarts, and a log
-// from which a leader's entries were removed. tests/kept/make_format1 shows the others: snapshots,
+// from which a leader's entries were removed. tests/kept/make_format shows the others: snapshots,
 // merged files, and entries after them.
 #include <cstdlib>
 #include <fstream>
@@ -101,8 +101,8 @@ TEST_CASE("disk format 0: three nodes start on kept directories, and each has ev
   CHECK(cluster.ask(2, {"GET", "counter"}).text == "21");
 }
 
-TEST_CASE("disk format 1: a store with snapshots and merged files has every key") {
-  KeptCluster cluster{"format1_store"};
+TEST_CASE("disk formats 1 and 2: a store with snapshots and merged files has every key") {
+  KeptCluster cluster{GENERATE("format1_store", "format2_store")};
   for (int id = 1; id <= 3; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
@@ -120,8 +120,19 @@ TEST_CASE("disk format 1: a store with snapshots and merged files has every key"
   CHECK(wait_until(seconds(20), [&] { return cluster.ask(1, {"EXISTS", "key:2"}).integer == 0; }));
 }
 
-TEST_CASE("disk format 1: a type continues from its snapshot") {
-  KeptCluster cluster{"format1_type", "locks"};
+TEST_CASE("disk format 2: deadlines and the tokens of WATCH still hold") {
+  KeptCluster cluster{"format2_store"};
+  std::string token;
+  std::ifstream{cluster.data(1) + "/../token"} >> token;
+  CHECK(cluster.ask(1, {"EXPIRETIME", "key:3"}).integer == 4'000'000'000);
+  cluster.ask(2, {"SNOWFLK.EXEC", "3", "UNCHANGED", "key:4", token, "3", "SET", "no", "1"});
+  cluster.ask(2, {"SNOWFLK.EXEC", "3", "UNCHANGED", "key:5", token, "3", "SET", "yes", "1"});
+  CHECK(cluster.ask(3, {"EXISTS", "no"}).integer == 0);
+  CHECK(cluster.ask(3, {"EXISTS", "yes"}).integer == 1);
+}
+
+TEST_CASE("disk formats 1 and 2: a type continues from its snapshot") {
+  KeptCluster cluster{GENERATE("format1_type", "format2_type"), "locks"};
   // A lock that is held answers with its owner.
   for (int lock = 1; lock <= 30; ++lock) {
     CAPTURE(lock);
@@ -131,9 +142,9 @@ TEST_CASE("disk format 1: a type continues from its snapshot") {
   }
 }
 
-TEST_CASE("disk format 1: an embedded store has every key") {
+TEST_CASE("disk formats 1 and 2: an embedded store has every key") {
   const TemporaryDirectory directory;
-  unpack("format1_embedded", directory);
+  unpack(GENERATE("format1_embedded", "format2_embedded"), directory);
   std::map<std::string, std::string> expected;
   for (int key = 1; key <= kKeys; ++key) {
     if (!value_of(key).empty()) expected["key:" + std::to_string(key)] = value_of(key);
