@@ -1,5 +1,5 @@
 # This follows the code of docs/CLIENTS.md. It counts in its session, and prints each error.
-import itertools, sys
+import itertools, os, sys, threading
 
 first = lock(sys.argv[1] + ":lock", "one", 50)
 assert lock(sys.argv[1] + ":lock", "other", 50) > first
@@ -16,6 +16,25 @@ def send(*words):
         raise
 
 
+def transact(key):
+    """The watched key always changes, so no EXEC may commit. Most failovers come before an EXEC."""
+    while True:
+        try:
+            with db.pipeline() as own:
+                own.watch(key)
+                retry("INCR", key)
+                time.sleep(0.4)
+                own.multi()
+                own.set(key, 0).execute()
+            print("a transaction has lost its WATCH", flush=True)
+            os._exit(1)
+        except redis.WatchError:
+            os.write(1, b"aborted\n")
+        except redis.RedisError:
+            time.sleep(0.1)
+
+
+threading.Thread(target=transact, args=[sys.argv[1] + ":watched"], daemon=True).start()
 for count in itertools.count(1):
     begun = time.monotonic()
     assert retry("SNOWFLK.CALL", session, count + 1, "INCR", sys.argv[1]) == count

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the code of docs/CLIENTS.md while the leader is paused, cut off, killed and replaced. Each
-# library must go on, and count each write once. Prints the longest pauses and the errors.
+# library must go on, count each write once, and lose no WATCH.
+# Prints the longest pauses and the errors.
 #
 # usage: sentinel.sh SNOWFLK
 #
@@ -38,10 +39,12 @@ code() {  # code LANGUAGE HEADING...: the blocks below these headings
   done | sed -E "s/\"n([123])\"/\"$net.\1\"/g; s/6379/6301/g"
 }
 has_counted() { [ "$(grep -c ^took "$1.out")" -gt "$2" ]; }  # has_counted LIBRARY COUNT
+has_aborted() { [ "$(grep -c ^aborted "$1.out")" -gt "$2" ]; }
 go_on() {  # go_on WHAT: all libraries count on
   local name
   for name in "${libraries[@]}"; do
     soon has_counted "$name" $(($(grep -c ^took "$name.out") + 30))
+    soon has_aborted "$name" "$(grep -c ^aborted "$name.out")"
     echo "$1, $name: at most $(sed -n 's/^took //p' "$name.out" | sort -n | tail -n 1) ms"
     grep ^error "$name.out" | cut -c 1-100 | sort | uniq -c
     : >"$name.out"
@@ -60,8 +63,8 @@ for name in "${libraries[@]}"; do
   else
     set -- js mjs 'const password = "sesame";' node
   fi
-  { echo "$3"; code "$1" "$name" 'Retry safely' 'Take a lock'; cat "$here/count.$2"; } \
-    >"$name.$2"
+  { echo "$3"; code "$1" "$name" 'Retry safely' 'Take a lock'; } |
+    cat - "$here/count.$2" >"$name.$2"
   : >"$name.out"
   "$4" "$name.$2" "$name" >>"$name.out" 2>"$name.log" &
   pids[$name]=$!
