@@ -186,6 +186,9 @@ if(NOT SNOWFLK_SANITIZE)
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clients/sentinel.sh $<TARGET_FILE:snowflk>)
   snowflk_test(NAME clients/everyday WAITS
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clients/everyday.sh $<TARGET_FILE:snowflk>)
+  snowflk_test(NAME clients/costliest WAITS COMMAND /usr/bin/python3
+    ${CMAKE_CURRENT_SOURCE_DIR}/clients/costliest.py $<TARGET_FILE:snowflk>)
+  set_tests_properties(clients/costliest PROPERTIES RUN_SERIAL ON TIMEOUT 900)
   set_tests_properties(clients/sentinel clients/everyday PROPERTIES TIMEOUT 600)
 endif()
 

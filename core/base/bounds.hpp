@@ -4,7 +4,8 @@
 // the code behind each bound. A new bound needs a member and a row here; scenarios, the swarm and
 // the shrinker read the table. What a format fixes is no bound: it is a constant beside the format.
 //
-// state_bytes_max decides what commands do, so all members of a cluster must have the same value.
+// state_bytes_max and changed_keys_max decide what commands do, so all members of a cluster must
+// have the same values.
 #pragma once
 
 #include <array>
@@ -50,6 +51,9 @@ struct NodeBounds {
   u64 sessions_max = 0;
   u64 session_bytes_max = 0;
   u64 session_ms_max = 0;
+  u64 changed_keys_max = 0;
+  u64 fetched_bytes_max = 0;
+  u64 held_answers_max = 0;
 };
 
 struct BoundRow {
@@ -82,7 +86,8 @@ inline constexpr std::array kBoundRows = [] {
                1,
                64 * kMiB},
       BoundRow{{"derived_bytes_max", &B::derived_bytes_max,
-                "With more bytes of computed values that are not durable, writes wait"},
+                "With more bytes of computed values that are not durable, writes and committed "
+                "entries wait"},
                1,
                64 * kMiB},
       // Messages
@@ -197,6 +202,19 @@ inline constexpr std::array kBoundRows = [] {
                 "A session expires when it was idle for so many milliseconds of the log's time"},
                1,
                3'600'000},
+      // Journals hold the bounds in this order, so later ones follow here.
+      BoundRow{{"changed_keys_max", &B::changed_keys_max,
+                "How many of the keys that have changed last WATCH tells apart exactly"},
+               1,
+               16384},
+      BoundRow{{"fetched_bytes_max", &B::fetched_bytes_max,
+                "While reads fetch so many bytes from the disk, later reads wait"},
+               1,
+               32 * kMiB},
+      BoundRow{{"held_answers_max", &B::held_answers_max,
+                "How many answers to peers may wait for the disk; more are dropped"},
+               4,
+               4096},
   };
 }();
 static_assert(sizeof(NodeBounds) == kBoundRows.size() * sizeof(u64), "each bound has a row");

@@ -110,7 +110,7 @@ std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 versi
   CommandView view;
   if (const auto fault = view.read_header(payload, 0, version)) return std::unexpected(*fault);
   if (view.spec().has(kOnlyPart)) return std::unexpected(CommandFault::op);
-  if (view.op_ == Op::exec) {
+  if (is_transaction(view.op_)) {
     std::vector<CommandView> parts;
     if (const auto fault = view.read_parts(parts)) return std::unexpected(*fault);
     return view;
@@ -138,7 +138,7 @@ std::optional<CommandFault> CommandView::read_header(Bytes payload, u32 offset, 
 }
 
 std::optional<CommandFault> CommandView::read_parts(std::vector<CommandView>& parts) const {
-  SNOWFLK_ASSERT(op_ == Op::exec);
+  SNOWFLK_ASSERT(is_transaction(op_));
   SNOWFLK_ASSERT(parts.empty());
   u64 records = 0;
   for (u32 at = records_at_; at < payload_.size(); at = parts.back().end_) {
@@ -151,6 +151,7 @@ std::optional<CommandFault> CommandView::read_parts(std::vector<CommandView>& pa
       return fault;
     }
     if (part.spec().has(kOnlyAlone)) return CommandFault::op;
+    if (op_ == Op::exec_ro && !is_read_only(part)) return CommandFault::op;
     if (const auto fault = part.read_records(part.spec())) return fault;
     SNOWFLK_ASSERT(part.end_ > at);
     records += 1 + u64{part.count_};
@@ -160,7 +161,7 @@ std::optional<CommandFault> CommandView::read_parts(std::vector<CommandView>& pa
 }
 
 std::vector<CommandView> CommandView::parts() const {
-  if (op_ != Op::exec) return {*this};
+  if (!is_transaction(op_)) return {*this};
   std::vector<CommandView> parts;
   const auto fault = read_parts(parts);
   SNOWFLK_ASSERT(!fault);
@@ -178,7 +179,7 @@ std::optional<machine::AdminCommand> order_of(const CommandView& command) {
 
 /// Checks the records, and finds their end.
 std::optional<CommandFault> CommandView::read_records(const OpSpec& spec) {
-  SNOWFLK_ASSERT(op_ != Op::exec);
+  SNOWFLK_ASSERT(!is_transaction(op_));
   SNOWFLK_ASSERT(records_at_ <= payload_.size());
   const bool compares = has(kIfEqual);
   const u32 further_operands = spec.operands > 1 ? spec.operands - 1 : 0;

@@ -118,8 +118,8 @@ std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
     return std::unexpected(
         CommandError{"ERR '" + std::string(spec.name) + "' is a command of the connection"});
   }
-  if (spec.op == Op::exec) {
-    if (const auto done = encode_exec(args.subspan(1), out); !done) {
+  if (is_transaction(spec.op)) {
+    if (const auto done = encode_exec(spec.op, args.subspan(1), out); !done) {
       return std::unexpected(done.error());
     }
     return spec.op;
@@ -133,7 +133,7 @@ std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
 
 std::expected<void, CommandError> read_call(const CommandSpec& spec, std::span<const Bytes> words,
                                             Draft& draft) {
-  SNOWFLK_ASSERT(spec.op != Op::exec);
+  SNOWFLK_ASSERT(!is_transaction(spec.op));
   draft.op = spec.op;
   draft.flags = spec.op_flags;
   draft.name = spec.name;

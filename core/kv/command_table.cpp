@@ -171,6 +171,8 @@ constexpr std::array kCommands = [] {
        "7.0.0", "Carries out a command once, however often it is sent."},
       {"snowflk.exec", "[word ...]", 0, "transactions", "7.0.0",
        "Carries out a whole transaction in one call.", Op::exec},
+      {"snowflk.exec_ro", "[word ...]", 0, "transactions", "7.0.0",
+       "Carries out several reads on the same state.", Op::exec_ro},
       {"snowflk.session", "subcommand [session]", kOfNode | kWrite, "generic", "7.0.0",
        "Opens or closes a session."},
       {"snowflk.watch", "key [key ...]", kFast, "transactions", "7.0.0",

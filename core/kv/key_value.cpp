@@ -15,6 +15,8 @@ namespace {
 
 using machine::ApplyStatus;
 
+constexpr u64 kWorkOfRecord = 256;  // See machine::Query::spend().
+
 static_assert(kOperandsMax == machine::AdminCommand::kOperandsMax);
 
 /// Whether all values that the command sees can be had at once. If not, they will be read.
@@ -30,11 +32,13 @@ bool needs_damaged_value(const Call& call) {
                              [&](Bytes key) { return call.state.is_damaged(key); });
 }
 
-bool stores_nothing(const CommandView& command) {
-  const auto frees = [](const CommandView& it) {
-    return is_read_only(it) || it.spec().has(kFrees);
-  };
-  return command.op() == Op::exec ? std::ranges::all_of(command.parts(), frees) : frees(command);
+/// Adds what one part of a command does with space and time.
+void judge_part(const CommandView& part, machine::CommandInfo& info) {
+  if (!is_read_only(part) && !part.spec().has(kFrees)) info.frees = false;
+  if (!part.has(kFromNow)) return;
+  if (part.op() == Op::ttl) info.needs_time = info.access == machine::Access::read;
+  const i64 span = is_read_only(part) ? 0 : part.operand();
+  if (span > 0 && (info.span_ms == 0 || span < info.span_ms)) info.span_ms = span;
 }
 
 /// Whether these bytes, which are not validated yet, name `op`.
@@ -48,13 +52,18 @@ class KeyValue final : public machine::Machine {
     const auto view = decode_command(command, version);
     if (!view) return {};
     const bool reads = is_read_only(*view) && (view->op() != Op::watch || watches_.has_begun());
-    return {
+    machine::CommandInfo info{
         .access = reads ? machine::Access::read : machine::Access::write,
         .since = view->since(),
         .order = order_of(*view),
-        .frees = !reads && stores_nothing(*view),
-        .needs = !reads && view->sees_values() ? std::optional{view->first().key} : std::nullopt,
-        .needs_time = view->op() == Op::ttl && view->has(kFromNow)};
+        .frees = !reads,
+        .needs = !reads && view->sees_values() ? std::optional{view->first().key} : std::nullopt};
+    if (is_transaction(view->op())) {
+      for (const CommandView& part : view->parts()) judge_part(part, info);
+    } else {
+      judge_part(*view, info);
+    }
+    return info;
   }
 
   [[nodiscard]] std::vector<Bytes> all_needs(Bytes command,
@@ -83,8 +92,10 @@ class KeyValue final : public machine::Machine {
   ApplyStatus apply(Bytes command, u16 version, machine::Change& state) override {
     const auto view = decode_command(command, version);
     if (!view) return ApplyStatus::malformed;
+    state.spend(view->count() * kWorkOfRecord);
     const Op op = view->op();
     if (op == Op::scan || op == Op::keys || op == Op::randomkey) return ApplyStatus::malformed;
+    if (op == Op::exec_ro) return ApplyStatus::malformed;
     if (op == Op::exec) return run_transaction(view->parts(), state, watches_);
     if (op == Op::watch) watches_.begin();
     if (op == Op::replace_member) state.order(*order_of(*view));
@@ -103,11 +114,20 @@ class KeyValue final : public machine::Machine {
   [[nodiscard]] ApplyStatus read(Bytes command, const machine::Query& state) const override {
     const auto view = decode_command(command);
     SNOWFLK_ASSERT(view && is_read_only(*view));
+    state.spend(view->count() * kWorkOfRecord);
+    if (view->op() == Op::exec_ro) return read_transaction(view->parts(), state, watches_);
     StoredKeys keys{state};
     const Call call{*view, keys, state};
     if (!has_values(call)) return ApplyStatus::waits;
     run(call);
     return ApplyStatus::done;
+  }
+
+  void set_bounds(const NodeBounds& bounds) override {
+    watches_.set_bound(bounds.changed_keys_max);
+  }
+  void begin_version(u16 version) override {
+    if (version >= WatchTable::kExactSince) watches_.become_exact();
   }
 
   void save(std::vector<std::byte>& out) const override { watches_.save(out); }

@@ -53,7 +53,10 @@ enum class Op : u8 {
   exec = 35,            // a transaction: the header and the records of each part
   unchanged = 36,       // a key; its token. It is a precondition of a transaction
   say = 37,             // an empty key, and the text of a reply known in advance; its tag
+  exec_ro = 38,         // as exec, with parts that only read
 };
+
+constexpr bool is_transaction(Op op) { return op == Op::exec || op == Op::exec_ro; }
 
 /// How many keys a command has. Of two, it sees only the value of the first.
 enum class Keys : u8 { none, one, two, many };
@@ -139,6 +142,7 @@ inline constexpr std::array kOps = std::to_array<OpSpec>({
     {Op::exec, "exec", Keys::none, kChanges | kOnlyAlone, 0, 0, 5},
     {Op::unchanged, "unchanged", Keys::one, kOnlyPart, 1, 0, 5},
     {Op::say, "say", Keys::one, kBringsValues | kOnlyPart, 1, 0, 5},
+    {Op::exec_ro, "exec_ro", Keys::none, kOnlyAlone, 0, 0, 6},
 });
 
 /// The row of `op`. Null if there is none: bytes from outside may hold any number.

@@ -151,6 +151,8 @@ void run_delifeq(const Call& call) {
 
 void run_incrbyfloat(const Call& call) {
   const Bytes old = call.keys.value_of(call.key()).value_or(as_bytes("0"));
+  constexpr u64 kWorkOfSum = 64 << 10;  // with the most digits
+  call.state.spend(kWorkOfSum);
   const auto sum = float_sum(as_text(old), as_text(call.command.first().value));
   if (!sum) return call.fail(sum.error());
   call.reply.bulk(as_bytes(*sum));
@@ -242,7 +244,8 @@ void run(const Call& call) {
     case Op::replace_member:
     case Op::give_up: return call.reply.ok();  // The node carries these out.
     case Op::unchanged: return;
-    case Op::exec: break;
+    case Op::exec:
+    case Op::exec_ro: break;
   }
   SNOWFLK_ASSERT(false);
 }

@@ -94,9 +94,13 @@ void run_bitcount(const Call& call) {
   SNOWFLK_ASSERT(end <= value.size() * 8);
   i64 count = 0;
   for (u64 bit = range.begin * unit; bit < end;) {
-    const bool is_byte = bit % 8 == 0 && bit + 8 <= end;
-    count += is_byte ? std::popcount(std::to_integer<u8>(value[bit / 8])) : bit_at(value, bit);
-    bit += is_byte ? 8 : 1;
+    if (bit % 8 == 0 && bit + 64 <= end) {
+      count += std::popcount(bitcask::load_le<u64>(&value[bit / 8]));
+      bit += 64;
+      continue;
+    }
+    count += bit_at(value, bit);
+    bit += 1;
   }
   call.reply.integer(count);
 }

@@ -112,23 +112,22 @@ class GatheredKeys final : public Keyspace {
 
 /// Neither an expiry nor a flush touches the table. Both show as a key that is gone.
 WatchTable::Changed judge_watches(std::span<const CommandView> parts, const machine::Query& state,
-                                  const WatchTable& watches) {
+                                  const WatchTable& watches, LogIndex applied) {
   WatchTable::Changed worst = WatchTable::Changed::no;
   for (const CommandView& part : parts) {
     if (part.op() != Op::unchanged) continue;
     const Bytes key = part.first().key;
     const WatchToken seen = WatchToken::of(part.operand());
-    if (seen.index >= state.index()) return WatchTable::Changed::yes;  // It is of another log.
+    if (seen.index > applied) return WatchTable::Changed::yes;  // It is of another log.
     if (seen.existed && !state.has(key)) return WatchTable::Changed::yes;
     worst = std::max(worst, watches.since(seen.index, key));
   }
   return worst;
 }
 
-/// False: it has exceeded a limit, and has changed nothing.
-bool run_parts(std::span<const CommandView> parts, machine::Change& state, WatchTable& watches) {
-  StoredKeys stored{state, watches};
-  GatheredKeys keys{stored};
+/// False: it has exceeded a limit, and has written no reply.
+bool run_parts(std::span<const CommandView> parts, const machine::Query& state,
+               GatheredKeys& keys) {
   const std::size_t reply_from = state.reply.position();
   state.reply.array(static_cast<u32>(std::ssize(parts) -
                                      std::ranges::count(parts, Op::unchanged, &CommandView::op)));
@@ -141,8 +140,24 @@ bool run_parts(std::span<const CommandView> parts, machine::Change& state, Watch
       return false;
     }
   }
-  keys.store(watches, state.index());
   return true;
+}
+
+/// As for MGET, the verdict does not depend on which values are in memory.
+bool needs_too_much(std::span<const Bytes> needs, const machine::Query& state) {
+  u64 bytes = 0;
+  for (const Bytes key : needs) bytes += state.value_bytes_at_least(key);
+  return needs.size() > kTransactionNeedsMax || bytes > kTransactionBytesMax;
+}
+
+machine::ApplyStatus refuse_as_too_large(const machine::Query& state) {
+  state.reply.error(
+      machine::ErrorKind::command,
+      "EXECABORT Transaction discarded because of: it reads the values of more than " +
+          std::to_string(kTransactionNeedsMax) +
+          " keys, or its values or its reply have more than " +
+          std::to_string(kTransactionBytesMax) + " bytes");
+  return machine::ApplyStatus::done;
 }
 
 }  // namespace
@@ -150,33 +165,48 @@ bool run_parts(std::span<const CommandView> parts, machine::Change& state, Watch
 machine::ApplyStatus run_transaction(std::span<const CommandView> parts, machine::Change& state,
                                      WatchTable& watches) {
   using machine::ApplyStatus;
-  const WatchTable::Changed changed = judge_watches(parts, state, watches);
+  const WatchTable::Changed changed =
+      judge_watches(parts, state, watches, state.index().previous());
   if (changed == WatchTable::Changed::yes) {
     state.reply.nil_array();
     return ApplyStatus::done;
   }
-  // As for MGET, the verdict on the size does not depend on which values are in memory.
   const std::vector<Bytes> needs = needs_of(parts, state.records());
-  u64 bytes = 0;
-  for (const Bytes key : needs) bytes += state.value_bytes_at_least(key);
-  if (needs.size() <= kTransactionNeedsMax && bytes <= kTransactionBytesMax) {
-    bool lacks = changed == WatchTable::Changed::maybe;
-    bool waits = false;
-    for (const Bytes key : needs) {
-      if (state.at_hand(key)) continue;
-      (state.is_damaged(key) ? lacks : waits) = true;
-    }
-    if (waits) return ApplyStatus::waits;
-    if (lacks) put_in_doubt(parts, state, watches);
-    if (lacks || run_parts(parts, state, watches)) return ApplyStatus::done;
+  if (needs_too_much(needs, state)) return refuse_as_too_large(state);
+  bool lacks = changed == WatchTable::Changed::maybe;
+  bool waits = false;
+  for (const Bytes key : needs) {
+    if (state.at_hand(key)) continue;
+    (state.is_damaged(key) ? lacks : waits) = true;
   }
-  state.reply.error(
-      machine::ErrorKind::command,
-      "EXECABORT Transaction discarded because of: it reads the values of more than " +
-          std::to_string(kTransactionNeedsMax) +
-          " keys, or its values or its reply have more than " +
-          std::to_string(kTransactionBytesMax) + " bytes");
+  if (waits) return ApplyStatus::waits;
+  if (lacks) {
+    put_in_doubt(parts, state, watches);
+    return ApplyStatus::done;
+  }
+  StoredKeys stored{state, watches};
+  GatheredKeys keys{stored};
+  const bool fits = run_parts(parts, state, keys);
+  state.spend(keys.bytes());
+  if (!fits) return refuse_as_too_large(state);
+  keys.store(watches, state.index());
   return ApplyStatus::done;
+}
+
+machine::ApplyStatus read_transaction(std::span<const CommandView> parts,
+                                      const machine::Query& state, const WatchTable& watches) {
+  using machine::ApplyStatus;
+  if (judge_watches(parts, state, watches, state.index()) != WatchTable::Changed::no) {
+    state.reply.nil_array();
+    return ApplyStatus::done;
+  }
+  const std::vector<Bytes> needs = needs_of(parts, state.records());
+  if (needs_too_much(needs, state)) return refuse_as_too_large(state);
+  const auto lacks = [&](Bytes key) { return !state.at_hand(key); };
+  if (std::ranges::count_if(needs, lacks) != 0) return ApplyStatus::waits;
+  StoredKeys stored{state};
+  GatheredKeys keys{stored};
+  return run_parts(parts, state, keys) ? ApplyStatus::done : refuse_as_too_large(state);
 }
 
 }  // namespace snowflk::kv

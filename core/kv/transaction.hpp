@@ -16,5 +16,8 @@ inline constexpr u64 kTransactionBytesMax = machine::kReplyBytesMax;
 /// `parts`: as CommandView::parts() has them.
 machine::ApplyStatus run_transaction(std::span<const CommandView> parts, machine::Change& state,
                                      WatchTable& watches);
+/// The same without an entry. REQUIRES: all parts only read.
+machine::ApplyStatus read_transaction(std::span<const CommandView> parts,
+                                      const machine::Query& state, const WatchTable& watches);
 
 }  // namespace snowflk::kv

@@ -46,21 +46,28 @@ std::expected<void, CommandError> TransactionEncoder::add_draft(const Draft& dra
     return std::unexpected{CommandError{"ERR transaction is too large (the limit is " +
                                         std::to_string(machine::kCommandBytesMax) + " bytes)"}};
   }
+  constexpr u32 kFloatSumsMax = 1000;  // One can take 200 microseconds.
+  if (draft.op == Op::incrbyfloat && float_sums_ == kFloatSumsMax) {
+    return std::unexpected{CommandError{"ERR a transaction takes at most " +
+                                        std::to_string(kFloatSumsMax) + " INCRBYFLOAT"}};
+  }
+  if (draft.op == Op::incrbyfloat) float_sums_ += 1;
   bitcask::encode_record({}, Bytes{command}.first(kCommandHeaderBytes), parts_);
   parts_.insert(parts_.end(), command.begin() + kCommandHeaderBytes, command.end());
+  writes_ = writes_ || spec_of(draft.op).has(kChanges);
   records_ += 1 + bitcask::load_le<u32>(command.data() + 4);
   return {};
 }
 
-void TransactionEncoder::finish(std::vector<std::byte>& out) const {
+void TransactionEncoder::finish(Op op, std::vector<std::byte>& out) const {
   SNOWFLK_ASSERT(kCommandHeaderBytes + parts_.size() <= machine::kCommandBytesMax);
   SNOWFLK_ASSERT(parts_.empty() == (records_ == 0));
   out.resize(out.size() + kCommandHeaderBytes);
-  store_header({.op = Op::exec}, records_, MutableBytes{out}.last(kCommandHeaderBytes));
+  store_header({.op = op}, records_, MutableBytes{out}.last(kCommandHeaderBytes));
   out.insert(out.end(), parts_.begin(), parts_.end());
 }
 
-std::expected<void, CommandError> encode_exec(std::span<const Bytes> words,
+std::expected<void, CommandError> encode_exec(Op op, std::span<const Bytes> words,
                                               std::vector<std::byte>& out) {
   TransactionEncoder encoder;
   while (!words.empty()) {
@@ -68,13 +75,16 @@ std::expected<void, CommandError> encode_exec(std::span<const Bytes> words,
     if (count < 1 || count >= std::ssize(words)) return std::unexpected{syntax_error()};
     const auto args = words.subspan(1, static_cast<std::size_t>(count));
     words = words.subspan(1 + args.size());
-    const bool is_watch = is_word(args[0], "unchanged");
+    const bool is_watch = op == Op::exec && is_word(args[0], "unchanged");
     const i64 token = count == 3 ? wire::parse_integer(as_text(args[2])).value_or(-1) : -1;
     if (is_watch && token < 0) return std::unexpected{syntax_error()};
     auto added = is_watch ? encoder.add_unchanged(args[1], token) : encoder.add(args);
     if (!added) return added;
   }
-  encoder.finish(out);
+  if (op == Op::exec_ro && encoder.writes()) {
+    return std::unexpected{CommandError{"ERR SNOWFLK.EXEC_RO takes only commands that read"}};
+  }
+  encoder.finish(op, out);
   return {};
 }
 

@@ -1,6 +1,8 @@
 #include "core/kv/watch_table.hpp"
 
+#include <algorithm>
 #include <string_view>
+#include <utility>
 
 #include "core/base/assert.hpp"
 #include "core/bitcask/io/layout.hpp"
@@ -9,36 +11,78 @@ namespace snowflk::kv {
 namespace {
 
 constexpr std::string_view kWatchMagic = "watch table 1";
+constexpr std::string_view kExactMagic = "watch table 2";
 constexpr std::size_t kWatchRowBytes = sizeof(u16) + sizeof(u64);
+constexpr std::size_t kPairBytes = 2 * sizeof(u64);
+
+template <class First>
+void append_pair(First first, u64 second, std::vector<std::byte>& out) {
+  const std::size_t at = out.size();
+  out.resize(at + sizeof first + sizeof second);
+  bitcask::store_le(out.data() + at, first);
+  bitcask::store_le(out.data() + at + sizeof first, second);
+}
+
+std::pair<u64, u64> take_pair(Bytes& rest) {
+  SNOWFLK_ASSERT(rest.size() >= kPairBytes);
+  const std::byte* const at = std::exchange(rest, rest.subspan(kPairBytes)).data();
+  return {bitcask::load_le<u64>(at), bitcask::load_le<u64>(at + sizeof(u64))};
+}
 
 }  // namespace
 
+void WatchTable::become_exact() {
+  if (std::exchange(is_exact_, true)) return;
+  if (has_begun()) horizon_ = {std::ranges::max(slots_) / 2};
+}
+
+void WatchTable::note(const ChangedKeys::Row& change) {
+  slots_[change.hash % kSlots] = change.mark;
+  if (!is_exact_) return;
+  keys_.put(change);
+  if (keys_.size() > keys_max_) horizon_ = {keys_.take_oldest().mark / 2};
+}
+
 WatchTable::Changed WatchTable::since(LogIndex index, Bytes key) const {
   if (!has_begun()) return Changed::yes;  // No WATCH has given this index.
-  const u64 slot = slots_[slot_of(key)];
+  const u64 hash = hash64(key, 0);
+  const u64 slot = is_exact_ && index >= horizon_ ? keys_.mark_of(hash) : slots_[hash % kSlots];
   if (slot / 2 <= index.value) return Changed::no;
   return slot % 2 == 0 ? Changed::yes : Changed::maybe;
 }
 
 void WatchTable::save(std::vector<std::byte>& out) const {
+  if (!has_begun() && !is_exact_) return;
+  for (const std::byte byte : as_bytes(is_exact_ ? kExactMagic : kWatchMagic)) out.push_back(byte);
   if (!has_begun()) return;
   SNOWFLK_ASSERT(slots_.size() == kSlots);
-  for (const std::byte byte : as_bytes(kWatchMagic)) out.push_back(byte);
+  if (is_exact_) append_pair(horizon_.value, keys_.size(), out);
+  keys_.for_each([&](const ChangedKeys::Row& row) { append_pair(row.hash, row.mark, out); });
   for (std::size_t slot = 0; slot < kSlots; ++slot) {
-    if (slots_[slot] == 0) continue;
-    const std::size_t at = out.size();
-    out.resize(at + kWatchRowBytes);
-    bitcask::store_le(out.data() + at, static_cast<u16>(slot));
-    bitcask::store_le(out.data() + at + sizeof(u16), slots_[slot]);
+    if (slots_[slot] != 0) append_pair(static_cast<u16>(slot), slots_[slot], out);
   }
 }
 
 bool WatchTable::load(Bytes saved) {
   slots_.clear();
+  keys_ = {};
+  horizon_ = {};
   if (saved.empty()) return true;
-  if (!as_text(saved).starts_with(kWatchMagic)) return false;
-  begin();
+  is_exact_ = as_text(saved).starts_with(kExactMagic);
+  if (!is_exact_ && !as_text(saved).starts_with(kWatchMagic)) return false;
   saved = saved.subspan(kWatchMagic.size());
+  if (is_exact_ && saved.empty()) return true;
+  begin();
+  if (is_exact_) {
+    if (saved.size() < kPairBytes) return false;
+    const auto [horizon, count] = take_pair(saved);
+    if (count > saved.size() / kPairBytes) return false;
+    horizon_ = {horizon};
+    for (u64 at = 0; at < count; ++at) {
+      const auto [hash, mark] = take_pair(saved);
+      keys_.put({hash, mark});
+    }
+  }
   for (; saved.size() >= kWatchRowBytes; saved = saved.subspan(kWatchRowBytes)) {
     const std::size_t slot = bitcask::load_le<u16>(saved.data());
     if (slot >= kSlots) return false;

@@ -1,18 +1,26 @@
 // The last entry that changed a key, by an unsalted hash of the key. WATCH relies on it.
 //
-// It is replicated state of a fixed size. The first WATCH of a cluster goes through the log and
-// begins it, so a cluster without WATCH pays nothing.
+// It is replicated state of a bounded size. The first WATCH of a cluster goes through the log and
+// begins it, so a cluster without WATCH pays nothing. From minor 6 on, it tells the keys apart that
+// have changed last. A token from before the horizon is judged by the slots, which keys share.
 //
-//   slot     = hash64(key, 0) % 16384
+//   hash     = hash64(key, 0)
+//   slot     = hash % 16384
+//   mark     = 2 x index u64, plus 1 if that write has lacked a damaged value
 //   token    = 2 x the last applied index, plus 1 if the key exists
-//   snapshot = "watch table 1" | row*       a row for each used slot
-//   row      = slot u16 | 2 x index u64     plus 1 if that write has lacked a damaged value
+//   snapshot = "watch table 2" | horizon u64 | count u64 | key* | row*
+//            | "watch table 2"              before the first WATCH
+//            | "watch table 1" | row*       before minor 6, or nothing before the first WATCH
+//   key      = hash u64 | mark              the oldest first
+//   row      = slot u16 | mark              for each used slot
 #pragma once
 
 #include <vector>
 
+#include "core/base/bounds.hpp"
 #include "core/base/hash.hpp"
 #include "core/base/types.hpp"
+#include "core/kv/changed_keys.hpp"
 
 namespace snowflk::kv {
 
@@ -29,26 +37,33 @@ struct WatchToken {
 class WatchTable {
  public:
   static constexpr std::size_t kSlots = 16384;
+  static constexpr u16 kExactSince = 6;
   /// `maybe`: a command on the key has lacked a damaged value.
   enum class Changed : u8 { no, maybe, yes };
 
   [[nodiscard]] bool has_begun() const { return !slots_.empty(); }
   void begin() { slots_.resize(kSlots); }
+  void set_bound(u64 keys) { keys_max_ = keys; }
+  /// From now on, it tells keys apart.
+  void become_exact();
   void touch(Bytes key, LogIndex index, Changed how = Changed::yes) {
-    if (has_begun()) slots_[slot_of(key)] = index.value * 2 + (how == Changed::maybe ? 1 : 0);
+    if (has_begun()) note({hash64(key, 0), index.value * 2 + (how == Changed::maybe ? 1 : 0)});
   }
-  /// Whether an entry after `index` has changed `key`, or another key of its slot.
+  /// Whether an entry after `index` has changed `key`, or before the horizon any key of its slot.
   [[nodiscard]] Changed since(LogIndex index, Bytes key) const;
 
-  /// Appends nothing unless it has begun.
   void save(std::vector<std::byte>& out) const;
   /// False if save() cannot have written `saved`.
   [[nodiscard]] bool load(Bytes saved);
 
  private:
-  static std::size_t slot_of(Bytes key) { return hash64(key, 0) % kSlots; }
+  void note(const ChangedKeys::Row& change);
 
   std::vector<u64> slots_;
+  bool is_exact_ = false;
+  ChangedKeys keys_;
+  LogIndex horizon_;  // keys_ has all changes after this entry.
+  u64 keys_max_ = kShippedBounds.changed_keys_max;
 };
 
 }  // namespace snowflk::kv

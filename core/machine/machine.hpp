@@ -183,6 +183,7 @@ struct CommandInfo {
   std::optional<NodeCommand> of_node = std::nullopt;  // Only Replica::judge() sets it.
   u32 type_version = 1;     // the version of the machine's type that it needs
   bool needs_time = false;  // It is a read whose reply changes with the time.
+  i64 span_ms = 0;          // the shortest time from now that it gives a key; 0: none
 };
 
 /// What came of an attempt to run a command.
@@ -230,8 +231,8 @@ class Machine {
 
   /// A node is a copyable value, and its machine a part of it.
   [[nodiscard]] virtual std::unique_ptr<Machine> clone() const = 0;
-  /// Replaces kStateBytesMax in a new machine. All replicas must have the same bound.
-  virtual void set_bound(u64 /*bytes*/) {}
+  /// Replaces the shipped bounds in a new machine. All replicas must have the same ones.
+  virtual void set_bounds(const NodeBounds& /*bounds*/) {}
   /// The cluster uses `version` from this entry on. A rule of apply() may change only here.
   virtual void begin_version(u16 /*version*/) {}
   /// The version of its type that it has (core/typed/versioned.hpp).

@@ -1,5 +1,6 @@
 // Validates each frame of a peer once, and gives its message to the owner that it concerns.
 #include "core/base/assert.hpp"
+#include "core/node/api/advice.hpp"
 #include "core/node/parts.hpp"
 
 namespace snowflk::node {
@@ -41,7 +42,8 @@ void Parts::on_introduction(const Context& context, const Introduced& said, bool
       return halt(context, HaltKind::refused,
                   "the cluster of member " + std::to_string(said.from.value) +
                       " knows another data directory of this node, and has changed its members "
-                      "without this one. Start the node with --join on an empty directory");
+                      "without this one. " +
+                      std::string{kJoinAnewAdvice});
     }
     return give_up_directory(context, said.from);
   }
@@ -93,7 +95,10 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
       },
       [&](const wire::Behind& told) { on_behind(context, from, told); },
       [&](const wire::NoRoom& said) { catch_up_.on_no_room(context, from, said); },
-      [&](const wire::ClockReading& it) { replicator_.clock().on_reading(context, from, it); },
+      [&](const wire::ClockReading& it) {
+        replicator_.clock().voters().on_reading(context, from, it);
+      },
+      [&](const wire::ClockProbe& it) { replicator_.clock().voters().on_probe(context, from, it); },
       [](const wire::RepairReply&) {},  // These two come late.
       [](const wire::RebuildReply&) {},
       [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.

@@ -45,6 +45,7 @@ void Parts::on(const Context& context, const Booted& input) {
 }
 
 void Parts::on(const Context& context, const DeadlinePassed&) {
+  outbox_.budget().renew_work();
   requests_.expire(lend(context), context.now);
   if (phase_ == Phase::waiting && context.now >= membership_.deadline()) {
     membership_.wait_for_cluster(context);
@@ -61,6 +62,7 @@ void Parts::on(const Context& context, const PeerUp& input) {
   outbox_.peers().up(input.peer, input.epoch);
   if (outbox_.peers().epoch(input.peer) != input.epoch) return;
   auditor_.hurry(context.now);
+  if (context.members.votes(input.peer)) replicator_.clock().expect_reading();
   membership_.on_peer_up(context, input.peer);
 }
 

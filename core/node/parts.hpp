@@ -59,6 +59,7 @@ class Parts {
 
   // settle.cpp: what follows each input.
   void settle(const Context& context, bool ran);
+  void watch_transferee(const Context& context);
   void hand_over(const Context& context, raft::StepDownReason why, bool waits);
   void apply_committed(const Context& context);
   void compact(const Context& context);
@@ -115,7 +116,8 @@ class Parts {
   Phase phase_ = Phase::booting;
   bool reopens_ = false;  // It has given up its id, and starts again soon.
   bool stopping_ = false;
-  bool more_work_ = false;  // This step has made work ready that the next one can do at once.
+  bool answers_peers_ = false;  // It stops, and still has proposals from its time as a leader.
+  bool more_work_ = false;      // This step has made work ready that the next one can do at once.
   std::string refusing_reason_;
   Instant stop_deadline_ = kNever;
   Instant hand_over_deadline_ = kNever;
@@ -141,10 +143,10 @@ class Parts {
   Installer installer_;
   Requests requests_;
   Repairer repairer_;
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, reopens_, stopping_, more_work_,
-                refusing_reason_, stop_deadline_, hand_over_deadline_, handed_over_in_, random_,
-                incarnation_, listing_, store_, restore_, logged_, raft_, applier_, reaper_,
-                outbox_, membership_, disk_, replicator_, auditor_, compactor_, catch_up_,
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), phase_, reopens_, stopping_, answers_peers_,
+                more_work_, refusing_reason_, stop_deadline_, hand_over_deadline_, handed_over_in_,
+                random_, incarnation_, listing_, store_, restore_, logged_, raft_, applier_,
+                reaper_, outbox_, membership_, disk_, replicator_, auditor_, compactor_, catch_up_,
                 installer_, requests_, repairer_);
 };
 

@@ -204,7 +204,8 @@ void Parts::leave_raft(const Context& context) {
 /// A former leader also waits for the next one, until hand_over_deadline_ or until no other node is
 /// connected. Meanwhile the others may still forward writes to it. It refuses them: without an
 /// answer, their outcome would be unknown. The others may hear of the next leader a little later
-/// than this node, so it stays for the time of a heartbeat after that.
+/// than this node, so it stays for the time of a heartbeat after that. A deposed leader also stays
+/// that long after its last answer, which the end of the stream could overtake.
 void Parts::leave_if_stopping(const Context& context) {
   SNOWFLK_ASSERT(stopping_ && phase_ == Phase::running);
   const Instant now = context.now;
@@ -215,6 +216,10 @@ void Parts::leave_if_stopping(const Context& context) {
   const bool handed_over = now >= hand_over_deadline_;
   if (handed_over || std::ranges::none_of(context.members.ids(), reaches)) {
     hand_over_deadline_ = kNever;
+  }
+  const bool answers_peers = !context.leads() && requests_.proposed() > 0;
+  if (std::exchange(answers_peers_, answers_peers) && !answers_peers && now < stop_deadline_) {
+    hand_over_deadline_ = std::min(stop_deadline_, now + options_.heartbeat_interval);
   }
   if (hand_over_deadline_ != kNever) return;
   const bool owes = requests_.under_way() > 0 || store_.durable_ticket() < store_.ticket();

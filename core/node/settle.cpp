@@ -15,6 +15,13 @@ void begin_version_if_due(const Requests::Lent& lent, Requests& requests) {
   }
 }
 
+/// A small entry can compute a large value, which stays in memory until the disk takes it.
+bool awaits_computed(const Context& context) {
+  constexpr u16 kSince = 6;
+  return context.options.version >= kSince &&
+         context.store.derived_load() > context.options.bounds.derived_bytes_max;
+}
+
 }  // namespace
 
 /// `ran`: the node was running before the input. If it was not, it does not halt in this step, so
@@ -32,6 +39,7 @@ void Parts::settle(const Context& context, bool ran) {
   if (phase_ != Phase::running) return;
   const Requests::Lent lent = lend(context);
   membership_.allow_leases(context, *raft_);
+  watch_transferee(context);
   do {
     while (replicator_.has_durable_message(store_)) {
       if (replicator_.release_message(context, *raft_, membership_)) handle_raft_output(context);
@@ -94,13 +102,26 @@ void Parts::hand_over(const Context& context, raft::StepDownReason why, bool wai
   more_work_ = true;  // The owners that have had their turn end their work as a leader.
 }
 
+/// If the target of a transfer is gone, a leader that must go takes another. Any other one goes on.
+void Parts::watch_transferee(const Context& context) {
+  if (raft_->transferee().nobody() || !Membership::is_gone(context, raft_->transferee())) return;
+  const bool must_go = handed_over_in_ == context.term() || !context.members.votes(options_.self);
+  const NodeId next = must_go ? membership_.successor(context) : NodeId{};
+  if (next.nobody()) {
+    raft_->give_up_transfer(context.now, replicator_.raft_output());
+  } else {
+    raft_->transfer(context.now, next, replicator_.raft_output());
+  }
+  handle_raft_output(context);
+}
+
 void Parts::apply_committed(const Context& context) {
   SNOWFLK_ASSERT(phase_ == Phase::running);
   applier_.set_has_peers(!context.is_alone());
   // A majority without this node may commit an entry that is not durable here yet. It is applied
   // only when it is durable, because the state machine keeps the places of values in the log.
   const LogIndex last = std::min(raft_->commit_index(), store_.durable_index());
-  while (!outbox_.budget().spent()) {
+  while (outbox_.budget().may_apply() && !awaits_computed(context)) {
     const auto entry = applier_.next(last, raft_->log(), store_, context.out());
     if (!entry) return;
     if (entry->stops) {
@@ -108,8 +129,7 @@ void Parts::apply_committed(const Context& context) {
                   "entry " + std::to_string(entry->index.value) +
                       " of the log cannot be applied: " + std::string{as_text(entry->reply)});
     }
-    outbox_.budget().spend_entry();
-    outbox_.budget().spend_work(context.replica.last_work());
+    outbox_.budget().spend_entry(context.replica.last_work());
     // Replies can differ although states do not: under an earlier minor, or while a user's program
     // is replaced. That must not keep members apart for good. So the digest begins anew with the
     // comparisons, and with each leader.
@@ -151,7 +171,7 @@ void Parts::compact(const Context& context) {
                        {.room = room,
                         .kept_after = catch_up_.kept_after(context, room),
                         .rebuild_waits = catch_up_.rebuild_waits(context),
-                        .last_stamp = replicator_.clock().last_stamp(),
+                        .last_stamp = replicator_.clock().applied_stamp(context),
                         .files = listing_.files()});
   if (outcome.has_more_work || outcome.took_snapshot) more_work_ = true;
   if (outcome.is_at_rest) catch_up_.on_merged();
@@ -225,7 +245,9 @@ void Parts::flush(const Context& context) {
   const std::size_t sealed = store_.sealed_segments();
   const bool was_quiet = store_.is_quiet();
   const bool had_space = !disk_.out_of_space(context);
+  const bool awaited = awaits_computed(context);
   store_.flush(context.now, raft_->commit_index(), context.out());
+  if (awaited && !awaits_computed(context)) more_work_ = true;
   if (had_space && disk_.out_of_space(context)) more_work_ = true;  // A leader steps down.
   // A batch makes room in the log. A sealed segment or a witness may make a snapshot due.
   if (disk_.awaits_room() && outbox_.disk().operations().size() != operations) more_work_ = true;

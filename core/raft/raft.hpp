@@ -131,6 +131,12 @@ class Raft {
   /// Begins the change to `next`, or says why not. Output::configured has the index of its entry.
   /// REQUIRES: `next` is not joint, and keeps no voter as a learner.
   std::optional<ChangeRefusal> change(Instant now, const Configuration& next, Output& out);
+  /// What speaks against that change now, apart from its size.
+  [[nodiscard]] std::optional<ChangeRefusal> refusal_of(Instant now,
+                                                        const Configuration& next) const;
+  /// Asks all members for an echo. Those that answer have the returned number, or a higher one, as
+  /// their Progress::read_round. REQUIRES: this server leads.
+  u64 call_roll(Output& out);
   /// The entry at `index` is of `term`, and committed. No log that ends before it gets this
   /// server's vote, not even its own. That is for a server whose log began empty.
   void require_entry(LogIndex index, Term term);
@@ -140,6 +146,8 @@ class Raft {
   /// Hands over to `target`, or gives up after an election timeout. REQUIRES: this server leads;
   /// `target` is another node that stays a voter.
   void transfer(Instant now, NodeId target, Output& out);
+  /// REQUIRES: this server hands over.
+  void give_up_transfer(Instant now, Output& out);
   /// To whom this leader hands over; nobody: it does not.
   [[nodiscard]] NodeId transferee() const { return transferee_; }
   /// The best successor among the other voters for which is_fit(id) is true: it answers, and has
@@ -284,8 +292,6 @@ class Raft {
   [[nodiscard]] u64 confirmed_round() const;
 
   // membership.cpp
-  [[nodiscard]] std::optional<ChangeRefusal> refusal_of(Instant now,
-                                                        const Configuration& next) const;
   void append_configuration(Instant now, Configuration next, Output& out);
   void adopt_configurations(const Entries& entries, LogIndex before, Output& out);
   void report_configuration(Output& out) const;
@@ -298,7 +304,6 @@ class Raft {
   void on(Instant now, NodeId from, const TimeoutNow& m, Output& out);
   void on(Instant now, NodeId from, const TransferVote& m, Output& out);
   void send_timeout_now(bool again, Output& out);
-  void give_up_transfer(Instant now, Output& out);
   void end_transfer();
 
   // lease.cpp

@@ -73,6 +73,16 @@ void Raft::start_read_round(Output& out) {
   ask_for_echoes(out);
 }
 
+u64 Raft::call_roll(Output& out) {
+  read_round_wanted_ = true;
+  start_read_round(out);
+  const ReadRound question{.term = hard_state_.current_term, .round = read_round_};
+  for (const Member& member : configuration().members()) {
+    if (!member.votes()) send(member.id, Gate::open, question, out);
+  }
+  return read_round_;
+}
+
 void Raft::ask_for_echoes(Output& out) {
   for (const NodeId voter : configuration().ids()) {
     if (!configuration().votes(voter)) continue;

@@ -152,7 +152,7 @@ class TypedMachine final : public machine::Machine {
   [[nodiscard]] std::unique_ptr<machine::Machine> clone() const override {
     return std::make_unique<TypedMachine>(*this);
   }
-  void set_bound(u64 bytes) override { state_.set_bound(bytes); }
+  void set_bounds(const NodeBounds& bounds) override { state_.set_bound(bounds.state_bytes_max); }
   void begin_version(u16 version) override { state_.begin_version(version); }
   [[nodiscard]] u32 type_version() const override { return state_.version(); }
   [[nodiscard]] LogIndex upgraded_at() const override { return state_.upgraded_at(); }

@@ -50,7 +50,7 @@ namespace snowflk::wire {
 
 inline constexpr u32 kFrameMagic = 0x4b464e53;  // "SNFK" as it lies on the wire
 inline constexpr u16 kFrameMajor = 0;           // 0: the format may change without an upgrade path
-inline constexpr u16 kFrameMinor = 5;
+inline constexpr u16 kFrameMinor = 6;
 inline constexpr u16 kFirstMinor = 3;  // the last one in which clusters did not tell minors apart
 
 /// The number of a kind of frame. It has no enumerators: see kKindOf.
@@ -204,7 +204,7 @@ struct TypeVersion {
 };
 
 /// The wall clock of the sender (core/node/replication/log_clock.hpp). A voter sends it before its
-/// vote, and a leader asks for it once in 20 heartbeats.
+/// vote, and a leader asks for it if one of the two has no ClockProbe.
 struct ClockReading {
   static constexpr std::string_view kName = "clock_reading";
   static constexpr u8 kFrameKind = 38;
@@ -213,6 +213,20 @@ struct ClockReading {
   bool asks = false;  // The sender wants the receiver's.
   SNOWFLK_FIELDS(ClockReading, wall, asks);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
+};
+
+/// A leader asks for a wall clock, or gets it. The answer repeats `term` and `asked`, so the leader
+/// knows how old it can be.
+struct ClockProbe {
+  static constexpr std::string_view kName = "clock_probe";
+  static constexpr u8 kFrameKind = 39;
+  static constexpr u16 kSince = 6;
+  Term term{};
+  Instant asked{};  // by the leader's monotonic clock
+  WallTime wall{};
+  bool asks = false;
+  SNOWFLK_FIELDS(ClockProbe, term, asked, wall, asks);
+  [[nodiscard]] constexpr bool is_possible() const { return asked.value >= 0; }
 };
 
 /// A part of the leader's snapshot (§7). Parts count 0, 1, 2 …; the last one has the rest of the
@@ -266,7 +280,7 @@ using Message =
     std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates, InstallSnapshot,
                  InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply, Room, Compare,
                  CompareReply, Compared, Acknowledged, InstallState, Behind, NoRoom, Directories,
-                 Report, TypeVersion, ClockReading>;
+                 Report, TypeVersion, ClockReading, ClockProbe>;
 
 /// An entry on the wire: Raft's row, the time at which its leader made it, and its payload.
 struct Entry {

@@ -13,7 +13,7 @@ namespace snowflk::wire {
 /// Nothing if it has blanks or a plus, is "-0", or does not fit in 64 bits.
 inline std::optional<i64> parse_integer(std::string_view text) {
   const std::string_view digits = text.starts_with('-') ? text.substr(1) : text;
-  if (digits.empty()) return std::nullopt;
+  if (digits.empty() || digits.size() > 19) return std::nullopt;
   if (digits.front() == '0' && text != "0") return std::nullopt;
   i64 number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);

@@ -63,6 +63,11 @@ class RequestParser {
   /// parser, until the next call of parse().
   std::span<const Bytes> args(Bytes unread);
 
+  /// The memory that it holds for the words of a request.
+  [[nodiscard]] std::size_t held_bytes() const {
+    return ranges_.capacity() * sizeof(Range) + args_.capacity() * sizeof(Bytes);
+  }
+
   /// "ERR Protocol error: …", to be sent as an error. REQUIRES: a fault.
   [[nodiscard]] std::string_view fault() const { return fault_; }
 

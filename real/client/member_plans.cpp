@@ -220,7 +220,10 @@ NextStep plan_change(const WantedMembers& wanted, const ClusterView& view, const
     auto taken = refuse_taken(*wanted.moved, leader.ids("members"), view);
     if (taken) return *std::move(taken);
     const std::string id = std::to_string(wanted.moved->id.value);
-    const std::string address = addresses_of(*wanted.moved);
+    Member moved = *wanted.moved;
+    const auto before = view.addresses_of(moved.id);
+    if (before && !moved.clients.given()) moved.clients = before->clients;
+    const std::string address = addresses_of(moved);
     return {StepKind::send,
             fmt::format("member {} has the address {}", id, address),
             {"RAFT.CHANGE", "ADDRESS", id, address}};

@@ -13,6 +13,7 @@
 #include <tuple>
 
 #include "core/bitcask/format/meta.hpp"
+#include "core/node/api/advice.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
@@ -20,6 +21,7 @@
 namespace snowflk::real {
 namespace {
 
+constexpr const char* kRefusedMark = "REFUSED";
 constexpr mode_t kDirectoryMode = 0700;
 
 /// Makes a missing directory, and those above it. Appends each of them to `made`.
@@ -170,9 +172,20 @@ Result<Directory> Directory::open_to_read(const std::string& path) {
 
 int Directory::open_flags() const { return (is_read_only_ ? O_RDONLY : O_RDWR) | O_CLOEXEC; }
 
+Result<void> Directory::mark_refused() const {
+  const Fd mark{::openat(fd(), kRefusedMark, O_WRONLY | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR)};
+  if (mark.open() && ::fsync(fd()) == 0) return {};
+  return std::unexpected{system_failure("write " + path_ + "/" + kRefusedMark)};
+}
+
 std::expected<void, Failure> Directory::lock(Duration timeout) {
   directory_ = Fd{::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!directory_.open()) return std::unexpected{system_failure("open the directory " + path_)};
+  if (::faccessat(fd(), kRefusedMark, F_OK, 0) == 0) {
+    return std::unexpected{Failure{"the cluster has refused the directory " + path_ + ". " +
+                                       std::string{node::kJoinAnewAdvice},
+                                   true}};
+  }
   if (::faccessat(fd(), kBackupMark, F_OK, 0) == 0) {
     return std::unexpected{Failure{
         "the directory " + path_ + " is a backup, or a restore was cut short: see snowflk restore",

@@ -47,6 +47,8 @@ class Directory {
   [[nodiscard]] Result<BootFiles> boot_files() const;
   /// Whether both files of the metadata are gone. A node that has started never removes them.
   [[nodiscard]] bool lacks_metadata() const;
+  /// No node starts here again. The directory can still be read, and backed up.
+  [[nodiscard]] Result<void> mark_refused() const;
   /// For a start that has failed: removes the lock and the empty directories that open() has made.
   void undo_open() const;
 

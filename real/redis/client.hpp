@@ -23,7 +23,7 @@ inline constexpr std::size_t kRequestKinds = 2;
 
 /// The memory of requests that wait for the core: their own bytes, and those reserved for replies.
 struct Weight {
-  u64 request_bytes = 0;
+  u64 request_bytes = 0;  // with their estimated work
   u64 reply_bytes = 0;
 };
 
@@ -76,6 +76,7 @@ class Client {
   wire::RequestParser parser;
   RequestKind waiting_kind = RequestKind::read;  // of the requests that wait for the core
   u32 waiting = 0;                               // how many they are
+  u64 longest_value = 0;                         // that they may make
   bool held = false;                             // a parsed request waits (Clients::must_wait)
   bool starved = false;           // The client is at a limit, so its input is not parsed for now.
   bool leaving = false;           // read no more; close when all replies are sent

@@ -195,6 +195,7 @@ void Clients::on_ready(const Ready& ready, Instant now) {
     return;
   }
   if (!ready.readable || client.leaving || client.input_ended) return;
+  if (is_overfull()) return;  // This turn makes room, and the next one reads.
   if (!client.stream.is_shaking_hands()) return receive(client, now);
   client.awaits_handshake = true;
   handshakes_.insert(client.session.id);
@@ -204,11 +205,16 @@ void Clients::receive(Client& client, Instant now) {
   touch(client);
   const u64 before = client.stream.received();
   const std::size_t most =
-      has_room(client) && !client.is_stranger() ? config_.limits.query_bytes_max : kReadAheadBytes;
+      takes_long_input(client) ? config_.limits.query_bytes_max : kReadAheadBytes;
   if (client.stream.receive(most) == Stream::Health::closed) client.input_ended = true;
   counters_.input_bytes += client.stream.received() - before;
   client.session.asked = now;
   count(client);
+}
+
+/// Whether all that `client` has sent so far is the beginning of a request that it may make.
+bool Clients::takes_long_input(const Client& client) const {
+  return !client.held && !client.starved && has_room(client) && !client.is_stranger();
 }
 
 /// Whether `client` may begin another request.
@@ -276,7 +282,7 @@ void Clients::send(Client& client, Instant now) {
 /// Reads from `client` only while there is room for more requests.
 void Clients::watch(Client& client) {
   const bool full = client.stream.input.size() >= kReadAheadBytes;
-  const bool stuck = full && (client.held || !has_room(client) || client.is_stranger());
+  const bool stuck = full && !takes_long_input(client);
   client.stream.want_input(!client.leaving && !client.input_ended && !stuck &&
                            !client.awaits_handshake);
 }

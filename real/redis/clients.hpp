@@ -50,6 +50,7 @@ class Clients {
   [[nodiscard]] bool is_exposed() const { return port_.is_exposed(); }
   [[nodiscard]] u64 connected() const { return clients_.size(); }
   [[nodiscard]] const Counters& counters() const { return counters_; }
+  void note_turn(Duration took) { counters_.longest_turn = std::max(counters_.longest_turn, took); }
   /// The secrets were read again. Connections get their new rights. One whose user, password or
   /// authority is gone closes once its requests are answered.
   void follow_secrets();
@@ -93,6 +94,7 @@ class Clients {
   void enqueue(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
   void fail(Client& client, std::string_view error);
   [[nodiscard]] bool has_room(const Client& client) const;
+  [[nodiscard]] bool takes_long_input(const Client& client) const;
   [[nodiscard]] bool must_wait(Client& client, const kv::CommandSpec& spec);
   [[nodiscard]] static bool is_through(const Client& client);
 
@@ -101,6 +103,7 @@ class Clients {
   void count(Client& client);
   void count_out(const Client& client);
   [[nodiscard]] bool is_crowded() const;
+  [[nodiscard]] bool is_overfull() const;
   bool may_keep_reply(Client& client, u64 bytes);
   void let_in_crowded_out();
   void make_room(Instant now);

@@ -30,7 +30,8 @@ void Clients::drop_oldest_stranger(std::string_view why, Instant now) {
   const u64 id = strangers_.begin()->second;
   Client& client = clients_.at(id);
   if (client.awaits_verdict) {
-    fail(client, "BUSY too many logins wait for their check");
+    // Only after this code does redis-py ask the next Sentinel.
+    fail(client, "LOADING too many logins wait for their check");
     send(client, now);
     client.end("its login has waited too long behind others");
   }

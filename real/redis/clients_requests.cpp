@@ -9,6 +9,7 @@
 #include "real/redis/member_addresses.hpp"
 #include "real/redis/subscriptions.hpp"
 #include "real/redis/transactions.hpp"
+#include "real/redis/work_estimate.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -79,9 +80,11 @@ void Clients::go_on(Client& client, node::Now now) {
     if (client.held) return;
     client.moved = now.monotonic;
     counters_.commands += 1;
+    // A short request for the core costs little more than a look at the clock.
+    const bool is_quick = client.waiting % 16 != 0 && client.parser.consumed() < 1024;
     if (!client.leaving) client.stream.input.consume(client.parser.consumed());
     if (args.size() > kKeptWords) client.parser = wire::RequestParser{};
-    client.starved = !client.stream.input.empty() && monotonic_now() >= turn_ends_;
+    client.starved = !is_quick && !client.stream.input.empty() && monotonic_now() >= turn_ends_;
     if (client.starved) return;
   }
 }
@@ -177,7 +180,7 @@ void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
   const bool muted = replies != ReplyMode::on;
   if (replies == ReplyMode::skip_this) replies = ReplyMode::on;
   if (!call.for_core.empty()) {
-    const RequestKind kind = spec.name == "watch" ? RequestKind::read : RequestKind::write;
+    const RequestKind kind = call.only_reads ? RequestKind::read : RequestKind::write;
     return submit(client, kind, call.for_core, muted, now.monotonic);
   }
   client.answer_in_turn(resp_, muted);
@@ -201,12 +204,15 @@ void Clients::ask_core(Client& client, RequestKind kind, std::span<const Bytes> 
 void Clients::submit(Client& client, RequestKind kind, Bytes command, bool muted, Instant now) {
   if (kind == RequestKind::write) counters_.writes += 1;
   if (config_.close_without_leader) client.session.follows_leader = true;
+  if (client.waiting == 0) client.longest_value = 0;
+  const bool has_values = config_.service().type() == nullptr;
+  const u64 bytes =
+      command.size() + (has_values ? estimate_work(command, target_, client.longest_value) : 0);
   client.waiting += 1;
   client.waiting_kind = kind;
   const auto request = client.enter_line(
-      muted, {.request_bytes = command.size(), .reply_bytes = client.expected_reply_bytes(kind)},
-      now);
-  const u64 promised = client.expected_reply_bytes(kind);
+      muted, {.request_bytes = bytes, .reply_bytes = client.expected_reply_bytes(kind)}, now);
+  const u64 promised = bytes + client.expected_reply_bytes(kind);
   promised_bytes_ += promised;
   client.promised_counted += promised;
   const bool more_follow =

@@ -1,9 +1,9 @@
 // Bounds the memory of all clients together (client_memory_max).
 //
-// While replies, present or expected, fill half of it, no further request goes to the core, and
-// clients that have read nothing for a second are cut off. That is enough, unless requests fill the
-// memory or many replies are much longer than those before them. So when all of it is full, clients
-// without progress for 100 ms are cut off; at twice the bound, also those that still read.
+// While replies, present or expected, and requests in the core fill half of it, no further request
+// goes to the core, and clients that have read nothing for a second are cut off. That is enough,
+// unless input fills the memory or many replies are much longer than those before them. So when all
+// of it is full, clients without progress for 100 ms are cut off; at twice the bound, all may be.
 // Those that have not logged in go first, and then the largest.
 #include <algorithm>
 
@@ -16,6 +16,7 @@ namespace {
 constexpr Duration kCrowdedPatience = seconds(1);
 constexpr Duration kFullPatience = milliseconds(100);
 constexpr Duration kMakeRoomInterval = milliseconds(100);
+constexpr u64 kHandshakeBytes = 64 << 10;  // about what OpenSSL holds meanwhile
 
 u64 answers_of(const Client& client) { return client.unsent_counted; }
 u64 all_of(const Client& client) { return client.input_counted + client.unsent_counted; }
@@ -30,10 +31,14 @@ void Clients::count(Client& client) {
     counted = now;
   };
   const Transaction& queued = client.session.transaction;
+  const bool shakes_hands = client.stream.tls() != nullptr && !client.session.has_tls;
+  const u64 words = client.stream.input.empty() ? 0 : client.parser.held_bytes();
   move(input_bytes_, client.input_counted,
-       client.stream.input.size() + queued.encoder.bytes() + queued.watched_bytes);
+       client.stream.input.size() + words + (shakes_hands ? kHandshakeBytes : 0) +
+           queued.encoder.bytes() + queued.watched_bytes);
   move(unsent_bytes_, client.unsent_counted, client.unsent());
-  move(promised_bytes_, client.promised_counted, client.waiting_weight().reply_bytes);
+  const Weight waiting = client.waiting_weight();
+  move(promised_bytes_, client.promised_counted, waiting.request_bytes + waiting.reply_bytes);
 }
 
 void Clients::count_out(const Client& client) {
@@ -49,11 +54,14 @@ bool Clients::is_crowded() const {
   return unsent_bytes_ + promised_bytes_ >= config_.limits.client_bytes_max / 2;
 }
 
+bool Clients::is_overfull() const {
+  return input_bytes_ + unsent_bytes_ >= 2 * config_.limits.client_bytes_max;
+}
+
 /// Many replies may come between two calls of make_room(). At twice the bound, a long one
 /// ends its connection.
 bool Clients::may_keep_reply(Client& client, u64 bytes) {
-  const bool is_full = input_bytes_ + unsent_bytes_ >= 2 * config_.limits.client_bytes_max;
-  if (is_full && bytes > Client::kExpectedBytesMin) {
+  if (is_overfull() && bytes > Client::kExpectedBytesMin) {
     client.end("all clients together use too much memory for its reply (client_memory_max)");
     touch(client);
   }
@@ -62,19 +70,23 @@ bool Clients::may_keep_reply(Client& client, u64 bytes) {
 
 void Clients::let_in_crowded_out() {
   if (crowded_out_.empty() || is_crowded()) return;
+  // They go before the clients whose replies have just made the room.
+  std::erase_if(touched_,
+                [&](u64 id) { return !clients_.contains(id) || clients_.at(id).crowded_out; });
   for (const u64 id : crowded_out_) {
     const auto found = clients_.find(id);
     if (found == clients_.end()) continue;
     found->second.crowded_out = false;
-    touch(found->second);
+    found->second.touched = true;
   }
+  touched_.insert(touched_.begin(), crowded_out_.begin(), crowded_out_.end());
   crowded_out_.clear();
 }
 
 void Clients::make_room(Instant now) {
   const u64 most = config_.limits.client_bytes_max;
   const u64 held = input_bytes_ + unsent_bytes_;
-  if (held >= 2 * most) end_largest(now, Duration{0}, all_of, most);
+  if (is_overfull()) end_largest(now, Duration{0}, all_of, most);
   if (held < most && !is_crowded()) return;
   if (now >= make_room_at_) {
     make_room_at_ = now + kMakeRoomInterval;
@@ -85,13 +97,15 @@ void Clients::make_room(Instant now) {
 }
 
 /// Cuts off clients that have been inactive for `timeout`, the largest first, until all together
-/// use no more than `goal`.
+/// use no more than `goal`. A client that uses no more than its share of that stays.
 void Clients::end_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&), u64 goal) {
   std::vector<Client*> candidates;
   u64 sum = 0;
   for (auto& [id, client] : clients_) {
+    if (!client.ending.empty()) continue;
     sum += bytes_of(client);
-    if (!client.ending.empty() || bytes_of(client) == 0 || now - client.moved < timeout) continue;
+    const u64 share = client.is_stranger() ? 0 : goal / clients_.size();
+    if (bytes_of(client) <= share || now - client.moved < timeout) continue;
     candidates.push_back(&client);
   }
   std::ranges::sort(candidates, [&](const Client* a, const Client* b) {

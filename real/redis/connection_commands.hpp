@@ -33,6 +33,7 @@ struct Call {
   std::span<const Bytes> login{};
   std::optional<SharedUser> verdict{};  // null: the password is wrong
   std::vector<std::byte> for_core{};    // There is no reply yet: the core answers this command.
+  bool only_reads = false;              // That command changes nothing.
 };
 
 /// `login`: as Call has it.

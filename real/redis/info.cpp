@@ -116,6 +116,7 @@ void persistence_section(const ServerView& server, std::string& text) {
 void stats_section(const ServerView& server, std::string& text) {
   add(text, "total_connections_received", server.counters.connections);
   add(text, "total_commands_processed", server.counters.commands);
+  add(text, "longest_turn_ms", static_cast<u64>(server.counters.longest_turn.value / 1'000'000));
   add(text, "instantaneous_ops_per_sec", server.counters.commands_per_second);
   add(text, "total_net_input_bytes", server.counters.input_bytes);
   add(text, "total_net_output_bytes", server.counters.output_bytes);

@@ -98,6 +98,7 @@ struct Counters {
   u64 output_bytes = 0;
   u64 keyspace_hits = 0;  // reads that found a value
   u64 keyspace_misses = 0;
+  Duration longest_turn{};      // of the event loop
   u64 commands_per_second = 0;  // over the last second or so
 };
 

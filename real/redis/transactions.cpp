@@ -41,12 +41,16 @@ void carry_out_exec(Call& call) {
   if (transaction.has_error) {
     return answer_error(call, "EXECABORT Transaction discarded because of previous errors.");
   }
-  if (session.user->rights < Rights::write) {
+  const bool may_write = session.user->rights >= Rights::write;
+  if (transaction.encoder.writes() && !may_write) {  // A reload has taken the right.
     return answer_error(
         call, abort_transaction(session, "NOPERM a transaction needs the right to write"));
   }
   if (transaction.lacks_watch) return wire::append_null_array(call.out, session.protocol);
-  transaction.encoder.finish(call.for_core);
+  // An older leader can answer a TTL in a transaction only by an entry.
+  const bool is_known = call.server.node.version >= kv::spec_of(kv::Op::exec_ro).since;
+  call.only_reads = !transaction.encoder.writes() && (is_known || !may_write);
+  transaction.encoder.finish(call.only_reads ? kv::Op::exec_ro : kv::Op::exec, call.for_core);
 }
 
 void carry_out_discard(Call& call) {
@@ -81,6 +85,7 @@ void carry_out_watch(Call& call) {
                     kWatchedBytesMax, kBytesPerWatch));
   }
   if (const auto op = kv::encode_command(words, call.for_core); !op) return refuse(op.error().text);
+  call.only_reads = true;
   transaction.watched_bytes = bytes;
   for (const Bytes key : std::span{words}.subspan(1)) {
     transaction.awaited.emplace_back(as_text(key));

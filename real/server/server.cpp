@@ -6,10 +6,12 @@
 #include <array>
 
 #include "core/base/assert.hpp"
+#include "core/node/api/advice.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "real/disk/type_file.hpp"
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
+#include "real/peers/clock_notes.hpp"
 #include "real/server/membership_note.hpp"
 
 namespace snowflk::real {
@@ -118,6 +120,10 @@ ServerEnd Server::run() {
   const bool failed = halt.kind != node::HaltKind::stopped;
   log(halt.kind == node::HaltKind::disk_failed ? LogLevel::error : LogLevel::info, "stops: {}",
       halt.reason.empty() ? name_of(halt.kind) : std::string_view{halt.reason});
+  if (halt.reason.ends_with(node::kJoinAnewAdvice)) {
+    const auto marked = directory_->mark_refused();
+    if (!marked) log(LogLevel::error, "{}", marked.error().text);
+  }
   if (failed && !joined_) undo_start();
   return {.kind = halt.kind, .reason = halt.reason};
 }
@@ -205,9 +211,18 @@ void Server::log_lease() {
   }
 }
 
+/// Logs once that the time of the log is ahead of this node's clock.
+void Server::log_time() {
+  if (has_logged_time_) return;
+  const std::string note = lead_note(node_.replica().records().deadlines().time(), now_.wall);
+  has_logged_time_ = !note.empty();
+  if (has_logged_time_) log(LogLevel::warn, "{}", note);
+}
+
 void Server::turn() {
   const auto ready = poller_.wait(unfinished_ ? Duration{0} : wakes_at() - monotonic_now());
   now_ = real::now();
+  const Instant begun = now_.monotonic;
   if (look_at_ <= now_.monotonic) {
     look_at_directory();
     give_memory_back();
@@ -216,7 +231,9 @@ void Server::turn() {
   if (driver_->deadline <= now_.monotonic) step(node::DeadlinePassed{});
   links_->on_time(now_.monotonic);
   clients_->on_time(now_.monotonic);
+  now_ = real::now();  // A span must not begin before its request was received.
   finish_turn();
+  clients_->note_turn(monotonic_now() - begun);
   if (monitor_ && monitor_->deadline() <= now_.monotonic) monitor_->publish(readings(), node_);
 }
 
@@ -256,6 +273,7 @@ void Server::finish_turn() {
   log_membership();
   log_divergence();
   log_lease();
+  log_time();
   if (const auto news = type_renewal_.take_news(); !news.empty()) log(LogLevel::info, "{}", news);
   const Instant end = now_.monotonic + kTurnMax;
   unfinished_ = true;
@@ -281,7 +299,7 @@ void Server::step(const node::Input& input) {
   // hold at a time after the read has come. The process may have stood still since the turn began.
   if (std::holds_alternative<node::FrameReceived>(input) ||
       (config_.options.leases && request != nullptr)) {
-    now_.monotonic = monotonic_now();
+    now_ = real::now();
   }
   if (watcher_) watcher_->before(node_, now_, input);
   node_.step(now_, input, effects_);
@@ -299,6 +317,11 @@ void Server::expect(Bytes requests) const {
   std::array<Bytes, bitcask::Records::kPrefetchMax> room;
   const auto keys = wire::guess_keys(requests, room);
   if (keys.size() > 1) node_.replica().records().prefetch(keys);
+}
+
+u64 Server::stored_bytes(Bytes key) const {
+  const bitcask::Found found = node_.replica().records().find(key);
+  return std::max<u64>(found.value.size(), found.location.length);
 }
 
 // ---- Inputs ----------------------------------------------------------------------------------

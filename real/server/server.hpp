@@ -70,6 +70,7 @@ class Server final : private StepTarget, public StatusSource {
   explicit Server(Config config, Poller poller);
   void step(const node::Input& input) override;
   void expect(Bytes requests) const override;
+  [[nodiscard]] u64 stored_bytes(Bytes key) const override;
   [[nodiscard]] FilesStatus files() const;
   [[nodiscard]] Report report_of(NodeId id) const;
   [[nodiscard]] Readings readings() const;
@@ -84,6 +85,7 @@ class Server final : private StepTarget, public StatusSource {
   void log_divergence();
   void log_damage();
   void log_lease();
+  void log_time();
   void log_open_ports();
   void turn();
   void dispatch(const Ready& ready);
@@ -124,10 +126,11 @@ class Server final : private StepTarget, public StatusSource {
   TypeRenewal type_renewal_;
   NodeId offered_;  // the last number that was offered to a newcomer
   Instant offered_until_ = kLongAgo;
-  std::string membership_note_;   // as it was logged last
-  std::string divergence_note_;   // likewise
-  std::string damage_;            // likewise
-  std::string_view lease_note_;   // likewise
+  std::string membership_note_;  // as it was logged last
+  std::string divergence_note_;  // likewise
+  std::string damage_;           // likewise
+  std::string_view lease_note_;  // likewise
+  bool has_logged_time_ = false;
   std::set<std::string> warned_;  // of open ports
   bool reload_failed_ = false;
   u64 stops_ = 0;  // how often it was asked to stop

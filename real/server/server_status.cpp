@@ -169,6 +169,8 @@ Report Server::report() const {
   report.add("contested", links_->contested(now_.monotonic));
   if (node_.raft() == nullptr) return report;
   if (config_.service().type() != nullptr) report.add("type_version", node.type_version);
+  report.add("wall_ms", static_cast<u64>(real::now().wall.value));
+  report.add("stamp_ms", static_cast<u64>(node.log_time.value));
   report.add("lease", lease_note_);
   report.add("role", name_of(node.role));
   report.add("term", node.term.value);

@@ -66,7 +66,7 @@ std::string options_in(const kv::CommandView& command) {
 /// The words a client would type for the same effect.
 std::string phrase_command_of(const kv::CommandView& command) {
   if (command.op() == kv::Op::say) return "(a fixed reply)";
-  if (command.op() == kv::Op::exec) {
+  if (kv::is_transaction(command.op())) {
     const std::vector<kv::CommandView> parts = command.parts();
     std::string text = "MULTI; ";
     for (u64 at = 0; at < std::min(parts.size(), kKeysShown); ++at) {

@@ -76,6 +76,7 @@ std::optional<std::string> invalid_workload(const WorkloadOptions& workload) {
   if (workload.empty_ppm > kMillion) return "empty_ppm is more than a million";
   if (workload.loyal_ppm > kMillion) return "loyal_ppm is more than a million";
   if (workload.newest_ppm > kMillion) return "newest_ppm is more than a million";
+  if (workload.exec_ro_ppm > kMillion) return "exec_ro_ppm is more than a million";
   if (workload.keyspace_ppm > kMillion) return "keyspace_ppm is more than a million";
   if (workload.any_ppm > kMillion) return "any_ppm is more than a million";
   if (workload.long_value_bytes > 1'000'000) return "values are longer than 1,000,000 bytes";

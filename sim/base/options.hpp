@@ -135,14 +135,21 @@ struct ClockOptions {
   u32 drift_ppm_max = 200;  // 0 to 50,000
   bool synchronized = false;
   Duration wall_offset_max;
+  bool majority_right = false;  // since generator version 13
+  [[nodiscard]] bool may_be_wrong(NodeId node) const {
+    return !majority_right || node.value % 3 == 0;
+  }
   static constexpr auto fields() {
-    return field_list(Field{"drift_ppm_max", &ClockOptions::drift_ppm_max,
-                            "The largest error of a clock's rate, in parts per million"},
-                      Field{"synchronized", &ClockOptions::synchronized,
-                            "All wall clocks begin at the same time. If false, each begins up to "
-                            "1000 s ahead"},
-                      Field{"wall_offset_max_ns", &ClockOptions::wall_offset_max,
-                            "The largest error that is added to a wall clock at the start"});
+    return field_list(
+        Field{"drift_ppm_max", &ClockOptions::drift_ppm_max,
+              "The largest error of a clock's rate, in parts per million"},
+        Field{"synchronized", &ClockOptions::synchronized,
+              "All wall clocks begin at the same time. If false, each begins up to "
+              "1000 s ahead"},
+        Field{"wall_offset_max_ns", &ClockOptions::wall_offset_max,
+              "The largest error that is added to a wall clock at the start"},
+        Field{"majority_right", &ClockOptions::majority_right,
+              "Only the clocks of nodes 3, 6 and 9 get these errors, and random faults"});
   }
 };
 
@@ -165,6 +172,7 @@ struct WorkloadOptions {
   u32 readers = 0;           // of the clients
   u32 session_ppm = 0;       // since version 11
   u32 keyspace_ppm = 0;      // since version 12
+  u32 exec_ro_ppm = 0;       // since version 13
   static constexpr auto fields() {
     return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
@@ -192,7 +200,9 @@ struct WorkloadOptions {
               "Share of clients that write in a session, and repeat a write until it is answered"},
         Field{"keyspace_ppm", &WorkloadOptions::keyspace_ppm,
               "Share of operations that are any command of snowflk 0.2, with deadlines and "
-              "transactions"});
+              "transactions"},
+        Field{"exec_ro_ppm", &WorkloadOptions::exec_ro_ppm,
+              "Share of those that are a SNOWFLK.EXEC_RO of snowflk 0.3"});
   }
 };
 
@@ -262,8 +272,9 @@ struct NodeTimes : NodeBounds {
               "Nodes keep a copy of each hint, from which they rebuild a lost one"},
         Field{"scrub_interval_ns", &NodeTimes::scrub_interval,
               "Pause between two readings of all data by a node that repairs; 0s: there are none"},
-        Field{"minor", &NodeTimes::minor,
-              "The release as a minor version of the wire format: 4 is 0.1, and 5 is 0.2"},
+        Field{
+            "minor", &NodeTimes::minor,
+            "The release as a minor version of the wire format: 4 is 0.1, 5 is 0.2, and 6 is 0.3"},
         Field{"founders", &NodeTimes::founders,
               "How many nodes, the first ones, are members at the start; the others wait until "
               "they are added. 0: all"},

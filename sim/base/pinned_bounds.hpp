@@ -1,4 +1,4 @@
-// The bounds of simulated nodes: those that snowflk 0.2 shipped.
+// The bounds of simulated nodes: each as it was first shipped.
 //
 // They repeat core/base/bounds.hpp on purpose. A release may raise a bound there, and seeds and
 // scenarios must still mean what they meant.
@@ -47,6 +47,9 @@ inline constexpr PinnedBound kPinnedBounds[] = {
     {&NodeBounds::sessions_max, 1, 10'000},
     {&NodeBounds::session_bytes_max, 1, 8 << 20},
     {&NodeBounds::session_ms_max, 1, 3'600'000},
+    {&NodeBounds::changed_keys_max, 1, 16384},
+    {&NodeBounds::fetched_bytes_max, 1, 32 << 20},
+    {&NodeBounds::held_answers_max, 4, 4096},
 };
 
 constexpr void pin_bounds(NodeBounds& bounds) {

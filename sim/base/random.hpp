@@ -12,7 +12,7 @@ namespace snowflk::sim {
 
 /// The newest generator version. What a seed draws in a version never changes; new draws need a new
 /// version.
-inline constexpr u32 kGeneratorVersion = 12;
+inline constexpr u32 kGeneratorVersion = 13;
 
 enum class Stream : u8 {
   schedule = 1,  // the order of events at one instant
@@ -60,6 +60,7 @@ enum class Stream : u8 {
   swarm_eleventh = 65,
   swarm_protocol = 66,
   swarm_twelfth = 91,
+  swarm_thirteenth = 92,
   swarm_type_versions = 90,
   aim = 35,           // per run: which events get an aimed fault
   priorities = 60,    // per run

@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 
 /// The release of each minor, from kOldestMinor on.
-inline constexpr std::array<std::string_view, 2> kReleases{"0.1", "0.2"};
+inline constexpr std::array<std::string_view, 3> kReleases{"0.1", "0.2", "0.3"};
 static_assert(kOldestMinor + kReleases.size() - 1 == wire::kFrameMinor, "name the new release");
 
 /// "snowflk 0.2". Simulated nodes may also run a minor that no release has.

@@ -89,6 +89,7 @@ void Checks::observe_node(const StepView& view) {
     keep(snapshot_rules_.observe(view));
     keep(kept_for_others_.observe(view));
     keep(stamp_pace_.observe(view));
+    no_early_expiry_.observe(view);
   }
   if (!view.events.empty()) observe_events(view);
   if (whole_nodes_ && (!view.events.empty() || !view.reads.empty())) {
@@ -159,6 +160,7 @@ void Checks::finish(const World& world, bool searches) {
                                     judge_by_log(plain.history(), plain.log(), starting_entries_)};
   search_was_cut_ = verdict.search_was_cut;
   keep(std::move(verdict.finding));
+  keep(no_early_expiry_.judge(plain, world.options().node, stamp_pace_.leaps()));
   if (!violation_ && whole_nodes_) compare_states(world, plain);
 }
 

@@ -10,6 +10,7 @@
 
 #include "sim/base/options.hpp"
 #include "sim/check/clients/committed_log.hpp"
+#include "sim/check/clients/no_early_expiry.hpp"
 #include "sim/check/node/bounded_steps.hpp"
 #include "sim/check/node/clean_stops.hpp"
 #include "sim/check/node/spinning_node.hpp"
@@ -101,6 +102,7 @@ class Checks {
   SnapshotRules snapshot_rules_;
   KeptForOthers kept_for_others_;
   Refinement refinement_;
+  NoEarlyExpiry no_early_expiry_;
   TrueAlarms true_alarms_;
   TrueRemoval true_removal_;
   Leases leases_;

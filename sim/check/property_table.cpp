@@ -111,6 +111,9 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
      "was damaged or has failed. So no repair hides a node that damages its own files."},
     {"stamps_never_fall", "safety",
      "The time stamps of the committed log never fall, whatever the nodes' clocks do."},
+    {"no_early_expiry", "safety",
+     "From snowflk 0.3 on, the time of the log shortens no span by more than KEYS.md allows. The "
+     "check uses the true time, and the measured errors of the clocks."},
     {"stamp_pace", "safety",
      "With `agrees_on_time`, stamps keep pace with the leader's monotonic clock. They jump ahead "
      "only to a time that the wall clocks of a majority have shown. No command has a stamp that is "
@@ -209,7 +212,9 @@ constexpr auto kHealedProperties = std::to_array<PropertyRow>({
      "cluster. From snowflk 0.2 on, a follower that was full and fell behind comes back when the "
      "keys are deleted."},
     {"timely_expiry", "liveness",
-     "At rest, a key counts down, expires in time without a write, and is erased on all nodes."},
+     "At rest, a key counts down, expires in time without a write, and is erased on all nodes. "
+     "With `majority_right`, a restart of all nodes gives it at most a second more, and the time "
+     "of the log then reaches that of the clocks."},
     {"whole_scan", "safety",
      "At rest, a scan that asks one member after another returns each key exactly once."},
 });

@@ -25,7 +25,7 @@ std::vector<Call> calls_of(Caller caller) {
   for (const kv::CommandSpec& spec : kv::command_table().rows()) {
     const bool by_operators = (spec.flags & kv::kAdmin) != 0;
     if (kv::find_op(spec.op) == nullptr || by_operators != (caller == Caller::admin)) continue;
-    if (spec.op == kv::Op::exec || (caller == Caller::client && is_newer(spec))) continue;
+    if (kv::is_transaction(spec.op) || (caller == Caller::client && is_newer(spec))) continue;
     const bool has_older_form = caller == Caller::client && spec.name == "set";
     calls.push_back({spec.name, kv::arguments_of(has_older_form ? kOlderSet : spec.synopsis)});
   }

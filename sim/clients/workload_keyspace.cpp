@@ -64,15 +64,16 @@ void Workload::draw_single(u32 client, Prng& prng, std::vector<std::string>& wor
 
 void Workload::draw_keyspace(u32 client, Prng& prng, std::vector<std::string>& words) {
   const bool watches = !watched_[client].empty();
-  if (!prng.chance({1, watches ? 2U : 10U})) {
+  const bool reads = options_.exec_ro_ppm != 0 && prng.chance({options_.exec_ro_ppm, 1'000'000});
+  if (!reads && !prng.chance({1, watches ? 2U : 10U})) {
     if (!prng.chance({1, 10})) return draw_single(client, prng, words);
     words = {"snowflk.watch", keys_[any_key(prng)]};
     return;
   }
-  words = std::exchange(watched_[client], {});
-  words.insert(words.begin(), "snowflk.exec");
+  words = reads ? std::vector<std::string>{} : std::exchange(watched_[client], {});
+  words.insert(words.begin(), reads ? "snowflk.exec_ro" : "snowflk.exec");
   std::vector<std::string> part;
-  for (u64 left = 1 + prng.below(5); left > 0; --left) {
+  for (u64 left = 1 + prng.below(reads ? 12 : 5); left > 0; --left) {
     prng.chance({1, 2}) ? draw_single(client, prng, part) : draw_usual(client, prng, prng, part);
     const std::size_t before = words.size();
     words.push_back(std::to_string(part.size()));

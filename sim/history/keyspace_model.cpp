@@ -229,7 +229,7 @@ class KeyspaceCall {
   /// Without the log, any transaction with a precondition may fail: slots can collide.
   [[nodiscard]] bool has_changed(std::string_view key, u64 token) const {
     if (token % 2 == 1 && !keys_.find(key)) return true;
-    if (keys_.index()) return keys_.changed_in(key) > token / 2 || keys_.index() <= token / 2;
+    if (keys_.index()) return keys_.has_changed(key, token / 2) || keys_.index() <= token / 2;
     return command_.recorded == reply::kAborted;
   }
 
@@ -319,6 +319,7 @@ constexpr std::array kKeyspaceRows = std::to_array<KeyspaceRow>({
     {"randomkey", &KeyspaceCall::randomkey, 0, kListsKeys},
     {"snowflk.watch", &KeyspaceCall::watch, SIZE_MAX, Command::kReads | Command::kWatches},
     {"snowflk.exec", &KeyspaceCall::exec, 0},
+    {"snowflk.exec_ro", &KeyspaceCall::exec, 0, Command::kReads},
 });
 
 /// Whether it depends on the time if the command deletes its key at once.

@@ -253,10 +253,14 @@ std::vector<std::string> Model::keys() const {
   return all;
 }
 
-u64 Model::changed_in(std::string_view key) const {
-  if (!slots_) return UINT64_MAX;
-  const auto found = slots_->find(watch_slot_of(key));
-  return found == slots_->end() ? 0 : found->second;
+bool Model::has_changed(std::string_view key, u64 index) const {
+  if (!slots_) return true;
+  const auto is_later = [&](const auto& write) { return write.second > index; };
+  const auto slot = slots_->find(watch_slot_of(key));
+  if (slot == slots_->end() || !is_later(*slot)) return false;
+  const auto own = written_in_.find(key);
+  if (index < inexact_until_ || (own != written_in_.end() && is_later(*own))) return true;
+  return static_cast<u64>(std::ranges::count_if(written_in_, is_later)) > exact_keys_;
 }
 
 void Model::put(std::string_view key, std::string_view value, i64 deadline) {
@@ -284,7 +288,10 @@ void Model::drop(const std::string& key) {
 }
 
 void Model::touch(std::string_view key) {
-  if (slots_ && index_) (*slots_)[watch_slot_of(key)] = *index_;
+  if (!slots_ || !index_) return;
+  (*slots_)[watch_slot_of(key)] = *index_;
+  written_in_.insert_or_assign(std::string{key}, *index_);
+  if (exact_keys_ == 0) inexact_until_ = *index_;
 }
 
 }  // namespace snowflk::sim

@@ -289,8 +289,10 @@ class ModelKeyspace {
   [[nodiscard]] virtual std::vector<std::string> keys() const = 0;
   [[nodiscard]] virtual std::optional<i64> time() const { return std::nullopt; }
   [[nodiscard]] virtual std::optional<u64> index() const { return std::nullopt; }
-  /// The last entry that has written a key with the same watch_slot_of().
-  [[nodiscard]] virtual u64 changed_in(std::string_view /*key*/) const { return 0; }
+  /// Whether WATCH takes `key` as written after the entry at `index`.
+  [[nodiscard]] virtual bool has_changed(std::string_view /*key*/, u64 /*index*/) const {
+    return false;
+  }
 
   virtual void put(std::string_view key, std::string_view value, i64 deadline) = 0;
   /// REQUIRES: the key exists.
@@ -315,6 +317,8 @@ class Model final : public ModelKeyspace {
   [[nodiscard]] const Map& map() const { return map_; }
   /// The next entry of the log has this stamp. Keys whose deadline is before it expire.
   void begin_entry(i64 time);
+  /// From now on, WATCH is exact while at most so many keys have changed.
+  void tell_apart(u64 keys) { exact_keys_ = keys; }
   /// The keys that have changed since then, also by expiry.
   [[nodiscard]] const std::vector<std::string>& changed() const { return changed_; }
 
@@ -324,7 +328,7 @@ class Model final : public ModelKeyspace {
   [[nodiscard]] std::vector<std::string> keys() const override;
   [[nodiscard]] std::optional<i64> time() const override { return time_; }
   [[nodiscard]] std::optional<u64> index() const override { return index_; }
-  [[nodiscard]] u64 changed_in(std::string_view key) const override;
+  [[nodiscard]] bool has_changed(std::string_view key, u64 index) const override;
   void put(std::string_view key, std::string_view value, i64 deadline) override;
   void erase(std::string_view key) override;
   void flush() override;
@@ -336,6 +340,9 @@ class Model final : public ModelKeyspace {
   Map map_;
   std::map<std::string, i64, std::less<>> deadlines_;
   std::optional<std::map<u64, u64>> slots_;  // from the first WATCH of the log on
+  std::map<std::string, u64, std::less<>> written_in_;
+  u64 exact_keys_ = 0;
+  u64 inexact_until_ = 0;  // the last write before tell_apart()
   std::optional<i64> time_;
   std::optional<u64> index_;
   std::vector<std::string> changed_;

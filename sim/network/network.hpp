@@ -90,6 +90,10 @@ class Network {
   [[nodiscard]] const Message& message(u64 slot) const { return messages_[slot]; }
 
   [[nodiscard]] LinkState link(NodeId from, NodeId to) const { return at(from, to).state; }
+  /// When a narrow link will have sent all that it has taken.
+  [[nodiscard]] VirtualTime busy_until(NodeId from, NodeId to) const {
+    return at(from, to).busy_until;
+  }
   /// How many datagrams a jam holds on this link.
   [[nodiscard]] u64 held(NodeId from, NodeId to) const { return at(from, to).held.size(); }
   /// When a jammed link opens, what it held arrives in this order; drawn: as sent, or shuffled.

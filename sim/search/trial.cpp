@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/check/clients/judge_history.hpp"
-#include "sim/search/twice.hpp"
+#include "sim/scenario/run/twice.hpp"
 #include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
@@ -70,8 +70,9 @@ using Run = std::function<RunResult(const scenario::RunManner&)>;
 
 RunResult judged(const Run& run, const Effort& effort, const scenario::RunManner& manner = {}) {
   if (!effort.twice) return run(manner);
-  RunResult first = run(kFirstOfTwo);
-  if (!first.violation) first.violation = difference_of(first, run(kSecondOfTwo));
+  RunResult first = run(scenario::kFirstOfTwo);
+  if (!first.violation)
+    first.violation = scenario::difference_of(first, run(scenario::kSecondOfTwo));
   return first;
 }
 

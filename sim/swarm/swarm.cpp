@@ -9,10 +9,10 @@
 namespace snowflk::sim {
 namespace {
 
-/// Only minor 5 can switch versions of a type. In most worlds the nodes begin with the older
+/// Minor 5 is needed to switch versions of a type. In most worlds the nodes begin with the older
 /// program, and an operator restarts them so often that some go back and forth.
 void upgrade_type(u64 seed, WorldOptions& options) {
-  options.node.minor = wire::TypeVersion::kSince;
+  options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kSince);
   options.versions.clear();
   options.faults.upgrade_every = Duration{0};
   Prng prng = stream_of(seed, 0, Stream::swarm_type_versions);

@@ -71,6 +71,7 @@ constexpr DrawRow kDraws[] = {
     {draw_clock_jumps,            {1, 2},   any,            1, kToday, 12},
     {draw_clock_leaps,            {1, 4},   modern,        12, kToday,  3},
     {agree_on_time,               kAll,     modern,        12, kToday,  1},
+    {draw_right_clocks,           {3, 4},   any,           13, kToday,  2},
     {draw_leases,                 {1, 4},   modern,        11, kToday,  4},
     // Operators
     {draw_stops,                  {1, 4},   faulty,         8, kToday,  3},
@@ -84,6 +85,7 @@ constexpr DrawRow kDraws[] = {
     {draw_older_start,            {1, 2},   upgrading,      8, kToday,  4},
     {draw_older_minor,            {1, 2},   any,            9, 9,       2},
     {draw_older_minor,            {1, 4},   any,           10, kToday,  1},
+    {draw_minor_6,                {7, 8},   any,           13, kToday,  1},
     // Clients
     {draw_workload,               kAll,     any,            1, kToday, 13},
     {draw_more_keys,              {1, 2},   any,           10, kToday,  5},
@@ -92,6 +94,7 @@ constexpr DrawRow kDraws[] = {
     {draw_long_logs,              {1, 64},  wide_links,     8, kToday,  8},
     {draw_all_commands,           {1, 2},   any,            8, kToday,  5},
     {draw_keyspace_commands,      {1, 2},   modern,        12, kToday,  4},
+    {draw_reading_transactions,   {1, 2},   modern,        13, kToday,  3},
     {draw_pipelines,              {1, 4},   any,            8, kToday,  6},
     {draw_pipelines,              {1, 4},   mixed,         10, kToday, 17},
     {draw_readers,                {1, 8},   any,            8, kToday, 10},
@@ -103,6 +106,7 @@ constexpr DrawRow kDraws[] = {
     {draw_small_segments,         {3, 4},   any,           10, kToday,  6},
     {draw_short_steps,            {1, 2},   any,            3, kToday,  3},
     {draw_small_bounds,           kAll,     any,           10, kToday,  7},
+    {draw_later_bounds,           {1, 3},   modern,        13, kToday,  4},
     {draw_storage_features,       {1, 2},   any,            8, kToday, 14},
     {draw_server_storage,         {7, 8},   any,           10, kToday,  2},
     {draw_introductions,          {1, 3},   any,           10, kToday,  3},
@@ -156,10 +160,11 @@ constexpr FocusRow kFocuses[] = {
 // clang-format on
 
 /// The stream of each version, from version 1 on.
-constexpr std::array kStreams{Stream::swarm,         Stream::swarm_second,   Stream::swarm_third,
-                              Stream::swarm_fourth,  Stream::swarm_fifth,    Stream::swarm_sixth,
-                              Stream::swarm_seventh, Stream::swarm_eighth,   Stream::swarm_ninth,
-                              Stream::swarm_tenth,   Stream::swarm_eleventh, Stream::swarm_twelfth};
+constexpr std::array kStreams{
+    Stream::swarm,           Stream::swarm_second, Stream::swarm_third,    Stream::swarm_fourth,
+    Stream::swarm_fifth,     Stream::swarm_sixth,  Stream::swarm_seventh,  Stream::swarm_eighth,
+    Stream::swarm_ninth,     Stream::swarm_tenth,  Stream::swarm_eleventh, Stream::swarm_twelfth,
+    Stream::swarm_thirteenth};
 static_assert(kStreams.size() == kGeneratorVersion);
 
 /// Orders the rows by `since` and `turn`. It does not compile if a turn is missing or given twice.

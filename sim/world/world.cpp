@@ -26,11 +26,12 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
   hosts.reserve(options.nodes);
   for (u32 id = 1; id <= options.nodes; ++id) {
     Prng random = stream_of(options.seed, id, Stream::clock);
-    const i64 drift_max = options.clock.drift_ppm_max;
+    const bool may_be_wrong = options.clock.may_be_wrong(NodeId{id});
+    const i64 drift_max = may_be_wrong ? options.clock.drift_ppm_max : 0;
+    const Duration offset_max = may_be_wrong ? options.clock.wall_offset_max : Duration{0};
     const i64 drift = random.between(Duration{-drift_max}, Duration{drift_max}).value;
     const Instant origin{static_cast<i64>(random.below(1'000'000'000'000))};
-    const Duration wall = random.between(Duration{-options.clock.wall_offset_max.value},
-                                         options.clock.wall_offset_max);
+    const Duration wall = random.between(Duration{-offset_max.value}, offset_max);
     hosts.push_back(Host{.id = NodeId{id},
                          .node = HostedNode{options, NodeId{id}},
                          .clock = Clock{origin, drift, wall, options.clock.synchronized},

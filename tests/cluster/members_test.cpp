@@ -160,6 +160,11 @@ TEST_CASE("a founder that has lost its disk and begins anew answers no client") 
     return testing::read_whole(cluster.node(1).log).contains("Start the node with --join");
   }));
   CHECK(!answered);
+  REQUIRE(wait_until(kEnough,
+                     [&] { return std::filesystem::exists(cluster.node(1).data + "/REFUSED"); }));
+  CHECK(cluster.fails("serve --cluster-id 7 --node-id 1 --peers 1=" + cluster.peer_at(4) +
+                          " --data-dir " + cluster.node(1).data,
+                      1, "the cluster has refused the directory"));
 }
 
 TEST_CASE("a newcomer whose number was given to another one does not start") {

@@ -123,6 +123,10 @@ soon "^b'v'" $python -c "import redis
 print(redis.Redis('$host', 6301, username='read', password='secret-read', ssl=True,
   ssl_check_hostname=True, ssl_ca_certs='certs/ca.crt', ssl_certfile='certs/client-a.crt',
   ssl_keyfile='certs/client-a.key').get('k'))"
+before=$(as read info raft | grep raft_commit_index)
+says '^v exit=0' as read <<<$'multi\nexists k\nget k\nexec'
+says EXECABORT as read <<<$'multi\nget k\ndel k\nexec'
+says "^$before" as read info raft
 NODE_PATH=/usr/share/nodejs soon '^v ' node -e "
 const file = (name) => require('fs').readFileSync('certs/' + name);
 const client = require('redis').createClient({username: 'read', password: 'secret-read', socket: {

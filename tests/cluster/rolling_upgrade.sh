@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Upgrades a cluster of three nodes from one version to another while clients write and nodes merge:
-# node by node, with one step back before the last node. Whatever was acknowledged must still be
-# there, and each node must give files back in each mix of versions.
+# Upgrades three voters and a learner from one version to another while clients write and nodes
+# merge: node by node, with one step back before the last node. Whatever was acknowledged must still
+# be there with its deadline, a session must count each call once, and each voter must give files
+# back in each mix of versions.
 #
 # usage: rolling_upgrade.sh OLD NEW
 #   OLD   the earlier version's snowflk
@@ -49,11 +50,12 @@ peers=
 for i in 1 2 3; do peers+=,$i=127.0.0.1:$((base + 10 + i))@127.0.0.1:$(port "$i"); done
 
 start() {  # start NODE SNOWFLK
-  local first=--bootstrap
-  [ ! -e "$work/n$1" ] || first=
-  mkdir -p "$work/n$1"
-  "$2" serve --cluster-id 1 --node-id "$1" --peers "${peers#,}" --data-dir "$work/n$1" \
-    --segment-size 64KiB $first >>"$work/n$1.log" 2>&1 &
+  local flags=(--cluster-id 1 --peers "${peers#,}")
+  [ -e "$work/n$1" ] || flags+=(--bootstrap)
+  [ "$1" != 4 ] || flags=(--join "127.0.0.1:$(port 1)" --listen-peers "127.0.0.1:$((base + 14))"
+    --listen-clients "127.0.0.1:$(port 4)")
+  "$2" serve --node-id "$1" --data-dir "$work/n$1" --segment-size 64KiB "${flags[@]}" \
+    >>"$work/n$1.log" 2>&1 &
   nodes[$1]=$!
 }
 
@@ -71,7 +73,7 @@ change() {  # change NODE SNOWFLK: stop it, and start this version
   wait "${nodes[$1]}" || fail "node $1 did not stop cleanly"
   start "$1" "$2"
   wait_for 20 says PONG "$1" PING || fail "node $1 does not come up"
-  wait_for 20 says raft_peers_up:2 "$1" INFO raft || fail "node $1 does not find the others"
+  wait_for 20 says raft_peers_up:3 "$1" INFO raft || fail "node $1 does not find the others"
   all_merge
   echo "node $1 runs $("$2" version): $(sort -u "$work"/written.* | wc -l) writes acknowledged"
 }
@@ -83,12 +85,29 @@ write() {
   while [ ! -e "$work/stop" ]; do
     i=$((i + 1))
     running=$(cat "$work/running")
-    answer=$(ask $((i % 3 + 1)) SET "w$1.$i" "$i")
+    answer=$(ask $((i % 3 + 1)) SET "w$1.$i" "$i" EX 9999)
     if [ "$answer" = OK ]; then
       echo "w$1.$i $i" >>"$work/written.$1"
     else
       echo "$running: $answer" >>"$work/failed.$1"
     fi
+  done
+}
+
+# Counts in one session, by transactions with a precondition. It sends each call twice or more.
+count_once() {
+  local i=0 session token call
+  session=$(ask 1 SNOWFLK.SESSION OPEN)
+  while [ ! -e "$work/stop" ]; do
+    token=$(ask $((RANDOM % 4 + 1)) SNOWFLK.WATCH count)
+    [[ $token =~ ^[0-9]+$ ]] || continue
+    i=$((i + 1))
+    call=(SNOWFLK.CALL "$session" "$i" SNOWFLK.EXEC 3 UNCHANGED count "$token" 2 INCR count)
+    ask $((RANDOM % 4 + 1)) "${call[@]}" >/dev/null
+    until answer=$(ask $((RANDOM % 4 + 1)) "${call[@]}") && [[ $answer =~ ^[0-9]*$ ]]; do
+      [ ! -e "$work/stop" ] || return
+    done
+    [ -z "$answer" ] || echo "$answer" >>"$work/counted"
   done
 }
 
@@ -107,6 +126,10 @@ churn() {
 echo "old and new" >"$work/running"
 for i in 1 2 3; do start "$i" "$old"; done
 wait_for 20 says OK 1 SET first 1 || fail "the old cluster does not begin"
+start 4 "$old"
+wait_for 20 "$old" member add 4 --learner --at "127.0.0.1:$(port 1)" || fail "no learner is added"
+count_once &
+writers+=($!)
 for i in 1 2; do
   write "$i" &
   writers+=($!)
@@ -116,6 +139,7 @@ writers+=($!)
 all_merge
 old_minor=$(field raft_version 1)
 
+change 4 "$new"
 change 1 "$new"
 change 2 "$new"
 change 2 "$old"
@@ -137,19 +161,19 @@ touch "$work/stop"
 wait "${writers[@]}"
 writers=()
 count=0
-for i in 1 2 3; do
+for i in 1 2 3 4; do
   while read -r key value; do
-    [ "$value" = "$(redis-cli -p "$(port "$i")" GET "$key")" ] || fail "$key is lost at node $i"
+    [ "$value" = "$(ask "$i" GET "$key")" ] || fail "$key is lost at node $i"
+    [ "$(ask "$i" TTL "$key")" -gt 8000 ] || fail "$key has lost its deadline at node $i"
     count=$((count + 1))
-  done < <(cat "$work"/written.* | awk -v i="$i" 'NR % 3 == i % 3')
+  done < <(cat "$work"/written.* | awk -v i="$i" 'NR % 4 == i % 4')
 done
+calls=$(ask 4 GET count)
+seq "$calls" | cmp - "$work/counted" || fail "the session has not counted each call once"
+wait_for 20 "$new" status --at "127.0.0.1:$(port 1)" || fail "the cluster is not healthy"
 # A node that stops closes its clients' connections, and for a moment nobody answers at its port.
-# An old leader that stops also refuses some forwarded writes, or leaves them without an answer.
 cat "$work"/failed.* >"$work/failed" 2>/dev/null
-others=$(grep -vE -e ': (LOADING|Could not connect|Error: )' \
-  -e '^old and new: (CLUSTERDOWN|TIMEOUT outcome)' "$work/failed")
+others=$(grep -vE ': (LOADING|Could not connect|Error: )' "$work/failed")
 [ -z "$others" ] || fail "clients saw more than a reconnect: $others"
-of_old=$(grep -cE ': (CLUSTERDOWN|TIMEOUT)' "$work/failed")
-echo "rolling_upgrade: holds; $count writes acknowledged, none lost;" \
-  "$(wc -l <"$work/failed") others met a node that stopped or started," \
-  "$of_old of them with an error of the old version"
+echo "rolling_upgrade: holds; $count writes and $calls calls acknowledged, none lost;" \
+  "$(wc -l <"$work/failed") others met a node that stopped or started"

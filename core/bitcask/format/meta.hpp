@@ -35,7 +35,7 @@ inline constexpr u64 kMetaFiles = 2;
 
 /// The newest format of this program. Format 0 is that of directories whose log any version can
 /// read; later ones came with the versions that core/node/membership/versions.hpp tells apart.
-inline constexpr u16 kMetaFormat = 2;
+inline constexpr u16 kMetaFormat = 3;
 
 struct Meta {
   u64 generation = 0;  // 1, 2, 3 …

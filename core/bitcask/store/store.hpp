@@ -140,6 +140,8 @@ class Store {
   /// written with the next batch, without an fsync or a ticket of its own: until it is durable it
   /// can be computed again. REQUIRES: index <= durable_index().
   void add_derived(LogIndex index, u32 sub, Bytes key, Bytes value);
+  /// The bytes of the derived records that wait for a batch.
+  [[nodiscard]] u64 derived_load() const { return writer_.gather().derived_load(); }
 
   /// Whether an entry of `bytes` would be written without a long wait. False when the disk is full
   /// or cannot keep up.

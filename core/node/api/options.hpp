@@ -88,6 +88,10 @@ constexpr bool knows_ids(const Options& options) {
 /// Whether the node's version compares states and notices older copies of directories.
 constexpr bool audits(const Options& options) { return options.version >= wire::Compare::kSince; }
 
+/// Whether the node's version asks members before it counts on them: for a change of the members,
+/// and as the target of a transfer.
+constexpr bool checks_presence(const Options& options) { return options.version >= 6; }
+
 /// The metadata format that makes programs older than `version` refuse a directory. The first
 /// versions shared one format.
 constexpr u16 meta_format_of(u16 version) {

@@ -1,7 +1,7 @@
 // Asks for the values of one command, and judges them when they come.
 #include "core/node/apply/fetch.hpp"
 
-#include <algorithm>
+#include <set>
 
 namespace snowflk::node {
 
@@ -22,23 +22,22 @@ std::optional<bitcask::RecordLocation> Fetch::damaged() const {
 }
 
 void Fetch::ask(const bitcask::Store& store, bitcask::Output out) {
+  std::set<bitcask::RecordLocation> under_way;
+  for (const auto& [id, asked] : asked_) under_way.insert(asked.location);
   for (const bitcask::RecordLocation& location : wanted_) {
-    if (is_asked(location) || is_damaged(location)) continue;
-    asked_.push_back(
-        Asked{.id = store.read_record(location, out), .location = location, .tries = {}});
+    if (is_damaged(location) || !under_way.insert(location).second) continue;
+    asked_[store.read_record(location, out)] = {.location = location, .tries = {}};
+    bytes_ += location.length;
   }
-}
-
-bool Fetch::is_asked(const bitcask::RecordLocation& location) const {
-  return std::ranges::find(asked_, location, &Asked::location) != asked_.end();
 }
 
 bitcask::ReadStatus Fetch::on_read(bitcask::DiskReadId id,
                                    std::expected<Bytes, bitcask::DiskError> bytes,
                                    const bitcask::Store& store, bitcask::Records& records,
                                    bitcask::Output out) {
-  const auto asked = std::ranges::find(asked_, id, &Asked::id);
-  if (asked == asked_.end()) return bitcask::ReadStatus::not_mine;
+  const auto found = asked_.extract(id);
+  if (found.empty()) return bitcask::ReadStatus::not_mine;
+  Asked* const asked = &found.mapped();
 
   const bitcask::RecordLocation location = asked->location;
   const auto record =
@@ -46,21 +45,18 @@ bitcask::ReadStatus Fetch::on_read(bitcask::DiskReadId id,
   if (record) {
     operands_.add(location, record->value);
     records.remember(location, record->value);
-    asked_.erase(asked);
     return bitcask::ReadStatus::taken;
   }
   if (store.was_merged(location)) {
     // The key is elsewhere by now. The command runs again and asks for it there.
-    asked_.erase(asked);
     return bitcask::ReadStatus::taken;
   }
   const bitcask::ReadVerdict verdict = asked->tries.missed(record.error());
   if (verdict == bitcask::ReadVerdict::again) {
-    asked->id = store.read_record(location, out);
+    asked_[store.read_record(location, out)] = *asked;
     return bitcask::ReadStatus::taken;
   }
   rotten_ = location;
-  asked_.erase(asked);
   if (verdict == bitcask::ReadVerdict::failed) return bitcask::ReadStatus::failed;
   operands_.add_damaged(location);
   return bitcask::ReadStatus::rot;

@@ -1,6 +1,7 @@
 // Fetches the values that one command needs from the log.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -32,6 +33,8 @@ class Fetch {
   [[nodiscard]] bool is_reading() const { return !asked_.empty(); }
   /// Whether another attempt would be in vain. One for each value would take quadratic time.
   [[nodiscard]] bool reads_several() const { return asked_.size() > 1; }
+  /// Of all records that it has asked for.
+  [[nodiscard]] u64 bytes() const { return bytes_; }
   /// The attempt waits: asks the disk for the values that it wanted.
   void ask(const bitcask::Store& store, bitcask::Output out);
   /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
@@ -46,22 +49,22 @@ class Fetch {
   void clear() {
     operands_.clear();
     asked_.clear();
+    bytes_ = 0;
   }
 
  private:
   struct Asked {
-    bitcask::DiskReadId id;
     bitcask::RecordLocation location;
     bitcask::ReadRetries tries;
-    SNOWFLK_STATE(id, location, tries);
+    SNOWFLK_STATE(location, tries);
   };
-  [[nodiscard]] bool is_asked(const bitcask::RecordLocation& location) const;
 
   bitcask::Operands operands_;
-  std::vector<Asked> asked_;
+  std::map<bitcask::DiskReadId, Asked> asked_;
+  u64 bytes_ = 0;
   std::vector<bitcask::RecordLocation> wanted_;
   bitcask::RecordLocation rotten_;
-  SNOWFLK_STATE(operands_, asked_, SNOWFLK_NOT_STATE(wanted_), rotten_);
+  SNOWFLK_STATE(operands_, asked_, bytes_, SNOWFLK_NOT_STATE(wanted_), rotten_);
 };
 
 }  // namespace snowflk::node

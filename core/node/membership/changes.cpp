@@ -115,12 +115,20 @@ std::expected<raft::Configuration, std::string> Membership::plan(Bytes changes) 
   return plan.result();
 }
 
+bool Membership::is_gone(const Context& context, NodeId member) {
+  constexpr i64 kSilentHeartbeats = 4;
+  if (!checks_presence(context.options)) return false;
+  const Duration silence = context.now - context.raft->progress(member).last_contact;
+  return context.peers().epoch(member) == 0 ||
+         silence > context.options.heartbeat_interval * kSilentHeartbeats;
+}
+
 /// Voters of earlier versions would ignore the request for their votes.
 bool Membership::can_take_over(const Context& context, NodeId member) const {
   const auto knows_transfers = [&](NodeId it) { return versions_.of(it) >= raft::kWholeRaftSince; };
   return knows_transfers(self_) && knows_transfers(member) &&
          members_.holds_for_majority(knows_transfers) && !directories_.refuses(member) &&
-         context.raft->answers(context.now, member) &&
+         context.raft->answers(context.now, member) && !is_gone(context, member) &&
          context.peers().has_room(member, context.now);
 }
 

@@ -47,6 +47,8 @@ class Membership {
   [[nodiscard]] bool can_take_over(const Context& context, NodeId member) const;
   /// The best of those; nobody if there is none.
   [[nodiscard]] NodeId successor(const Context& context) const;
+  /// Whether this leader has lost its link to `member`, or has not heard it for a few heartbeats.
+  [[nodiscard]] static bool is_gone(const Context& context, NodeId member);
 
   // ---- Directories (introductions.cpp) -------------------------------------------------------
 

@@ -3,8 +3,7 @@
 namespace snowflk::node {
 
 Outbox::Outbox(const Options& options)
-    : sender_{.cluster = options.cluster, .self = options.self, .minor = options.version},
-      budget_(options.bounds.applies_per_step_max, options.bounds.reply_bytes_per_step_max) {}
+    : sender_{.cluster = options.cluster, .self = options.self, .minor = options.version} {}
 
 void Outbox::begin_step(const Options& options, Effects& effects) {
   SNOWFLK_ASSERT(store_events_.empty());
@@ -17,8 +16,7 @@ void Outbox::begin_step(const Options& options, Effects& effects) {
   effects.events.clear();
   effects.deadline = kNever;
   disk_.clear();
-  budget_ =
-      StepBudget{options.bounds.applies_per_step_max, options.bounds.reply_bytes_per_step_max};
+  budget_.begin_step(options.bounds);
 }
 
 void Outbox::end_step(Effects& effects) {

@@ -49,12 +49,12 @@ class Outbox {
   Peers peers_;
   bitcask::DiskRequests disk_;
   wire::Sender sender_;
-  StepBudget budget_;  // of this step
+  StepBudget budget_;
   // These are reused from step to step.
   EffectsWriter writer_;
   std::vector<bitcask::Event> store_events_;
   std::vector<std::byte> error_;
-  SNOWFLK_STATE(peers_, disk_, SNOWFLK_NOT_STATE(sender_, budget_, writer_, store_events_, error_));
+  SNOWFLK_STATE(peers_, disk_, budget_, SNOWFLK_NOT_STATE(sender_, writer_, store_events_, error_));
 };
 
 }  // namespace snowflk::node

@@ -1,30 +1,46 @@
 // The work that one step may still do. The rest waits for the next step, which follows at once.
+//
+// A driver gives many inputs in one turn of its loop, and wakes the node once. So only a wake-up
+// renews the budget for work. Entries and reads have one each, so that neither starves the other.
 #pragma once
 
 #include <algorithm>
 
-#include "core/base/types.hpp"
+#include "core/base/bounds.hpp"
+#include "core/base/state.hpp"
 
 namespace snowflk::node {
 
 class StepBudget {
  public:
-  StepBudget(u64 entries, u64 reply_bytes) : entries_(entries), reply_bytes_(reply_bytes) {}
-  [[nodiscard]] bool spent() const {
-    return entries_ == 0 || reply_bytes_ == 0 || work_ >= kWorkMax;
+  void begin_step(const NodeBounds& bounds) {
+    entries_ = bounds.applies_per_step_max;
+    reply_bytes_ = bounds.reply_bytes_per_step_max;
   }
-  void spend_entry() { entries_ -= std::min<u64>(entries_, 1); }
-  /// The last reply may exceed the budget: a reply is never split.
+  void renew_work() { entry_work_ = read_work_ = 0; }
+
+  [[nodiscard]] bool may_answer() const { return entries_ != 0 && reply_bytes_ != 0; }
+  [[nodiscard]] bool may_apply() const { return may_answer() && entry_work_ < kWorkMax; }
+  [[nodiscard]] bool may_read() const { return may_answer() && read_work_ < kWorkMax; }
+  [[nodiscard]] bool spent() const { return !may_apply() || !may_read(); }
+
+  /// `work` has the unit of machine::Query::spend(). A command is never split.
+  void spend_entry(u64 work) {
+    entries_ -= std::min<u64>(entries_, 1);
+    entry_work_ += work;
+  }
+  void spend_read(u64 work) { read_work_ += work; }
+  /// The last reply may exceed the budget.
   void spend_reply(u64 bytes) { reply_bytes_ -= std::min(reply_bytes_, bytes); }
-  /// In the unit of machine::Query::spend(). A command is never split either.
-  void spend_work(u64 work) { work_ += work; }
 
  private:
   static constexpr u64 kWorkMax = 4 << 20;  // a few milliseconds
 
-  u64 entries_;
-  u64 reply_bytes_;
-  u64 work_ = 0;
+  u64 entries_ = 0;
+  u64 reply_bytes_ = 0;
+  u64 entry_work_ = 0;
+  u64 read_work_ = 0;
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(entries_, reply_bytes_), entry_work_, read_work_);
 };
 
 }  // namespace snowflk::node

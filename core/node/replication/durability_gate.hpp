@@ -37,6 +37,7 @@ class DurabilityGate {
   }
 
   [[nodiscard]] bool empty() const { return held_.empty(); }
+  [[nodiscard]] std::size_t size() const { return held_.size(); }
   void clear() { held_.clear(); }
 
  private:

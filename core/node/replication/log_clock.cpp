@@ -7,74 +7,75 @@
 namespace snowflk::node {
 namespace {
 
-/// A leader asks for the clocks once in so many heartbeats. A reading counts for twice that time,
-/// so clocks that were wrong one after the other make no majority.
-constexpr i64 kHeartbeatsPerReading = 20;
-constexpr WallTime kUnheard{-1};
+/// A smaller lead of the log's time can come from the delays of readings.
+constexpr i64 kLeadMs = 1000;
 
-WallTime within_range(WallTime time) {
-  return {std::clamp<i64>(time.value, 0, static_cast<i64>(wire::kCountMax))};
-}
-
-void send_reading(const Context& context, NodeId to, bool asks) {
-  const wire::Message reading = wire::ClockReading{.wall = context.wall, .asks = asks};
-  context.outbox.send_datagram(context.effects, to, reading);
+/// Other requests wait behind a command that waits, so it waits for no larger lag.
+i64 lag_ms_max(const Context& context) {
+  return context.options.election_timeout_min.value / milliseconds(1).value;
 }
 
 }  // namespace
 
-WallTime LogClock::Reading::by(Instant now) const {
-  return {within_range(time).value + (now - at).value / milliseconds(1).value};
-}
-
-void LogClock::on_reading(const Context& context, NodeId from, const wire::ClockReading& reading) {
-  SNOWFLK_ASSERT(from != context.options.self);
-  if (reading.asks) return send_reading(context, from, false);
-  readings_[from] = {reading.wall, context.now};
-  std::erase_if(readings_, [&](const auto& one) { return !context.members.has(one.first); });
-}
-
 void LogClock::tell(const Context& context, const Versions& versions, NodeId to) {
   if (asks_voters(context) && versions.of(to) >= wire::ClockReading::kSince) {
-    send_reading(context, to, false);
+    VoterClocks::tell(context, to);
   }
 }
 
 void LogClock::go_on(const Context& context, const Versions& versions) {
   if (!asks_voters(context) || !context.leads()) return;
   follow_majority(context, versions);
-  const Duration heartbeat = context.options.heartbeat_interval;
-  const Duration pause = is_set(context) ? heartbeat * kHeartbeatsPerReading : heartbeat / 2;
-  if (context.now < asked_at_ + pause) return;
-  asked_at_ = context.now;
-  for (const NodeId peer : context.members.ids()) {
-    if (peer != context.options.self && versions.of(peer) >= wire::ClockReading::kSince) {
-      send_reading(context, peer, true);
-    }
-  }
+  voters_.ask(context, versions, !is_set(context) || context.now < confirms_until_);
 }
 
 void LogClock::follow_majority(const Context& context, const Versions& versions) {
   if (!asks_voters(context) || (is_set(context) && followed_at_ == context.wall)) return;
   followed_at_ = context.wall;
-  const Duration age_max = context.options.heartbeat_interval * (2 * kHeartbeatsPerReading);
-  const WallTime agreed = context.members.majority_reached([&](NodeId voter) {
-    // A member of an earlier version tells no time, and trusts its leader's.
-    const u16 version = versions.of(voter);
-    const bool trusts =
-        version != 0 && version < wire::ClockReading::kSince && !versions.refuses(voter);
-    if (voter == context.options.self || trusts) return within_range(context.wall);
-    const auto reading = readings_.find(voter);
-    if (reading == readings_.end() || context.now - reading->second.at > age_max) return kUnheard;
-    return reading->second.by(context.now);
-  });
-  if (agreed == kUnheard) return;
+  auto agreed = voters_.earliest(context, versions);
+  const bool probes = context.options.version >= wire::ClockProbe::kSince;
+  if (probes && agreed && agreed->value - present(context).value > kLeadMs) {
+    // One clock may have been corrected just before another one went wrong.
+    if (context.now >= confirms_until_) {
+      confirms_until_ = context.now + context.options.election_timeout_max;
+      voters_.forget_before(context.now - context.options.heartbeat_interval / 2);
+    }
+    agreed = voters_.earliest(context, versions);
+  }
+  if (!agreed) return;
+  if (!is_set(context)) unsure_since_ = kNever;
   set_in_ = context.term();
-  if (agreed > base_.by(context.now)) base_ = {agreed, context.now};
+  if (*agreed > later_by(base_, context.now - base_at_)) {
+    if (agreed->value - present(context).value > kLeadMs) confirms_until_ = {};
+    base_ = *agreed;
+    base_at_ = context.now;
+  }
+  is_ahead_ = probes && present(context).value - agreed->value > kLeadMs;
+  if (unsure_since_ != kNever && lag_ms(context, versions) <= lag_ms_max(context)) {
+    unsure_since_ = kNever;
+  }
+}
+
+// A client counts a span from its request. So a wait for the lag is as good as no lag.
+std::optional<Duration> LogClock::wait_for_span(const Context& context, const Versions& versions,
+                                                Instant came, i64 spare_ms) {
+  SNOWFLK_ASSERT(is_set(context) && came <= context.now);
+  if (!asks_voters(context)) return Duration{0};
+  follow_majority(context, versions);
+  const i64 lag = lag_ms(context, versions);
+  if (lag <= spare_ms) return Duration{0};
+  voters_.ask(context, versions, true);
+  if (lag - spare_ms <= lag_ms_max(context)) {
+    return std::max(came + milliseconds(lag - spare_ms) - context.now, Duration{0});
+  }
+  unsure_since_ = std::min(unsure_since_, context.now);
+  const Duration left = unsure_since_ + context.options.park_timeout / 2 - context.now;
+  return left > Duration{0} ? std::optional{left} : std::nullopt;
 }
 
 WallTime LogClock::present(const Context& context) const {
-  return std::max(last_stamp_, asks_voters(context) ? base_.by(context.now) : context.wall);
+  return std::max(last_stamp_,
+                  asks_voters(context) ? later_by(base_, context.now - base_at_) : context.wall);
 }
 
 WallTime LogClock::stamp(const Context& context, const Versions& versions) {

@@ -57,6 +57,11 @@ std::span<const raft::ReadOutcome> Replicator::carry_out(const Context& context,
   }
   for (const raft::Outgoing& message : raft_output_.messages) {
     if (message.gate == raft::Gate::durable) {
+      // A peer asks again, as it does after a lost message.
+      const bool answers = std::holds_alternative<raft::AppendEntriesReply>(message.message) ||
+                           std::holds_alternative<raft::RequestVoteReply>(message.message);
+      const bool is_crowded = answers && gate_.size() >= context.options.bounds.held_answers_max;
+      if (is_crowded && message.to != context.options.self) continue;
       gate_.hold(store.ticket(), message);
     } else {
       transmit(context, membership, message);

@@ -62,7 +62,8 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
     return is_new ? refuse("ERR unknown command") : fail(NodeError::malformed);
   }
   if (const auto held = hold_for_type(lent, origin, command, judged)) return *held;
-  if (judged.needs_time && lent.membership.uses(*context.raft, judged.since)) {
+  // Only a leader can tell the time. Under earlier versions, no key has a deadline.
+  if (judged.needs_time && lent.membership.uses(*context.raft, wire::ClockReading::kSince)) {
     return admit_timed_read(lent, origin, command, judged);
   }
   if (judged.access == machine::Access::read) return admit_read(context, origin, command);
@@ -121,6 +122,7 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   // The lost directory may have promised not to vote, and the new one does not know of that.
   if (replaces) lent.raft->end_lease();
   if (judged.of_node) return admit_of_node(lent, origin, command, *judged.of_node);
+  if (const auto held = hold_for_clocks(lent, origin, judged)) return *held;
   const std::vector<Bytes> needs = context.replica.all_needs(command);
   std::span<const Bytes> keys = needs;
   if (keys.empty() && judged.needs) keys = {&*judged.needs, 1};

@@ -64,7 +64,7 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
   if (error && needs_other_leader(*error) && !forwarded->overtaken) {
     awaits_leader_ = true;
     return forwards_.refused(forwarded->id, [&](const Forwarded& again) {
-      parking_.add_again(again.origin, again.command,
+      parking_.add_again(again.origin, again.command, context.now,
                          std::min(context.now + context.options.park_timeout, again.deadline),
                          Forwards::rank_of(again));
     });

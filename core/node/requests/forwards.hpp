@@ -87,9 +87,11 @@ class Forwards {
 
   /// `leader` leads now. If it is a new one, the leaders before it have until `until` to answer:
   /// one that is gone, or does not yet know that it was deposed, would keep our clients waiting.
+  /// kNever: they cannot know the outcomes yet, and a later call gives the time.
   void followed(NodeId leader, Instant until) {
-    if (leader == leader_) return;
+    if (leader == leader_ && has_set_limit_) return;
     leader_ = leader;
+    has_set_limit_ = until != kNever || waiting_.empty();
     superseded_until_ = waiting_.empty() ? kNever : until;
   }
 
@@ -134,10 +136,11 @@ class Forwards {
   Ring<Forwarded> waiting_;
   NodeId leader_;                      // the newest one known
   Instant superseded_until_ = kNever;  // until when older leaders may answer
+  bool has_set_limit_ = false;
   ForwardId last_;
   ForwardId run_;             // all commands from this one on went to the same stream
   bool has_refused_ = false;  // false: none of them is refused
-  SNOWFLK_STATE(waiting_, leader_, superseded_until_, last_, run_, has_refused_);
+  SNOWFLK_STATE(waiting_, leader_, superseded_until_, has_set_limit_, last_, run_, has_refused_);
 };
 
 }  // namespace snowflk::node

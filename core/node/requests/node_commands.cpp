@@ -61,6 +61,19 @@ Requests::Admitted Requests::change_members(const Lent& lent, const Origin& orig
   if (!next) return refuse(next.error());
   if (!lent.disk.has_room(context, next->encoded_bytes())) return Admitted::wait;
   raft::Output& output = lent.replicator.raft_output();
+  if (checks_presence(context.options) && !lent.raft->refusal_of(context.now, *next)) {
+    const auto is_linked = [&](NodeId it) {
+      return it == context.options.self || context.peers().epoch(it) != 0;
+    };
+    if (!next->holds_for_majority(is_linked)) return refuse(error_for({Reason::no_majority}));
+    const Instant came = parking_.first_came(context.now);
+    const bool are_there = roll_call_.has_majority(context, *lent.raft, *next, came, output);
+    on_raft_output(context, lent.replicator.carry_out(context, lent.membership));
+    if (!are_there) {
+      retry_at_ = roll_call_.again_at();
+      return Admitted::wait;
+    }
+  }
   const auto refusal = lent.raft->change(context.now, *next, output);
   if (refusal) {
     return refusal->reason == Reason::not_ready ? Admitted::wait : refuse(error_for(*refusal));
@@ -78,7 +91,7 @@ Requests::Admitted Requests::transfer(const Lent& lent, const Origin& origin, u6
     context.refuse(origin, text);
     return Admitted::done;
   };
-  if (context.outbox.budget().spent()) return Admitted::wait;
+  if (!context.outbox.budget().may_answer()) return Admitted::wait;
   const NodeId to = target == 0 ? lent.membership.successor(context)
                                 : NodeId{static_cast<u32>(std::min<u64>(target, UINT32_MAX))};
   const std::string name = text_of(std::vector{to});

@@ -13,10 +13,11 @@ namespace snowflk::node {
 struct Parked {
   Origin origin;
   std::vector<std::byte> command;
+  Instant came;
   Instant deadline;
   u64 rank = 0;
   void release() { release_if_large(command); }
-  SNOWFLK_STATE(origin, command, deadline, rank);
+  SNOWFLK_STATE(origin, command, came, deadline, rank);
 };
 
 class Parking {
@@ -24,11 +25,17 @@ class Parking {
   [[nodiscard]] bool empty() const { return parked_.empty(); }
   [[nodiscard]] std::size_t size() const { return parked_.size(); }
 
+  /// When the request that is admitted next has come. If none waits, that is `now`.
+  [[nodiscard]] Instant first_came(Instant now) const {
+    return empty() ? now : parked_.front().came;
+  }
+
   /// Keeps a copy of `command`, behind those of the same or a lower rank.
-  void add(const Origin& origin, Bytes command, Instant deadline, u64 rank = 0) {
+  void add(const Origin& origin, Bytes command, Instant now, Instant deadline, u64 rank = 0) {
     Parked& parked = parked_.extend();
     parked.origin = origin;
     parked.command.assign(command.begin(), command.end());
+    parked.came = now;
     parked.deadline = deadline;
     parked.rank = rank;
     for (std::size_t at = parked_.size() - 1; at > 0 && parked_[at - 1].rank > rank; --at) {
@@ -37,8 +44,8 @@ class Parking {
   }
 
   /// The same for a command that was admitted before. It goes before the later ones of its client.
-  void add_again(const Origin& origin, Bytes command, Instant deadline, u64 rank) {
-    add(origin, command, deadline, rank);
+  void add_again(const Origin& origin, Bytes command, Instant now, Instant deadline, u64 rank) {
+    add(origin, command, now, deadline, rank);
     for (std::size_t at = 0; at < parked_.size() && parked_[at].rank <= rank; ++at) {
       const Origin& other = parked_[at].origin;
       if (!other.is_client(origin.client) || other.request <= origin.request) continue;

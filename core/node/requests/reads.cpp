@@ -68,7 +68,7 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
                                              StepBudget& budget) {
   if (auto fetched = answer_fetched(replica, store, out, budget)) return fetched;
   while (WaitingRead* read = first_ready(replica.applied())) {
-    if (budget.spent()) break;
+    if (!budget.may_read() || fetched_bytes() >= store.bounds().fetched_bytes_max) break;
     fetch_.clear();
     if (answer(read->command, replica, fetch_, budget)) {
       const ReadAnswer answered{.origin = read->origin, .reply = reply_};
@@ -83,11 +83,19 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
   return std::nullopt;
 }
 
+/// Each read that fetches also costs time in every step, so it counts with a least size.
+u64 Reads::fetched_bytes() const {
+  constexpr u64 kBytesMin = 64 << 10;
+  u64 bytes = 0;
+  for (const FetchingRead& read : fetching_) bytes += std::max(read.fetch.bytes(), kBytesMin);
+  return bytes;
+}
+
 std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
                                                 const bitcask::Store& store, bitcask::Output out,
                                                 StepBudget& budget) {
   for (FetchingRead& fetching : fetching_) {
-    if (budget.spent()) break;
+    if (!budget.may_read()) break;
     if (!std::exchange(fetching.news, false)) continue;
     SNOWFLK_ASSERT(fetching.read.confirmed);
     if (fetching.failed) {
@@ -111,7 +119,7 @@ bool Reads::answer(Bytes command, const machine::Replica& replica, Fetch& fetch,
   machine::ReplyWriter reply{reply_};
   u64 work = 0;
   const machine::ApplyStatus ran = replica.read(command, fetch.given(), reply, ++attempts_, &work);
-  budget.spend_work(work);
+  budget.spend_read(work);
   SNOWFLK_ASSERT(ran != machine::ApplyStatus::malformed);  // Validated at admission.
   if (ran == machine::ApplyStatus::done) return true;
   const auto damaged = fetch.damaged();
@@ -127,8 +135,10 @@ bitcask::ReadStatus Reads::on_read(bitcask::DiskReadId id,
     const bitcask::ReadStatus fetched = fetching.fetch.on_read(id, bytes, store, records, out);
     if (fetched == bitcask::ReadStatus::not_mine) continue;
     if (fetched == bitcask::ReadStatus::rot) rotten_ = fetching.fetch.rotten();
-    fetching.failed = fetched == bitcask::ReadStatus::failed;
-    fetching.news = true;
+    if (fetched == bitcask::ReadStatus::failed) fetching.failed = true;
+    if (fetched != bitcask::ReadStatus::taken || !fetching.fetch.reads_several()) {
+      fetching.news = true;
+    }
     return fetched == bitcask::ReadStatus::failed ? bitcask::ReadStatus::taken : fetched;
   }
   return bitcask::ReadStatus::not_mine;

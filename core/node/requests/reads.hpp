@@ -106,6 +106,7 @@ class Reads {
 
  private:
   [[nodiscard]] bool gathered() const;
+  [[nodiscard]] u64 fetched_bytes() const;
   std::optional<ReadAnswer> answer_fetched(const machine::Replica& replica,
                                            const bitcask::Store& store, bitcask::Output out,
                                            StepBudget& budget);

@@ -22,7 +22,7 @@ void Requests::park(const Context& context, const Origin& origin, Bytes command)
   // Behind a write whose value is checked, the request waits for the disk and not for a leader.
   const Duration timeout =
       write_check_.active() ? context.options.request_timeout : context.options.park_timeout;
-  parking_.add(origin, command, context.now + timeout, forwards_.next_rank());
+  parking_.add(origin, command, context.now, context.now + timeout, forwards_.next_rank());
 }
 
 void Requests::on_client_gone(ClientId client) {
@@ -35,7 +35,11 @@ void Requests::on_client_gone(ClientId client) {
 void Requests::on_raft_output(const Context& context, std::span<const raft::ReadOutcome> reads) {
   const NodeId leader = context.raft->leader();
   if (!leader.nobody()) {
-    forwards_.followed(leader, context.now + context.options.election_timeout_max);
+    const raft::Raft& raft = *context.raft;
+    const bool is_decided =
+        forwards_.empty() || raft.log().term_at(raft.commit_index()) == context.term();
+    forwards_.followed(leader,
+                       is_decided ? context.now + context.options.election_timeout_max : kNever);
   }
   if (!context.leads()) reads_.await_no_entries();
   for (const raft::ReadOutcome& outcome : reads) reads_.round_answered(outcome);
@@ -68,12 +72,13 @@ void Requests::go_on(const Lent& lent) {
     reads_.expire(kNever, [&](const Origin& it) { context.refuse(it, machine::kRemovedText); });
   }
   if (reads_.round_due() || reads_.round_overdue(context.now)) ask_for_round(lent);
-  while (!context.outbox.budget().spent()) {
+  while (context.outbox.budget().may_read()) {
     const auto answered =
         reads_.next_answer(context.replica, context.store, context.out(), context.outbox.budget());
     if (!answered) break;
     context.answer(answered->origin, answered->reply);
   }
+  retry_at_ = kNever;
   parking_.retry([&](const Parked& waiting) {
     if (write_check_.reads_several()) return false;
     return admit(lent, waiting.origin, waiting.command) == Admitted::done;

@@ -15,6 +15,7 @@
 #include "core/node/requests/parking.hpp"
 #include "core/node/requests/proposals.hpp"
 #include "core/node/requests/reads.hpp"
+#include "core/node/requests/roll_call.hpp"
 #include "core/node/requests/write_check.hpp"
 
 namespace snowflk::node {
@@ -67,7 +68,7 @@ class Requests {
   }
   [[nodiscard]] Instant deadline() const {
     return std::min({parking_.deadline(), forwards_.deadline(), proposals_.deadline(),
-                     reads_.deadline(), tick_at_});
+                     reads_.deadline(), tick_at_, retry_at_});
   }
 
   [[nodiscard]] std::size_t parked() const { return parking_.size(); }
@@ -110,6 +111,8 @@ class Requests {
   void tick_if_due(const Lent& lent);
   Admitted admit_timed_read(const Lent& lent, const Origin& origin, Bytes command,
                             const machine::CommandInfo& judged);
+  std::optional<Admitted> hold_for_clocks(const Lent& lent, const Origin& origin,
+                                          const machine::CommandInfo& judged);
   // type_switch.cpp
   std::optional<Admitted> hold_for_type(const Lent& lent, const Origin& origin, Bytes command,
                                         const machine::CommandInfo& judged);
@@ -129,8 +132,10 @@ class Requests {
   bool awaits_leader_ = false;  // A node has refused a command, and no leader was heard since.
   u64 last_read_ = 0;
   Instant tick_at_ = kNever;
+  Instant retry_at_ = kNever;  // The first parked request waits for this time.
+  RollCall roll_call_;
   SNOWFLK_STATE(proposals_, forwards_, parking_, reads_, write_check_, awaits_leader_, last_read_,
-                tick_at_);
+                tick_at_, retry_at_, roll_call_);
 };
 
 }  // namespace snowflk::node

@@ -54,7 +54,7 @@ bool snapshot_lacks_shape(const Context& context, const Versions& versions) {
   const LogIndex snapshot = context.store.snapshot();
   if (context.replica.machine().typed() == nullptr || snapshot == LogIndex{}) return false;
   const auto [since, version] = versions.begun_by(context.replica.applied());
-  return version == machine::kWholeStateSince && snapshot < since;
+  return version >= machine::kWholeStateSince && snapshot < since;
 }
 
 /// Whether the log has entries from before the last upgrade of a user's type. They leave it soon,

@@ -65,7 +65,7 @@ std::optional<SnapshotRest> decode_rest(const SnapshotState& state, Bytes bytes)
 }
 
 void prepare(machine::Machine& machine, const Options& options) {
-  machine.set_bound(options.bounds.state_bytes_max);
+  machine.set_bounds(options.bounds);
   machine.begin_version(options.first_version);
 }
 

@@ -12,10 +12,11 @@ void CommittedLog::first_applied(const StepView& view, const node::Applied& appl
   entry.payload_hash = applied.payload_hash;
   entry.client_events = view.client_events;
   entry.applied_by = view.node;
+  entry.applied_at = view.at;
   if (view.state == nullptr) return;
   entry.time = view.state->store().time_at(applied.index);
   entry.version = view.state->versions().in_use(applied.index);
-  state_bytes_max_ = view.state->options().bounds.state_bytes_max;
+  if (entries_.size() == 1) bounds_ = view.state->options().bounds;
 }
 
 }  // namespace snowflk::sim

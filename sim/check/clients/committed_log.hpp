@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "core/base/bounds.hpp"
 #include "core/base/describe.hpp"
 #include "sim/base/step_view.hpp"
 
@@ -16,6 +17,7 @@ struct CommittedEntry {
   NodeId applied_by;      // the first node that applied it
   WallTime time;          // when its leader stamped it
   u16 version = 0;        // The cluster uses this version from this entry on.
+  Instant applied_at{};   // by the true time
 };
 
 class CommittedLog {
@@ -30,13 +32,13 @@ class CommittedLog {
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }
   /// The entry at this place counts as one with another payload.
   void set_payload_hash(std::size_t at, u64 hash) { entries_[at].payload_hash = hash; }
-  /// Returns the size limit of a replicated type's state, as the nodes' options set it.
-  [[nodiscard]] u64 state_bytes_max() const { return state_bytes_max_; }
+  /// Those of the nodes.
+  [[nodiscard]] const NodeBounds& bounds() const { return bounds_; }
 
  private:
   void first_applied(const StepView& view, const node::Applied& applied);
   std::vector<CommittedEntry> entries_;
-  u64 state_bytes_max_ = UINT64_MAX;
+  NodeBounds bounds_;
 };
 
 }  // namespace snowflk::sim

@@ -5,6 +5,7 @@
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
 #include "core/kv/service.hpp"
+#include "core/kv/watch_table.hpp"
 #include "sim/history/keyspace_model.hpp"
 
 namespace snowflk::sim {
@@ -77,6 +78,9 @@ bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
     // A WATCH is judged as a read, also if it went through the log.
     classes_of_.push_back(changes && !classes_[found].command.reads_only() ? found : kNoClass);
     times_.push_back(entry.time.value);
+    if (entry.version >= kv::WatchTable::kExactSince) {
+      model_.tell_apart(log.bounds().changed_keys_max);
+    }
     model_.begin_entry(entry.time.value);
     replies_.emplace_back(changes ? model_.apply(classes_[found].command) : "");
     note_versions();

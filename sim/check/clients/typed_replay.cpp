@@ -67,7 +67,7 @@ TypedReplay::TypedReplay(const History& history, const kv::Service& service, Sta
 bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
   SNOWFLK_ASSERT(size <= log.entries().size());
   static const u64 kNoOp = hash64(Bytes{}, 0);
-  bound_ = log.state_bytes_max();
+  bound_ = log.bounds().state_bytes_max;
   while (replies_.size() < size) {
     const CommittedEntry& entry = log.entries()[replies_.size()];
     const u32 found = class_by_hash_.find(entry.payload_hash);

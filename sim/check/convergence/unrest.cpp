@@ -92,6 +92,12 @@ std::string state_apart(const World& world, NodeId node, NodeId leader) {
   return fmt::format("n{} and the leader have different states", node.value);
 }
 
+/// A former leader may have filled a narrow link for seconds. Its questions wait behind that.
+bool has_backlog(const World& world, NodeId from, NodeId to) {
+  return from != to && world.links().network().busy_until(from, to) >
+                           world.now() + world.options().node.heartbeat_interval;
+}
+
 }  // namespace
 
 std::string unrest_of_nodes(const World& world) {
@@ -116,6 +122,7 @@ std::string unrest_of_nodes(const World& world) {
     if (!is_in_core(world, NodeId{id})) continue;
     if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;
     if (auto why = state_apart(world, NodeId{id}, leader); !why.empty()) return why;
+    if (has_backlog(world, NodeId{id}, leader)) return fmt::format("the link of n{} is full", id);
   }
   return {};
 }

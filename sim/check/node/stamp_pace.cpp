@@ -19,11 +19,11 @@ void StampPace::note_leap(const StepView& view) {
 }
 
 Finding StampPace::observe(const StepView& view) {
+  if (view.node.value <= kNodesMax) note_leap(view);
   if (!applies_ || view.state == nullptr) return std::nullopt;
   const node::Options& options = view.state->options();
   applies_ = options.agrees_on_time && options.version >= wire::ClockReading::kSince;
   if (!applies_) return std::nullopt;
-  note_leap(view);
   constexpr i64 kRoundingMs = 3;
   const i64 ms = view.at.value / milliseconds(1).value;
   const i64 fastest = ms + ms * kDriftPpmMax / 1'000'000;

@@ -14,6 +14,7 @@ namespace snowflk::sim {
 class StampPace {
  public:
   Finding observe(const StepView& view);
+  [[nodiscard]] Duration leaps() const { return leaps_; }
 
  private:
   struct Seen {

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/node/membership/versions.hpp"
 #include "sim/history/linearizability.hpp"
 
 namespace snowflk::sim {
@@ -13,6 +14,38 @@ namespace {
 
 std::string reply_at(WatchedWorld& trial, NodeId node, const std::vector<std::string_view>& words) {
   return reply_text(trial.reply_to(node, words));
+}
+
+/// A key gets a span, and all nodes restart after a quiet time.
+std::string flaw_of_restart(WatchedWorld trial) {
+  const World& world = trial.world();
+  const NodeId node = world.member_ids().back();
+  if (reply_at(trial, node, {"SET", "lasting", "1", "PX", "60000"}) != "OK") return "";
+  trial.run_for(milliseconds(2500));
+  for (const NodeId id : world.member_ids()) trial.controls().crash(id, CrashKind::process);
+  trial.run_for(seconds(2));
+  for (const NodeId id : world.member_ids()) trial.controls().restart(id);
+  const NodeTimes& options = world.options().node;
+  const auto is_led = [&] {
+    const raft::Raft* raft = world.is_up(node) ? world.node(node).raft() : nullptr;
+    return raft != nullptr && !raft->leader().nobody();
+  };
+  if (!trial.wait(options.election_timeout_max * 4, is_led)) return "";
+  const Duration asking = options.heartbeat_interval * 22;  // The leader asks for all clocks.
+  trial.run_for(asking);
+  const i64 counted_ms = (milliseconds(2500) + asking).value / milliseconds(1).value * 95 / 100;
+  const i64 left = parse_integer(reply_at(trial, node, {"PTTL", "lasting"})).value_or(0);
+  if (const i64 gained = left + counted_ms - 60'000; left > 0 && gained > 1100) {
+    return fmt::format("a restart gave a key {} ms more", gained);
+  }
+  const WallTime reached = world.members().majority_reached(
+      [&](NodeId id) { return world.host(id).clock.wall(world.now()); });
+  if (reply_at(trial, node, {"DEL", "lasting"}).empty() ||
+      reply_at(trial, node, {"EXISTS", "lasting"}) != "0" || trial.found_damage()) {
+    return "";
+  }
+  const i64 lag = reached.value - world.node(node).replica().records().deadlines().time().value;
+  return lag > 1000 ? fmt::format("after a restart, its time stayed {} ms behind", lag) : "";
 }
 
 std::string flaw_of_expiry(WatchedWorld& trial) {
@@ -41,7 +74,10 @@ std::string flaw_of_expiry(WatchedWorld& trial) {
     return std::ranges::all_of(world.member_ids(),
                                [&](NodeId id) { return deadlines_of(id).size() == 0; });
   });
-  return is_reaped ? "" : "a node keeps expired keys";
+  if (!is_reaped) return "a node keeps expired keys";
+  const u16 version = world.node(node).versions().in_use(world.node(node).applied_index());
+  const bool restarts = world.options().clock.majority_right && version >= wire::ClockProbe::kSince;
+  return restarts ? flaw_of_restart(trial) : "";
 }
 
 }  // namespace

@@ -85,6 +85,12 @@ void draw_keyspace_commands(Draft& draft) {
   avoid_keys_in_doubt(options);
 }
 
+void draw_reading_transactions(Draft& draft) {
+  WorldOptions& options = draft.options;
+  if (!draft.toss() || options.workload.keyspace_ppm == 0) return;
+  if (i64{options.node.minor} + first_version(options) >= 6) options.workload.exec_ro_ppm = 125'000;
+}
+
 /// This is drawn again after the focuses, most of which have clients that wait for each answer.
 void draw_pipelines(Draft& draft) {
   const u32 pipeline = draft.maybe(2, 64);

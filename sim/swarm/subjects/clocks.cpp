@@ -42,6 +42,15 @@ void draw_clock_leaps(Draft& draft) {
   draft.options.faults.clock_leap = octaves(draft.prng, seconds(60), seconds(36'000'000));
 }
 
+/// A jump of the log's time needs a lag, and that comes from a restart or a wrong clock.
+void draw_right_clocks(Draft& draft) {
+  if (!draft.toss()) return;
+  ClockOptions& clock = draft.options.clock;
+  clock.synchronized = clock.majority_right = true;
+  clock.wall_offset_max = draft.maybe(milliseconds(250), seconds(4000));
+  if (draft.options.node.leases) clock.majority_right = draft.prng.chance({1, 2});
+}
+
 void agree_on_time(Draft& draft) { draft.options.node.agrees_on_time = true; }
 
 void draw_leases(Draft& draft) {

@@ -62,6 +62,13 @@ void draw_small_bounds(Draft& draft) {
   }
 }
 
+void draw_later_bounds(Draft& draft) {
+  NodeTimes& node = draft.options.node;
+  if (draft.toss()) node.changed_keys_max = octaves(draft.prng, u64{1}, u64{16});
+  if (draft.toss()) node.fetched_bytes_max = octaves(draft.prng, u64{1}, u64{512} << 10);
+  if (draft.toss()) node.held_answers_max = octaves(draft.prng, u64{4}, u64{64});
+}
+
 void draw_storage_features(Draft& draft) {
   NodeTimes& node = draft.options.node;
   node.compacts = draft.toss();

@@ -96,6 +96,11 @@ void draw_older_minor(Draft& draft) {
   if (!stays) draft.options.node.minor = kModernMinor;
 }
 
+void draw_minor_6(Draft& draft) {
+  NodeTimes& node = draft.options.node;
+  if (draft.toss() && node.minor == kModernMinor) node.minor = 6;
+}
+
 /// An operator restarts one healthy node after another, as for an upgrade.
 void restart_one_by_one(Prng prng, WorldOptions& options) {
   options.faults.stop_every = octaves(prng, milliseconds(250), seconds(2));

@@ -334,12 +334,14 @@ bool FaultInjector::pause(const Fault& fault, StepRecord& record) {
 // ---- Clocks ---------------------------------------------------------------------------------
 
 bool FaultInjector::change_drift(const Fault& fault, StepRecord& record) {
+  if (!world_.options().clock.may_be_wrong(fault.node)) return false;
   hit(fault, record).set_drift(fault.ppm, world_.schedule());
   record.what = DriftChanged{.ppm = fault.ppm};
   return true;
 }
 
 bool FaultInjector::jump_clock(const Fault& fault, StepRecord& record) {
+  if (!world_.options().clock.may_be_wrong(fault.node)) return false;
   Fault jump = fault;
   if (const Duration leap = world_.options().faults.clock_leap; leap != Duration{0}) {
     jump.by = leap;

@@ -271,5 +271,18 @@ TEST_CASE("a sum of floats has the digits of 64 significant bits") {
   }
 }
 
+TEST_CASE("a transaction for reads takes no write, and none takes many sums of floats") {
+  CHECK(refusal_of({"SNOWFLK.EXEC_RO", "2", "INCR", "k"}) ==
+        "ERR SNOWFLK.EXEC_RO takes only commands that read");
+  auto forged = command_of({"SNOWFLK.EXEC", "2", "INCR", "k"});
+  forged.at(1) = static_cast<std::byte>(Op::exec_ro);
+  CHECK(!decode_command(forged));
+  std::string line = "SNOWFLK.EXEC";
+  for (int count = 0; count < 1000; ++count) line += " 3 INCRBYFLOAT k 1";
+  CHECK(Store{}(line).ends_with(" 999 1000"));
+  CHECK(refusal_of(split(line + " 3 INCRBYFLOAT k 1", ' ')) ==
+        "ERR a transaction takes at most 1000 INCRBYFLOAT");
+}
+
 }  // namespace
 }  // namespace snowflk::kv::keyspace_test

@@ -171,6 +171,7 @@ void BenchCluster::step(u32 node, const node::Input& input) {
   stepped.allocations += count_allocations() - before;
   stepped.largest_step = std::max(stepped.largest_step, stepped.effects.arena.size());
   stepped.most_replies = std::max(stepped.most_replies, stepped.effects.replies.size());
+  stepped.most_reads = std::max(stepped.most_reads, stepped.effects.reads.size());
   HostDriver driver{.cluster = *this, .self = node, .reads = reads};
   node::perform(stepped.effects, driver);
   for (const bitcask::DiskRead& read : reads) {

@@ -47,6 +47,7 @@ struct Host {
   u64 allocations = 0;                   // in its node's steps, if count_allocations is set
   std::size_t largest_step = 0;          // the most bytes of frames and replies in one step
   std::size_t most_replies = 0;          // in one step
+  std::size_t most_reads = 0;            // of the disk, in one step
   std::map<std::string_view, u64> sent;  // bytes, by kind of frame
   u64 bytes_written = 0;
   i64 wall_offset_ms = 0;

@@ -144,7 +144,9 @@ std::vector<std::pair<std::string, std::string>> frames_of_whole_raft() {
            "35 030000000000000007000000000000000900000000000000"},
           {kind_and_body(frame_of(Report{true, as_bytes("abc")})), "36 0103000000616263"},
           {kind_and_body(frame_of(TypeVersion{2, 9, true})), "37 02000000090000000000000001"},
-          {kind_and_body(frame_of(ClockReading{WallTime{9}, true})), "38 090000000000000001"}};
+          {kind_and_body(frame_of(ClockReading{WallTime{9}, true})), "38 090000000000000001"},
+          {kind_and_body(frame_of(ClockProbe{Term{2}, Instant{3}, WallTime{9}, true})),
+           "39 02000000000000000300000000000000090000000000000001"}};
 }
 
 // A change here is a new version of the protocol: see "Versions" in docs/build-on/FORMAT.md.

@@ -42,6 +42,7 @@ TEST_CASE("clients use every command of the machine with every option, and the m
   std::set<std::string> options;
   WorkloadOptions all = of_any_kind();
   all.keyspace_ppm = kMillion;
+  all.exec_ro_ppm = kMillion / 100;
   draw_many(all, [&](const std::vector<std::string>& words) {
     names.insert(words[0]);
     if (words[0] == "set") options.insert(words.begin() + 3, words.end());

@@ -10,7 +10,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/search/twice.hpp"
+#include "sim/scenario/run/twice.hpp"
 #include "sim/workers/runner.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/hex.hpp"
@@ -114,8 +114,9 @@ bool leave_trace(const Loaded& loaded, const std::string& path, Finished& run) {
   run.failure_file = path;
   const std::string page = std::filesystem::path{path}.replace_extension(".html").string();
   if (leave_page(loaded, seed, page, run)) run.page = page;
-  if (!crashed && *digest != run.result.digest && property_of(run) != sim::search::kDigestsDiffer) {
-    run.difference = sim::search::two_digests(run.result, *digest);
+  if (!crashed && *digest != run.result.digest &&
+      property_of(run) != sim::scenario::kDigestsDiffer) {
+    run.difference = sim::scenario::two_digests(run.result, *digest);
   }
   return true;
 }

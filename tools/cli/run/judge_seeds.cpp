@@ -1,7 +1,7 @@
 #include "tools/cli/run/judge_seeds.hpp"
 
 #include "core/base/assert.hpp"
-#include "sim/search/twice.hpp"
+#include "sim/scenario/run/twice.hpp"
 #include "tools/cli/base/current_run.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/run/pack_run.hpp"
@@ -74,9 +74,9 @@ JudgeSummary judge_seeds(const RunSeed& run_seed, const JudgeOptions& options,
   const Clock::time_point begin = Clock::now();
   const auto work = [&](u64 seed) {
     if (!is_run_twice(seed, options.twice_ppm)) return pack(run_seed(seed, {}));
-    Finished run = run_seed(seed, sim::search::kFirstOfTwo);
-    const Finished again = run_seed(seed, sim::search::kSecondOfTwo);
-    run.difference = sim::search::difference_of(run.result, again.result);
+    Finished run = run_seed(seed, sim::scenario::kFirstOfTwo);
+    const Finished again = run_seed(seed, sim::scenario::kSecondOfTwo);
+    run.difference = sim::scenario::difference_of(run.result, again.result);
     return pack(run);
   };
   JudgeSummary summary;

@@ -6,7 +6,7 @@
 
 #include "core/trace/json.hpp"
 #include "sim/base/random.hpp"
-#include "sim/search/twice.hpp"
+#include "sim/scenario/run/twice.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/program_id.hpp"
@@ -77,7 +77,7 @@ std::string sentence_of(const Finished& run) {
   if (!run.crash.empty()) return run.crash;
   if (run.difference) {
     const bool of_class =
-        tested_raft() != nullptr && property_of(run) == sim::search::kDigestsDiffer;
+        tested_raft() != nullptr && property_of(run) == sim::scenario::kDigestsDiffer;
     return run.difference->sentence +
            (of_class ? ". Does the class use rand(), a real clock or a static variable?" : "");
   }
@@ -165,7 +165,7 @@ std::string failure_lines(const Loaded& loaded, const Finished& run) {
   }
   if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", run.page);
   if (const std::string command = bisect_command(loaded, run);
-      property_of(run) == sim::search::kDigestsDiffer && !command.empty()) {
+      property_of(run) == sim::scenario::kDigestsDiffer && !command.empty()) {
     lines += fmt::format("the first event and field that differ: {}\n", command);
   }
   return lines + fmt::format("to repeat it: {}\n", repeat_command(loaded, run));

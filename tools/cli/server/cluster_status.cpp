@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/wire/frame.hpp"
+#include "real/peers/clock_notes.hpp"
 #include "real/peers/protection.hpp"
 
 namespace snowflk::tools {
@@ -94,6 +95,7 @@ std::vector<std::string> warnings_in(const ClusterView& view) {
     warn(real::oddity_of(node, members));
     if (node.number("reload_failed") != 0) warn("its last reload has failed: see its log");
     warn(node.text("lease"));
+    warn(real::clock_note(node, members));
   }
   return warnings;
 }

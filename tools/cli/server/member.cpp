@@ -134,7 +134,8 @@ Exit replace_at(ClusterContact& contact, Duration timeout, const MemberOptions& 
   if (!directory) {
     return fail(Exit::usage,
                 fmt::format("the node at {} has seen no new disk of member {}, so there is nothing "
-                            "to replace. If that member has lost its disk, start it with --join "
+                            "to replace. An earlier command may have done it: see snowflk status. "
+                            "If that member has lost its disk, start it with --join "
                             "and --node-id {}, and give --at the address of another member",
                             options.node.at, member, member));
   }

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/search/twice.hpp"
+#include "sim/scenario/run/twice.hpp"
 #include "sim/search/written.hpp"
 #include "tools/cli/base/user_code.hpp"
 
@@ -20,7 +20,7 @@ std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort&
     return FileProblem{Exit::usage, fmt::format("{}: the shrunk scenario cannot be kept: {}",
                                                 origin_, again.error().text)};
   }
-  effort.twice = sim::search::needs_two_runs(failure_.property);
+  effort.twice = sim::scenario::needs_two_runs(failure_.property);
   const auto trial = sim::search::try_out(*again, again->seed, effort);
   if (effort.stopped()) return std::nullopt;
   if (!trial.failure.is_like(failure_)) {

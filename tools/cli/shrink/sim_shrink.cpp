@@ -6,9 +6,9 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/scenario/run/twice.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/search/shrink_script.hpp"
-#include "sim/search/twice.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/base/output.hpp"
@@ -98,7 +98,7 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", scenario.seed);
   out.line(fmt::format("the smallest scenario that fails alike: {} ({} sim run {}{})", file.path(),
                        program_name(), file.path(),
-                       sim::search::needs_two_runs(failure.property) ? twice : ""));
+                       sim::scenario::needs_two_runs(failure.property) ? twice : ""));
   const std::string schedule = fmt::format(" events={} faults={}", scenario.script.size(),
                                            sim::search::count_faults(scenario));
   out.line(fmt::format("shrunk nodes={}{} inputs={} runs={} minimal={}", scenario.nodes,

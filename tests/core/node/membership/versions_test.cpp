@@ -47,7 +47,7 @@ TEST_CASE("a version is needed as soon as the log names it, and used when that i
 
 TEST_CASE("a cluster of minors 4 and 5 takes snapshots") {
   test::BenchCluster cluster(3, 64ULL << 10, [](test::Host& host) {
-    if (host.options.self == NodeId{3}) host.options.version = 4;
+    host.options.version = host.options.self == NodeId{3} ? 4 : 5;
   });
   const u32 leader = cluster.elect();
   for (u32 i = 0; i < 40; ++i) {

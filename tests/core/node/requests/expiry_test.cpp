@@ -1,6 +1,7 @@
 // Deadlines and transactions in a cluster: ticks, clocks, snapshots, installs and versions.
 #include <string>
 
+#include "core/base/hash.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
 
@@ -63,11 +64,14 @@ TEST_CASE("clocks that are wrong one after the other are no majority") {
   Three cluster;
   const u32 third = cluster.follower % 3 + 1;
   cluster.ask(cluster.leader, {"SET", "k", "1", "EX", "100"});
-  cluster.host(third).wall_offset_ms = kYearsMs;
-  cluster.run(seconds(2));
+  // A small jump needs readings of the last 40 heartbeats, and a large one needs new ones.
+  const auto [error_ms, gap_ms] =
+      GENERATE(std::pair<i64, i64>{900, 3000}, std::pair<i64, i64>{kYearsMs, 50});
+  cluster.host(third).wall_offset_ms = error_ms;
+  cluster.run(milliseconds(5000 - gap_ms));
   cluster.host(third).cut_off = true;
-  cluster.run(seconds(3));
-  cluster.host(cluster.leader).wall_offset_ms = kYearsMs;
+  cluster.run(milliseconds(gap_ms));
+  cluster.host(cluster.leader).wall_offset_ms = error_ms;
   cluster.run(seconds(1));
   CHECK(cluster.left("k") == 94'000);
 }
@@ -76,7 +80,7 @@ TEST_CASE("after a long stop, a leader gives no deadline before it has heard the
   Three cluster;
   for (const u32 id : {1U, 2U, 3U}) {
     cluster.host(id).wall_offset_ms = kYearsMs;
-    cluster.host(id).loses = wire::kKindOf<wire::ClockReading>;
+    cluster.host(id).loses = wire::kKindOf<wire::ClockProbe>;
     cluster.restart(id);
   }
   const auto set = cluster.request(cluster.elect(), {"SET", "k", "1", "EX", "100"});
@@ -85,6 +89,97 @@ TEST_CASE("after a long stop, a leader gives no deadline before it has heard the
   cluster.run(seconds(1));
   CHECK(cluster.reply(set) == "+OK");
   CHECK(cluster.left("k") > 98'000);
+}
+
+TEST_CASE("with a voter down, a span waits for a small lag, and is refused at a large one") {
+  Three cluster;
+  cluster.host(cluster.follower % 3 + 1).cut_off = true;
+  const auto reply_within = [&](i64 lead_ms, i64 ms, std::vector<std::string_view> words) {
+    cluster.host(cluster.follower).wall_offset_ms = lead_ms;
+    cluster.run(seconds(3));
+    const auto asked = cluster.request(cluster.leader, std::move(words));
+    cluster.run(milliseconds(ms));
+    return cluster.reply(asked).substr(0, 24);
+  };
+  const std::vector<std::string_view> lock{"SET", "k", "1", "PX", "1000"};
+  CHECK(reply_within(0, 1, lock) == "+OK");
+  CHECK(reply_within(100, 75, lock).empty());
+  CHECK(reply_within(100, 85, lock) == "+OK");
+  CHECK(reply_within(5000, 301, lock) == "-CLUSTERDOWN no majority");
+  CHECK(reply_within(5000, 1,
+                     {"SNOWFLK.EXEC", "3", "EXPIRE", "k", "9999", "3", "EXPIRE", "k", "1"}) ==
+        "-CLUSTERDOWN no majority");
+  CHECK(reply_within(5000, 1, {"SET", "k", "1", "EX", "500"}) == "+OK");
+  CHECK(reply_within(5000, 1, {"SET", "k", "1"}) == "+OK");
+  const u32 third = cluster.follower % 3 + 1;
+  cluster.host(third).cut_off = false;
+  cluster.restart(third);
+  CHECK(cluster.ask(cluster.leader, lock) == "+OK");
+  cluster.host(third).cut_off = true;
+  CHECK(reply_within(-5000, 1, lock) == "+OK");
+}
+
+TEST_CASE("while the time of the log is ahead, a restart gives a key at most a second more") {
+  BenchCluster cluster{1};
+  cluster.host(1).wall_offset_ms = kYearsMs;
+  cluster.ask(cluster.elect(), {"SET", "k", "1", "PX", "9000"});
+  cluster.host(1).wall_offset_ms = 0;
+  cluster.run(milliseconds(3500));
+  cluster.restart(1);
+  const i64 left = std::stoll(cluster.ask(cluster.elect(), {"PTTL", "k"}).substr(1));
+  CHECK(left > 5000);
+  CHECK(left <= 6500);
+}
+
+TEST_CASE("a transaction that only reads appends no entry") {
+  Three cluster;
+  cluster.ask(cluster.leader, {"SET", "k", "1", "PX", "9000"});
+  cluster.run(seconds(1));
+  const LogIndex before = cluster.node(cluster.leader).applied_index();
+  CHECK(cluster.ask(cluster.follower, {"SNOWFLK.EXEC_RO", "2", "GET", "k", "1", "DBSIZE"}) ==
+        "*2$11:1");
+  CHECK(cluster.node(cluster.leader).applied_index() == before);
+  CHECK(cluster.ask(cluster.follower, {"SNOWFLK.EXEC_RO", "2", "PTTL", "k"}) == "*1:8000");
+}
+
+TEST_CASE("from the entry of minor 6 on, WATCH tells apart the keys that have changed last") {
+  BenchCluster cluster{3, 64 << 10, [](Host& host) {
+                         host.options.bounds.changed_keys_max = 3;
+                         if (host.options.self.value == 3) host.options.version = 5;
+                       }};
+  const auto slot_of = [](const std::string& key) { return hash64(as_bytes(key), 0) % 16384; };
+  std::string twin = "0";
+  while (slot_of(twin) != slot_of("k")) twin = std::to_string(std::stoi(twin) + 1);
+  const auto restart_all = [&] {
+    for (const u32 id : {1U, 2U, 3U}) {
+      cluster.step(id, node::Compact{});
+      cluster.run(seconds(1));
+      cluster.restart(id);
+      cluster.run(seconds(1));
+    }
+  };
+  const auto watch = [&] { return cluster.ask(1, {"SNOWFLK.WATCH", "k"}).substr(3); };
+  const auto holds_after = [&](const std::string& token, const std::vector<std::string>& keys) {
+    for (const std::string& key : keys) REQUIRE(cluster.ask(1, {"SET", key, "1"}) == "+OK");
+    restart_all();
+    return cluster.ask(1, {"SNOWFLK.EXEC", "3", "UNCHANGED", "k", token}) == "*0";
+  };
+  cluster.run(seconds(1));
+  const bool watched_before = GENERATE(true, false);
+  std::string early;
+  if (watched_before) {
+    CHECK(!holds_after(watch(), {twin}));
+    CHECK(!holds_after(early = watch(), {"k"}));
+  }
+  cluster.host(3).options.version = 6;
+  restart_all();
+  restart_all();
+  if (watched_before) CHECK(!holds_after(early, {}));
+  CHECK(holds_after(watch(), {twin, "a", "b", "a", twin}));
+  CHECK(!holds_after(watch(), {twin, "a", "b", "c"}));
+  CHECK(holds_after(watch(), {"a", "b", "c", "d"}));
+  CHECK(!holds_after(watch(), {"k"}));
+  CHECK(!holds_after(watch(), {"k", "a", "b", "c"}));
 }
 
 TEST_CASE("deadlines, flushes and watched keys survive snapshots, merges and installs") {
@@ -124,7 +219,7 @@ TEST_CASE("deadlines, flushes and watched keys survive snapshots, merges and ins
 TEST_CASE("while a member has minor 4, KEEPTTL works and deadlines are refused") {
   const u32 older = GENERATE(1U, 2U, 3U);
   BenchCluster cluster{3, 64 << 10, [&](Host& host) {
-                         if (host.options.self.value == older) host.options.version = 4;
+                         host.options.version = host.options.self.value == older ? 4 : 5;
                        }};
   cluster.run(seconds(1));
   for (const u32 id : {1U, 2U, 3U}) {

@@ -161,9 +161,9 @@ TEST_CASE("a client's command goes to another leader only when its earlier ones 
 TEST_CASE("a command that was refused twice waits before the later ones of its client") {
   const auto request = [](u64 number) { return Origin::of_client(ClientId{1}, RequestId{number}); };
   Parking parking;
-  parking.add(request(3), {}, Instant{100}, 5);
-  parking.add_again(request(1), {}, Instant{100}, 8);
-  parking.add_again(request(2), {}, Instant{100}, 10);
+  parking.add(request(3), {}, {}, Instant{100}, 5);
+  parking.add_again(request(1), {}, {}, Instant{100}, 8);
+  parking.add_again(request(2), {}, {}, Instant{100}, 10);
   std::vector<u64> order;
   parking.retry([&](const Parked& parked) {
     order.push_back(parked.origin.request.value);
@@ -180,11 +180,11 @@ TEST_CASE("a command that was refused waits before those that came after it") {
     const ForwardId forward = forwards.add(NodeId{2}, 1, client(id), {}, Instant{100});
     forwards.refused(forward, [&](const Forwarded& it) { sent.push_back(it); });
   }
-  parking.add(client(3), {}, Instant{100}, forwards.next_rank());
+  parking.add(client(3), {}, {}, Instant{100}, forwards.next_rank());
   for (const Forwarded& forwarded : sent) {
-    parking.add(forwarded.origin, {}, Instant{100}, Forwards::rank_of(forwarded));
+    parking.add(forwarded.origin, {}, {}, Instant{100}, Forwards::rank_of(forwarded));
   }
-  parking.add(client(4), {}, Instant{100}, forwards.next_rank());
+  parking.add(client(4), {}, {}, Instant{100}, forwards.next_rank());
   std::vector<u64> order;
   parking.retry([&](const Parked& parked) {
     order.push_back(parked.origin.client.value);
@@ -230,7 +230,7 @@ TEST_CASE("the end of an older stream does not end a newer one") {
 
 TEST_CASE("parked requests are admitted in their order until one must wait") {
   Parking parking;
-  for (u64 id = 1; id <= 3; ++id) parking.add(client(id), {}, Instant{100});
+  for (u64 id = 1; id <= 3; ++id) parking.add(client(id), {}, {}, Instant{100});
   std::vector<u64> admitted;
   parking.retry([&](const Parked& parked) {
     if (admitted.size() == 2) return false;

@@ -41,7 +41,7 @@ TEST_CASE("keys expire in form 2, and a file without a form runs as in form 1") 
 
 TEST_CASE("in form 2 the wall clocks agree, so a new key outlives its leader") {
   const std::string script = R"("script": [{"until": "leader", "as": "first"},
-      {"propose": ["SET", "x", "1", "EX", 20], "as": "set"}, {"until": "answered"},
+      {"propose": ["SET", "x", "1", "EXAT", 1700000020], "as": "set"}, {"until": "answered"},
       {"crash": "first"}, {"until": "leader"},
       {"propose": ["GET", "x"], "as": "get"}, {"until": "answered"}],
       "heal": false, "expect": {"reply": {"set": "OK", "get": "1"}})";

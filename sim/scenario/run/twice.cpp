@@ -1,19 +1,19 @@
-#include "sim/search/twice.hpp"
+#include "sim/scenario/run/twice.hpp"
 
 #include <fmt/format.h>
 
 #include "sim/trace_file/trace_file.hpp"
 
-namespace snowflk::sim::search {
+namespace snowflk::sim::scenario {
 
-Violation two_digests(const scenario::RunResult& first, const Digest& second) {
+Violation two_digests(const RunResult& first, const Digest& second) {
   return {.property = kDigestsDiffer,
           .sentence = fmt::format("seed {}, run twice, gave two digests: {} and {}", first.seed,
                                   trace_file::print(first.digest), trace_file::print(second))};
 }
 
-std::optional<Violation> difference_of(const scenario::RunResult& first,
-                                       const scenario::RunResult& second) {
+std::optional<Violation> difference_of(const RunResult& first,
+                                       const RunResult& second) {
   if (first.digest != second.digest) return two_digests(first, second.digest);
   if (first.state == second.state) return std::nullopt;
   return Violation{.property = kStatesDiffer,
@@ -27,4 +27,4 @@ bool needs_two_runs(std::string_view property) {
   return property == kDigestsDiffer || property == kStatesDiffer;
 }
 
-}  // namespace snowflk::sim::search
+}  // namespace snowflk::sim::scenario

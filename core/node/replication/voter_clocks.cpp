@@ -1,0 +1,103 @@
+#include "core/node/replication/voter_clocks.hpp"
+
+#include <algorithm>
+
+#include "core/base/assert.hpp"
+
+namespace snowflk::node {
+namespace {
+
+/// A leader asks for the clocks once in so many heartbeats. A reading counts for twice that time,
+/// so clocks that were wrong one after the other make no majority.
+constexpr i64 kHeartbeatsPerReading = 20;
+
+void send_clock(const Context& context, NodeId to, const wire::Message& message) {
+  context.outbox.send_datagram(context.effects, to, message);
+}
+
+bool can_probe(const Context& context, const Versions& versions, NodeId peer) {
+  return std::min(context.options.version, versions.of(peer)) >= wire::ClockProbe::kSince;
+}
+
+}  // namespace
+
+WallTime later_by(WallTime time, Duration passed) {
+  return {std::clamp<i64>(time.value, 0, static_cast<i64>(wire::kCountMax)) +
+          passed.value / milliseconds(1).value};
+}
+
+void VoterClocks::on_reading(const Context& context, NodeId from,
+                             const wire::ClockReading& reading) {
+  if (reading.asks) return tell(context, from);
+  keep(context, from, {.time = reading.wall, .asked = {}, .came = context.now});
+}
+
+void VoterClocks::on_probe(const Context& context, NodeId from, const wire::ClockProbe& probe) {
+  if (probe.asks) {
+    return send_clock(context, from, wire::ClockProbe{probe.term, probe.asked, context.wall});
+  }
+  // An earlier incarnation had another monotonic clock, and led another term.
+  if (!context.leads() || probe.term != context.term() || probe.asked > context.now) return;
+  keep(context, from, {.time = probe.wall, .asked = probe.asked, .came = context.now});
+}
+
+void VoterClocks::keep(const Context& context, NodeId from, const Heard& heard) {
+  SNOWFLK_ASSERT(from != context.options.self);
+  heard_[from] = heard;
+  std::erase_if(heard_, [&](const auto& one) { return !context.members.has(one.first); });
+}
+
+void VoterClocks::tell(const Context& context, NodeId to) {
+  send_clock(context, to, wire::ClockReading{.wall = context.wall});
+}
+
+void VoterClocks::ask(const Context& context, const Versions& versions, bool hurries) {
+  SNOWFLK_ASSERT(context.leads());
+  const Duration heartbeat = context.options.heartbeat_interval;
+  const Duration pause = hurries ? heartbeat / 2 : heartbeat * kHeartbeatsPerReading;
+  if (context.now < asked_at_ + pause) return;
+  asked_at_ = context.now;
+  for (const NodeId peer : context.members.ids()) {
+    if (peer == context.options.self || versions.of(peer) < wire::ClockReading::kSince) continue;
+    if (can_probe(context, versions, peer)) {
+      send_clock(context, peer, wire::ClockProbe{context.term(), context.now, context.wall, true});
+    } else {
+      send_clock(context, peer, wire::ClockReading{.wall = context.wall, .asks = true});
+    }
+  }
+}
+
+std::optional<VoterClocks::Heard> VoterClocks::of(const Context& context, const Versions& versions,
+                                                  NodeId voter) const {
+  // A member of an earlier version tells no time, and trusts its leader's.
+  const u16 version = versions.of(voter);
+  const bool trusts =
+      version != 0 && version < wire::ClockReading::kSince && !versions.refuses(voter);
+  if (voter == context.options.self || trusts) return Heard{context.wall, context.now, context.now};
+  const Duration age_max = context.options.heartbeat_interval * (2 * kHeartbeatsPerReading);
+  const auto found = heard_.find(voter);
+  if (found == heard_.end() || context.now - found->second.came > age_max) return std::nullopt;
+  Heard heard = found->second;
+  if (!can_probe(context, versions, voter)) heard.asked = heard.came;  // Nothing better is known.
+  return heard;
+}
+
+std::optional<WallTime> VoterClocks::earliest(const Context& context,
+                                              const Versions& versions) const {
+  constexpr WallTime kUnheard{-1};
+  const WallTime reached = context.members.majority_reached([&](NodeId voter) {
+    const auto heard = of(context, versions, voter);
+    return heard ? later_by(heard->time, context.now - heard->came) : kUnheard;
+  });
+  return reached == kUnheard ? std::nullopt : std::optional{reached};
+}
+
+WallTime VoterClocks::latest(const Context& context, const Versions& versions) const {
+  return context.members.majority_reached([&](NodeId voter) {
+    const auto heard = of(context, versions, voter);
+    if (!heard || !heard->asked) return WallTime{INT64_MAX};
+    return later_by(heard->time, context.now - *heard->asked);
+  });
+}
+
+}  // namespace snowflk::node

@@ -1,0 +1,31 @@
+// The warnings about clocks in `snowflk status`.
+#include "real/peers/clock_notes.hpp"
+
+#include <array>
+
+#include "tests/catch.hpp"
+
+namespace snowflk::real {
+namespace {
+
+Report clock_report(u64 wall_ms, u64 age_us, u64 stamp_ms) {
+  Report report;
+  report.add("wall_ms", wall_ms);
+  report.add("age_us", age_us);
+  report.add("stamp_ms", stamp_ms);
+  return report;
+}
+
+TEST_CASE("a wrong clock is named, and an old report or an older member is not") {
+  const std::array members{clock_report(90'000, 0, 80'000), clock_report(85'000, 5'000'000, 80'000),
+                           clock_report(30'000, 0, 80'000), Report{}};
+  CHECK(clock_note(members[0], members).empty());
+  CHECK(clock_note(members[1], members).empty());
+  CHECK(clock_note(members[2], members).contains("by 60.0 s"));
+  CHECK(clock_note(members[1], std::span{members}.subspan(1)).contains("by 60.0 s"));
+  CHECK(clock_note(members[3], members).empty());
+  CHECK(clock_note(clock_report(90'000, 0, 97'000), members).contains("log is 7 s ahead"));
+}
+
+}  // namespace
+}  // namespace snowflk::real
