@@ -14,6 +14,7 @@ void save(const node::Node& node, std::vector<std::byte>& out) {
 bool load(Bytes saved, node::Node& node) {
   Loader loader{saved, node.options()};
   carry(loader, const_cast<node::Parts&>(node.parts()));  // `node` is not const.
+  const_cast<machine::Machine&>(node.replica().machine()).set_bounds(node.options().bounds);
   return !loader.failed() && loader.ended();
 }
 

@@ -45,7 +45,7 @@ FORMS = {
                      [["snowflk.exec"] + [3, "incrbyfloat", "float", FLOAT] * 1000],
                      [["snowflk.exec"] + [3, "set", "a", 1, 1, "flushall"] * 40_000]],
     "snowflk.exec_ro": [[["snowflk.exec_ro"] + [2, "bitcount", "big"] * 6],
-                        [["snowflk.exec_ro", *[w for key in MANY[:10_000] for w in (2, "get", key)]]]],
+                        [["snowflk.exec_ro", *[w for k in MANY[:10_000] for w in (2, "get", k)]]]],
     "snowflk.call": [[["snowflk.call", 1, 1, "mget", *MANY]]],
     "snowflk.session": [[["snowflk.session", "open"]]],
     "client": [[["client", "list"]]],
@@ -164,10 +164,10 @@ def walk(nodes, seconds, chosen):
     print(f"""# What the costliest commands cost
 
 `tests/clients/costliest.py SNOWFLK {seconds}` wrote this page. Three nodes and their clients shared
-{os.cpu_count()} cores. {CLIENTS} clients sent each form, pipelined, and half of them read no replies. There were
-{KEYS:,} keys, and `big` had 1 MiB. `client_memory_max` was 64 MiB, `value_cache` 16 MiB, and the
-election timeout 3 to 4 s. A bystander wrote and read. The peak is the largest resident memory of a
-node, with what earlier forms have left.
+{os.cpu_count()} cores. {CLIENTS} clients sent each form, pipelined, and half of them read no
+replies. There were {KEYS:,} keys, and `big` had 1 MiB. `client_memory_max` was 64 MiB,
+`value_cache` 16 MiB, and the election timeout 3 to 4 s. A bystander wrote and read. The peak is the
+largest resident memory of a node, with what earlier forms have left.
 
 | form | longest turn, ms | longest wait of the bystander, ms | peak, MiB |
 | --- | --- | --- | --- |""")

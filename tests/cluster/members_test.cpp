@@ -122,6 +122,7 @@ TEST_CASE("after changes, a member can move, lose its disk, and be removed while
   CHECK(cluster.ends_with_line(3, "member address 2 " + cluster.peer_at(2), "voters: 1,2,3"));
   cluster.start(2, {});
   CHECK(cluster.becomes_healthy(3));
+  CHECK(cluster.run(3, "member list").out.contains(cluster.at(2)));
 
   cluster.kill(3);
   std::filesystem::remove_all(cluster.node(3).data);

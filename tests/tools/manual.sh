@@ -29,7 +29,7 @@ quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 # These are the ways in which a check names its property. Another way needs a pattern here, and a
 # new property needs a row in sim/check/property_table.cpp.
 reported_properties() {
-  local before='property =|ViolationKind::\w+,|(costs_time|disturbs)\(view,'
+  local before='(property|Differ) =|ViolationKind::\w+,|(costs_time|disturbs)\(view,'
   before+='|wrong_at\(now\(\),|\bwrong\('
   {
     grep -rhzoP "($before)\s*\K\"\w+\"|\"\w+\"(?=,\s*ViolationKind::)" sim tools/cli
@@ -57,7 +57,7 @@ subcommands() {
 
 redis_commands() {
   local page=docs/reference/REDIS.md
-  compare $page command "$(column $page '| group | command |' 2 | grep -oP '`\K[A-Z.]+')" \
+  compare $page command "$(column $page '| group | command |' 2 | grep -oP '`\K[A-Z._]+')" \
     "$(sed -n '/ kCommands = /,/^}/p' core/kv/command_table.cpp | grep -oP '^ +\{"\K[^"]+' |
       tr '[:lower:]' '[:upper:]')"
 }

@@ -12,8 +12,7 @@ Violation two_digests(const RunResult& first, const Digest& second) {
                                   trace_file::print(first.digest), trace_file::print(second))};
 }
 
-std::optional<Violation> difference_of(const RunResult& first,
-                                       const RunResult& second) {
+std::optional<Violation> difference_of(const RunResult& first, const RunResult& second) {
   if (first.digest != second.digest) return two_digests(first, second.digest);
   if (first.state == second.state) return std::nullopt;
   return Violation{.property = kStatesDiffer,

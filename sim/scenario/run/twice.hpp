@@ -17,8 +17,7 @@ inline constexpr const char* kStatesDiffer = "world_as_value";
 
 Violation two_digests(const RunResult& first, const Digest& second);
 /// Nothing if the runs are equal.
-std::optional<Violation> difference_of(const RunResult& first,
-                                       const RunResult& second);
+std::optional<Violation> difference_of(const RunResult& first, const RunResult& second);
 /// Whether only a second run shows that `property` does not hold.
 bool needs_two_runs(std::string_view property);
 

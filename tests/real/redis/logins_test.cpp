@@ -75,7 +75,8 @@ TEST_CASE("each command needs its right") {
     CHECK(is_denied("reader sesame", write));
     CHECK(!is_denied("writer sesame", write));
   }
-  CHECK(GuardedCounter{}.replies("AUTH reader sesame\nMULTI\nGET k\nEXEC").contains(": NOPERM "));
+  CHECK(!is_denied("reader sesame", "MULTI\nGET k\nEXEC"));
+  CHECK(is_denied("reader sesame", "MULTI\nGET k\nDEL k\nEXEC"));
   for (const char* admin : {"RAFT.CHANGE REMOVE 2", "RAFT.TRANSFER", "RAFT.GIVEUP 2",
                             "RAFT.REPLACE 2 2", "RAFT.STATUS NEWCOMER", "BGREWRITEAOF",
                             "CONFIG GET *", "CLIENT KILL ID 9", "CLIENT LIST"}) {
@@ -116,6 +117,14 @@ TEST_CASE("a connection without a login gives way to a new one, and ends at logi
   port.config.limits.login_timeout = milliseconds(50);
   CHECK(port.closes(second));
   CHECK(!user.receive());
+}
+
+TEST_CASE("a login that waits too long gets an error after which libraries ask another node") {
+  GuardedCounter port;
+  port.config.limits.login_timeout = milliseconds(200);
+  std::string guesses;
+  for (int count = 0; count < 15; ++count) guesses += "AUTH reader wrong\n";
+  CHECK(port.replies(guesses + "AUTH reader sesame").contains("-LOADING "));
 }
 
 TEST_CASE("a guesser gains nothing by leaving, and delays only its own address and name") {
