@@ -213,13 +213,13 @@ void Parts::leave_if_stopping(const Context& context) {
   if (hand_over_deadline_ != kNever && !raft_->leader().nobody() && !context.leads()) {
     hand_over_deadline_ = std::min(hand_over_deadline_, now + options_.heartbeat_interval);
   }
+  const bool answers_peers = !context.leads() && requests_.proposed() > 0;
+  if (std::exchange(answers_peers_, answers_peers) && !answers_peers) {
+    hand_over_deadline_ = std::min(stop_deadline_, now + options_.heartbeat_interval);
+  }
   const bool handed_over = now >= hand_over_deadline_;
   if (handed_over || std::ranges::none_of(context.members.ids(), reaches)) {
     hand_over_deadline_ = kNever;
-  }
-  const bool answers_peers = !context.leads() && requests_.proposed() > 0;
-  if (std::exchange(answers_peers_, answers_peers) && !answers_peers && now < stop_deadline_) {
-    hand_over_deadline_ = std::min(stop_deadline_, now + options_.heartbeat_interval);
   }
   if (hand_over_deadline_ != kNever) return;
   const bool owes = requests_.under_way() > 0 || store_.durable_ticket() < store_.ticket();
