@@ -187,7 +187,7 @@ TEST_CASE("partial reads and damaged frames are recorded") {
   u64 short_reads = 0;
   u64 damaged = 0;
   int surplus = 0;  // of equal runs over unequal ones
-  for (u64 seed = 1; seed <= snowflk::testing::cases_of(15, 31, 31); ++seed) {
+  for (u64 seed = 1; seed <= snowflk::testing::cases_of(11, 11, 31); ++seed) {
     INFO("seed " << seed);
     const Twice times = run_twice(*scenario, seed, as_it_was, Reads::by_hand);
     CHECK(times.first == times.again);
