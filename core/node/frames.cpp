@@ -54,6 +54,7 @@ void Parts::on_introduction(const Context& context, const Introduced& said, bool
 
 void Parts::on_message(const Context& context, NodeId from, const wire::Body& body) {
   SNOWFLK_ASSERT(phase_ == Phase::running && from != options_.self);
+  LogClock& clock = replicator_.clock();
   const Overloaded route{
       [&](const wire::AppendEntriesView& view) {
         requests_.on_leader_heard();
@@ -95,10 +96,8 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
       },
       [&](const wire::Behind& told) { on_behind(context, from, told); },
       [&](const wire::NoRoom& said) { catch_up_.on_no_room(context, from, said); },
-      [&](const wire::ClockReading& it) {
-        replicator_.clock().voters().on_reading(context, from, it);
-      },
-      [&](const wire::ClockProbe& it) { replicator_.clock().voters().on_probe(context, from, it); },
+      [&](const wire::ClockReading& it) { clock.voters().on_reading(context, from, it); },
+      [&](const wire::ClockProbe& it) { clock.voters().on_probe(context, from, it); },
       [](const wire::RepairReply&) {},  // These two come late.
       [](const wire::RebuildReply&) {},
       [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.

@@ -71,8 +71,8 @@ using Run = std::function<RunResult(const scenario::RunManner&)>;
 RunResult judged(const Run& run, const Effort& effort, const scenario::RunManner& manner = {}) {
   if (!effort.twice) return run(manner);
   RunResult first = run(scenario::kFirstOfTwo);
-  if (!first.violation)
-    first.violation = scenario::difference_of(first, run(scenario::kSecondOfTwo));
+  if (first.violation) return first;
+  first.violation = scenario::difference_of(first, run(scenario::kSecondOfTwo));
   return first;
 }
 

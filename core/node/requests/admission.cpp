@@ -22,6 +22,10 @@ std::vector<std::byte> older_form_of(const Requests::Lent& lent, Bytes command) 
   return context.replica.machine().older_form(command, version);
 }
 
+std::span<const Bytes> needed_keys(std::span<const Bytes> all, const machine::CommandInfo& judged) {
+  return all.empty() && judged.needs ? std::span{&*judged.needs, 1} : all;
+}
+
 }  // namespace
 
 using machine::NodeError;
@@ -124,8 +128,7 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   if (judged.of_node) return admit_of_node(lent, origin, command, *judged.of_node);
   if (const auto held = hold_for_clocks(lent, origin, judged)) return *held;
   const std::vector<Bytes> needs = context.replica.all_needs(command);
-  std::span<const Bytes> keys = needs;
-  if (keys.empty() && judged.needs) keys = {&*judged.needs, 1};
+  const std::span<const Bytes> keys = needed_keys(needs, judged);
   if (const auto held = check_values(context, origin, keys)) return *held;
   return admit_write(lent, origin, command);
 }
