@@ -4,6 +4,14 @@
 #include "core/node/parts.hpp"
 
 namespace snowflk::node {
+namespace {
+
+void note_room(const Context& context, NodeId from, const wire::Room& room) {
+  const Instant until = context.now + context.options.election_timeout_max;
+  context.outbox.peers().set_full_until(from, room.full ? until : Instant{});
+}
+
+}  // namespace
 
 void Parts::on(const Context& context, const FrameReceived& input) {
   // A node that starts again from a leader's snapshot still has clients who wait for their leader.
@@ -81,10 +89,7 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
           step_down(context, raft::StepDownReason::newer_term);
         }
       },
-      [&](const wire::Room& room) {
-        const Instant until = context.now + options_.election_timeout_max;
-        outbox_.peers().set_full_until(from, room.full ? until : Instant{});
-      },
+      [&](const wire::Room& room) { note_room(context, from, room); },
       [&](const wire::Compare& question) { auditor_.on_question(context, from, question); },
       [&](const wire::CompareReply& reply) { auditor_.on_reply(context.now, from, reply); },
       [&](const wire::Compared& table) {
