@@ -5,6 +5,7 @@
 
 struct Lock {
   static constexpr std::string_view help = "Takes or renews a lock. Returns who has it then.";
+  static constexpr bool begins_span = true;
   std::string name, owner;
   std::chrono::duration<std::uint32_t> lease{};  // seconds
 };

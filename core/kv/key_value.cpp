@@ -131,6 +131,7 @@ class KeyValue final : public machine::Machine {
   }
 
   void save(std::vector<std::byte>& out) const override { watches_.save(out); }
+  [[nodiscard]] u64 saved_bytes() const override { return watches_.saved_bytes(); }
   [[nodiscard]] machine::Loaded load(Bytes saved) override {
     return watches_.load(saved) ? machine::Loaded{} : Machine::load(saved);
   }

@@ -37,7 +37,7 @@ void WatchTable::become_exact() {
 }
 
 void WatchTable::note(const ChangedKeys::Row& change) {
-  slots_[change.hash % kSlots] = change.mark;
+  if (std::exchange(slots_[change.hash % kSlots], change.mark) == 0) used_slots_ += 1;
   if (!is_exact_) return;
   keys_.put(change);
   if (keys_.size() > keys_max_) horizon_ = {keys_.take_oldest().mark / 2};
@@ -63,8 +63,13 @@ void WatchTable::save(std::vector<std::byte>& out) const {
   }
 }
 
+u64 WatchTable::saved_bytes() const {
+  return keys_.size() * kPairBytes + used_slots_ * kWatchRowBytes;
+}
+
 bool WatchTable::load(Bytes saved) {
   slots_.clear();
+  used_slots_ = 0;
   keys_ = {};
   horizon_ = {};
   if (saved.empty()) return true;
@@ -87,6 +92,7 @@ bool WatchTable::load(Bytes saved) {
     const std::size_t slot = bitcask::load_le<u16>(saved.data());
     if (slot >= kSlots) return false;
     slots_[slot] = bitcask::load_le<u64>(saved.data() + sizeof(u16));
+    used_slots_ += 1;
   }
   return saved.empty();
 }

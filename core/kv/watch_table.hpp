@@ -53,6 +53,7 @@ class WatchTable {
   [[nodiscard]] Changed since(LogIndex index, Bytes key) const;
 
   void save(std::vector<std::byte>& out) const;
+  [[nodiscard]] u64 saved_bytes() const;
   /// False if save() cannot have written `saved`.
   [[nodiscard]] bool load(Bytes saved);
 
@@ -60,6 +61,7 @@ class WatchTable {
   void note(const ChangedKeys::Row& change);
 
   std::vector<u64> slots_;
+  u64 used_slots_ = 0;
   bool is_exact_ = false;
   ChangedKeys keys_;
   LogIndex horizon_;  // keys_ has all changes after this entry.

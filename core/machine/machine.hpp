@@ -250,6 +250,8 @@ class Machine {
   /// Appends the state that is not in the records. From the entry that begins kWholeStateSince,
   /// these bytes depend on the log alone.
   virtual void save(std::vector<std::byte>& /*out*/) const {}
+  /// About how many bytes that appends. It is cheap.
+  [[nodiscard]] virtual u64 saved_bytes() const { return 0; }
   /// Takes the state that save() has given, in this program or in another one.
   [[nodiscard]] virtual Loaded load(Bytes saved);
   /// The same in the form that snapshots have before kWholeStateSince.

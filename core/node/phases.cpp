@@ -161,7 +161,7 @@ void Parts::start(const Context& context) {
   installer_.start(context);
   store_.forget_recovered();
   if (restore_.used_copy()) compactor_.renew_snapshot(context);
-  compactor_.start(context);
+  compactor_.start(context, restore_.last_hint_lacks_rows());
   compactor_.expect_repairs(context);
   repairer_.pause_scrub(context);
   phase_ = Phase::running;

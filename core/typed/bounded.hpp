@@ -36,6 +36,7 @@ class Bounded {
   void set_bound(u64 bytes) { bound_ = bytes; }
   void begin_version(u16 version);
   void save(std::string& out) const;
+  [[nodiscard]] u64 saved_bytes() const { return bytes_; }
   [[nodiscard]] machine::Loaded load(std::string_view saved);
   void save_by_place(std::string& out) const { state_->save(out); }
   [[nodiscard]] machine::Loaded load_by_place(std::string_view saved);

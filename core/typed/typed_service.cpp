@@ -108,7 +108,8 @@ class TypedMachine final : public machine::Machine {
     const bool reads = type_.commands()[call->command].reads;
     return {.access = reads ? machine::Access::read : machine::Access::write,
             .frees = type_.commands()[call->command].stored == StoredAs::erase,
-            .type_version = needs};
+            .type_version = needs,
+            .span_ms = type_.commands()[call->command].begins_span ? 1 : 0};
   }
 
   machine::ApplyStatus apply(Bytes command, u16 version, machine::Change& change) override {
@@ -163,6 +164,7 @@ class TypedMachine final : public machine::Machine {
   }
 
   void save(std::vector<std::byte>& out) const override { append(&Versioned::save, out); }
+  [[nodiscard]] u64 saved_bytes() const override { return state_.saved_bytes(); }
   [[nodiscard]] machine::Loaded load(Bytes saved) override { return state_.load(as_text(saved)); }
   void save_by_place(std::vector<std::byte>& out) const override {
     append(&Versioned::save_by_place, out);

@@ -40,6 +40,7 @@ class Versioned {
                                           const Context& context);
   [[nodiscard]] LogIndex upgraded_at() const { return {upgraded_at_}; }
   void save(std::string& out) const;
+  [[nodiscard]] u64 saved_bytes() const { return state_.saved_bytes(); }
   [[nodiscard]] machine::Loaded load(std::string_view saved);
   void save_by_place(std::string& out) const { state_.save_by_place(out); }
   [[nodiscard]] machine::Loaded load_by_place(std::string_view saved);

@@ -213,7 +213,7 @@ constexpr auto kHealedProperties = std::to_array<PropertyRow>({
      "keys are deleted."},
     {"timely_expiry", "liveness",
      "At rest, a key counts down, expires in time without a write, and is erased on all nodes. "
-     "With `majority_right`, a restart of all nodes gives it at most a second more, and the time "
+     "From snowflk 0.3 on, a restart of all nodes gives it at most a second more, and the time "
      "of the log then reaches that of the clocks."},
     {"whole_scan", "safety",
      "At rest, a scan that asks one member after another returns each key exactly once."},

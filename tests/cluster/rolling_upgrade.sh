@@ -123,6 +123,15 @@ churn() {
   done >/dev/null
 }
 
+# Counts in long pipelines. No acknowledged count may be given twice.
+count_fast() {
+  while [ ! -e "$work/stop" ]; do
+    (exec 3<>"/dev/tcp/127.0.0.1/$(port $((RANDOM % 3 + 1)))" &&
+      printf 'INCR fast\r\n%.0s' {1..500} >&3 && timeout 10 head -n 500 <&3) 2>/dev/null |
+      sed -n 's/^:\([0-9]*\)\r$/\1/p'
+  done >"$work/fast"
+}
+
 echo "old and new" >"$work/running"
 for i in 1 2 3; do start "$i" "$old"; done
 wait_for 20 says OK 1 SET first 1 || fail "the old cluster does not begin"
@@ -134,6 +143,8 @@ for i in 1 2; do
   write "$i" &
   writers+=($!)
 done
+count_fast &
+writers+=($!)
 churn &
 writers+=($!)
 all_merge
@@ -168,6 +179,9 @@ for i in 1 2 3 4; do
     count=$((count + 1))
   done < <(cat "$work"/written.* | awk -v i="$i" 'NR % 4 == i % 4')
 done
+ask 4 INCR fast >>"$work/fast"
+sort -cnu "$work/fast" || fail "a count was lost"
+count=$((count + $(wc -l <"$work/fast")))
 calls=$(ask 4 GET count)
 seq "$calls" | cmp - "$work/counted" || fail "the session has not counted each call once"
 wait_for 20 "$new" status --at "127.0.0.1:$(port 1)" || fail "the cluster is not healthy"

@@ -48,6 +48,33 @@ struct Sound {
   std::int64_t read(const Get&) const { return total; }
 };
 
+struct Rent {
+  static constexpr bool begins_span = true;
+};
+struct Rented {
+  using commands = Commands<Rent, Add>;
+  std::int64_t until = 0;
+  void apply(const Rent&, const Context& at) { until = at.time.time_since_epoch().count() + 1000; }
+  void apply(const Add& add) { until += add.by; }
+};
+
+TEST_CASE("a lease is not given while the time of the log may lag") {
+  const auto script = scenario::parse(R"({"form": 2, "story": "The clock of n3 is slow.",
+      "node": {"release": "0.3"}, "script": [
+      {"jump": 3, "ms": -3600000}, {"after": "100ms", "campaign": 1},
+      {"after": "1s", "crash": "all"}, {"after": "20s", "restart": [1, 3]},
+      {"after": "200ms", "campaign": 1},
+      {"after": "300ms", "propose": ["rent"], "as": "early"}, {"until": "answered"},
+      {"propose": ["add", 1], "as": "other"}, {"until": "answered"},
+      {"after": "200ms", "expect": {"state": {"until": 1}}},
+      {"restart": 2}, {"after": "1s", "propose": ["rent"], "as": "late"},
+      {"until": {"reply": {"late": "OK"}}}]})",
+                                      *worlds_of<Rented>().type);
+  REQUIRE(script);
+  const auto violation = scenario::run(*script, 1, nullptr).violation;
+  CHECK((violation ? violation->sentence : "") == "");
+}
+
 TEST_CASE("a sound type passes in random worlds, and so does a map") {
   CHECK(violation_of<Sound>(40).empty());
   CHECK(violation_of<Map<std::string, std::vector<int>>>(40).empty());

@@ -10,6 +10,9 @@ namespace {
 
 /// Hints may always waste so much.
 constexpr u64 kHintSlackBytes = kShippedBounds.hints_max * kBlockBytes;
+constexpr u64 kInlineStateBytesMax = 2 * kBlockBytes;
+
+bool uses_state_hints(const Store& store) { return store.newest_format() > kSizedFormat; }
 
 KeyCount count_keys(const Keydir& keys) {
   if (keys.size() == 0 || keys.size() > UINT32_MAX) return {};
@@ -67,6 +70,26 @@ void Snapshots::freeze(LogIndex index, std::vector<std::byte>&& state, MergedFil
   records.freeze();
 }
 
+bool Snapshots::write_frozen(Instant now, const Records& records, Store& store, Output out) {
+  const bool is_apart = uses_state_hints(store) && state_.size() > kInlineStateBytesMax;
+  if (!file_.done()) {
+    if (writes_state_) return file_.go_on(now, {.keys = Keydir{0}, .state = state_}, store, out);
+    return file_.go_on(now,
+                       {.keys = records.frozen(),
+                        .state = is_apart ? Bytes{} : state_,
+                        .deadlines = &records.frozen_deadlines()},
+                       store, out);
+  }
+  hints_.push_back(file_.listed());
+  rows_ += file_.rows();
+  if (is_apart && !std::exchange(writes_state_, true)) {
+    file_.begin();
+  } else {
+    step_ = SnapshotStep::listing;
+  }
+  return true;
+}
+
 bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& store, Output out) {
   switch (step_) {
     case SnapshotStep::idle: return false;
@@ -97,17 +120,7 @@ bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& st
       }
       step_ = SnapshotStep::writing;
       return true;
-    case SnapshotStep::writing:
-      if (!file_.done()) {
-        return file_.go_on(
-            now,
-            {.keys = records.frozen(), .state = state_, .deadlines = &records.frozen_deadlines()},
-            store, out);
-      }
-      hints_.push_back(file_.listed());
-      rows_ += file_.rows();
-      step_ = SnapshotStep::listing;
-      return true;
+    case SnapshotStep::writing: return write_frozen(now, records, store, out);
     case SnapshotStep::listing:
       if (!store.can_edit()) return false;
       store.edit({.index = index_,
@@ -117,8 +130,10 @@ bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& st
                   .useless = merged_.useless,
                   .needed = kept.after,
                   .segments_kept = kept.segments,
-                  .key_count = key_count_},
+                  .key_count = key_count_,
+                  .drops_last_hint = has_state_hint_ && uses_state_hints(store)},
                  out);
+      has_state_hint_ = std::exchange(writes_state_, false);
       merged_ = {};
       distrusted_ = distrusted_ && !writes_all_;
       records.thaw();

@@ -7,6 +7,8 @@
 // all keys: first those that have not changed since the previous snapshot, table by table, while
 // commands go on; then those that have, as they were at the new snapshot's entry.
 // Later rows override earlier ones, so the result is the state at that entry.
+// The last hint also has the rest of the state. If that is large, it gets a hint of its own, which
+// the next snapshot removes. Otherwise each snapshot would use up more of a full disk.
 //
 // A snapshot counts once the manifest lists it. That also proves that the batches which it names
 // were durable.
@@ -45,6 +47,8 @@ class Snapshots {
   [[nodiscard]] bool busy() const { return file_.busy(); }
   /// The hints are damaged: the next snapshot replaces them all.
   void distrust() { distrusted_ = true; }
+  /// The start has found that the last hint has no rows.
+  void found_state_hint() { has_state_hint_ = true; }
   [[nodiscard]] bool is_distrusted() const { return distrusted_; }
   /// Whether the node is idle, and its hints plus `more` bytes are a quarter larger than a single
   /// hint with all keys. The next snapshot then writes such a hint.
@@ -72,6 +76,8 @@ class Snapshots {
   bool on_refused(u64 sequence, DiskError error) { return file_.on_refused(sequence, error); }
 
  private:
+  bool write_frozen(Instant now, const Records& records, Store& store, Output out);
+
   SnapshotStep step_ = SnapshotStep::idle;
   bool wants_state_ = false;
   LogIndex index_;
@@ -82,10 +88,12 @@ class Snapshots {
   std::vector<ManifestFile> hints_;  // that are written
   bool writes_all_ = false;
   bool distrusted_ = false;
-  bool lacked_room_ = false;  // The last snapshot had no room to write all keys.
-  u64 rows_ = 0;              // of the hints that count and were written since the start
+  bool lacked_room_ = false;     // The last snapshot had no room to write all keys.
+  bool writes_state_ = false;    // The rows are written, and a hint with only the state follows.
+  bool has_state_hint_ = false;  // The last hint that counts is of that kind.
+  u64 rows_ = 0;                 // of the hints that count and were written since the start
   SNOWFLK_STATE(step_, wants_state_, index_, key_count_, state_, merged_, file_, hints_,
-                writes_all_, distrusted_, lacked_room_, rows_);
+                writes_all_, distrusted_, lacked_room_, writes_state_, has_state_hint_, rows_);
 };
 
 }  // namespace snowflk::bitcask

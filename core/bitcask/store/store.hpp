@@ -56,6 +56,7 @@ struct SnapshotEdit {
   LogIndex needed{UINT64_MAX};       // entries after this one stay in the log
   std::size_t segments_kept = 0;     // and so many sealed segments
   KeyCount key_count{};
+  bool drops_last_hint = false;  // The last of the earlier hints has only a state.
 };
 
 /// Bounds for a disk with little room, in bytes. A batch that needs a larger segment gets one.
@@ -231,6 +232,7 @@ class Store {
 
   /// Programs that do not know this format of the metadata refuse the directory.
   [[nodiscard]] u16 format() const { return meta_.durable().format; }
+  [[nodiscard]] u16 newest_format() const { return options_.meta_format; }
   /// Entries up to this one are no part of the log any more.
   [[nodiscard]] LogIndex floor() const { return entries_.floor(); }
 

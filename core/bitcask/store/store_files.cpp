@@ -48,6 +48,9 @@ void Store::edit(const SnapshotEdit& snapshot, Output out) {
             rotation_.add_stale({FileKind::hint, hint.number});
           }
           manifest.hints.clear();
+        } else if (snapshot.drops_last_hint) {
+          rotation_.add_stale({FileKind::hint, manifest.hints.back().number});
+          manifest.hints.pop_back();
         }
         add_files(manifest.hints, snapshot.hints);
         add_files(manifest.merged, snapshot.merged);

@@ -35,9 +35,9 @@ void DiskHealth::size_segments(const Context& context) const {
   }
   const u64 small =
       std::max(bitcask::align_up(reserved / 16, bitcask::kBlockBytes), bitcask::kSegmentBytesMin);
-  // Only a snapshot frees space, and it holds the replies of all sessions.
-  const u64 headroom =
-      std::clamp(context.replica.sessions().bytes() + reserved / 16, reserved / 8, reserved / 2);
+  // Only a snapshot frees space, and it holds the machine's state and the replies of all sessions.
+  const u64 state = context.replica.sessions().bytes() + context.replica.machine().saved_bytes();
+  const u64 headroom = std::clamp(state + reserved / 16, reserved / 8, reserved / 2);
   context.store.set_sizes({.most = is_full() ? small : reserved,
                            .least = small,
                            .gathered = reserved / 4,

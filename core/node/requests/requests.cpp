@@ -92,7 +92,7 @@ void Requests::ask_for_round(const Lent& lent) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   // The id is made of the node's id, its incarnation and a count, so no two rounds ever share one.
   last_read_ += 1;
-  const raft::ReadId id{(u64{context.options.self.value} << 56) | (lent.incarnation.value << 32) |
+  const raft::ReadId id{(u64{context.options.self.value} << 56) + (lent.incarnation.value << 32) +
                         last_read_};
   if (!lent.raft->read_index(context.now, id, lent.replicator.raft_output())) {
     reads_.round_given_up();  // There is no leader to ask. Each later step tries again.

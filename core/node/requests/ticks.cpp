@@ -62,21 +62,22 @@ Requests::Admitted Requests::admit_timed_read(const Lent& lent, const Origin& or
   return admit_read(context, origin, command, context.raft->log().last_index());
 }
 
-/// Nothing: the write may be logged, as far as the time is concerned. Any command of a user's type
-/// may begin a span. It waits only for a large lag, and is never refused.
+/// Nothing: the write may be logged, as far as the time is concerned. A command of a user's type
+/// may begin a span without saying so. It then waits only for a large lag, and is never refused.
 std::optional<Requests::Admitted> Requests::hold_for_clocks(const Lent& lent, const Origin& origin,
                                                             const machine::CommandInfo& judged) {
   const Context& context = lent.context;
-  const bool is_typed = context.options.version >= wire::ClockProbe::kSince &&
-                        context.replica.machine().typed() != nullptr;
-  if (judged.span_ms == 0 && !is_typed) return std::nullopt;
+  const bool is_unknown = judged.span_ms == 0 &&
+                          context.options.version >= wire::ClockProbe::kSince &&
+                          context.replica.machine().typed() != nullptr;
+  if (judged.span_ms == 0 && !is_unknown) return std::nullopt;
   const Duration large = context.options.election_timeout_min;
   const i64 spare_ms =
-      is_typed ? large.value / milliseconds(1).value : judged.span_ms / kSpanParts + kTickMs;
-  const Instant came = is_typed ? context.now - large : parking_.first_came(context.now);
+      is_unknown ? large.value / milliseconds(1).value : judged.span_ms / kSpanParts + kTickMs;
+  const Instant came = is_unknown ? context.now - large : parking_.first_came(context.now);
   const auto wait =
       lent.replicator.clock().wait_for_span(context, lent.membership.versions(), came, spare_ms);
-  if (wait ? *wait == Duration{0} : is_typed) return std::nullopt;
+  if (wait ? *wait == Duration{0} : is_unknown) return std::nullopt;
   if (wait) {
     retry_at_ = context.now + *wait;
     return Admitted::wait;

@@ -28,7 +28,10 @@ class Compactor {
     bool took_snapshot = false;  // Entries up to the store's floor have left the log.
   };
 
-  void start(const Context& context) { seen_snapshots_ = context.store.snapshots(); }
+  void start(const Context& context, bool last_hint_lacks_rows) {
+    seen_snapshots_ = context.store.snapshots();
+    if (last_hint_lacks_rows) snapshots_.found_state_hint();
+  }
   /// Forgets the work that was under way. REQUIRES: the disk has ended it.
   void cancel();
 

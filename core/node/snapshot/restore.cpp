@@ -60,6 +60,7 @@ void Restore::read_file(bitcask::Output out) {
   SNOWFLK_ASSERT(next_ < hints_.size());
   const u64 number = hints_[next_].number;
   decoder_ = bitcask::HintDecoder{number};
+  has_rows_ = false;
   read_ = {.id = {}, .file = {hints_[next_].kind, number}, .offset = 0, .length = 0};
   ask(out);
 }
@@ -114,9 +115,16 @@ bitcask::ReadStatus Restore::on_read(bitcask::DiskReadId id,
 bool Restore::take(Bytes bytes, machine::Replica& replica) {
   bool good = true;
   const bool whole = decoder_.feed(
-      bytes, [&](Bytes key, u64 place) { replica.records().load(key, place); },
+      bytes,
+      [&](Bytes key, u64 place) {
+        has_rows_ = true;
+        replica.records().load(key, place);
+      },
       [&](Bytes state) { good = good && take_state(state, replica); },
-      [&](Bytes key, u64 ms) { replica.records().load_deadline(key, {static_cast<i64>(ms)}); });
+      [&](Bytes key, u64 ms) {
+        has_rows_ = true;
+        replica.records().load_deadline(key, {static_cast<i64>(ms)});
+      });
   return whole && good;
 }
 

@@ -37,6 +37,7 @@ class Restore {
   // REQUIRES of all: done(). Without a snapshot, all are zero or empty.
   /// Whether a hint was lost or damaged, so that its copy was read (hint_copies.hpp).
   [[nodiscard]] bool used_copy() const { return used_copy_; }
+  [[nodiscard]] bool last_hint_lacks_rows() const { return !hints_.empty() && !has_rows_; }
   [[nodiscard]] LogIndex index() const { return index_; }
   [[nodiscard]] WallTime stamp() const { return stamp_; }
   [[nodiscard]] LogIndex version_since() const { return version_since_; }
@@ -64,6 +65,7 @@ class Restore {
 
   bool begun_ = false;
   bool used_copy_ = false;
+  bool has_rows_ = false;  // of the hint that is read
   u16 first_version_ = 0;
   std::vector<NodeId> founders_;
   std::string refusal_;
@@ -82,9 +84,9 @@ class Restore {
   std::vector<raft::TermRun> terms_;
   DirectoryTable directories_;
   std::optional<raft::Configured> configured_;
-  SNOWFLK_STATE(begun_, used_copy_, first_version_, founders_, refusal_, keys_, deadlines_,
-                snapshot_, hints_, next_, read_, tries_, decoder_, index_, stamp_, version_since_,
-                version_, terms_, directories_, configured_);
+  SNOWFLK_STATE(begun_, used_copy_, has_rows_, first_version_, founders_, refusal_, keys_,
+                deadlines_, snapshot_, hints_, next_, read_, tries_, decoder_, index_, stamp_,
+                version_since_, version_, terms_, directories_, configured_);
 };
 
 }  // namespace snowflk::node

@@ -130,6 +130,7 @@ struct CommandShape {
   bool reads = false;
   std::vector<FieldShape> fields;
   StoredAs stored = StoredAs::nothing;
+  bool begins_span = false;  // It counts a span from Context::time, such as a lease.
 };
 
 /// A type of state machines. Lives as long as the program.

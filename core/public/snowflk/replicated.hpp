@@ -188,6 +188,10 @@ template <class Command>
 concept HasHelp = requires {
   { &Command::help } -> std::convertible_to<const std::string_view*>;
 };
+template <class Command>
+concept HasSpan = requires {
+  { &Command::begins_span } -> std::convertible_to<const bool*>;
+};
 
 /// The name of a command as clients type it: that of its struct in lower case, or its constant
 /// `command_name`.
@@ -211,6 +215,7 @@ CommandShape shape_of() {
   CommandShape shape;
   shape.name = command_name<Command>();
   if constexpr (HasHelp<Command>) shape.help = Command::help;
+  if constexpr (HasSpan<Command>) shape.begins_span = Command::begins_span;
   shape.reads = kReads;
   shape.fields = shapes_of_fields<Command>();
   return shape;

@@ -76,8 +76,7 @@ std::string flaw_of_expiry(WatchedWorld& trial) {
   });
   if (!is_reaped) return "a node keeps expired keys";
   const u16 version = world.node(node).versions().in_use(world.node(node).applied_index());
-  const bool restarts = world.options().clock.majority_right && version >= wire::ClockProbe::kSince;
-  return restarts ? flaw_of_restart(trial) : "";
+  return version >= wire::ClockProbe::kSince ? flaw_of_restart(trial) : "";
 }
 
 }  // namespace
