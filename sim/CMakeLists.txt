@@ -18,7 +18,7 @@ elseif(SNOWFLK_SANITIZE)  # These builds run few seeds.
 endif()
 
 # snowflk_sim_run has what `sim run` needs. That is all but the searches, and what reads past runs.
-snowflk_take(other_sources sim_sources search/ timeline/ "chain/(compare|read)"
+snowflk_take(other_sources sim_sources hunt/ search/ timeline/ "chain/(compare|read)"
   "history/(edn|first_values|history_(edn|events|json|lines))" page/history_ swarm/chosen_world
   "scenario/file/(key_tables|schema)" check/property_table)
 add_library(snowflk_sim_run OBJECT ${sim_sources})
@@ -36,4 +36,5 @@ snowflk_join(snowflk_sim_run checks check/ history/ scenario/ EXCEPT ${cold})
 snowflk_join(snowflk_sim_run world EXCEPT ${cold} "world/world[.]")
 snowflk_join(snowflk_sim_run texts COLD ${cold})
 snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search/ history/)
+snowflk_join(snowflk_sim hunt ${cold_with_sanitizers} hunt/)
 snowflk_join(snowflk_sim readers COLD)

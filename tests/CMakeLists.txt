@@ -127,7 +127,7 @@ endforeach()
 snowflk_tests(core/raft LINK snowflk_test_raft snowflk_test_property)
 # With sanitizers, the entry swarm runs the same code, and these counts are the same in every build.
 if(SNOWFLK_SANITIZE)
-  set(repeated EXCLUDE fault_rates_test)
+  set(repeated EXCLUDE "fault_rates_test|floors_test")
 endif()
 snowflk_tests(sim LINK snowflk_sim snowflk_test_property ${repeated})
 snowflk_tests(typed LINK snowflk_sim)
@@ -144,7 +144,7 @@ endif()
 snowflk_tests(tools LINK snowflk_program snowflk_tidy_rules
   snowflk_plant_rules snowflk_test_property TIMEOUT 900 ${not_sanitized})
 if(TARGET test_tools)
-  add_dependencies(test_tools snowflk counter)
+  add_dependencies(test_tools snowflk counter my_raft)
 endif()
 # These run one after another, and under the thread sanitizer as well. For faults in memory, bytes
 # that no client sends matter most. A sanitizer replaces system calls itself, and takes memory and

@@ -63,6 +63,15 @@ foreach(topic election replication reads leases sessions keys snapshot members s
 endforeach()
 file(GENERATE OUTPUT ${bundled_source} CONTENT "${bundled_text}};\n  return kAll;\n}\n")
 
+# `sim hunt` begins with these worlds.
+set(corpus_source ${CMAKE_CURRENT_BINARY_DIR}/generated/shipped_corpus.cpp)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ../sim/hunt/shipped.corpus)
+file(READ ../sim/hunt/shipped.corpus text)
+file(GENERATE OUTPUT ${corpus_source} CONTENT "#pragma GCC diagnostic ignored \"-Woverlength-strings\"
+#include \"tools/cli/hunt/corpus_files.hpp\"
+std::string_view snowflk::tools::shipped_corpus() { return R\"text(${text})text\"; }
+")
+
 # snowflk_tools_run has what `sim run` and `sim swarm` need.
 list(FILTER command_sources EXCLUDE REGEX "(main|fmt_library)[.]cpp$")
 snowflk_take(run_sources command_sources "cli/(base/|run/|command_line|help[.]|help_table|version)")
@@ -80,7 +89,7 @@ snowflk_join(snowflk_tools_run run_commands EXCEPT cli/base/build_id)
 snowflk_join(snowflk_tools server_commands "cli/(data|demo|server)/")
 snowflk_join(snowflk_tools other_commands)
 target_sources(snowflk_tools_run PRIVATE ${viewer_source} ${bundled_source})
-target_sources(snowflk_tools PRIVATE ${tlc_source})
+target_sources(snowflk_tools PRIVATE ${tlc_source} ${corpus_source})
 
 # Of the copies of an inline function, the linker keeps the first. So hot code comes before cold.
 set(run_objects raft_objects core image sim_run tools_run)

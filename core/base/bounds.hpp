@@ -54,6 +54,11 @@ struct NodeBounds {
   u64 changed_keys_max = 0;
   u64 fetched_bytes_max = 0;
   u64 held_answers_max = 0;
+  u64 work_per_wake_max = 0;
+  u64 bulk_keys = 0;
+  u64 inline_state_bytes_max = 0;
+  u64 reap_pause_ms = 0;
+  u64 timeouts_per_comparison = 0;
 };
 
 struct BoundRow {
@@ -175,7 +180,7 @@ inline constexpr std::array kBoundRows = [] {
                1024},
       BoundRow{
           {"merge_records_max", &B::merge_records_max, "How many records one merge copies at most"},
-          64,
+          4,
           1U << 19},
       BoundRow{{"merge_bytes_max", &B::merge_bytes_max,
                 "A merge takes no further file if it would copy more bytes than this"},
@@ -215,6 +220,25 @@ inline constexpr std::array kBoundRows = [] {
                 "How many answers to peers may wait for the disk; more are dropped"},
                4,
                4096},
+      BoundRow{{"work_per_wake_max", &B::work_per_wake_max,
+                "After so much work, about in bytes, entries or reads wait for the next wake-up"},
+               1,
+               4 * kMiB},
+      BoundRow{
+          {"bulk_keys", &B::bulk_keys, "A write of so many keys looks them up in groups"}, 1, 256},
+      BoundRow{{"inline_state_bytes_max", &B::inline_state_bytes_max,
+                "A larger state of a snapshot gets a hint of its own"},
+               1,
+               8 * kKiB},
+      BoundRow{{"reap_pause_ms", &B::reap_pause_ms,
+                "The pause after a node has erased the expired keys of one table"},
+               1,
+               3,
+               200},
+      BoundRow{{"timeouts_per_comparison", &B::timeouts_per_comparison,
+                "The nodes' states are compared once in so many election timeouts"},
+               1,
+               10},
   };
 }();
 static_assert(sizeof(NodeBounds) == kBoundRows.size() * sizeof(u64), "each bound has a row");

@@ -99,7 +99,7 @@ class KeyValue final : public machine::Machine {
     if (op == Op::exec) return run_transaction(view->parts(), state, watches_);
     if (op == Op::watch) watches_.begin();
     if (op == Op::replace_member) state.order(*order_of(*view));
-    StoredKeys keys{state, watches_};
+    StoredKeys keys{state, watches_, bulk_keys_};
     const Call call{*view, keys, state};
     const bool is_ready = has_values(call);
     if ((!is_ready || may_have_doubts(state.records())) && needs_damaged_value(call)) {
@@ -125,6 +125,7 @@ class KeyValue final : public machine::Machine {
 
   void set_bounds(const NodeBounds& bounds) override {
     watches_.set_bound(bounds.changed_keys_max);
+    bulk_keys_ = bounds.bulk_keys;
   }
   void begin_version(u16 version) override {
     if (version >= WatchTable::kExactSince) watches_.become_exact();
@@ -142,6 +143,7 @@ class KeyValue final : public machine::Machine {
 
  private:
   WatchTable watches_;
+  u64 bulk_keys_ = kShippedBounds.bulk_keys;
 };
 
 class KeyValueType final : public Service {

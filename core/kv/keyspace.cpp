@@ -20,8 +20,7 @@ void StoredKeys::put(const CommandRecord& record) {
 void StoredKeys::put_all(const CommandView& command) {
   SNOWFLK_ASSERT(change_ != nullptr);
   SNOWFLK_ASSERT(command.spec().has(kBringsValues));
-  constexpr u32 kBulkKeysMin = 256;
-  if (command.key_count() < kBulkKeysMin) return Keyspace::put_all(command);
+  if (command.key_count() < bulk_keys_) return Keyspace::put_all(command);
   bitcask::BulkPuts bulk = change_->bulk();
   command.for_each_key([&](const CommandRecord& record) {
     bulk.put(record.offset, record.length, record.key);

@@ -47,8 +47,8 @@ class StoredKeys final : public Keyspace {
  public:
   /// For a read, which calls only the const functions.
   explicit StoredKeys(const machine::Query& state) : state_(state) {}
-  StoredKeys(machine::Change& state, WatchTable& watches)
-      : state_(state), change_(&state), watches_(&watches) {}
+  StoredKeys(machine::Change& state, WatchTable& watches, u64 bulk_keys = kShippedBounds.bulk_keys)
+      : state_(state), change_(&state), watches_(&watches), bulk_keys_(bulk_keys) {}
 
   [[nodiscard]] bool has(Bytes key) const override { return state_.has(key); }
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key) const override {
@@ -71,6 +71,7 @@ class StoredKeys final : public Keyspace {
   const machine::Query& state_;
   machine::Change* change_ = nullptr;
   WatchTable* watches_ = nullptr;
+  u64 bulk_keys_ = 0;
 };
 
 }  // namespace snowflk::kv

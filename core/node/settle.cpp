@@ -49,10 +49,13 @@ void Parts::settle(const Context& context, bool ran) {
     apply_committed(context);
     if (phase_ == Phase::stopped) return;
     requests_.propose_switch(lent);
+    const LogIndex configured = raft_->configuration_index();
     requests_.go_on(lent);
+    // Fewer voters may confirm a round of reads, after the reads have had their turn.
+    if (raft_->configuration_index() != configured) more_work_ = true;
   } while (replicator_.has_durable_message(store_));
   if (requests_.wants_round(context)) more_work_ = true;
-  reaper_.go_on(context.now, context.records());
+  reaper_.go_on(context.now, context.records(), options_.bounds);
   tend_storage(context);
   if (phase_ != Phase::running) return;
   // A leader that is stopping hands over, also if it has only just won an election. It first

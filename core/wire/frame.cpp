@@ -203,7 +203,7 @@ std::expected<std::optional<u32>, FrameFault> frame_length(ClusterId cluster, By
   return static_cast<u32>(kFrameHeaderBytes) + header.body_length;
 }
 
-bool ends_stream(FrameFault fault) {
+bool ends_stream(const FrameFault& fault) {
   return fault != FrameFault::kind && fault != FrameFault::entry;
 }
 

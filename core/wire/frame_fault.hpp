@@ -24,7 +24,7 @@ SNOWFLK_ENUM(FrameFault,
 /// Whether to close a stream that carried such a frame. A peer that is one version ahead may send
 /// kinds or entries that ours does not know: such a frame is whole, and the stream goes on behind
 /// it. After any other fault the peer cannot be trusted, or nobody can tell where the next frame
-/// begins.
-bool ends_stream(FrameFault fault);
+/// begins. (GCC and Clang pass such an enum by value differently, and tools/coverage mixes them.)
+bool ends_stream(const FrameFault& fault);
 
 }  // namespace snowflk::wire

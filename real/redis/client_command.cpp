@@ -29,7 +29,7 @@ std::string line_of(const Session& session, Instant now) {
   line += " idle=" + std::to_string(whole_seconds(now - session.asked));
   line += " flags=N db=0 sub=" + std::to_string(session.channels.size()) +
           " psub=" + std::to_string(session.patterns.size());
-  const Transaction& transaction = session.transaction;
+  const kv::Multi& transaction = session.transaction;
   line += " ssub=0 multi=" + (transaction.is_open ? std::to_string(transaction.commands) : "-1");
   line += " cmd=" + std::string{session.last};
   line += " user=" + std::string{user_name_of(session)} +

@@ -43,20 +43,9 @@ bool takes_reply(Session& session) {
 
 /// Whether the next request of `client` must wait: for those before it, or for memory.
 bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
-  const u16 kind = spec.flags & (kv::kConnection | kv::kReadOnly | kv::kWrite);
-  // A command about the connection, such as one that sets its protocol, must affect only later
-  // requests. Reads and writes never wait together, so a read sees exactly the writes before it.
-  if (client.waiting > 0) {
-    // The core answers reads in their order, so a pipeline of these would delay all other clients.
-    if (spec.op == kv::Op::keys || spec.op == kv::Op::scan) return true;
-    const u16 waiting = client.waiting_kind == RequestKind::read ? kv::kReadOnly : kv::kWrite;
-    // No read may see a state from before the WATCH that it follows.
-    if (kind != waiting || !client.session.transaction.awaited.empty() ||
-        client.session.last == "snowflk.watch") {
-      return true;
-    }
-  }
-  if (((kind & kv::kConnection) != 0 && spec.name != "exec") || !is_crowded()) return false;
+  const bool reads = client.waiting_kind == RequestKind::read;
+  if (client.waiting > 0 && !kv::may_follow(client.session.last, reads, spec)) return true;
+  if (((spec.flags & kv::kConnection) != 0 && spec.name != "exec") || !is_crowded()) return false;
   if (!client.crowded_out) crowded_out_.push_back(client.session.id);
   client.crowded_out = true;
   return true;
@@ -98,7 +87,7 @@ void Clients::take_request(Client& client, std::span<const Bytes> args, node::No
     return fail(client, abort_transaction(client.session, spec.error().text));
   }
   if (!spec) return fail(client, spec.error().text);
-  if (is_queued(client.session, **spec)) return enqueue(client, **spec, args);
+  if (client.session.transaction.queues(**spec)) return enqueue(client, **spec, args);
   if (const auto error = refuse_for_subscriber(client.session, **spec)) return fail(client, *error);
   client.held = must_wait(client, **spec);
   if (!client.held) carry_out_next(client, **spec, args, now);
@@ -225,7 +214,8 @@ void Clients::submit(Client& client, RequestKind kind, Bytes command, bool muted
 
 void Clients::enqueue(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args) {
   client.session.last = spec.name;
-  if (const auto error = queue(client.session, args)) return fail(client, *error);
+  const auto queued = client.session.transaction.queue(args);
+  if (!queued) return fail(client, queued.error().text);
   resp_.clear();
   wire::append_simple(resp_, "QUEUED");
   client.answer_in_turn(resp_, !takes_reply(client.session));

@@ -30,7 +30,7 @@ void Clients::count(Client& client) {
     sum += now - counted;
     counted = now;
   };
-  const Transaction& queued = client.session.transaction;
+  const kv::Multi& queued = client.session.transaction;
   const bool shakes_hands = client.stream.tls() != nullptr && !client.session.has_tls;
   const u64 words = client.stream.input.empty() ? 0 : client.parser.held_bytes();
   move(input_bytes_, client.input_counted,

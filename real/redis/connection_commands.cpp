@@ -221,10 +221,10 @@ void wait_for_replicas(Call& call) {
   const Instant now = call.server.now.monotonic;
   const AwaitedReplicas awaited = std::exchange(call.session.awaited_replicas, {})
                                       .value_or(AwaitedReplicas{node.commit_index, now});
-  const i64 count = std::max<i64>(
-      static_cast<i64>(raft::majority(node.voters)) - 1,
-      std::ranges::count_if(node.followers,
-                            [&](const FollowerStatus& it) { return it.match >= awaited.index; }));
+  std::vector<LogIndex> matches(node.followers.size());
+  std::ranges::transform(node.followers, matches.begin(), &FollowerStatus::match);
+  const auto count =
+      static_cast<i64>(kv::followers_with(awaited.index, raft::majority(node.voters), matches));
   const bool is_late = *timeout_ms != 0 && (now - awaited.since).value / 1'000'000 >= *timeout_ms;
   if (count >= *wanted || is_late || node.role != raft::Role::leader) {
     return wire::append_integer(call.out, count);

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "core/base/types.hpp"
-#include "core/kv/transaction_encode.hpp"
+#include "core/kv/connection.hpp"
 #include "core/wire/resp_reply.hpp"
 #include "real/access/users.hpp"
 #include "real/os/histogram.hpp"
@@ -24,19 +24,6 @@ enum class ReplyMode : u8 {
   off,
   skip_next,  // the next request gets no reply; then `on` again
   skip_this,  // only while that request is carried out
-};
-
-/// All that EXEC, DISCARD and UNWATCH forget.
-struct Transaction {
-  bool is_open = false;  // since MULTI
-  bool is_refused = false;
-  bool has_error = false;    // A command could not be queued.
-  bool lacks_watch = false;  // A WATCH has failed, so its keys count as changed.
-  u64 commands = 0;
-  kv::TransactionEncoder encoder;
-  std::set<std::string, std::less<>> watched;
-  std::vector<std::string> awaited;  // the keys of a WATCH that is in the core
-  std::size_t watched_bytes = 0;
 };
 
 /// A WAIT that has no reply yet.
@@ -64,7 +51,7 @@ struct Session {
   std::string library_version;
   bool no_evict = false;
   bool no_touch = false;
-  Transaction transaction;
+  kv::Multi transaction;
   std::optional<AwaitedReplicas> awaited_replicas;
   bool follows_leader = false;  // A node without a leader closes the connection.
   std::set<std::string> channels;

@@ -69,6 +69,11 @@ bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, By
   if (hearer.directories().refuses(from) || hearer.versions().refuses(from)) return false;
   // This frame may be the first to show that its sender is too old.
   if (wire::frame_minor(sent) < hearer.versions().needed()) return false;
+  const bool awaits_introduction = hearer.options().introduces &&
+                                   hearer.directories().shown_by(from) == 0 &&
+                                   std::min(wire::frame_minor(sent).value_or(0),
+                                            hearer.options().version) >= wire::Directories::kSince;
+  if (awaits_introduction && contradiction_in(kind)) return false;  // It ignores the frame.
   // A node without room for entries ignores them, so it would not see the contradiction.
   const bool needs_room = kind == Impossible::lacks_a_committed_entry;
   if (needs_room && (hearer.is_full() || !hearer.store().can_append(0))) return false;

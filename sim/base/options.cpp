@@ -34,7 +34,8 @@ std::optional<std::string> invalid_network(const NetworkOptions& network) {
 }
 
 std::optional<std::string> invalid_disk(const DiskOptions& disk) {
-  for (const Duration mean : {disk.write_mean, disk.sync_mean, disk.read_mean, disk.weak_delay}) {
+  for (const Duration mean :
+       {disk.write_mean, disk.sync_mean, disk.read_mean, disk.weak_delay, disk.background_delay}) {
     if (mean < Duration{0}) return "a mean time of the disk is negative";
     if (mean > seconds(10)) return "a mean time of the disk is more than 10 seconds";
   }
@@ -127,7 +128,7 @@ std::optional<std::string> invalid_starts(const WorldOptions& options) {
 
 std::optional<std::string> invalid_versions(const WorldOptions& options) {
   if (options.node.minor < kOldestMinor || options.node.minor > wire::kFrameMinor) {
-    return R"(the minor of the nodes is not 4 or 5; "release" takes the name of a release)";
+    return R"(the minor of the nodes is not 4 to 6; "release" takes the name of a release)";
   }
   if (options.node.founders > options.nodes) return "there are more founders than nodes";
   for (u32 at = founders_of(options); at < options.nodes; ++at) {
@@ -190,6 +191,9 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   if (options.chaos < Duration{0}) return "the time during which faults happen is negative";
   if (options.converge_within <= Duration{0}) return "converge_within is 0 or negative";
   if (options.clock.drift_ppm_max > 50'000) return "clocks drift by more than 5 %";
+  if (options.clock.tick < Duration{0} || options.clock.tick > milliseconds(10))
+    return "the tick is not from 0s to 10ms";
+  if (options.clock.wake_delay_max > milliseconds(20)) return "wake_delay_max is more than 20ms";
   if (options.faults.rot_nodes_max > options.nodes) return "rot_nodes_max is more than nodes";
   if (options.faults.left_out_max * 2 >= options.nodes && options.faults.left_out_max > 0) {
     return "so many nodes would be left out that no majority is left";

@@ -99,6 +99,8 @@ struct DiskOptions {
   u32 weak_nodes = 0;
   u64 weak_capacity_bytes = 0;
   Duration weak_delay{};
+  Duration background_delay{};  // since version 13
+  u32 slow_read_ppm = 0;
   // For recorded schedules; not a field. At a crash, the first operation that waits on a held lane
   // counts as in execution.
   bool waiting_is_under_way = false;
@@ -126,7 +128,12 @@ struct DiskOptions {
         Field{"weak_capacity_bytes", &DiskOptions::weak_capacity_bytes,
               "Space for all files on a weak disk; 0: as on the others"},
         Field{"weak_delay_ns", &DiskOptions::weak_delay,
-              "What a weak disk adds to the mean time of a write"});
+              "What a weak disk adds to the mean time of a write"},
+        Field{"slow_read_ppm", &DiskOptions::slow_read_ppm,
+              "Share of reads that take up to 400 ms longer"},
+        Field{"background_delay_ns", &DiskOptions::background_delay,
+              "The mean time that each operation of a snapshot, a merge or a new segment takes "
+              "longer, until the healing"});
   }
 };
 
@@ -136,6 +143,8 @@ struct ClockOptions {
   bool synchronized = false;
   Duration wall_offset_max;
   bool majority_right = false;  // since generator version 13
+  Duration tick{};              // likewise
+  Duration wake_delay_max{};
   [[nodiscard]] bool may_be_wrong(NodeId node) const {
     return !majority_right || node.value % 3 == 0;
   }
@@ -149,7 +158,13 @@ struct ClockOptions {
         Field{"wall_offset_max_ns", &ClockOptions::wall_offset_max,
               "The largest error that is added to a wall clock at the start"},
         Field{"majority_right", &ClockOptions::majority_right,
-              "Only the clocks of nodes 3, 6 and 9 get these errors, and random faults"});
+              "Only the clocks of nodes 3, 6 and 9 get these errors, and random faults"},
+        Field{"wake_delay_max_ns", &ClockOptions::wake_delay_max,
+              "Until the healing, a node is woken late by up to this time, so other inputs come "
+              "between the pieces of its work; at most 20ms"},
+        Field{"tick_ns", &ClockOptions::tick,
+              "Until the healing, events are delayed to a multiple of this time, so that many fall "
+              "on the same instant; at most 10ms"});
   }
 };
 
@@ -173,6 +188,8 @@ struct WorkloadOptions {
   u32 session_ppm = 0;       // since version 11
   u32 keyspace_ppm = 0;      // since version 12
   u32 exec_ro_ppm = 0;       // since version 13
+  u32 edge_ppm = 0;
+  u32 favourites = 0;
   static constexpr auto fields() {
     return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
@@ -202,11 +219,17 @@ struct WorkloadOptions {
               "Share of operations that are any command of snowflk 0.2, with deadlines and "
               "transactions"},
         Field{"exec_ro_ppm", &WorkloadOptions::exec_ro_ppm,
-              "Share of those that are a SNOWFLK.EXEC_RO of snowflk 0.3"});
+              "Share of those that are a SNOWFLK.EXEC_RO of snowflk 0.3"},
+        Field{"edge_ppm", &WorkloadOptions::edge_ppm,
+              "Share of sizes and times that lie at a bound of the nodes or near the present. "
+              "Clients then also read in sessions, and close them"},
+        Field{"favourites", &WorkloadOptions::favourites,
+              "A number that picks four commands, which make up half of `any` and `keyspace`; 0: "
+              "none"});
   }
 };
 
-/// What the nodes are started with (core/node/api/options.hpp), the same for all.
+/// What the nodes are started with (core/node/api/options.hpp).
 struct NodeTimes : NodeBounds {
   static constexpr std::string_view kName = "node";
   Duration election_timeout_min = milliseconds(150);
@@ -235,6 +258,10 @@ struct NodeTimes : NodeBounds {
   bool leases = false;
   u32 lease_drift_ppm = 50'000;
   u32 older_starts = 0;  // for a user's type with versions
+  u32 varied_ppm = 0;    // since generator version 13
+  u32 power_trials_ppm = 0;
+  bool connection_trial = false;
+  // NOLINTNEXTLINE(readability-function-size): one row an option.
   static constexpr auto fields_with(auto... bounds) {
     return field_list(
         Field{"election_timeout_min_ns", &NodeTimes::election_timeout_min,
@@ -289,6 +316,13 @@ struct NodeTimes : NodeBounds {
             "How many of a node's starts, the first, third, fifth and so on, run an older version "
             "of a user's type. The last of them is one version behind the newest, the one before "
             "it two, and so on. After the healing all run the newest"},
+        Field{"varied_ppm", &NodeTimes::varied_ppm,
+              "Share of a server's settings that each start of a node draws anew, within these "
+              "times and sizes"},
+        Field{"power_trials_ppm", &NodeTimes::power_trials_ppm,
+              "How much work the check `comes_back` may do, as a share of the work of the run"},
+        Field{"connection_trial", &NodeTimes::connection_trial,
+              "The check `connection_order` runs before the healing"},
         bounds...);
   }
   static constexpr auto fields() {

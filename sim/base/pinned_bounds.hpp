@@ -50,6 +50,11 @@ inline constexpr PinnedBound kPinnedBounds[] = {
     {&NodeBounds::changed_keys_max, 1, 16384},
     {&NodeBounds::fetched_bytes_max, 1, 32 << 20},
     {&NodeBounds::held_answers_max, 4, 4096},
+    {&NodeBounds::work_per_wake_max, 1, 4 << 20},
+    {&NodeBounds::bulk_keys, 1, 256},
+    {&NodeBounds::inline_state_bytes_max, 1, 8 << 10},
+    {&NodeBounds::reap_pause_ms, 1, 3},
+    {&NodeBounds::timeouts_per_comparison, 1, 10},
 };
 
 constexpr void pin_bounds(NodeBounds& bounds) {

@@ -61,6 +61,9 @@ enum class Stream : u8 {
   swarm_protocol = 66,
   swarm_twelfth = 91,
   swarm_thirteenth = 92,
+  swarm_ranges = 93,  // per option
+  settings = 94,      // per start of a node
+  hunt = 95,
   swarm_type_versions = 90,
   aim = 35,           // per run: which events get an aimed fault
   priorities = 60,    // per run

@@ -14,6 +14,17 @@ void Schedule::move_row_to_heap() {
   row_.clear();
 }
 
+void Schedule::end_delays() {
+  wake_delay_max_ = 0;
+  if (std::exchange(tick_, 0) == 0) return;
+  move_row_to_heap();
+  for (Pending& pending : heap_) {
+    if (pending.tie == 0 || pending.at <= now_) continue;
+    pending.at = std::clamp(VirtualTime{static_cast<i64>(pending.tie - 1)}, now_, pending.at);
+  }
+  std::ranges::make_heap(heap_, Later{});
+}
+
 void Schedule::fill_row() {
   const auto count = static_cast<std::ptrdiff_t>(std::min(kRowMin, heap_.size()));
   for (std::ptrdiff_t taken = 0; taken < count; ++taken) {

@@ -65,6 +65,13 @@ class Schedule {
   /// REQUIRES: pending.at >= now(). Tie and sequence are set here.
   void push(Pending pending) {
     pending.tie = ties_.next() | 1;
+    if (wake_delay_max_ > 0 && pending.kind == EventKind::wake) {
+      pending.at.value += static_cast<i64>(pending.tie >> 1) % wake_delay_max_;
+    }
+    if (tick_ != 0) {  // The events of one tick keep the order of their own times.
+      pending.tie = static_cast<u64>(pending.at.value) + 1;
+      pending.at.value = (pending.at.value + tick_ - 1) / tick_ * tick_;
+    }
     insert(pending);
   }
   /// Comes before all that push() scheduled for the same instant, and after earlier calls of
@@ -73,6 +80,13 @@ class Schedule {
     pending.tie = 0;
     insert(pending);
   }
+  /// From now on, push() delays events as the fields of ClockOptions with these names say.
+  void set_delays(Duration tick, Duration wake_delay_max) {
+    tick_ = tick.value;
+    wake_delay_max_ = wake_delay_max.value;
+  }
+  /// The events that wait get their own times back, so that no later one overtakes them.
+  void end_delays();
   /// From now on priorities decide which event is next (sim/base/priorities.hpp).
   void set_priorities(const Priorities& priorities) {
     move_row_to_heap();
@@ -172,12 +186,15 @@ class Schedule {
 
   std::vector<Pending> row_;  // before all of the heap, the next one last; empty with priorities
   std::vector<Pending> heap_;
+  i64 tick_ = 0;
+  i64 wake_delay_max_ = 0;
   std::optional<Priorities> priorities_;
   Prng ties_;
   u64 sequence_ = 0;
   VirtualTime now_;
   // The state has in_order() in place of the heap, whose layout depends on the standard library.
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(row_, heap_), priorities_, ties_, sequence_, now_);
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(row_, heap_, tick_, wake_delay_max_), priorities_, ties_,
+                sequence_, now_);
 };
 
 /// The event that is happening, and the schedule for the events that it causes.

@@ -4,6 +4,16 @@
 
 namespace snowflk::sim {
 
+u64 work_of(const node::Effects& effects) {
+  constexpr u64 kBytesPerStep = 4096;
+  u64 bytes = effects.arena.size() * 2;
+  for (const bitcask::DiskRead& read : effects.reads) bytes += read.length / 4;
+  for (const bitcask::DiskOp& op : effects.disk) {
+    if (const auto* write = std::get_if<bitcask::Write>(&op.action)) bytes += write->bytes.size();
+  }
+  return 1 + effects.events.size() / 2 + bytes / kBytesPerStep;
+}
+
 bool hears_leader(const StepView& view) {
   if (view.heard.empty() || view.log == nullptr || view.role != raft::Role::follower) return false;
   if (peek_kind(view.heard) != wire::kKindOf<raft::AppendEntries>) return false;

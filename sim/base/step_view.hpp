@@ -15,6 +15,7 @@
 #include "core/raft/raft.hpp"
 #include "sim/base/configuration_text.hpp"
 #include "sim/base/impossible.hpp"
+#include "sim/base/judged.hpp"
 #include "sim/base/violation.hpp"
 
 namespace snowflk::node {
@@ -59,7 +60,18 @@ struct StepView {
   const raft::Log* log = nullptr;     // null until the node runs
   const raft::Raft* raft = nullptr;   // likewise, and for a user's Raft
   const node::Node* state = nullptr;  // of a whole node; null also in tests that need no node
+  Judged* judged = nullptr;           // null: nobody counts
+
+  void judges(Property property) const {
+    if (judged != nullptr) judged->note(property);
+  }
+  std::nullopt_t excuse(Property property, Excuse why) const {
+    return judged != nullptr ? judged->excuse(property, why) : std::nullopt;
+  }
 };
+
+/// What a step costs the simulator: 1, and more for each entry and for the bytes that it moves.
+u64 work_of(const node::Effects& effects);
 
 /// What observe() returns: nothing, or the promise that this step broke.
 using Finding = std::optional<Violation>;

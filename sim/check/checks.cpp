@@ -9,6 +9,8 @@
 #include "sim/check/clients/log_replay.hpp"
 #include "sim/check/clients/plain_run.hpp"
 #include "sim/check/node/frame_reading.hpp"
+#include "sim/check/node/fresh_reads.hpp"
+#include "sim/check/node/true_beliefs.hpp"
 #include "sim/check/node/true_deadline.hpp"
 #include "sim/check/state/keydir_matches_map.hpp"
 #include "sim/check/state/typed_rules.hpp"
@@ -16,12 +18,15 @@
 #include "sim/check/storage/refusals.hpp"
 #include "sim/world/faults/tampering.hpp"
 #include "sim/world/world.hpp"
+#include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim {
 namespace {
 
 /// The witness has already judged the history in linear time, so the search gets a small budget.
 constexpr LinearLimits kSearchLimits{.steps_max = 500'000, .memo_slots_max = 1ULL << 18};
+/// A world has so few kinds of power cuts that the end of its shrunk schedule can try them all.
+constexpr u64 kPowerCutDraws = 6;
 
 }  // namespace
 
@@ -32,6 +37,7 @@ Checks::Checks(const WorldOptions& options)
       undisturbed_leader_(options.node.election_timeout_min),
       clean_stops_(options),
       refinement_(options.nodes, founders_of(options)),
+      power_trials_ppm_(options.node.power_trials_ppm),
       whole_nodes_(!options.protocol),
       user_raft_(options.raft != nullptr),
       leader_sticks_(options.node.leader_stickiness) {
@@ -50,18 +56,48 @@ inline void Checks::keep(Finding&& finding) {
 
 StepView Checks::observe(const World& world, const StepRecord& record) {
   StepView view = world.view(record);
+  view.judged = &judged_;
   observe_node(view);
   if (world.violation()) keep(Finding{world.violation()});
-  if (whole_nodes_ && !violation_) keep(disk_rules(world.host(record.node), *record.effects));
-  if (whole_nodes_) keep(true_removal_.observe(world, record.node));
-  if (world.options().node.leases) keep(leases_.observe(world, record.node));
-  if (!view.heard_from.nobody()) keep(frame_reading(record));
-  if (whole_nodes_ && !record.stopped && !violation_) keep(true_deadline(view));
+  if (!view.heard_from.nobody()) keep(frame_reading(record, judged_));
+  if (whole_nodes_ && !violation_) observe_host(world, record, view);
+  if (!violation_ && !record.stopped) keep(true_beliefs(world, view));
   return view;
+}
+
+void Checks::observe_host(const World& world, const StepRecord& record, const StepView& view) {
+  const Host& host = world.host(record.node);
+  keep(disk_rules(host, *record.effects, judged_));
+  keep(true_removal_.observe(world, record.node, judged_));
+  if (world.options().node.leases) keep(leases_.observe(world, record.node, judged_));
+  if (!view.events.empty()) model_agrees_.observe(view, host.disk);
+  if (record.stopped) keep(true_halt(host, record));
+  if (record.stopped || violation_) return;
+  keep(true_deadline(view));
+  keep(fresh_reads(world, view, {committed_log_.entries().size()}));
+  if (power_trials_ppm_ != 0 && comes_back_.is_due(view, *record.effects, power_trials_ppm_)) {
+    try_power_cut(world, record.node, mix64(view.event) % kPowerCutDraws);
+  }
+}
+
+void Checks::try_power_cut(const World& world, NodeId id, u64 draw) {
+  if (violation_) return;
+  const LogIndex applied{committed_log_.entries().size()};
+  keep(comes_back_.try_out(
+      world, id, world.options().seed * kPowerCutDraws + draw,
+      {vote_once_, acknowledged_entries_, state_digest_, model_agrees_, applied, judged_}));
+}
+
+void Checks::try_power_cuts(const World& world) {
+  if (power_trials_ppm_ == 0) return;
+  for (const NodeId id : world.nodes()) {
+    for (u64 draw = 0; draw < kPowerCutDraws; ++draw) try_power_cut(world, id, draw);
+  }
 }
 
 void Checks::observe_node(const StepView& view) {
   keep(spinning_node_.observe(view));
+  view.judges("spinning_node");
   if (user_raft_) return observe_user_raft(view);
   if (whole_nodes_) keep(bounded_steps_.observe(view));
   const bool leader_heard = hears_leader(view);
@@ -101,6 +137,10 @@ void Checks::observe_node(const StepView& view) {
 }
 
 void Checks::observe_user_raft(const StepView& view) {
+  view.judges("message_storm");
+  view.judges("terms_rise");
+  view.judges("interface");
+  view.judges("no_exception");
   keep(vote_once_.observe_user_raft(view));
   keep(leader_append_only_.observe(view));
   if (view.events.empty()) return;
@@ -113,6 +153,7 @@ void Checks::observe_figure3(const StepView& view) {
   keep(election_safety_.observe(view));
   keep(leader_completeness_.observe(view));
   keep(log_matching_.observe(view));
+  if (view.applied != LogIndex{}) view.judges("state_machine_safety");
   keep(state_machine_safety_.observe(view));
 }
 
@@ -138,19 +179,33 @@ void Checks::look(const World& world) {
 }
 
 void Checks::compare_states(const World& world, const PlainRun& plain) {
+  judged_.note("refusal_without_rot");
   keep(unexcused_refusal(world, any_has_diverged(world) || true_alarms_.learner_has_more()));
   if (violation_) return;
-  const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
-  keep(is_typed ? compare_typed_states(world, plain) : compare_keydirs(world, plain));
-  if (is_typed && !violation_) keep(typed_rules(plain, kv::service_of(world.options().type)));
+  const kv::Service& service = kv::service_of(world.options().type);
+  if (service.type() == nullptr) {
+    keep(compare_keydirs(world, plain));
+    return keep(model_agrees_.judge(plain, starting_entries_, judged_));
+  }
+  judged_.note("equal_states");
+  keep(compare_typed_states(world, plain));
+  if (service.type()->has_check()) judged_.note("invariant");
+  if (!violation_) keep(typed_rules(plain, service));
 }
 
 void Checks::finish(const World& world, bool searches) {
   if (violation_) return;
   const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
   keep(Finding{plain.finding()});
+  if (plain.has_calls()) judged_.note("exactly_once");
+  if (std::ranges::count(plain.history().operations(), Outcome::ok, &Operation::outcome) != 0) {
+    judged_.note("linearizability");
+    judged_.note("acknowledged_survives");
+    if (world.options().workload.pipeline > 1) judged_.note("client_order");
+  }
   if (const kv::Service& service = kv::service_of(world.options().type);
       service.type() != nullptr) {
+    judged_.note("rebuilt_state");
     keep(judge_by_type(plain.history(), plain.log(), service));
     return compare_states(world, plain);
   }
@@ -159,13 +214,18 @@ void Checks::finish(const World& world, bool searches) {
                : HistoryVerdict{.finding =
                                     judge_by_log(plain.history(), plain.log(), starting_entries_)};
   search_was_cut_ = verdict.search_was_cut;
+  if (search_was_cut_) {
+    judged_.excuse("history_search", Excuse::search_limit);
+  } else if (searches && starting_entries_ == 0) {
+    judged_.note("history_search");
+  }
   keep(std::move(verdict.finding));
-  keep(no_early_expiry_.judge(plain, world.options().node, stamp_pace_.leaps()));
+  keep(no_early_expiry_.judge(plain, world.options().node, stamp_pace_.leaps(), judged_));
   if (!violation_ && whole_nodes_) compare_states(world, plain);
 }
 
 /// Replays the log once: the nodes are visited in the order of their applied index.
-Finding Checks::compare_keydirs(const World& world, const PlainRun& plain) const {
+Finding Checks::compare_keydirs(const World& world, const PlainRun& plain) {
   std::vector<NodeId> nodes;
   for (u32 id = 1; id <= world.size(); ++id) {
     const bool runs = world.is_up(NodeId{id}) && world.node(NodeId{id}).raft() != nullptr;
@@ -178,6 +238,7 @@ Finding Checks::compare_keydirs(const World& world, const PlainRun& plain) const
     const u64 applied = world.node(id).applied_index().value;
     SNOWFLK_ASSERT(applied <= committed_log_.entries().size());
     if (!replay.advance_to(plain.log(), applied)) return std::nullopt;  // the witness reports it
+    judged_.note("keydir_matches_map");
     const Instant now{world.now().value};
     // If the world has tampered with a key, the check of convergence judges that key.
     const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};

@@ -34,6 +34,7 @@
 #include "sim/check/state/state_digest.hpp"
 #include "sim/check/state/true_alarms.hpp"
 #include "sim/check/state/typed_states.hpp"
+#include "sim/check/storage/comes_back.hpp"
 #include "sim/check/storage/kept_for_others.hpp"
 #include "sim/check/storage/promises_kept.hpp"
 #include "sim/check/storage/snapshot_rules.hpp"
@@ -63,8 +64,15 @@ class Checks {
   /// The search without a witness reached its limit: it found no violation, but it gives no verdict
   /// either.
   [[nodiscard]] bool search_was_cut() const { return search_was_cut_; }
+  [[nodiscard]] Judged& judged() { return judged_; }
+  /// Tries several power cuts of each node now, if the world has such trials.
+  void try_power_cuts(const World& world);
+  /// No further power cut is tried. That saves time in a copy that is a trial itself.
+  void end_power_trials() { power_trials_ppm_ = 0; }
 
  private:
+  void observe_host(const World& world, const StepRecord& record, const StepView& view);
+  void try_power_cut(const World& world, NodeId id, u64 draw);
   void keep(Finding&& finding);
   [[gnu::cold]] void keep_violation(Violation&& violation);
   void observe_node(const StepView& view);
@@ -72,7 +80,7 @@ class Checks {
   void observe_figure3(const StepView& view);
   void compare_states(const World& world, const PlainRun& plain);
   void observe_events(const StepView& view);
-  Finding compare_keydirs(const World& world, const PlainRun& plain) const;
+  Finding compare_keydirs(const World& world, const PlainRun& plain);
 
   ElectionSafety election_safety_;
   LeaderAppendOnly leader_append_only_;
@@ -106,6 +114,10 @@ class Checks {
   TrueAlarms true_alarms_;
   TrueRemoval true_removal_;
   Leases leases_;
+  ModelAgrees model_agrees_;
+  ComesBack comes_back_;
+  u32 power_trials_ppm_;
+  Judged judged_;
   CommittedLog committed_log_;
   std::set<NodeId> only_voters_;  // Each of these has been the only voter at some time.
   u64 starting_entries_ = 0;

@@ -30,6 +30,10 @@ constexpr auto kRaftProperties = std::to_array<PropertyRow>({
      "A node confirms only the leader of its own term, so no deposed leader answers a read."},
     {"fresh_read_ids", "safety",
      "The ids under which a node asks for read indexes rise, also across restarts."},
+    {"fresh_reads", "safety",
+     "A node that lacks an applied entry would answer no read now. A copy of it gets a read, and "
+     "then the messages that are under way."},
+    {"true_beliefs", "safety", "What a node believes of another node or of its own disk is true."},
     {"contradictions", "safety",
      "A node refuses messages that no correct server sends, and no others. Only the option "
      "`impossible` brings such messages. The exhaustive search reports this name; a run reports "
@@ -93,6 +97,12 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
      "The keys and values of a node are those of a plain map that carried out the committed log. A "
      "key is marked as damaged only after damage to this disk, or to the disk of the single node "
      "that began the cluster."},
+    {"model_agrees", "safety",
+     "Along the whole log, a plain model agrees with the nodes on keys, values, deadlines, "
+     "sessions and watches."},
+    {"comes_back", "safety",
+     "A node would come back from a power cut now, and from further crashes during that start, "
+     "with all that it has promised."},
     {"equal_states", "safety",
      "Replicas of a user's type that applied the same index have equal fields, which are those of "
      "a replay of the log."},
@@ -108,7 +118,8 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
      "A node reports that states differ, or that its directory is an older copy, only if the "
      "simulator has done that, or has damaged a value of a single voter with learners. It finds "
      "damage, or turns to the copy of a hint, only if its disk "
-     "was damaged or has failed. So no repair hides a node that damages its own files."},
+     "was damaged or has failed. So no repair hides a node that damages its own files. It halts "
+     "only in a step in which its disk has failed."},
     {"stamps_never_fall", "safety",
      "The time stamps of the committed log never fall, whatever the nodes' clocks do."},
     {"no_early_expiry", "safety",
@@ -215,6 +226,9 @@ constexpr auto kHealedProperties = std::to_array<PropertyRow>({
      "At rest, a key counts down, expires in time without a write, and is erased on all nodes. "
      "From snowflk 0.3 on, a restart of all nodes gives it at most a second more, and the time "
      "of the log then reaches that of the clocks."},
+    {"connection_order", "safety",
+     "Connections that pipeline WATCH, MULTI, EXEC and WAIT by the server's rules lose no update, "
+     "read their own writes, and get a true count."},
     {"whole_scan", "safety",
      "At rest, a scan that asks one member after another returns each key exactly once."},
 });

@@ -53,7 +53,7 @@ Clients::Clients(const WorldOptions& world)
       nodes_(world.nodes),
       options_(world.workload),
       network_(world.network),
-      workload_(world.workload, service_->type(), commands_of(world)),
+      workload_(world.workload, service_->type(), commands_of(world), world.node),
       left_(world.workload.operations) {
   for (u32 i = 0; i < options_.clients; ++i) add_client(seed_, options_.timeout, false);
 }
@@ -179,7 +179,9 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* seen, Sch
     left_ -= 1;
     workload_.draw(number, client.commands, client.values, words_, seen);
     if (uses_session(number)) {
-      if (!is_read(*service_, words_[0]) && can_be_sent(*service_, words_)) {
+      const bool wraps = !is_read(*service_, words_[0]) ||
+                         (words_[0] == "GET" && happens(client.values, options_.edge_ppm));
+      if (wraps && can_be_sent(*service_, words_)) {
         client.session.wrap(words_);
       }
     } else if (options_.pipeline > 1) {
@@ -313,6 +315,7 @@ Returned Clients::finish(u32 client_id, OperationId operation, Outcome outcome,
   if (outcome == Outcome::ok) answered_ += 1;
   workload_.answered(client_id, history_, history_.operation(operation));
   client.session.ended(outcome, reply, client.values);
+  if (happens(client.values, options_.edge_ppm / 8)) client.session.close();
   go_on(client_id, schedule, event);
   return Returned{.client = client_id, .operation = operation, .outcome = outcome};
 }

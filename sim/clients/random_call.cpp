@@ -46,11 +46,14 @@ void append_part(const Part& part, const WordFor& word_for, std::vector<std::str
 }  // namespace
 
 void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words,
-               Caller caller) {
+               Caller caller, u32 favourites) {
   static const std::array kCalls{calls_of(Caller::admin), calls_of(Caller::client),
                                  calls_of(Caller::keyspace)};
   const std::vector<Call>& calls = kCalls[static_cast<std::size_t>(caller)];
-  const Call& call = calls[prng.below(calls.size())];
+  const bool is_favourite = favourites != 0 && prng.chance({1, 2});
+  const u64 die =
+      is_favourite ? mix64(u64{favourites} * 4 + prng.below(4)) : prng.below(calls.size());
+  const Call& call = calls[die % calls.size()];
   words.assign(1, std::string{call.name});
   for (const kv::Argument& argument : call.arguments) {
     if (argument.optional && prng.chance({1, 2})) continue;

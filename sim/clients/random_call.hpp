@@ -19,8 +19,8 @@ enum class Caller : u8 { admin, client, keyspace };
 using WordFor = std::function<std::string(std::string_view name)>;
 
 /// Replaces `words` by a random call. What may be repeated comes up to three times, and rarely up
-/// to `many` times.
+/// to `many` times. `favourites`: as in WorkloadOptions.
 void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words,
-               Caller caller = Caller::client);
+               Caller caller = Caller::client, u32 favourites = 0);
 
 }  // namespace snowflk::sim

@@ -18,6 +18,10 @@ class Session {
   void wrap(std::vector<std::string>& words);
   /// The last operation of the client has ended. `reply`: in RESP2.
   void ended(Outcome outcome, std::string_view reply, Prng& prng);
+  /// The next command closes the session. The client goes on using it until it is refused.
+  void close() {
+    if (!id_.empty()) late_ = {"SNOWFLK.SESSION", "CLOSE", id_};
+  }
 
  private:
   enum class Sent : u8 { other, open, call };

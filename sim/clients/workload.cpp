@@ -25,6 +25,22 @@ std::vector<std::string> odd_keys() {
   return keys;
 }
 
+std::vector<u64> edges_of(const NodeTimes& node) {
+  constexpr u64 kEdgeMax = 16 << 10;
+  std::vector<u64> edges{128,
+                         256,
+                         512,
+                         bitcask::kBlockBytes,
+                         node.batch_bytes_max,
+                         node.batch_bytes_max / 2,
+                         node.value_cache_bytes / 8};
+  for (const BoundRow& row : kBoundRows) {
+    if (row.field.name.contains("bytes")) edges.push_back(node.*row.field.member);
+  }
+  std::erase_if(edges, [](u64 edge) { return edge > kEdgeMax; });
+  return edges;
+}
+
 constexpr std::size_t kReadsMax = 100;       // of the final reads of keys
 constexpr std::size_t kTriesOfEachRead = 5;  // with random arguments
 
@@ -60,9 +76,11 @@ void draw_typed(const AnyType& type, const AnyMachine* seen, bool only_reads, Pr
 
 }  // namespace
 
-Workload::Workload(const WorkloadOptions& options, const AnyType* type, Commands commands)
+Workload::Workload(const WorkloadOptions& options, const AnyType* type, Commands commands,
+                   const NodeTimes& node)
     : type_(type),
       commands_(commands),
+      edges_(edges_of(node)),
       options_(options),
       string_keys_(options.keys - options.keys / 4),
       counter_keys_(options.keys / 4) {
@@ -80,7 +98,12 @@ std::size_t Workload::counter_key(Prng& prng) const {
 std::string Workload::fresh_value(u32 client, std::size_t key, Prng& values) {
   written_ += 1;
   std::string value = "c" + std::to_string(client) + "." + std::to_string(written_);
-  if (value.size() < options_.value_bytes) value.resize(options_.value_bytes, '.');
+  u64 bytes = options_.value_bytes;
+  if (happens(values, options_.edge_ppm)) {  // Keys and headers count too.
+    bytes = edges_[values.below(edges_.size())] + 2;
+    bytes -= std::min(bytes, octaves(values, 1, 255));
+  }
+  if (value.size() < bytes) value.resize(bytes, '.');
   if (happens(values, options_.empty_ppm)) value.clear();
   last_values_[key] = value;
   return value;
@@ -113,7 +136,7 @@ void Workload::draw_any(u32 client, Prng& prng, std::vector<std::string>& words)
   // Neither a command nor its reply may exceed its limit. So long values come in short commands.
   constexpr std::size_t kWordsWithLongValues = 8;
   constexpr u64 kWordBytesMax = 1 << 20;
-  const u64 fitting = kWordBytesMax / (options_.value_bytes + 100);
+  const u64 fitting = kWordBytesMax / (options_.value_bytes + 100 + options_.edge_ppm / 64);
   const u64 many = options_.long_value_bytes > 0 ? 3 : std::min<u64>(options_.keys, fitting);
   std::size_t key = 0;
   const auto word_for = [&](std::string_view name) -> std::string {
@@ -125,7 +148,7 @@ void Workload::draw_any(u32 client, Prng& prng, std::vector<std::string>& words)
     if (name != "value") return any_number(prng);
     return any_value(client, key, prng, words.size() < kWordsWithLongValues);
   };
-  draw_call(prng, many, word_for, words);
+  draw_call(prng, many, word_for, words, Caller::client, options_.favourites);
 }
 
 std::size_t Workload::final_reads() const {

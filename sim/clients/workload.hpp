@@ -26,7 +26,7 @@ class Workload {
   Workload() = default;
   /// `type`: a user's; null: the key-value store.
   explicit Workload(const WorkloadOptions& options, const AnyType* type = nullptr,
-                    Commands commands = Commands::all);
+                    Commands commands = Commands::all, const NodeTimes& node = {});
 
   /// Replaces `words` by the next command of `client`. Three quarters of the keys hold strings
   /// ("k0", "k1" …), the rest counters ("n0" …); few commands use the wrong kind. `values` decides
@@ -58,6 +58,7 @@ class Workload {
 
   const AnyType* type_ = nullptr;
   Commands commands_ = Commands::all;
+  std::vector<u64> edges_;  // the sizes at which a node takes another path
   WorkloadOptions options_;
   std::vector<std::string> keys_;         // for strings, then for counters, then odd ones
   std::size_t string_keys_ = 0;           // how many hold strings
@@ -65,8 +66,8 @@ class Workload {
   std::vector<std::string> last_values_;  // by key: the last value of any command, for IFEQ
   u64 written_ = 0;
   std::map<u32, std::vector<std::string>> watched_;  // by client: the words of its preconditions
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_, commands_), options_, keys_, string_keys_, counter_keys_,
-                last_values_, written_, watched_);
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_, commands_, edges_), options_, keys_, string_keys_,
+                counter_keys_, last_values_, written_, watched_);
 };
 
 }  // namespace snowflk::sim

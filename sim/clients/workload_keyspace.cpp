@@ -33,6 +33,15 @@ std::optional<std::string> plausible_word(std::string_view name, Prng& prng) {
   return std::nullopt;
 }
 
+/// Such a deadline often falls on the stamp of an entry.
+std::optional<std::string> edge_word(std::string_view name, Prng& prng) {
+  const i64 soon = kWorldBeganMs + static_cast<i64>(prng.below(8'000));
+  if (name.starts_with("unix-")) return std::to_string(name == "unix-seconds" ? soon / 1000 : soon);
+  if (name == "milliseconds") return std::to_string(prng.below(24));
+  if (name == "offset") return std::to_string(octaves(prng, u64{1}, u64{16'384}));
+  return plausible_word(name, prng);
+}
+
 bool is_encodable(const std::vector<std::string>& words) {
   std::vector<std::byte> bytes;
   return kv::encode_command(std::vector<std::string_view>(words.begin(), words.end()), bytes)
@@ -48,7 +57,8 @@ void Workload::draw_single(u32 client, Prng& prng, std::vector<std::string>& wor
     if (name == "key" || name == "newkey") return keys_[key = any_key(prng)];
     if (name == "comparison") return last_values_[key];
     if (name == "value") return any_value(client, key, prng, words.size() < 4);
-    const auto word = plausible_word(name, prng);
+    const auto word =
+        happens(prng, options_.edge_ppm) ? edge_word(name, prng) : plausible_word(name, prng);
     return word && !prng.chance({1, 16}) ? *word : any_number(prng);
   };
   if (prng.chance({1, 4})) {
@@ -58,7 +68,7 @@ void Workload::draw_single(u32 client, Prng& prng, std::vector<std::string>& wor
     return words.push_back(word_for("milliseconds"));
   }
   do {
-    draw_call(prng, 3, word_for, words, Caller::keyspace);
+    draw_call(prng, 3, word_for, words, Caller::keyspace, options_.favourites);
   } while (words[0].starts_with("flush") && prng.chance({2, 3}));
 }
 

@@ -73,7 +73,8 @@ void Disk::start(Lane lane, Schedule& schedule, u32 incarnation) {
   if (state.queue.empty()) return;
   const VirtualTime from = std::max(schedule.now(), stalled_until_);
   draw_go(state.queue.front());
-  const Duration length = duration_of(state.queue.front());
+  Duration length = duration_of(state.queue.front());
+  if (lane == Lane::background) length = length + geometric(latency_, options_.background_delay);
   schedule_front(lane, schedule, incarnation, from + length);
 }
 

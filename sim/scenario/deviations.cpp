@@ -49,7 +49,8 @@ std::expected<Deviations, ParseError> parse_deviations(const Value& file) {
     for (std::size_t at = 0; at < forks->items.size(); ++at) {
       const Value& fork = forks->items[at];
       const ForkPoint point{.event = number_at(fork, "event", 0),
-                            .seed = number_at(fork, "seed", 0)};
+                            .seed = number_at(fork, "seed", 0),
+                            .fault_at = static_cast<u32>(number_at(fork, "fault_at", 0))};
       if (!deviations.forks.empty() && point.event < deviations.forks.back().event) {
         return std::unexpected(ParseError{.line = fork.line,
                                           .path = fmt::format("$.forks[{}].event", at),
@@ -91,7 +92,9 @@ std::string write(const std::vector<ForkPoint>& forks) {
   std::vector<std::string> items;
   items.reserve(forks.size());
   for (const ForkPoint& fork : forks) {
-    items.push_back(fmt::format(R"({{"event": {}, "seed": {}}})", fork.event, fork.seed));
+    const std::string fault =
+        fork.fault_at == 0 ? "" : fmt::format(R"(, "fault_at": {})", fork.fault_at);
+    items.push_back(fmt::format(R"({{"event": {}, "seed": {}{}}})", fork.event, fork.seed, fault));
   }
   return fmt::format(R"("forks": [{}])", fmt::join(items, ", "));
 }

@@ -31,6 +31,7 @@ struct CrashPoint {
 struct ForkPoint {
   u64 event = 0;  // so many events come before the fork
   u64 seed = 0;
+  u32 fault_at = 0;  // A random fault is aimed at this node; 0: at none.
   friend bool operator==(const ForkPoint&, const ForkPoint&) = default;
 };
 

@@ -33,7 +33,7 @@ WorldOptions without_draws(WorldOptions options) {
   options.disk.write_mean = quiet.disk.write_mean;
   options.disk.sync_mean = quiet.disk.sync_mean;
   options.disk.write_error_ppm = options.disk.sync_error_ppm = options.disk.read_error_ppm = 0;
-  options.disk.short_ppm = 0;
+  options.disk.short_ppm = options.disk.slow_read_ppm = 0;
   // The script has a step for each operation that a full disk refused, so no real limit is needed.
   // A capacity that is never reached keeps the check little_room on.
   if (options.disk.capacity_bytes != 0 || options.disk.weak_capacity_bytes != 0) {
@@ -43,6 +43,7 @@ WorldOptions without_draws(WorldOptions options) {
   options.disk.weak_capacity_bytes = 0;
   options.disk.weak_delay = Duration{0};
   options.faults = FaultOptions{};
+  options.clock.tick = options.clock.wake_delay_max = options.disk.background_delay = Duration{0};
   options.workload = quiet.workload;
   options.safety_only = false;  // The file of a schedule cannot say it.
   options.chaos = Duration{0};

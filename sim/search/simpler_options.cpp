@@ -60,6 +60,9 @@ void add_fields(std::vector<Disturbance>& all) {
 
 std::vector<Disturbance> all_disturbances() {
   std::vector<Disturbance> all;
+  all.push_back({"power_trials", [](WorldOptions& options) { options.node.power_trials_ppm = 0; }});
+  all.push_back(
+      {"connection_trial", [](WorldOptions& options) { options.node.connection_trial = false; }});
   // Before the faults: a schedule that relies on a full disk needs long words.
   add_fields<&WorldOptions::disk>(all);
   add_fields<&WorldOptions::faults>(all);

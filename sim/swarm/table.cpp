@@ -57,6 +57,7 @@ constexpr DrawRow kDraws[] = {
     {draw_disk_times,             kAll,     any,            1, kToday,  6},
     {draw_disk_faults,            {1, 2},   any,            1, kToday,  7},
     {draw_lane_faults,            {1, 2},   mixed,         10, kToday, 12},
+    {draw_slow_background,        {1, 2},   modern,        13, kToday,  8},
     {draw_reliable_disks,         {3, 10},  any,            1, kToday,  9},
     // Damage
     {draw_rot,                    {1, 2},   any,            1, kToday,  8},
@@ -72,6 +73,7 @@ constexpr DrawRow kDraws[] = {
     {draw_clock_leaps,            {1, 4},   modern,        12, kToday,  3},
     {agree_on_time,               kAll,     modern,        12, kToday,  1},
     {draw_right_clocks,           {3, 4},   any,           13, kToday,  2},
+    {draw_ticks,                  {1, 4},   modern,        13, kToday,  5},
     {draw_leases,                 {1, 4},   modern,        11, kToday,  4},
     // Operators
     {draw_stops,                  {1, 4},   faulty,         8, kToday,  3},
@@ -95,6 +97,7 @@ constexpr DrawRow kDraws[] = {
     {draw_all_commands,           {1, 2},   any,            8, kToday,  5},
     {draw_keyspace_commands,      {1, 2},   modern,        12, kToday,  4},
     {draw_reading_transactions,   {1, 2},   modern,        13, kToday,  3},
+    {draw_edges_and_favourites,   {1, 2},   modern,        13, kToday,  6},
     {draw_pipelines,              {1, 4},   any,            8, kToday,  6},
     {draw_pipelines,              {1, 4},   mixed,         10, kToday, 17},
     {draw_readers,                {1, 8},   any,            8, kToday, 10},
@@ -107,6 +110,7 @@ constexpr DrawRow kDraws[] = {
     {draw_short_steps,            {1, 2},   any,            3, kToday,  3},
     {draw_small_bounds,           kAll,     any,           10, kToday,  7},
     {draw_later_bounds,           {1, 3},   modern,        13, kToday,  4},
+    {draw_varied_settings,        {1, 4},   modern,        13, kToday,  7},
     {draw_storage_features,       {1, 2},   any,            8, kToday, 14},
     {draw_server_storage,         {7, 8},   any,           10, kToday,  2},
     {draw_introductions,          {1, 3},   any,           10, kToday,  3},
@@ -124,6 +128,8 @@ constexpr DrawRow kDraws[] = {
     {apply_mixed_focuses,         kAll,     mixed,         10, kToday, 16},
     {draw_early_focus,            {15, 48}, faulty,         8, 9,      16},
     {draw_server_focus,           {5, 32},  faulty,         9, 9,       1},
+    {draw_from_ranges,            {2, 3},   modern,        13, kToday,  9},
+    {draw_trials,                 {1, 2},   any,           13, kToday, 10},
     // Limits
     {keep_within_bounds,          kAll,     faulty,        10, kToday, 18},
     {fit_state_bound,             kAll,     any,           10, kToday, 19},

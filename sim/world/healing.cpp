@@ -50,14 +50,16 @@ void Healing::begin(World& world) {
   SNOWFLK_ASSERT(!healed_);
   healed_ = true;
   world.schedule().end_priorities();
+  world.schedule().end_delays();
   world.faults().stop();
   world.lives().traps().disarm();
   world.links().mend_all(ReleaseOrder::drawn, world.present());
   world.links().calm(world.options().network);
   DiskOptions sound = world.options().disk;
   sound.write_error_ppm = sound.sync_error_ppm = sound.read_error_ppm = sound.short_ppm = 0;
-  sound.garbage_ppm = sound.lying_sync_ppm = 0;
+  sound.garbage_ppm = sound.lying_sync_ppm = sound.slow_read_ppm = 0;
   sound.capacity_bytes = 0;
+  sound.background_delay = Duration{0};
   for (Host& at : world.lives().hosts()) mend_node(world, at, sound);
   redirect_clients(world);
 }

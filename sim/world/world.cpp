@@ -61,6 +61,7 @@ World::World(const WorldOptions& options)
       clients_(options),
       faults_(options.seed, options.nodes, options.faults, options.protocol),
       aim_(options.seed) {
+  schedule_.set_delays(options.clock.tick, options.clock.wake_delay_max);
   for (u32 id = 1; id <= options.nodes; ++id) {
     schedule_.push(Pending{.at = now(), .node = id, .kind = EventKind::boot});
   }

@@ -43,3 +43,22 @@ function(snowflk_mutate program)
   target_link_libraries(mutant_${program} PRIVATE ${libraries})
   target_link_options(mutant_${program} PRIVATE LINKER:--allow-multiple-definition)
 endfunction()
+
+# The command with a core that tells `sim hunt` its edges and comparisons (tools/corpus).
+file(GLOB_RECURSE traced_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/core/*.cpp)
+list(FILTER traced_sources INCLUDE REGEX "/core/(raft|bitcask|machine|kv|node)/")
+list(FILTER traced_sources EXCLUDE REGEX "/testing/|/invariants[.]cpp")
+add_library(snowflk_core_traced OBJECT EXCLUDE_FROM_ALL ${traced_sources})
+target_link_libraries(snowflk_core_traced PRIVATE snowflk_core_options)
+target_compile_options(snowflk_core_traced PRIVATE
+  -O1 -fno-exceptions -fno-rtti -fsanitize-coverage=trace-pc,trace-cmp)
+set_target_properties(snowflk_core_traced PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+foreach(part raft bitcask node)
+  snowflk_join(snowflk_core_traced traced_${part} ../core/${part}/)
+endforeach()
+snowflk_join(snowflk_core_traced traced_machines)
+add_executable(snowflk_traced EXCLUDE_FROM_ALL $<TARGET_OBJECTS:snowflk_core_traced>
+  $<TARGET_OBJECTS:snowflk> ${PROJECT_SOURCE_DIR}/tools/plant/traced.cpp)
+target_link_libraries(snowflk_traced PRIVATE snowflk_program snowflk_core_options)
+target_link_options(snowflk_traced PRIVATE LINKER:--allow-multiple-definition)
+target_compile_options(snowflk_traced PRIVATE -O2)

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/nearest.hpp"
+#include "sim/check/outcomes.hpp"
 #include "sim/check/property_table.hpp"
 #include "sim/scenario/file/key_tables.hpp"
 
@@ -23,6 +24,10 @@ std::string property_tables() {
     for (const sim::PropertyRow& row : group.rows) {
       text += fmt::format("| `{}` | {} | {} |\n", row.name, row.kind, row.rule);
     }
+  }
+  text += "\n## Why a property was not judged\n\n| reason | meaning |\n| --- | --- |\n";
+  for (const sim::ExcuseRow& row : sim::excuse_rows()) {
+    text += fmt::format("| `{}` | {} |\n", name_of(row.excuse), row.meaning);
   }
   return text;
 }

@@ -14,6 +14,7 @@ Subcommands all_commands() {
       sim_command("list", add_sim_list, Needs::our_raft),
       sim_command("run", add_sim_run),
       sim_command("swarm", add_sim_swarm),
+      sim_command("hunt", add_sim_hunt),
       sim_command("campaign", add_sim_campaign),
       sim_command("replay", add_sim_replay),
       sim_command("bisect", add_sim_bisect),

@@ -3,12 +3,6 @@
 # functions and variables.
 # shellcheck disable=SC2154
 
-folder=$work/random
-rm -rf "$folder"
-mkdir "$folder"
-[ -n "$drawn_by" ] || drawn_by=$(git rev-parse HEAD) || fail "--random needs --seed outside git"
-# Some of them do not compile, so more are drawn.
-population=$("$plant" draw . "$drawn_by" $((2 * sample + 20)) "$folder") || exit 2
 : >"$built/tests/mutant.cpp"
 tools/build mutant_snowflk
 

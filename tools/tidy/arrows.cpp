@@ -49,15 +49,15 @@ const std::array kLayers{
            {"os", "config", "access", "net", "http", "disk", "peers", "redis", "watch", "server",
             "embedded", "client", "node"}},
     Layers{"sim",
-           {"base", "workers", "swarm", "network", "disk", "history", "clients", "state", "journal",
-            "protocol", "world", "check", "story", "trace_file", "scenario", "chain", "search",
-            "timeline", "page"}},
+           {"base",     "workers", "swarm",    "network", "disk",     "history", "clients",
+            "state",    "journal", "protocol", "world",   "check",    "story",   "trace_file",
+            "scenario", "chain",   "search",   "hunt",    "timeline", "page"}},
     Layers{"sim/world", {"links", "plan", "nodes"}},
     Layers{"sim/check", {"spec", "raft", "node", "clients", "state", "storage", "convergence"}},
     Layers{"sim/scenario", {"syntax"}},
     Layers{"tools/cli",
-           {"base", "run", "gallery", "campaign", "explore", "replay", "shrink", "testing", "tlc",
-            "data", "server", "demo"}},
+           {"base", "run", "gallery", "campaign", "explore", "replay", "shrink", "hunt", "testing",
+            "tlc", "data", "server", "demo"}},
 };
 
 /// The only headers with a dot in their names that core may include. They are for the processor's

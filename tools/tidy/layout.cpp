@@ -18,7 +18,8 @@ int columns_of(std::string_view line) {
 /// Whether the file's lines are limited. Prose and data may be as wide as they need.
 bool has_columns(std::string_view path) {
   return !path.ends_with(".md") && !path.ends_with(".json") && !path.ends_with(".golden") &&
-         !path.ends_with(".mutant") && !path.ends_with(".txt") && !path.ends_with(".html");
+         !path.ends_with(".mutant") && !path.ends_with(".txt") && !path.ends_with(".html") &&
+         !path.ends_with(".corpus");
 }
 
 }  // namespace

@@ -10,7 +10,6 @@ namespace {
 
 /// Hints may always waste so much.
 constexpr u64 kHintSlackBytes = kShippedBounds.hints_max * kBlockBytes;
-constexpr u64 kInlineStateBytesMax = 2 * kBlockBytes;
 
 bool uses_state_hints(const Store& store) { return store.newest_format() > kSizedFormat; }
 
@@ -71,7 +70,8 @@ void Snapshots::freeze(LogIndex index, std::vector<std::byte>&& state, MergedFil
 }
 
 bool Snapshots::write_frozen(Instant now, const Records& records, Store& store, Output out) {
-  const bool is_apart = uses_state_hints(store) && state_.size() > kInlineStateBytesMax;
+  const bool is_apart =
+      uses_state_hints(store) && state_.size() > store.bounds().inline_state_bytes_max;
   if (!file_.done()) {
     if (writes_state_) return file_.go_on(now, {.keys = Keydir{0}, .state = state_}, store, out);
     return file_.go_on(now,

@@ -15,8 +15,12 @@ bool is_in_place(const SegmentScan& scan, std::size_t at) {
     const Piece& second = scan.pieces[later];
     return first.headed() && second.headed() && first.header.sequence + 1 == second.header.sequence;
   };
-  if (at > 0) return follows(at);
-  return std::ranges::count_if(scan.pieces, &Piece::headed) == 1 || follows(1);
+  if (at == 0) return std::ranges::count_if(scan.pieces, &Piece::headed) == 1 || follows(1);
+  // A misdirected read may hold several batches. They then stand in their own place too.
+  const auto is_same = [&](const Piece& piece) {
+    return piece.headed() && piece.header.sequence == scan.pieces[at].header.sequence;
+  };
+  return follows(at) && std::ranges::count_if(scan.pieces, is_same) == 1;
 }
 
 std::vector<BatchExtent> extents_of(const Recovery& recovery) {

@@ -9,11 +9,11 @@ namespace snowflk::node {
 /// A copyable value.
 class Reaper {
  public:
-  void go_on(Instant now, bitcask::Records& records) {
+  void go_on(Instant now, bitcask::Records& records, const NodeBounds& bounds) {
     if (now < deadline(records)) return;
     table_ = (table_ + 1) % records.deadlines().keys().tables();
     reaped_ += records.reap(table_);
-    next_at_ = now + kPause;
+    next_at_ = now + milliseconds(static_cast<i64>(bounds.reap_pause_ms));
   }
   [[nodiscard]] Instant deadline(const bitcask::Records& records) const {
     return records.deadlines().expired() == 0 ? kNever : next_at_;
@@ -22,8 +22,6 @@ class Reaper {
   [[nodiscard]] u64 reaped() const { return reaped_; }
 
  private:
-  static constexpr Duration kPause = milliseconds(3);
-
   std::size_t table_ = 0;
   Instant next_at_;
   u64 reaped_ = 0;

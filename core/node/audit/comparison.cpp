@@ -11,7 +11,6 @@ namespace {
 
 // In longest election timeouts.
 constexpr i64 kRoundSoon = 1;
-constexpr i64 kRoundInterval = 10;
 constexpr i64 kRoundLength = 4;  // counted again from the leader's own answer
 /// During a sweep, so many pauses make up one timeout.
 constexpr i64 kSweepRounds = 64;
@@ -56,7 +55,8 @@ Comparison::Comparison(const Options& options)
     : members_(options.voters),
       self_(options.self),
       timeout_(options.election_timeout_max),
-      slice_keys_(options.bounds.slice_keys) {}
+      slice_keys_(options.bounds.slice_keys),
+      interval_(static_cast<i64>(options.bounds.timeouts_per_comparison)) {}
 
 void Comparison::set_members(const raft::Configuration& members, LogIndex index) {
   const auto moved = [&](u32 bits) {
@@ -121,7 +121,7 @@ std::optional<wire::Compared> Comparison::conclude(Instant now) {
     return std::nullopt;
   }
   silent_ = 0;
-  due_at_ = now + pause(hurried_ ? kRoundSoon : kRoundInterval);
+  due_at_ = now + pause(hurried_ ? kRoundSoon : interval_);
   return wire::Compared{.index = std::exchange(round_, {}),
                         .slice = slice_,
                         .hashes = table_,

@@ -136,6 +136,7 @@ class Comparison {
   NodeId self_;
   Duration timeout_;
   u64 slice_keys_;
+  i64 interval_;  // between two rounds, in longest election timeouts
 
   Term term_;                // in which this node leads
   Instant due_at_ = kNever;  // when the next round begins, or the present one ends
@@ -156,9 +157,10 @@ class Comparison {
   Sweep dispute_;        // through the keys on which no majority has agreed since
   ComparisonResult result_;
   LogIndex confirmed_;
-  SNOWFLK_STATE(members_, configured_, self_, timeout_, SNOWFLK_NOT_STATE(slice_keys_), term_,
-                due_at_, round_, slice_, awaited_, silent_, hurried_, table_, task_, hash_, cursor_,
-                suspects_, swept_, suspicion_, disputed_in_, dispute_, result_, confirmed_);
+  SNOWFLK_STATE(members_, configured_, self_, timeout_, SNOWFLK_NOT_STATE(slice_keys_, interval_),
+                term_, due_at_, round_, slice_, awaited_, silent_, hurried_, table_, task_, hash_,
+                cursor_, suspects_, swept_, suspicion_, disputed_in_, dispute_, result_,
+                confirmed_);
 };
 
 }  // namespace snowflk::node

@@ -14,14 +14,15 @@ namespace snowflk::node {
 class StepBudget {
  public:
   void begin_step(const NodeBounds& bounds) {
+    work_max_ = bounds.work_per_wake_max;
     entries_ = bounds.applies_per_step_max;
     reply_bytes_ = bounds.reply_bytes_per_step_max;
   }
   void renew_work() { entry_work_ = read_work_ = 0; }
 
   [[nodiscard]] bool may_answer() const { return entries_ != 0 && reply_bytes_ != 0; }
-  [[nodiscard]] bool may_apply() const { return may_answer() && entry_work_ < kWorkMax; }
-  [[nodiscard]] bool may_read() const { return may_answer() && read_work_ < kWorkMax; }
+  [[nodiscard]] bool may_apply() const { return may_answer() && entry_work_ < work_max_; }
+  [[nodiscard]] bool may_read() const { return may_answer() && read_work_ < work_max_; }
   [[nodiscard]] bool spent() const { return !may_apply() || !may_read(); }
 
   /// `work` has the unit of machine::Query::spend(). A command is never split.
@@ -34,13 +35,12 @@ class StepBudget {
   void spend_reply(u64 bytes) { reply_bytes_ -= std::min(reply_bytes_, bytes); }
 
  private:
-  static constexpr u64 kWorkMax = 4 << 20;  // a few milliseconds
-
+  u64 work_max_ = 0;
   u64 entries_ = 0;
   u64 reply_bytes_ = 0;
   u64 entry_work_ = 0;
   u64 read_work_ = 0;
-  SNOWFLK_STATE(SNOWFLK_NOT_STATE(entries_, reply_bytes_), entry_work_, read_work_);
+  SNOWFLK_STATE(SNOWFLK_NOT_STATE(work_max_, entries_, reply_bytes_), entry_work_, read_work_);
 };
 
 }  // namespace snowflk::node

@@ -57,7 +57,8 @@ void NoEarlyExpiry::observe(const StepView& view) {
   majority_error_ = std::max(majority_error_, -view.state->members().majority_reached(rightness));
 }
 
-Finding NoEarlyExpiry::judge(const PlainRun& run, const NodeTimes& options, Duration leaps) const {
+Finding NoEarlyExpiry::judge(const PlainRun& run, const NodeTimes& options, Duration leaps,
+                             Judged& judged) const {
   if (!has_deadlines_ || !options.agrees_on_time) return std::nullopt;
   constexpr i64 kSpareMs = 10 + 5;  // the stated ones, and those of rounding
   const i64 allowed = kSpareMs + 2 * majority_error_ + drift_over(options.heartbeat_interval * 80) +
@@ -76,7 +77,12 @@ Finding NoEarlyExpiry::judge(const PlainRun& run, const NodeTimes& options, Dura
                                                given_in, index, lead - lead_max)};
     }
     const auto span = spans.find(entry.payload_hash);
-    if (span == spans.end() || entry.version < wire::ClockProbe::kSince) continue;
+    if (span == spans.end()) continue;
+    if (entry.version < wire::ClockProbe::kSince) {
+      judged.excuse("no_early_expiry", Excuse::older_release);
+      continue;
+    }
+    judged.note("no_early_expiry");
     const i64 lead =
         entry.time.value - fastest_ms(span->second.at) + span->second.ms / 100 + allowed;
     if (lead < lead_max) given_in = index;

@@ -54,6 +54,7 @@ class SessionModel {
     open_.at(call.tag.session).bytes = bytes;
     keep_bounds();
   }
+  [[nodiscard]] PlainRun::SessionCount count() const { return {open_.size(), bytes()}; }
 
  private:
   struct Session {
@@ -105,10 +106,13 @@ u64 stored_bytes(std::string_view resp) {
 
 /// Makes each entry of a session its command, or a no-op. `replay` gives the replies.
 template <class Replay>
-void unwrap(const std::map<u64, Meaning>& meanings, const NodeBounds& bounds, Replay& replay,
-            CommittedLog& log) {
+std::vector<PlainRun::SessionCount> unwrap(const std::map<u64, Meaning>& meanings,
+                                           const NodeBounds& bounds, Replay& replay,
+                                           CommittedLog& log) {
   SessionModel sessions{bounds};
+  std::vector<PlainRun::SessionCount> counts;
   for (u64 at = 0; at < log.entries().size(); ++at) {
+    counts.push_back(sessions.count());
     const auto meaning = meanings.find(log.entries()[at].payload_hash);
     if (meaning == meanings.end()) continue;
     const bool runs = sessions.take(meaning->second, at + 1, log.entries()[at].time);
@@ -118,6 +122,8 @@ void unwrap(const std::map<u64, Meaning>& meanings, const NodeBounds& bounds, Re
       sessions.store_reply(meaning->second, stored_bytes(replay.reply(at)));
     }
   }
+  counts.push_back(sessions.count());
+  return counts;
 }
 
 u64 hash_of_open(const NodeBounds& bounds) {
@@ -185,10 +191,10 @@ PlainRun::PlainRun(const History& history, const CommittedLog& log, const WorldO
   log_ = log;
   if (service.type() != nullptr) {
     TypedReplay replay{*history_, service, TypedReplay::States::kept};
-    unwrap(meanings, options.node, replay, *log_);
+    sessions_ = unwrap(meanings, options.node, replay, *log_);
   } else {
     LogReplay replay{*history_, starting_entries};
-    unwrap(meanings, options.node, replay, *log_);
+    sessions_ = unwrap(meanings, options.node, replay, *log_);
   }
 }
 

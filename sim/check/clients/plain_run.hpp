@@ -23,8 +23,17 @@ class PlainRun {
   [[nodiscard]] const CommittedLog& log() const { return log_ ? *log_ : committed_; }
   /// A client got a reply that the model of sessions does not give.
   [[nodiscard]] const Finding& finding() const { return finding_; }
+  /// How many sessions there are, and the bytes of their stored replies.
+  using SessionCount = std::pair<u64, u64>;
+  [[nodiscard]] SessionCount sessions_after(u64 entries) const {
+    return sessions_.empty() ? SessionCount{} : sessions_[entries];
+  }
+  [[nodiscard]] bool has_calls() const {
+    return std::ranges::any_of(sessions_, [](const SessionCount& one) { return one.second != 0; });
+  }
 
  private:
+  std::vector<SessionCount> sessions_;
   const History& recorded_;
   const CommittedLog& committed_;
   std::optional<History> history_;

@@ -39,6 +39,7 @@ Replied replied(const StepView& view) {
 
 Finding BoundedSteps::observe(const StepView& view) const {
   if (view.events.empty() && view.replies.empty()) return std::nullopt;
+  view.judges("bounded_steps");
   u32 applies = 0;
   for_each_event(view, Overloaded{[&](const node::Applied&) { applies += 1; }, [](const auto&) {}});
   const Replied replies = replied(view);

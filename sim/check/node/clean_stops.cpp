@@ -63,6 +63,8 @@ Finding CleanStops::observe(const StepView& view) {
     if (Finding finding = answers(view)) return finding;
   }
   if (!told_[view.node.value - 1]) return std::nullopt;
+  view.judges("clean_stops");
+  if (view.state != nullptr) grace_ = view.state->options().election_timeout_max * 4;
   if (Finding finding = steps_down(view)) return finding;
   if (view.halt.empty()) return stays(view);
   Finding finding = halts(view);

@@ -48,9 +48,11 @@ std::optional<Violation> misread(NodeId node, const FrameDelivered& frame,
 
 }  // namespace
 
-Finding frame_reading(const StepRecord& record) {
+Finding frame_reading(const StepRecord& record, Judged& judged) {
   const auto* frame = std::get_if<FrameDelivered>(&record.what);
   if (frame == nullptr || !frame->is_read) return std::nullopt;
+  if (frame->damaged) judged.note("damaged_frame");
+  if (frame->ahead != 0) judged.note("foreign_frame");
   const bool is_plain = !frame->damaged && !frame->foreign && frame->ahead == 0;
   if (is_plain && frame->channel != node::Channel::stream) return std::nullopt;
   return misread(record.node, *frame, frame_refusal(record.effects->events));

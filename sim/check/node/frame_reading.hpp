@@ -7,6 +7,6 @@
 
 namespace snowflk::sim {
 
-Finding frame_reading(const StepRecord& record);
+Finding frame_reading(const StepRecord& record, Judged& judged);
 
 }  // namespace snowflk::sim

@@ -23,7 +23,7 @@ Finding StampPace::observe(const StepView& view) {
   if (!applies_ || view.state == nullptr) return std::nullopt;
   const node::Options& options = view.state->options();
   applies_ = options.agrees_on_time && options.version >= wire::ClockReading::kSince;
-  if (!applies_) return std::nullopt;
+  if (!applies_) return view.excuse("stamp_pace", Excuse::older_release);
   constexpr i64 kRoundingMs = 3;
   const i64 ms = view.at.value / milliseconds(1).value;
   const i64 fastest = ms + ms * kDriftPpmMax / 1'000'000;
@@ -42,6 +42,7 @@ Finding StampPace::observe(const StepView& view) {
   }
   const LogIndex last = view.log->last_index();
   if (seen.term == view.term && seen.index == last) return std::nullopt;
+  view.judges("stamp_pace");
   const i64 stamp = view.state->store().time_at(last).value;
   const i64 base = stamp - view.clock.value / milliseconds(1).value;
   i64 behind = seen.term == view.term ? std::max<i64>(seen.base - base, 0) : 0;

@@ -9,6 +9,7 @@ Finding StampsNeverFall::observe(const StepView& view) {
   Finding finding;
   const auto check = [&](const node::Applied& applied) {
     if (finding || view.state == nullptr || applied.index != checked_.next()) return;
+    view.judges("stamps_never_fall");
     const WallTime stamp = view.state->store().time_at(applied.index);
     if (stamp < last_) {
       finding =

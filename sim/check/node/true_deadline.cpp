@@ -5,22 +5,10 @@
 #include "core/base/hash.hpp"
 #include "core/node/node.hpp"
 #include "sim/base/user_frame.hpp"
+#include "sim/check/node/drawn_step.hpp"
 
 namespace snowflk::sim {
 namespace {
-
-/// The time decides, so a recorded schedule is judged at the same steps as its run.
-bool is_drawn_for_waking(const StepView& view) {
-  constexpr u64 kStepsPerCopy = 128;
-  constexpr u64 kRowsPerCopy = 1024;
-  const u64 drawn = mix64(static_cast<u64>(view.at.value) + view.node.value);
-  if (drawn % kStepsPerCopy != 0) return false;
-  // A large node is copied less often, so the cost of a step does not grow with the data.
-  const u64 entries =
-      view.log == nullptr ? 0 : view.log->last_index().next() - view.log->first_index();
-  const u64 rows = view.state->replica().records().keydir().size() + entries;
-  return drawn / kStepsPerCopy % (1 + rows / kRowsPerCopy) == 0;
-}
 
 /// Empty: the step has done nothing.
 std::string work_in(const node::Effects& effects) {
@@ -34,7 +22,8 @@ std::string work_in(const node::Effects& effects) {
 
 Finding true_deadline(const StepView& view) {
   if (view.state == nullptr || !view.halt.empty() || view.deadline <= view.clock) return {};
-  if (!is_drawn_for_waking(view)) return std::nullopt;
+  if (!is_drawn_for_copy(view, 128)) return std::nullopt;
+  view.judges("true_deadline");
   // A merge takes several steps before its first effect.
   constexpr int kStepsMax = 100;
   node::Node copy = *view.state;

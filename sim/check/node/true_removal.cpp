@@ -7,9 +7,10 @@
 
 namespace snowflk::sim {
 
-Finding TrueRemoval::observe(const World& world, NodeId stepped) {
+Finding TrueRemoval::observe(const World& world, NodeId stepped, Judged& judged) {
   // A number is never used twice. So a member that is still listed later was not removed.
   const node::MemberDirectories& directories = world.node(stepped).directories();
+  if (directories.is_removed()) judged.note("true_removal");
   if (directories.is_removed() && directories.as_of() <= index_ &&
       (members_ & set_of(stepped)) != 0) {
     return Violation{

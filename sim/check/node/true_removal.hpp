@@ -10,7 +10,7 @@ class World;
 class TrueRemoval {
  public:
   /// After each step of a whole node.
-  Finding observe(const World& world, NodeId stepped);
+  Finding observe(const World& world, NodeId stepped, Judged& judged);
 
  private:
   // The members before the step, as bits, and the entry that names them.

@@ -33,6 +33,9 @@ std::string_view words_of(raft::Contradiction contradiction) {
 Finding Contradictions::observe(const StepView& view) const {
   Finding finding;
   const auto expected = contradiction_in(view.impossible);
+  if (expected) view.judges("contradictions");
+  if (!view.heard_from.nobody()) view.judges("answers_match_questions");
+  if (!view.heard_from.nobody()) view.judges("terms_count_elections");
   bool as_expected = !expected;
   for_each_event(
       view, Overloaded{

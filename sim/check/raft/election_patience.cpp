@@ -29,6 +29,7 @@ void ElectionPatience::reset(const StepView& view, Reason reason) {
 
 Finding ElectionPatience::asks_for_votes(const StepView& view) const {
   const auto& since = nodes_[view.node.value - 1];
+  if (since) view.judges("election_patience");
   if (!since || view.clock - since->clock >= timeout_min_) return std::nullopt;
   const auto what = [&] {
     switch (since->reason) {

@@ -50,6 +50,7 @@ Finding ElectionRestriction::granted(const StepView& view, const Candidacy& cand
   if (found == candidacies_.end() || view.log == nullptr) return std::nullopt;
   const LogEnd own{.last_term = view.log->last_term(), .last_index = view.log->last_index()};
   const LogEnd& other = found->second;
+  view.judges("election_restriction");
   if (other >= own) return std::nullopt;
   return Violation{.property = "election_restriction",
                    .kind = ViolationKind::safety,
@@ -71,6 +72,7 @@ Finding CommitRestriction::observe(const StepView& view) {
                 [&](const raft::CommitAdvanced& advanced) {
                   const auto leads = leading_.find(view.node);
                   if (leads == leading_.end() || view.log == nullptr || finding) return;
+                  view.judges("commit_restriction");
                   const Term term = view.log->term_at(advanced.commit_index);
                   if (term == leads->second && majority_has(view, advanced.commit_index)) return;
                   finding = Violation{
@@ -91,6 +93,10 @@ Finding WholeTermsSkipped::observe(const StepView& view) {
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return std::nullopt;
   Finding finding = judge(view);
+  // An install leads to a new probe, which may wait for its entries from the disk.
+  if (peek_kind(view.heard) == wire::kKindOf<wire::InstallSnapshotReply>) {
+    probes_.erase({.leader = view.node, .follower = view.heard_from});
+  }
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntries>) continue;
     if (!raft->configuration().has(send.to)) continue;
@@ -118,6 +124,7 @@ Finding WholeTermsSkipped::judge(const StepView& view) const {
   if (refused != probe->second.prev || refused <= progress.match_index) return std::nullopt;
   if (refused > raft.log().last_index()) return std::nullopt;  // answers no message of this term
   if (progress.state != raft::ProgressState::probe) return std::nullopt;
+  view.judges("whole_terms_skipped");
   const LogIndex bound = std::max(reply->conflict_index, progress.match_index);
   const LogIndex next_probe = progress.next_index.previous();
   if (next_probe < refused && next_probe <= bound) return std::nullopt;

@@ -13,6 +13,7 @@ Finding FreshReadIds::observe(const StepView& view) {
   }
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::ReadIndex>) continue;
+    view.judges("fresh_read_ids");
     const auto asked = fields_in<raft::ReadIndex>(send.frame);
     if (!asked || std::exchange(last, asked->read) < asked->read) continue;
     return Violation{.property = "fresh_read_ids",

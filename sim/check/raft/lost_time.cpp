@@ -59,6 +59,7 @@ Finding PreVoteRules::observe(const StepView& view) {
                   const raft::Raft* raft = view.raft;
                   const bool enough =
                       raft == nullptr || raft->configuration().holds_for_majority(promised);
+                  view.judges("pre_vote_first");
                   if (election.term == state.asked && enough) return;
                   finding = costs_time(view, "pre_vote_first",
                                        "started an election without the promises of a majority");
@@ -85,10 +86,12 @@ Finding PreVoteRules::promised(const StepView& view, const PreVoteState& before)
     promise = promise || (reply && reply->vote_granted);
   }
   if (!promise) return std::nullopt;
+  if (raft->options().leader_stickiness) view.judges("no_promise_by_a_leader");
   if (leads(raft) && raft->options().leader_stickiness) {
     return costs_time(view, "no_promise_by_a_leader",
                       "leads, but promised its vote to another node");
   }
+  view.judges("promise_changes_nothing");
   if (raft->deadline() == before.deadline) return std::nullopt;
   return costs_time(view, "promise_changes_nothing",
                     "delayed its own election because it promised its vote to another node");
@@ -99,6 +102,7 @@ Finding PreVoteRules::promised(const StepView& view, const PreVoteState& before)
 Finding MatchIndexRises::observe(const StepView& view) {
   const raft::Raft* raft = view.raft;
   if (!leads(raft)) return std::nullopt;
+  view.judges("match_index_rises");
   Leadership& seen = of_node(leaderships_, view.node);
   if (seen.term != view.term) seen = Leadership{.term = view.term};
   for (const NodeId member : raft->configuration().ids()) {
@@ -121,6 +125,7 @@ Finding LeaderHasRoom::observe(const StepView& view) {
   const bool full = leads(raft) && view.state->store().out_of_space(kLeastRoom) &&
                     !raft->configuration().is_only_voter(view.node);
   const bool before = std::exchange(of_node(without_room_, view.node), full);
+  if (full || (leads(raft) && view.state->store().lacks_space())) view.judges("leader_has_room");
   if (!full || !before) return std::nullopt;
   return costs_time(view, "leader_has_room", "still leads, but has no room for another entry");
 }

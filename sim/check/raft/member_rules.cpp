@@ -38,6 +38,7 @@ Finding orderly_transfers(const StepView& view) {
   const raft::Raft& raft = *view.raft;
   const NodeId target = raft.transferee();
   if (target.nobody()) return std::nullopt;
+  view.judges("orderly_transfers");
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::TimeoutNow> || send.to != target) continue;
     if (raft.progress(target).match_index == raft.log().last_index()) continue;
@@ -61,6 +62,7 @@ Finding removed_stays_out(const StepView& view) {
   for_each_event(
       view, Overloaded{[&](const raft::PreVoteStarted&) { stands = true; }, [](const auto&) {}});
   if (!stands) return std::nullopt;
+  view.judges("removed_stays_out");
   if (view.state->directories().is_removed()) {
     return disturbs(view, "removed_stays_out", "asks for votes, though it knows of its removal");
   }
@@ -81,6 +83,7 @@ Finding StandsAtTimeout::observe(const StepView& view) {
   const bool follows = raft != nullptr && raft->role() == raft::Role::follower;
   const Instant now = follows ? raft->deadline() : kNever;
   const Instant before = std::exchange(timer.deadline, now);
+  if (raft != nullptr && !follows && before <= view.clock) view.judges("stands_at_timeout");
   const bool was_passed_over = follows && before <= view.clock && now != before;
   if (!was_passed_over || !view.heard.empty() || timer.stops || view.disk_reads) {
     return std::nullopt;
@@ -89,7 +92,8 @@ Finding StandsAtTimeout::observe(const StepView& view) {
   for_each_event(view,
                  Overloaded{[&](const node::Started&) { starts = true; }, [](const auto&) {}});
   if (starts) return std::nullopt;
-  if (view.state != nullptr && !must_stand(*view.state, view.clock)) return std::nullopt;
+  if (view.state != nullptr && !must_stand(*view.state, view.clock))
+    return view.excuse("stands_at_timeout", Excuse::busy_node);
   return disturbs(view, "stands_at_timeout", "lets its election timer end, and does not stand");
 }
 

@@ -26,11 +26,13 @@ Finding UndisturbedLeader::observe(const StepView& view, bool leader_heard) {
 }
 
 Finding UndisturbedLeader::judge(const StepView& view, const Server& before) const {
-  if (view.term == before.term || view.heard.empty()) return std::nullopt;
+  if (view.heard.empty()) return std::nullopt;
   const bool hears = before.leads || (before.heard && view.clock - before.heard_at < timeout_min_);
   if (!hears || peek_kind(view.heard) != wire::kKindOf<raft::RequestVote>) return std::nullopt;
   const auto message = fields_in<raft::RequestVote>(view.heard);
   if (!message || message->term <= before.term) return std::nullopt;
+  view.judges("undisturbed_leader");
+  if (view.term == before.term) return std::nullopt;
   return Violation{
       .property = "undisturbed_leader",
       .kind = ViolationKind::liveness,

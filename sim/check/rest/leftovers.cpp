@@ -37,7 +37,10 @@ void keeps_its_bound(RestTrial& trial, NodeId id) {
     keys += key.size();
   });
   u64 old = 0;
-  for (const auto& file : manifest.merged) old += file.bytes;
+  // A server's merges fill their files. With a few records in each, the two blocks for the header
+  // and the padding would outweigh them.
+  const u64 frame = node.options().bounds.merge_records_max < 64 ? 2 * bitcask::kBlockBytes : 0;
+  for (const auto& file : manifest.merged) old += file.bytes - std::min<u64>(file.bytes, frame);
   for (const auto& row : manifest.segments) old += row.compacted && !row.doomed ? row.bytes : 0;
   trial.expect(
       old <= 3 * live + trial.options().segment_bytes,
@@ -98,7 +101,12 @@ void stays_small(RestTrial& trial, NodeId id) {
   const DiskCounters& errors = trial.disk(id);
   const u64 failed_reads = errors.read_errors + errors.short_reads + errors.bad_sector_reads;
   const bool failed = failed_reads + errors.no_space + errors.ordered_errors != 0;
-  if (!node.can_compact() || failed || !world.host(id).disk.damages().empty()) return;
+  if (!node.can_compact() || !trial.is_judged()) return;
+  if (failed || !world.host(id).disk.damages().empty()) {
+    trial.judged().excuse("space_at_rest", failed ? Excuse::disk_errors : Excuse::damaged_disk);
+    return;
+  }
+  trial.judged().note("space_at_rest");
   const bitcask::Manifest& manifest = node.store().counted();
   std::vector<bitcask::FoundFile> files;
   world.host(id).disk.list(files);

@@ -175,7 +175,8 @@ Finding judge_little_room(const WatchedWorld& trial) {
     return world.node(id).can_compact() && reserve_of(world.node(id)) != 0 &&
            world.host(id).disk.damages().empty();
   });
-  if (!all_are_fit) return std::nullopt;
+  if (!all_are_fit) return trial.judged().excuse("little_room", Excuse::damaged_disk);
+  trial.judged().note("little_room");
   if (Finding finding = RoomTrial{trial, 1}.merges()) return finding;
   if (Finding finding = RoomTrial{trial, 0}.deletes()) return finding;
   const node::Node& leader = world.node(world.leader());

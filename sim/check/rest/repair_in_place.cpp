@@ -80,6 +80,7 @@ Finding judge(WatchedWorld trial, NodeId id, const Target& target) {
     trial.wait(seconds(1), [&] { return trial.found_damage(); });
   }
   if (!trial.found_damage()) return trial.violation();  // The node did not need that byte.
+  trial.judged().note("repair_in_place");
   const bool is_repaired =
       trial.wait(kRepairMax, [&] { return stored() == right; }) && trial.wait(kRepairMax, runs);
   if (is_repaired || trial.violation()) return trial.violation();
@@ -100,11 +101,13 @@ Finding judge_repair_in_place(const WatchedWorld& trial) {
     const node::Node& node = world.node(id);
     return node.options().repairs && !node.is_full() && world.host(id).disk.damages().empty();
   });
-  if (!all_are_fit || world.member_ids().size() < 3 || any_has_diverged(world)) return std::nullopt;
+  if (!all_are_fit) return trial.judged().excuse("repair_in_place", Excuse::damaged_disk);
+  if (any_has_diverged(world)) return trial.judged().excuse("repair_in_place", Excuse::tampered);
   // The seed chooses one byte of a follower, because a repair costs two starts.
   Prng prng{world.options().seed, 0, 0};
   const NodeId id = world.membership().after(world.leader());
-  if (!world.members().can_spare(id)) return std::nullopt;
+  if (world.member_ids().size() < 3 || !world.members().can_spare(id))
+    return trial.judged().excuse("repair_in_place", Excuse::too_few_members);
   auto target = prng.chance({1, 2}) ? in_value(world, id, prng) : std::nullopt;
   if (!target) target = in_entry(world, id, prng);
   return target ? judge(trial, id, *target) : std::nullopt;

@@ -71,7 +71,13 @@ void finish_doubts(RestTrial& trial) {
 
 }  // namespace
 
-Finding judge_rest(const World& world, const Checks& checks) {
+void excuse_rest(Excuse why, Judged& judged) {
+  constexpr Property kOfRest[] = {"rest",   "space_at_rest", "same_knowledge", "repair_in_place",
+                                  "memory", "little_room",   "timely_expiry",  "whole_scan"};
+  for (const Property property : kOfRest) judged.excuse(property, why);
+}
+
+Finding judge_rest(const World& world, Checks& checks) {
   RestTrial trial{world, checks};
   finish_requests(trial);
   if (!trial.finding()) trial.keep(judge_expiry(trial));
@@ -83,11 +89,16 @@ Finding judge_rest(const World& world, const Checks& checks) {
   answers_cheaply(trial);
   keeps_nothing(trial);
   if (trial.is_judged()) trial.keep(judge_scan(trial));
-  if (trial.is_judged()) trial.keep(judge_memory(trial.world()));
+  if (trial.is_judged()) {
+    trial.judged().note("rest");
+    trial.judged().note("memory");
+    trial.keep(judge_memory(trial.world()));
+  }
   if (trial.is_judged()) trial.keep(judge_little_room(trial));
   if (trial.is_judged()) trial.keep(judge_restart(trial));
   if (trial.is_judged()) trial.keep(judge_repair_in_place(trial));
   if (trial.options().compacts) gives_space_back(trial);
+  if (trial.found_damage()) excuse_rest(Excuse::damaged_disk, trial.judged());
   return trial.finding() ? trial.finding() : trial.violation();
 }
 

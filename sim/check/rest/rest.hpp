@@ -14,6 +14,8 @@ class World;
 
 /// Tries it on a copy of `world`, whose own run does not change. REQUIRES: the world is healed, all
 /// nodes take part, their logs are equal, and all clients have their answers.
-Finding judge_rest(const World& world, const Checks& checks);
+Finding judge_rest(const World& world, Checks& checks);
+/// Says why none of these trials was made.
+void excuse_rest(Excuse why, Judged& judged);
 
 }  // namespace snowflk::sim

@@ -18,9 +18,7 @@ inline constexpr Duration kSettling = milliseconds(200);
 
 class RestTrial : public WatchedWorld {
  public:
-  RestTrial(const World& original, const Checks& checks) : WatchedWorld(original, checks) {
-    hasten();
-  }
+  RestTrial(const World& original, Checks& checks) : WatchedWorld(original, checks) { hasten(); }
 
   [[nodiscard]] const NodeTimes& options() const { return world().options().node; }
   [[nodiscard]] Duration heartbeat() const { return options().heartbeat_interval; }

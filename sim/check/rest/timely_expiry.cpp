@@ -58,7 +58,10 @@ std::string flaw_of_expiry(WatchedWorld& trial) {
   deadlines_of(node).for_each([&](Bytes key, u64) { keys.emplace_back(as_text(key)); });
   if (keys.empty() && world.options().workload.keyspace_ppm == 0) return "";
   for (const std::string& key : keys) reply_at(trial, node, {"PEXPIRE", key, "20"});
-  if (reply_at(trial, node, {"SET", "brief", "1", "PX", "400"}) != "OK") return "";
+  if (reply_at(trial, node, {"SET", "brief", "1", "PX", "400"}) != "OK") {
+    trial.judged().excuse("timely_expiry", Excuse::no_answer);
+    return "";
+  }
   trial.run_for(milliseconds(200));
   const auto left = parse_integer(reply_at(trial, node, {"PTTL", "brief"}));
   // Without the agreement of a majority, time stands still under a leader whose clock is behind.
@@ -75,6 +78,7 @@ std::string flaw_of_expiry(WatchedWorld& trial) {
                                [&](NodeId id) { return deadlines_of(id).size() == 0; });
   });
   if (!is_reaped) return "a node keeps expired keys";
+  trial.judged().note("timely_expiry");
   const u16 version = world.node(node).versions().in_use(world.node(node).applied_index());
   return version >= wire::ClockProbe::kSince ? flaw_of_restart(trial) : "";
 }

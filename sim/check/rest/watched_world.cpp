@@ -8,6 +8,7 @@ bool WatchedWorld::step(VirtualTime end) {
   if (violation()) return false;
   const auto record = world_.step(end);
   if (!record || !record->stepped) return record.has_value();
+  judged_->add_work(work_of(*record->effects));
   const StepView view = checks_.observe(world_, *record);
   if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) timeouts_now_ += 1;
   const auto note = [&] { found_damage_ |= !world_.host(view.node).disk.damages().empty(); };

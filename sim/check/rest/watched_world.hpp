@@ -16,12 +16,17 @@ namespace snowflk::sim {
 
 class WatchedWorld {
  public:
-  WatchedWorld(const World& world, const Checks& checks) : world_(world), checks_(checks) {
+  /// Borrows checks.judged(), and so do its copies.
+  WatchedWorld(const World& world, Checks& checks)
+      : world_(world), checks_(checks), judged_(&checks.judged()) {
+    checks_.end_power_trials();
     world_.end_digest();
   }
 
   [[nodiscard]] const World& world() const { return world_; }
   [[nodiscard]] ScriptControls controls() { return ScriptControls{world_}; }
+  [[nodiscard]] Judged& judged() const { return *judged_; }
+  void end_workload() { world_.limit_operations(0); }
   void hasten() { sim::hasten(world_); }
 
   /// False: no event is due by `end`, or a check has found a violation.
@@ -52,6 +57,7 @@ class WatchedWorld {
  private:
   World world_;
   Checks checks_;
+  Judged* judged_;
   bool found_damage_ = false;
   u64 timeouts_now_ = 0;
 };

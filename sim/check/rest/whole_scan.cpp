@@ -12,7 +12,8 @@ namespace snowflk::sim {
 
 Finding judge_scan(WatchedWorld& trial) {
   const World& world = trial.world();
-  if (world.options().workload.keyspace_ppm == 0 || any_has_diverged(world)) return std::nullopt;
+  if (world.options().workload.keyspace_ppm == 0) return std::nullopt;
+  if (any_has_diverged(world)) return trial.judged().excuse("whole_scan", Excuse::tampered);
   NodeId node = world.member_ids().front();
   std::multiset<std::string> keys;
   world.node(node).replica().records().for_each(
@@ -24,12 +25,14 @@ Finding judge_scan(WatchedWorld& trial) {
     const std::string count = std::to_string(1 + keys.size() / (2 + node.value));
     const std::string reply = trial.reply_to(node, {"SCAN", cursor, "COUNT", count});
     wire::ReplyParser parser;
-    if (parser.parse(as_bytes(reply)) != wire::ReplyParser::Status::reply) return std::nullopt;
+    if (parser.parse(as_bytes(reply)) != wire::ReplyParser::Status::reply)
+      return trial.judged().excuse("whole_scan", Excuse::no_answer);
     const std::vector<wire::RespValue>& items = parser.reply().items;
     if (items.size() != 2) break;
     cursor = items[0].text;
     for (const wire::RespValue& key : items[1].items) listed.insert(key.text);
   } while (cursor != "0");
+  trial.judged().note("whole_scan");
   if (listed == keys) return std::nullopt;
   return Violation{.property = "whole_scan",
                    .kind = ViolationKind::safety,

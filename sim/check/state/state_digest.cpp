@@ -39,9 +39,10 @@ Finding StateDigest::observe(const StepView& view) {
 }
 
 Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
-  if (lacked_value_) return std::nullopt;
+  if (lacked_value_) return view.excuse("state_digest", Excuse::lost_value);
   if (states_.size() <= index.value) states_.resize(index.value + 1);
   State& known = states_[index.value];
+  if (!known.node.nobody()) view.judges("state_digest");
   if (known.node.nobody()) known = State{.digest = digest, .node = view.node};
   if (known.digest == digest) return std::nullopt;
   return Violation{.property = "state_digest",

@@ -1,6 +1,7 @@
 #include "sim/check/state/true_alarms.hpp"
 
 #include "core/base/describe.hpp"
+#include "sim/world/nodes/host.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -17,6 +18,7 @@ Finding TrueAlarms::observe(const StepView& view) {
   std::string claim;
   // A repair would hide that the node has damaged its own files.
   const bool may_find_damage = view.disk_harmed || view.any_diverged;
+  if (!may_find_damage) view.judges("true_alarms");
   for_each_event(view, Overloaded{[&](const node::StatesCompared& event) {
                                     if (view.any_diverged || learner_has_more_) return;
                                     claim = "that states differ after entry " +
@@ -44,6 +46,25 @@ Finding TrueAlarms::observe(const StepView& view) {
                    .kind = ViolationKind::liveness,
                    .sentence = "node " + text_of(view.node) + " reported at " + text_of(view.at) +
                                " " + claim + ", but no fault can have caused that"};
+}
+
+Finding true_halt(const Host& host, const StepRecord& record) {
+  const std::vector<node::Halt>& halt = record.effects->halt;
+  if (halt.empty() || halt.front().kind != node::HaltKind::disk_failed) return std::nullopt;
+  const Disk& disk = host.disk;
+  if (!disk.damages().empty() || disk.counters().blemished_reads != 0) return std::nullopt;
+  // A start first tries all copies of the metadata.
+  if (host.node.whole().store().disk_failed() && disk.was_harmed()) return std::nullopt;
+  const auto* done = std::get_if<DiskOpFinished>(&record.what);
+  const auto* read = std::get_if<ReadFinished>(&record.what);
+  if (done != nullptr && done->refused) return std::nullopt;
+  if (read != nullptr && disk.has(read->file) && record.brought < read->length) return std::nullopt;
+  return Violation{.property = "true_alarms",
+                   .kind = ViolationKind::liveness,
+                   .sentence = "node " + text_of(host.id) + " halted at " +
+                               text_of(Instant{record.at.value}) +
+                               ", though its disk did what it was asked: " + halt.front().reason,
+                   .rule = "halt"};
 }
 
 }  // namespace snowflk::sim

@@ -15,4 +15,10 @@ class TrueAlarms {
   bool learner_has_more_ = false;  // The only voter has lost a value that a learner may have.
 };
 
+struct Host;
+struct StepRecord;
+
+/// A node halts for its disk only in a step in which the disk has failed it.
+Finding true_halt(const Host& host, const StepRecord& record);
+
 }  // namespace snowflk::sim

@@ -7,6 +7,6 @@
 namespace snowflk::sim {
 
 /// REQUIRES: `effects` are those of the world's last event.
-Finding disk_rules(const Host& host, const node::Effects& effects);
+Finding disk_rules(const Host& host, const node::Effects& effects, Judged& judged);
 
 }  // namespace snowflk::sim

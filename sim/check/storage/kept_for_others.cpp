@@ -50,6 +50,7 @@ Finding KeptForOthers::observe(const StepView& view) {
                        [&](const bitcask::BatchWritten&) { writes = true; }, [](const auto&) {}});
   if (drops) {
     member.has_dropped = true;
+    view.judges("drop_leaves_majority");
     return judge_drop(view);
   }
   if (node.raft() == nullptr) return std::nullopt;
@@ -88,6 +89,7 @@ Finding KeptForOthers::judge_log(const StepView& view, const Member& member) {
   // Until the node knows a leader, log_kept_for_repairs forbids some cuts, and there may be no
   // other.
   if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;
+  view.judges("kept_for_others");
   const std::size_t applied = node.store().leaving_segments(view.applied, 0);
   const u64 for_install = node.is_short_of_room() ? 0 : member.sent.segments;
   const u64 bound = kSealedForOthers + for_install + kSealedBeforeSnapshot;

@@ -8,6 +8,8 @@
 namespace snowflk::sim {
 namespace {
 
+bool is_intact(const Disk& disk) { return disk.counters().lies == 0 && disk.damages().empty(); }
+
 auto meta_in(const Disk& disk, bitcask::FileId file, u64 slot, u16 format) {
   std::array<std::byte, bitcask::kUnitBytes> bytes{};
   disk.peek(file, slot * bitcask::kMetaSlotBytes, bytes);
@@ -16,14 +18,15 @@ auto meta_in(const Disk& disk, bitcask::FileId file, u64 slot, u16 format) {
 
 }  // namespace
 
-Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op) {
+Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
   const Disk& disk = host.disk;
   const u64 slot = write->offset / bitcask::kMetaSlotBytes;
   const u64 other = 1 - slot;
+  if (!is_intact(disk)) return judged.excuse("metadata_in_turn", Excuse::damaged_disk);
+  judged.note("metadata_in_turn");
   if (!disk.is_unsynced(write->file, other * bitcask::kMetaSlotBytes)) return std::nullopt;
-  if (disk.counters().lies != 0 || !disk.damages().empty()) return std::nullopt;
   const auto next = bitcask::decode_meta(write->bytes, slot, UINT16_MAX);
   const auto before = meta_in(disk, write->file, other, UINT16_MAX);
   if (!next || !before || before->generation + 1 != next->generation) return std::nullopt;
@@ -35,22 +38,21 @@ Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op) {
                                " before the previous one was durable"};
 }
 
-Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op) {
+Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
   const Disk& disk = host.disk;
   const bitcask::FileId first{bitcask::FileKind::ids, 0};
   const bitcask::FileId second{bitcask::FileKind::ids, 1};
+  if (host.node.raft() == nullptr || !node::knows_ids(host.node.options())) return std::nullopt;
+  if (!is_intact(disk)) return judged.excuse("id_stored_twice", Excuse::damaged_disk);
+  if (host.node.options().first_version < kOldestMinor) judged.note("id_stored_twice");
   if (disk.has(first) == disk.has(second)) return std::nullopt;
-  if (host.node.raft() == nullptr || disk.counters().lies != 0 || !disk.damages().empty()) {
-    return std::nullopt;
-  }
-  if (!node::knows_ids(host.node.options())) return std::nullopt;
   std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
   bytes.resize(disk.peek(disk.has(first) ? first : second, 0, bytes));
   const auto ids = bitcask::decode_ids(bytes);
   if (!ids || !ids->early) return std::nullopt;
-  // The world keeps the ids with which it began, without a file (Lives::read_ids).
+  // The world keeps the ids with which it began, without a file (read_ids()).
   if (host.node.whole().directories().own() == bitcask::directory_id(host.id.value)) {
     return std::nullopt;
   }

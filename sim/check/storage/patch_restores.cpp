@@ -4,12 +4,13 @@
 
 namespace snowflk::sim {
 
-Finding patch_restores(const Host& host, const bitcask::DiskOp& op) {
+Finding patch_restores(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
   if (host.node.whole().store().survey() == nullptr || op.lane != bitcask::Lane::log) {
     return std::nullopt;
   }
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind == bitcask::FileKind::meta) return std::nullopt;
+  judged.note("patch_restores");
   std::vector<std::byte> held(write->bytes.size());
   host.disk.peek(write->file, write->offset, held);
   const std::vector<DiskDamage> damages = host.disk.damages();

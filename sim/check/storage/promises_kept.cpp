@@ -40,6 +40,7 @@ Finding VoteOnce::observe_user_raft(const StepView& view) {
 }
 
 Finding VoteOnce::voted(const StepView& view, Term term, NodeId candidate) {
+  view.judges("vote_once");
   const auto [vote, first] =
       candidates_.try_emplace(Vote{.node = view.node, .term = term}, candidate);
   if (first || vote->second == candidate) return std::nullopt;
@@ -73,6 +74,7 @@ Finding VoteOnce::started(const StepView& view) const {
 Finding echoes_own_term(const StepView& view) {
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::ReadRoundReply>) continue;
+    view.judges("echoes_own_term");
     const auto reply = fields_in<raft::ReadRoundReply>(send.frame);
     if (!reply || reply->term >= view.term) continue;
     return Violation{.property = "echoes_own_term",
@@ -140,6 +142,7 @@ Finding AcknowledgedEntries::started(const StepView& view) {
     // Only a conflict proves that the entries after it are not committed.
     if (equal < view.log->last_index().value) terms.resize(equal);
   }
+  if (!terms.empty()) view.judges("acknowledged_entries");
   received_.erase(view.node);
   for (u64 index = 1; index <= terms.size(); ++index) {
     if (view.log->contains(LogIndex{index}, terms[index - 1])) continue;

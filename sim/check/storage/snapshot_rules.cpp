@@ -36,6 +36,7 @@ Finding judge_answer(const StepView& view, Bytes frame) {
     const auto part = message_if<wire::InstallSnapshot>(view.heard);
     const bool answers =
         part && part->term == view.term && part->last_included_index == reply->last_included_index;
+    if (answers) view.judges("install_keeps_log");
     if (answers && view.log->contains(part->last_included_index, part->last_included_term)) {
       return broken_rule(view, "install_keeps_log", ViolationKind::safety,
                          "asks for more of a snapshot whose last entry it has");
@@ -43,6 +44,7 @@ Finding judge_answer(const StepView& view, Bytes frame) {
   }
   if (const auto reply = message_if<wire::RebuildReply>(frame)) {
     const auto request = message_if<wire::Rebuild>(view.heard);
+    if (request) view.judges("rebuilt_up_to_date");
     if (request && request->last_term > reply->last_log_term) {
       return broken_rule(view, "rebuilt_up_to_date", ViolationKind::safety,
                          "offers its log to a damaged node of a later term");
@@ -52,6 +54,9 @@ Finding judge_answer(const StepView& view, Bytes frame) {
 }
 
 Finding judge_refusal(const StepView& view) {
+  for (const bitcask::DiskRead& read : view.reads) {
+    if (read.file.kind == bitcask::FileKind::hint_copy) view.judges("hint_copy_is_used");
+  }
   const bitcask::Rot* rot = view.state->store().rot();
   if (rot == nullptr || rot->file.kind != bitcask::FileKind::hint) return std::nullopt;
   bool begins = false;
@@ -92,6 +97,7 @@ Finding SnapshotRules::after_events(const StepView& view, SinceStart& since) {
                  Overloaded{[&](const node::Started&) { since = {.floor = store.floor()}; },
                             [&](const node::SnapshotTaken&) { taken = true; }, [](const auto&) {}});
   if (!taken) return std::nullopt;
+  view.judges("log_as_listed");
   const auto in_log = std::ranges::count_if(
       store.manifest().segments, [](const auto& row) { return !row.compacted && !row.doomed; });
   if (store.sealed_segments() >= static_cast<std::size_t>(in_log)) {
@@ -100,6 +106,7 @@ Finding SnapshotRules::after_events(const StepView& view, SinceStart& since) {
   }
   const bool must_keep =
       options.repairs && view.state->members().ids().size() > 1 && !since.may_drop;
+  if (must_keep) view.judges("log_kept_for_repairs");
   if (must_keep && store.floor() > since.floor && store.sealed_segments() < kSealedForRepairs) {
     return broken_rule(view, "log_kept_for_repairs", ViolationKind::liveness,
                        "has dropped entries before it knew a leader");
@@ -125,7 +132,9 @@ Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart&
   // The step itself may have sealed a segment.
   const bool is_long = sealed >= kSealedForFollower + since.sealed_for_install;
   if (floor == before || is_long || view.role != raft::Role::leader) return std::nullopt;
-  if (node.is_short_of_room() || node.options().compacts_on_request) return std::nullopt;
+  if (node.options().compacts_on_request) return std::nullopt;
+  if (node.is_short_of_room()) return view.excuse("log_kept_for_followers", Excuse::little_room);
+  view.judges("log_kept_for_followers");
   for (const NodeId voter : node.members().ids()) {
     const auto said = since.no_room_at.find(voter);
     if (said != since.no_room_at.end() &&

@@ -8,6 +8,6 @@
 namespace snowflk::sim {
 
 /// REQUIRES: the node has just reported SnapshotTaken.
-Finding whole_snapshot(const Host& host);
+Finding whole_snapshot(const Host& host, Judged& judged);
 
 }  // namespace snowflk::sim

@@ -59,6 +59,7 @@ bool leave_out_drawn(RunState& run) {
 bool switches_type(RunState& run, VirtualTime limit) {
   const World& world = run.world;
   if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
+  if (world.options().type->newest_version() > 1) run.checks.judged().note("type_switch");
   if (!missing_type_switch(world)) return true;
   while (missing_type_switch(world) && world.now() < limit) {
     if (!run.run_for(world.options().node.heartbeat_interval)) return false;
@@ -69,11 +70,22 @@ bool switches_type(RunState& run, VirtualTime limit) {
 
 /// A healthy cluster wastes nothing. Damaged disks, left-out nodes, a dispute and a segment for
 /// each entry may cost more.
+std::optional<Excuse> excuse_of_rest(const RunState& run) {
+  const World& world = run.world;
+  if (world.options().safety_only) return Excuse::beyond_bounds;
+  if (core_size(world) != world.member_ids().size()) return Excuse::members_missing;
+  if (!unrest_of(run).empty()) return Excuse::not_at_rest;
+  if (is_split(world)) return Excuse::tampered;
+  if (world.options().node.compacts_on_request || !run.manner.tries_rest) return Excuse::no_feature;
+  return std::nullopt;
+}
+
 bool rests_well(RunState& run) {
   const World& world = run.world;
-  if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
-  if (!unrest_of(run).empty() || is_split(world)) return true;
-  if (world.options().node.compacts_on_request) return true;
+  if (const auto why = excuse_of_rest(run)) {
+    excuse_rest(*why, run.checks.judged());
+    return true;
+  }
   run.violation = judge_rest(world, run.checks);
   if (run.violation) run.say("a trial on a copy of this cluster fails; its events are not shown");
   return !run.violation;
@@ -82,6 +94,8 @@ bool rests_well(RunState& run) {
 }  // namespace
 
 bool converge(RunState& run) {
+  if (run.world.options().safety_only)
+    run.checks.judged().excuse("convergence", Excuse::beyond_bounds);
   if (!leave_out_drawn(run) || !upgrade_given_up(run) || !end_older_types(run)) return false;
   run.say("faults stop: links are joined, and nodes that are down start");
   let_go(run);

@@ -17,6 +17,7 @@ bool final_reads(RunState& run, VirtualTime limit) {
     run.change().begin_final_reads(std::max(Duration{0}, limit - run.world.now()));
     if (!find_rest(run, limit)) return false;
     const Finding finding = round.judge(run.world);
+    if (!options.safety_only) run.checks.judged().note("serving");
     if (!finding) return true;
     if (soon || (round.was_disturbed(run.world) && run.world.now() < limit)) continue;
     run.violation = finding;

@@ -6,6 +6,7 @@
 #include "sim/check/convergence/certificate.hpp"
 #include "sim/check/convergence/participants.hpp"
 #include "sim/check/convergence/unrest.hpp"
+#include "sim/check/rest/rest.hpp"
 #include "sim/scenario/converge/dispute.hpp"
 
 namespace snowflk::sim::scenario {
@@ -40,6 +41,10 @@ bool fails_to_converge(RunState& run, const std::string& why) {
 }
 
 bool is_excused(RunState& run) {
+  Judged& judged = run.checks.judged();
+  judged.excuse("convergence", Excuse::no_majority);
+  judged.excuse("serving", Excuse::no_majority);
+  excuse_rest(Excuse::no_majority, judged);
   const Certificate certificate = certify(run.world, run.checks.committed_log());
   const auto why = why_invalid(certificate, run.world, run.checks.committed_log());
   if (!why) {
@@ -56,6 +61,7 @@ bool is_excused(RunState& run) {
 }
 
 void say_rest(RunState& run) {
+  if (!run.world.options().safety_only) run.checks.judged().note("convergence");
   const NodeId leader = run.world.leader();
   const RaftView raft = *run.world.raft(leader);
   const u32 core = core_size(run.world);

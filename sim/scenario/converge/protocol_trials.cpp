@@ -12,7 +12,11 @@ namespace {
 bool leader_stays(RunState& run, EventId calm_since) {
   constexpr i64 kCalmTimeouts = 4;
   const World& world = run.world;
-  if (!leader_must_stay(world, calm_since)) return true;
+  if (!leader_must_stay(world, calm_since)) {
+    run.checks.judged().excuse("stable_leader", Excuse::other_faults);
+    return true;
+  }
+  run.checks.judged().note("stable_leader");
   const NodeId leader = world.leader();
   const Term term = world.raft(leader)->term;
   const VirtualTime end = world.now() + world.options().node.election_timeout_max * kCalmTimeouts;

@@ -224,7 +224,9 @@ const Form& fork_form() {
   static const Form kForm{
       .name = "a fork",
       .keys = {{"event", kTerm, "The fork comes after this many events", true},
-               {"seed", kTerm, "The seed with which random draws start anew", true}}};
+               {"seed", kTerm, "The seed with which random draws start anew", true},
+               {"fault_at", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
+                "A random fault is then aimed at this node, if the world has it"}}};
   return kForm;
 }
 

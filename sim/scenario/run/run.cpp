@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/protocol_options.hpp"
+#include "sim/check/connection_order.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/world/faults/tampering.hpp"
@@ -69,8 +70,15 @@ bool do_rest(RunState& run) {
   if (!run.scenario->checked) return !run.scenario->heal || calm_down(run);
   const bool as_told = !run.chaos_is_over;
   if (as_told && !all_orders_came(run)) return false;
+  if (!run.scenario->script.empty()) run.checks.try_power_cuts(run.world);
   run.checks.look(run.world);
   if (run.adopt_finding()) return false;
+  const WorldOptions& options = run.world.options();
+  if (options.node.connection_trial && options.type == &kv::key_value_type() &&
+      run.manner.tries_rest) {
+    run.violation = judge_connections(run.world, run.checks);
+    if (run.violation) return false;
+  }
   if ((run.scenario->heal || !as_told) && !converge(run)) return false;
   return !as_told || final_claims(run);
 }
@@ -86,7 +94,7 @@ void RunState::tell_touched() {
 // Replaces the world by a copy. If the copy lacks some state, or shares it with the original, the
 // run is different from here on.
 void RunState::go_on_from_copy() {
-  if (copied_every == 0 || world_.counters().events % copied_every != 0) return;
+  if (manner.copied_every == 0 || world_.counters().events % manner.copied_every != 0) return;
   World copy = world_;
   world_ = std::move(copy);
 }
@@ -119,7 +127,10 @@ void RunState::take_deviations() {
   const Deviations& deviations = scenario->deviations;
   const u64 events = world.counters().events;
   while (forks_done < deviations.forks.size() && deviations.forks[forks_done].event == events) {
-    change().fork(deviations.forks[forks_done].seed);
+    const ForkPoint& fork = deviations.forks[forks_done];
+    change().fork(fork.seed);
+    if (fork.fault_at != 0 && fork.fault_at <= world.size())
+      order_aimed_fault(change(), NodeId{fork.fault_at}, {});
     forks_done += 1;
   }
   const auto& point = deviations.crash_point;
@@ -239,7 +250,8 @@ std::string missed_deviation(const RunState& run) {
 // The results are not needed here: run.violation says the same.
 void finish(RunState& run) {
   if (!run.violation) static_cast<void>(do_rest(run));
-  if (!run.violation && run.scenario->checked) run.checks.finish(run.world, run.searches_history);
+  if (!run.violation && run.scenario->checked)
+    run.checks.finish(run.world, run.manner.searches_history);
   static_cast<void>(run.adopt_finding());
   if (run.watcher != nullptr) run.watcher->ended(run.world);
   add_counters(run.world, run.fired);
@@ -250,8 +262,9 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                  Explorer* explorer, const RunManner& manner) {
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
-  run.searches_history = manner.searches_history;
-  run.copied_every = can_fork(options) ? manner.copied_every : 0;
+  run.manner = manner;
+  if (!can_fork(options)) run.manner.copied_every = 0;
+  if (!manner.keeps_digest) run.change().end_digest();
   static_cast<void>(do_script(run));
   finish(run);
   std::optional<Digest> state;
@@ -262,6 +275,7 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
       .excuse = std::move(run.excuse),
       .missed = missed_deviation(run),
       .search_was_cut = run.checks.search_was_cut(),
+      .judged = run.checks.judged(),
       .events = run.world.counters().events,
       .end = run.world.now(),
       .digest = run.world.digest(),

@@ -74,6 +74,7 @@ struct RunResult {
   /// The search for an order of the clients' operations reached its bound, so only the committed
   /// log judged them.
   bool search_was_cut = false;
+  Judged judged;
   u64 events = 0;
   VirtualTime end;
   Digest digest;
@@ -87,8 +88,8 @@ struct RunResult {
   std::vector<std::size_t> steps_passed_over;  // skipped: they found nothing to act on
   std::vector<VirtualTime> steps_began;        // when each step began, before its wait
   std::vector<PickedMessage> picked;           // by steps that act on one message, in order
-  SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, events, end, digest, state, faults,
-                answers, steps_done, exceeds_model, steps_passed_over, steps_began, picked);
+  SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, judged, events, end, digest, state,
+                faults, answers, steps_done, exceeds_model, steps_passed_over, steps_began, picked);
 };
 
 /// The options of a run: those of the file, and for the others defaults or the seed's draw.
@@ -99,6 +100,8 @@ struct RunManner {
   u64 copied_every = 0;     // every N events the run goes on with a copy of its world; 0: never
   bool with_state = false;  // the result has a digest of the state at the end
   bool searches_history = true;  // false: only the log judges the history, which is much faster
+  bool tries_rest = true;        // false: no trial runs on a copy of the cluster
+  bool keeps_digest = true;
 };
 
 /// `watcher` may be null.

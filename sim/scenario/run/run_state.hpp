@@ -25,9 +25,8 @@ struct RunParts {
   Tally tally;
   FiredFaults fired;
   Bindings bindings;
-  u64 copied_every = 0;          // see RunManner
-  bool searches_history = true;  // see RunManner
-  Term named;                    // the latest term whose leader a step has named
+  RunManner manner;
+  Term named;  // the latest term whose leader a step has named
   std::optional<Violation> violation;
   std::string excuse;  // the certificate that proves why the cluster could not converge
 

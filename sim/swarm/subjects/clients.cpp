@@ -142,4 +142,10 @@ void write_steadily(Prng& prng, WorldOptions& options) {
   options.faults.down_mean = octaves(prng, milliseconds(20), milliseconds(500));
 }
 
+void draw_edges_and_favourites(Draft& draft) {
+  const u32 edges = draft.maybe(20'000, 500'000);
+  if (draft.options.network.bytes_per_second == 0) draft.options.workload.edge_ppm = edges;
+  draft.options.workload.favourites = draft.maybe(1 << 16, 1 << 17);
+}
+
 }  // namespace snowflk::sim::swarm

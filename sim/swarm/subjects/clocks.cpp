@@ -57,4 +57,11 @@ void draw_leases(Draft& draft) {
   if (draft.toss()) use_leases(draft.side_stream(3), draft.options);
 }
 
+/// Timeouts fall exactly on other events only if no clock drifts.
+void draw_ticks(Draft& draft) {
+  if (!draft.toss() || needs_steady_leader(draft.options)) return;
+  draft.options.clock.tick = milliseconds(1);
+  draft.options.clock.drift_ppm_max = 0;
+}
+
 }  // namespace snowflk::sim::swarm

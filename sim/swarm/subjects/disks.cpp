@@ -31,6 +31,14 @@ void draw_lane_faults(Draft& draft) {
   draft.options.faults.io_error_every = draft.maybe(seconds(2), seconds(30));
 }
 
+/// Snapshots and merges are then under way for much of the time, and meet all else.
+void draw_slow_background(Draft& draft) {
+  if (needs_steady_leader(draft.options)) return;
+  draft.options.disk.background_delay = draft.maybe(milliseconds(1), milliseconds(30));
+  if (draft.toss()) draft.options.disk.slow_read_ppm = draft.maybe(2'000, 100'000);
+  draft.options.clock.wake_delay_max = draft.maybe(microseconds(250), milliseconds(16));
+}
+
 void draw_reliable_disks(Draft& draft) {
   DiskOptions& disk = draft.options.disk;
   FaultOptions& faults = draft.options.faults;

@@ -2,7 +2,9 @@
 #include <iterator>
 #include <span>
 
+#include "sim/swarm/fit.hpp"
 #include "sim/swarm/octaves.hpp"
+#include "sim/swarm/ranges.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 #include "sim/swarm/table.hpp"
 
@@ -164,6 +166,18 @@ WorldOptions calmed(WorldOptions options) {
   options.faults = FaultOptions{};
   options.clock = ClockOptions{};
   return options;
+}
+
+void draw_from_ranges(Draft& draft) {
+  if (!draft.toss() || needs_steady_leader(draft.options)) return;
+  const WorldOptions before = draft.options;
+  redraw_options(before.seed, {octaves(draft.prng, 2, 15), 32}, draft.options);
+  fit_to_model(before, draft.options);
+}
+
+void draw_trials(Draft& draft) {
+  draft.options.node.power_trials_ppm = draft.maybe(125'000, 1'000'000);
+  draft.options.node.connection_trial = draft.toss() && draft.options.type == &kv::key_value_type();
 }
 
 }  // namespace snowflk::sim::swarm

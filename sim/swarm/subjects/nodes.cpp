@@ -102,4 +102,9 @@ void draw_plain_raft(Draft& draft) {
   faults.cut_mean = split_mean;
 }
 
+void draw_varied_settings(Draft& draft) {
+  if (draft.toss() && !needs_steady_leader(draft.options))
+    draft.options.node.varied_ppm = kMillion / 2;
+}
+
 }  // namespace snowflk::sim::swarm

@@ -32,6 +32,7 @@ void let_states_diverge(Prng prng, WorldOptions& options);
 void draw_disk_times(Draft& draft);
 void draw_disk_faults(Draft& draft);
 void draw_lane_faults(Draft& draft);
+void draw_slow_background(Draft& draft);
 void draw_reliable_disks(Draft& draft);
 void stall_when_all_is_written(Prng prng, WorldOptions& options);
 void fill_disks(Prng prng, WorldOptions& options);
@@ -64,6 +65,7 @@ void draw_clock_jumps(Draft& draft);
 void draw_clock_leaps(Draft& draft);
 void agree_on_time(Draft& draft);
 void draw_leases(Draft& draft);
+void draw_ticks(Draft& draft);
 void draw_right_clocks(Draft& draft);
 
 // operators.cpp
@@ -96,6 +98,7 @@ void draw_pipelines(Draft& draft);
 void draw_readers(Draft& draft);
 void draw_loyal_clients(Draft& draft);
 void draw_sessions(Draft& draft);
+void draw_edges_and_favourites(Draft& draft);
 /// One client writes few keys, and many read them, so that each value is read before the next.
 void read_often(Prng& prng, WorkloadOptions& workload);
 /// Delays are short and the load is steady, so that the leader stays unless a fault deposes it.
@@ -113,6 +116,7 @@ void draw_server_storage(Draft& draft);
 void draw_introductions(Draft& draft);
 void draw_gathered_requests(Draft& draft);
 void draw_plain_raft(Draft& draft);
+void draw_varied_settings(Draft& draft);
 
 // mix.cpp
 void draw_size(Draft& draft);
@@ -126,6 +130,8 @@ void draw_mixed_focuses(Draft& draft);
 void apply_mixed_focuses(Draft& draft);
 void draw_early_focus(Draft& draft);
 void draw_server_focus(Draft& draft);
+void draw_from_ranges(Draft& draft);
+void draw_trials(Draft& draft);
 /// The world without its faults: delays, disks' times, clients and the nodes' own times stay.
 WorldOptions calmed(WorldOptions options);
 

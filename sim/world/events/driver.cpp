@@ -136,13 +136,17 @@ void watch_user_raft(World& world, const Host& at, const node::Effects& effects)
 
 void aim_fault(World& world, const Host& at, const node::Effects& effects) {
   if (!world.aim().observe(at.id, at.node.phase(), at.node.raft(), effects, world.now())) return;
-  world.schedule().push_first(Pending{.at = world.now(),
-                                      .cause = world.current(),
-                                      .argument = Faults::aimed_at(at.id),
-                                      .kind = EventKind::fault});
+  order_aimed_fault(world, at.id, world.current());
 }
 
 }  // namespace
+
+void order_aimed_fault(World& world, NodeId node, EventId cause) {
+  world.schedule().push_first(Pending{.at = world.now(),
+                                      .cause = cause,
+                                      .argument = Faults::aimed_at(node),
+                                      .kind = EventKind::fault});
+}
 
 void drive(World& world, Host& at, const node::Input& input, StepBuffers& buffers,
            StepRecord& record) {

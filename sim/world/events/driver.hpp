@@ -23,6 +23,9 @@ struct StepBuffers {
   const InputTap* tap = nullptr;
 };
 
+/// The next event is a random fault of `node` or of its peer, unless the faults have stopped.
+void order_aimed_fault(World& world, NodeId node, EventId cause);
+
 /// Gives `input` to the node. REQUIRES: it is running, and is not paused.
 void drive(World& world, Host& at, const node::Input& input, StepBuffers& buffers,
            StepRecord& record);

@@ -15,8 +15,39 @@ void mislead(node::Options& options) {
   if (std::erase(options.voters, other) == 0) options.voters.push_back(other);
 }
 
+/// The settings stay within those of the world, by which the checks judge times and sizes.
+void vary_settings(Prng prng, u32 ppm, node::Options& options) {
+  const auto vary_time = [&](Duration& time, Duration low, Duration high) {
+    if (happens(prng, ppm)) time = prng.between(low, high);
+  };
+  const auto lower_size = [&](u64& size, u64 least) {
+    if (happens(prng, ppm)) size = std::max(least, size >> prng.below(8));
+  };
+  Duration& shortest = options.election_timeout_min;
+  Duration& longest = options.election_timeout_max;
+  const Duration third = (longest - shortest) / 3;
+  vary_time(shortest, shortest, shortest + third);
+  vary_time(longest, longest - third, longest);
+  for (Duration* time : {&options.heartbeat_interval, &options.park_timeout,
+                         &options.request_timeout, &options.scrub_interval}) {
+    vary_time(*time, *time - *time / 4, *time);
+  }
+  lower_size(options.segment_bytes, bitcask::kSegmentBytesMin);
+  lower_size(options.batch_bytes_max, 1);
+  lower_size(options.value_cache_bytes, 0);
+  options.segment_bytes -= options.segment_bytes % bitcask::kBlockBytes;
+  options.batch_bytes_max = std::min(options.batch_bytes_max, options.segment_bytes / 4);
+  if (happens(prng, ppm / 2)) options.leases = false;
+  if (happens(prng, ppm)) {
+    options.drift_ppm_max +=
+        static_cast<u32>(prng.below(node::kDriftPpmMax + 1 - options.drift_ppm_max));
+  }
+}
+
 void renew_whole_node(Host& at, const Surroundings& world) {
   node::Options options = node_options(world.options, at.id);
+  vary_settings(stream_of(world.options.seed, u64{at.starts} << 8 | at.id.value, Stream::settings),
+                world.options.node.varied_ppm, options);
   // If the node has taken part before, an empty directory means lost data.
   options.bootstrap = !at.has_started || at.bootstraps;
   // After a change of the members, the operator lets a node with a new disk join.
@@ -63,7 +94,7 @@ node::Booted Lives::boot(Host& at, const Surroundings& world) {
   if (at.node.is_whole()) {
     world.streams.poke(at.id, world.present.schedule, world.present.event);
     read_directory(at);
-    read_ids(at, world.options);
+    ids_ = read_ids(at, at.disk, world.options);
   }
   return {.entropy = at.entropy.next(), .files = files_, .ids = ids_};
 }
@@ -78,21 +109,19 @@ void Lives::read_directory(const Host& at) {
   }
 }
 
-/// Reads the directory ids, as a driver does before it starts the node. A world begins with agreed
-/// ids that are on no disk; they are used until the node has written a valid file of ids.
-void Lives::read_ids(const Host& at, const WorldOptions& world) {
-  ids_.clear();
+std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world) {
+  std::vector<std::byte> ids;
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
-    const std::size_t before = ids_.size();
-    ids_.resize(before + bitcask::kIdsFileBytes);
+    const std::size_t before = ids.size();
+    ids.resize(before + bitcask::kIdsFileBytes);
     const bitcask::FileId name{bitcask::FileKind::ids, file};
-    at.disk.peek(name, 0, MutableBytes{ids_}.subspan(before));
+    disk.peek(name, 0, MutableBytes{ids}.subspan(before));
   }
-  if (bitcask::decode_ids(ids_) || at.wiped || world.node.introductions) return;
-  if (at.id.value > founders_of(world)) return;
+  if (bitcask::decode_ids(ids) || at.wiped || world.node.introductions) return ids;
+  if (at.id.value > founders_of(world)) return ids;
   const std::size_t place = at.id.value - 1;
   const i64 version = place < world.versions.size() ? world.versions[place] : 0;
-  if (!has_ids(minor_of(world.node.minor, version))) return;
+  if (!has_ids(minor_of(world.node.minor, version))) return ids;
   const node::Options& options = at.node.options();
   bitcask::DirectoryIds known =
       bitcask::agreed_ids({.cluster = options.cluster, .node = at.id}, options.voters);
@@ -103,8 +132,9 @@ void Lives::read_ids(const Host& at, const WorldOptions& world) {
       if (other != place) known.ids[other] = 0;
     }
   }
-  ids_.resize(bitcask::kIdsFileBytes);
-  bitcask::encode_ids(known, ids_);
+  ids.resize(bitcask::kIdsFileBytes);
+  bitcask::encode_ids(known, ids);
+  return ids;
 }
 
 // A paused node loses its backlog with its process.

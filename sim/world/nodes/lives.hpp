@@ -81,7 +81,6 @@ class Lives {
 
  private:
   void read_directory(const Host& at);
-  void read_ids(const Host& at, const WorldOptions& world);
 
   std::vector<Host> hosts_;
   bool restarts_ = true;
@@ -92,5 +91,9 @@ class Lives {
   std::vector<std::byte> ids_;             // likewise
   SNOWFLK_STATE(hosts_, restarts_, traps_, fired_, sprung_by_, SNOWFLK_NOT_STATE(files_, ids_));
 };
+
+/// Reads the directory ids, as a driver does before it starts the node. A world begins with agreed
+/// ids that are on no disk; they are used until the node has written a valid file of ids.
+std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world);
 
 }  // namespace snowflk::sim

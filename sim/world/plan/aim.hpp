@@ -1,10 +1,7 @@
 // Aims faults at what is rare: it decides after which step of a node the next aimed fault comes.
 //
-// A cue is anything that a step shows: an event, the node's phase, its part in a change of the
-// members, a kind of frame that it sends, a kind of disk operation on a kind of file. The longer no
-// node has shown a cue, the likelier it gets a fault. So a fault that cuts a sequence short tends
-// to hit a later part of it next time. The cues follow from the core's types, so a new one is a
-// target without a change here.
+// The longer no node has shown a cue (sim/base/cues.hpp), the likelier it gets a fault. So a fault
+// that cuts a sequence short tends to hit a later part of it next time.
 #pragma once
 
 #include <vector>

@@ -71,9 +71,10 @@ Made run(World& world, Duration span) {
   const VirtualTime end = world.now() + span;
   while (const auto record = world.step(end)) {
     note(*record, made);
-    if (const Finding finding = frame_reading(*record)) FAIL(finding->sentence);
+    Judged judged;
+    if (const Finding finding = frame_reading(*record, judged)) FAIL(finding->sentence);
     if (!record->stepped) continue;
-    const Finding on_disk = disk_rules(world.host(record->node), *record->effects);
+    const Finding on_disk = disk_rules(world.host(record->node), *record->effects, judged);
     if (on_disk) FAIL(on_disk->sentence);
   }
   made.breaks = world.links().streams().breaks();

@@ -53,7 +53,7 @@ bool is_told_whole(const scenario::Scenario& scenario, u64 seed, Reads reads) {
 TEST_CASE("the recording of a random world runs from its file as it does in memory") {
   const auto scenario = scenario::parse(R"({"story": "Any.", "swarm": true})");
   REQUIRE(scenario);
-  const u64 worlds = snowflk::testing::cases_of(2, 12, 200);
+  const u64 worlds = snowflk::testing::cases_of(2, 30, 200);
   u64 whole = 0;
   for (u64 seed = 1; seed <= worlds; ++seed) {
     CAPTURE(seed);
@@ -64,7 +64,9 @@ TEST_CASE("the recording of a random world runs from its file as it does in memo
     const Recording recording = recorder.recording(*scenario, options, false);
     Inputs again{nullptr};
     const auto in_memory = scenario::run_in(recording.scenario, recording.options, &again);
-    CHECK(in_memory.violation.value_or(Violation{}).sentence.empty());
+    // A wake that is not due moves the node's clock ahead, which no lease survives.
+    const Recording due = options.node.leases ? with_wakes_if_due(recording) : recording;
+    CHECK_FALSE(scenario::run_in(due.scenario, due.options, nullptr).violation);
     if (first.of_nodes == again.of_nodes) whole += 1;
     Effort effort;
     const auto read = scenario::parse(file_of(as_written(recording, effort), {}, "a test"));

@@ -325,8 +325,8 @@ TEST_CASE("the swarm runs the same random worlds as its scenario file") {
   const Ran file = snowflk(scratch, "sim run " + kScenarios + "swarm/everything.json --seeds 1..3");
   auto of_swarm = lines_of(swarm.out);
   auto of_file = lines_of(file.out);
-  REQUIRE(of_swarm.size() == 7);  // two lines a seed: what was drawn, and the verdict
-  REQUIRE(of_file.size() == 7);
+  REQUIRE(of_swarm.size() == 8);  // two lines for each seed, and two for the summary
+  REQUIRE(of_file.size() == 8);
   of_swarm.pop_back();
   of_file.pop_back();
   CHECK(of_swarm == of_file);

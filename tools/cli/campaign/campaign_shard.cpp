@@ -4,9 +4,11 @@
 #include <charconv>
 #include <vector>
 
+#include <cstdlib>
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
+#include "tools/cli/base/output.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -179,6 +181,24 @@ std::expected<Shard, std::string> find_shard(const ShardRequest& request,
         *request.shards));
   }
   return Shard{};
+}
+
+const char* environment(const char* name) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets the environment.
+  return std::getenv(name);
+}
+
+OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, bool seeds_said) {
+  ShardRequest request{.shard = shard, .shards = {}, .seeds_said = seeds_said};
+  if (!shards.empty()) {
+    const auto count = parse_seed(shards);
+    if (!count)
+      return std::unexpected(refuse("--shards: expected the number of shards, found " + shards));
+    request.shards = *count;
+  }
+  const auto found = find_shard(request, environment);
+  if (!found) return std::unexpected(refuse(found.error()));
+  return *found;
 }
 
 std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& whole, const Shard& shard) {

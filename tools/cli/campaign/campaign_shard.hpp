@@ -10,6 +10,7 @@
 
 #include "core/base/types.hpp"
 #include "sim/workers/runner.hpp"
+#include "tools/cli/run/load_scenario.hpp"
 
 namespace snowflk::tools {
 
@@ -37,6 +38,11 @@ using Environment = std::function<const char*(const char* name)>;
 /// two of them contradict each other, or something is missing, the error says so in a sentence.
 std::expected<Shard, std::string> find_shard(const ShardRequest& request,
                                              const Environment& environment);
+
+/// The variables of this process.
+const char* environment(const char* name);
+/// find_shard() for this process and its options --shard and --shards. Prints the problem.
+OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, bool seeds_said);
 
 /// The seeds of `shard`. The ranges of the shards follow each other, and their lengths differ by at
 /// most one. Returns nothing if there are fewer seeds than shards.

@@ -45,11 +45,6 @@ struct RunArguments {
   bool json = false;
 };
 
-const char* environment(const char* name) {
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets the environment.
-  return std::getenv(name);
-}
-
 std::string environment_or(const char* name, const char* otherwise) {
   const char* const value = environment(name);
   return value != nullptr && *value != '\0' ? value : otherwise;
@@ -74,27 +69,11 @@ OrExit<sim::SeedRange> all_seeds(const RunArguments& arguments) {
   return *seeds;
 }
 
-OrExit<Shard> wanted_shard(const RunArguments& arguments) {
-  ShardRequest request{.shard = arguments.shard,
-                       .shards = {},
-                       .seeds_said = !arguments.seeds.empty() || arguments.count != 0};
-  if (!arguments.shards.empty()) {
-    const auto shards = parse_seed(arguments.shards);
-    if (!shards) {
-      return std::unexpected(
-          refuse("--shards: expected the number of shards, found " + arguments.shards));
-    }
-    request.shards = *shards;
-  }
-  const auto shard = find_shard(request, environment);
-  if (!shard) return std::unexpected(refuse(shard.error()));
-  return *shard;
-}
-
 OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& loaded) {
   const auto seeds = all_seeds(arguments);
   if (!seeds) return std::unexpected(seeds.error());
-  const auto shard = wanted_shard(arguments);
+  const auto shard = wanted_shard(arguments.shard, arguments.shards,
+                                  !arguments.seeds.empty() || arguments.count != 0);
   if (!shard) return std::unexpected(shard.error());
   if (!seeds_of(*seeds, *shard)) {
     return std::unexpected(

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/syntax/quantity.hpp"
+#include "sim/story/phrases.hpp"
 #include "snowflk/any_machine.hpp"
 #include "snowflk/protocol.hpp"
 #include "tools/cli/base/jobs_option.hpp"
@@ -178,6 +179,7 @@ class Reporter {
   bool take(Finished& run) {
     done_ += 1;
     add_fired(run.result.faults, fired_);
+    outcomes_.add(outcomes_of(loaded_, run));
     if (run.ledger) ledger_.add(*run.ledger);
     if (exit_of(run) != Exit::pass) note_failure(run);
     if (stdout_is_terminal()) progress_.clear();
@@ -189,7 +191,14 @@ class Reporter {
   void end() { progress_.clear(); }
 
   [[nodiscard]] u64 done() const { return done_; }
-  [[nodiscard]] const sim::scenario::FiredFaults& fired() const { return fired_; }
+  void say_coverage() {
+    if (arguments_.report) {
+      out_.write(sim::story::wrapped("came: " + phrase_fired(fired_)));
+      out_.write(outcomes_.table());
+    } else if (!arguments_.quiet) {
+      out_.line(outcomes_.summary() + " (see sim swarm --report)");
+    }
+  }
   [[nodiscard]] const sim::scenario::LedgerCounts& ledger() const { return ledger_; }
 
  private:
@@ -219,6 +228,7 @@ class Reporter {
   u64 done_ = 0;
   u64 failed_ = 0;
   sim::scenario::FiredFaults fired_;
+  sim::OutcomeCounts outcomes_;
   sim::scenario::LedgerCounts ledger_;
 };
 
@@ -252,9 +262,8 @@ Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArgu
   }
   if (!arguments.json) {
     if (loaded.scenario.swarm) say_answers(summary.answers, out);
-    std::string line = summary_line(seeds, summary);
-    if (loaded.scenario.swarm) line += "; came: " + phrase_fired(reporter.fired());
-    out.line(line);
+    if (loaded.scenario.swarm) reporter.say_coverage();
+    out.line(summary_line(seeds, summary));
   }
   if (summary.failed > 0) return out.finish(summary.first_failure);
   return out.finish(summary.cut_short ? Exit::unfinished : Exit::pass);

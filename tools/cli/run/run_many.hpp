@@ -23,6 +23,7 @@ struct SeedsArguments {
   unsigned jobs = 1;
   bool json = false;
   bool quiet = false;
+  bool report = false;
 };
 /// Adds the options that `sim run` and `sim swarm` share.
 void add_seeds_options(CLI::App& command, SeedsArguments& arguments);

@@ -73,6 +73,12 @@ std::string property_of(const Finished& run) {
   return run.result.violation ? run.result.violation->property : std::string{};
 }
 
+sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run) {
+  return sim::outcomes_of(run.result.judged,
+                          sim::scenario::run_options(loaded.scenario, run.result.seed),
+                          property_of(run));
+}
+
 std::string sentence_of(const Finished& run) {
   if (!run.crash.empty()) return run.crash;
   if (run.difference) {
@@ -195,6 +201,11 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
       .member("page", run.page)
       .member("repro", repeat_command(loaded, run));
   write_faults(loaded, run, json);
+  json.key("properties").begin_object();
+  const sim::Outcomes outcomes = outcomes_of(loaded, run);
+  for (std::size_t at = 0; at < outcomes.size(); ++at)
+    json.member(sim::kJudgedNames[at], outcomes[at]);
+  json.end_object();
   json.end_object();
   return out;
 }

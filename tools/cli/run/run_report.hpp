@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/check/outcomes.hpp"
 #include "sim/scenario/coverage/ledger.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/trace_file/trace_file.hpp"
@@ -33,6 +34,7 @@ Exit exit_of(const Finished& run);
 /// The name of the property that does not hold; empty on a pass.
 std::string property_of(const Finished& run);
 std::string sentence_of(const Finished& run);
+sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run);
 
 /// `word` as a shell reads it, in quotes if need be.
 std::string shell_word(std::string_view word);

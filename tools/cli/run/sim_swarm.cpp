@@ -32,6 +32,10 @@ void add_sim_swarm(CLI::App& sim, Action& action) {
   command->add_option("--ledger", arguments->ledger,
                       "Write to this file how often each fault came in each phase of the protocol");
   add_seeds_options(*command, *arguments);
+  command
+      ->add_flag("--report", arguments->report,
+                 "Print how often each fault came and each property was judged")
+      ->excludes("--json");
   command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
 }
 

@@ -210,7 +210,7 @@ TEST_CASE("seeds draw every lasting fault, and leave out only a minority") {
       scenario_of(R"("swarm": true, "nodes": 5, "faults": {"left_out_max": 2})");
   const Scenario without =
       scenario_of(R"("swarm": true, "nodes": 5, "faults": {"left_out_max": 0})");
-  for (u64 seed = 1; seed <= 24; ++seed) {
+  for (u64 seed = 1; seed <= 40; ++seed) {
     CAPTURE(seed);
     Last last;
     CHECK_FALSE(run_of(scenario, last, seed).violation);

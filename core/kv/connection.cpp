@@ -1,0 +1,84 @@
+#include "core/kv/connection.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "core/kv/command.hpp"
+
+namespace snowflk::kv {
+
+std::expected<void, CommandError> Multi::watch(std::span<const Bytes> keys,
+                                               std::vector<std::byte>& out) {
+  constexpr std::size_t kWatchedBytesMax = 1 << 20;
+  constexpr std::size_t kBytesPerWatch = 64;  // besides its key
+  SNOWFLK_ASSERT(!is_open);
+  const auto refuse = [&](std::string error) {
+    lacks_watch = true;
+    return std::unexpected{CommandError{std::move(error)}};
+  };
+  std::vector<Bytes> words{as_bytes("snowflk.watch")};
+  std::size_t bytes = watched_bytes;
+  for (const Bytes key : keys) {
+    if (watched.contains(as_text(key))) continue;  // Its first WATCH counts.
+    words.push_back(key);
+    bytes += kBytesPerWatch + key.size();
+  }
+  if (words.size() == 1) return {};
+  if (bytes > kWatchedBytesMax) {
+    return refuse("ERR too many watched keys (the limit is " + std::to_string(kWatchedBytesMax) +
+                  " bytes, with " + std::to_string(kBytesPerWatch) + " for each key)");
+  }
+  if (const auto op = encode_command(words, out); !op) return refuse(op.error().text);
+  watched_bytes = bytes;
+  for (const Bytes key : std::span{words}.subspan(1)) awaited.emplace_back(as_text(key));
+  return {};
+}
+
+bool Multi::take_tokens(std::span<const i64> tokens) {
+  SNOWFLK_ASSERT(!awaited.empty());
+  const std::vector<std::string> keys = std::exchange(awaited, {});
+  bool is_good = tokens.size() == keys.size();
+  for (std::size_t at = 0; is_good && at < keys.size(); ++at) {
+    is_good = encoder.add_unchanged(as_bytes(keys[at]), tokens[at]).has_value();
+    watched.insert(keys[at]);
+  }
+  if (!is_good) lacks_watch = true;
+  return is_good;
+}
+
+bool Multi::queues(const CommandSpec& spec) const {
+  if (!is_open) return false;
+  constexpr auto kAtOnce =
+      std::to_array<std::string_view>({"multi", "exec", "discard", "watch", "reset", "quit"});
+  return (spec.flags & kConnection) == 0 || std::ranges::count(kAtOnce, spec.name) == 0;
+}
+
+std::expected<void, CommandError> Multi::queue(std::span<const Bytes> args) {
+  SNOWFLK_ASSERT(is_open);
+  if (is_refused) {
+    return std::unexpected{
+        CommandError{"ERR not carried out: MULTI was refused. Send EXEC or DISCARD to go on"}};
+  }
+  auto added = encoder.add(args);
+  if (added) commands += 1;
+  return added;
+}
+
+bool may_follow(std::string_view last, bool reads, const CommandSpec& next) {
+  // The core answers reads in their order, so a pipeline of these would delay all other clients.
+  if (next.op == Op::keys || next.op == Op::scan) return false;
+  // No read may see a state from before the WATCH that it follows.
+  if (last == "watch" || last == "snowflk.watch") return false;
+  // A command about the connection, such as one that sets its protocol, must affect only later
+  // requests. Reads and writes never wait together, so a read sees exactly the writes before it.
+  return (next.flags & (kConnection | kReadOnly | kWrite)) == (reads ? kReadOnly : kWrite);
+}
+
+u64 followers_with(LogIndex index, u64 majority, std::span<const LogIndex> matches) {
+  const auto known = std::ranges::count_if(matches, [&](LogIndex match) { return match >= index; });
+  return std::max(majority - 1, static_cast<u64>(known));
+}
+
+}  // namespace snowflk::kv

@@ -1,0 +1,65 @@
+// A cue is anything that a step shows: an event, the node's phase, its part in a change of the
+// members, a kind of frame that it sends, a kind of disk operation on a kind of file. The cues
+// follow from the core's types, so a new one needs no change here.
+#pragma once
+
+#include "core/node/api/boundary.hpp"
+#include "core/node/api/phase.hpp"
+#include "core/raft/raft.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+
+/// Events have a group for each module, and disk operations one for each action.
+enum class CueGroup : u8 { phase, change, frame, read, event, operation = event + 8 };
+constexpr std::size_t cue_of(CueGroup group, std::size_t within, std::size_t part = 0) {
+  constexpr std::size_t kGroups = 24;
+  return within * kGroups + static_cast<std::size_t>(group) + part;
+}
+static_assert(std::variant_size_v<node::Event> <= 8);
+static_assert(cue_of(CueGroup::operation, 0, std::variant_size_v<bitcask::DiskAction>) <
+              cue_of(CueGroup::phase, 1));
+
+inline std::size_t kind_of_file(const bitcask::DiskAction& action) {
+  return std::visit(
+      [](const auto& one) -> std::size_t {
+        if constexpr (requires { one.file; }) return static_cast<std::size_t>(one.file.kind);
+        if constexpr (requires { one.to; }) return static_cast<std::size_t>(one.to.kind);
+        return 0;
+      },
+      action);
+}
+
+/// Whether the node leads, whether it votes, and which half of the change it is in.
+inline std::size_t part_in_change(NodeId node, const raft::Raft& raft) {
+  const raft::Configuration& members = raft.configuration();
+  return (raft.role() == raft::Role::leader ? 1U : 0U) + (members.votes(node) ? 2U : 0U) +
+         (members.is_joint() ? 4U : 0U);
+}
+
+/// Calls shows(number) for each cue of a step. `raft` may be null.
+template <class Shows>
+void for_each_cue(NodeId node, node::Phase phase, const raft::Raft* raft,
+                  const node::Effects& effects, Shows shows) {
+  shows(cue_of(CueGroup::phase, static_cast<std::size_t>(phase)));
+  if (raft != nullptr && raft->is_changing()) {
+    shows(cue_of(CueGroup::change, part_in_change(node, *raft)));
+  }
+  for (const node::Event& event : effects.events) {
+    const std::size_t kind = std::visit([](const auto& module) { return module.index(); }, event);
+    shows(cue_of(CueGroup::event, kind, event.index()));
+  }
+  for (const node::Send& send : effects.sends) {
+    if (const auto kind = peek_kind(send.frame)) {
+      shows(cue_of(CueGroup::frame, static_cast<std::size_t>(*kind)));
+    }
+  }
+  for (const bitcask::DiskOp& op : effects.disk) {
+    shows(cue_of(CueGroup::operation, kind_of_file(op.action), op.action.index()));
+  }
+  for (const bitcask::DiskRead& read : effects.reads) {
+    shows(cue_of(CueGroup::read, static_cast<std::size_t>(read.file.kind)));
+  }
+}
+
+}  // namespace snowflk::sim

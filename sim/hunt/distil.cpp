@@ -1,0 +1,84 @@
+#include "sim/hunt/distil.hpp"
+
+#include <queue>
+
+namespace snowflk::sim::hunt {
+namespace {
+
+/// States as bits, by signal. They are numbered in the order in which they were found.
+using StateSet = std::array<std::vector<u64>, kSignals.size()>;
+
+u64 count_new(const std::vector<u64>& bits, const std::vector<u64>& covered) {
+  u64 count = 0;
+  for (std::size_t at = 0; at < bits.size(); ++at)
+    count += static_cast<u64>(std::popcount(bits[at] & ~covered[at]));
+  return count;
+}
+
+struct Candidate {
+  StateSet states;
+  u64 work = 1;
+
+  [[nodiscard]] u64 yield(const StateSet& covered) const {
+    u64 worth = 0;
+    for (std::size_t at = 0; at < kWorth.size(); ++at)
+      worth += kWorth[at] * count_new(states[at], covered[at]);
+    return (worth << 32) / work;
+  }
+};
+
+/// Always takes the best yield. Yields only fall, so most need not be computed again.
+void cover(std::span<const Recipe> worlds, const std::vector<Candidate>& candidates,
+           Distilled& made) {
+  StateSet covered;
+  for (std::size_t at = 0; at < covered.size(); ++at) covered[at].resize(made.of[at] / 64 + 1);
+  std::priority_queue<std::pair<u64, std::size_t>> queue;
+  for (std::size_t at = 0; at < candidates.size(); ++at) queue.emplace(UINT64_MAX, at);
+  for (u64 bytes = 0; !queue.empty();) {
+    const auto [known, place] = queue.top();
+    queue.pop();
+    const Candidate& one = candidates[place];
+    const u64 line = print(worlds[place]).size() + 1;
+    if (made.work + one.work > kCorpusWorkMax || bytes + line > kCorpusBytesMax) continue;
+    if (const u64 yield = one.yield(covered); yield != known) {
+      if (yield != 0) queue.emplace(yield, place);
+      continue;
+    }
+    made.corpus.push_back(worlds[place]);
+    made.work += one.work;
+    bytes += line;
+    for (std::size_t signal = 0; signal < covered.size(); ++signal) {
+      made.states[signal] += count_new(one.states[signal], covered[signal]);
+      for (std::size_t at = 0; at < one.states[signal].size(); ++at)
+        covered[signal][at] |= one.states[signal][at];
+    }
+  }
+}
+
+}  // namespace
+
+std::optional<Distilled> distil(const Crew& crew, std::span<const Recipe> worlds) {
+  Distilled made;
+  std::vector<u32> numbers(kSignals.size() * Reached::kStatesPerSignal);  // from 1
+  std::vector<Candidate> candidates;
+  const auto take = [&](std::size_t /*place*/, const Report& report) {
+    Candidate& one = candidates.emplace_back();
+    if (report.violation) return true;
+    one.work = report.work;
+    for (const u32 state : report.states) {
+      const auto signal = static_cast<std::size_t>(Reached::signal_of(state));
+      u32& number = numbers[state];
+      if (number == 0) number = static_cast<u32>(++made.of[signal]);
+      if (one.states[signal].size() <= number / 64)
+        one.states[signal].resize(made.of[signal] / 64 + 1);
+      one.states[signal][number / 64] |= u64{1} << (number % 64);
+    }
+    return true;
+  };
+  Reached nothing;
+  if (!crew.run(worlds, nothing, take) || candidates.size() != worlds.size()) return std::nullopt;
+  cover(worlds, candidates, made);
+  return made;
+}
+
+}  // namespace snowflk::sim::hunt

@@ -1,0 +1,22 @@
+// Chooses a few cheap worlds that together reach what many have reached.
+#pragma once
+
+#include "sim/hunt/hunt.hpp"
+
+namespace snowflk::sim::hunt {
+
+/// A distilled corpus takes about 15 CPU seconds, and less than 300 KB.
+inline constexpr u64 kCorpusWorkMax = 7'000'000;
+inline constexpr u64 kCorpusBytesMax = 290'000;
+
+struct Distilled {
+  std::vector<Recipe> corpus;  // the most rewarding world first
+  u64 work = 0;
+  std::array<u64, kSignals.size()> states{};  // that it reaches
+  std::array<u64, kSignals.size()> of{};      // that all worlds reach
+};
+
+/// Runs each world once, and leaves out those that fail. Nothing: not all of them were run.
+std::optional<Distilled> distil(const Crew& crew, std::span<const Recipe> worlds);
+
+}  // namespace snowflk::sim::hunt

@@ -1,0 +1,106 @@
+#include "sim/hunt/hunt.hpp"
+
+#include <algorithm>
+
+#include "sim/journal/carry.hpp"
+#include "sim/workers/runner.hpp"
+
+namespace snowflk::sim::hunt {
+namespace {
+
+constexpr u64 kRunsPerRound = 128;
+
+std::string cause_of(const Violation& violation) {
+  constexpr std::size_t kLettersCompared = 60;
+  if (violation.kind == ViolationKind::linearizability) return violation.property;
+  std::string words = violation.sentence.substr(0, violation.sentence.find('"'));
+  std::erase_if(words, [](char letter) { return letter >= '0' && letter <= '9'; });
+  return violation.property + violation.rule + words.substr(0, kLettersCompared);
+}
+
+void add_failure(const Recipe& recipe, const Violation& violation, Tally& tally) {
+  for (FailureGroup& group : tally.failures) {
+    if (cause_of(group.violation) != cause_of(violation)) continue;
+    group.count += 1;
+    return;
+  }
+  tally.failures.push_back({recipe, violation, tally.runs, 1});
+}
+
+/// Returns how many new states steer the hunt.
+u64 merge_states(const Report& report, const HuntOptions& options, Reached& reached, Tally& tally) {
+  u64 steering = 0;
+  for (const u32 state : report.states) {
+    if (!reached.insert(state)) continue;
+    const Signal signal = Reached::signal_of(state);
+    tally.states[static_cast<std::size_t>(signal)] += 1;
+    if (!options.without.contains(name_of(signal)))
+      steering += kWorth[static_cast<std::size_t>(signal)];
+  }
+  return steering;
+}
+
+}  // namespace
+
+bool Crew::run(std::span<const Recipe> recipes, Reached& reached,
+               const std::function<bool(std::size_t, Report&)>& take) const {
+  const auto work = [&](u64 at) {
+    before_run();
+    Report report = scout(subject, recipes[at], reached, with_digests);
+    std::vector<std::byte> bytes;
+    journal::Saver saver{bytes};
+    carry(saver, report);
+    return std::string{as_text(bytes)};
+  };
+  const auto emit = [&](const SeedResult& result) {
+    Report report;
+    if (result.status == RunStatus::finished) {
+      const node::Options none;
+      journal::Loader loader{as_bytes(result.text), none};
+      carry(loader, report);
+    } else {
+      report.violation = {.property = "assertion", .sentence = result.text, .rule = result.text};
+    }
+    return take(result.seed, report);
+  };
+  if (recipes.empty()) return true;
+  return run_seeds({0, recipes.size() - 1}, static_cast<u32>(std::min<u64>(jobs, recipes.size())),
+                   work, emit, goes_on);
+}
+
+bool hunt(const Crew& crew, const HuntOptions& options, Tally& tally) {
+  Breeder breeder{crew.subject, options.seed, options.without};
+  Reached reached;
+  const auto wants_more = [&] { return options.keeps_going || tally.failures.empty(); };
+  while (tally.runs < options.runs_max && wants_more() && crew.goes_on()) {
+    // The first runs find so much that their rounds are short.
+    const u64 size = std::min({16 + tally.runs, kRunsPerRound, options.runs_max - tally.runs});
+    std::vector<Breeder::Plan> plans;
+    std::vector<Recipe> recipes;
+    for (u64 at = tally.runs; at < tally.runs + size; ++at) {
+      plans.push_back(at < options.corpus.size() ? Breeder::Plan{options.corpus[at]}
+                                                 : breeder.plan());
+      recipes.push_back(plans.back().recipe);
+    }
+    Reached known = reached;  // A worker that is started again must not know more than the others.
+    const auto take = [&](std::size_t at, const Report& report) {
+      tally.runs += 1;
+      tally.work += report.work;
+      tally.digest = mix64(tally.digest + report.digest);
+      if (report.violation) {
+        add_failure(recipes[at], *report.violation, tally);
+        return wants_more();
+      }
+      const u64 states = merge_states(report, options, reached, tally);
+      if (states != 0) tally.kept.push_back(recipes[at]);
+      breeder.learn(plans[at], report, states);
+      return true;
+    };
+    if (!crew.run(recipes, known, take)) return false;
+    breeder.end_round();
+  }
+  tally.methods = breeder.methods();
+  return true;
+}
+
+}  // namespace snowflk::sim::hunt

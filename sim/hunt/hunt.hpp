@@ -1,0 +1,57 @@
+// A search that learns which worlds reach new states (docs/test/HUNT.md).
+//
+// It goes in rounds. All runs of a round are planned first and know the same states, and their
+// results are merged in order. So the number of processes decides nothing.
+#pragma once
+
+#include <functional>
+
+#include "sim/hunt/breeder.hpp"
+
+namespace snowflk::sim::hunt {
+
+/// Runs worlds in worker processes.
+struct Crew {
+  Subject subject;
+  u32 jobs = 1;
+  bool with_digests = false;
+  std::function<bool()> goes_on = [] { return true; };  // asked a few times a second
+  std::function<void()> before_run = [] {};             // in the worker
+
+  /// Calls take(place, report) in order, until it returns false. An assertion or a crash is the
+  /// violation "assertion". False: no process could be started.
+  [[nodiscard]] bool run(std::span<const Recipe> recipes, Reached& reached,
+                         const std::function<bool(std::size_t, Report&)>& take) const;
+};
+
+struct HuntOptions {
+  u64 seed = 1;
+  u64 runs_max = UINT64_MAX;
+  bool keeps_going = false;
+  std::set<std::string, std::less<>> without{};  // as for Breeder, and names of signals
+  std::vector<Recipe> corpus{};                  // These run first.
+};
+
+/// The failures with one cause: the same property and rule, and a sentence that begins alike.
+struct FailureGroup {
+  Recipe first;
+  Violation violation;
+  u64 run = 0;  // the number of the first one
+  u64 count = 0;
+};
+
+struct Tally {
+  u64 runs = 0;
+  u64 work = 0;
+  u64 digest = 0;  // of all runs, if the crew has digests
+  std::array<u64, kSignals.size()> states{};
+  std::vector<Recipe> kept;  // the worlds that have reached a new state
+  std::vector<FailureGroup> failures;
+  std::vector<Breeder::Method> methods;
+  [[nodiscard]] u64 all_states() const { return states[0] + states[1] + states[2] + states[3]; }
+};
+
+/// Keeps `tally` up to date while it runs. False: no process could be started.
+bool hunt(const Crew& crew, const HuntOptions& options, Tally& tally);
+
+}  // namespace snowflk::sim::hunt

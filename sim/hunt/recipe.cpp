@@ -1,0 +1,149 @@
+#include "sim/hunt/recipe.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include <fmt/format.h>
+
+#include "sim/base/protocol_options.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/swarm/fit.hpp"
+#include "sim/swarm/ranges.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+#include "sim/swarm/table.hpp"
+
+namespace snowflk::sim::hunt {
+namespace {
+
+WorldOptions drawn_world(u32 seed, bool protocol, const machine::Type& type) {
+  return swarm_options(seed, kGeneratorVersion, protocol ? Mode::protocol : Mode::swarm, type);
+}
+
+void redraw(u32 number, WorldOptions& options) {
+  swarm::redraw_options(number, {u64{1} << (number % 4), 48}, options);
+}
+
+void borrow(u32 number, WorldOptions& options) {
+  swarm::borrow_options(number, {1, 3}, drawn_world(number, options.protocol, *options.type),
+                        options);
+}
+
+/// A cluster with fewer faults gets more done.
+void calm(u32 number, WorldOptions& options) {
+  WorldOptions quiet = swarm::calmed(options);
+  quiet.clock = options.clock;
+  quiet.disk.background_delay = options.disk.background_delay;
+  swarm::borrow_options(number, {1, 2}, quiet, options);
+}
+
+/// Many settings of the nodes and the clients change at once, under the same faults.
+void reconfigure(u32 number, WorldOptions& options) {
+  WorldOptions other = options;
+  swarm::redraw_options(number, {1, 2}, other);
+  if (number % 3 != 0) static_cast<NodeBounds&>(options.node) = other.node;
+  if (number % 3 != 1) options.workload = other.workload;
+}
+
+void add_focus(u32 number, WorldOptions& options) {
+  const auto focuses = swarm::focuses_of(kGeneratorVersion);
+  if (options.protocol || options.nodes < 3 || options.type->newest_version() > 1) return;
+  WorldOptions focused = options;
+  focuses[number % focuses.size()].focus(stream_of(number, 0, Stream::hunt), focused);
+  if (members_may_change(options)) focused.nodes = options.nodes;
+  options = focused;
+}
+
+/// The same faults and operations come in half the time.
+void condense(u32 /*number*/, WorldOptions& options) {
+  if (options.chaos < seconds(3)) return;
+  options.chaos = options.chaos / 2;
+  options.workload.think_mean = options.workload.think_mean / 2;
+  FaultOptions& faults = options.faults;
+  for (const FaultRow& row : kFaultRows) {
+    if (faults.*row.every > milliseconds(50)) faults.*row.every = faults.*row.every / 2;
+  }
+  for (Duration* length : {&faults.down_mean, &faults.cut_mean, &faults.pause_mean,
+                           &faults.stall_mean, &faults.disk_full_mean}) {
+    *length = std::max(*length / 2, milliseconds(5));
+  }
+}
+
+constexpr auto kChangeRows = std::to_array<ChangeRow>({{'r', "redraw", redraw},
+                                                       {'b', "borrow", borrow},
+                                                       {'o', "focus", add_focus},
+                                                       {'c', "calm", calm},
+                                                       {'s', "settings", reconfigure},
+                                                       {'d', "condense", condense}});
+
+const ChangeRow* find_change(char letter) {
+  const auto* const row = std::ranges::find(kChangeRows, letter, &ChangeRow::letter);
+  return row == kChangeRows.end() ? nullptr : row;
+}
+
+/// Skips one character, and takes the number after it; 0 if there is none.
+u32 take_number(std::string_view& rest) {
+  u32 number = 0;
+  if (!rest.empty()) rest = {std::from_chars(rest.begin() + 1, rest.end(), number).ptr, rest.end()};
+  return number;
+}
+
+}  // namespace
+
+std::span<const ChangeRow> change_rows() { return kChangeRows; }
+
+std::string print(const Recipe& recipe) {
+  std::string line = fmt::format("{}{}", recipe.protocol ? 'p' : 'w', recipe.seed);
+  for (const auto& [letter, number] : recipe.changes) line += fmt::format(" {}{}", letter, number);
+  if (recipe.end_ms != 0) line += fmt::format(" e{}", recipe.end_ms);
+  for (const auto& fork : recipe.forks)
+    line += fmt::format(" f{}.{}.{}", fork.event, fork.seed, fork.fault_at);
+  return line;
+}
+
+std::optional<Recipe> parse_recipe(std::string_view line) {
+  std::string_view rest = line;
+  Recipe recipe{.protocol = line.starts_with('p'), .seed = take_number(rest)};
+  while (rest.size() > 1) {
+    rest.remove_prefix(1);
+    const char letter = rest.front();
+    const u32 number = take_number(rest);
+    if (letter == 'e') recipe.end_ms = number;
+    if (letter == 'f')
+      recipe.forks.push_back({number, take_number(rest), std::min(take_number(rest), kNodesMax)});
+    if (find_change(letter) != nullptr) recipe.changes.push_back({letter, number});
+    if (std::max(recipe.changes.size(), recipe.forks.size()) > Recipe::kPartsMax)
+      return std::nullopt;
+  }
+  const bool is_ordered = std::ranges::is_sorted(recipe.forks, {}, &scenario::ForkPoint::event);
+  return is_ordered && print(recipe) == line ? std::optional{recipe} : std::nullopt;
+}
+
+bool suits(const Subject& subject, bool protocol) {
+  return protocol ? subject.type == &kv::key_value_type() : subject.raft == nullptr;
+}
+
+WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
+  WorldOptions options = drawn_world(recipe.seed, recipe.protocol, *subject.type);
+  if (recipe.protocol) options = with_protocol_nodes(options, subject.raft);
+  // The ranges are those of snowflk 0.2 and later.
+  const bool may_change = recipe.protocol || options.node.minor >= swarm::kModernMinor;
+  for (const auto& [letter, number] : recipe.changes) {
+    if (!may_change) break;
+    const WorldOptions before = options;
+    find_change(letter)->apply(number, options);
+    swarm::fit_to_model(before, options);
+  }
+  if (recipe.end_ms != 0) options.chaos = std::min(options.chaos, milliseconds(recipe.end_ms));
+  if (!recipe.protocol) options.node.power_trials_ppm = kMillion / 2;
+  return options;
+}
+
+std::string scenario_text(const Subject& subject, const Recipe& recipe) {
+  const std::string forks = recipe.forks.empty() ? "" : ", " + write(recipe.forks);
+  const std::string frame =
+      fmt::format(R"({{"story": "A hunt has found this world: {}."{}}})", print(recipe), forks);
+  return write_world(*scenario::parse(frame, *subject.type, subject.raft),
+                     options_of(subject, recipe));
+}
+
+}  // namespace snowflk::sim::hunt

@@ -1,0 +1,49 @@
+// Runs one world of a hunt, and reports the new states that it reaches.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "sim/hunt/reached.hpp"
+#include "sim/hunt/recipe.hpp"
+
+namespace snowflk::sim::hunt {
+
+/// A step before the healing that has reached a new state.
+struct Moment {
+  u64 event = 0;
+  u32 node = 0;
+  u32 ms = 0;
+  SNOWFLK_STATE(event, node, ms);
+};
+
+struct Report {
+  std::optional<Violation> violation;
+  u64 work = 0;  // in the unit of work_of()
+  u64 digest = 0;
+  std::vector<u32> states;
+  std::vector<Moment> moments;  // the last few
+  SNOWFLK_STATE(violation, work, digest, states, moments);
+};
+
+/// `reached` is the same afterwards.
+Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, bool with_digest);
+
+/// Where the marks, and the calls of a traced build, report the places of the code.
+struct CodeTap {
+  Reached* reached = nullptr;  // null: no world of a hunt runs
+  std::vector<u32> found{};
+  /// A bug does not show whenever its code runs. So a place counts once in each of four classes of
+  /// worlds.
+  u64 class_offset = 0;
+};
+// NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): the calls take no argument.
+inline CodeTap code_tap;
+
+void reach_new_code(u32 state);
+inline void reach_code(u64 place) {
+  const u32 state = Reached::state_of(Signal::code, place % (1 << 20) + code_tap.class_offset);
+  if (code_tap.reached != nullptr && !code_tap.reached->has(state)) reach_new_code(state);
+}
+
+}  // namespace snowflk::sim::hunt

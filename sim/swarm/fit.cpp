@@ -1,0 +1,103 @@
+#include "sim/swarm/fit.hpp"
+
+#include <algorithm>
+
+#include "sim/base/clock.hpp"
+#include "sim/base/pinned_bounds.hpp"
+#include "sim/base/protocol_options.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
+namespace {
+
+/// "broadcastTime << electionTimeout" (§5.6)
+void fit_timeouts(WorldOptions& options) {
+  NodeTimes& node = options.node;
+  const Duration way = options.network.delay_min + options.network.delay_mean;
+  node.election_timeout_min = std::max(node.election_timeout_min, way * 6);
+  node.election_timeout_max =
+      std::max(node.election_timeout_max, node.election_timeout_min * 3 / 2);
+  node.heartbeat_interval = std::min(node.heartbeat_interval, node.election_timeout_min / 3);
+  if (options.clock.tick == Duration{0}) return;
+  for (Duration* time : {&node.election_timeout_min, &node.election_timeout_max,
+                         &node.heartbeat_interval, &node.park_timeout, &node.request_timeout}) {
+    time->value -= time->value % options.clock.tick.value;
+  }
+}
+
+void fit_storage(WorldOptions& options) {
+  NodeTimes& node = options.node;
+  DiskOptions& disk = options.disk;
+  node.segment_bytes -= node.segment_bytes % bitcask::kBlockBytes;
+  node.batch_bytes_max = std::min(node.batch_bytes_max, node.segment_bytes / 4);
+  node.reserves = node.reserves && node.compacts;
+  if (disk.weak_nodes == 0) disk.weak_capacity_bytes = 0;
+  if (!node.reserves) disk.capacity_bytes = disk.weak_capacity_bytes = 0;
+}
+
+void fit_clients(WorldOptions& options) {
+  constexpr u32 kWrittenBytesMax = 12 << 20;
+  constexpr u64 kTransferSecondsMax = 4;
+  WorkloadOptions& workload = options.workload;
+  workload.operations =
+      std::min(workload.operations, kWrittenBytesMax / (workload.value_bytes + 1));
+  const u64 stored =
+      u64{workload.keys} * (workload.value_bytes + (workload.edge_ppm == 0 ? 0 : 8'000));
+  if (stored > options.network.bytes_per_second * kTransferSecondsMax ||
+      workload.long_value_bytes != 0 || workload.operations > 1'000) {
+    options.network.bytes_per_second = 0;
+  }
+  avoid_keys_in_doubt(options);
+  const bool is_store = options.type == &kv::key_value_type();
+  if (!is_store) workload.keyspace_ppm = 0;
+  // A count or a list of all keys would show clients the key that such a world tampers with.
+  if (options.faults.diverge_every != Duration{0}) workload.keyspace_ppm = workload.any_ppm = 0;
+  if (workload.keyspace_ppm != 0) {
+    workload.long_value_bytes = std::min(workload.long_value_bytes, 100'000U);
+  }
+  if (i64{options.node.minor} + first_version(options) < 6) workload.exec_ro_ppm = 0;
+  if (options.nodes == 1) options.node.session_bytes_max = kUsualBounds.session_bytes_max;
+}
+
+void fit_protocol(const WorldOptions& before, WorldOptions& options) {
+  // A user's Raft may have these times as constants.
+  options.node.election_timeout_min = before.node.election_timeout_min;
+  options.node.election_timeout_max = before.node.election_timeout_max;
+  options.node.heartbeat_interval = before.node.heartbeat_interval;
+  options.workload.value_bytes = options.workload.edge_ppm = options.workload.empty_ppm = 0;
+  options.network.bytes_per_second = options.faults.rot_nodes_max = 0;
+  options = with_protocol_nodes(options, options.raft);
+}
+
+}  // namespace
+
+void fit_to_model(const WorldOptions& before, WorldOptions& options) {
+  NodeTimes& node = options.node;
+  FaultOptions& faults = options.faults;
+  // Only a leader that stays in office notices an older copy.
+  if (before.faults.roll_back_every != Duration{0} || faults.roll_back_every != Duration{0}) {
+    options = before;
+    return;
+  }
+  if (options.nodes == 1 && !damages_its_only_node(before)) faults.rot_nodes_max = 0;
+  faults.rot_nodes_max = std::min(faults.rot_nodes_max, options.nodes);
+  faults.stop_one_by_one = false;
+  node.founders = std::min(node.founders, options.nodes);
+  node.leader_stickiness = node.leader_stickiness && node.check_quorum;
+  const bool drifts_anew = faults.drift_change_every != Duration{0};
+  node.lease_drift_ppm =
+      std::max(node.lease_drift_ppm, drifts_anew ? u32{kDriftPpmMax} : options.clock.drift_ppm_max);
+  options.protocol ? fit_protocol(before, options) : fit_timeouts(options);
+  // keep_within_bounds() adds the time for comparisons, so it must not find that of the parent.
+  if (faults.diverge_every != Duration{0}) options.converge_within = seconds(30);
+  Draft draft;
+  draft.options = options;
+  keep_within_bounds(draft);
+  fit_state_bound(draft);
+  options = draft.options;
+  if (options.versions.size() > founders_of(options)) options.versions.resize(founders_of(options));
+  fit_storage(options);
+  fit_clients(options);
+}
+
+}  // namespace snowflk::sim::swarm

@@ -1,0 +1,11 @@
+// Makes any mix of options a world from which a cluster must recover (docs/test/SWARM.md).
+#pragma once
+
+#include "sim/base/options.hpp"
+
+namespace snowflk::sim::swarm {
+
+/// `before` is a valid world, and `options` is that world after some changes.
+void fit_to_model(const WorldOptions& before, WorldOptions& options);
+
+}  // namespace snowflk::sim::swarm

@@ -1,0 +1,188 @@
+#include "sim/swarm/ranges.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "core/base/hash.hpp"
+#include "sim/swarm/octaves.hpp"
+
+namespace snowflk::sim::swarm {
+namespace {
+
+struct Range {
+  std::string_view option;
+  u64 low = 0;
+  u64 high = 0;
+  Ratio off{0, 1};  // So many draws give `usual` instead.
+  u64 usual = 0;
+};
+
+constexpr u64 kUs = 1'000;
+constexpr u64 kMs = 1'000 * kUs;
+constexpr Ratio kOrOff{1, 2};
+
+constexpr Range kRanges[] = {
+    {"loss_ppm", 1'000, 300'000, kOrOff},
+    {"duplicate_ppm", 1'000, 200'000, kOrOff},
+    {"tail_ppm", 100, 2'000, kOrOff},
+    {"flip_ppm", 100, 1'000, kOrOff},
+    {"delay_min_ns", 20 * kUs, 30 * kMs},
+    {"delay_mean_ns", 50 * kUs, 50 * kMs},
+    {"bytes_per_second", 32'000, 1'000'000, kOrOff},
+    {"queue_max", 2, 16, kOrOff},
+    {"straggler_ppm", 2'000, 100'000, kOrOff},
+    {"straggler_delay_ns", 50 * kMs, 4'000 * kMs},
+    {"late_answer_delay_ns", 20 * kMs, 1'000 * kMs},
+    {"impossible_ppm", 500, 20'000, kOrOff},
+
+    {"write_mean_ns", 5 * kUs, 5 * kMs},
+    {"sync_mean_ns", 100 * kUs, 25 * kMs},
+    {"read_mean_ns", 10 * kUs, 5 * kMs},
+    {"write_error_ppm", 500, 8'000, kOrOff},
+    {"sync_error_ppm", 500, 8'000, kOrOff},
+    {"read_error_ppm", 1'000, 200'000, kOrOff},
+    {"short_ppm", 2'000, 500'000, kOrOff},
+    {"slow_read_ppm", 2'000, 100'000, kOrOff},
+    {"capacity_bytes", 1'100 << 10, 3'000 << 10, kOrOff},
+    {"weak_nodes", 1, 2, kOrOff},
+    {"weak_capacity_bytes", 1'100 << 10, 2'000 << 10, kOrOff},
+    {"weak_delay_ns", 2 * kMs, 200 * kMs, kOrOff},
+    {"background_delay_ns", kMs, 30 * kMs, kOrOff},
+
+    {"wake_delay_max_ns", 250 * kUs, 16 * kMs, kOrOff},
+    {"drift_ppm_max", 200, 50'000, kOrOff},
+    {"wall_offset_max_ns", 4 * kMs, 4'000'000 * kMs, kOrOff},
+
+    {"down_mean_ns", 5 * kMs, 2'000 * kMs},
+    {"pause_mean_ns", 20 * kMs, 2'000 * kMs},
+    {"cut_mean_ns", 50 * kMs, 4'000 * kMs},
+    {"stall_mean_ns", 20 * kMs, 1'500 * kMs},
+    {"disk_full_mean_ns", 20 * kMs, 4'000 * kMs},
+    {"relapse_mean_ns", 2 * kMs, 500 * kMs},
+    {"wrong_members_ppm", 10'000, 100'000, kOrOff},
+    {"rot_nodes_max", 1, 4, kOrOff},
+    {"left_out_max", 1, 4, kOrOff},
+    {"io_error_every_ns", 100 * kMs, 4'000 * kMs, kOrOff},
+    {"aimed_every_ns", 50 * kMs, 2'000 * kMs, kOrOff},
+    {"command_every_ns", 50 * kMs, 2'000 * kMs, kOrOff},
+    {"transfer_every_ns", 100 * kMs, 4'000 * kMs, kOrOff},
+
+    {"clients", 1, 12},
+    {"operations", 50, 1'600},
+    {"keys", 1, 512},
+    {"value_bytes", 1, 16'000},
+    {"think_mean_ns", kMs, 200 * kMs},
+    {"patience_ns", 100 * kMs, 4'000 * kMs},
+    {"empty_ppm", 10'000, 200'000, kOrOff},
+    {"long_value_bytes", 4 << 10, 256 << 10, kOrOff},
+    {"pipeline", 1, 64},
+    {"readers", 1, 8, kOrOff},
+    {"exec_ro_ppm", 20'000, 250'000, kOrOff},
+    {"edge_ppm", 20'000, 500'000, kOrOff},
+    {"favourites", 1 << 16, 1 << 17, kOrOff},
+
+    {"election_timeout_min_ns", 150 * kMs, 600 * kMs},
+    {"election_timeout_max_ns", 200 * kMs, 1'200 * kMs},
+    {"heartbeat_interval_ns", 25 * kMs, 200 * kMs},
+    {"park_timeout_ns", 4 * kMs, 2'000 * kMs},
+    {"request_timeout_ns", 500 * kMs, 4'000 * kMs},
+    {"segment_bytes", 64 << 10, 256 << 10},
+    {"batch_bytes_max", 64, 64 << 10},
+    {"value_cache_bytes", 256, 256 << 10, kOrOff},
+    {"scrub_interval_ns", 100 * kMs, 8'000 * kMs, kOrOff},
+    {"lease_drift_ppm", 200, 500'000},
+};
+
+/// Only the draws of table.cpp set these, because they work only together with other options.
+constexpr std::string_view kTied[] = {"garbage_ppm",
+                                      "lying_sync_ppm",
+                                      "roll_back_every_ns",
+                                      "diverge_every_ns",
+                                      "change_every_ns",
+                                      "founders",
+                                      "stop_one_by_one",
+                                      "spares_new_cluster",
+                                      "compacts_on_request",
+                                      "agrees_on_time",
+                                      "tick_ns",
+                                      "power_trials_ppm",
+                                      "connection_trial"};
+
+/// An option of any type as a number.
+struct Option {
+  std::string_view name;
+  u64 value = 0;
+  bool is_switch = false;
+};
+
+template <class Options, class Visit>
+void for_each_option(Options& options, Visit visit) {
+  const auto in_groups = [&](auto&... group) { (for_each_field(group, visit), ...); };
+  in_groups(options.network, options.disk, options.clock, options.faults, options.workload,
+            options.node);
+}
+
+std::vector<Option> list_of(const WorldOptions& options) {
+  std::vector<Option> list;
+  for_each_option(options, Overloaded{[&](std::string_view name, Duration time) {
+                                        list.push_back({name, static_cast<u64>(time.value)});
+                                      },
+                                      [&]<class T>(std::string_view name, T value) {
+                                        list.push_back({name, value, std::is_same_v<T, bool>});
+                                      }});
+  return list;
+}
+
+std::optional<Range> range_of(const Option& option) {
+  const std::string_view name = option.name;
+  if (std::ranges::count(kTied, name) != 0) return std::nullopt;
+  for (const Range& range : kRanges) {
+    if (range.option == name) return range;
+  }
+  for (const BoundRow& row : kBoundRows) {
+    if (row.field.name != name) continue;
+    // Short runs reach only the lower octaves of a large bound.
+    const u64 root = u64{1} << (std::bit_width(row.most) / 2);
+    return Range{name,
+                 std::max<u64>(row.least, 1),
+                 std::min(row.most, 8 * std::max(row.least, root)),
+                 {1, 3},
+                 row.shipped};
+  }
+  if (option.is_switch) return Range{name, 1, 1, {1, 8}};  // A server has most of them on.
+  if (name.ends_with("_every_ns")) return Range{name, 250 * kMs, 8'000 * kMs, kOrOff};
+  if (name.ends_with("_ppm")) return Range{name, 62'500, kMillion, kOrOff};
+  return std::nullopt;
+}
+
+/// Each option has a stream of its own, so a new one changes no other draw.
+void change_options(u64 seed, Ratio share, const std::vector<Option>& others,
+                    WorldOptions& options) {
+  std::vector<Option> list = list_of(options);
+  for (std::size_t at = 0; at < list.size(); ++at) {
+    Prng prng = stream_of(seed, hash64(as_bytes(list[at].name), 0), Stream::swarm_ranges);
+    const auto range = prng.chance(share) ? range_of(list[at]) : std::nullopt;
+    if (!range) continue;
+    const u64 drawn =
+        prng.chance(range->off) ? range->usual : octaves(prng, range->low, range->high);
+    list[at].value = others.empty() ? drawn : others[at].value;
+  }
+  auto next = list.begin();
+  for_each_option(
+      options,
+      Overloaded{
+          [&](std::string_view, Duration& time) { time.value = static_cast<i64>(next++->value); },
+          [&]<class T>(std::string_view, T& value) { value = static_cast<T>(next++->value); }});
+}
+
+}  // namespace
+
+void redraw_options(u64 seed, Ratio share, WorldOptions& options) {
+  change_options(seed, share, {}, options);
+}
+
+void borrow_options(u64 seed, Ratio share, const WorldOptions& other, WorldOptions& options) {
+  change_options(seed, share, list_of(other), options);
+}
+
+}  // namespace snowflk::sim::swarm

@@ -1,0 +1,60 @@
+// A property that seldom judges proves little, so each has a floor.
+#include "sim/check/outcomes.hpp"
+#include "sim/scenario/run/run.hpp"
+#include "tests/catch.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+TEST_CASE("each property judges at least its floor of the worlds that have its feature") {
+  constexpr u64 kWorlds = 100;  // for each property
+  scenario::Scenario swarm;
+  swarm.swarm = true;
+  swarm.generator = kGeneratorVersion;
+  OutcomeCounts counts;
+  std::array<u64, kJudgedNames.size()> worlds{};
+  for (u64 seed = 1; seed <= 20'000; ++seed) {
+    const WorldOptions options = scenario::run_options(swarm, seed);
+    const Outcomes unrun = outcomes_of({}, options, "");
+    bool is_needed = false;
+    for (std::size_t at = 0; at < worlds.size(); ++at) {
+      if (unrun[at] != "no_feature" && worlds[at]++ < kWorlds) is_needed = true;
+    }
+    if (!is_needed) continue;
+    Outcomes outcomes = outcomes_of(scenario::run(swarm, seed, nullptr).judged, options, "");
+    for (std::size_t at = 0; at < worlds.size(); ++at) {
+      // Worlds that were chosen for another feature would be no fair sample.
+      if (worlds[at] > kWorlds || unrun[at] == "no_feature") outcomes[at] = "no_feature";
+    }
+    counts.add(outcomes);
+  }
+  INFO(counts.table());
+  u64 tried = 0;
+  for (std::size_t at = 0; at < worlds.size(); ++at) {
+    const OutcomeCounts::Row row = counts.row(at);
+    CAPTURE(row.property);
+    CHECK(row.judged * 100 >= row.runs * row.floor_percent);
+    tried += row.runs == 0 ? 0 : 1;
+  }
+  CHECK(worlds.size() - tried == 9);  // These need protocol nodes, or a user's code.
+}
+
+TEST_CASE("a property has held, is broken, or has the first excuse that its check gave") {
+  Judged judged;
+  judged.excuse("rest", Excuse::no_majority);
+  judged.excuse("rest", Excuse::not_at_rest);
+  judged.excuse("memory", Excuse::not_at_rest);
+  judged.note("memory");
+  const auto outcome = [&](Property property, std::string_view broken = "") {
+    return outcomes_of(judged, WorldOptions{}, broken)[property.index];
+  };
+  CHECK(outcome("rest") == "no_majority");
+  CHECK(outcome("memory") == "held");
+  CHECK(outcome("memory", "memory") == "broken");
+  CHECK(outcome("vote_once") == "no_case");
+  CHECK(outcome("vote_once", "memory") == "ended_early");
+  CHECK(outcome("exclusive_lease") == "no_feature");
+}
+
+}  // namespace
+}  // namespace snowflk::sim

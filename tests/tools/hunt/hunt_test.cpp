@@ -1,0 +1,67 @@
+// `sim hunt` on the unbroken core: what it repeats, remembers and refuses.
+#include <nlohmann/json.hpp>
+
+#include "tests/tools/command.hpp"
+
+namespace snowflk::testing {
+namespace {
+
+nlohmann::json hunted(const Scratch& scratch, const std::string& arguments) {
+  const Ran ran = snowflk(scratch, "sim hunt --json " + arguments);
+  INFO(ran.out << ran.err);
+  REQUIRE(ran.exit == 0);
+  return nlohmann::json::parse(ran.out);
+}
+
+TEST_CASE("a hunt depends on its seed and its shard, and not on its jobs") {
+  const Scratch scratch;
+  const std::string hunt = "--without corpus,whole --runs 200 ";
+  const auto first = hunted(scratch, hunt);
+  CHECK(first["runs"] == 200);
+  CHECK(hunted(scratch, hunt + "--jobs 3") == first);
+  CHECK(hunted(scratch, hunt + "--seed 2")["digest"] != first["digest"]);
+  CHECK(hunted(scratch, hunt + "--shard 1/4")["digest"] !=
+        hunted(scratch, hunt + "--shard 2/4")["digest"]);
+  CHECK(hunted(scratch, "--runs 20") == hunted(scratch, "--runs 20 --jobs 2"));
+}
+
+TEST_CASE("a corpus reaches what its hunt reached, also when it is distilled") {
+  const Scratch scratch;
+  const std::string hunt = "--without corpus,whole ";
+  const auto first = hunted(scratch, hunt + "--runs 200 --corpus all");
+  CHECK(first["kept"] < 200);
+  CHECK(hunted(scratch, hunt + "--seed 9 --corpus all --runs " + first["kept"].dump())["states"] ==
+        first["states"]);
+  REQUIRE(snowflk(scratch, "sim hunt " + hunt + "--corpus all --distil few/a.corpus").exit == 0);
+  const std::size_t worlds = lines_of(read_whole(scratch.path("few/a.corpus"))).size() - 2;
+  CHECK(worlds < first["kept"]);
+  CHECK(hunted(scratch, hunt + "--corpus few --runs " + std::to_string(worlds))["states"] ==
+        first["states"]);
+}
+
+TEST_CASE("a hunt that uses up its budget exits with 0") {
+  CHECK(hunted(Scratch{}, "--budget 300ms")["failures"].empty());
+}
+
+TEST_CASE("a hunt refuses wrong arguments and corpora before it begins") {
+  const Scratch scratch;
+  check_refused(scratch, "sim hunt --runs 0", "--runs");
+  check_refused(scratch, "sim hunt --runs 5 --budget 1s", "--budget");
+  check_refused(scratch, "sim hunt --budget 0s", "--budget");
+  check_refused(scratch, "sim hunt --shard 4/4", "--shard");
+  check_refused(scratch, "sim hunt --without whole,protocol", "no kind of nodes");
+  scratch.file("a.corpus", "w1\n");
+  check_refused(scratch, "sim hunt --corpus .", "a.corpus:1: a corpus");
+  const std::string head =
+      "\xef\xbb\xbf"
+      "snowflk corpus 1\r\nw1 r2\r\n";
+  for (const std::string line : {"x1", "w", "w1 q2", "w99999999999", "w1 f1"}) {
+    scratch.file("a.corpus", head + line);
+    check_refused(scratch, "sim hunt --corpus .", "a.corpus:3: this line names no world");
+  }
+  scratch.file("a.corpus", head);
+  CHECK(hunted(scratch, "--without corpus --corpus . --runs 1")["kept"] == 1);
+}
+
+}  // namespace
+}  // namespace snowflk::testing

@@ -1,0 +1,132 @@
+#include "tools/cli/hunt/hunt_report.hpp"
+
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "core/trace/json.hpp"
+#include "sim/scenario/run/twice.hpp"
+#include "sim/search/shrink_script.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/run/run_report.hpp"
+#include "tools/cli/run/watched_effort.hpp"
+#include "tools/cli/shrink/shrink_run.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+using sim::hunt::FailureGroup;
+
+/// Each is empty unless it was written.
+struct CaughtFiles {
+  std::string scenario;
+  std::string shrunk;
+  std::string page;
+};
+
+Exit exit_of_group(const FailureGroup& group) {
+  if (group.violation.property == "assertion") return Exit::assertion;
+  if (sim::scenario::needs_two_runs(group.violation.property)) return Exit::nondeterminism;
+  return static_cast<Exit>(group.violation.kind);
+}
+
+void shrink_caught(const std::string& stem, u32 jobs, CaughtFiles& files) {
+  constexpr u64 kShrinkRuns = 20'000;
+  const auto failed = load_failed_run(files.scenario, "");
+  if (!failed || StopSignals::asked()) return;
+  WatchedEffort effort{jobs};
+  const auto failure = sim::search::first_failure(failed->loaded.scenario, failed->seed, effort);
+  if (effort.stopped()) return;
+  if (failure.none())
+    return complain(files.scenario + " passes by itself, so it is not deterministic");
+  ShrunkFile file{stem + ".min.json", failure, failed->origin};
+  const auto minimal = shrink_into(file, *failed, failure, kShrinkRuns, effort);
+  effort.clear();
+  if (!minimal) return complain(minimal.error().sentence);
+  if (file.last()) files.shrunk = file.path();
+  if (leave_shrunk_page(stem + ".html", *failed, file, failure, *minimal, effort))
+    files.page = stem + ".html";
+}
+
+std::string stem_of(const FailureGroup& group, const HuntOutput& output) {
+  const auto name = static_cast<u32>(hash64(as_bytes(print(group.first)), 0));
+  return (std::filesystem::path{output.failures} / fmt::format("snowflk-hunt-{:08x}", name))
+      .lexically_normal();
+}
+
+/// The scenario is printed before it is shrunk, because that may take minutes.
+CaughtFiles leave_caught(const sim::hunt::Crew& crew, const FailureGroup& group,
+                         const HuntOutput& output, Output& out) {
+  const auto say = [&](const std::string& line) {
+    if (!output.json) out.line(line);
+    out.flush();
+  };
+  say(fmt::format("run {}{}: {} does not hold: {}", group.run,
+                  group.count == 1 ? "" : fmt::format(" and {} more", group.count - 1),
+                  group.violation.property, group.violation.sentence));
+  CaughtFiles files;
+  if (output.failures == "none") return files;
+  const std::string stem = stem_of(group, output);
+  if (const auto problem = write_file(stem + ".json", scenario_text(crew.subject, group.first))) {
+    complain(problem->sentence);
+    return files;
+  }
+  files.scenario = stem + ".json";
+  const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", group.first.seed);
+  say(fmt::format("to repeat it: {} sim run {}{}", program_name(), shell_word(files.scenario),
+                  exit_of_group(group) == Exit::nondeterminism ? twice : ""));
+  if (!output.no_shrink) shrink_caught(stem, crew.jobs, files);
+  if (!files.shrunk.empty()) say("the smallest scenario that fails alike: " + files.shrunk);
+  if (!files.page.empty()) say("to look at it: open " + files.page);
+  return files;
+}
+
+void write_hunt_counts(const sim::hunt::Tally& tally, trace::JsonWriter& json) {
+  json.member("runs", tally.runs).member("work", tally.work).member("kept", tally.kept.size());
+  json.member("states", tally.all_states()).key("signals").begin_object();
+  for (const sim::hunt::Signal signal : sim::hunt::kSignals)
+    json.member(name_of(signal), tally.states[static_cast<std::size_t>(signal)]);
+  json.end_object().key("methods").begin_array();
+  for (const auto& method : tally.methods) {
+    json.begin_object().member("name", method.name).member("protocol", method.protocol);
+    json.member("worlds", method.runs)
+        .member("cost", method.work)
+        .member("gain", method.states)
+        .end_object();
+  }
+  json.end_array();
+}
+
+}  // namespace
+
+Exit report_hunt(const sim::hunt::Crew& crew, const sim::hunt::Tally& tally,
+                 const HuntOutput& output) {
+  Output out;
+  std::string text;
+  trace::JsonWriter json{text};
+  write_hunt_counts(tally, json.begin_object());
+  if (crew.with_digests) json.member("digest", fmt::format("{:016x}", tally.digest));
+  json.key("failures").begin_array();
+  u64 failed = 0;
+  for (const FailureGroup& group : tally.failures) {
+    const CaughtFiles files = leave_caught(crew, group, output, out);
+    json.begin_object()
+        .member("property", group.violation.property)
+        .member("sentence", group.violation.sentence);
+    json.member("run", group.run).member("count", group.count).member("world", print(group.first));
+    json.member("file", files.scenario)
+        .member("shrunk", files.shrunk)
+        .member("page", files.page)
+        .end_object();
+    failed += group.count;
+  }
+  json.end_array().end_object();
+  out.line(output.json
+               ? text
+               : fmt::format("runs={} failed={} causes={} states={} kept={}", tally.runs, failed,
+                             tally.failures.size(), tally.all_states(), tally.kept.size()));
+  if (failed != 0) return out.finish(exit_of_group(tally.failures.front()));
+  return out.finish(StopSignals::asked() ? Exit::unfinished : Exit::pass);
+}
+
+}  // namespace snowflk::tools

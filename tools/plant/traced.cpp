@@ -1,0 +1,53 @@
+// The calls that -fsanitize-coverage puts into the core of snowflk_traced. They tell a hunt which
+// edges of the code were taken, and which comparisons were at their bound.
+#include <cstdint>
+#include <utility>
+
+#include "sim/hunt/scout.hpp"
+
+namespace {
+
+using snowflk::u64;
+using snowflk::sim::hunt::reach_code;
+
+/// It does not depend on where the program was loaded.
+u64 place_of(const void* code) {
+  return reinterpret_cast<std::uintptr_t>(code) - reinterpret_cast<std::uintptr_t>(&place_of);
+}
+
+void compared(const void* code, u64 one, u64 other) {
+  // The call takes five bytes, so it has five places.
+  const u64 relation = one - other + 1 <= 2 ? one - other + 1 : one < other ? 3 : 4;
+  reach_code(place_of(code) - relation);
+}
+
+}  // namespace
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming,
+// misc-use-internal-linkage)
+#pragma GCC diagnostic ignored "-Wmissing-declarations"
+extern "C" {
+
+void __sanitizer_cov_trace_pc() {
+  constexpr u64 kNear = 2048;  // An edge from further away is a call or a return.
+  static u64 last = 0;
+  const u64 place = place_of(__builtin_return_address(0));
+  const u64 step = place - std::exchange(last, place) + kNear;
+  reach_code(place + (step < 2 * kNear ? step % 64 * 4099 : 0));
+}
+
+#define SNOWFLK_TRACE(bytes, Type)                                    \
+  void __sanitizer_cov_trace_cmp##bytes(Type one, Type other) {       \
+    compared(__builtin_return_address(0), one, other);                \
+  }                                                                   \
+  void __sanitizer_cov_trace_const_cmp##bytes(Type one, Type other) { \
+    compared(__builtin_return_address(0), one, other);                \
+  }
+SNOWFLK_TRACE(1, std::uint8_t)
+SNOWFLK_TRACE(2, std::uint16_t)
+SNOWFLK_TRACE(4, std::uint32_t)
+SNOWFLK_TRACE(8, std::uint64_t)
+
+void __sanitizer_cov_trace_switch(std::uint64_t /*value*/, void* /*cases*/) {}
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming, misc-use-internal-linkage)
