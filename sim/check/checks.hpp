@@ -116,11 +116,11 @@ class Checks {
   Leases leases_;
   ModelAgrees model_agrees_;
   ComesBack comes_back_;
-  u32 power_trials_ppm_;
   Judged judged_;
   CommittedLog committed_log_;
   std::set<NodeId> only_voters_;  // Each of these has been the only voter at some time.
   u64 starting_entries_ = 0;
+  u32 power_trials_ppm_;
   bool whole_nodes_;
   bool user_raft_;
   bool leader_sticks_;

@@ -83,13 +83,15 @@ class CountingConnection {
     for (const std::string& word : words) args.push_back(as_bytes(word));
     std::vector<std::byte> command;
     if (multi_.queues(spec)) {
-      static_cast<void>(multi_.queue(args));
+      const bool is_valid = multi_.queue(args).has_value();
+      SNOWFLK_ASSERT(is_valid);
       exec_words_.push_back(std::to_string(words.size()));
       exec_words_.insert(exec_words_.end(), words.begin(), words.end());
     } else if (spec.name == "multi") {
       multi_.is_open = true;
     } else if (spec.name == "watch") {
-      static_cast<void>(multi_.watch(std::span{args}.subspan(1), command));
+      const bool is_valid = multi_.watch(std::span{args}.subspan(1), command).has_value();
+      SNOWFLK_ASSERT(is_valid);
       send(spec, {"snowflk.watch", words[1]}, command);
     } else if (spec.name == "exec") {
       multi_.encoder.finish(kv::Op::exec, command);
@@ -97,7 +99,8 @@ class CountingConnection {
     } else if (spec.name == "wait") {
       judge_wait();
     } else {
-      static_cast<void>(kv::encode_command(args, command));
+      const bool is_valid = kv::encode_command(args, command).has_value();
+      SNOWFLK_ASSERT(is_valid);
       send(spec, words, command);
     }
   }
@@ -107,7 +110,8 @@ class CountingConnection {
             const std::vector<std::byte>& command) {
     const std::vector<std::string_view> views{words.begin(), words.end()};
     std::vector<std::byte> meant;
-    static_cast<void>(kv::encode_command(views, meant));
+    const bool is_valid = kv::encode_command(views, meant).has_value();
+    SNOWFLK_ASSERT(is_valid);
     if (meant != command)
       fail(fmt::format("sends other bytes for {} than its client meant", spec.name));
     sent_ = shared_.trial.controls().propose(node_, views, seconds(1), sent_);

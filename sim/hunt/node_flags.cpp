@@ -17,11 +17,13 @@ constexpr bool kIsData =
 
 template <class Enum>
 constexpr u32 kLastOf = [] {
-  u32 last = 7;
+  constexpr u32 kMost = 7;
   if constexpr (NamedEnum<Enum>) {
+    u32 last = kMost;
     while (last > 1 && !is_named(static_cast<Enum>(last))) --last;
+    return last;
   }
-  return last;
+  return kMost;
 }();
 
 /// All of it is inlined, so the place of each bit is a constant.

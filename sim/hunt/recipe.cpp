@@ -40,7 +40,8 @@ void calm(u32 number, WorldOptions& options) {
 void reconfigure(u32 number, WorldOptions& options) {
   WorldOptions other = options;
   swarm::redraw_options(number, {1, 2}, other);
-  if (number % 3 != 0) static_cast<NodeBounds&>(options.node) = other.node;
+  const NodeBounds& bounds = other.node;
+  if (number % 3 != 0) static_cast<NodeBounds&>(options.node) = bounds;
   if (number % 3 != 1) options.workload = other.workload;
 }
 

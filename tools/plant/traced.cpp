@@ -23,8 +23,7 @@ void compared(const void* code, u64 one, u64 other) {
 
 }  // namespace
 
-// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming,
-// misc-use-internal-linkage)
+// NOLINTBEGIN(*-reserved-identifier, *-identifier-naming, *-use-internal-linkage)
 #pragma GCC diagnostic ignored "-Wmissing-declarations"
 extern "C" {
 
@@ -50,4 +49,4 @@ SNOWFLK_TRACE(8, std::uint64_t)
 
 void __sanitizer_cov_trace_switch(std::uint64_t /*value*/, void* /*cases*/) {}
 }
-// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming, misc-use-internal-linkage)
+// NOLINTEND(*-reserved-identifier, *-identifier-naming, *-use-internal-linkage)

@@ -37,7 +37,9 @@ Finding fresh_reads(const World& world, const StepView& view, LogIndex applied) 
   if (!is_drawn_for_copy(view, is_suspect ? 32 : 256)) return std::nullopt;
   view.judges("fresh_reads");
   std::vector<std::byte> read;
-  static_cast<void>(kv::encode_command(std::vector<std::string_view>{"DBSIZE"}, read));
+  const bool is_valid =
+      kv::encode_command(std::vector<std::string_view>{"DBSIZE"}, read).has_value();
+  SNOWFLK_ASSERT(is_valid);
   std::vector<node::Input> inputs{node::ClientRequest{kTrialClient, {1}, read},
                                   node::DeadlinePassed{}};
   add_frames_to(view.node, world, inputs);

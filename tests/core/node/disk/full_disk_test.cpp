@@ -102,6 +102,21 @@ TEST_CASE("deletions leave room for the snapshot that frees their own log") {
   CHECK(cluster.ask(1, {"DEL", "1"}) == ":1");
 }
 
+TEST_CASE("a full node leaves room for the table of watches") {
+  BenchCluster cluster = on_small_disks(1, bitcask::kSegmentBytesMin);
+  cluster.ask(cluster.elect(), {"SNOWFLK.WATCH", "k"});
+  for (u32 key = 0; key < cluster.node(1).options().bounds.changed_keys_max; ++key) {
+    cluster.request(1, {"SET", "w" + std::to_string(key), ""});
+    if (key % 100 == 0) cluster.settle();
+  }
+  fill_up(cluster);
+  const Node& node = cluster.node(1);
+  REQUIRE(node.is_full());
+  CHECK(node.store().sizes().headroom >=
+        node.replica().machine().saved_bytes() + node.store().sizes().gathered / 4);
+  CHECK(cluster.ask(1, {"DEL", "1"}) == ":1");
+}
+
 TEST_CASE("a merge that does not fit is done in smaller ones") {
   BenchCluster cluster = on_small_disks(1);
   const u32 keys = fill_up(cluster);
