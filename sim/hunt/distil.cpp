@@ -49,8 +49,9 @@ void cover(std::span<const Recipe> worlds, const std::vector<Candidate>& candida
     bytes += line;
     for (std::size_t signal = 0; signal < covered.size(); ++signal) {
       made.states[signal] += count_new(one.states[signal], covered[signal]);
-      for (std::size_t at = 0; at < one.states[signal].size(); ++at)
+      for (std::size_t at = 0; at < one.states[signal].size(); ++at) {
         covered[signal][at] |= one.states[signal][at];
+      }
     }
   }
 }
@@ -63,7 +64,10 @@ std::optional<Distilled> distil(const Crew& crew, std::span<const Recipe> worlds
   std::vector<Candidate> candidates;
   const auto take = [&](std::size_t /*place*/, const Report& report) {
     Candidate& one = candidates.emplace_back();
-    if (report.violation) return true;
+    if (report.violation) {
+      made.failures.push_back(*report.violation);
+      return true;
+    }
     one.work = report.work;
     for (const u32 state : report.states) {
       const auto signal = static_cast<std::size_t>(Reached::signal_of(state));

@@ -12,6 +12,7 @@ inline constexpr u64 kCorpusBytesMax = 290'000;
 struct Distilled {
   std::vector<Recipe> corpus;  // the most rewarding world first
   u64 work = 0;
+  std::vector<Violation> failures;
   std::array<u64, kSignals.size()> states{};  // that it reaches
   std::array<u64, kSignals.size()> of{};      // that all worlds reach
 };

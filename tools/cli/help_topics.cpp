@@ -79,10 +79,16 @@ std::string advice_on_topics(std::string_view word) {
 }
 
 std::string property_help(std::string_view name) {
+  // A report counts these parts of properties by themselves.
+  if (name == "history_search") name = "linearizability";
+  if (name == "space_at_rest") name = "rest";
   for (const sim::PropertyGroup& group : sim::property_groups()) {
     for (const sim::PropertyRow& row : group.rows) {
       if (row.name == name) return fmt::format("{} ({}): {}", row.name, row.kind, row.rule);
     }
+  }
+  for (const sim::ExcuseRow& row : sim::excuse_rows()) {
+    if (name_of(row.excuse) == name) return fmt::format("{} (not judged): {}", name, row.meaning);
   }
   return {};
 }

@@ -50,6 +50,8 @@ TEST_CASE("a hunt refuses wrong arguments and corpora before it begins") {
   check_refused(scratch, "sim hunt --budget 0s", "--budget");
   check_refused(scratch, "sim hunt --shard 4/4", "--shard");
   check_refused(scratch, "sim hunt --without whole,protocol", "no kind of nodes");
+  check_refused(scratch, "sim hunt --corpus ''", "--corpus");
+  scratch.file("._a.corpus", "hidden");
   scratch.file("a.corpus", "w1\n");
   check_refused(scratch, "sim hunt --corpus .", "a.corpus:1: a corpus");
   const std::string head =

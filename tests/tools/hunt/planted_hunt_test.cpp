@@ -37,6 +37,15 @@ TEST_CASE("a hunt finds a mistake in a user's Raft") {
   CHECK(all["failures"].at(0)["count"] > 1);
 }
 
+TEST_CASE("distilling does not hide the worlds that fail") {
+  const Scratch scratch;
+  const std::string hunt = SNOWFLK_BINARY_DIR "/bin/my_raft sim hunt --corpus all";
+  REQUIRE(run_program(scratch, hunt, "--runs 100").exit == 0);
+  const Ran ran = run_program(scratch, "MISTAKE=truncate " + hunt, "--distil few");
+  CHECK(ran.exit > 2);
+  CHECK(contains(ran.err, "of the worlds failed"));
+}
+
 TEST_CASE("a hunt runs a user's type alike with any number of jobs") {
   const Scratch scratch;
   const std::string counter = SNOWFLK_BINARY_DIR "/bin/counter";

@@ -53,6 +53,7 @@ std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& co
   fs::create_directories(directory, error);
   for (auto at = error ? fs::directory_iterator{} : fs::directory_iterator{directory, error};
        !error && at != fs::directory_iterator{}; at.increment(error)) {
+    if (at->path().filename().string().starts_with('.')) continue;  // Editors leave such files.
     if (at->path().extension() == ".corpus") paths.insert(at->path().string());
   }
   if (error) return FileProblem{.sentence = fmt::format("{}: {}", directory, error.message())};

@@ -24,12 +24,6 @@ struct CaughtFiles {
   std::string page;
 };
 
-Exit exit_of_group(const FailureGroup& group) {
-  if (group.violation.property == "assertion") return Exit::assertion;
-  if (sim::scenario::needs_two_runs(group.violation.property)) return Exit::nondeterminism;
-  return static_cast<Exit>(group.violation.kind);
-}
-
 void shrink_caught(const std::string& stem, u32 jobs, CaughtFiles& files) {
   constexpr u64 kShrinkRuns = 20'000;
   const auto failed = load_failed_run(files.scenario, "");
@@ -74,10 +68,10 @@ CaughtFiles leave_caught(const sim::hunt::Crew& crew, const FailureGroup& group,
   files.scenario = stem + ".json";
   const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", group.first.seed);
   say(fmt::format("to repeat it: {} sim run {}{}", program_name(), shell_word(files.scenario),
-                  exit_of_group(group) == Exit::nondeterminism ? twice : ""));
+                  exit_of_violation(group.violation) == Exit::nondeterminism ? twice : ""));
   if (!output.no_shrink) shrink_caught(stem, crew.jobs, files);
   if (!files.shrunk.empty()) say("the smallest scenario that fails alike: " + files.shrunk);
-  if (!files.page.empty()) say("to look at it: open " + files.page);
+  if (!files.page.empty()) say("to look at it: open " + shell_word(files.page));
   return files;
 }
 
@@ -98,6 +92,12 @@ void write_hunt_counts(const sim::hunt::Tally& tally, trace::JsonWriter& json) {
 }
 
 }  // namespace
+
+Exit exit_of_violation(const sim::Violation& violation) {
+  if (violation.property == "assertion") return Exit::assertion;
+  if (sim::scenario::needs_two_runs(violation.property)) return Exit::nondeterminism;
+  return static_cast<Exit>(violation.kind);
+}
 
 Exit report_hunt(const sim::hunt::Crew& crew, const sim::hunt::Tally& tally,
                  const HuntOutput& output) {
@@ -125,7 +125,11 @@ Exit report_hunt(const sim::hunt::Crew& crew, const sim::hunt::Tally& tally,
                ? text
                : fmt::format("runs={} failed={} causes={} states={} kept={}", tally.runs, failed,
                              tally.failures.size(), tally.all_states(), tally.kept.size()));
-  if (failed != 0) return out.finish(exit_of_group(tally.failures.front()));
+  out.flush();
+  if (StopSignals::asked())
+    complain(failed == 0 ? "a signal has stopped the hunt"
+                         : "a signal has stopped the hunt; sim shrink makes its failures small");
+  if (failed != 0) return out.finish(exit_of_violation(tally.failures.front().violation));
   return out.finish(StopSignals::asked() ? Exit::unfinished : Exit::pass);
 }
 

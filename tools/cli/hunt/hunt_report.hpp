@@ -18,4 +18,6 @@ struct HuntOutput {
 Exit report_hunt(const sim::hunt::Crew& crew, const sim::hunt::Tally& tally,
                  const HuntOutput& output);
 
+Exit exit_of_violation(const sim::Violation& violation);
+
 }  // namespace snowflk::tools

@@ -75,12 +75,12 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const HuntArguments& arguments,
   if (!has(true) && !has(false))
     return std::unexpected(refuse("--without: no kind of nodes is left"));
   std::optional<FileProblem> problem;
+  if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
   // The shipped worlds reach their states only with snowflk's own store and Raft.
-  if (suits(subject, true) && suits(subject, false) && !options.without.contains("corpus")) {
+  if (!problem && suits(subject, true) && suits(subject, false) &&
+      !options.without.contains("corpus")) {
     problem = parse_corpus("the shipped corpus", shipped_corpus(), options.corpus);
   }
-  if (!problem && !arguments.corpus.empty())
-    problem = read_corpora(arguments.corpus, options.corpus);
   if (problem) return std::unexpected(refuse(*problem));
   std::erase_if(options.corpus, [&](const auto& recipe) { return !has(recipe.protocol); });
   return options;
@@ -111,7 +111,10 @@ Exit distil_into(const std::string& file, sim::hunt::Crew crew, const Corpus& wo
     return refuse(*problem);
   Output out;
   out.line(line);
-  return out.finish(Exit::pass);
+  if (made->failures.empty()) return out.finish(Exit::pass);
+  complain(fmt::format("{} of the worlds failed; a hunt with this --corpus shows how",
+                       made->failures.size()));
+  return out.finish(exit_of_violation(made->failures.front()));
 }
 
 bool hunt_in_view(sim::hunt::Crew crew, const sim::hunt::HuntOptions& options,
@@ -122,7 +125,7 @@ bool hunt_in_view(sim::hunt::Crew crew, const sim::hunt::HuntOptions& options,
     status.show([&] {
       const auto left = std::chrono::ceil<std::chrono::seconds>(budget - status.elapsed());
       return fmt::format(
-          "{} runs, {} states, {} causes of failure, {} left", tally.runs, tally.all_states(),
+          "{} runs, {} states, {} found, {} left", tally.runs, tally.all_states(),
           tally.failures.size(),
           is_timed ? time_text(left) : fmt::format("{} runs", options.runs_max - tally.runs));
     });
@@ -158,6 +161,10 @@ Exit run(const HuntArguments& arguments) {
   const auto problem =
       arguments.corpus.empty() ? std::nullopt : add_corpus(arguments.corpus, found);
   if (problem) complain(problem->sentence);
+  if (tally.runs <= options->corpus.size() && tally.failures.empty() && !arguments.json) {
+    complain(fmt::format("the hunt tried no new world: the {} of the corpus come first",
+                         options->corpus.size()));
+  }
   const Exit exit = report_hunt(crew, tally, arguments);
   return problem && exit == Exit::pass ? Exit::environment : exit;
 }
@@ -188,8 +195,9 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
   command->add_flag("--no-shrink", arguments->no_shrink,
                     "Write only the whole scenario of a failure");
   command
-      ->add_option("--without", arguments->without,
-                   "Leave out these parts of the search; commas separate them")
+      ->add_option(
+          "--without", arguments->without,
+          "Leave out these parts of the search, such as corpus,fork; see docs/test/HUNT.md")
       ->delimiter(',')
       ->check(CLI::IsMember(parts_of_hunt()));
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
@@ -197,6 +205,10 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
       ->add_option("--distil", arguments->distil,
                    "Do not search, but write the best worlds of the corpus to this file")
       ->excludes("--budget", "--runs", "--seed", "--json", "--keep-going");
+  for (const char* name : {"--runs", "--corpus", "--failures", "--distil"}) {
+    command->get_option(name)->check(
+        [](const std::string& text) { return text.empty() ? "the value is empty" : ""; });
+  }
   command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
 }
 

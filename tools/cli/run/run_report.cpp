@@ -169,7 +169,7 @@ std::string failure_lines(const Loaded& loaded, const Finished& run) {
         fmt::format("its trace: {} ({} sim replay {})\n", run.failure_file, program_name(), file);
     lines += shrink_line(property_of(run), run.failure_file);
   }
-  if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", run.page);
+  if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", shell_word(run.page));
   if (const std::string command = bisect_command(loaded, run);
       property_of(run) == sim::scenario::kDigestsDiffer && !command.empty()) {
     lines += fmt::format("the first event and field that differ: {}\n", command);

@@ -110,7 +110,7 @@ TEST_CASE("a full node leaves room for the table of watches") {
     if (key % 100 == 0) cluster.settle();
   }
   fill_up(cluster);
-  const Node& node = cluster.node(1);
+  const auto& node = cluster.node(1);
   REQUIRE(node.is_full());
   CHECK(node.store().sizes().headroom >=
         node.replica().machine().saved_bytes() + node.store().sizes().gathered / 4);
