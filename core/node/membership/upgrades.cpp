@@ -23,7 +23,8 @@ void Membership::note_version(const Context& context, NodeId member, u16 version
 u16 Membership::version_to_begin(const Context& context) const {
   if (versions_.needed() >= context.options.version || !context.leads()) return 0;
   if (!context.raft->transferee().nobody()) return 0;
-  const u16 common = versions_.common();
+  // A leader that removes itself may be older than all members.
+  const u16 common = std::min(versions_.common(), context.options.version);
   return common > versions_.needed() ? common : u16{0};
 }
 

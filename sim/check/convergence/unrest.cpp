@@ -67,9 +67,12 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
          !world.node(leader).directories().refuses(node);
 }
 
+/// A wiped node that stays down has no state.
 bool has_majority(const World& world, Planted state) {
-  return world.members().holds_for_majority(
-      [&](NodeId node) { return planted_in(world.host(node)) == state; });
+  return world.members().holds_for_majority([&](NodeId node) {
+    const Host& host = world.host(node);
+    return (world.is_up(node) || !host.wiped) && planted_in(host) == state;
+  });
 }
 
 /// A missing key shows in the hash of every slice. The dispute stays on the first of them, so it
