@@ -191,8 +191,9 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   if (options.chaos < Duration{0}) return "the time during which faults happen is negative";
   if (options.converge_within <= Duration{0}) return "converge_within is 0 or negative";
   if (options.clock.drift_ppm_max > 50'000) return "clocks drift by more than 5 %";
-  if (options.clock.tick < Duration{0} || options.clock.tick > milliseconds(10))
+  if (options.clock.tick < Duration{0} || options.clock.tick > milliseconds(10)) {
     return "the tick is not from 0s to 10ms";
+  }
   if (options.clock.wake_delay_max > milliseconds(20)) return "wake_delay_max is more than 20ms";
   if (options.faults.rot_nodes_max > options.nodes) return "rot_nodes_max is more than nodes";
   if (options.faults.left_out_max * 2 >= options.nodes && options.faults.left_out_max > 0) {

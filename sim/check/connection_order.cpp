@@ -53,8 +53,9 @@ class CountingConnection {
     for (; !pipeline_.empty(); pipeline_.pop_front()) {
       const kv::CommandSpec& spec = *kv::command_table().find(as_bytes(pipeline_.front()[0]));
       const std::string_view last = in_core_.empty() ? "" : in_core_.back().first;
-      if (!last.empty() && !multi_.queues(spec) && !kv::may_follow(last, last != "exec", spec))
+      if (!last.empty() && !multi_.queues(spec) && !kv::may_follow(last, last != "exec", spec)) {
         return;
+      }
       carry_out(spec, pipeline_.front());
     }
   }
@@ -112,8 +113,9 @@ class CountingConnection {
     std::vector<std::byte> meant;
     const bool is_valid = kv::encode_command(views, meant).has_value();
     SNOWFLK_ASSERT(is_valid);
-    if (meant != command)
+    if (meant != command) {
       fail(fmt::format("sends other bytes for {} than its client meant", spec.name));
+    }
     sent_ = shared_.trial.controls().propose(node_, views, seconds(1), sent_);
     in_core_.emplace_back(spec.name, *sent_);
   }
@@ -148,12 +150,14 @@ class CountingConnection {
       if (raft->role() == raft::Role::leader) matches.push_back(raft->progress(id).match_index);
       const Host& host = world.host(id);
       if (host.node.raft() == nullptr || host.disk.was_harmed() ||
-          host.node.durable_index() >= index)
+          host.node.durable_index() >= index) {
         holders += 1;
+      }
     }
     if (kv::followers_with(index, raft::majority(raft->configuration().ids().size()), matches) >
-        holders)
+        holders) {
       fail("counts too many followers for WAIT");
+    }
   }
 
   void fail(const std::string& what) {
@@ -178,14 +182,16 @@ class CountingConnection {
 Finding judge_connections(const World& world, Checks& checks) {
   constexpr u64 kEventsMax = 1'000;
   constexpr std::size_t kConnections = 4;
-  if (may_flush(world.history()))
+  if (may_flush(world.history())) {
     return checks.judged().excuse("connection_order", Excuse::other_faults);
+  }
   Counting shared{.trial = {world, checks}};
   shared.trial.end_workload();
   const std::vector<NodeId> members = world.member_ids();
   std::deque<CountingConnection> connections;
-  for (std::size_t at = 0; at < kConnections; ++at)
+  for (std::size_t at = 0; at < kConnections; ++at) {
     connections.emplace_back(shared, members[at % members.size()]);
+  }
   for (u64 events = 0; events < kEventsMax && shared.flaw.empty(); ++events) {
     for (CountingConnection& connection : connections) connection.go_on();
     if (!shared.trial.step(kEndOfTime)) break;

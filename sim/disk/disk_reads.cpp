@@ -19,8 +19,9 @@ void Disk::issue(const bitcask::DiskRead& read, Schedule& schedule, u32 incarnat
     return;
   }
   Duration length = geometric(latency_, options_.read_mean);
-  if (happens(latency_, options_.slow_read_ppm))
+  if (happens(latency_, options_.slow_read_ppm)) {
     length = length + latency_.between(Duration{0}, milliseconds(400));
+  }
   schedule.push(
       done(issued, std::max({schedule.now(), stalled_until_, reads_stalled_until_}) + length));
 }

@@ -26,8 +26,9 @@ Breeder::Breeder(const Subject& subject, u64 seed,
   for (const bool protocol : {false, true}) {
     if (!suits(subject, protocol) || without.contains(protocol ? "protocol" : "whole")) continue;
     for (const std::string_view name : method_names()) {
-      if (!without.contains(name) && !(protocol && name == "focus"))
+      if (!without.contains(name) && !(protocol && name == "focus")) {
         methods_.push_back({.name = name, .protocol = protocol});
+      }
     }
   }
   SNOWFLK_ASSERT(!methods_.empty());
@@ -38,8 +39,9 @@ Breeder::Breeder(const Subject& subject, u64 seed,
 std::size_t Breeder::draw_method() {
   std::vector<u64> weights;
   weights.reserve(methods_.size());
-  for (const Method& method : methods_)
+  for (const Method& method : methods_) {
     weights.push_back(((method.recent_gain + 1) << 32) / (method.recent_work + kUsualWork));
+  }
   const u64 best = std::ranges::max(weights);
   u64 sum = 0;
   for (std::size_t at = 0; at < weights.size(); ++at) {
@@ -105,9 +107,10 @@ Breeder::Plan Breeder::plan() {
 // Flags come in groups, so one discovery may count as many states.
 void Breeder::learn(const Plan& plan, const Report& report, u64 states) {
   const u64 gain = std::bit_width(states);
-  if (gain != 0)
+  if (gain != 0) {
     kept_[plan.recipe.protocol ? 1 : 0].push_back(
         {plan.recipe, report.moments, report.work * 16 / (gain * gain)});
+  }
   if (plan.method == SIZE_MAX) return;
   Method& method = methods_[plan.method];
   method.runs += 1;

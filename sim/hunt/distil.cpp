@@ -10,8 +10,9 @@ using StateSet = std::array<std::vector<u64>, kSignals.size()>;
 
 u64 count_new(const std::vector<u64>& bits, const std::vector<u64>& covered) {
   u64 count = 0;
-  for (std::size_t at = 0; at < bits.size(); ++at)
+  for (std::size_t at = 0; at < bits.size(); ++at) {
     count += static_cast<u64>(std::popcount(bits[at] & ~covered[at]));
+  }
   return count;
 }
 
@@ -21,8 +22,9 @@ struct Candidate {
 
   [[nodiscard]] u64 yield(const StateSet& covered) const {
     u64 worth = 0;
-    for (std::size_t at = 0; at < kWorth.size(); ++at)
+    for (std::size_t at = 0; at < kWorth.size(); ++at) {
       worth += kWorth[at] * count_new(states[at], covered[at]);
+    }
     return (worth << 32) / work;
   }
 };
@@ -73,8 +75,9 @@ std::optional<Distilled> distil(const Crew& crew, std::span<const Recipe> worlds
       const auto signal = static_cast<std::size_t>(Reached::signal_of(state));
       u32& number = numbers[state];
       if (number == 0) number = static_cast<u32>(++made.of[signal]);
-      if (one.states[signal].size() <= number / 64)
+      if (one.states[signal].size() <= number / 64) {
         one.states[signal].resize(made.of[signal] / 64 + 1);
+      }
       one.states[signal][number / 64] |= u64{1} << (number % 64);
     }
     return true;

@@ -34,8 +34,9 @@ u64 merge_states(const Report& report, const HuntOptions& options, Reached& reac
     if (!reached.insert(state)) continue;
     const Signal signal = Reached::signal_of(state);
     tally.states[static_cast<std::size_t>(signal)] += 1;
-    if (!options.without.contains(name_of(signal)))
+    if (!options.without.contains(name_of(signal))) {
       steering += kWorth[static_cast<std::size_t>(signal)];
+    }
   }
   return steering;
 }

@@ -96,8 +96,9 @@ std::string print(const Recipe& recipe) {
   std::string line = fmt::format("{}{}", recipe.protocol ? 'p' : 'w', recipe.seed);
   for (const auto& [letter, number] : recipe.changes) line += fmt::format(" {}{}", letter, number);
   if (recipe.end_ms != 0) line += fmt::format(" e{}", recipe.end_ms);
-  for (const auto& fork : recipe.forks)
+  for (const auto& fork : recipe.forks) {
     line += fmt::format(" f{}.{}.{}", fork.event, fork.seed, fork.fault_at);
+  }
   return line;
 }
 
@@ -109,11 +110,13 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
     const char letter = rest.front();
     const u32 number = take_number(rest);
     if (letter == 'e') recipe.end_ms = number;
-    if (letter == 'f')
+    if (letter == 'f') {
       recipe.forks.push_back({number, take_number(rest), std::min(take_number(rest), kNodesMax)});
+    }
     if (find_change(letter) != nullptr) recipe.changes.push_back({letter, number});
-    if (std::max(recipe.changes.size(), recipe.forks.size()) > Recipe::kPartsMax)
+    if (std::max(recipe.changes.size(), recipe.forks.size()) > Recipe::kPartsMax) {
       return std::nullopt;
+    }
   }
   const bool is_ordered = std::ranges::is_sorted(recipe.forks, {}, &scenario::ForkPoint::event);
   return is_ordered && print(recipe) == line ? std::optional{recipe} : std::nullopt;

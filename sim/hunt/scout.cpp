@@ -23,10 +23,12 @@ std::size_t cause_of(const StepRecord& record) {
     const auto* frame = std::get_if<FrameDelivered>(&record.what);
     if (frame != nullptr && !frame->damaged) return kFirstFrame + static_cast<std::size_t>(*kind);
   }
-  if (const auto* done = std::get_if<DiskOpFinished>(&record.what))
+  if (const auto* done = std::get_if<DiskOpFinished>(&record.what)) {
     return of_disk(done->action, done->file, done->refused);
-  if (const auto* read = std::get_if<ReadFinished>(&record.what))
+  }
+  if (const auto* read = std::get_if<ReadFinished>(&record.what)) {
     return of_disk(DiskActionKind::read, read->file, read->failed);
+  }
   return kFirstInput + record.what.index();
 }
 
@@ -75,8 +77,9 @@ class Scout final : public scenario::Watcher {
     for_each_cue(record.node, node.phase(), node.raft(), *record.effects, see);
     for (const node::Event& event : record.effects->events) {
       const auto* applied = std::get_if<node::Applied>(std::get_if<node::NodeEvent>(&event));
-      if (applied == nullptr || node.raft() == nullptr || applied->index <= node.store().floor())
+      if (applied == nullptr || node.raft() == nullptr || applied->index <= node.store().floor()) {
         continue;
+      }
       const Bytes command = node.store().payload(applied->index).value_or(Bytes{});
       if (command.size() > 1) see(kFirstCommand + static_cast<std::size_t>(command[1]));  // its op
     }
@@ -98,8 +101,9 @@ class Scout final : public scenario::Watcher {
     const auto own = world.raft(record.node);
     u64 events = 0;
     for (const node::Event& event : record.effects->events) {
-      if (const auto* of_raft = std::get_if<raft::Event>(&event))
+      if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
         events |= u64{1} << of_raft->index();
+      }
     }
     if (!own || events == 0) return;
     u64 relations = 0;

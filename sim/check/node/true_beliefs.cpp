@@ -22,8 +22,9 @@ Violation false_belief(const StepView& view, const char* rule, const std::string
 Finding judge_match(const StepView& view, const Host& peer) {
   const raft::Raft* raft = peer.running ? peer.node.raft() : nullptr;
   if (raft == nullptr || raft->hard_state().current_term != view.term) return std::nullopt;
-  if (peer.rolled_back || peer.wiped || peer.disk.counters().lies != 0)
+  if (peer.rolled_back || peer.wiped || peer.disk.counters().lies != 0) {
     return view.excuse("true_beliefs", Excuse::damaged_disk);
+  }
   view.judges("true_beliefs");
   const LogIndex match = view.raft->progress(peer.id).match_index;
   const Term term = view.log->term_at(match);

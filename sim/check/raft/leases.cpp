@@ -49,8 +49,9 @@ Finding judge_lease(const Host& holder, const Host& other, VirtualTime now, i64 
   if (raft.commit_index() > held.commit_index()) {
     return wrong("exclusive_lease", "knows of more committed entries");
   }
-  if (larger_drift(holder, other) > drift_ppm_max)
+  if (larger_drift(holder, other) > drift_ppm_max) {
     return judged.excuse("promised_lease", Excuse::beyond_bounds);
+  }
   judged.note("promised_lease");
   if (keeps_promise(other, raft, holder, now)) return std::nullopt;
   return wrong("promised_lease", "will be free to vote too early");

@@ -92,8 +92,9 @@ Finding StandsAtTimeout::observe(const StepView& view) {
   for_each_event(view,
                  Overloaded{[&](const node::Started&) { starts = true; }, [](const auto&) {}});
   if (starts) return std::nullopt;
-  if (view.state != nullptr && !must_stand(*view.state, view.clock))
+  if (view.state != nullptr && !must_stand(*view.state, view.clock)) {
     return view.excuse("stands_at_timeout", Excuse::busy_node);
+  }
   return disturbs(view, "stands_at_timeout", "lets its election timer end, and does not stand");
 }
 

@@ -106,8 +106,9 @@ Finding judge_repair_in_place(const WatchedWorld& trial) {
   // The seed chooses one byte of a follower, because a repair costs two starts.
   Prng prng{world.options().seed, 0, 0};
   const NodeId id = world.membership().after(world.leader());
-  if (world.member_ids().size() < 3 || !world.members().can_spare(id))
+  if (world.member_ids().size() < 3 || !world.members().can_spare(id)) {
     return trial.judged().excuse("repair_in_place", Excuse::too_few_members);
+  }
   auto target = prng.chance({1, 2}) ? in_value(world, id, prng) : std::nullopt;
   if (!target) target = in_entry(world, id, prng);
   return target ? judge(trial, id, *target) : std::nullopt;

@@ -36,8 +36,9 @@ Finding judge_restart(const WatchedWorld& trial) {
   }
   // The seed chooses the node, because a start costs as much as the node has stored.
   const NodeId id = world.members().ids()[world.options().seed % world.members().ids().size()];
-  if (!world.host(id).disk.damages().empty())
+  if (!world.host(id).disk.damages().empty()) {
     return trial.judged().excuse("same_knowledge", Excuse::damaged_disk);
+  }
   if (any_has_diverged(world)) return trial.judged().excuse("same_knowledge", Excuse::tampered);
   trial.judged().note("same_knowledge");
   const std::string before = state::own_knowledge(world.node(id));

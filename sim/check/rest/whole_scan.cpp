@@ -25,8 +25,9 @@ Finding judge_scan(WatchedWorld& trial) {
     const std::string count = std::to_string(1 + keys.size() / (2 + node.value));
     const std::string reply = trial.reply_to(node, {"SCAN", cursor, "COUNT", count});
     wire::ReplyParser parser;
-    if (parser.parse(as_bytes(reply)) != wire::ReplyParser::Status::reply)
+    if (parser.parse(as_bytes(reply)) != wire::ReplyParser::Status::reply) {
       return trial.judged().excuse("whole_scan", Excuse::no_answer);
+    }
     const std::vector<wire::RespValue>& items = parser.reply().items;
     if (items.size() != 2) break;
     cursor = items[0].text;

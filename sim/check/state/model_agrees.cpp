@@ -30,8 +30,9 @@ std::optional<u64> sum_of_values(const node::Node& node, const Disk& disk) {
     } else {
       bytes.resize(place.length);
       bytes.resize(disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
-      if (const auto record = node.store().check_record(place, bytes))
+      if (const auto record = node.store().check_record(place, bytes)) {
         sum += sum_of_value(record->key, record->value);
+      }
     }
   });
   return is_whole ? std::optional{sum} : std::nullopt;

@@ -15,8 +15,9 @@ namespace {
 std::optional<Excuse> excuse_of_host(const World& world, const Host& host) {
   const node::Phase phase = host.node.phase();
   const bool takes_part = phase == node::Phase::running || phase == node::Phase::booting;
-  if (!host.has_started || host.forgot || host.misled || !host.running || !takes_part)
+  if (!host.has_started || host.forgot || host.misled || !host.running || !takes_part) {
     return Excuse::no_case;
+  }
   if (host.runs_older_type(world.options())) return Excuse::older_release;
   if (host.rolled_back || any_has_diverged(world)) return Excuse::tampered;
   if (host.disk.is_lying() || host.disk.counters().lies != 0) return Excuse::beyond_bounds;
@@ -68,12 +69,14 @@ std::string broken_promise(const World& world, const Host& host, const LoneNode&
   if (!finding) finding = AcknowledgedEntries{promises.entries}.observe(view);
   if (!finding) finding = StateDigest{promises.digests}.observe(view);
   if (finding) return finding->sentence;
-  if (view.log->last_index() < host.node.applied_index())
+  if (view.log->last_index() < host.node.applied_index()) {
     return "it lacks an entry that it has applied";
+  }
   if (breaks_a_lease(world, host, *node.raft())) return "it is free to vote during a lease";
   // A single voter may commit more in the trial than in the run.
-  if (node.applied_index() <= promises.applied)
+  if (node.applied_index() <= promises.applied) {
     promises.model.observe_trial(node, start.disk(), view.at);
+  }
   return "";
 }
 
@@ -92,8 +95,9 @@ bool ComesBack::is_due(const StepView& view, const node::Effects& effects, u32 w
 
 Finding ComesBack::try_out(const World& world, NodeId id, u64 draw, const Promises& promises) {
   const Host& host = world.host(id);
-  if (const auto why = excuse_of_host(world, host))
+  if (const auto why = excuse_of_host(world, host)) {
     return promises.judged.excuse("comes_back", *why);
+  }
   promises.judged.note("comes_back");
   LoneNode start{host, world.options(), world.now(), draw};
   // Work in the background writes down what is wrong in memory.
@@ -111,8 +115,9 @@ Finding ComesBack::try_out(const World& world, NodeId id, u64 draw, const Promis
   promises.judged.add_work(start.work());
   credit_ -= static_cast<i64>(start.work() * kMillion);
   std::string flaw = flaw_of_start(start);
-  if (flaw.empty() && start.node().raft() != nullptr)
+  if (flaw.empty() && start.node().raft() != nullptr) {
     flaw = broken_promise(world, host, start, promises);
+  }
   if (flaw.empty()) return std::nullopt;
   return Violation{.property = "comes_back",
                    .kind = ViolationKind::safety,

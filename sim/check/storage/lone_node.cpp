@@ -62,8 +62,9 @@ bool LoneNode::finish_work(const Schedule& schedule, bool compacts) {
   for (Pending pending : schedule.in_order()) {
     const bool is_own = pending.node == host_.id.value && pending.incarnation == host_.starts;
     pending.at = {};
-    if (is_own && (pending.kind == EventKind::disk_done || pending.kind == EventKind::read_done))
+    if (is_own && (pending.kind == EventKind::disk_done || pending.kind == EventKind::read_done)) {
       schedule_.push(pending);
+    }
   }
   release_disk();
   step(compacts ? node::Input{node::Compact{}} : node::DeadlinePassed{});

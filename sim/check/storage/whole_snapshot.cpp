@@ -68,8 +68,9 @@ std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
 }  // namespace
 
 Finding whole_snapshot(const Host& host, Judged& judged) {
-  if (host.disk.counters().lies != 0 || !host.disk.damages().empty())
+  if (host.disk.counters().lies != 0 || !host.disk.damages().empty()) {
     return judged.excuse("whole_snapshot", Excuse::damaged_disk);
+  }
   judged.note("whole_snapshot");
   const bitcask::Manifest& manifest = host.node.whole().store().counted();
   const std::string flaw = flaw_of(manifest, host.disk);

@@ -94,8 +94,9 @@ bool rests_well(RunState& run) {
 }  // namespace
 
 bool converge(RunState& run) {
-  if (run.world.options().safety_only)
+  if (run.world.options().safety_only) {
     run.checks.judged().excuse("convergence", Excuse::beyond_bounds);
+  }
   if (!leave_out_drawn(run) || !upgrade_given_up(run) || !end_older_types(run)) return false;
   run.say("faults stop: links are joined, and nodes that are down start");
   let_go(run);

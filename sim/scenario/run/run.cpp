@@ -129,8 +129,9 @@ void RunState::take_deviations() {
   while (forks_done < deviations.forks.size() && deviations.forks[forks_done].event == events) {
     const ForkPoint& fork = deviations.forks[forks_done];
     change().fork(fork.seed);
-    if (fork.fault_at != 0 && fork.fault_at <= world.size())
+    if (fork.fault_at != 0 && fork.fault_at <= world.size()) {
       order_aimed_fault(change(), NodeId{fork.fault_at}, {});
+    }
     forks_done += 1;
   }
   const auto& point = deviations.crash_point;
@@ -250,8 +251,9 @@ std::string missed_deviation(const RunState& run) {
 // The results are not needed here: run.violation says the same.
 void finish(RunState& run) {
   if (!run.violation) static_cast<void>(do_rest(run));
-  if (!run.violation && run.scenario->checked)
+  if (!run.violation && run.scenario->checked) {
     run.checks.finish(run.world, run.manner.searches_history);
+  }
   static_cast<void>(run.adopt_finding());
   if (run.watcher != nullptr) run.watcher->ended(run.world);
   add_counters(run.world, run.fired);

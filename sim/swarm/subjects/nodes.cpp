@@ -103,8 +103,9 @@ void draw_plain_raft(Draft& draft) {
 }
 
 void draw_varied_settings(Draft& draft) {
-  if (draft.toss() && !needs_steady_leader(draft.options))
+  if (draft.toss() && !needs_steady_leader(draft.options)) {
     draft.options.node.varied_ppm = kMillion / 2;
+  }
 }
 
 }  // namespace snowflk::sim::swarm

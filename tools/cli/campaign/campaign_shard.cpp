@@ -192,8 +192,9 @@ OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, 
   ShardRequest request{.shard = shard, .shards = {}, .seeds_said = seeds_said};
   if (!shards.empty()) {
     const auto count = parse_seed(shards);
-    if (!count)
+    if (!count) {
       return std::unexpected(refuse("--shards: expected the number of shards, found " + shards));
+    }
     request.shards = *count;
   }
   const auto found = find_shard(request, environment);

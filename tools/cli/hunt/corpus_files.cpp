@@ -38,9 +38,10 @@ std::optional<FileProblem> parse_corpus(const std::string& name, std::string_vie
     const std::string_view line = take_corpus_line(text);
     if (line.empty() || line.starts_with('#') || line == kCorpusHead) continue;
     const auto recipe = sim::hunt::parse_recipe(line);
-    if (!recipe)
+    if (!recipe) {
       return FileProblem{
           .sentence = fmt::format("{}:{}: this line names no world; remove it", name, number)};
+    }
     corpus.push_back(*recipe);
   }
   return std::nullopt;

@@ -31,15 +31,17 @@ void shrink_caught(const std::string& stem, u32 jobs, CaughtFiles& files) {
   WatchedEffort effort{jobs};
   const auto failure = sim::search::first_failure(failed->loaded.scenario, failed->seed, effort);
   if (effort.stopped()) return;
-  if (failure.none())
+  if (failure.none()) {
     return complain(files.scenario + " passes by itself, so it is not deterministic");
+  }
   ShrunkFile file{stem + ".min.json", failure, failed->origin};
   const auto minimal = shrink_into(file, *failed, failure, kShrinkRuns, effort);
   effort.clear();
   if (!minimal) return complain(minimal.error().sentence);
   if (file.last()) files.shrunk = file.path();
-  if (leave_shrunk_page(stem + ".html", *failed, file, failure, *minimal, effort))
+  if (leave_shrunk_page(stem + ".html", *failed, file, failure, *minimal, effort)) {
     files.page = stem + ".html";
+  }
 }
 
 std::string stem_of(const FailureGroup& group, const HuntOutput& output) {
@@ -78,8 +80,9 @@ CaughtFiles leave_caught(const sim::hunt::Crew& crew, const FailureGroup& group,
 void write_hunt_counts(const sim::hunt::Tally& tally, trace::JsonWriter& json) {
   json.member("runs", tally.runs).member("work", tally.work).member("kept", tally.kept.size());
   json.member("states", tally.all_states()).key("signals").begin_object();
-  for (const sim::hunt::Signal signal : sim::hunt::kSignals)
+  for (const sim::hunt::Signal signal : sim::hunt::kSignals) {
     json.member(name_of(signal), tally.states[static_cast<std::size_t>(signal)]);
+  }
   json.end_object().key("methods").begin_array();
   for (const auto& method : tally.methods) {
     json.begin_object().member("name", method.name).member("protocol", method.protocol);
@@ -126,9 +129,10 @@ Exit report_hunt(const sim::hunt::Crew& crew, const sim::hunt::Tally& tally,
                : fmt::format("runs={} failed={} causes={} states={} kept={}", tally.runs, failed,
                              tally.failures.size(), tally.all_states(), tally.kept.size()));
   out.flush();
-  if (StopSignals::asked())
+  if (StopSignals::asked()) {
     complain(failed == 0 ? "a signal has stopped the hunt"
                          : "a signal has stopped the hunt; sim shrink makes its failures small");
+  }
   if (failed != 0) return out.finish(exit_of_violation(tally.failures.front().violation));
   return out.finish(StopSignals::asked() ? Exit::unfinished : Exit::pass);
 }

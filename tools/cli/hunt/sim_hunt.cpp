@@ -72,8 +72,9 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const HuntArguments& arguments,
   const auto has = [&](bool protocol) {
     return suits(subject, protocol) && !options.without.contains(protocol ? "protocol" : "whole");
   };
-  if (!has(true) && !has(false))
+  if (!has(true) && !has(false)) {
     return std::unexpected(refuse("--without: no kind of nodes is left"));
+  }
   std::optional<FileProblem> problem;
   if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
   // The shipped worlds reach their states only with snowflk's own store and Raft.
@@ -107,8 +108,9 @@ Exit distil_into(const std::string& file, sim::hunt::Crew crew, const Corpus& wo
     line +=
         fmt::format(" {}={}/{}", name_of(sim::hunt::kSignals[at]), made->states[at], made->of[at]);
   }
-  if (const auto problem = write_file(file, corpus_text(made->corpus) + "# " + line + '\n'))
+  if (const auto problem = write_file(file, corpus_text(made->corpus) + "# " + line + '\n')) {
     return refuse(*problem);
+  }
   Output out;
   out.line(line);
   if (made->failures.empty()) return out.finish(Exit::pass);
@@ -141,8 +143,9 @@ Exit run(const HuntArguments& arguments) {
                              .before_run = time_user_code};
   const auto budget = budget_of(arguments.budget);
   if (!budget) return budget.error();
-  if (!*budget || (*budget)->count() == 0)
+  if (!*budget || (*budget)->count() == 0) {
     return refuse("--budget: expected a duration above 0, such as 10m");
+  }
   auto options = hunt_options(arguments, crew.subject);
   if (!options) return options.error();
   std::set<std::string> known;

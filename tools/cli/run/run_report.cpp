@@ -203,8 +203,9 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
   write_faults(loaded, run, json);
   json.key("properties").begin_object();
   const sim::Outcomes outcomes = outcomes_of(loaded, run);
-  for (std::size_t at = 0; at < outcomes.size(); ++at)
+  for (std::size_t at = 0; at < outcomes.size(); ++at) {
     json.member(sim::kJudgedNames[at], outcomes[at]);
+  }
   json.end_object();
   json.end_object();
   return out;
