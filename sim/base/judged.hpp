@@ -12,6 +12,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/describe.hpp"
 #include "core/base/state.hpp"
+#include "core/base/types.hpp"
 
 namespace snowflk::sim {
 

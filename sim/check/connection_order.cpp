@@ -7,6 +7,7 @@
 #include "core/kv/command.hpp"
 #include "core/kv/connection.hpp"
 #include "sim/check/rest/watched_world.hpp"
+#include "sim/history/model.hpp"
 
 namespace snowflk::sim {
 namespace {
