@@ -146,7 +146,7 @@ std::string scenario_text(const Subject& subject, const Recipe& recipe) {
   const std::string forks = recipe.forks.empty() ? "" : ", " + write(recipe.forks);
   const std::string frame =
       fmt::format(R"({{"story": "A hunt has found this world: {}."{}}})", print(recipe), forks);
-  return write_world(*scenario::parse(frame, *subject.type, subject.raft),
+  return write_world(scenario::parse(frame, *subject.type, subject.raft).value(),
                      options_of(subject, recipe));
 }
 

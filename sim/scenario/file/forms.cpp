@@ -221,10 +221,11 @@ const Form& crash_point_form() {
 }
 
 const Form& fork_form() {
+  constexpr ValueShape kNumber{.kind = Kind::integer, .low = 0, .high = UINT32_MAX};
   static const Form kForm{
       .name = "a fork",
-      .keys = {{"event", kTerm, "The fork comes after this many events", true},
-               {"seed", kTerm, "The seed with which random draws start anew", true},
+      .keys = {{"event", kNumber, "The fork comes after this many events", true},
+               {"seed", kNumber, "The seed with which random draws start anew", true},
                {"fault_at", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
                 "A random fault is then aimed at this node, if the world has it"}}};
   return kForm;

@@ -52,7 +52,9 @@ TEST_CASE("a hunt refuses wrong arguments and corpora before it begins") {
   check_refused(scratch, "sim hunt --without whole,protocol", "no kind of nodes");
   check_refused(scratch, "sim hunt --corpus ''", "--corpus");
   scratch.file("._a.corpus", "hidden");
+  scratch.file("0.corpus", "");
   scratch.file("a.corpus", "w1\n");
+  check_refused(scratch, "sim hunt --distil a.corpus", "is not overwritten");
   check_refused(scratch, "sim hunt --corpus .", "a.corpus:1: a corpus");
   const std::string head =
       "\xef\xbb\xbf"

@@ -29,7 +29,7 @@ std::string corpus_text(const Corpus& corpus) {
 std::optional<FileProblem> parse_corpus(const std::string& name, std::string_view text,
                                         Corpus& corpus) {
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
-  if (take_corpus_line(text) != kCorpusHead) {
+  if (!text.empty() && take_corpus_line(text) != kCorpusHead) {
     return FileProblem{
         .sentence = fmt::format("{}:1: a corpus is UTF-8 text, and begins with the line \"{}\"",
                                 name, kCorpusHead)};

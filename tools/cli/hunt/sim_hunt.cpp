@@ -90,6 +90,11 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const HuntArguments& arguments,
 Exit distil_into(const std::string& file, sim::hunt::Crew crew, const Corpus& worlds) {
   if (worlds.empty()) return refuse("--distil: there is no world; run a hunt with --corpus first");
   if (!can_write_in(std::filesystem::absolute(file).parent_path())) return Exit::environment;
+  Corpus replaced;
+  if (std::error_code error; std::filesystem::is_regular_file(file, error) &&
+                             parse_corpus(file, read_file(file).value_or("unreadable"), replaced)) {
+    return refuse(fmt::format("--distil: {} is no corpus, so it is not overwritten", file));
+  }
   StatusLine status;
   crew.goes_on = [&] {
     status.show([&] {

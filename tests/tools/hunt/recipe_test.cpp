@@ -1,0 +1,31 @@
+// A failure of a hunt must replay from its file alone.
+#include "sim/hunt/recipe.hpp"
+
+#include "sim/hunt/scout.hpp"
+#include "sim/scenario/run/run.hpp"
+#include "sim/trace_file/trace_file.hpp"
+#include "tests/catch.hpp"
+#include "tools/cli/hunt/corpus_files.hpp"
+
+namespace snowflk::sim::hunt {
+namespace {
+
+TEST_CASE("each world of a corpus can be written as a scenario with the same run") {
+  constexpr std::size_t kRunOneIn = 100;
+  tools::Corpus corpus{parse_recipe("p1 e500 f0.0.9 f4294967295.4294967295.0").value()};
+  REQUIRE_FALSE(tools::parse_corpus("shipped", tools::shipped_corpus(), corpus));
+  Reached reached;
+  for (std::size_t at = 0; at < corpus.size(); ++at) {
+    CAPTURE(print(corpus[at]));
+    const auto world = scenario::parse(scenario_text({}, corpus[at]));
+    INFO((world ? "" : world.error().text));
+    REQUIRE(world);
+    if (at % kRunOneIn != 0) continue;
+    const auto result = scenario::run(*world, world->seed, nullptr);
+    CHECK(hash64(as_bytes(trace_file::print(result.digest)), 0) ==
+          scout({}, corpus[at], reached, true).digest);
+  }
+}
+
+}  // namespace
+}  // namespace snowflk::sim::hunt
