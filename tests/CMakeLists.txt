@@ -229,6 +229,10 @@ if(NOT SNOWFLK_SANITIZE)
   set_tests_properties(examples/old_compiler PROPERTIES SKIP_RETURN_CODE 77)
   set_tests_properties(examples/fetch_content/long PROPERTIES TIMEOUT 3600 PROCESSORS 2)
 endif()
+if(NOT SNOWFLK_SANITIZE)
+  snowflk_test(NAME examples/judged
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/judged.sh $<TARGET_FILE_DIR:raffle>)
+endif()
 snowflk_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..20)
 set_tests_properties(examples/raffle PROPERTIES WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}
   PASS_REGULAR_EXPRESSION "rebuilt_state does not hold: entry")
@@ -370,7 +374,7 @@ endif()
 # draw must change nothing else. The searches must find the mutants.
 if(TARGET test_tools AND NOT SNOWFLK_SANITIZE)
   include(mutants/programs.cmake)
-  foreach(program snowflk test_core_bitcask test_core_kv test_core_machine test_core_node
+  foreach(program snowflk stock test_core_bitcask test_core_kv test_core_machine test_core_node
       test_core_raft test_core_typed test_core_wire test_sim test_typed)
     snowflk_mutate(${program})
   endforeach()

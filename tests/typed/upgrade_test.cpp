@@ -23,6 +23,7 @@ class Upgrades final : public scenario::Watcher {
       seen_ = {};
       const scenario::RunResult result = scenario::run(random, seed, this, {});
       if (result.violation) return result.violation->property + ": " + result.violation->sentence;
+      checked += !result.judged.excuse_at(Property{"invariant"}.index);
       switched += std::ranges::any_of(seen_, [](const Seen& it) { return it.version == 2; });
     }
     return {};
@@ -50,6 +51,7 @@ class Upgrades final : public scenario::Watcher {
   void say(const World&, std::string_view) override {}
 
   int switched = 0;   // worlds
+  int checked = 0;    // worlds in which check() judged
   int too_early = 0;  // worlds that switched before each member had run the newer program
   int went_back = 0;  // starts of the older program after the newer one, before the switch
   int stopped = 0;    // the older program, after it
@@ -68,6 +70,7 @@ TEST_CASE("a type is upgraded in random worlds, with restarts, steps back and in
   Upgrades worlds;
   CHECK(worlds.violation_in<till::V2>(60) == "");
   CHECK(worlds.switched >= 40);
+  CHECK(worlds.checked >= 40);
   CHECK(worlds.too_early == 0);
   CHECK(worlds.went_back > 0);
   CHECK(worlds.stopped > 0);
