@@ -8,6 +8,7 @@
 #include "sim/check/clients/log_order.hpp"
 #include "sim/check/clients/log_replay.hpp"
 #include "sim/check/clients/plain_run.hpp"
+#include "sim/check/node/ends_in_time.hpp"
 #include "sim/check/node/frame_reading.hpp"
 #include "sim/check/node/fresh_reads.hpp"
 #include "sim/check/node/true_beliefs.hpp"
@@ -15,6 +16,7 @@
 #include "sim/check/state/keydir_matches_map.hpp"
 #include "sim/check/state/typed_rules.hpp"
 #include "sim/check/storage/disk_rules.hpp"
+#include "sim/check/storage/metadata.hpp"
 #include "sim/check/storage/refusals.hpp"
 #include "sim/world/faults/tampering.hpp"
 #include "sim/world/world.hpp"
@@ -73,9 +75,11 @@ void Checks::observe_host(const World& world, const StepRecord& record, const St
   if (!view.events.empty()) model_agrees_.observe(view, host.disk);
   if (record.stopped) keep(true_halt(host, record));
   if (record.stopped || violation_) return;
+  keep(vote_is_durable(host, view));
+  keep(bounded_steps_.observe_work(view));
   keep(true_deadline(view));
   keep(fresh_reads(world, view, {committed_log_.entries().size()}));
-  if (power_trials_ppm_ != 0 && comes_back_.is_due(view, *record.effects, power_trials_ppm_)) {
+  if (power_trials_ppm_ != 0 && rare_steps_.is_due(view, *record.effects, power_trials_ppm_)) {
     try_power_cut(world, record.node, mix64(view.event) % kPowerCutDraws);
   }
 }
@@ -83,7 +87,8 @@ void Checks::observe_host(const World& world, const StepRecord& record, const St
 void Checks::try_power_cut(const World& world, NodeId id, u64 draw) {
   if (violation_) return;
   const LogIndex applied{committed_log_.entries().size()};
-  keep(comes_back_.try_out(
+  if (draw % 3 == 2) keep(ends_in_time(world.host(id), world.now(), draw % 2 == 0, judged_));
+  keep(comes_back(
       world, id, world.options().seed * kPowerCutDraws + draw,
       {vote_once_, acknowledged_entries_, state_digest_, model_agrees_, applied, judged_}));
 }
@@ -109,7 +114,7 @@ void Checks::observe_node(const StepView& view) {
     keep(fresh_read_ids_.observe(view));
     keep(acknowledged_entries_.observe(view));
     keep(election_restriction_.observe(view));
-    if (whole_nodes_) keep(orderly_transfers(view));
+    if (whole_nodes_) keep(orderly_transfers_.observe(view));
     if (whole_nodes_) keep(removed_stays_out(view));
   }
   keep(stands_at_timeout_.observe(view));

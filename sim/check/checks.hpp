@@ -13,6 +13,7 @@
 #include "sim/check/clients/no_early_expiry.hpp"
 #include "sim/check/node/bounded_steps.hpp"
 #include "sim/check/node/clean_stops.hpp"
+#include "sim/check/node/rare_steps.hpp"
 #include "sim/check/node/spinning_node.hpp"
 #include "sim/check/node/stamp_pace.hpp"
 #include "sim/check/node/stamps_never_fall.hpp"
@@ -115,7 +116,8 @@ class Checks {
   TrueRemoval true_removal_;
   Leases leases_;
   ModelAgrees model_agrees_;
-  ComesBack comes_back_;
+  OrderlyTransfers orderly_transfers_;
+  RareSteps rare_steps_;
   Judged judged_;
   CommittedLog committed_log_;
   std::set<NodeId> only_voters_;  // Each of these has been the only voter at some time.

@@ -34,6 +34,7 @@ bool may_flush(const History& history) {
 struct Counting {
   WatchedWorld trial;
   std::set<i64> counts{};  // that a transaction has written
+  u64 writers = 0;         // the transactions that may have written
   std::string flaw{};
 };
 
@@ -97,7 +98,9 @@ class CountingConnection {
       send(spec, {"snowflk.watch", words[1]}, command);
     } else if (spec.name == "exec") {
       multi_.encoder.finish(kv::Op::exec, command);
-      if (!std::exchange(multi_, {}).lacks_watch) send(spec, exec_words_, command);
+      if (std::exchange(multi_, {}).lacks_watch) return;
+      shared_.writers += 1;
+      send(spec, exec_words_, command);
     } else if (spec.name == "wait") {
       judge_wait();
     } else {
@@ -136,6 +139,9 @@ class CountingConnection {
       shared_.trial.judged().note("connection_order");
       written_ = tried_;
       if (!shared_.counts.insert(written_).second) fail("overwrites an update in spite of WATCH");
+    } else if (reply.ends_with("-1\r\n")) {
+      constexpr u64 kByChance = 2;  // Another key may share the slot of this one.
+      if (++aborts_ > --shared_.writers + kByChance) fail("is aborted though nobody else writes");
     }
   }
 
@@ -174,6 +180,7 @@ class CountingConnection {
   std::optional<OperationId> sent_;
   bool watches_ = false;     // The last pipeline was the first of the two.
   std::optional<i64> seen_;  // by the last GET
+  u64 aborts_ = 0;
   i64 tried_ = 0;
   i64 written_ = 0;
 };

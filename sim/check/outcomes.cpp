@@ -122,6 +122,8 @@ constexpr auto kFloors = std::to_array<FloorRow>({
     {"keydir_matches_map",       with::store,          90},
     {"model_agrees",             with::store,          90},
     {"comes_back",               with::power_trials,   90},
+    {"damage_is_noticed",        with::power_trials,   50},
+    {"ends_in_time",             with::power_trials,   30},
     {"equal_states",             with::type,           10},
     {"rebuilt_state",            with::type,           10},
     {"invariant",                with::type_rules,     10},
@@ -140,7 +142,7 @@ constexpr auto kFloors = std::to_array<FloorRow>({
     {"log_kept_for_repairs",     with::repairs,        20},
     {"log_kept_for_followers",   with::snapshots,      40},
     {"kept_for_others",          with::snapshots,      90},
-    {"drop_leaves_majority",     with::weak_disks,      0},  // Fewer than 1 % drop their data.
+    {"drop_leaves_majority",     with::weak_disks,     10},
     {"hint_copy_is_used",        with::rebuilds,        5},
     {"acknowledged_survives",    with::any,            90},
     {"refusal_without_rot",      with::whole,          90},

@@ -23,7 +23,8 @@ constexpr auto kRaftProperties = std::to_array<PropertyRow>({
     {"commit_restriction", "safety", "A leader counts replicas only for entries of its own term."},
     {"committed_is_stored", "safety",
      "An entry is stored on a majority when it is committed. The exhaustive search checks this."},
-    {"vote_once", "safety", "A node votes once in a term, also after a crash."},
+    {"vote_once", "safety",
+     "A node votes once in a term, also after a crash. A vote is durable before it is sent."},
     {"acknowledged_entries", "safety",
      "A node still has the entries that it acknowledged, also after a crash."},
     {"echoes_own_term", "safety",
@@ -50,7 +51,7 @@ constexpr auto kRaftProperties = std::to_array<PropertyRow>({
     {"true_removal", "safety", "A member never believes that it was removed."},
     {"orderly_transfers", "liveness",
      "A leader sends TimeoutNow only to a voter that has its whole log, and takes no write while "
-     "it hands over."},
+     "it hands over. It gives up after an election timeout."},
     {"removed_stays_out", "liveness",
      "A learner asks for no votes, and neither does a node that knows of its removal."},
     {"stands_at_timeout", "liveness",
@@ -103,6 +104,12 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
     {"comes_back", "safety",
      "A node would come back from a power cut now, and from further crashes during that start, "
      "with all that it has promised."},
+    {"damage_is_noticed", "safety",
+     "A node that started now with a damaged file would refuse, or keep all that it has promised. "
+     "If the file has an intact twin, the node would start and mend it."},
+    {"ends_in_time", "liveness",
+     "If its peers and its disk fell silent now, a node would still answer all requests, "
+     "step down, and stop when asked."},
     {"equal_states", "safety",
      "Replicas of a user's type that applied the same index have equal fields, which are those of "
      "a replay of the log."},
@@ -156,7 +163,7 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
      "that repairs knows no leader."},
     {"drop_leaves_majority", "safety",
      "A node drops its data for room only if a majority that has not dropped theirs holds its "
-     "committed entries."},
+     "committed entries. A leader allows that only while such a majority answers it."},
     {"hint_copy_is_used", "liveness",
      "A node tries the copy of a damaged hint before it refuses to take part."},
     {"acknowledged_survives", "safety", "Every applied entry is a command that a client sent."},
@@ -228,7 +235,7 @@ constexpr auto kHealedProperties = std::to_array<PropertyRow>({
      "of the log then reaches that of the clocks."},
     {"connection_order", "safety",
      "Connections that pipeline WATCH, MULTI, EXEC and WAIT by the server's rules lose no update, "
-     "read their own writes, and get a true count."},
+     "are not aborted without a conflict, read their own writes, and get a true count."},
     {"whole_scan", "safety",
      "At rest, a scan that asks one member after another returns each key exactly once."},
 });

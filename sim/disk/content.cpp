@@ -70,6 +70,11 @@ u64 Content::write(u64 offset, Bytes bytes, Prng& prng, u32 writeback_ppm) {
   return written_back;
 }
 
+void Content::extend_to(u64 size) {
+  size_ = std::max(size_, size);
+  pages_.resize((size_ + kPageBytes - 1) / kPageBytes);
+}
+
 // True: the kernel has written the page back at once, as it may at any time before a sync.
 bool Content::write_page(Page& page, u64 at, Bytes bytes, Prng& prng, u32 writeback_ppm) {
   u8 touched = 0;

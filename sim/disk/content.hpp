@@ -30,6 +30,8 @@ class Content {
   /// REQUIRES: offset + bytes.size() <= size(). A share `writeback_ppm` of the written pages is on
   /// the platter at once, as if the kernel had written them back; returns how many.
   u64 write(u64 offset, Bytes bytes, Prng& prng, u32 writeback_ppm);
+  /// Appends zeros if the file is shorter than `size`.
+  void extend_to(u64 size);
   /// All dirty sectors become durable.
   void sync();
   /// A crash cuts a sync short: each dirty sector is durable or still dirty.

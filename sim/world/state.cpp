@@ -4,6 +4,7 @@
 #include <array>
 #include <vector>
 
+#include "core/node/audit/comparison.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
 #include "sim/state/walk.hpp"
@@ -97,6 +98,8 @@ std::string shared_knowledge(const node::Node& node) {
   node.replica().records().for_each(
       [&](Bytes key, const auto&) { key_bytes += bitcask::KeydirTable::stored_bytes(key); });
   show("key_bytes", key_bytes);
+  const bitcask::Deadlines& deadlines = node.replica().records().deadlines();
+  if (deadlines.next() != bitcask::kNoDeadline) show("time", deadlines.time());
   show("version", version);
   show("version_begun_at", begun_at);
   std::vector<std::byte> sessions;
@@ -130,6 +133,7 @@ std::string own_knowledge(const node::Node& node) {
   show("members", node.members());
   show("promise", node.directories().promise());
   show("lost_votes", node.directories().lost_votes());
+  show("is_in_doubt", node.comparison().is_in_doubt());
   show("doubt", node.directories().doubt());
   return list;
 }

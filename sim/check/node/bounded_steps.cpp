@@ -62,4 +62,24 @@ Finding BoundedSteps::observe(const StepView& view) const {
                 "reached a bound in one step, but does not ask for the next one at once");
 }
 
+Finding BoundedSteps::observe_work(const StepView& view) {
+  Spent& spent = spent_[view.node.value - 1];
+  if (view.heard.empty()) spent = {};
+  const node::Options& options = view.state->options();
+  if (view.log == nullptr || options.version < 6) return std::nullopt;
+  const char* reached = nullptr;
+  const auto count = [&](const node::Applied& applied) {
+    if (spent.applied_bytes >= options.bounds.work_per_wake_max) reached = "work";
+    if (spent.derived_bytes > options.bounds.derived_bytes_max) reached = "computed values";
+    if (applied.index < view.log->first_index()) return;
+    const raft::EntryInfo& entry = view.log->entry(applied.index);
+    if (entry.kind == raft::EntryKind::command) spent.applied_bytes += entry.size;
+  };
+  for_each_event(view, Overloaded{count, [](const auto&) {}});
+  spent.derived_bytes = view.state->store().derived_load();
+  if (reached == nullptr) return std::nullopt;
+  return broken(view, ViolationKind::safety,
+                fmt::format("applied an entry after it had reached its bound on {}", reached));
+}
+
 }  // namespace snowflk::sim

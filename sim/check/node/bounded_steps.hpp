@@ -4,6 +4,8 @@
 // the node must ask for another step at once. Otherwise the rest would wait for the next input.
 #pragma once
 
+#include <array>
+
 #include "sim/base/options.hpp"
 #include "sim/base/step_view.hpp"
 
@@ -15,8 +17,16 @@ class BoundedSteps {
       : applies_max_(node.applies_per_step_max), reply_bytes_max_(node.reply_bytes_per_step_max) {}
 
   [[nodiscard]] Finding observe(const StepView& view) const;
+  /// A message renews neither the budget for work nor the room for computed values.
+  /// REQUIRES: a whole node.
+  Finding observe_work(const StepView& view);
 
  private:
+  struct Spent {
+    u64 applied_bytes = 0;  // since the last input that was no message
+    u64 derived_bytes = 0;
+  };
+  std::array<Spent, kNodesMax> spent_{};
   u64 applies_max_;
   u64 reply_bytes_max_;
 };

@@ -33,7 +33,7 @@ bool must_stand(const node::Node& node, Instant now) {
 
 }  // namespace
 
-Finding orderly_transfers(const StepView& view) {
+Finding OrderlyTransfers::observe(const StepView& view) {
   if (view.state == nullptr || view.role != raft::Role::leader) return std::nullopt;
   const raft::Raft& raft = *view.raft;
   const NodeId target = raft.transferee();
@@ -45,13 +45,20 @@ Finding orderly_transfers(const StepView& view) {
     return disturbs(view, "orderly_transfers",
                     "hands over to node " + text_of(target) + ", which lacks entries of its log");
   }
+  Instant& begun = begun_[view.node.value - 1];
   bool appends = false;
-  for_each_event(
-      view, Overloaded{[&](const raft::EntriesAppended& entries) {
-                         appends = appends ||
-                                   view.log->entry(entries.first).kind == raft::EntryKind::command;
-                       },
-                       [&](const raft::TransferBegun&) { appends = false; }, [](const auto&) {}});
+  for_each_event(view, Overloaded{[&](const raft::EntriesAppended& entries) {
+                                    appends = appends || view.log->entry(entries.first).kind ==
+                                                             raft::EntryKind::command;
+                                  },
+                                  [&](const raft::TransferBegun&) {
+                                    appends = false;
+                                    begun = view.clock;
+                                  },
+                                  [](const auto&) {}});
+  if (view.deadline > begun + raft.options().election_timeout_max) {
+    return disturbs(view, "orderly_transfers", "does not give up its transfer in time");
+  }
   if (!appends) return std::nullopt;
   return disturbs(view, "orderly_transfers", "takes a write while it hands over");
 }

@@ -1,15 +1,23 @@
 // Rules of transfers, and of who stands for election.
 #pragma once
 
+#include <array>
 #include <vector>
 
+#include "sim/base/options.hpp"
 #include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 
 /// TimeoutNow goes only to a voter that has the leader's whole log, and a leader that hands over
 /// appends no command.
-Finding orderly_transfers(const StepView& view);
+class OrderlyTransfers {
+ public:
+  Finding observe(const StepView& view);
+
+ private:
+  std::array<Instant, kNodesMax> begun_{};  // the last transfer of each node, by its clock
+};
 
 /// A node that knows of its removal asks for no votes, and neither does a learner.
 Finding removed_stays_out(const StepView& view);

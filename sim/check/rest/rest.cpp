@@ -59,6 +59,18 @@ void finish_requests(RestTrial& trial) {
                           trial.options().election_timeout_max * repairs}));
 }
 
+/// A message from before an upgrade looks like a downgrade. Its sender then gets no entries until
+/// it has answered the next heartbeat.
+void finish_old_messages(RestTrial& trial) {
+  const World& world = trial.world();
+  if (world.options().faults.upgrade_every == Duration{0}) return;
+  VirtualTime last = world.now();
+  for (const Pending& pending : world.schedule().in_order()) {
+    if (pending.kind == EventKind::datagram) last = pending.at;
+  }
+  trial.run_for(last - world.now() + trial.heartbeat() * 2);
+}
+
 void finish_doubts(RestTrial& trial) {
   const World& world = trial.world();
   // A node stores the end of a doubt, which takes a comparison of all keys.
@@ -79,6 +91,7 @@ void excuse_rest(Excuse why, Judged& judged) {
 
 Finding judge_rest(const World& world, Checks& checks) {
   RestTrial trial{world, checks};
+  finish_old_messages(trial);
   finish_requests(trial);
   if (!trial.finding()) trial.keep(judge_expiry(trial));
   finish_doubts(trial);

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include "core/bitcask/recovery/classify.hpp"
-#include "sim/base/cues.hpp"
+#include "core/node/membership/member_directories.hpp"
 #include "sim/check/raft/leases.hpp"
+#include "sim/check/storage/file_damage.hpp"
 #include "sim/check/storage/lone_node.hpp"
 #include "sim/world/faults/tampering.hpp"
+#include "sim/world/state.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -33,10 +35,19 @@ u64 crash_and_start(Prng prng, LoneNode& start) {
   for (u64 left = further; left > 0; --left) {
     const CrashKind kind = prng.chance({1, 2}) ? CrashKind::machine : CrashKind::process;
     const Unsynced fate = kFates[prng.below(std::size(kFates))];
-    start.restart(kind, fate, 1 + prng.below(kOperationsOfStart));
+    start.disk().crash(kind, fate);
+    start.start(1 + prng.below(kOperationsOfStart));
   }
-  start.restart(CrashKind::machine, kFates[prng.below(std::size(kFates))]);
+  start.disk().crash(CrashKind::machine, kFates[prng.below(std::size(kFates))]);
+  start.start();
   return further;
+}
+
+template <class Event>
+bool has_event(const LoneNode& start) {
+  return std::ranges::any_of(start.events(), [](const node::Event& event) {
+    return std::get_if<Event>(std::get_if<node::NodeEvent>(&event)) != nullptr;
+  });
 }
 
 /// Empty if the node runs, or has dropped its data for room.
@@ -47,16 +58,16 @@ std::string flaw_of_start(const LoneNode& start) {
   if (rot != nullptr && rot->rule == bitcask::rules::kDropped) return "";
   if (rot != nullptr) return fmt::format("it refuses: {}", node.refusing_reason());
   if (node.raft() == nullptr) return "it does not start";
-  const auto is_damage = [](const node::Event& event) {
-    return std::get_if<node::SnapshotDamaged>(std::get_if<node::NodeEvent>(&event)) != nullptr;
-  };
-  if (std::ranges::any_of(start.events(), is_damage)) return "it needs the copy of a hint";
+  if (has_event<node::SnapshotDamaged>(start) && start.disk().damages().empty()) {
+    return "it needs the copy of a hint";
+  }
   return node.applied_index() < node.raft()->commit_index() ? "it does not apply its log" : "";
 }
 
 std::string broken_promise(const World& world, const Host& host, const LoneNode& start,
-                           const ComesBack::Promises& promises) {
+                           const NodePromises& promises) {
   const node::Node& node = start.node();
+  if (node.raft() == nullptr) return "";
   StepView view;
   view.node = host.id;
   view.at = Instant{world.now().value};
@@ -72,30 +83,74 @@ std::string broken_promise(const World& world, const Host& host, const LoneNode&
   if (view.log->last_index() < host.node.applied_index()) {
     return "it lacks an entry that it has applied";
   }
-  if (breaks_a_lease(world, host, *node.raft())) return "it is free to vote during a lease";
+  // After the loss of both files with ids it is a stranger, whose vote no member counts.
+  const bool is_stranger = !start.disk().damages().empty() &&
+                           node.directories().own() != host.node.whole().directories().own();
+  if (!is_stranger && breaks_a_lease(world, host, *node.raft())) {
+    return "it is free to vote during a lease";
+  }
   // A single voter may commit more in the trial than in the run.
-  if (node.applied_index() <= promises.applied) {
+  if (node.applied_index() <= promises.applied && !has_event<node::ValueLacked>(start)) {
     promises.model.observe_trial(node, start.disk(), view.at);
   }
   return "";
 }
 
-}  // namespace
-
-// Each kind of cue gets about as many trials, however often it comes.
-bool ComesBack::is_due(const StepView& view, const node::Effects& effects, u32 work_ppm) {
-  credit_ += static_cast<i64>(work_of(effects) * work_ppm);
-  u32 rarest = UINT32_MAX;
-  for_each_cue(view.node, view.state->phase(), view.raft, effects, [&](std::size_t cue) {
-    if (seen_.size() <= cue) seen_.resize(cue + 1);
-    rarest = std::min(rarest, ++seen_[cue]);
-  });
-  return credit_ > 0 && mix64(view.event ^ static_cast<u64>(view.at.value)) % rarest < 2;
+/// A node whose disk has done all that it asked for loses nothing.
+std::string lost_knowledge(const node::Node& before, const node::Node& after) {
+  if (before.raft() == nullptr || after.raft() == nullptr || !before.disk_is_settled() ||
+      before.store().durable_ticket() < before.store().ticket() ||
+      before.applied_index() != after.applied_index()) {
+    return "";
+  }
+  const auto knowledge = [](const node::Node& node) {
+    return state::own_knowledge(node) + state::shared_knowledge(node);
+  };
+  const auto difference = state::first_difference(knowledge(before), knowledge(after));
+  if (!difference) return "";
+  return fmt::format("{} changes from {} to {}", difference->part, difference->a, difference->b);
 }
 
-Finding ComesBack::try_out(const World& world, NodeId id, u64 draw, const Promises& promises) {
+// A file with a twin costs nothing, and the start mends it, so that the twin may be hit next.
+// After any other damage the node may refuse, but must not go on with less than it has promised.
+Finding try_damage(const World& world, const Host& host, u64 draw, const NodePromises& promises) {
+  promises.judged.note("damage_is_noticed");
+  LoneNode start{host, world.options(), world.now(), draw};
+  Prng prng{draw, 2, 0};
+  Disk& disk = start.disk();
+  disk.crash(CrashKind::machine, Unsynced::drawn);
+  const bitcask::FileId file = draw_file(disk, prng);
+  auto twin = twin_of(disk, file);
+  std::string damage = damage_file(file, prng, disk);
+  if (twin && prng.chance({1, 4})) {
+    damage += ", " + damage_file(*std::exchange(twin, std::nullopt), prng, disk);
+  }
+  const auto flaw_after_start = [&] {
+    start.start();
+    std::string flaw = twin ? flaw_of_start(start) : "";
+    return flaw.empty() ? broken_promise(world, host, start, promises) : flaw;
+  };
+  std::string flaw = flaw_after_start();
+  if (flaw.empty() && twin && audits(host.node.options()) && start.work_on()) {
+    disk.crash(CrashKind::machine, Unsynced::drawn);
+    damage += ", it starts, " + damage_file(*twin, prng, disk);
+    flaw = flaw_after_start();
+  }
+  promises.judged.add_work(start.work());
+  if (flaw.empty()) return std::nullopt;
+  return Violation{
+      .property = "damage_is_noticed",
+      .kind = ViolationKind::safety,
+      .sentence = fmt::format("if node {} crashes at {} and starts with damage, {} ({})",
+                              host.id.value, text_of(Instant{world.now().value}), flaw, damage)};
+}
+
+}  // namespace
+
+Finding comes_back(const World& world, NodeId id, u64 draw, const NodePromises& promises) {
   const Host& host = world.host(id);
   if (const auto why = excuse_of_host(world, host)) {
+    promises.judged.excuse("damage_is_noticed", *why);
     return promises.judged.excuse("comes_back", *why);
   }
   promises.judged.note("comes_back");
@@ -113,12 +168,13 @@ Finding ComesBack::try_out(const World& world, NodeId id, u64 draw, const Promis
   }
   const u64 further = crash_and_start(Prng{draw, 1, 0}, start);
   promises.judged.add_work(start.work());
-  credit_ -= static_cast<i64>(start.work() * kMillion);
   std::string flaw = flaw_of_start(start);
-  if (flaw.empty() && start.node().raft() != nullptr) {
-    flaw = broken_promise(world, host, start, promises);
+  if (flaw.empty()) flaw = broken_promise(world, host, start, promises);
+  if (flaw.empty() && !works) flaw = lost_knowledge(host.node.whole(), start.node());
+  if (flaw.empty()) {
+    const bool damages = draw % 3 == 1 && host.node.raft() != nullptr;
+    return damages ? try_damage(world, host, draw, promises) : std::nullopt;
   }
-  if (flaw.empty()) return std::nullopt;
   return Violation{.property = "comes_back",
                    .kind = ViolationKind::safety,
                    .sentence = fmt::format("if node {} {} at {}{}, {}", id.value,

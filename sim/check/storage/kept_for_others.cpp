@@ -6,6 +6,7 @@
 
 #include "core/node/node.hpp"
 #include "core/node/snapshot/snapshot_sender.hpp"
+#include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -53,13 +54,14 @@ Finding KeptForOthers::observe(const StepView& view) {
     view.judges("drop_leaves_majority");
     return judge_drop(view);
   }
+  member.durable = std::max(member.durable, node.durable_index());
   if (node.raft() == nullptr) return std::nullopt;
   if (view.role == raft::Role::leader && (newest_.configuration.ids().empty() ||
                                           newest_.index != node.raft()->configuration_index())) {
     newest_ = {.index = node.raft()->configuration_index(), .configuration = node.members()};
   }
   member.committed = std::max(member.committed, view.commit);
-  member.durable = std::max(member.durable, node.durable_index());
+  if (Finding finding = judge_permissions(view)) return finding;
 
   const bitcask::Store& store = node.store();
   const LogIndex sends = node.snapshot_sender().index();
@@ -119,6 +121,31 @@ Finding KeptForOthers::judge_files(const StepView& view, Member& member) {
   if (useless <= member.sent.bytes) return std::nullopt;
   return keeps_too_much(view, fmt::format("{} obsolete bytes, for a snapshot of {} bytes", useless,
                                           member.sent.bytes));
+}
+
+/// With such a message a leader allows a follower to drop its data.
+Finding KeptForOthers::judge_permissions(const StepView& view) const {
+  for (const node::Send& send : view.sends) {
+    if (peek_kind(send.frame) != wire::kKindOf<wire::Behind>) continue;
+    const auto told = fields_in<wire::Behind>(send.frame);
+    if (!told || told->held_index == LogIndex{}) continue;
+    view.judges("drop_leaves_majority");
+    const auto holds = [&](NodeId id) {
+      if (id == send.to || id.value > members_.size()) return false;
+      const Duration silence = view.clock - view.raft->progress(id).last_contact;
+      const bool answers = id == view.node || silence < view.state->options().election_timeout_min;
+      return answers && members_[id.value - 1].durable >= told->held_index;
+    };
+    if (view.role != raft::Role::leader || view.state->members().holds_for_majority(holds))
+      continue;
+    return Violation{.property = "drop_leaves_majority",
+                     .kind = ViolationKind::safety,
+                     .sentence = fmt::format("node {} lets node {} drop its data at {}, but no "
+                                             "majority of others answers and has entry {}",
+                                             view.node.value, send.to.value, text_of(view.at),
+                                             told->held_index.value)};
+  }
+  return std::nullopt;
 }
 
 Finding KeptForOthers::judge_drop(const StepView& view) const {

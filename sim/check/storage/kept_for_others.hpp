@@ -29,6 +29,7 @@ class KeptForOthers {
   static Finding judge_log(const StepView& view, const Member& member);
   static Finding judge_files(const StepView& view, Member& member);
   [[nodiscard]] Finding judge_drop(const StepView& view) const;
+  [[nodiscard]] Finding judge_permissions(const StepView& view) const;
 
   raft::Configured newest_;  // that of the node that has led last
   std::vector<Member> members_;

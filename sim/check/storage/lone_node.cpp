@@ -57,7 +57,6 @@ bool LoneNode::step_disk() {
 }
 
 bool LoneNode::finish_work(const Schedule& schedule, bool compacts) {
-  constexpr Duration kIdleMax = seconds(2);
   node_ = host_.node.whole();
   for (Pending pending : schedule.in_order()) {
     const bool is_own = pending.node == host_.id.value && pending.incarnation == host_.starts;
@@ -68,6 +67,11 @@ bool LoneNode::finish_work(const Schedule& schedule, bool compacts) {
   }
   release_disk();
   step(compacts ? node::Input{node::Compact{}} : node::DeadlinePassed{});
+  return work_on();
+}
+
+bool LoneNode::work_on() {
+  constexpr Duration kIdleMax = seconds(2);
   Instant worked_at = now_.monotonic;
   for (u64 steps = 0; steps < kLoneStepsMax; ++steps) {
     // It may have been told to stop, or its disk may have failed before.
@@ -91,15 +95,17 @@ bool LoneNode::is_over() const {
   return node_.raft() != nullptr && node_.applied_index() >= node_.raft()->commit_index();
 }
 
-void LoneNode::restart(CrashKind kind, Unsynced unsynced, u64 operations_max) {
-  disk_.crash(kind, unsynced);
+void LoneNode::start(u64 operations_max) {
   schedule_ = Schedule{prng_.next()};
   release_disk();
   events_.clear();
   node_ = node::Node{options_};
   std::vector<bitcask::FoundFile> files;
   disk_.list(files);
-  step(node::Booted{prng_.next(), files, read_ids(host_, disk_, world_)});
+  const auto kind_of = [](const DiskDamage& damage) { return damage.file.kind; };
+  const bool lost_both = std::ranges::count(disk_.damages(), bitcask::FileKind::ids, kind_of) > 1;
+  step(node::Booted{prng_.next(), files,
+                    lost_both ? stored_ids(disk_) : read_ids(host_, disk_, world_)});
   for (u64 steps = 0; steps < kLoneStepsMax && operations_max != 0 && !is_over(); ++steps) {
     if (!schedule_.empty()) {
       if (step_disk()) operations_max -= 1;

@@ -18,12 +18,15 @@ class LoneNode {
   /// first told to begin both. False: that work is stuck. `schedule`: that of the world.
   /// REQUIRES: the node runs, and this is the first call.
   bool finish_work(const Schedule& schedule, bool compacts);
-  /// Crashes, starts, and runs until the node has applied what it knows to be committed, or until
-  /// its disk has done `operations_max` operations.
-  void restart(CrashKind kind, Unsynced unsynced, u64 operations_max = UINT64_MAX);
+  /// Starts, and runs until the node has applied what it knows to be committed, or until its disk
+  /// has done `operations_max` operations. REQUIRES: the disk has just crashed.
+  void start(u64 operations_max = UINT64_MAX);
+  /// As finish_work(), after a start.
+  bool work_on();
 
   [[nodiscard]] const node::Node& node() const { return node_; }
   [[nodiscard]] const Disk& disk() const { return disk_; }
+  Disk& disk() { return disk_; }
   /// Those of the last start.
   [[nodiscard]] const std::vector<node::Event>& events() const { return events_; }
   /// Why the node has halted; empty: it has not.

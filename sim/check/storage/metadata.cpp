@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "core/node/membership/member_directories.hpp"
+#include "sim/check/storage/promises_kept.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -16,7 +17,31 @@ auto meta_in(const Disk& disk, bitcask::FileId file, u64 slot, u16 format) {
   return bitcask::decode_meta(bytes, slot, format);
 }
 
+bool has_durable_vote(const Disk& disk, Term term, NodeId candidate) {
+  for (u64 place = 0; place < 2 * bitcask::kMetaFiles; ++place) {
+    const bitcask::FileId file{bitcask::FileKind::meta, place / 2};
+    const auto meta = meta_in(disk, file, place % 2, UINT16_MAX);
+    if (!meta || disk.is_unsynced(file, place % 2 * bitcask::kMetaSlotBytes)) continue;
+    if (meta->term > term || (meta->term == term && meta->vote == candidate)) return true;
+  }
+  return false;
+}
+
 }  // namespace
+
+Finding vote_is_durable(const Host& host, const StepView& view) {
+  for (const node::Send& send : view.sends) {
+    const auto vote = vote_in(send, view.node);
+    if (!vote || has_durable_vote(host.disk, vote->first, vote->second)) continue;
+    if (!is_intact(host.disk)) return std::nullopt;
+    return Violation{.property = "vote_once",
+                     .kind = ViolationKind::safety,
+                     .sentence = "node " + text_of(host.id) + " sent its vote of term " +
+                                 std::to_string(vote->first.value) + " at " + text_of(view.at) +
+                                 ", before it was durable"};
+  }
+  return std::nullopt;
+}
 
 Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);

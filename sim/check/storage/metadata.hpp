@@ -11,6 +11,9 @@ namespace snowflk::sim {
 /// leave no proof of which is the newest. `op`: what the node asks of its disk next.
 Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op, Judged& judged);
 
+/// A vote leaves a node only when a power cut could not take it back.
+Finding vote_is_durable(const Host& host, const StepView& view);
+
 /// An upgraded node that stores a term or a vote has both files with ids.
 Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, Judged& judged);
 

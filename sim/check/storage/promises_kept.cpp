@@ -9,6 +9,15 @@ namespace snowflk::sim {
 
 // ---- Votes -----------------------------------------------------------------------------------
 
+std::optional<std::pair<Term, NodeId>> vote_in(const node::Send& send, NodeId sender) {
+  // "On conversion to candidate: vote for self"
+  if (const auto request = vote_request_in(send.frame)) return std::pair{request->term, sender};
+  if (peek_kind(send.frame) != wire::kKindOf<raft::RequestVoteReply>) return std::nullopt;
+  const auto reply = message_in<raft::RequestVoteReply>(send.frame);
+  if (!reply || !reply->vote_granted) return std::nullopt;
+  return std::pair{reply->term, send.to};
+}
+
 Finding VoteOnce::observe(const StepView& view) {
   Finding forgotten;
   for_each_event(view, Overloaded{
@@ -17,16 +26,10 @@ Finding VoteOnce::observe(const StepView& view) {
                        });
   if (forgotten) return forgotten;
   for (const node::Send& send : view.sends) {
-    const auto kind = peek_kind(send.frame);
-    Finding finding;
-    if (const auto request = vote_request_in(send.frame)) {
-      // "On conversion to candidate: vote for self"
-      finding = voted(view, request->term, view.node);
-    } else if (kind == wire::kKindOf<raft::RequestVoteReply>) {
-      const auto reply = message_in<raft::RequestVoteReply>(send.frame);
-      if (reply && reply->vote_granted) finding = voted(view, reply->term, send.to);
+    const auto vote = vote_in(send, view.node);
+    if (Finding finding = vote ? voted(view, vote->first, vote->second) : std::nullopt) {
+      return finding;
     }
-    if (finding) return finding;
   }
   return std::nullopt;
 }

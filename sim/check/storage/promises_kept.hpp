@@ -8,12 +8,16 @@
 #pragma once
 
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "sim/base/flat_map.hpp"
 #include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
+
+/// The term and the candidate, if the message carries a vote.
+std::optional<std::pair<Term, NodeId>> vote_in(const node::Send& send, NodeId sender);
 
 /// Votes: a node votes for one candidate per term, over all its incarnations. After a restart it
 /// still knows the last vote that it has sent.

@@ -109,7 +109,7 @@ void Lives::read_directory(const Host& at) {
   }
 }
 
-std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world) {
+std::vector<std::byte> stored_ids(const Disk& disk) {
   std::vector<std::byte> ids;
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
     const std::size_t before = ids.size();
@@ -117,6 +117,11 @@ std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOpt
     const bitcask::FileId name{bitcask::FileKind::ids, file};
     disk.peek(name, 0, MutableBytes{ids}.subspan(before));
   }
+  return ids;
+}
+
+std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world) {
+  std::vector<std::byte> ids = stored_ids(disk);
   if (bitcask::decode_ids(ids) || at.wiped || world.node.introductions) return ids;
   if (at.id.value > founders_of(world)) return ids;
   const std::size_t place = at.id.value - 1;

@@ -92,7 +92,9 @@ class Lives {
   SNOWFLK_STATE(hosts_, restarts_, traps_, fired_, sprung_by_, SNOWFLK_NOT_STATE(files_, ids_));
 };
 
-/// Reads the directory ids, as a driver does before it starts the node. A world begins with agreed
+/// Reads the directory ids, as a driver does before it starts the node.
+std::vector<std::byte> stored_ids(const Disk& disk);
+/// The same, but a world begins with agreed
 /// ids that are on no disk; they are used until the node has written a valid file of ids.
 std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world);
 
