@@ -44,6 +44,14 @@ Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
   State& known = states_[index.value];
   if (!known.node.nobody()) view.judges("state_digest");
   if (known.node.nobody()) known = State{.digest = digest, .node = view.node};
+  // Equal digests prove nothing unless they depend on the entries.
+  if (view.state != nullptr && index.value > 1 && !states_[index.value - 1].node.nobody() &&
+      states_[index.value - 1].digest == digest) {
+    return Violation{.property = "state_digest",
+                     .kind = ViolationKind::safety,
+                     .sentence = "entry " + std::to_string(index.value) +
+                                 " has not changed the digest of node " + text_of(view.node)};
+  }
   if (known.digest == digest) return std::nullopt;
   return Violation{.property = "state_digest",
                    .kind = ViolationKind::safety,
