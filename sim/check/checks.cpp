@@ -129,6 +129,7 @@ void Checks::observe_node(const StepView& view) {
     keep(clean_stops_.observe(view));
     keep(snapshot_rules_.observe(view));
     keep(kept_for_others_.observe(view));
+    keep(kept_for_others_.judge_permissions(view));
     keep(stamp_pace_.observe(view));
     no_early_expiry_.observe(view);
   }

@@ -234,8 +234,9 @@ void Disk::write_part(DiskTask& task, u64 bytes) {
   if (content == nullptr || bytes == 0) return;
   const Bytes part = Bytes{task.bytes}.subspan(task.done, bytes);
   // The core writes past the end only to mend metadata that was cut short.
-  if (task.file.kind == bitcask::FileKind::meta && was_harmed_)
+  if (task.file.kind == bitcask::FileKind::meta && was_harmed_) {
     content->extend_to(task.offset + task.done + bytes);
+  }
   counters_.writebacks +=
       content->write(task.offset + task.done, part, writeback_, options_.writeback_ppm);
   if (!sector_faults_.empty()) {

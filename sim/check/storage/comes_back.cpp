@@ -127,7 +127,7 @@ Finding try_damage(const World& world, const Host& host, u64 draw, const NodePro
   }
   const auto flaw_after_start = [&] {
     start.start();
-    std::string flaw = twin ? flaw_of_start(start) : "";
+    const std::string flaw = twin ? flaw_of_start(start) : "";
     return flaw.empty() ? broken_promise(world, host, start, promises) : flaw;
   };
   std::string flaw = flaw_after_start();

@@ -61,7 +61,6 @@ Finding KeptForOthers::observe(const StepView& view) {
     newest_ = {.index = node.raft()->configuration_index(), .configuration = node.members()};
   }
   member.committed = std::max(member.committed, view.commit);
-  if (Finding finding = judge_permissions(view)) return finding;
 
   const bitcask::Store& store = node.store();
   const LogIndex sends = node.snapshot_sender().index();
@@ -125,6 +124,7 @@ Finding KeptForOthers::judge_files(const StepView& view, Member& member) {
 
 /// With such a message a leader allows a follower to drop its data.
 Finding KeptForOthers::judge_permissions(const StepView& view) const {
+  if (view.role != raft::Role::leader) return std::nullopt;
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<wire::Behind>) continue;
     const auto told = fields_in<wire::Behind>(send.frame);
@@ -136,8 +136,7 @@ Finding KeptForOthers::judge_permissions(const StepView& view) const {
       const bool answers = id == view.node || silence < view.state->options().election_timeout_min;
       return answers && members_[id.value - 1].durable >= told->held_index;
     };
-    if (view.role != raft::Role::leader || view.state->members().holds_for_majority(holds))
-      continue;
+    if (view.state->members().holds_for_majority(holds)) continue;
     return Violation{.property = "drop_leaves_majority",
                      .kind = ViolationKind::safety,
                      .sentence = fmt::format("node {} lets node {} drop its data at {}, but no "

@@ -11,6 +11,8 @@ namespace snowflk::sim {
 class KeptForOthers {
  public:
   Finding observe(const StepView& view);
+  /// To be called after observe(). REQUIRES: a whole node.
+  [[nodiscard]] Finding judge_permissions(const StepView& view) const;
 
  private:
   /// The size of a node's files when it began to send a snapshot: the maximum since its start.
@@ -29,7 +31,6 @@ class KeptForOthers {
   static Finding judge_log(const StepView& view, const Member& member);
   static Finding judge_files(const StepView& view, Member& member);
   [[nodiscard]] Finding judge_drop(const StepView& view) const;
-  [[nodiscard]] Finding judge_permissions(const StepView& view) const;
 
   raft::Configured newest_;  // that of the node that has led last
   std::vector<Member> members_;
