@@ -48,9 +48,11 @@ void HintFile::create(const Content& content, Store& store, Output out) {
   file_.create({FileKind::hint, number}, align_up(bytes, kBlockBytes), out);
 }
 
+/// A table that is split off after the end has no row that the hint lacks.
 bool HintFile::has_tables(const Content& content) const {
+  if (ended_) return false;
   return table_ < content.keys.tables() ||
-         (has_deadlines(content) && deadline_table_ < content.deadlines->tables() && !ended_);
+         (has_deadlines(content) && deadline_table_ < content.deadlines->tables());
 }
 
 void HintFile::add_table(const Content& content, u16 format) {
@@ -84,9 +86,7 @@ bool HintFile::go_on(Instant now, const Content& content, Store& store, Output o
     if (portion_.size() < store.portion_bytes()) add_table(content, store.format());
   }
   if (!has_tables(content) && !ended_) {
-    if (rows_ == 0 && content.state.empty()) encoder_.no_rows(portion_);
-    encoder_.finish(portion_);
-    if (!content.state.empty()) encoder_.state(content.state, portion_);
+    content.state.empty() ? encoder_.finish(portion_) : encoder_.state(content.state, portion_);
     ended_ = true;
   }
   if (file_.position() + portion_.size() > file_.size()) {
@@ -96,7 +96,7 @@ bool HintFile::go_on(Instant now, const Content& content, Store& store, Output o
     return true;
   }
   if (!portion_.empty() && (ended_ || portion_.size() >= store.portion_bytes())) {
-    encoder_.finish(portion_);
+    encoder_.flush(portion_);
     file_.write(portion_, out);
     return false;
   }

@@ -18,32 +18,37 @@ void HintEncoder::open(ChunkKind kind, std::vector<std::byte>& out) {
 }
 
 void HintEncoder::row(Bytes key, u64 place, std::vector<std::byte>& out, ChunkKind kind) {
-  if (kind != kind_) finish(out);
+  if (kind != kind_) flush(out);
   if (begun_at_ == SIZE_MAX) open(kind, out);
   const std::size_t at = out.size();
   out.resize(at + kHintRowBytes);
   store_le<u64>(out.data() + at, place);
   store_le<u32>(out.data() + at + 8, static_cast<u32>(key.size()));
   out.insert(out.end(), key.begin(), key.end());
-  if (out.size() - begun_at_ >= kChunkBytes) finish(out);
+  if (out.size() - begun_at_ >= kChunkBytes) flush(out);
 }
 
 void HintEncoder::state(Bytes state, std::vector<std::byte>& out) {
-  finish(out);
+  flush(out);
   open(ChunkKind::state, out);
   out.insert(out.end(), state.begin(), state.end());
-  close(out);
+  finish(out);
+}
+
+void HintEncoder::flush(std::vector<std::byte>& out) {
+  if (begun_at_ != SIZE_MAX) close(true, out);
 }
 
 void HintEncoder::finish(std::vector<std::byte>& out) {
-  if (begun_at_ != SIZE_MAX) close(out);
+  if (begun_at_ == SIZE_MAX) open(ChunkKind::rows, out);
+  close(false, out);
 }
 
-void HintEncoder::close(std::vector<std::byte>& out) {
+void HintEncoder::close(bool more, std::vector<std::byte>& out) {
   const MutableBytes chunk = MutableBytes{out}.subspan(begun_at_);
   store_le<u32>(chunk.data() + 4, static_cast<u32>(chunk.size() - kChunkHeadBytes));
   store_le<u32>(chunk.data() + 8, static_cast<u32>(kind_));
-  store_le<u32>(chunk.data() + 12, 0);
+  store_le<u32>(chunk.data() + 12, more ? 1 : 0);
   store_le<u32>(chunk.data(), chunk_crc(file_, chunk.subspan(4)));
   begun_at_ = SIZE_MAX;
 }
@@ -58,6 +63,7 @@ std::optional<std::expected<HintDecoder::Chunk, bool>> HintDecoder::next_chunk(B
     return std::unexpected(false);
   }
   return Chunk{.kind = static_cast<ChunkKind>(kind),
+               .more = load_le<u32>(bytes.data() + 12) != 0,
                .content = bytes.subspan(kChunkHeadBytes, end - kChunkHeadBytes)};
 }
 

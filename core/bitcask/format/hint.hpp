@@ -5,8 +5,10 @@
 // before the snapshot.
 //
 //   hint  = chunk+ zeros
-//   chunk = crc u32 | bytes u32 | kind u32 | reserved u32 (0) | content[bytes]
+//   chunk = crc u32 | bytes u32 | kind u32 | more u32 | content[bytes]
 //           crc: CRC32C of the rest of the chunk, from the low half of mix64(number of the file)
+//           more: 1 if another chunk follows, so that a lost end of the file shows. Releases
+//           before 0.3 write 0 and ignore it.
 //   kind  = 1 rows: row* | 2 state: a snapshot_state (core/node/snapshot/snapshot_state.hpp)
 //         | 3 deadlines: row*, with the deadline in milliseconds as the place; 0: the key has none
 //   row   = place u64 (2^64 - 1: the key was deleted) | key_bytes u32 | key
@@ -46,10 +48,10 @@ class HintEncoder {
 
   /// `place`: the packed location of the value, or kErased.
   void row(Bytes key, u64 place, std::vector<std::byte>& out, ChunkKind kind = ChunkKind::rows);
+  /// Closes the open chunk, so that `out` can be written. More chunks must follow.
+  void flush(std::vector<std::byte>& out);
+  /// Each of these two ends the hint.
   void state(Bytes state, std::vector<std::byte>& out);
-  /// For a hint that would have no chunk otherwise.
-  void no_rows(std::vector<std::byte>& out) { open(ChunkKind::rows, out); }
-  /// Closes the chunk of rows that was begun last.
   void finish(std::vector<std::byte>& out);
 
   /// The place of a key that was deleted.
@@ -57,7 +59,7 @@ class HintEncoder {
 
  private:
   void open(ChunkKind kind, std::vector<std::byte>& out);
-  void close(std::vector<std::byte>& out);
+  void close(bool more, std::vector<std::byte>& out);
 
   u64 file_ = 0;
   std::size_t begun_at_ = SIZE_MAX;  // of the open chunk; SIZE_MAX: none
@@ -82,7 +84,7 @@ class HintDecoder {
       if (read.kind == ChunkKind::state) state(read.content);
       if (read.kind == ChunkKind::rows && !each_row(read.content, row)) return false;
       if (read.kind == ChunkKind::deadlines && !each_row(read.content, deadline)) return false;
-      has_chunk_ = true;
+      may_end_ = !read.more;
       at += kChunkHeadBytes + read.content.size();
     }
     waiting_.erase(waiting_.begin(), waiting_.begin() + static_cast<std::ptrdiff_t>(at));
@@ -97,13 +99,13 @@ class HintDecoder {
   bool check(Bytes bytes, bool ends) {
     return !bytes.empty() && feed(bytes, [](Bytes, u64) {}, [](Bytes) {}) && (!ends || at_end());
   }
-  /// Whether all bytes so far were whole chunks, and zeros after them. Zeros alone are what a lost
-  /// write leaves.
-  [[nodiscard]] bool at_end() const { return has_chunk_ && all_zero(waiting_); }
+  /// Whether the bytes so far were a whole hint. A lost write leaves zeros in place of chunks.
+  [[nodiscard]] bool at_end() const { return may_end_ && all_zero(waiting_); }
 
  private:
   struct Chunk {
     ChunkKind kind;
+    bool more;
     Bytes content;
   };
   /// Nothing: more bytes are needed, or only zeros are left. An error: they are damaged.
@@ -124,8 +126,8 @@ class HintDecoder {
 
   u64 file_ = 0;
   std::vector<std::byte> waiting_;
-  bool has_chunk_ = false;
-  SNOWFLK_STATE(file_, waiting_, has_chunk_);
+  bool may_end_ = false;
+  SNOWFLK_STATE(file_, waiting_, may_end_);
 };
 
 }  // namespace snowflk::bitcask

@@ -44,7 +44,7 @@ bool Restore::turn_to_copy(Hint& hint) {
   return true;
 }
 
-/// One of the hints has lost whole chunks at its end, which no checksum shows.
+/// One of the hints has lost whole chunks at its end. Before snowflk 0.3, no chunk shows that.
 bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
   SNOWFLK_ASSERT(next_ + 1 == hints_.size());
   bool any = false;

@@ -37,7 +37,6 @@ std::vector<std::byte> hint_of(const std::vector<std::pair<std::string, u64>>& r
   std::vector<std::byte> bytes;
   HintEncoder encoder{7};
   for (const auto& [key, place] : rows) encoder.row(as_bytes(key), place, bytes);
-  encoder.finish(bytes);
   encoder.state(as_bytes("the rest"), bytes);
   bytes.resize(bytes.size() + 100);  // The file is larger.
   return bytes;
@@ -63,6 +62,22 @@ TEST_CASE("a flipped bit in a hint is noticed") {
     std::vector<std::byte> bad = good;
     bad[bit / 8] ^= static_cast<std::byte>(1U << (bit % 8));
     REQUIRE(!read_all(bad, bad.size()).good);
+  }
+}
+
+TEST_CASE("a hint that is blank from any byte on is noticed") {
+  std::vector<std::byte> good;
+  HintEncoder encoder{7};
+  encoder.row(as_bytes("a"), 1, good);
+  encoder.flush(good);
+  encoder.row(as_bytes("b"), 2, good);
+  encoder.row(as_bytes("b"), 3, good, ChunkKind::deadlines);
+  if (GENERATE(false, true)) encoder.flush(good);
+  encoder.finish(good);
+  for (std::size_t from = 0; from <= good.size(); ++from) {
+    std::vector<std::byte> bad = good;
+    std::ranges::fill(MutableBytes{bad}.subspan(from), std::byte{0});
+    REQUIRE(read_all(bad, bad.size()).good == (bad == good));
   }
 }
 

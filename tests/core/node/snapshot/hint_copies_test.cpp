@@ -143,6 +143,15 @@ TEST_CASE("a hint that has lost its last chunks hides no keys") {
                                                         bitcask::load_le<u32>(bytes.data() + 4));
   REQUIRE_FALSE(bitcask::all_zero(rest));
   std::ranges::fill(rest, std::byte{0});
+  if (GENERATE(false, true)) {  // Before snowflk 0.3, no chunk said that another follows.
+    std::vector<std::byte> old;
+    const u64 number = first_hint(bitcask::FileKind::hint).number;
+    bitcask::HintEncoder encoder{number};
+    bitcask::HintDecoder{number}.feed(
+        bytes, [&](Bytes key, u64 place) { encoder.row(key, place, old); }, [](Bytes) {});
+    encoder.finish(old);
+    std::ranges::copy(old, bytes.begin());
+  }
   if (!has_copy) disk.erase(first_hint(bitcask::FileKind::hint_copy));
   cluster.restart(1);
   cluster.run(seconds(1));
