@@ -76,7 +76,11 @@ void Parts::tend_storage(const Context& context) {
   const auto installs = [&] { return std::pair{needs_reserve(), catch_up_.sender().index()}; };
   const auto before = installs();
   if (disk_.watch_room(context, needs_reserve())) compactor_.compact_all(context, membership_);
-  if (disk_.gives_way(context)) hand_over(context, raft::StepDownReason::disk_full, true);
+  const bool strands = compactor_.lacks_room_to_renew(store_) && CatchUp::owes_snapshot(context) &&
+                       !membership_.successor(context).nobody();
+  if (strands || disk_.gives_way(context)) {
+    hand_over(context, raft::StepDownReason::disk_full, true);
+  }
   if (options_.compacts) compact(context);
   repairer_.scrub(context, membership_);
   catch_up_.go_on(context, membership_,

@@ -7,20 +7,20 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// Whether the batch follows the one before it, or is followed by the next. If not, the read may
-/// have been misdirected, and a patch would overwrite the right one.
+/// Whether the batches follow each other from the start of the segment up to this one. If not, some
+/// reads may have been misdirected, and a patch would overwrite the batch that belongs there.
 bool is_in_place(const SegmentScan& scan, std::size_t at) {
-  const auto follows = [&](std::size_t later) {
-    const Piece& first = scan.pieces[later - 1];
-    const Piece& second = scan.pieces[later];
-    return first.headed() && second.headed() && first.header.sequence + 1 == second.header.sequence;
+  const auto breaks = [](const Piece& first, const Piece& second) {
+    return !first.headed() || !second.headed() ||
+           first.header.sequence + 1 != second.header.sequence;
   };
-  if (at == 0) return std::ranges::count_if(scan.pieces, &Piece::headed) == 1 || follows(1);
-  // A misdirected read may hold several batches. They then stand in their own place too.
-  const auto is_same = [&](const Piece& piece) {
-    return piece.headed() && piece.header.sequence == scan.pieces[at].header.sequence;
-  };
-  return follows(at) && std::ranges::count_if(scan.pieces, is_same) == 1;
+  const auto last = std::ranges::adjacent_find(scan.pieces, breaks);
+  if (last == scan.pieces.end()) return true;
+  if (last < scan.pieces.begin() + static_cast<std::ptrdiff_t>(at)) return false;
+  // If all of these were shifted, a later batch has too low a number for its place.
+  return std::none_of(last + 1, scan.pieces.end(), [&](const Piece& later) {
+    return later.headed() && later.header.sequence <= last->header.sequence + 1;
+  });
 }
 
 std::vector<BatchExtent> extents_of(const Recovery& recovery) {

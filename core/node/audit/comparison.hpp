@@ -103,6 +103,8 @@ class Comparison {
   void resume(u32 doubt);
   /// To be called when no other member is left.
   void end_dispute() { result_ = {}; }
+  /// Whether this node could not read a value of the last slice that it has hashed.
+  [[nodiscard]] bool has_abstained() const { return hash_.result() == u64{0}; }
   /// Whether the last table has outvoted this node.
   [[nodiscard]] bool is_outvoted() const;
   /// The last entry after which this node has agreed with a majority; 0: none since its start.

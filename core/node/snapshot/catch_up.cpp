@@ -22,6 +22,13 @@ bool CatchUp::is_served_by(const Context& context, const Facts& facts, NodeId vo
   return context.raft->progress(voter).state == raft::ProgressState::snapshot;
 }
 
+bool CatchUp::owes_snapshot(const Context& context) {
+  return context.leads() && std::ranges::any_of(context.members.ids(), [&](NodeId member) {
+           return context.peers().epoch(member) != 0 &&
+                  context.raft->progress(member).state == raft::ProgressState::snapshot;
+         });
+}
+
 void CatchUp::go_on(const Context& context, const Membership& membership, const Facts& facts) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const LogIndex snapshot = context.store.snapshot();

@@ -51,6 +51,8 @@ class CatchUp {
   /// A damaged node asks for a snapshot (rebuild.hpp). Returns whether this leader must step down.
   [[nodiscard]] bool on_rebuild(const Context& context, const Membership& membership, NodeId from,
                                 const wire::Rebuild& request);
+  /// Whether this node leads, and a follower that is connected waits for a snapshot.
+  [[nodiscard]] static bool owes_snapshot(const Context& context);
   /// Whether a damaged node needs a newer snapshot than the last one, and one taken now would do.
   [[nodiscard]] bool rebuild_waits(const Context& context) const {
     return rebuilds_.waits_for(context.store.snapshot(), context.replica.applied());

@@ -79,6 +79,10 @@ class Compactor {
   [[nodiscard]] bool has_intact_snapshot(const bitcask::Store& store) const {
     return store.snapshot() != LogIndex{} && !snapshots_.is_distrusted();
   }
+  /// Whether the snapshot is damaged, and the disk has refused a new one.
+  [[nodiscard]] bool lacks_room_to_renew(const bitcask::Store& store) const {
+    return snapshots_.is_distrusted() && (snapshots_.deadline() != kNever || store.lacks_space());
+  }
 
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(context.store.floor() <= context.store.snapshot());
