@@ -18,7 +18,7 @@ search() {  # search NAME SEARCH [ARGUMENT...]
   local out=$hunted/$1.$2 TIMEFORMAT='%U %S' words=(sim hunt ${count:+--runs "$count"})
   [ "$2" = hunt ] || words=(sim swarm --generator "$against" --seeds "1..${count:-9999999}")
   ulimit -v "$memory_kib"
-  { time timeout $((4 * budget)) "$work/bin/$1" "${words[@]}" "${@:3}" --json --failures none \
+  { time timeout $((12 * budget)) "$work/bin/$1" "${words[@]}" "${@:3}" --json --failures none \
     2>/dev/null | sed '/"property":"[a-z]/q' >"$out"; } 2>"$out.time"
 }
 
@@ -55,7 +55,11 @@ measure_unbroken() {  # measure_unbroken PROGRAM
   ! grep -l '"property":"[a-z]' "$hunted/$1".* || fail "the unbroken core fails"
   worlds[$1.hunt]=$(grep -oP '"runs":\K\d+' "$hunted/$1.hunt")
   [ -z "$against" ] || worlds[$1.swarm]=$(wc -l <"$hunted/$1.swarm")
-  start_search "$1" hunt
+  for one in "${searches[@]}"; do  # A busy machine has given the search less than its budget.
+    worlds[$1.$one]=$(awk -v work=$((worlds[$1.$one] * budget)) \
+      'END { printf "%d", work / ($1 + $2) }' "$hunted/$1.$one.time")
+    start_search "$1" "$one"
+  done
 }
 
 measure_unbroken snowflk

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/check/storage/refusals.hpp"
+#include "sim/world/faults/tampering.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -35,7 +36,9 @@ std::optional<std::string> why_invalid(const Certificate::Refusal& refusal, cons
   if (refusal.reason != refusal_reason(world, refusal.node)) {
     return fmt::format("n{} gives another reason than: {}", refusal.node.value, refusal.reason);
   }
-  if (refusal.damages.empty()) {
+  // A snapshot can spread a corrupted state, so the outvoted node may be the sound one.
+  const bool is_explained = is_outvoted(world, refusal.node) && any_has_diverged(world);
+  if (refusal.damages.empty() && !is_explained) {
     return fmt::format("n{} refuses, though nothing on its disk was damaged there: {}",
                        refusal.node.value, refusal.reason);
   }

@@ -67,10 +67,11 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
          !world.node(leader).directories().refuses(node);
 }
 
-/// A wiped node that stays down has no state.
+/// A wiped node that stays down has no state. One with a damaged value cannot confirm its own.
 bool has_majority(const World& world, Planted state) {
   return world.members().holds_for_majority([&](NodeId node) {
     const Host& host = world.host(node);
+    if (host.disk.was_harmed() && world.node(node).comparison().has_abstained()) return false;
     return (world.is_up(node) || !host.wiped) && planted_in(host) == state;
   });
 }

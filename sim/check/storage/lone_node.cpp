@@ -102,10 +102,8 @@ void LoneNode::start(u64 operations_max) {
   node_ = node::Node{options_};
   std::vector<bitcask::FoundFile> files;
   disk_.list(files);
-  const auto kind_of = [](const DiskDamage& damage) { return damage.file.kind; };
-  const bool lost_both = std::ranges::count(disk_.damages(), bitcask::FileKind::ids, kind_of) > 1;
   step(node::Booted{prng_.next(), files,
-                    lost_both ? stored_ids(disk_) : read_ids(host_, disk_, world_)});
+                    has_damaged_ids(disk_) ? stored_ids(disk_) : read_ids(host_, disk_, world_)});
   for (u64 steps = 0; steps < kLoneStepsMax && operations_max != 0 && !is_over(); ++steps) {
     if (!schedule_.empty()) {
       if (step_disk()) operations_max -= 1;

@@ -77,8 +77,7 @@ bool refuses(const World& world, NodeId node) {
   const Host& host = world.host(node);
   if (!host.node.is_whole()) return false;
   // The cluster knows another directory of this node.
-  const bool stranger =
-      (host.wiped || host.rolled_back) && host.node.phase() == node::Phase::waiting;
+  const bool stranger = host.may_be_stranger() && host.node.phase() == node::Phase::waiting;
   const bool is_over =
       host.mended || host.node.whole().store().installed();  // The damaged files may be gone.
   const bool found_rot = host.node.phase() == node::Phase::refusing && !is_over;
@@ -99,17 +98,23 @@ std::vector<DiskDamage> excuses(const World& world, NodeId node) {
   }
   if (stops_for_a_value(host.node.whole())) return {};
   std::vector<DiskDamage> damages = host.disk.damages();
-  std::erase_if(damages,
-                [&](const DiskDamage& damage) { return !explains(damage, rot, host.disk); });
+  std::erase_if(damages, [&](const DiskDamage& damage) {
+    const bool took_id = host.lost_id && rot == nullptr && damage.file.kind == FileKind::ids;
+    return !took_id && !explains(damage, rot, host.disk);
+  });
   return damages;
+}
+
+bool is_outvoted(const World& world, NodeId node) {
+  const bitcask::Rot* rot = world.node(node).store().rot();
+  return rot != nullptr && rot->rule == bitcask::rules::kStateDiffers;
 }
 
 Finding unexcused_refusal(const World& world, bool states_may_differ) {
   for (u32 id = 1; id <= world.size(); ++id) {
     if (!refuses(world, NodeId{id}) || !excuses(world, NodeId{id}).empty()) continue;
     const bitcask::Rot* rot = world.node(NodeId{id}).store().rot();
-    const bool is_outvoted = rot != nullptr && rot->rule == bitcask::rules::kStateDiffers;
-    if (is_outvoted && states_may_differ) continue;
+    if (is_outvoted(world, NodeId{id}) && states_may_differ) continue;
     return Violation{
         .property = "refusal_without_rot",
         .kind = ViolationKind::liveness,

@@ -16,6 +16,8 @@ bool refuses(const World& world, NodeId node);
 
 /// The reason in the node's own words. REQUIRES: it refuses.
 std::string refusal_reason(const World& world, NodeId node);
+/// Whether it refuses because a majority has another state.
+bool is_outvoted(const World& world, NodeId node);
 
 /// The damage that can have led to this refusal: that at the place of its disk which the node
 /// names. Empty: the refusal has no excuse. REQUIRES: the node refuses.

@@ -110,8 +110,8 @@ bool converge(RunState& run) {
   if (!admit_new_directories(run, limit)) return false;
   if (!find_rest(run, limit)) return false;
   const auto waits_as_copy = [&](NodeId node) {
-    const bool is_new =
-        run.world.host(node).rolled_back || node.value > founders_of(run.world.options());
+    const bool is_new = run.world.host(node).rolled_back || run.world.host(node).lost_id ||
+                        node.value > founders_of(run.world.options());
     return is_new && waits_for_replacement(run.world, node);
   };
   // An older copy may have learned only now what it is, and a node may have been added only now.

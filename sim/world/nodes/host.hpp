@@ -44,6 +44,7 @@ struct Host {
   bool mended = false;       // The disk was repaired, but the node may have seen its faults.
   bool has_started = false;  // The node has run before, so an empty directory means lost data.
   bool wiped = false;        // its directory was lost, and it has a new one
+  bool lost_id = false;      // Damage has taken both files with the id of its directory.
   bool bootstraps = false;   // it is started with --bootstrap although it has run before
   bool trusted = false;      // its next start has --trust-state
   bool misled = false;       // The node was started with a wrong list of members.
@@ -79,6 +80,8 @@ struct Host {
   /// The crash is the next event, after those that were ordered before.
   void order_crash(const OrderedCrash& crash, Schedule& schedule) const;
 
+  /// Whether the cluster may know another directory of this node.
+  [[nodiscard]] bool may_be_stranger() const { return wiped || lost_id || rolled_back; }
   /// The directory of a node that has not taken part yet may not name its members.
   [[nodiscard]] bool knows_members() const { return has_started && !wiped; }
   /// Whether the deadline has come by the host's own clock. REQUIRES: it is running.
@@ -102,9 +105,9 @@ struct Host {
 
   SNOWFLK_STATE(id, node, clock, disk, entropy, starts, version, next_version, newest_version,
                 frames_sent, running, paused, awake_since, comes_back, given_up, mended,
-                has_started, wiped, bootstraps, trusted, misled, forgot, began_anew, rolled_back,
-                diverged, copy, lasting, disk_full, clients_cut, timers_held, work_held, deadline,
-                deadline_cause, wake_at, wake_number, backlog, client_backlog);
+                has_started, wiped, lost_id, bootstraps, trusted, misled, forgot, began_anew,
+                rolled_back, diverged, copy, lasting, disk_full, clients_cut, timers_held,
+                work_held, deadline, deadline_cause, wake_at, wake_number, backlog, client_backlog);
 };
 
 /// Schedules the events that have waited as the next ones, and empties `backlog`.

@@ -95,6 +95,7 @@ node::Booted Lives::boot(Host& at, const Surroundings& world) {
     world.streams.poke(at.id, world.present.schedule, world.present.event);
     read_directory(at);
     ids_ = read_ids(at, at.disk, world.options);
+    if (has_damaged_ids(at.disk) && !bitcask::decode_ids(ids_)) at.lost_id = true;
   }
   return {.entropy = at.entropy.next(), .files = files_, .ids = ids_};
 }
@@ -118,6 +119,11 @@ std::vector<std::byte> stored_ids(const Disk& disk) {
     disk.peek(name, 0, MutableBytes{ids}.subspan(before));
   }
   return ids;
+}
+
+bool has_damaged_ids(const Disk& disk) {
+  const auto kind_of = [](const DiskDamage& damage) { return damage.file.kind; };
+  return std::ranges::count(disk.damages(), bitcask::FileKind::ids, kind_of) > 1;
 }
 
 std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world) {

@@ -94,6 +94,8 @@ class Lives {
 
 /// Reads the directory ids, as a driver does before it starts the node.
 std::vector<std::byte> stored_ids(const Disk& disk);
+/// Whether both files with ids may be damaged.
+bool has_damaged_ids(const Disk& disk);
 /// The same, but a world begins with agreed
 /// ids that are on no disk; they are used until the node has written a valid file of ids.
 std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world);

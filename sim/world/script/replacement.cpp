@@ -10,7 +10,7 @@ namespace snowflk::sim {
 
 bool waits_for_replacement(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  return world.is_up(node) && (host.wiped || host.rolled_back) && world.members().has(node) &&
+  return world.is_up(node) && host.may_be_stranger() && world.members().has(node) &&
          world.node(node).phase() == node::Phase::waiting;
 }
 
