@@ -1,11 +1,14 @@
 // A plain Raft, written from Figure 2 of the paper. docs/test/YOUR_RAFT.md tests it.
 //
 // The environment variable MISTAKE switches on one classic mistake:
-//   timer     A heartbeat does not reset the election timer.
-//   vote      A vote is not stored.
-//   length    A voter compares only the lengths of the logs.
-//   truncate  A follower drops its entries after prevLogIndex, also without a conflict.
-//   commit    A leader commits an entry of an earlier term by counting its replicas.
+//   timer      A heartbeat does not reset the election timer.
+//   vote       A vote is not stored.
+//   length     A voter compares only the lengths of the logs.
+//   truncate   A follower drops its entries after prevLogIndex, also without a conflict.
+//   commit     A leader commits an entry of an earlier term by counting its replicas.
+//   old_vote   A candidate counts a vote of an earlier term.
+//   old_reply  A leader takes a reply to AppendEntries of an earlier term.
+//   match      A leader keeps matchIndex from the last term that it has led.
 #include <algorithm>
 #include <array>
 #include <cstdlib>
@@ -26,10 +29,12 @@ static bool mistake(std::string_view name) {
   static const std::string kChosen = [] {
     const char* const value = std::getenv("MISTAKE");  // NOLINT(concurrency-mt-unsafe)
     std::string chosen = value != nullptr ? value : "";
-    for (const char* known : {"", "timer", "vote", "length", "truncate", "commit"}) {
+    for (const char* known :
+         {"", "timer", "vote", "length", "truncate", "commit", "old_vote", "old_reply", "match"}) {
       if (chosen == known) return chosen;
     }
-    throw std::invalid_argument{"MISTAKE must be timer, vote, length, truncate or commit"};
+    throw std::invalid_argument{
+        "MISTAKE must be timer, vote, length, truncate, commit, old_vote, old_reply or match"};
   }();
   return kChosen == name;
 }
@@ -77,7 +82,8 @@ class MyRaft {
     }
     if (name == "request_vote") return on_request_vote(host, from, m);
     if (name == "append_entries") return on_append_entries(host, from, m);
-    if (m.term < term_) return;  // It answers a request of an earlier term.
+    // A reply may answer a request of an earlier term.
+    if (m.term < term_ && !mistake(name == "request_vote_reply" ? "old_vote" : "old_reply")) return;
     if (name == "request_vote_reply" && role_ == Role::candidate && m.ok) count_vote(host, from);
     if (name == "append_entries_reply" && role_ == Role::leader) on_appended(host, from, m);
   }
@@ -148,7 +154,8 @@ class MyRaft {
     if (votes_.size() <= nodes_ / 2) return;
     role_ = Role::leader;
     next_.assign(nodes_ + 1, log_.size() + 1);
-    match_.assign(nodes_ + 1, 0);
+    if (!mistake("match")) match_.clear();
+    match_.resize(nodes_ + 1);
     send_heartbeats(host);
   }
 
@@ -196,7 +203,7 @@ class MyRaft {
   void on_appended(Host& host, Id from, const Message& m) {
     if (m.ok) {
       match_[from] = std::max(match_[from], m.index);
-      next_[from] = match_[from] + 1;
+      next_[from] = std::min<Index>(match_[from], log_.size()) + 1;
       advance_commit();
     } else if (m.index + 1 < next_[from]) {
       next_[from] = m.index + 1;

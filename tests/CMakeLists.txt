@@ -274,6 +274,7 @@ if(NOT SNOWFLK_SANITIZE)
   set_tests_properties(examples/your_raft PROPERTIES TIMEOUT 600)
   add_subdirectory(libraft)
 endif()
+add_subdirectory(programs)
 
 # The example of docs/build-on/NODE.md runs as a program, and from a shared library.
 if(NOT SNOWFLK_SANITIZE)

@@ -72,6 +72,24 @@ file(GENERATE OUTPUT ${corpus_source} CONTENT "#pragma GCC diagnostic ignored \"
 std::string_view snowflk::tools::shipped_corpus() { return R\"text(${text})text\"; }
 ")
 
+# `sim new` writes these projects.
+set(projects_source ${CMAKE_CURRENT_BINARY_DIR}/generated/project_files.cpp)
+set(projects ${PROJECT_SOURCE_DIR}/examples/new)
+set(rows)
+foreach(name python/README.md python/my_raft.py python/snowflk_node.py solved/my_raft.py
+    go/README.md go/go.mod go/my_raft.go go/snowflk_node.go
+    rust/README.md rust/Cargo.toml rust/src/main.rs rust/src/snowflk_node.rs)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${projects}/${name})
+  file(READ ${projects}/${name} text)
+  string(APPEND rows "{\"${name}\", R\"text(${text})text\"},\n")
+endforeach()
+file(CONFIGURE OUTPUT ${projects_source} @ONLY CONTENT "#include \"tools/cli/node/project_files.hpp\"
+std::span<const snowflk::tools::ProjectFile> snowflk::tools::project_files() {
+  static const ProjectFile kAll[] = {@rows@};
+  return kAll;
+}
+")
+
 # snowflk_tools_run has what `sim run` and `sim swarm` need.
 list(FILTER command_sources EXCLUDE REGEX "(main|fmt_library)[.]cpp$")
 snowflk_take(run_sources command_sources "cli/(base/|run/|command_line|help[.]|help_table|version)")
@@ -89,7 +107,7 @@ snowflk_join(snowflk_tools_run run_commands EXCEPT cli/base/build_id)
 snowflk_join(snowflk_tools server_commands "cli/(data|demo|server)/")
 snowflk_join(snowflk_tools other_commands)
 target_sources(snowflk_tools_run PRIVATE ${viewer_source} ${bundled_source})
-target_sources(snowflk_tools PRIVATE ${tlc_source} ${corpus_source})
+target_sources(snowflk_tools PRIVATE ${tlc_source} ${corpus_source} ${projects_source})
 
 # Of the copies of an inline function, the linker keeps the first. So hot code comes before cold.
 set(run_objects raft_objects core image sim_run tools_run)

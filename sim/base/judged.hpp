@@ -20,6 +20,7 @@ namespace snowflk::sim {
 inline constexpr auto kJudgedNames = std::to_array<std::string_view>({
     "election_safety", "leader_append_only", "log_matching", "leader_completeness",
     "state_machine_safety", "refinement", "election_restriction", "commit_restriction",
+    "committed_is_stored", "elected_by_majority", "only_conflicts_removed",
     "vote_once", "acknowledged_entries", "echoes_own_term", "fresh_read_ids", "fresh_reads",
     "true_beliefs", "answers_match_questions", "terms_count_elections", "contradictions",
     "exclusive_lease", "promised_lease", "true_removal", "orderly_transfers",
@@ -53,7 +54,8 @@ struct Property {
 /// sim/check/outcomes.cpp says what each one means.
 SNOWFLK_ENUM(Excuse, no_case, no_feature, ended_early, damaged_disk, disk_errors, little_room,
              tampered, lost_value, older_release, beyond_bounds, no_majority, members_missing,
-             not_at_rest, other_faults, busy_node, too_few_members, no_answer, search_limit);
+             not_at_rest, other_faults, busy_node, too_few_members, no_answer, waived,
+             search_limit);
 
 class Judged {
  public:

@@ -17,6 +17,7 @@
 #include "core/kv/service.hpp"
 #include "core/node/api/options.hpp"
 #include "sim/base/fault_classes.hpp"
+#include "sim/base/scope.hpp"
 
 namespace snowflk {
 struct AnyProtocol;
@@ -320,7 +321,8 @@ struct NodeTimes : NodeBounds {
               "Share of a server's settings that each start of a node draws anew, within these "
               "times and sizes"},
         Field{"power_trials_ppm", &NodeTimes::power_trials_ppm,
-              "How much work the check `comes_back` may do, as a share of the work of the run"},
+              "How much work the trials `comes_back`, `damage_is_noticed` and `ends_in_time` may "
+              "do, as a share of the work of the run"},
         Field{"connection_trial", &NodeTimes::connection_trial,
               "The check `connection_order` runs before the healing"},
         bounds...);
@@ -348,6 +350,7 @@ struct WorldOptions {
   const machine::Type* type = &kv::key_value_type();  // what the nodes replicate; not a field
   bool protocol = false;              // The hosts hold protocol nodes (sim/protocol); not a field.
   const AnyProtocol* raft = nullptr;  // the user's Raft that these run; null: core/raft
+  Scope scope;                        // not a field
   u64 seed = 1;
   u32 nodes = 3;                           // 1 to 9; their ids are 1 to nodes
   Duration chaos = seconds(10);            // how long faults happen

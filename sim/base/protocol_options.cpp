@@ -68,14 +68,16 @@ std::optional<std::string> invalid_for_protocol(const WorldOptions& options) {
                      options.raft != nullptr ? options.raft->name : "protocol nodes");
 }
 
-bool can_fork(const WorldOptions& options) {
+bool copies_cheaply(const WorldOptions& options) {
   return options.raft == nullptr || options.raft->copyable;
 }
 
 std::optional<std::string> invalid(const AnyProtocol& raft) {
   const std::vector<std::string>& names = raft.messages;
+  const std::string list =
+      raft.command.empty() ? raft.name + "::messages" : "the greeting's list of messages";
   if (names.empty() || names.size() > kUserMessagesMax) {
-    return fmt::format("{}::messages must have 1 to {} names", raft.name, kUserMessagesMax);
+    return fmt::format("{} must have 1 to {} names", list, kUserMessagesMax);
   }
   const auto is_plain = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
@@ -83,15 +85,16 @@ std::optional<std::string> invalid(const AnyProtocol& raft) {
   for (std::size_t at = 0; at < names.size(); ++at) {
     const std::string& name = names[at];
     if (name.empty() || name.size() > kUserNameBytesMax || !std::ranges::all_of(name, is_plain)) {
-      return fmt::format("{}::messages[{}] must have 1 to {} letters, digits or underscores",
-                         raft.name, at, kUserNameBytesMax);
+      return fmt::format(
+          "{} must have 1 to {} letters, digits or underscores",
+          raft.command.empty() ? fmt::format("{}[{}]", list, at) : "each name in " + list,
+          kUserNameBytesMax);
     }
     if (name == "any" || name == "sync" || name == "reply" || name == kUnknownKind) {
-      return fmt::format("{}::messages has \"{}\", which means something else in a scenario",
-                         raft.name, name);
+      return fmt::format("{} has \"{}\", which means something else in a scenario", list, name);
     }
     if (std::ranges::count(names, name) > 1) {
-      return fmt::format("{}::messages has \"{}\" twice", raft.name, name);
+      return fmt::format("{} has \"{}\" twice", list, name);
     }
   }
   return std::nullopt;

@@ -25,8 +25,8 @@ WorldOptions with_protocol_nodes(WorldOptions options, const AnyProtocol* raft);
 /// Names an option that the protocol nodes of this world cannot follow, in a sentence.
 std::optional<std::string> invalid_for_protocol(const WorldOptions& options);
 
-/// Whether a copy of the world can go on. It cannot with a user's Raft that is not copyable.
-bool can_fork(const WorldOptions& options);
+/// False for a user's Raft that is not copyable: a copy of the world must repeat all its calls.
+bool copies_cheaply(const WorldOptions& options);
 
 /// Why the simulator cannot run this class, in a sentence.
 std::optional<std::string> invalid(const AnyProtocol& raft);

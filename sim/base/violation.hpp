@@ -16,9 +16,11 @@ enum class ViolationKind : u8 {
   mistake = 1,  // the scenario's script asks for something impossible; nothing is judged
   safety = 3,
   liveness = 4,
-  linearizability = 5
+  linearizability = 5,
+  nondeterminism = 6,
+  assertion = 7
 };
-SNOWFLK_NAMES(ViolationKind, mistake, safety, liveness, linearizability);
+SNOWFLK_NAMES(ViolationKind, mistake, safety, liveness, linearizability, nondeterminism, assertion);
 
 struct Violation {
   std::string property;  // the property that does not hold: "election_safety"
@@ -27,7 +29,8 @@ struct Violation {
   /// The broken rule, if one check covers several: "read-back-differs". Failures of the same
   /// property but of different rules count as different failures.
   std::string rule = {};
-  SNOWFLK_STATE(property, kind, sentence, rule);
+  std::string details = {};  // whole lines that follow the sentence; two runs may differ in them
+  SNOWFLK_STATE(property, kind, sentence, rule, details);
 };
 
 }  // namespace snowflk::sim

@@ -42,10 +42,17 @@ Checks::Checks(const WorldOptions& options)
       power_trials_ppm_(options.node.power_trials_ppm),
       whole_nodes_(!options.protocol),
       user_raft_(options.raft != nullptr),
-      leader_sticks_(options.node.leader_stickiness) {
+      leader_sticks_(options.node.leader_stickiness),
+      scope_(options.scope) {
   for (const StartingLog& log : options.start) {
     starting_entries_ = std::max<u64>(starting_entries_, log.entry_terms.size());
   }
+}
+
+bool Checks::waive(const Violation& violation) {
+  if (!scope_.waives(violation.property)) return false;
+  if (waived_.empty()) waived_ = violation.property;
+  return true;
 }
 
 void Checks::keep_violation(Violation&& violation) {
@@ -59,7 +66,9 @@ inline void Checks::keep(Finding&& finding) {
 StepView Checks::observe(const World& world, const StepRecord& record) {
   StepView view = world.view(record);
   view.judged = &judged_;
-  observe_node(view);
+  keep(spinning_node_.observe(view));
+  view.judges("spinning_node");
+  user_raft_ ? observe_user_raft(world, view) : observe_node(view);
   if (world.violation()) keep(Finding{world.violation()});
   if (!view.heard_from.nobody()) keep(frame_reading(record, judged_));
   if (whole_nodes_ && !violation_) observe_host(world, record, view);
@@ -101,9 +110,6 @@ void Checks::try_power_cuts(const World& world) {
 }
 
 void Checks::observe_node(const StepView& view) {
-  keep(spinning_node_.observe(view));
-  view.judges("spinning_node");
-  if (user_raft_) return observe_user_raft(view);
   if (whole_nodes_) keep(bounded_steps_.observe(view));
   const bool leader_heard = hears_leader(view);
   if (leader_heard || !view.events.empty()) keep(election_patience_.observe(view, leader_heard));
@@ -142,12 +148,18 @@ void Checks::observe_node(const StepView& view) {
   keep(refinement_.observe(view));
 }
 
-void Checks::observe_user_raft(const StepView& view) {
+void Checks::observe_user_raft(const World& world, const StepView& view) {
   view.judges("message_storm");
   view.judges("terms_rise");
   view.judges("interface");
   view.judges("no_exception");
-  keep(vote_once_.observe_user_raft(view));
+  // The other checks do not build on these rules, so the run can go on if one is waived.
+  if (Finding twice = vote_once_.observe_user_raft(view); twice && !waive(*twice)) {
+    keep(std::move(twice));
+  }
+  for (Violation& wrong : any_raft_steps_.observe(world, view)) {
+    if (!waive(wrong) && (!expected_ || expected_ == wrong.property)) keep(std::move(wrong));
+  }
   keep(leader_append_only_.observe(view));
   if (view.events.empty()) return;
   observe_figure3(view);

@@ -18,6 +18,7 @@
 #include "sim/check/node/stamp_pace.hpp"
 #include "sim/check/node/stamps_never_fall.hpp"
 #include "sim/check/node/true_removal.hpp"
+#include "sim/check/raft/any_raft_steps.hpp"
 #include "sim/check/raft/contradictions.hpp"
 #include "sim/check/raft/election_patience.hpp"
 #include "sim/check/raft/election_safety.hpp"
@@ -70,6 +71,12 @@ class Checks {
   void try_power_cuts(const World& world);
   /// No further power cut is tried. That saves time in a copy that is a trial itself.
   void end_power_trials() { power_trials_ppm_ = 0; }
+  /// The run must break `property`. The wrong steps of a user's Raft that lead there do not end it.
+  void expect(const std::string& property) { expected_ = property; }
+  /// Whether the violation is waived. Then it is noted.
+  bool waive(const Violation& violation);
+  /// The first waived property that did not hold; empty: none.
+  [[nodiscard]] const std::string& waived() const { return waived_; }
 
  private:
   void observe_host(const World& world, const StepRecord& record, const StepView& view);
@@ -77,7 +84,7 @@ class Checks {
   void keep(Finding&& finding);
   [[gnu::cold]] void keep_violation(Violation&& violation);
   void observe_node(const StepView& view);
-  void observe_user_raft(const StepView& view);
+  void observe_user_raft(const World& world, const StepView& view);
   void observe_figure3(const StepView& view);
   void compare_states(const World& world, const PlainRun& plain);
   void observe_events(const StepView& view);
@@ -117,6 +124,7 @@ class Checks {
   Leases leases_;
   ModelAgrees model_agrees_;
   OrderlyTransfers orderly_transfers_;
+  AnyRaftSteps any_raft_steps_;
   RareSteps rare_steps_;
   Judged judged_;
   CommittedLog committed_log_;
@@ -126,6 +134,9 @@ class Checks {
   bool whole_nodes_;
   bool user_raft_;
   bool leader_sticks_;
+  Scope scope_;
+  std::string waived_;
+  std::optional<std::string> expected_;
   bool search_was_cut_ = false;
   std::optional<Violation> violation_;
 };

@@ -31,6 +31,7 @@ constexpr auto kExcuseRows = std::to_array<ExcuseRow>({
     {Excuse::busy_node, "The node was stopping, bound by a promise, or waiting for its disk."},
     {Excuse::too_few_members, "The cluster could spare no member."},
     {Excuse::no_answer, "The trial's own request was refused or not answered."},
+    {Excuse::waived, "The user has waived the property."},
     {Excuse::search_limit, "The search reached its limit, so the log alone judged the history."},
 });
 static_assert(kExcuseRows.size() == static_cast<std::size_t>(Excuse::search_limit) + 1);
@@ -88,8 +89,11 @@ constexpr auto kFloors = std::to_array<FloorRow>({
     {"leader_completeness",      with::any,            50},
     {"state_machine_safety",     with::any,            90},
     {"refinement",               with::our_raft,       90},
-    {"election_restriction",     with::our_raft,       60},
-    {"commit_restriction",       with::our_raft,       90},
+    {"election_restriction",     with::any,            60},
+    {"commit_restriction",       with::any,            90},
+    {"committed_is_stored",      with::user_raft,      90},
+    {"elected_by_majority",      with::user_raft,      90},
+    {"only_conflicts_removed",   with::user_raft,      10},
     {"vote_once",                with::any,            60},
     {"acknowledged_entries",     with::our_raft,       40},
     {"echoes_own_term",          with::our_raft,       60},
@@ -186,6 +190,7 @@ Outcomes outcomes_of(const Judged& judged, const WorldOptions& options, std::str
     std::optional<Excuse> excuse = judged.excuse_at(at);
     if (excuse == Excuse::no_case && !broken.empty()) excuse = Excuse::ended_early;
     if (excuse && !kFloors[at].has_feature(options)) excuse = Excuse::no_feature;
+    if (options.scope.waives(kJudgedNames[at])) excuse = Excuse::waived;
     outcomes[at] = excuse ? name_of(*excuse) : kHeld;
     if (kJudgedNames[at] == broken) outcomes[at] = kBroken;
   }
@@ -201,17 +206,15 @@ OutcomeCounts::Row OutcomeCounts::row(std::size_t index) const {
   for (const auto& [outcome, count] : counts_[index]) {
     if (outcome == name_of(Excuse::no_feature)) continue;
     made.runs += count;
-    if (outcome == kHeld || outcome == kBroken) {
-      made.judged += count;
-    } else {
-      made.excuses += fmt::format(" {}={}", outcome, count);
-    }
+    if (outcome == kHeld || outcome == kBroken) made.judged += count;
+    if (outcome != kHeld) made.excuses += fmt::format(" {}={}", outcome, count);
   }
   return made;
 }
 
 std::string OutcomeCounts::table() const {
-  std::string text = "property                   runs  judged share floor not judged\n";
+  std::string text =
+      "property                   runs  judged share floor other outcomes than held\n";
   for (std::size_t at = 0; at < counts_.size(); ++at) {
     const Row one = row(at);
     if (one.runs == 0) continue;

@@ -22,7 +22,12 @@ constexpr auto kRaftProperties = std::to_array<PropertyRow>({
      "A node votes only for a candidate whose log is at least as up-to-date as its own."},
     {"commit_restriction", "safety", "A leader counts replicas only for entries of its own term."},
     {"committed_is_stored", "safety",
-     "An entry is stored on a majority when it is committed. The exhaustive search checks this."},
+     "An entry is stored on a majority when it is committed. The exhaustive search checks this, "
+     "and so does each run of a user's Raft."},
+    {"elected_by_majority", "safety",
+     "A user's Raft leads a term only if a majority has voted for it in that term."},
+    {"only_conflicts_removed", "safety",
+     "A follower of a user's Raft removes no entry that its leader has too."},
     {"vote_once", "safety",
      "A node votes once in a term, also after a crash. A vote is durable before it is sent."},
     {"acknowledged_entries", "safety",

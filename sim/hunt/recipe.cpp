@@ -9,6 +9,7 @@
 #include "sim/scenario/file/write.hpp"
 #include "sim/swarm/fit.hpp"
 #include "sim/swarm/ranges.hpp"
+#include "sim/swarm/scoped.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 #include "sim/swarm/table.hpp"
 
@@ -137,6 +138,7 @@ WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
     find_change(letter)->apply(number, options);
     swarm::fit_to_model(before, options);
   }
+  swarm::limit_to(subject.scope, options);
   if (recipe.end_ms != 0) options.chaos = std::min(options.chaos, milliseconds(recipe.end_ms));
   if (!recipe.protocol) options.node.power_trials_ppm = kMillion / 2;
   return options;

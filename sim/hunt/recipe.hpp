@@ -15,6 +15,7 @@ namespace snowflk::sim::hunt {
 struct Subject {
   const machine::Type* type = &kv::key_value_type();
   const AnyProtocol* raft = nullptr;
+  Scope scope{};
 };
 
 struct Change {

@@ -2,6 +2,7 @@
 
 #include "core/base/maybe.hpp"
 #include "sim/base/cues.hpp"
+#include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
@@ -151,7 +152,7 @@ Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, boo
   world.raft = subject.raft;
   world.deviations.forks = recipe.forks;
   const u64 die = hash64(as_bytes(print(recipe)), 0);
-  const bool twice = die % 64 == 0;
+  const bool twice = die % (subject.raft != nullptr ? 16 : 64) == 0;
   const scenario::RunManner light{
       .searches_history = false, .tries_rest = die % 4 == 0, .keeps_digest = with_digest};
   Report report;
@@ -171,6 +172,12 @@ Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, boo
   if (twice && !report.violation) {
     report.violation =
         difference_of(result, run_in(world, options, nullptr, nullptr, scenario::kSecondOfTwo));
+  }
+  // A user's Raft that does not repeat itself cannot be shrunk, so that fault comes first.
+  if (subject.raft != nullptr && result.violation && result.violation->rule != kHangs) {
+    const auto first = run_in(world, options, nullptr, nullptr, scenario::kFirstOfTwo);
+    const auto second = run_in(world, options, nullptr, nullptr, scenario::kSecondOfTwo);
+    if (first.digest != second.digest) report.violation = difference_of(first, second);
   }
   return report;
 }

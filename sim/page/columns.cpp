@@ -47,7 +47,7 @@ u32 number(u64 value) { return static_cast<u32>(value); }
 Answer answer_of(bool granted) { return granted ? Answer::granted : Answer::refused; }
 
 Weight weight_of(const StepRecord& record, const Event& event) {
-  if ((event.kind & kFault) != 0) return Weight::notable;
+  if ((event.kind & kFault) != 0 || event.text.contains("prints: ")) return Weight::notable;
   if (event.peer == 0) {
     const bool begins = record.booted || std::holds_alternative<Healed>(record.what);
     return event.text.empty() && !begins ? Weight::routine : Weight::notable;

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "sim/base/frames_seen.hpp"
-#include "sim/base/user_hook.hpp"
 #include "sim/story/phrases.hpp"
+#include "sim/story/user_phrases.hpp"
 #include "sim/world/world.hpp"
 #include "snowflk/protocol.hpp"
 #include "snowflk/replicated.hpp"
@@ -92,16 +92,6 @@ std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
   return text;
 }
 
-std::string described(const AnyProtocol& raft, const UserMessage& message) {
-  constexpr std::size_t kBytesMax = 300;
-  const UserHook hook{"describe()"};
-  std::string text;
-  const auto thrown =
-      snowflk::detail::text_thrown_by([&] { text = raft.describe(message.name, message.bytes); });
-  if (thrown) text = "describe() throws: " + *thrown;
-  return story::printable(text.substr(0, kBytesMax));
-}
-
 /// The story's phrase, unless that would repeat the event's title.
 std::string text_of_happening(const Happening& what) {
   if (const auto* crash = std::get_if<NodeCrashed>(&what)) {
@@ -173,7 +163,7 @@ std::string event_text(const World& world, const StepRecord& record) {
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     const AnyProtocol* raft = world.options().raft;
     const auto message = raft != nullptr ? user_message_in(record.bytes) : std::nullopt;
-    text = message && raft != nullptr ? described(*raft, *message)
+    text = message && raft != nullptr ? story::described(*raft, *message)
                                       : text_of_frame(*frame, record.bytes);
     names_sender = text.starts_with(story::n(frame->from));
   }
@@ -195,8 +185,11 @@ std::string event_text(const World& world, const StepRecord& record) {
     }
     tell(story::phrase(event, actor, record.effects->events));
   }
+  tell(story::end_in_step(record, actor));
   tell(first_refusal(*record.effects));
   for (const node::Halt& halt : record.effects->halt) tell("halts: " + halt.reason);
+  // The page takes the text apart at these.
+  for (const std::string& line : story::printed_in(record, actor)) add(text, line);
   return text;
 }
 

@@ -74,6 +74,7 @@ void ProtocolNode::step(Instant now, const node::Input& input, node::Effects& ef
   effects.disk.clear();
   effects.arena.clear();
   effects.events.clear();
+  if (user_) user_->begin_step();
   const ProtocolStep step{now, options_, storage_, commands_, writer_, effects};
   if (const auto* booted = std::get_if<node::Booted>(&input)) start(step, booted->entropy);
   core_ ? take(step, input, *core_) : take(step, input, *user_);

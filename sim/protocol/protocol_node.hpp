@@ -30,6 +30,8 @@ class ProtocolNode {
   }
   /// Null for a user's Raft.
   [[nodiscard]] const raft::Raft* raft() const { return core_ ? &core_->raft() : nullptr; }
+  /// Null for core/raft, and before the first start.
+  [[nodiscard]] const UserRaft* user() const { return user_ ? &*user_ : nullptr; }
   /// What a user's Raft has done wrong; null: nothing. Its sentence follows "node 2".
   [[nodiscard]] const Violation* finding() const {
     return user_ && user_->finding() ? &*user_->finding() : nullptr;

@@ -30,7 +30,7 @@ raft::Role role_in(const protocol::Status& status) {
 
 Finding RaftMirror::judge(const ProtocolStep& step, const protocol::Status& status) const {
   const auto misreports = [](const std::string& what) {
-    return impossible_state("interface", ViolationKind::safety, "has a status() " + what);
+    return impossible_state("interface", ViolationKind::safety, "has a status " + what);
   };
   const std::size_t nodes = step.options.voters.size();
   if (const u32 named = std::max(status.vote, status.leader); named > nodes) {
@@ -42,7 +42,8 @@ Finding RaftMirror::judge(const ProtocolStep& step, const protocol::Status& stat
                                   status.last_index, kMirroredEntriesMax));
   }
   if (status.term == 0 && status.role == protocol::Role::leader) {
-    return misreports("in which it leads term 0, but terms begin at 1");
+    return misreports(std::string{"in which it leads term 0, but terms begin at 1"} +
+                      (nodes == 1 ? "; --nodes 2..9 leaves out single nodes" : ""));
   }
   if (status.term < term_.value) {
     return impossible_state("terms_rise", ViolationKind::safety,

@@ -29,13 +29,17 @@ UserHost::UserHost(const AnyProtocol& raft, const node::Options& options, u64 en
 void UserHost::lend(const ProtocolStep* step) {
   step_ = step;
   calls_ = 0;
+  answer_.clear();
   if (step != nullptr) state_.now = step->now;
 }
 
-bool UserHost::take_timeout() {
-  if (state_.now < state_.deadline) return false;
-  state_.deadline = kNever;
-  return true;
+void UserHost::note(std::string_view call, u64 number, std::string_view word,
+                    std::string_view bytes) {
+  answer_.append(call) += fmt::format_int{number}.c_str();
+  for (const std::string_view part : {word, bytes}) {
+    if (!part.empty()) (answer_ += ' ') += part;
+  }
+  answer_ += "; ";
 }
 
 // It does not throw, because the caller may be a library in C.
@@ -67,9 +71,14 @@ void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
   if (known == raft_->messages.end()) {
     std::string shown;
     append_value(shown, name);
-    return object(fmt::format("sends {}, which is not in {}::messages", shown, raft_->name));
+    return object(
+        fmt::format("sends {}, which is not in {}", shown,
+                    raft_->command.empty() ? raft_->name + "::messages" : "its greeting"));
   }
-  if (to == settings_.id) return object(fmt::format("sends {} to itself", name));
+  if (to == settings_.id) {
+    const char* const hint = " (a node in global variables needs --process-per-start)";
+    return object(fmt::format("sends {} to itself{}", name, raft_->command.empty() ? "" : hint));
+  }
   if (to < 1 || to > settings_.nodes) {
     return object(
         fmt::format("sends {} to node {}, but the ids are 1 to {}", name, to, settings_.nodes));
@@ -77,6 +86,7 @@ void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
   if (step_->effects.arena.size() + bytes.size() > kSentPerStepMax) {
     return object(fmt::format("sends more than {} MiB in one call", kSentPerStepMax >> 20));
   }
+  note("send ", to, name, bytes);
   const auto place = static_cast<u32>(known - raft_->messages.begin());
   step_->send(NodeId{to}, [&](wire::Sender sender, std::vector<std::byte>& out) {
     append_user_frame(sender, {.place = place, .name = name, .bytes = bytes}, out);
@@ -93,6 +103,7 @@ std::optional<StableStorage::Write> UserHost::write_of(u64 first,
                                   : fmt::format("the log that it has written ends at {}", last)));
     return std::nullopt;
   }
+  note("entries from ", first, "on:", std::to_string(entries.size()));
   StableStorage::Write write{.first = LogIndex{first}};
   if (first_written_ == LogIndex{} || write.first < first_written_) first_written_ = write.first;
   for (const protocol::Entry& entry : entries) {
@@ -102,11 +113,15 @@ std::optional<StableStorage::Write> UserHost::write_of(u64 first,
 }
 
 void UserHost::store_vote(u64 term, u32 vote) {
-  if (takes_call()) step_->storage.store({.hard_state = {Term{term}, NodeId{vote}}});
+  if (!takes_call()) return;
+  note("store_vote ", term, std::to_string(vote));
+  step_->storage.store({.hard_state = {Term{term}, NodeId{vote}}});
 }
 
 u64 UserHost::write_vote(u64 term, u32 vote) {
-  return takes_call() ? step_->storage.begin({.hard_state = {Term{term}, NodeId{vote}}}) : 0;
+  if (!takes_call()) return 0;
+  note("write_vote ", term, std::to_string(vote));
+  return step_->storage.begin({.hard_state = {Term{term}, NodeId{vote}}});
 }
 
 void UserHost::store_entries(u64 first, std::span<const protocol::Entry> entries) {

@@ -24,8 +24,10 @@ class UserHost final : public protocol::Host {
 
   /// Null: the step is over. Calls then have no effect, like those of a process that has crashed.
   void lend(const ProtocolStep* step);
-  /// Whether the timer is due. Then it is stopped.
-  bool take_timeout();
+  void end_timer() { state_.deadline = kNever; }
+  void rewind(const State& earlier) { state_ = earlier; }
+  /// What it has sent and written since lend(), each followed by "; ".
+  [[nodiscard]] const std::string& answer() const { return answer_; }
   /// The first index that was written since the last call; 0: none.
   LogIndex take_first_written() { return std::exchange(first_written_, {}); }
   /// The first wrong call, in words that follow "node 2"; empty: there was none.
@@ -43,6 +45,7 @@ class UserHost final : public protocol::Host {
   u64 write_entries(u64 first, std::span<const protocol::Entry> entries) override;
 
  private:
+  void note(std::string_view call, u64 number, std::string_view word, std::string_view bytes = {});
   void object(std::string what);
   [[nodiscard]] bool takes_call();
   std::optional<StableStorage::Write> write_of(u64 first, std::span<const protocol::Entry> entries);
@@ -54,6 +57,7 @@ class UserHost final : public protocol::Host {
   u64 calls_ = 0;  // in this step
   LogIndex first_written_;
   std::string misuse_;
+  std::string answer_;
 };
 
 }  // namespace snowflk::sim

@@ -234,6 +234,7 @@ bool is_fault(const Step& step);
 struct Scenario {
   const machine::Type* type = &kv::key_value_type();  // what the nodes replicate
   const AnyProtocol* raft = nullptr;                  // a user's; then the mode is `protocol`
+  Scope scope;
   std::string story;
   u32 nodes = 3;
   u64 seed = 1;

@@ -58,9 +58,7 @@ u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options,
     count.value() = UINT64_MAX;
     return std::string{};
   };
-  static_cast<void>(run_seeds(
-      SeedRange{.first = 0, .last = 0}, 1, work, [](const SeedResult&) { return false; },
-      [&] { return effort.goes_on(); }));
+  effort.run_each(1, work, [](const SeedResult&) { return false; });
   return count.value();
 }
 
@@ -68,7 +66,7 @@ u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options,
 
 scenario::RunParts run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
                                Recorder* recorder, Effort& effort) {
-  u64 left = fatal_input(scenario, options, effort);
+  u64 left = effort.tests_program ? UINT64_MAX : fatal_input(scenario, options, effort);
   if (left == 0) return {scenario, options, nullptr};
   Recorded watcher{recorder, effort};
   scenario::RunState run{scenario, options, &watcher};

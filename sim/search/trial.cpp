@@ -1,5 +1,8 @@
 #include "sim/search/trial.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <charconv>
 #include <string_view>
 
@@ -85,17 +88,34 @@ Run run_of(const Recording& recording) {
 Trial one(const Run& run, Effort& effort) {
   Trial trial;
   effort.runs += 1;
-  static_cast<void>(run_seeds(
-      SeedRange{.first = 0, .last = 0}, 1, [&](u64) { return encode(judged(run, effort)); },
+  effort.run_each(
+      1, [&](u64) { return encode(judged(run, effort)); },
       [&](const SeedResult& result) {
         trial = trial_of(result);
         return false;
-      },
-      [&] { return effort.goes_on(); }));
+      });
   return trial;
 }
 
 }  // namespace
+
+// Each worker would start the program anew, which takes longer than many short runs.
+void Effort::run_each(u64 count, const std::function<std::string(u64)>& work,
+                      const std::function<bool(const SeedResult&)>& take) {
+  constexpr u64 kRunsWorthWorkers = 50;
+  u64 next = 0;
+  for (; tests_program && next < count && (jobs == 1 || next < kRunsWorthWorkers); ++next) {
+    if (!goes_on() || !take({.seed = next, .text = work(next)})) return;
+  }
+  if (next == count) return;
+  const auto workers = static_cast<u32>(std::min<u64>(jobs, count - next));
+  const auto in_worker = [&](u64 seed) {
+    if (std::exchange(is_quiet, false)) ::dup2(::open("/dev/null", O_WRONLY), STDERR_FILENO);
+    return work(seed);
+  };
+  static_cast<void>(
+      run_seeds({next, count - 1}, workers, in_worker, take, [&] { return goes_on(); }));
+}
 
 bool UntilStopped::goes_on() const {
   constexpr u64 kAskEvery = 1024;  // events, which take about a millisecond
@@ -120,8 +140,7 @@ std::optional<Found> first_like(const Failure& wanted, u64 count,
     found = Found{.index = result.seed, .trial = std::move(trial)};
     return false;
   };
-  static_cast<void>(run_seeds(SeedRange{.first = 0, .last = count - 1}, effort.jobs, work, judge,
-                              [&] { return effort.goes_on(); }));
+  effort.run_each(count, work, judge);
   return found;
 }
 

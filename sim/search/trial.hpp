@@ -13,6 +13,7 @@
 
 #include "sim/scenario/run/run.hpp"
 #include "sim/search/recorder.hpp"
+#include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
 
@@ -48,8 +49,10 @@ class Effort {
  public:
   u32 jobs = 1;
   bool twice = false;          // A run that passes is compared with a second one.
-  u64 runs = 0;                // how many it took so far; the same with any number of jobs
-  u64 events = 0;              // of the runs that first_like() has judged
+  bool tests_program = false;  // The nodes are in another process, so a run cannot crash this one.
+  bool is_quiet = false;  // What a user's code prints on standard error in a worker is dropped.
+  u64 runs = 0;           // how many it took so far; the same with any number of jobs
+  u64 events = 0;         // of the runs that first_like() has judged
   std::string_view pass = {};  // what it does now: "fewer steps"
   std::size_t steps = 0;       // of the smallest schedule so far; 0: there is none yet
   /// Asked a few times a second, also while a run goes on. Once it returns false, that run is given
@@ -62,6 +65,9 @@ class Effort {
     return !stopped_;
   }
   [[nodiscard]] bool stopped() const { return stopped_; }
+  /// As run_seeds() for the seeds below `count`, until the search stops.
+  void run_each(u64 count, const std::function<std::string(u64)>& work,
+                const std::function<bool(const SeedResult&)>& take);
 
  private:
   bool stopped_ = false;

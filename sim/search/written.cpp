@@ -61,8 +61,7 @@ std::vector<std::string> leaders_after_each(const Recording& recording, Effort& 
     if (result.status == RunStatus::finished) leaders[result.seed] = result.text;
     return true;
   };
-  static_cast<void>(run_seeds(SeedRange{.first = 0, .last = steps}, 1, work, keep,
-                              [&] { return effort.goes_on(); }));
+  effort.run_each(steps + 1, work, keep);
   return leaders;
 }
 

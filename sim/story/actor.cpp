@@ -1,6 +1,7 @@
 #include "sim/story/actor.hpp"
 
 #include "core/node/membership/member_directories.hpp"
+#include "sim/protocol/protocol_node.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim::story {
@@ -54,6 +55,7 @@ Actor actor_of(const World& world, NodeId node) {
   const HostedNode& state = world.host(node).node;
   if (state.is_whole()) actor.state = &state.whole();
   actor.protocol = state.protocol();
+  if (actor.protocol != nullptr) actor.user = actor.protocol->user();
   actor.disk = &world.host(node).disk;
   actor.raft = state.view();
   if (actor.raft) actor.term = actor.raft->term;

@@ -9,6 +9,7 @@
 
 namespace snowflk::sim {
 class ProtocolNode;
+class UserRaft;
 class World;
 }  // namespace snowflk::sim
 
@@ -41,7 +42,8 @@ struct Actor {
   // A node has one of these two.
   const node::Node* state = nullptr;
   const ProtocolNode* protocol = nullptr;
-  const Disk* disk = nullptr;  // null: nobody
+  const Disk* disk = nullptr;      // null: nobody
+  const UserRaft* user = nullptr;  // if the node runs a user's Raft
 };
 
 /// As it is now. Borrows from `world`.

@@ -14,6 +14,7 @@
 #include "sim/base/configuration_text.hpp"
 #include "sim/base/releases.hpp"
 #include "sim/story/entries.hpp"
+#include "sim/story/user_phrases.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -80,6 +81,7 @@ std::string phrase_configuration(const Actor& actor, const raft::ConfigurationUs
 
 std::string of_raft(const raft::Event& event, const Actor& actor,
                     std::span<const node::Event> step) {
+  if (std::string seen = without_reason(event, actor); !seen.empty()) return seen;
   const NodeId self = actor.node;
   return std::visit(
       Overloaded{
@@ -426,21 +428,6 @@ std::string phrase_command(const History& history, const Operation& operation) {
     append_value(text, word);
   }
   return text;
-}
-
-std::string printable(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x20 && byte != 0x7f) {
-      out += c;
-    } else if (c == '\n' || c == '\t') {
-      out += ' ';
-    } else {
-      out += fmt::format("\\x{:02x}", byte);
-    }
-  }
-  return out;
 }
 
 std::string wrapped(std::string_view text) {

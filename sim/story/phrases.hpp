@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/base/printable.hpp"
 #include "sim/base/record.hpp"
 #include "sim/story/actor.hpp"
 
@@ -25,8 +26,6 @@ std::string phrase_command(const History& history, const Operation& operation);
 /// Text of a scenario for a terminal: in lines of at most 100 columns, each with its end, and
 /// without a control byte.
 std::string wrapped(std::string_view text);
-/// The same, but in one line of any length.
-std::string printable(std::string_view text);
 /// "OK", "\"1\"", "nil", as redis-cli prints it.
 std::string phrase_reply(std::string_view resp);
 /// The error with which a node refuses a request; empty if `reply` is no refusal.

@@ -9,6 +9,7 @@
 #include "sim/story/entries.hpp"
 #include "sim/story/in_order.hpp"
 #include "sim/story/phrases.hpp"
+#include "sim/story/user_phrases.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -69,6 +70,12 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
 }
 
 void Story::observe_events(const StepRecord& record, const Actor& actor, Sentences& told) {
+  std::vector<std::string> printed = printed_in(record, actor);
+  std::string end = end_in_step(record, actor);
+  const bool matters =
+      every_message_ || (style_.every_operation && !record.effects->events.empty());
+  if (matters || !printed.empty() || !end.empty()) add(told, message_in_step(record, actor));
+  for (std::string& line : printed) add(told, std::move(line));
   bool log = false;
   for (const bool first : {true, false}) {
     for (const node::Event& event : record.effects->events) {
@@ -80,6 +87,7 @@ void Story::observe_events(const StepRecord& record, const Actor& actor, Sentenc
   const Told wanted = style_.every_operation ? Told::all : Told::decisive;
   add(told, refusals_.phrase(record, actor, wanted));
   if (log && actor.raft) add(told, log_line(*actor.raft));
+  add(told, std::move(end), Tone::fault);
   for (const node::Halt& halt : record.effects->halt) {
     add(told, fmt::format("halts: {}", halt.reason), Tone::fault);
   }

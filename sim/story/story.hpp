@@ -38,6 +38,8 @@ class Story {
   void say(VirtualTime at, std::string_view text);
   /// Writes what is still gathered.
   void finish();
+  /// Whether a message to a user's Raft is told even if it changes nothing.
+  void set_every_message(bool told) { every_message_ = told; }
 
  private:
   void observe_events(const StepRecord& record, const Actor& actor, Sentences& told);
@@ -58,6 +60,7 @@ class Story {
   void print(VirtualTime at, const Actor& actor, const Sentence& sentence);
 
   Style style_;
+  bool every_message_ = false;
   std::string* out_;
   VirtualTime printed_;  // the time of the last line
   u64 commit_told_ = 0;

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <cstring>
 #include <exception>
 #include <map>
@@ -132,7 +133,7 @@ void do_work(const std::function<std::string(u64)>& work, u64 seed) {
   watch_steps();
   keep_freed_memory();
   while (read_all(seeds, &seed, sizeof seed)) do_work(work, seed);
-  ::_exit(0);
+  std::quick_exit(0);
 }
 
 // ---- In the parent --------------------------------------------------------------------------
@@ -300,6 +301,12 @@ class Pool {
 };
 
 }  // namespace
+
+void end_run_of_worker(std::string_view text) {
+  if (assignment().results < 0) return;
+  send_result(RunStatus::assertion, text);
+  ::_exit(7);
+}
 
 bool run_seeds(SeedRange range, u32 jobs, const std::function<std::string(u64 seed)>& work,
                const std::function<bool(const SeedResult&)>& emit,

@@ -41,4 +41,7 @@ bool run_seeds(SeedRange range, u32 jobs, const std::function<std::string(u64 se
                const std::function<bool(const SeedResult&)>& emit,
                const std::function<bool()>& goes_on = {});
 
+/// In a worker, it ends the run as an assertion with this text would. Elsewhere it returns.
+void end_run_of_worker(std::string_view text);
+
 }  // namespace snowflk::sim

@@ -18,7 +18,8 @@ floors() {  # floors EXAMPLE PROPERTY...
       fail "$property is below its floor in $1"
   done
 }
-floors my_raft stable_leader message_storm terms_rise interface no_exception
+floors my_raft stable_leader message_storm terms_rise interface no_exception committed_is_stored \
+  elected_by_majority only_conflicts_removed election_restriction commit_restriction
 floors stock equal_states rebuilt_state type_switch
 
 hunted() {  # hunted EXAMPLE

@@ -37,9 +37,9 @@ green eval "$(commands 4)"
 shows 3
 green ./my_raft sim campaign run --count 5  # The results of the earlier program do not count.
 
-for MISTAKE in vote length truncate commit; do
+for MISTAKE in vote length truncate commit old_vote old_reply match; do
   property=$(sed -n "s/^| .$MISTAKE. |.* .\([a-z_]*\). |$/\1/p" "$page")
-  red ./my_raft sim swarm --seeds 1..100 --jobs all --failures none
+  red ./my_raft sim hunt --runs 5000 --failures none
   says "${property:?} does not hold"
 done
 

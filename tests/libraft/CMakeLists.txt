@@ -18,7 +18,12 @@ target_link_libraries(libraft
 target_compile_options(libraft PRIVATE -O2)
 set_target_properties(libraft PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
-add_test(NAME libraft/swarm COMMAND libraft sim swarm --seeds 1..50 --twice 100% --failures none)
+# Two of its known faults show as wrong commits. All other properties hold in these seeds.
+add_test(NAME libraft/swarm COMMAND libraft sim swarm --seeds 1..50 --twice 100% --failures none
+  --waive commit_restriction,committed_is_stored)
+add_test(NAME libraft/hunt COMMAND libraft sim hunt --runs 200 --keep-going --failures none)
+set_tests_properties(libraft/hunt PROPERTIES PASS_REGULAR_EXPRESSION
+  "commit_restriction.*committed_is_stored;committed_is_stored.*commit_restriction")
 file(GLOB findings CONFIGURE_DEPENDS *.json)
 foreach(finding IN LISTS findings)
   get_filename_component(name ${finding} NAME_WE)

@@ -72,7 +72,7 @@ void is_reported(Solo::Slip slip, const std::string& start, const std::string& p
 TEST_CASE("a Raft passes if it waits for its writes, and fails if it does not") {
   CHECK(outcome_with(nullptr) == "pass : ");
   is_reported([](Solo& solo, Host&) { solo.state.commit_index = solo.log.size(); },
-              "safety leader_completeness", "");
+              "safety committed_is_stored", "stored on no node");
 }
 
 TEST_CASE("a wrong call of the host is named, with the function that made it") {
@@ -114,7 +114,7 @@ TEST_CASE("a failure of a Raft that cannot be copied is shrunk, has a page, and 
   REQUIRE(scratch.make());
   const SimResult found = simulate<Solo>({.failures = scratch.file("")});
   INFO(found);
-  CHECK(found.property == "election_safety");
+  CHECK(found.property == "elected_by_majority");
   CHECK(found.remark.empty());
   CHECK_THAT(found.scenario, Catch::Contains("\"nodes\": 2"));
   CHECK_THAT(found.page, Catch::Contains("<html"));

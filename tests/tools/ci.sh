@@ -14,7 +14,7 @@ trap 'rm -rf "$work"' EXIT
 long=$("$top/.ci/run" --help | sed -n 's/^Steps: .*; //p' | tr ' ' '\n')
 diff <(echo "suite-under-asan"$'\n'"$long") <(awk '!/^#/ { print $1 }' "$top/.ci/held")
 diff <(grep ^long- <<<"$long" | sort) \
-  <(grep -oP 'LABELS "\Klong-[^"]+' "$build/tests/CTestTestfile.cmake" | sort -u)
+  <(grep -ohP 'LABELS "\Klong-[^"]+' "$build"/tests/{.,programs}/CTestTestfile.cmake | sort -u)
 
 cd "$work"
 unset GIT_DIR GIT_INDEX_FILE GIT_WORK_TREE

@@ -30,7 +30,7 @@ quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 # new property needs a row in sim/check/property_table.cpp.
 reported_properties() {
   local before='(property|Differ) =|ViolationKind::\w+,|(costs_time|disturbs)\(view,'
-  before+='|wrong_at\(now\(\),|\bwrong\('
+  before+='|wrong_at\(now\(\),|\bwrong(_step)?\('
   {
     grep -rhzoP "($before)\s*\K\"\w+\"|\"\w+\"(?=,\s*ViolationKind::)" sim tools/cli
     grep -rhzoP '(?s)\n\S+ property_of\([^;{]*\{.*?\n\}' sim tools/cli

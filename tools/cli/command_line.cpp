@@ -38,7 +38,7 @@ bool is_named_by(const Subcommand& command, std::span<const std::string> words) 
 
 /// Adding all commands takes milliseconds, so it adds only the named one if that is enough.
 void add_commands(CLI::App& root, Subcommands commands, std::span<const std::string> words,
-                  Action& action) {
+                  Action& action, std::vector<Wrapper>& wrappers) {
   const auto named = std::ranges::find_if(commands, [&](const Subcommand& command) {
     return is_offered(command) && !command.describes_all && is_named_by(command, words);
   });
@@ -48,7 +48,14 @@ void add_commands(CLI::App& root, Subcommands commands, std::span<const std::str
     if (command.is_in_sim && sim == nullptr) {
       sim = root.add_subcommand("sim", "Run clusters in the simulator")->require_subcommand(1);
     }
-    if (is_offered(command)) command.add(command.is_in_sim ? *sim : root, action);
+    if (!is_offered(command)) continue;
+    CLI::App& parent = command.is_in_sim ? *sim : root;
+    command.add(parent, action);
+    if (command.add_options == nullptr) continue;
+    // Of a group of commands, the first one runs something.
+    CLI::App* added = parent.get_subcommand(std::string{command.name});
+    if (added->get_require_subcommand_min() != 0) added = added->get_subcommand(0);
+    wrappers.push_back(command.add_options(*added));
   }
 }
 
@@ -90,13 +97,15 @@ std::expected<Action, Exit> read_command_line(Subcommands commands,
   root->require_subcommand(1);
   root->set_version_flag("--version", [] { return version_line(); });
   Action action;
-  add_commands(*root, commands, words, action);
+  std::vector<Wrapper> wrappers;
+  add_commands(*root, commands, words, action, wrappers);
   try {
     root->parse(std::vector<std::string>{words.rbegin(), words.rend()});
   } catch (const CLI::ParseError& error) {
     return std::unexpected(report(*root, error, words));
   }
   SNOWFLK_ASSERT(action != nullptr);
+  for (const Wrapper& wrap : wrappers) action = [wrap, action] { return wrap(action); };
   return [root, action] {
     if (root->get_subcommands().front()->get_name() == "sim") end_on_signals();
     return action();

@@ -17,6 +17,7 @@ struct Subcommand {
   Needs needs = Needs::our_raft;
   bool is_in_sim = false;
   bool describes_all = false;  // whether it reads the options of the other commands
+  AddOptions* add_options = nullptr;
 };
 /// In the order of --help.
 using Subcommands = std::span<const Subcommand>;
@@ -24,6 +25,13 @@ using Subcommands = std::span<const Subcommand>;
 constexpr Subcommand sim_command(std::string_view name, AddCommand* add,
                                  Needs needs = Needs::any_raft) {
   return {.name = name, .add = add, .needs = needs, .is_in_sim = true};
+}
+
+/// The same for one that takes --node.
+constexpr Subcommand with_node(std::string_view name, AddCommand* add) {
+  Subcommand command = sim_command(name, add);
+  command.add_options = add_node_options;
+  return command;
 }
 
 /// Checks the words that follow the program's name, and returns what runs their command. If they

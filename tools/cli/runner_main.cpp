@@ -1,11 +1,16 @@
 // The part of `snowflk` that runs scenarios and random worlds. It builds in half the time of the
 // whole command, so tools/snowflk uses it for these subcommands. It is not installed.
+#include "tools/cli/base/output.hpp"
 #include "tools/cli/command_line.hpp"
+#include "tools/cli/run/node_options.hpp"
+
+snowflk::tools::Exit snowflk::tools::run_with_program(ProgramOptions&, const Action&) {
+  return refuse("--node needs the whole command: tools/build snowflk");
+}
 
 int main(int argc, char** argv) {
   namespace tools = snowflk::tools;
   static constexpr tools::Subcommand kCommands[] = {
-      tools::sim_command("run", tools::add_sim_run),
-      tools::sim_command("swarm", tools::add_sim_swarm)};
+      tools::with_node("run", tools::add_sim_run), tools::with_node("swarm", tools::add_sim_swarm)};
   return tools::run_command(kCommands, argc, argv);
 }

@@ -56,8 +56,8 @@ const std::array kLayers{
     Layers{"sim/check", {"spec", "raft", "node", "clients", "state", "storage", "convergence"}},
     Layers{"sim/scenario", {"syntax"}},
     Layers{"tools/cli",
-           {"base", "run", "gallery", "campaign", "explore", "replay", "shrink", "hunt", "testing",
-            "tlc", "data", "server", "demo"}},
+           {"base", "run", "node", "gallery", "campaign", "explore", "replay", "shrink", "hunt",
+            "testing", "tlc", "data", "server", "demo"}},
 };
 
 /// The only headers with a dot in their names that core may include. They are for the processor's

@@ -106,7 +106,7 @@ class Host {
 ///   void on_written(protocol::Host&, std::uint64_t number);  // needed if a write completes later
 ///   static std::string describe(std::string_view name, std::string_view bytes);  // for pages
 ///   static constexpr bool copyable = true;  // A copy shares nothing with the original, and the
-///                                           // class keeps no Host. Then a run can fork.
+///                                           // class keeps no Host. Then a run forks faster.
 template <class Raft>
 concept Protocol = requires(Raft& raft, const Raft& seen, protocol::Host& host,
                             const protocol::Stored& stored, std::uint32_t from, std::uint64_t index,
@@ -138,6 +138,9 @@ class AnyServer {
   virtual void read_entry(std::uint64_t index, protocol::Entry& into) const = 0;
   /// Null: the class is not copyable.
   [[nodiscard]] virtual std::unique_ptr<AnyServer> copy() const = 0;
+  /// For a server in another process: what it has printed in the last call, and whether it is gone.
+  [[nodiscard]] virtual std::string_view printed() const { return {}; }
+  [[nodiscard]] virtual bool is_lost() const { return false; }
 };
 
 struct AnyProtocol {
@@ -146,6 +149,9 @@ struct AnyProtocol {
   bool copyable = false;
   std::unique_ptr<AnyServer> (*start)(protocol::Host&, const protocol::Stored&) = nullptr;
   std::string (*describe)(std::string_view name, std::string_view bytes) = nullptr;
+  // Only a program that `--node` runs has these two.
+  std::string command{};
+  void (*renew)() = nullptr;  // Servers that start later get a new process.
 };
 
 int run_program(const AnyProtocol& raft, int argc, char** argv);

@@ -53,11 +53,13 @@ Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
                                  " has not changed the digest of node " + text_of(view.node)};
   }
   if (known.digest == digest) return std::nullopt;
+  const std::string who =
+      known.node == view.node ? "two starts of node " : "nodes " + text_of(known.node) + " and ";
   return Violation{.property = "state_digest",
                    .kind = ViolationKind::safety,
-                   .sentence = "nodes " + text_of(known.node) + " and " + text_of(view.node) +
-                               " have different states after entry " + std::to_string(index.value) +
-                               term_text(view, index) + " (seen at " + text_of(view.at) + ")"};
+                   .sentence = who + text_of(view.node) + " have different states after entry " +
+                               std::to_string(index.value) + term_text(view, index) + " (seen at " +
+                               text_of(view.at) + ")"};
 }
 
 }  // namespace snowflk::sim

@@ -44,6 +44,8 @@ bool rests_after_write(RunState& run, VirtualTime limit) {
   constexpr Duration kPause = milliseconds(20);
   const World& world = run.world;
   Term written;
+  Term tried;
+  bool tells = world.options().raft != nullptr;
   while (written != leading_term(world) || !unrest_of(run).empty()) {
     const NodeId leader = world.leader();
     const Term term = leading_term(world);
@@ -52,6 +54,9 @@ bool rests_after_write(RunState& run, VirtualTime limit) {
       const std::string idle =
           fmt::format("n{} leads term {} and has committed no new write", leader.value, term.value);
       return fails_to_converge(run, is_new ? idle : unrest_of(run));
+    }
+    if (is_new && std::exchange(tried, term) == term && std::exchange(tells, false)) {
+      run.say(kWritesAgain);
     }
     if (is_new && try_to_write(run, leader) == Outcome::ok) written = term;
     if (run.violation || !run.run_for(kPause)) return false;

@@ -11,6 +11,7 @@
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/reference.hpp"
+#include "sim/swarm/scoped.hpp"
 #include "sim/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
@@ -175,6 +176,7 @@ WorldOptions quiet_options(const Scenario& scenario) {
 
 WorldOptions drawn_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = swarm_options(seed, scenario.generator, scenario.mode, *scenario.type);
+  swarm::limit_to(scenario.scope, options);
   if (const u32 form = form_of(scenario); form > 1) {
     const u32 least = node_defaults(form).minor;
     options.node.minor = std::max(options.node.minor, least);
@@ -189,6 +191,7 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   if (names_nodes(scenario)) base.nodes = std::max(base.nodes, scenario.nodes);
   if (scenario.mode == Mode::protocol) base = with_protocol_nodes(base, scenario.raft);
   base.type = scenario.type;
+  base.scope = scenario.scope;
   base.start = scenario.start;
   if (!scenario.start.empty()) {  // Its directories are those of a running cluster of one release.
     base.node.introductions = false;

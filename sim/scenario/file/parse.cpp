@@ -14,6 +14,7 @@
 #include "sim/scenario/file/parse_start.hpp"
 #include "sim/scenario/file/parse_step.hpp"
 #include "sim/scenario/file/protocol_limits.hpp"
+#include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/syntax/padded.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "snowflk/protocol.hpp"
@@ -207,6 +208,7 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   if (raft != nullptr) scenario.mode = Mode::protocol;
   if (auto wrong = check_head(*file, names)) return std::unexpected(*wrong);
   add_head(*file, scenario);
+  if (auto wrong = add_scope(*file, scenario)) return std::unexpected(*wrong);
   if (auto wrong = add_start(*file, scenario)) return std::unexpected(*wrong);
   if (auto wrong = wrong_draw(*file, scenario)) return std::unexpected(*wrong);
   if (auto wrong = wrong_release(*file)) return std::unexpected(*wrong);

@@ -12,6 +12,7 @@
 #include "sim/base/json_bytes.hpp"
 #include "sim/base/releases.hpp"
 #include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/syntax/padded.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/swarm/swarm.hpp"
@@ -168,6 +169,7 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
   add("generator", draws ? fmt::format("{}", scenario.generator) : "");
   const Mode mode = options.protocol ? Mode::protocol : scenario.mode;
   add("mode", draws || options.protocol ? json_text(name_of(mode)) : "");
+  for (const auto& [key, value] : scope_members(options.scope, options.raft)) add(key, value);
   add("nodes", fmt::format("{}", options.nodes));
   add("seed", fmt::format("{}", options.seed));
   add("duration", value_text("duration", options.chaos));
@@ -223,6 +225,9 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   };
   add("story", json_text(scenario.story));
   if (options.protocol) add("mode", json_text(name_of(Mode::protocol)));
+  for (const auto& [key, value] : scope_members(options.scope, options.raft)) {
+    if (!value.empty()) add(key, value);
+  }
   add("nodes", fmt::format("{}", options.nodes));
   add("seed", fmt::format("{}", options.seed));
   if (scenario.recorded) add("recorded", "true");

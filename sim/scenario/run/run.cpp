@@ -7,6 +7,7 @@
 
 #include "sim/base/protocol_options.hpp"
 #include "sim/check/connection_order.hpp"
+#include "sim/protocol/protocol_node.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/world/faults/tampering.hpp"
@@ -128,8 +129,11 @@ void RunState::take_deviations() {
   const u64 events = world.counters().events;
   while (forks_done < deviations.forks.size() && deviations.forks[forks_done].event == events) {
     const ForkPoint& fork = deviations.forks[forks_done];
+    if (manner.copies_to_deviate) world_ = World{world_};
     change().fork(fork.seed);
-    if (fork.fault_at != 0 && fork.fault_at <= world.size()) {
+    // An aimed fault may be of any class.
+    if (world.options().scope.stage == Stage::everything && fork.fault_at != 0 &&
+        fork.fault_at <= world.size()) {
       order_aimed_fault(change(), NodeId{fork.fault_at}, {});
     }
     forks_done += 1;
@@ -137,6 +141,7 @@ void RunState::take_deviations() {
   const auto& point = deviations.crash_point;
   if (!point || crash_trap || point->event != events + 1) return;
   if (point->node.value > world.size()) return;
+  if (manner.copies_to_deviate) world_ = World{world_};
   arm(trap_of(*point));
 }
 
@@ -158,6 +163,10 @@ bool RunState::take_in(const StepRecord& record) {
   if (watcher != nullptr && !watcher->goes_on()) {
     fail(ViolationKind::mistake, std::string{kStopped}, "the watcher ended the run");
     return false;
+  }
+  if (manner.with_state && world.options().raft != nullptr && record.stepped) {
+    std::ranges::copy(world.host(record.node).node.protocol()->user()->calls(),
+                      std::back_inserter(calls));
   }
   // A user's Raft takes no step after it has broken the interface, so that ends any run.
   if (world.options().raft != nullptr && world.violation()) {
@@ -255,6 +264,11 @@ void finish(RunState& run) {
     run.checks.finish(run.world, run.manner.searches_history);
   }
   static_cast<void>(run.adopt_finding());
+  if (run.violation && run.checks.waive(*run.violation)) {
+    run.say(fmt::format("{} is waived, but the run cannot go on: {}", run.violation->property,
+                        run.violation->sentence));
+    run.violation.reset();
+  }
   if (run.watcher != nullptr) run.watcher->ended(run.world);
   add_counters(run.world, run.fired);
   if (!run.chaos_is_over && run.scenario->checked) judge_verdict(run);
@@ -265,30 +279,36 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
   run.manner = manner;
-  if (!can_fork(options)) run.manner.copied_every = 0;
+  // Some languages order a map by a number that each process draws, so a second run gets a new one.
+  if (manner.copied_every != 0 && options.raft != nullptr && options.raft->renew != nullptr) {
+    options.raft->renew();
+  }
+  if (!copies_cheaply(options)) run.manner.copied_every = 0;
   if (!manner.keeps_digest) run.change().end_digest();
   static_cast<void>(do_script(run));
   finish(run);
   std::optional<Digest> state;
   if (manner.with_state) state = state::digest_of(run.world);
-  return RunResult{
-      .seed = options.seed,
-      .violation = run.violation,
-      .excuse = std::move(run.excuse),
-      .missed = missed_deviation(run),
-      .search_was_cut = run.checks.search_was_cut(),
-      .judged = run.checks.judged(),
-      .events = run.world.counters().events,
-      .end = run.world.now(),
-      .digest = run.world.digest(),
-      .state = state,
-      .faults = run.fired,
-      .answers = count_answers(run.world.history(), kv::service_of(options.type)),
-      .steps_done = run.steps_done,
-      .exceeds_model = run.exceeds_model || divergence_must_stay(run.world) || cannot_begin(run),
-      .steps_passed_over = std::move(run.steps_passed_over),
-      .steps_began = std::move(run.steps_began),
-      .picked = std::move(run.picked)};
+  return RunResult{.seed = options.seed,
+                   .violation = run.violation,
+                   .excuse = std::move(run.excuse),
+                   .missed = missed_deviation(run),
+                   .search_was_cut = run.checks.search_was_cut(),
+                   .judged = run.checks.judged(),
+                   .events = run.world.counters().events,
+                   .end = run.world.now(),
+                   .digest = run.world.digest(),
+                   .state = state,
+                   .faults = run.fired,
+                   .answers = count_answers(run.world.history(), kv::service_of(options.type)),
+                   .steps_done = run.steps_done,
+                   .exceeds_model = run.exceeds_model || divergence_must_stay(run.world) ||
+                                    cannot_begin(run) || !options.scope.has_size(options.nodes),
+                   .steps_passed_over = std::move(run.steps_passed_over),
+                   .steps_began = std::move(run.steps_began),
+                   .picked = std::move(run.picked),
+                   .waived = run.checks.waived(),
+                   .calls = std::move(run.calls)};
 }
 
 }  // namespace snowflk::sim::scenario

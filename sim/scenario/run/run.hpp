@@ -7,6 +7,7 @@
 #include "core/base/hash.hpp"
 #include "sim/base/violation.hpp"
 #include "sim/clients/answer_counts.hpp"
+#include "sim/protocol/user_call.hpp"
 #include "sim/scenario/coverage/fault_report.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/world.hpp"
@@ -36,6 +37,10 @@ class Watcher {
 
 /// The violation's property if a watcher or an explorer ended the run. Such a run has no verdict.
 inline constexpr std::string_view kStopped = "stopped";
+
+/// A run says this once, if a healed cluster of a user's Raft has failed to take a write.
+inline constexpr std::string_view kWritesAgain =
+    "the write has failed, so new clients try it again";
 
 struct RunState;
 
@@ -88,8 +93,11 @@ struct RunResult {
   std::vector<std::size_t> steps_passed_over;  // skipped: they found nothing to act on
   std::vector<VirtualTime> steps_began;        // when each step began, before its wait
   std::vector<PickedMessage> picked;           // by steps that act on one message, in order
+  std::string waived;                          // the first waived property that did not hold
+  std::vector<UserCall> calls;                 // of a user's Raft, if the state was asked for
   SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, judged, events, end, digest, state,
-                faults, answers, steps_done, exceeds_model, steps_passed_over, steps_began, picked);
+                faults, answers, steps_done, exceeds_model, steps_passed_over, steps_began, picked,
+                waived, SNOWFLK_NOT_STATE(calls));
 };
 
 /// The options of a run: those of the file, and for the others defaults or the seed's draw.
@@ -102,6 +110,7 @@ struct RunManner {
   bool searches_history = true;  // false: only the log judges the history, which is much faster
   bool tries_rest = true;        // false: no trial runs on a copy of the cluster
   bool keeps_digest = true;
+  bool copies_to_deviate = false;  // It goes on with a copy at each deviation, as a search does.
 };
 
 /// `watcher` may be null.

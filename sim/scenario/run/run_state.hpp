@@ -38,9 +38,10 @@ struct RunParts {
     DiskActionKind fails = DiskActionKind::sync;
   };
   std::vector<Order> orders;
-  std::size_t steps_done = 0;  // of the script, with the current one
-  bool passed_over = false;    // the current step found nothing to act on
-  bool exceeds_model = false;  // as in RunResult
+  std::size_t steps_done = 0;   // of the script, with the current one
+  bool passed_over = false;     // the current step found nothing to act on
+  bool exceeds_model = false;   // as in RunResult
+  std::vector<UserCall> calls;  // likewise
   // Of a recorded schedule:
   std::vector<std::size_t> steps_passed_over;
   std::vector<VirtualTime> steps_began;  // before they waited
@@ -54,7 +55,9 @@ struct RunParts {
   bool chaos_is_over = false;      // the crash point was reached; now the cluster must converge
 
   RunParts(const Scenario& of, const WorldOptions& options, Watcher* by)
-      : scenario(&of), watcher(by), checks(options) {}
+      : scenario(&of), watcher(by), checks(options) {
+    if (of.verdict) checks.expect(of.property);
+  }
 };
 
 /// A copy is a run of its own.

@@ -13,7 +13,17 @@ Violation two_digests(const RunResult& first, const Digest& second) {
 }
 
 std::optional<Violation> difference_of(const RunResult& first, const RunResult& second) {
-  if (first.digest != second.digest) return two_digests(first, second.digest);
+  if (first.digest != second.digest) {
+    const auto [one, other] =
+        std::ranges::mismatch(first.calls, second.calls, &UserCall::has_answer_of);
+    if (one == first.calls.end() || other == second.calls.end()) {
+      return two_digests(first, second.digest);
+    }
+    Violation found = two_answers(*one, *other);
+    found.sentence = fmt::format("in two runs of seed {}, node {} {}", first.seed, one->node.value,
+                                 found.sentence);
+    return found;
+  }
   if (first.state == second.state) return std::nullopt;
   return Violation{.property = kStatesDiffer,
                    .sentence = fmt::format("seed {}, run twice, had the same events but ended in "

@@ -202,6 +202,7 @@ std::string tell_leave_out(const RunState& run, const Step& step) {
 // ---- Deadlines and clocks ---------------------------------------------------------------------
 
 std::string tell_campaign(const RunState& run, const Step& step) {
+  if (run.scenario->raft != nullptr) return "timer fires: " + print_nodes(run, step);
   if (step.pre_vote) return fmt::format("election timeout passes: {}", print_nodes(run, step));
   return fmt::format("{} starts an election without a pre-vote", print_nodes(run, step));
 }

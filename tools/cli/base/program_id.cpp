@@ -1,20 +1,23 @@
 #include "tools/cli/base/program_id.hpp"
 
 #include <cctype>
+#include <filesystem>
 #include <fstream>
 #include <random>
+#include <sstream>
 
 #include <fmt/format.h>
 
 #include "core/base/hash.hpp"
+#include "snowflk/protocol.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/user_code.hpp"
 
 namespace snowflk::tools {
 namespace {
 
-u32 hash_of_own_file() {
-  std::ifstream file{"/proc/self/exe", std::ios::binary};
+u32 hash_of_file(const std::string& path) {
+  std::ifstream file{path, std::ios::binary};
   if (!file) return std::random_device{}();  // Then no earlier result is taken for this program's.
   std::string piece(64 << 10, '\0');
   u64 hash = 0;
@@ -24,11 +27,25 @@ u32 hash_of_own_file() {
   return static_cast<u32>(hash);
 }
 
+/// It covers the command, and the files that its words name.
+u32 hash_of_command(const std::string& command) {
+  u64 hash = hash64(as_bytes(command), 0);
+  std::istringstream words{command};
+  std::error_code error;
+  for (std::string word; words >> word;) {
+    if (std::filesystem::is_regular_file(word, error)) hash = mix64(hash + hash_of_file(word));
+  }
+  return static_cast<u32>(hash);
+}
+
 }  // namespace
 
 std::string program_id() {
   if (tested_raft() == nullptr && served().type() == nullptr) return std::string{build_id()};
-  static const u32 kHash = hash_of_own_file();
+  if (!node_words().empty()) {
+    return fmt::format("{}.node.{:08x}", build_id(), hash_of_command(tested_raft()->command));
+  }
+  static const u32 kHash = hash_of_file("/proc/self/exe");
   std::string name{user_name()};
   std::erase_if(name, [](unsigned char c) { return std::isalnum(c) == 0; });
   return fmt::format("{}.{:.40}.{:08x}", build_id(), name, kHash);

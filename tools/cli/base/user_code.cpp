@@ -15,8 +15,10 @@
 #include "core/kv/service.hpp"
 #include "core/typed/typed_service.hpp"
 #include "sim/base/user_hook.hpp"
+#include "sim/workers/runner.hpp"
 #include "snowflk/protocol.hpp"
 #include "tools/cli/base/current_run.hpp"
+#include "tools/cli/base/fatal_call.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 
@@ -29,6 +31,7 @@ constexpr int kTicksMax = 10;  // of the timer, within one call
 struct Served {
   const kv::Service* service = &kv::key_value_type();
   const AnyProtocol* raft = nullptr;
+  std::vector<std::string> node_words;
   typed::Running running;
   std::chrono::milliseconds time_max{10'000};
   bool for_library = false;
@@ -49,6 +52,12 @@ void report_user_code(const std::string& sentence) {
   if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
 }
 
+/// A search has no command that repeats its run, so the sentence becomes the result of that run.
+void report_or_end_search(const std::string& sentence) {
+  if (!the_served().for_library && CurrentRun::command().empty()) sim::end_run_of_worker(sentence);
+  report_user_code(sentence);
+}
+
 /// The function of the user's that runs, if it is no command: "check(), after entry 5". Else empty.
 std::string running_place() {
   if (const u32 version = the_served().running.upgrades_to; version != 0) {
@@ -60,6 +69,7 @@ std::string running_place() {
 
 /// Says at which command the program ends. Then the signal takes its default action.
 void on_crash(int signal) {
+  FatalCall::leave(signal);
   if (const typed::Call* const call = the_served().running.call) {
     report_user_code(
         fmt::format("{} ended the program at the command: {}", user_name(), phrase(*call)));
@@ -71,14 +81,29 @@ void on_crash(int signal) {
                       index));
     }
   } else if (const std::string place = running_place(); !place.empty()) {
-    report_user_code(fmt::format("{} ended the program in {}", user_name(), place));
+    // A type's place has numbers, which would make equal failures differ.
+    (tested_raft() != nullptr ? report_or_end_search : report_user_code)(
+        fmt::format("{} ended the program in {}", user_name(), place));
   }
   std::signal(signal, SIG_DFL);
   std::raise(signal);
 }
 
+/// The handler has a stack of its own, because an endless recursion leaves none.
 void report_crashes() {
-  for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) std::signal(signal, on_crash);
+  static char memory[256 << 10];
+  stack_t stack{};
+  ::sigaltstack(nullptr, &stack);
+  if ((stack.ss_flags & SS_DISABLE) != 0) {
+    stack = {.ss_sp = memory, .ss_flags = 0, .ss_size = sizeof memory};
+    ::sigaltstack(&stack, nullptr);
+  }
+  struct sigaction action = {};
+  action.sa_handler = on_crash;
+  action.sa_flags = SA_ONSTACK;
+  for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) {
+    ::sigaction(signal, &action, nullptr);
+  }
 }
 
 /// Comes kTicksMax times in the processor time that one call may take.
@@ -92,14 +117,15 @@ void on_tick(int) {
   const bool same = std::exchange(number, begun) == begun && runs;
   ticks = same ? ticks + 1 : 0;
   if (ticks != kTicksMax) return;
+  FatalCall::leave(SIGVTALRM);
   const auto ms = the_served().time_max.count();
   const std::string time =
       ms % 1000 == 0 && ms > 1000 ? fmt::format("{} seconds", ms / 1000) : fmt::format("{} ms", ms);
-  report_user_code(call != nullptr
-                       ? fmt::format("{} has been at the command for {} of processor time: {}",
-                                     user_name(), time, phrase(*call))
-                       : fmt::format("{} has spent {} of processor time in {}", user_name(), time,
-                                     running_place()));
+  report_or_end_search(call != nullptr
+                           ? fmt::format("{} has been at the command for {} of processor time: {}",
+                                         user_name(), time, phrase(*call))
+                           : fmt::format("{} has spent {} of processor time in {}", user_name(),
+                                         time, running_place()));
   if (the_served().for_library) ::_exit(kEndlessStatus);
   if (!CurrentRun::command().empty()) ::_exit(static_cast<int>(Exit::assertion));
 }
@@ -122,12 +148,18 @@ std::string_view user_name() {
   return tested_raft() != nullptr ? std::string_view{tested_raft()->name} : served().name();
 }
 
-TestedRaft::TestedRaft(const AnyProtocol& raft) {
+const std::vector<std::string>& node_words() { return the_served().node_words; }
+
+TestedRaft::TestedRaft(const AnyProtocol& raft, std::vector<std::string> words) {
   the_served().raft = &raft;
-  report_crashes();
+  the_served().node_words = std::move(words);
+  if (raft.command.empty()) report_crashes();
 }
 
-TestedRaft::~TestedRaft() { the_served().raft = nullptr; }
+TestedRaft::~TestedRaft() {
+  the_served().raft = nullptr;
+  the_served().node_words.clear();
+}
 
 void time_user_code() {
   if (tested_raft() == nullptr && served().type() == nullptr && !the_served().for_library) return;

@@ -32,13 +32,17 @@ class ServedType {
 /// The user's Raft that the program simulates. Null, unless a TestedRaft lives.
 const AnyProtocol* tested_raft();
 
+/// The options that another command needs to test the same Raft: --node and its value.
+const std::vector<std::string>& node_words();
+
 /// The name of that Raft, or else of what the program replicates.
 std::string_view user_name();
 
 /// It handles signals as a ServedType does.
 class TestedRaft {
  public:
-  explicit TestedRaft(const AnyProtocol& raft);
+  /// `words`: the options that have chosen it.
+  explicit TestedRaft(const AnyProtocol& raft, std::vector<std::string> words = {});
   TestedRaft(const TestedRaft&) = delete;
   TestedRaft& operator=(const TestedRaft&) = delete;
   ~TestedRaft();

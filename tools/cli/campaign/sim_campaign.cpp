@@ -20,6 +20,7 @@
 #include "tools/cli/campaign/campaign_run.hpp"
 #include "tools/cli/campaign/campaign_summary.hpp"
 #include "tools/cli/run/run_many.hpp"
+#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -29,6 +30,7 @@ constexpr u64 kSeedsByDefault = 1'000'000;
 struct RunArguments {
   std::string scenario;  // empty: random worlds
   SwarmArguments swarm;
+  sim::Scope scope;
   std::string seeds;
   u64 count = 0;
   std::string shard;
@@ -127,8 +129,9 @@ bool tell_bazel() {
 }
 
 Exit run(const RunArguments& arguments) {
-  const auto loaded =
-      arguments.scenario.empty() ? swarm_of(arguments.swarm) : load_scenario(arguments.scenario);
+  const auto loaded = with_scope(
+      arguments.scenario.empty() ? swarm_of(arguments.swarm) : load_scenario(arguments.scenario),
+      arguments.scope);
   if (!loaded) return loaded.error();
   const auto identity = identity_of(arguments, *loaded);
   if (!identity) return identity.error();
@@ -158,6 +161,7 @@ void add_run(CLI::App& campaign, Action& action) {
   auto* scenario =
       command->add_option("SCENARIO", to.scenario, "The scenario file [random worlds]");
   add_swarm_options(*command, to.swarm);
+  add_scope_options(*command, to.scope);
   for (const char* option : {"--mode", "--generator"}) {
     command->get_option(option)->excludes(scenario);
   }

@@ -178,8 +178,7 @@ void Demo::on_line(const std::string& line) {
     on_node(word, second);
   } else {
     if (word != "help") {
-      complain(
-          fmt::format("there is no command \"{}\"", sim::story::printable(word.substr(0, 40))));
+      complain(fmt::format("there is no command \"{}\"", sim::printable(word.substr(0, 40))));
     }
     teller_.help(server_.address, ground_.directory);
   }

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/base/assert.hpp"
+#include "sim/scenario/syntax/plain_json.hpp"
 #include "sim/search/trial.hpp"
 #include "sim/workers/runner.hpp"
 #include "tools/cli/base/files.hpp"
@@ -19,6 +20,7 @@
 #include "tools/cli/base/stop_signals.hpp"
 #include "tools/cli/run/failure_file.hpp"
 #include "tools/cli/run/run_report.hpp"
+#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 
@@ -88,7 +90,7 @@ Finished found_as_run(const sim::search::Failure& failure, u64 seed) {
 /// printing that, if it passes when it is run by itself.
 std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::string& members,
                                     std::string_view found_as, const std::string& directory) {
-  Json file = Json::parse(loaded.text, nullptr, false);
+  Json file = Json::parse(sim::scenario::plain_json(loaded.text).value(), nullptr, false);
   const Json more = Json::parse("{" + members + "}", nullptr, false);
   SNOWFLK_ASSERT(file.is_object());
   SNOWFLK_ASSERT(more.is_object());
@@ -98,11 +100,11 @@ std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::s
   const std::string text = file.dump(2) + "\n";
   const std::string name = fmt::format("{}.{}.json", file_name_of(loaded, seed), found_as);
   const std::string path = (std::filesystem::path{directory} / name).lexically_normal().string();
-  const auto again = load_text(path, text);
+  const auto again = with_scope(load_text(path, text), {});
   if (!again) return std::nullopt;
   std::error_code created;  // if it fails, write_file() says why
   std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), created);
-  const auto unwritten = write_file(path, text);
+  const auto unwritten = write_file(path, again->text);
   if (unwritten) complain(unwritten->sentence);
   FoundRun found{.file = unwritten ? "" : path,
                  .failure = sim::search::try_out(again->scenario, seed).failure,
@@ -112,6 +114,14 @@ std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::s
     const std::string page = std::filesystem::path{path}.replace_extension(".html").string();
     const auto run = found_as_run(found.failure, seed);
     if (!unwritten && leave_page(*again, seed, page, run)) found.page = page;
+    return found;
+  }
+  // A copy of a user's Raft has repeated its calls, and may have got other answers.
+  const auto copied =
+      sim::scenario::run(again->scenario, seed, nullptr, {.copies_to_deviate = true}).violation;
+  if (copied && copied->kind == sim::ViolationKind::nondeterminism) {
+    std::filesystem::remove(std::exchange(found.file, ""), created);
+    found.failure = {copied->property, copied->kind, copied->sentence + '\n' + copied->details};
     return found;
   }
   complain(fmt::format("{}: the run failed, but the scenario made from it passes", path));
@@ -125,8 +135,8 @@ std::string lines_of_found(const FoundRun& found) {
     return what + fmt::format("it could not be written as a scenario: {}\n", found.how);
   }
   return what +
-         fmt::format("written as a scenario: {}\nto repeat it: {} sim run {}\n", found.file,
-                     program_name(), shell_word(found.file)) +
+         fmt::format("written as a scenario: {}\nto repeat it: {}\n", found.file,
+                     sim_command_line("run " + shell_word(found.file))) +
          shrink_line(found.failure.property, found.file) +
          (found.page.empty() ? "" : fmt::format("to look at it: open {}\n", found.page));
 }
@@ -334,8 +344,9 @@ class Exploration {
       if (found) out.write(lines_of_found(*found));
       if (stop == Stop::signal && !end.complete) out.line("stopped: by a signal");
       if (!kept.empty()) {
-        out.line(fmt::format("to go on: {} sim explore --{} --resume {}", program_name(),
-                             strategy_->traits().name, shell_word(kept)));
+        out.line("to go on: " +
+                 sim_command_line(fmt::format("explore --{} --resume {}", strategy_->traits().name,
+                                              shell_word(kept))));
       }
       out.line(strategy_->summary(explored_, end));
     }
@@ -363,13 +374,7 @@ Exit exit_of(const sim::search::Failure& failure) {
   if (failure.property.starts_with("assertion: ") || failure.property.starts_with("crash: ")) {
     return Exit::assertion;
   }
-  switch (failure.kind) {
-    case sim::ViolationKind::mistake: return Exit::usage;
-    case sim::ViolationKind::safety: return Exit::safety;
-    case sim::ViolationKind::liveness: return Exit::liveness;
-    case sim::ViolationKind::linearizability: return Exit::linearizability;
-  }
-  return Exit::safety;
+  return static_cast<Exit>(failure.kind);
 }
 
 Exit explore_runs(Strategy& strategy, const RunsArguments& runs, const SearchArguments& search) {

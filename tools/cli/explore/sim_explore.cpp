@@ -34,15 +34,8 @@ Exit run(ExploreOptions options) {
         "--help)");
   }
   if (const std::string why = misplaced_option(options); !why.empty()) return refuse(why);
-  if (const AnyProtocol* raft = tested_raft(); raft != nullptr && options.strategy != kPriorities) {
-    if (options.strategy == kExhaustive) {
-      return refuse("--exhaustive: this search cannot see the states of " + raft->name);
-    }
-    if (!raft->copyable) {
-      return refuse(fmt::format(
-          "{}: this search copies runs, so {} needs `static constexpr bool copyable = true`",
-          flags_of(options.strategy), raft->name));
-    }
+  if (tested_raft() != nullptr && options.strategy == kExhaustive) {
+    return refuse("--exhaustive: this search cannot see the states of " + tested_raft()->name);
   }
   if (options.search.save.empty()) options.search.save = default_save(options);
   if (options.strategy == kExhaustive) {

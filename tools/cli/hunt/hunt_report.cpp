@@ -5,10 +5,12 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/search/shrink_script.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/run/run_report.hpp"
+#include "tools/cli/run/scope_options.hpp"
 #include "tools/cli/run/watched_effort.hpp"
 #include "tools/cli/shrink/shrink_run.hpp"
 
@@ -44,8 +46,10 @@ void shrink_caught(const std::string& stem, u32 jobs, CaughtFiles& files) {
   }
 }
 
+/// Another failure in the same world gets another name.
 std::string stem_of(const FailureGroup& group, const HuntOutput& output) {
-  const auto name = static_cast<u32>(hash64(as_bytes(print(group.first)), 0));
+  const auto name =
+      static_cast<u32>(hash64(as_bytes(print(group.first) + group.violation.sentence), 0));
   return (std::filesystem::path{output.failures} / fmt::format("snowflk-hunt-{:08x}", name))
       .lexically_normal();
 }
@@ -60,6 +64,7 @@ CaughtFiles leave_caught(const sim::hunt::Crew& crew, const FailureGroup& group,
   say(fmt::format("run {}{}: {} does not hold: {}", group.run,
                   group.count == 1 ? "" : fmt::format(" and {} more", group.count - 1),
                   group.violation.property, group.violation.sentence));
+  if (!output.json) out.write(notes_on(group.violation));
   CaughtFiles files;
   if (output.failures == "none") return files;
   const std::string stem = stem_of(group, output);
@@ -69,10 +74,17 @@ CaughtFiles leave_caught(const sim::hunt::Crew& crew, const FailureGroup& group,
   }
   files.scenario = stem + ".json";
   const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", group.first.seed);
-  say(fmt::format("to repeat it: {} sim run {}{}", program_name(), shell_word(files.scenario),
+  say(fmt::format("to repeat it: {}{}", sim_command_line("run " + shell_word(files.scenario)),
                   exit_of_violation(group.violation) == Exit::nondeterminism ? twice : ""));
-  if (!output.no_shrink) shrink_caught(stem, crew.jobs, files);
+  // Each try would wait for the program, or would fail only by chance.
+  const bool resists = group.violation.rule == sim::kHangs ||
+                       group.violation.rule.contains("of processor time") ||
+                       group.violation.kind == sim::ViolationKind::nondeterminism;
+  if (!output.no_shrink && !resists) shrink_caught(stem, crew.jobs, files);
   if (!files.shrunk.empty()) say("the smallest scenario that fails alike: " + files.shrunk);
+  if (!files.shrunk.empty()) {
+    say("to read its story: " + sim_command_line("run " + shell_word(files.shrunk)));
+  }
   if (!files.page.empty()) say("to look at it: open " + shell_word(files.page));
   return files;
 }
@@ -115,7 +127,8 @@ Exit report_hunt(const sim::hunt::Crew& crew, const sim::hunt::Tally& tally,
     const CaughtFiles files = leave_caught(crew, group, output, out);
     json.begin_object()
         .member("property", group.violation.property)
-        .member("sentence", group.violation.sentence);
+        .member("sentence", group.violation.sentence)
+        .member("notes", notes_on(group.violation));
     json.member("run", group.run).member("count", group.count).member("world", print(group.first));
     json.member("file", files.scenario)
         .member("shrunk", files.shrunk)
@@ -124,10 +137,10 @@ Exit report_hunt(const sim::hunt::Crew& crew, const sim::hunt::Tally& tally,
     failed += group.count;
   }
   json.end_array().end_object();
-  out.line(output.json
-               ? text
-               : fmt::format("runs={} failed={} causes={} states={} kept={}", tally.runs, failed,
-                             tally.failures.size(), tally.all_states(), tally.kept.size()));
+  out.line(output.json ? text
+                       : fmt::format("runs={} failed={} causes={} states={} kept={}{}", tally.runs,
+                                     failed, tally.failures.size(), tally.all_states(),
+                                     tally.kept.size(), scope_summary(crew.subject.scope)));
   out.flush();
   if (StopSignals::asked()) {
     complain(failed == 0 ? "a signal has stopped the hunt"

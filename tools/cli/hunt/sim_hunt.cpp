@@ -18,6 +18,7 @@
 #include "tools/cli/hunt/corpus_files.hpp"
 #include "tools/cli/hunt/hunt_report.hpp"
 #include "tools/cli/run/run_many.hpp"
+#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -31,6 +32,7 @@ struct HuntArguments : HuntOutput {
   std::string corpus;
   std::string distil;
   std::vector<std::string> without;
+  sim::Scope scope;
   u32 jobs = 1;
   bool keep_going = false;
 };
@@ -75,6 +77,9 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const HuntArguments& arguments,
   if (!has(true) && !has(false)) {
     return std::unexpected(refuse("--without: no kind of nodes is left"));
   }
+  if (const std::string why = misplaced_scope(subject.scope, !has(false)); !why.empty()) {
+    return std::unexpected(refuse(why));
+  }
   std::optional<FileProblem> problem;
   if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
   // The shipped worlds reach their states only with snowflk's own store and Raft.
@@ -88,7 +93,8 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const HuntArguments& arguments,
 }
 
 Exit distil_into(const std::string& file, sim::hunt::Crew crew, const Corpus& worlds) {
-  if (worlds.empty()) return refuse("--distil: there is no world; run a hunt with --corpus first");
+  if (worlds.empty())
+    return refuse("--distil: there is no world for these nodes; run a hunt with --corpus first");
   if (!can_write_in(std::filesystem::absolute(file).parent_path())) return Exit::environment;
   Corpus replaced;
   if (std::error_code error; std::filesystem::is_regular_file(file, error) &&
@@ -142,7 +148,7 @@ bool hunt_in_view(sim::hunt::Crew crew, const sim::hunt::HuntOptions& options,
 }
 
 Exit run(const HuntArguments& arguments) {
-  const sim::hunt::Crew crew{.subject = {&served(), tested_raft()},
+  const sim::hunt::Crew crew{.subject = {&served(), tested_raft(), arguments.scope},
                              .jobs = arguments.jobs,
                              .with_digests = !arguments.runs.empty(),
                              .before_run = time_user_code};
@@ -170,8 +176,10 @@ Exit run(const HuntArguments& arguments) {
       arguments.corpus.empty() ? std::nullopt : add_corpus(arguments.corpus, found);
   if (problem) complain(problem->sentence);
   if (tally.runs <= options->corpus.size() && tally.failures.empty() && !arguments.json) {
-    complain(fmt::format("the hunt tried no new world: the {} of the corpus come first",
-                         options->corpus.size()));
+    complain(tally.runs == 0 ? "no run has ended in this time, so nothing was tested"
+                             : fmt::format("the hunt tried no new world: the {} of the corpus come "
+                                           "first; give it longer, or use --without corpus",
+                                           options->corpus.size()));
   }
   const Exit exit = report_hunt(crew, tally, arguments);
   return problem && exit == Exit::pass ? Exit::environment : exit;
@@ -213,6 +221,7 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
       ->add_option("--distil", arguments->distil,
                    "Do not search, but write the best worlds of the corpus to this file")
       ->excludes("--budget", "--runs", "--seed", "--json", "--keep-going");
+  add_scope_options(*command, arguments->scope);
   for (const char* name : {"--runs", "--corpus", "--failures", "--distil"}) {
     command->get_option(name)->check(
         [](const std::string& text) { return text.empty() ? "the value is empty" : ""; });

@@ -13,6 +13,7 @@
 #include "real/os/process.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/user_code.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -51,7 +52,8 @@ OrExit<int> run_program(const std::vector<std::string>& words, const std::string
   return end->exit_code;
 }
 
-void add_seed(std::vector<std::string>& words, const std::string& seed) {
+void add_node_and_seed(std::vector<std::string>& words, const std::string& seed) {
+  words.insert(words.end(), node_words().begin(), node_words().end());
   if (seed.empty()) return;
   words.emplace_back("--seed");
   words.push_back(seed);
@@ -92,7 +94,7 @@ OrExit<std::string> Side::chain(const std::string& file, const std::string& seed
     words.emplace_back("--window");
     words.push_back(window);
   }
-  add_seed(words, seed);
+  add_node_and_seed(words, seed);
   const std::string out = scratch_->file(name_ + ".out");
   const auto exit = run_program(words, out, stirred_, goes_on_);
   const bool stopped = !exit && exit.error() == Exit::unfinished;
@@ -113,7 +115,7 @@ OrExit<std::string> Side::state(const std::string& file, const std::string& seed
   const std::string out = scratch_->file(name_ + ".state");
   std::vector<std::string> words{binary_,  "sim", "replay", file, "--at", std::to_string(event),
                                  "--state"};
-  add_seed(words, seed);
+  add_node_and_seed(words, seed);
   const auto exit = run_program(words, out, stirred_, goes_on_);
   if (!exit) return std::unexpected(exit.error());
   auto text = read_file(out);

@@ -11,6 +11,7 @@
 #include "sim/timeline/scene.hpp"
 #include "sim/timeline/timeline.hpp"
 #include "sim/world/state.hpp"
+#include "tools/cli/base/fatal_call.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/run/judge_seeds.hpp"
 #include "tools/cli/run/run_report.hpp"
@@ -148,7 +149,7 @@ Exit replay_at(const FailedRun& run, const ReplayAt& wanted) {
   Finished finished;
   // In a thread, so that an assertion stops only the run, and the events before it can be shown.
   const auto lost =
-      worker_threads(1)(1, [&](u32) { finished = run_timed(run.loaded, run.seed, &timeline); });
+      worker_threads(1)(1, [&](u32) { finished = run_shown(run.loaded, run.seed, &timeline); });
   if (timeline.events() == 0) return refuse(run.origin + " has no events");
   if (!lost.empty()) {
     complain(fmt::format("the run ends after event {}: assertion failed: {}", timeline.events(),
@@ -156,6 +157,7 @@ Exit replay_at(const FailedRun& run, const ReplayAt& wanted) {
   }
   Output out;
   Exit exit = Exit::pass;
+  const FatalCall survives;  // The last event may be asked for.
   if (!show_moments(timeline, wanted, out, exit)) return out.finish(Exit::nondeterminism);
   const bool as_recorded = !run.recorded || !lost.empty() ||
                            run.recorded->digest == sim::trace_file::print(finished.result.digest);

@@ -13,6 +13,7 @@
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/status_line.hpp"
 #include "tools/cli/base/stop_signals.hpp"
+#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/replay/bisect_side.hpp"
 #include "tools/cli/run/failed_run.hpp"
 
@@ -287,6 +288,11 @@ std::string as_json(const Finding& finding) {
 void tell(const Finding& finding, Output& out) {
   if (!finding.parting) {
     if (!finding.note.empty()) out.line(finding.note);
+    if (tested_raft() != nullptr) {
+      out.line(
+          "each run had a new process, so rand() or a global variable may show only with sim swarm "
+          "--twice 100%");
+    }
     out.line(fmt::format("verdict=equal events={}", finding.events));
     return;
   }

@@ -125,7 +125,7 @@ Exit replay_trace(const Loaded& loaded, const RunIdentity& identity, std::string
                   bool json) {
   Output out;
   Comparer comparer{events};
-  const Finished run = run_timed(loaded, identity.seed, &comparer);
+  const Finished run = run_shown(loaded, identity.seed, &comparer);
   if (!comparer.difference().empty()) return diverged(identity, comparer.difference(), out);
   std::string_view rest = comparer.rest();
   const std::string_view last = take_line(rest);
@@ -157,7 +157,7 @@ Exit replay_chain(const std::string& file, std::string_view text, bool json) {
   if (!loaded) return loaded.error();
   std::string again = std::string{recorded->header} + "\n";
   sim::chain::Writer writer{again};
-  const Finished run = run_timed(*loaded, identity.seed, &writer);
+  const Finished run = run_shown(*loaded, identity.seed, &writer);
   Output out;
   const auto parting =
       parting_of(*recorded, *sim::chain::read_recording(again),
@@ -211,7 +211,7 @@ Exit find(const std::string& file, const std::string& seed, const std::string& q
   Output out;
   EventFinder finder{query, out};
   if (!finder.has_words()) return refuse("--find: expected words, found none");
-  static_cast<void>(run_timed(run->loaded, run->seed, &finder));
+  static_cast<void>(run_shown(run->loaded, run->seed, &finder));
   out.line(fmt::format("found={}", finder.found()));
   return out.finish(Exit::pass);
 }

@@ -13,9 +13,9 @@
 #include "sim/scenario/run/twice.hpp"
 #include "sim/workers/runner.hpp"
 #include "tools/cli/base/files.hpp"
-#include "tools/cli/base/hex.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/stop_signals.hpp"
+#include "tools/cli/run/pack_run.hpp"
 #include "tools/cli/run/run_files.hpp"
 
 namespace snowflk::tools {
@@ -104,19 +104,25 @@ bool leave_trace(const Loaded& loaded, const std::string& path, Finished& run) {
     files.push_back(trace_file(temporary, crashed ? Flush::each : Flush::when_full));
     Finished again;
     const bool written = run_into_files(loaded, seed, files, nullptr, again);
-    return written ? sim::trace_file::print(again.result.digest) : std::string{};
+    return written ? pack(again) : std::string{};
   };
   const auto done = in_own_process(seed, work);
   const bool finished = done && done->status == sim::RunStatus::finished;
-  const std::optional<Digest> digest = finished ? parse_digest(done->text) : std::nullopt;
-  const bool whole = crashed ? done && !finished : digest.has_value();
+  const auto again =
+      finished && !done->text.empty() ? std::optional{unpack(done->text)} : std::nullopt;
+  // This run has outlived the crash of a user's Raft, so it knows more.
+  if (crashed && again && exit_of(*again) == Exit::assertion) {
+    run.result = again->result;
+    run.crash.clear();
+  }
+  const bool whole = run.crash.empty() ? again.has_value() : done && !finished;
   if (!publish(temporary, path, whole)) return false;
   run.failure_file = path;
   const std::string page = std::filesystem::path{path}.replace_extension(".html").string();
   if (leave_page(loaded, seed, page, run)) run.page = page;
-  if (!crashed && *digest != run.result.digest &&
+  if (again && again->result.digest != run.result.digest &&
       property_of(run) != sim::scenario::kDigestsDiffer) {
-    run.difference = sim::scenario::two_digests(run.result, *digest);
+    run.difference = sim::scenario::two_digests(run.result, again->result.digest);
   }
   return true;
 }

@@ -1,8 +1,10 @@
 #include "tools/cli/run/judge_seeds.hpp"
 
 #include "core/base/assert.hpp"
+#include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "tools/cli/base/current_run.hpp"
+#include "tools/cli/base/fatal_call.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/run/pack_run.hpp"
 
@@ -32,6 +34,7 @@ void count(const Finished& run, JudgeSummary& summary) {
   if (exit == Exit::pass) sim::add_answers(run.result.answers, summary.answers);
   if (is_excused(run)) summary.excused += 1;
   if (is_undecided(run)) summary.undecided += 1;
+  if (!run.result.waived.empty()) summary.waived += 1;
   if (run.twice) summary.twice += 1;
   if (summary.first_failure == Exit::pass) summary.first_failure = exit;
 }
@@ -47,6 +50,11 @@ Finished run_timed(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watch
   finished.result = sim::scenario::run(loaded.scenario, seed, watcher, manner);
   finished.wall_ns = nanoseconds_since(begin);
   return finished;
+}
+
+Finished run_shown(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher) {
+  const FatalCall survives;
+  return run_timed(loaded, seed, watcher);
 }
 
 Finished run_with_ledger(const Loaded& loaded, u64 seed, const sim::scenario::RunManner& manner) {
@@ -85,7 +93,8 @@ JudgeSummary judge_seeds(const RunSeed& run_seed, const JudgeOptions& options,
     run.twice = is_run_twice(run.result.seed, options.twice_ppm);
     const bool more = report(run);
     count(run, summary);
-    return more;
+    // Each further seed may wait as long.
+    return more && (!run.result.violation || run.result.violation->rule != sim::kHangs);
   };
   const auto goes_on = [&] {
     if (options.stop_asked && options.stop_asked()) return false;

@@ -27,7 +27,8 @@ struct JudgeSummary {
   u64 excused = 0;    // among those that passed
   u64 undecided = 0;  // among those that passed
   u64 failed = 0;
-  u64 twice = 0;  // how many were run twice
+  u64 waived = 0;  // In so many runs a waived property did not hold.
+  u64 twice = 0;   // how many were run twice
   u64 events = 0;
   u64 wall_ns = 0;
   std::vector<sim::AnswerCount> answers;  // of the runs that passed
@@ -58,6 +59,8 @@ bool is_undecided(const Finished& run);
 /// Runs one seed in this process and measures the time.
 Finished run_timed(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher,
                    const sim::scenario::RunManner& manner = {});
+/// For the one run that a process shows. It also returns if a user's Raft crashes in a call.
+Finished run_shown(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher);
 /// The same, with a ledger.
 Finished run_with_ledger(const Loaded& loaded, u64 seed, const sim::scenario::RunManner& manner);
 

@@ -183,7 +183,7 @@ bool run_into_files(const Loaded& loaded, u64 seed, const RunFiles& files,
     file->begin(loaded, seed);
     watchers.add(file.get());
   }
-  run = run_timed(loaded, seed, &watchers);
+  run = run_shown(loaded, seed, &watchers);
   bool written = true;
   for (const auto& file : files) {
     file->finish(run);

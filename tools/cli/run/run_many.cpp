@@ -17,6 +17,7 @@
 #include "tools/cli/base/stop_signals.hpp"
 #include "tools/cli/base/user_code.hpp"
 #include "tools/cli/run/failure_file.hpp"
+#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -25,13 +26,16 @@ constexpr u64 kFailureFilesMax = 10;  // the traces of more failures would only 
 
 u64 count_of(const sim::SeedRange& seeds) { return seeds.last - seeds.first + 1; }
 
-std::string summary_line(const sim::SeedRange& seeds, const JudgeSummary& summary) {
+std::string summary_line(const sim::SeedRange& seeds, const sim::Scope& scope,
+                         const JudgeSummary& summary) {
   std::string line = fmt::format("seeds={} passed={} failed={} events={} events_per_s={}",
                                  summary.passed + summary.failed, summary.passed, summary.failed,
                                  summary.events, per_second(summary.events, summary.wall_ns));
   if (summary.excused > 0) line += fmt::format(" excused={}", summary.excused);
   if (summary.undecided > 0) line += fmt::format(" undecided={}", summary.undecided);
   if (summary.twice > 0) line += fmt::format(" twice={}", summary.twice);
+  line += scope_summary(scope);
+  if (!scope.waived.empty()) line += fmt::format(" waived_runs={}", summary.waived);
   if (summary.cut_short) {
     line += fmt::format(" not_run={}", count_of(seeds) - summary.passed - summary.failed);
   }
@@ -88,6 +92,7 @@ void add_seeds_options(CLI::App& command, SeedsArguments& arguments) {
                      "The share of seeds to run twice and compare, such as 1/8 or 0 [5%]");
   command.add_flag("--json", arguments.json, "Print one JSON object for each seed");
   command.add_flag("--quiet", arguments.quiet, "Print nothing for seeds that pass");
+  add_scope_options(command, arguments.scope);
 }
 
 void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
@@ -263,7 +268,7 @@ Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArgu
   if (!arguments.json) {
     if (loaded.scenario.swarm) say_answers(summary.answers, out);
     if (loaded.scenario.swarm) reporter.say_coverage();
-    out.line(summary_line(seeds, summary));
+    out.line(summary_line(seeds, loaded.scenario.scope, summary));
   }
   if (summary.failed > 0) return out.finish(summary.first_failure);
   return out.finish(summary.cut_short ? Exit::unfinished : Exit::pass);

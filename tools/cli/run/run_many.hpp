@@ -20,6 +20,7 @@ struct SeedsArguments {
   std::string failures = ".";  // a directory, or "none"
   std::string twice = "5%";    // a share
   std::string ledger;          // a file; empty: none
+  sim::Scope scope;
   unsigned jobs = 1;
   bool json = false;
   bool quiet = false;

@@ -6,11 +6,13 @@
 
 #include "core/trace/json.hpp"
 #include "sim/base/random.hpp"
+#include "sim/check/raft/paper_rules.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/program_id.hpp"
 #include "tools/cli/base/user_code.hpp"
+#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -35,6 +37,11 @@ void write_faults(const Loaded& loaded, const Finished& run, trace::JsonWriter& 
   json.end_object();
 }
 
+std::string notes_of(const Finished& run) {
+  const auto& violation = run.difference ? run.difference : run.result.violation;
+  return violation ? notes_on(*violation) : "";
+}
+
 }  // namespace
 
 std::string shell_word(std::string_view word) {
@@ -48,6 +55,18 @@ std::string shell_word(std::string_view word) {
   return quoted + "'";
 }
 
+std::string sim_command_line(std::string_view words) {
+  std::string line = fmt::format("{} sim {}", program_name(), words);
+  for (const std::string& word : node_words()) line += ' ' + shell_word(word);
+  return line;
+}
+
+std::string notes_on(const sim::Violation& violation) {
+  const std::string_view rule = sim::paper_rule_of(violation.property);
+  if (tested_raft() == nullptr || rule.empty()) return violation.details;
+  return fmt::format("{}the rule in the paper: {}\n", violation.details, rule);
+}
+
 std::string_view verdict_of(const Finished& run) {
   if (!run.crash.empty()) return "assertion";
   if (run.difference) return "nondeterminism";
@@ -57,14 +76,7 @@ std::string_view verdict_of(const Finished& run) {
 Exit exit_of(const Finished& run) {
   if (!run.crash.empty()) return Exit::assertion;
   if (run.difference) return Exit::nondeterminism;
-  if (!run.result.violation) return Exit::pass;
-  switch (run.result.violation->kind) {
-    case sim::ViolationKind::mistake: return Exit::usage;
-    case sim::ViolationKind::safety: return Exit::safety;
-    case sim::ViolationKind::liveness: return Exit::liveness;
-    case sim::ViolationKind::linearizability: return Exit::linearizability;
-  }
-  return Exit::safety;
+  return run.result.violation ? static_cast<Exit>(run.result.violation->kind) : Exit::pass;
 }
 
 std::string property_of(const Finished& run) {
@@ -82,17 +94,16 @@ sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run) {
 std::string sentence_of(const Finished& run) {
   if (!run.crash.empty()) return run.crash;
   if (run.difference) {
-    const bool of_class =
-        tested_raft() != nullptr && property_of(run) == sim::scenario::kDigestsDiffer;
-    return run.difference->sentence +
-           (of_class ? ". Does the class use rand(), a real clock or a static variable?" : "");
+    const bool lacks_causes = tested_raft() != nullptr && run.difference->details.empty() &&
+                              property_of(run) == sim::scenario::kDigestsDiffer;
+    return run.difference->sentence + (lacks_causes ? std::string{". "} + sim::kUsualCauses : "");
   }
   return run.result.violation ? run.result.violation->sentence : std::string{};
 }
 
 std::string repeat_command(const Loaded& loaded, u64 seed) {
   if (loaded.name == "swarm") {
-    std::string command = fmt::format("{} sim swarm --seeds {}..{}", program_name(), seed, seed);
+    std::string command = fmt::format("swarm --seeds {0}..{0}", seed);
     const sim::scenario::Scenario& scenario = loaded.scenario;
     if (scenario.mode != sim::Mode::swarm && scenario.raft == nullptr) {
       command += fmt::format(" --mode {}", name_of(scenario.mode));
@@ -100,9 +111,10 @@ std::string repeat_command(const Loaded& loaded, u64 seed) {
     if (scenario.generator != sim::kGeneratorVersion) {
       command += fmt::format(" --generator {}", scenario.generator);
     }
-    return command;
+    return sim_command_line(command + scope_words(scenario.scope));
   }
-  return fmt::format("{} sim run {} --seed {}", program_name(), shell_word(loaded.name), seed);
+  return sim_command_line(fmt::format("run {} --seed {}{}", shell_word(loaded.name), seed,
+                                      scope_words(loaded.scenario.scope)));
 }
 
 std::string repeat_command(const Loaded& loaded, const Finished& run) {
@@ -111,15 +123,15 @@ std::string repeat_command(const Loaded& loaded, const Finished& run) {
   if (!run.difference) return repeat_command(loaded, seed);
   std::string command = repeat_command(loaded, seed);
   if (loaded.name != "swarm") {
-    command = fmt::format("{} sim run {} --seeds {}..{}", program_name(), shell_word(loaded.name),
-                          seed, seed);
+    command = sim_command_line(fmt::format("run {0} --seeds {1}..{1}{2}", shell_word(loaded.name),
+                                           seed, scope_words(loaded.scenario.scope)));
   }
   return command + " --twice 100%";
 }
 
 std::string shrink_line(std::string_view property, std::string_view file) {
   if (property == "expectation") return {};
-  return fmt::format("to make it small: {} sim shrink {}\n", program_name(), shell_word(file));
+  return fmt::format("to make it small: {}\n", sim_command_line("shrink " + shell_word(file)));
 }
 
 std::string verdict_line(const Finished& run) {
@@ -128,6 +140,7 @@ std::string verdict_line(const Finished& run) {
     line += fmt::format(" property={}", property);
   }
   if (run.result.search_was_cut) line += " undecided=1";
+  if (!run.result.waived.empty()) line += " waived=" + run.result.waived;
   if (!run.result.missed.empty()) line += " missed=1";
   if (!run.crash.empty()) return line;  // nothing else is known of such a run
   return line + fmt::format(" events={} virtual_s={} digest={}", run.result.events,
@@ -145,8 +158,10 @@ std::string faults_line(const Loaded& loaded, const Finished& run) {
 namespace {
 
 /// The command that finds where two runs of this seed begin to differ. A random world has no file
-/// unless the failure left one; then there is no command.
+/// unless the failure left one; then there is no command. Nor is there one for a user's Raft:
+/// each run of that command has a new process, so rand() would give the same numbers.
 std::string bisect_command(const Loaded& loaded, const Finished& run) {
+  if (tested_raft() != nullptr) return {};
   if (!run.failure_file.empty()) {
     return fmt::format("{} sim bisect {}", program_name(), shell_word(run.failure_file));
   }
@@ -162,11 +177,12 @@ std::string failure_lines(const Loaded& loaded, const Finished& run) {
   if (exit_of(run) == Exit::usage) {
     return fmt::format("{}: {} (seed {})\n", loaded.name, sentence_of(run), run.result.seed);
   }
-  std::string lines = fmt::format("{} does not hold: {}\n", property_of(run), sentence_of(run));
+  std::string lines =
+      fmt::format("{} does not hold: {}\n{}", property_of(run), sentence_of(run), notes_of(run));
   if (!run.failure_file.empty()) {
     const std::string file = shell_word(run.failure_file);
     lines +=
-        fmt::format("its trace: {} ({} sim replay {})\n", run.failure_file, program_name(), file);
+        fmt::format("its trace: {} ({})\n", run.failure_file, sim_command_line("replay " + file));
     lines += shrink_line(property_of(run), run.failure_file);
   }
   if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", shell_word(run.page));
@@ -200,6 +216,9 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
       .member("failure_file", run.failure_file)
       .member("page", run.page)
       .member("repro", repeat_command(loaded, run));
+  if (loaded.scenario.raft != nullptr) {
+    json.member("notes", notes_of(run)).member("waived", run.result.waived);
+  }
   write_faults(loaded, run, json);
   json.key("properties").begin_object();
   const sim::Outcomes outcomes = outcomes_of(loaded, run);

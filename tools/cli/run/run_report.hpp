@@ -38,6 +38,10 @@ sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run);
 
 /// `word` as a shell reads it, in quotes if need be.
 std::string shell_word(std::string_view word);
+/// "snowflk sim run FILE", with --node if a program is under test. `words` are quoted already.
+std::string sim_command_line(std::string_view words);
+/// The lines that follow the sentence of a violation: its details, and the rule of Raft's paper.
+std::string notes_on(const sim::Violation& violation);
 /// The command that repeats a run: "snowflk sim run FILE --seed 7".
 std::string repeat_command(const Loaded& loaded, u64 seed);
 /// The same for a run that failed. If two runs of the seed differed, it is run twice again.

@@ -18,6 +18,7 @@
 #include "tools/cli/run/failure_file.hpp"
 #include "tools/cli/run/run_files.hpp"
 #include "tools/cli/run/run_many.hpp"
+#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -79,21 +80,28 @@ class StoryTeller final : public sim::scenario::Watcher {
     story_.head();
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
+    // A shrunk run has no clients of its own, and few events.
+    constexpr u64 kEventsOfShortRun = 200;
+    story_.set_every_message(!world.healed() && world.options().workload.clients == 0 &&
+                             world.counters().events <= kEventsOfShortRun);
     story_.observe(record, sim::story::actor_of(world, record.node), world.history());
     print();
   }
   void say(const sim::World& world, std::string_view text) override {
     story_.say(world.now(), text);
     print();
+    if (text == sim::scenario::kWritesAgain) holds_back_ = true;
   }
-  void finish() {
+  /// If no try has helped, they are all left out.
+  void finish(const Finished& run) {
     story_.finish();
+    if (std::exchange(holds_back_, false) && property_of(run) == "convergence") text_.clear();
     print();
   }
 
  private:
   void print() {
-    if (text_.empty()) return;
+    if (text_.empty() || holds_back_) return;
     out_->write(text_);
     text_.clear();
     // A long run, or one that a signal ends, shows its story so far.
@@ -107,6 +115,7 @@ class StoryTeller final : public sim::scenario::Watcher {
   std::string text_;
   sim::story::Story story_;
   Output* out_;
+  bool holds_back_ = false;
   std::chrono::steady_clock::time_point flushed_ = std::chrono::steady_clock::now();
 };
 
@@ -185,7 +194,7 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
   StoryTeller teller{style_of(loaded, seed), out};
   const CurrentStory story_so_far{out};
   if (!run_watched(loaded, seed, arguments, &teller, run)) return Exit::environment;
-  teller.finish();
+  teller.finish(run);
   out.line("");
   if (loaded.scenario.swarm) {
     out.write(sim::story::wrapped("came: " + sim::scenario::phrase_fired(run.result.faults)));
@@ -214,7 +223,7 @@ std::string misplaced_file(const SimRunArguments& arguments) {
 }
 
 Exit run(const SimRunArguments& arguments) {
-  const auto loaded = load_scenario(arguments.scenario);
+  const auto loaded = with_scope(load_scenario(arguments.scenario), arguments.scope);
   if (!loaded) return loaded.error();
   if (const std::string why = misplaced_file(arguments); !why.empty()) return refuse(why);
   if (const auto note = sim::scenario::needs_newer_form(loaded->scenario)) {

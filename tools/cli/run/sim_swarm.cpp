@@ -6,6 +6,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/run/run_many.hpp"
+#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -17,7 +18,7 @@ struct SimSwarmArguments : SeedsArguments {
 Exit run(const SimSwarmArguments& arguments) {
   const auto seeds = parse_seeds(arguments.seeds);
   if (!seeds) return refuse("--seeds: " + seeds.error());
-  const auto loaded = swarm_of(arguments.swarm);
+  const auto loaded = with_scope(swarm_of(arguments.swarm), arguments.scope);
   return loaded ? run_many(*loaded, *seeds, arguments) : loaded.error();
 }
 

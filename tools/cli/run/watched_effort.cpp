@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "tools/cli/base/user_code.hpp"
+
 namespace snowflk::tools {
 namespace {
 
@@ -19,6 +21,8 @@ std::string text_of(const sim::search::Effort& effort, std::chrono::milliseconds
 
 WatchedEffort::WatchedEffort(u32 most_jobs) {
   jobs = std::max(1U, most_jobs);
+  tests_program = !node_words().empty();
+  is_quiet = tested_raft() != nullptr;
   pass = "the run itself";
   may_go_on = [this](const Effort& now) {
     status_.show([&] { return text_of(now, status_.elapsed()); });

@@ -42,6 +42,8 @@ void ShrunkFile::keep(const Recording& recording, const Effort& search) {
   if (begun < next_) return;
   Effort effort;  // of its own, because the search counts its runs
   effort.pass = "a file of what there is";
+  effort.tests_program = search.tests_program;
+  effort.is_quiet = search.is_quiet;
   effort.runs = search.runs;
   effort.steps = search.steps;
   effort.may_go_on = search.may_go_on;

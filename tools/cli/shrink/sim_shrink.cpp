@@ -85,8 +85,8 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   }
   const auto& [scenario, trial] = *file.last();
   if (code == Exit::unfinished) {
-    out.line(fmt::format("stopped: by a signal ({} sim shrink {} goes on)", program_name(),
-                         file.path()));
+    out.line(fmt::format("stopped: by a signal ({} goes on)",
+                         sim_command_line("shrink " + shell_word(file.path()))));
   }
   out.line(fmt::format("{} does not hold: {}", failure.property, trial.failure.sentence));
   const bool of_claim = sim::search::is_of_claim(failure);
@@ -96,8 +96,8 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
     out.line("no schedule of this run fails alike, so the result keeps the form of the scenario");
   }
   const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", scenario.seed);
-  out.line(fmt::format("the smallest scenario that fails alike: {} ({} sim run {}{})", file.path(),
-                       program_name(), file.path(),
+  out.line(fmt::format("the smallest scenario that fails alike: {} ({}{})", file.path(),
+                       sim_command_line("run " + shell_word(file.path())),
                        sim::scenario::needs_two_runs(failure.property) ? twice : ""));
   const std::string schedule = fmt::format(" events={} faults={}", scenario.script.size(),
                                            sim::search::count_faults(scenario));

@@ -6,7 +6,7 @@ import { NOTABLE, type Run } from './run.ts';
 /** "n2 gets request vote from n1: term 3; votes for n1 in term 3" */
 function sentenceOf(run: Run, event: number): string {
   const node = run.node[event] === 0 ? '' : run.nameOf(run.node[event]);
-  const [title, text] = [run.titleOf(event).replaceAll('_', ' '), run.textOf(event)];
+  const [title, text] = [run.titleOf(event).replaceAll('_', ' '), run.partsOf(event).text];
   if (run.peer[event] !== 0) return `${node} gets ${title}${text && `: ${text}`}`;
   const client = { invoked: 'A client asks', returned: 'A client has its answer to' };
   const begin = client[title as keyof typeof client];
@@ -42,6 +42,7 @@ export function showCaption(
   const isNew = byId('note').textContent !== text;
   setText(byId('note'), text);
   setText(byId('now'), tellsAll ? '' : sentenceOf(run, event));
+  setText(byId('printed'), run.partsOf(event).printed);
   if (isNew) fitCaption();
 }
 

@@ -91,6 +91,7 @@ export function frame(run: Run, press: (key: string) => void, second?: Run): HTM
       element('p', { id: 'label' }),
       element('p', { id: 'note', role: 'status' }),
       element('p', { id: 'now' }),
+      element('pre', { id: 'printed', class: 'printed', tabindex: '0' }),
     ),
     stageFrame(),
     lanesFrame(['e', 'f', 'v', 'c', 's', '0', 'y'].map((name) => key(name))),

@@ -45,7 +45,9 @@ export class Panel {
     const node = run.node[event] === 0 ? '' : `${this.run.nameOf(run.node[event])}: `;
     const place = element('div', { id: 'event' });
     place.append(element('p', {}, element('b', {}, node + run.titleOf(event))));
-    if (run.textOf(event)) place.append(element('p', {}, run.textOf(event)));
+    const { text, printed } = run.partsOf(event);
+    if (text) place.append(element('p', {}, text));
+    if (printed) place.append(element('pre', { class: 'printed' }, printed));
     return place;
   }
 

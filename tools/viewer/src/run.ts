@@ -172,6 +172,11 @@ export class Run {
   textOf(event: number): string {
     return this.textOfId(this.columns.text[event]);
   }
+  /** That text without what a user's program has printed, and those lines. */
+  partsOf(event: number): { text: string; printed: string } {
+    const [text, ...lines] = this.textOf(event).split(/(?:^|; )prints: /);
+    return { text, printed: lines.join('\n') };
+  }
   /** "n2" */
   nameOf(node: number): string {
     return `n${this.head.numbers?.[node - 1] ?? node}`;

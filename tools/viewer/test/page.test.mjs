@@ -228,6 +228,15 @@ test(
   },
 );
 
+test('what a program prints stands at its step, as lines of text', { skip }, async () => {
+  const node = `echo '{"protocol":1,"messages":["a"]}'; read l; printf '<b>größer\\nzwei' >&2`;
+  snowflk('sim', 'run', scenario({ story: 'It ends.' }), '--node', node, '--page', 'node.html');
+  const page = await openFile('node.html');
+  await ready(page);
+  assert.equal(await page.locator('#printed:visible').innerText(), '<b>größer\nzwei');
+  await page.context().close();
+});
+
 test('axe finds nothing to object to, in both themes', { skip }, async () => {
   for (const colorScheme of ['light', 'dark']) {
     const page = await open('run.html', { colorScheme });

@@ -1,0 +1,1 @@
+../new/go/snowflk_node.go

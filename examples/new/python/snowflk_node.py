@@ -1,0 +1,1 @@
+../../snowflk_node.py

@@ -1,0 +1,52 @@
+#include "sim/base/printable.hpp"
+
+#include <algorithm>
+#include <bit>
+
+#include <fmt/format.h>
+
+#include "sim/base/json_bytes.hpp"
+
+namespace snowflk::sim {
+
+std::string printable(std::string_view text, std::size_t bytes_max) {
+  std::string out;
+  for (std::size_t at = 0; at < text.size();) {
+    if (at >= bytes_max) return out + "...";
+    const auto byte = static_cast<unsigned char>(text[at]);
+    const auto letter =
+        text.substr(at, static_cast<std::size_t>(std::max(std::countl_one(byte), 1)));
+    const bool is_plain =
+        byte < 0x80 ? byte >= 0x20 && byte != 0x7f : letter >= "\xc2\xa0" && is_utf8(letter);
+    if (is_plain) {
+      out += letter;
+    } else {
+      out += byte == '\n' || byte == '\t' ? " " : fmt::format("\\x{:02x}", byte);
+    }
+    at += is_plain ? letter.size() : 1;
+  }
+  return out;
+}
+
+std::vector<std::string> printable_lines(std::string_view text) {
+  std::vector<std::string> lines;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
+    if (end != 0) lines.push_back(printable(text.substr(0, end)));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return lines;
+}
+
+std::string last_errors(std::string_view printed) {
+  constexpr std::size_t kLinesMax = 20;
+  constexpr std::size_t kLineBytesMax = 300;
+  const std::vector<std::string> lines = printable_lines(printed);
+  std::string text = lines.empty() ? "" : "its last lines on standard error:\n";
+  for (std::size_t at = lines.size() - std::min(lines.size(), kLinesMax); at < lines.size(); ++at) {
+    text += "  " + printable(lines[at], kLineBytesMax) + '\n';
+  }
+  return text;
+}
+
+}  // namespace snowflk::sim

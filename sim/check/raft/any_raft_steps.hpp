@@ -1,0 +1,43 @@
+// Judges single steps of a user's Raft by the logs and votes of all nodes. So a wrong step fails at
+// once, and not only if bad luck follows it. No rule here needs to read a message.
+//
+// A Raft that stores no votes or no entries yet is judged by its memory alone.
+#pragma once
+
+#include <map>
+
+#include "sim/base/options.hpp"
+#include "sim/base/step_view.hpp"
+
+namespace snowflk::sim {
+
+class World;
+
+class AnyRaftSteps {
+ public:
+  /// Returns all that the step has broken, because some of it may be waived.
+  std::vector<Violation> observe(const World& world, const StepView& view);
+
+ private:
+  struct Position {
+    Term term;
+    LogIndex index;
+    friend auto operator<=>(const Position&, const Position&) = default;
+  };
+  struct Candidacy {
+    std::optional<Position> log_end;  // Nothing: the candidate has not shown its own vote.
+    u32 voters = 0;
+    bool has_won = false;
+  };
+
+  Finding voted(const World& world, const StepView& view);
+  Finding elected(const World& world, const StepView& view);
+  [[nodiscard]] Finding committed(const World& world, const StepView& view) const;
+  [[nodiscard]] Finding truncated(const World& world, const StepView& view, LogIndex from) const;
+
+  std::map<std::pair<Term, NodeId>, Candidacy> candidacies_;
+  std::array<std::vector<Term>, kNodesMax> logs_;  // as they were before the step
+  LogIndex commit_;                                // the highest of any node
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,50 @@
+// The user's object of one incarnation, with its host. A call that goes wrong becomes a finding.
+//
+// If the object cannot be copied, a copy of this class has none at first. At its first call it
+// starts a new one, and repeats all calls so far.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "sim/base/step_view.hpp"
+#include "sim/protocol/user_call.hpp"
+#include "sim/protocol/user_host.hpp"
+
+namespace snowflk::sim {
+
+/// It never moves, because the user's object may keep its Host.
+class UserInstance {
+ public:
+  UserInstance(const ProtocolStep& step, u64 entropy, const AnyProtocol& raft);
+  UserInstance(const UserInstance& other);
+  UserInstance& operator=(const UserInstance&) = delete;
+  ~UserInstance() { destroy(); }
+
+  /// Makes the call, and adds its result to it. REQUIRES: the first one is a start, and none
+  /// follows a finding or destroy(). A finding's sentence follows "node 2".
+  Finding call(const ProtocolStep& step, UserCall& call, std::string& printed);
+  /// REQUIRES: it follows a call without a finding.
+  Finding look(const std::function<Finding(const AnyServer&)>& at);
+  void destroy();
+
+  [[nodiscard]] UserHost& host() { return host_; }
+  [[nodiscard]] const UserHost& host() const { return host_; }
+
+ private:
+  template <class Call>
+  Finding guarded(const char* place, const Call& call);
+  Finding perform(const ProtocolStep& step, UserCall& call, std::string& printed);
+  Finding dispatch(const ProtocolStep& step, const UserCall& call);
+  Finding repeat_calls(const ProtocolStep& step);
+
+  const AnyProtocol* raft_;
+  UserHost host_;
+  std::unique_ptr<AnyServer> server_;
+  // These three serve only an object that cannot be copied.
+  UserHost::State first_state_;
+  std::shared_ptr<const StableStorage> first_storage_;
+  UserCalls calls_;
+};
+
+}  // namespace snowflk::sim

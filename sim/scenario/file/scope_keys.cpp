@@ -1,0 +1,60 @@
+#include "sim/scenario/file/scope_keys.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/base/printable.hpp"
+#include "sim/check/raft/paper_rules.hpp"
+#include "sim/scenario/file/parse_parts.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "snowflk/protocol.hpp"
+
+namespace snowflk::sim::scenario {
+
+std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
+  const auto wrong_key = [&](std::string_view key, std::string text) {
+    return ParseError{
+        .line = file.find(key)->line, .path = fmt::format("$.{}", key), .text = std::move(text)};
+  };
+  if (file.find("program") != nullptr && scenario.raft == nullptr) {
+    constexpr std::size_t kShownBytes = 300;
+    return wrong_key("program",
+                     fmt::format("it tests the program `{}`, and a file starts no program: "
+                                 "give the command with --node",
+                                 printable(text_of(file, "program"), kShownBytes)));
+  }
+  for (const std::string_view key : {"nodes_min", "nodes_max", "stage", "waive"}) {
+    if (file.find(key) == nullptr || scenario.raft != nullptr) continue;
+    if (!key.starts_with("nodes")) return wrong_key(key, "this key needs a Raft of yours");
+    if (scenario.mode != Mode::protocol) return wrong_key(key, "this key needs protocol nodes");
+  }
+  Scope& scope = scenario.scope;
+  if (const Value* least = file.find("nodes_min")) {
+    scope.nodes_min = static_cast<u32>(least->integer);
+  }
+  if (const Value* most = file.find("nodes_max")) scope.nodes_max = static_cast<u32>(most->integer);
+  if (scope.nodes_max < scope.nodes_min) return wrong_key("nodes_max", "it is below nodes_min");
+  if (const Value* stage = file.find("stage")) {
+    scope.stage =
+        static_cast<Stage>(std::ranges::find(kStageWords, stage->text) - kStageWords.begin());
+  }
+  for (const Value* name : items_of(file.find("waive"))) {
+    if (!can_be_waived(name->text))
+      return wrong_key("waive", "expected some of " + waivable_properties());
+    scope.waived.push_back(name->text);
+  }
+  return std::nullopt;
+}
+
+std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope& scope,
+                                                                    const AnyProtocol* raft) {
+  const Scope all;
+  const std::string_view stage = kStageWords[static_cast<std::size_t>(scope.stage)];
+  return {{"program", raft == nullptr || raft->command.empty() ? "" : json_text(raft->command)},
+          {"nodes_min", scope.nodes_min == all.nodes_min ? "" : std::to_string(scope.nodes_min)},
+          {"nodes_max", scope.nodes_max == all.nodes_max ? "" : std::to_string(scope.nodes_max)},
+          {"stage", scope.stage == all.stage ? "" : json_text(stage)},
+          {"waive", scope.waived.empty() ? "" : json_texts(scope.waived)}};
+}
+
+}  // namespace snowflk::sim::scenario

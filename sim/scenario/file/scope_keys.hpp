@@ -1,0 +1,18 @@
+// The keys of a scenario that say what it tests: "program", "nodes_min", "nodes_max", "stage" and
+// "waive".
+#pragma once
+
+#include <utility>
+
+#include "sim/scenario/scenario.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// REQUIRES: the values have the shapes of scenario_form(), and `scenario` has its mode.
+std::optional<ParseError> add_scope(const Value& file, Scenario& scenario);
+
+/// Each key with its value as JSON, which is empty for the default. `raft` may be null.
+std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope& scope,
+                                                                    const AnyProtocol* raft);
+
+}  // namespace snowflk::sim::scenario

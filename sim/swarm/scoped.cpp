@@ -1,0 +1,47 @@
+#include "sim/swarm/scoped.hpp"
+
+#include "core/base/hash.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+
+namespace snowflk::sim::swarm {
+namespace {
+
+Stage first_stage_of(FaultClass kind) {
+  using enum FaultClass;
+  if (kind == partition || kind == one_way || kind == shape) return Stage::elections;
+  const bool ends_node = kind == process_crash || kind == machine_crash || kind == power_cut ||
+                         kind == effect_crash || kind == relapse;
+  return ends_node ? Stage::crashes : Stage::everything;
+}
+
+void limit_faults(Stage stage, FaultOptions& faults) {
+  for (const FaultRow& row : kFaultRows) {
+    if (first_stage_of(row.kind) > stage) faults.*row.every = Duration{0};
+  }
+  faults.left_out_max = 0;
+  // Each world has the fault that its stage is about.
+  Duration& every = stage == Stage::crashes ? faults.machine_crash_every : faults.partition_every;
+  if (every == Duration{0}) every = seconds(2);
+}
+
+}  // namespace
+
+void limit_to(const Scope& scope, WorldOptions& options) {
+  options.scope = scope;
+  if (!scope.has_size(options.nodes)) {
+    const u32 sizes = scope.nodes_max - scope.nodes_min + 1;
+    options.nodes = scope.nodes_min + static_cast<u32>(mix64(options.seed) % sizes);
+    options.faults.left_out_max = std::min(options.faults.left_out_max, minority_of(options.nodes));
+  }
+  if (scope.stage == Stage::everything) return;
+  limit_faults(scope.stage, options.faults);
+  NetworkOptions network;
+  network.delay_min = options.network.delay_min;
+  network.delay_mean = options.network.delay_mean;
+  network.loss_ppm = options.network.loss_ppm;
+  options.network = network;
+  if (scope.stage != Stage::elections) return;
+  options.workload.clients = options.workload.readers = options.workload.operations = 0;
+}
+
+}  // namespace snowflk::sim::swarm

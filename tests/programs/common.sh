@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# Each script of this folder sources this file. Its argument is the folder of the built programs.
+set -eu
+PATH=$(readlink -f "${1:?usage: ${0##*/} BIN}"):/usr/bin:$PATH
+top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+# shellcheck source=tests/examples/pages.sh
+. "$top/tests/examples/pages.sh"
+cp "$top"/examples/*.py "$top"/tests/programs/*.py .
+unset MISTAKE
+echo '{"story": "Nothing fails."}' >calm.json
+
+exits() {  # exits CODE COMMAND...
+  local code=0
+  "${@:2}" >out 2>&1 || code=$?
+  [ $code = "$1" ] || fail "${*:2} has exited with $code, not $1"
+}
+never_says() { ! grep -qF -- "$1" out || fail "it says: $1"; }
+# The command that the last output offers after these words.
+offered() { sed -n "s/^$1: //p" out | head -n 1 | grep .; }
+digest() { grep -o 'digest=.*' out; }
+
+repeats_ten_times() {  # repeats_ten_times OPTION...
+  for _ in {1..10}; do
+    green snowflk sim swarm --seeds 3 "$@"
+    digest
+  done >digests
+  [ "$(sort -u digests | wc -l)" = 1 ] || fail "$* gives several digests"
+}
+
+finds_mistake() {  # The hunt names the property that the manual gives for it.
+  local property
+  property=$(sed -n "s/^| .$1. |.* .\([a-z_]*\). |$/\1/p" "$top/docs/test/YOUR_RAFT.md")
+  red snowflk sim hunt --runs 5000 --failures none --node "MISTAKE=$1 python3 my_raft.py"
+  says "${property:-stable_leader} does not hold"
+}
+
+starts_project() (  # starts_project LANGUAGE: the first commands of its README find no leader.
+  green snowflk sim new "$1" "$1"
+  cd "$1"
+  [ "$(find . -name 'snowflk_node.*' -exec cat {} + | wc -l)" -le 100 ]
+  exits 4 eval "$(sed -n 's/^    //p; /sim hunt/q' README.md)"
+  says 'there is no leader'
+  exits 4 eval "$(offered 'to repeat it')"
+  says 'prints: the timer has fired'
+)

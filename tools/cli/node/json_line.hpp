@@ -1,0 +1,35 @@
+// Validates a line that a program has written. Each function throws WrongLine if it finds a fault.
+#pragma once
+
+#include <initializer_list>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/types.hpp"
+
+namespace snowflk::tools::program {
+
+using Json = nlohmann::json;
+
+/// Its text follows "the program".
+struct WrongLine : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+inline constexpr const char* kOneLineEach = " (each input gets one line, and stop gets none)";
+
+/// `name` is what the program's author calls the value.
+[[noreturn]] void refuse_value(const Json& value, std::string_view name, std::string_view wanted);
+
+Json object_in(std::string_view line);
+void allow_keys(const Json& object, std::initializer_list<std::string_view> keys);
+const Json& member_of(const Json& object, std::string_view key);
+u64 number_in(const Json& value, std::string_view name, u64 most = (u64{1} << 53) - 1);
+const std::string& text_in(const Json& value, std::string_view name);
+/// Null counts as an empty list, because Go writes one so.
+const Json& list_in(const Json& value, std::string_view name);
+
+}  // namespace snowflk::tools::program

@@ -1,0 +1,84 @@
+#include "tools/cli/node/node_program.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/base/printable.hpp"
+#include "sim/protocol/node_failure.hpp"
+
+namespace snowflk::tools::program {
+namespace {
+
+constexpr u64 kProtocolVersion = 1;
+
+}  // namespace
+
+std::shared_ptr<NodeProcess> NodeProgram::process() {
+  if (shared_ && shared_->lines.is_usable()) return shared_;
+  auto started = std::make_shared<NodeProcess>(options_.command);
+  exchange(started->lines, [&](const Json& greeting) { take_greeting(greeting); });
+  if (!options_.process_per_start) shared_ = started;
+  return started;
+}
+
+// The version and the kind come first, because others may have other keys.
+void NodeProgram::take_greeting(const Json& greeting) {
+  if (const Json& version = member_of(greeting, "protocol"); version != kProtocolVersion) {
+    refuse_value(version, "\"protocol\"", fmt::format("{} for this snowflk", kProtocolVersion));
+  }
+  if (const auto kind = greeting.find("kind"); kind != greeting.end() && *kind != "raft") {
+    refuse_value(*kind, "\"kind\"", "\"raft\"");
+  }
+  allow_keys(greeting, {"protocol", "kind", "messages"});
+  std::vector<std::string> names;
+  for (const Json& name : list_in(member_of(greeting, "messages"), "\"messages\"")) {
+    names.push_back(text_in(name, "the name of a message"));
+  }
+  std::ranges::sort(names);  // The program may have taken them from a set.
+  messages_ = std::move(names);
+}
+
+void NodeProgram::exchange(LineProcess& process,
+                           const std::function<void(const Json&)>& take) const {
+  constexpr std::size_t kErrorBytesMax = 300;
+  const auto line = process.exchange(options_.timeout);
+  if (!line) {
+    const auto& [why, phrase] = line.error();
+    sim::Violation found =
+        why == NoAnswer::Why::too_much ? sim::against_interface(phrase) : sim::fatal(phrase);
+    if (why == NoAnswer::Why::hangs) found.rule = sim::kHangs;
+    throw sim::NodeFailure{std::move(found), process.printed()};
+  }
+  try {
+    const Json answer = object_in(*line);
+    const auto error = answer.find("error");
+    if (error == answer.end()) return take(answer);
+    const std::string text = sim::printable(text_in(*error, "\"error\""), kErrorBytesMax);
+    throw sim::NodeFailure{sim::fatal("fails with `" + text + '`'), process.printed()};
+  } catch (const WrongLine& wrong) {
+    process.end();  // Its next line may not belong to the next input.
+    throw sim::NodeFailure{sim::against_interface(wrong.what()), process.printed()};
+  }
+}
+
+ProgramNode::ProgramNode(NodeProgram& program) : program_(program), process_(program.process()) {
+  while (!process_->nodes.insert(number_).second) number_ += 1;
+}
+
+ProgramNode::~ProgramNode() {
+  process_->nodes.erase(number_);
+  process_->lines.input() += R"({"node":)" + std::to_string(number_) + ",\"type\":\"stop\"}\n";
+}
+
+void ProgramNode::ask(std::string_view members, const std::function<void(const Json&)>& take) {
+  const u64 step = ++process_->steps;
+  process_->lines.input() +=
+      fmt::format("{{\"step\":{},\"node\":{},{}}}\n", step, number_, members);
+  program_.exchange(process_->lines, [&](const Json& answer) {
+    if (const auto echo = answer.find("step"); echo != answer.end() && *echo == step) {
+      return take(answer);
+    }
+    throw WrongLine{std::string{"writes a line without the \"step\" of its input"} + kOneLineEach};
+  });
+}
+
+}  // namespace snowflk::tools::program

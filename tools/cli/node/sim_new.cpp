@@ -1,0 +1,76 @@
+// `snowflk sim new`: writes a small project for a user's Raft.
+#include <filesystem>
+#include <map>
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/node/project_files.hpp"
+#include "tools/cli/run/run_report.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct NewArguments {
+  std::string language;
+  std::string directory;
+  bool solved = false;
+};
+
+/// By their paths in the user's directory.
+std::map<std::filesystem::path, std::string_view> files_of(const NewArguments& arguments) {
+  std::map<std::filesystem::path, std::string_view> files;
+  const auto add = [&](const std::string& folder) {
+    for (const auto& [path, text] : project_files()) {
+      if (!path.starts_with(folder)) continue;
+      files[std::filesystem::path{arguments.directory} / path.substr(folder.size())] = text;
+    }
+  };
+  add(arguments.language + '/');
+  if (arguments.solved) add("solved/");
+  return files;
+}
+
+Exit write_project(const NewArguments& arguments) {
+  if (arguments.directory.empty()) return refuse("DIR: the value is empty");
+  if (arguments.solved && arguments.language != "python") {
+    return refuse("--solved: only the project for python has a solution");
+  }
+  const auto files = files_of(arguments);
+  std::error_code error;
+  for (const auto& [path, text] : files) {
+    if (!std::filesystem::exists(std::filesystem::symlink_status(path, error))) continue;
+    return refuse(fmt::format("{} exists already, so nothing was written", path.string()));
+  }
+  Output out;
+  for (const auto& [path, text] : files) {
+    std::filesystem::create_directories(path.parent_path(), error);  // write_file() says why not.
+    if (const auto problem = write_file(path, text)) return out.finish(refuse(*problem));
+    out.line("wrote " + shell_word(path.string()));
+  }
+  out.line("");
+  out.write(files.at(std::filesystem::path{arguments.directory} / "README.md"));
+  return out.finish(Exit::pass);
+}
+
+}  // namespace
+
+void add_sim_new(CLI::App& sim, Action& action) {
+  auto* command = sim.add_subcommand("new", "Write a small project for a Raft of yours");
+  const auto arguments = std::make_shared<NewArguments>();
+  command->add_option("LANGUAGE", arguments->language, "python, go or rust")
+      ->required()
+      ->check(CLI::IsMember({"python", "go", "rust"}));
+  command->add_option("DIR", arguments->directory, "Where to write it; no file is overwritten")
+      ->required();
+  command->add_flag("--solved", arguments->solved,
+                    "For python: write a whole Raft, with mistakes that can be switched on");
+  command->callback(
+      [arguments, &action] { action = [arguments] { return write_project(*arguments); }; });
+}
+
+}  // namespace snowflk::tools

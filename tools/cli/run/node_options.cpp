@@ -1,0 +1,29 @@
+#include "tools/cli/run/node_options.hpp"
+
+#include <memory>
+
+#include <CLI/CLI.hpp>
+
+namespace snowflk::tools {
+
+Wrapper add_node_options(CLI::App& command) {
+  const auto arguments = std::make_shared<ProgramOptions>();
+  auto* node = command.add_option(
+      "--node", arguments->command,
+      "Test the Raft that this shell command runs; see docs/test/ANY_LANGUAGE.md");
+  node->option_text("COMMAND")->check(
+      [](const std::string& text) { return text.empty() ? "the value is empty" : ""; });
+  command
+      .add_option("--node-timeout", arguments->timeout_text,
+                  "How long that program may take for one line [10s]")
+      ->needs(node);
+  command
+      .add_flag("--process-per-start", arguments->process_per_start,
+                "Give each start of a node a new process of that program")
+      ->needs(node);
+  return [arguments](const Action& action) {
+    return arguments->command.empty() ? action() : run_with_program(*arguments, action);
+  };
+}
+
+}  // namespace snowflk::tools

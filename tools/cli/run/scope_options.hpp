@@ -1,0 +1,26 @@
+// The options --nodes, --stage and --waive. They become keys of the scenario, so that its traces
+// and shrunk files need them no more.
+#pragma once
+
+#include "tools/cli/run/load_scenario.hpp"
+
+namespace CLI {
+class App;
+}
+
+namespace snowflk::tools {
+
+void add_scope_options(CLI::App& command, sim::Scope& scope);
+
+/// Why the options do not fit the nodes under test; empty: they do.
+std::string misplaced_scope(const sim::Scope& scope, bool has_protocol_nodes);
+
+/// The scenario with `scope`, and with the name of the program under test. Prints what is wrong.
+OrExit<Loaded> with_scope(OrExit<Loaded> loaded, const sim::Scope& scope);
+
+/// The options as they are typed, each after a space.
+std::string scope_words(const sim::Scope& scope);
+/// The same for a summary: " stage=crashes waived=vote_once".
+std::string scope_summary(const sim::Scope& scope);
+
+}  // namespace snowflk::tools
