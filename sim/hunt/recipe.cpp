@@ -8,6 +8,7 @@
 #include "sim/base/protocol_options.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/swarm/fit.hpp"
+#include "sim/swarm/octaves.hpp"
 #include "sim/swarm/ranges.hpp"
 #include "sim/swarm/scoped.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
@@ -46,7 +47,22 @@ void reconfigure(u32 number, WorldOptions& options) {
   if (number % 3 != 1) options.workload = other.workload;
 }
 
+/// Leaders are deposed and come back. A user's Raft may append no no-ops, so its logs diverge only
+/// if clients write to each leader. Other faults would end most coups early.
+void focus_on_coups(u32 number, WorldOptions& options) {
+  Prng prng = stream_of(number, 0, Stream::hunt);
+  options = swarm::calmed(options);
+  options.nodes = prng.chance({1, 4}) ? 3 : 5;
+  options.faults.coup_every = octaves(prng, milliseconds(700), seconds(2));
+  WorkloadOptions& workload = options.workload;
+  workload.clients = 3;
+  workload.loyal_ppm = 0;
+  workload.operations = 200;
+  workload.think_mean = workload.timeout = octaves(prng, milliseconds(50), milliseconds(200));
+}
+
 void add_focus(u32 number, WorldOptions& options) {
+  if (options.raft != nullptr) return focus_on_coups(number, options);
   const auto focuses = swarm::focuses_of(kGeneratorVersion);
   if (options.protocol || options.nodes < 3 || options.type->newest_version() > 1) return;
   WorldOptions focused = options;

@@ -7,6 +7,7 @@
 #include "core/trace/json.hpp"
 #include "sim/base/random.hpp"
 #include "sim/check/raft/paper_rules.hpp"
+#include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/output.hpp"
@@ -183,7 +184,8 @@ std::string failure_lines(const Loaded& loaded, const Finished& run) {
     const std::string file = shell_word(run.failure_file);
     lines +=
         fmt::format("its trace: {} ({})\n", run.failure_file, sim_command_line("replay " + file));
-    lines += shrink_line(property_of(run), run.failure_file);
+    const bool hangs = run.result.violation && run.result.violation->rule == sim::kHangs;
+    if (!hangs) lines += shrink_line(property_of(run), run.failure_file);
   }
   if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", shell_word(run.page));
   if (const std::string command = bisect_command(loaded, run);
