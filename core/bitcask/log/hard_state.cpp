@@ -1,6 +1,7 @@
 // Writes the metadata.
 #include "core/bitcask/log/hard_state.hpp"
 
+#include <array>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -12,6 +13,23 @@ void MetaWriter::start(const Meta& found, unsigned missing, Output out) {
   wanted_ = found;
   slot_.resize(kMetaSlotBytes);
   if (found.generation != 0) write(found, missing, out);
+}
+
+// The background lane puts this before the next manifest, and so before the next generation. That
+// lane does not wait for start(), so it first makes the found generation durable itself.
+void MetaWriter::erase_next(unsigned hiding, Output out) {
+  static constexpr std::array<std::byte, kMetaSlotBytes> kBlank{};
+  if (hiding == 0) return;
+  const auto store = [&](u64 number, u64 generation, Bytes bytes) {
+    const FileId file{FileKind::meta, number};
+    out.disk.issue(Lane::background,
+                   Write{.file = file, .offset = meta_slot_offset(generation), .bytes = bytes});
+    out.disk.issue(Lane::background, Sync{.file = file});
+  };
+  for (u64 number = 0; number < kMetaFiles; ++number) store(number, durable_.generation, slot_);
+  for (u64 number = 0; number < kMetaFiles; ++number) {
+    if ((hiding >> number & 1U) != 0) store(number, durable_.generation + 1, kBlank);
+  }
 }
 
 void MetaWriter::touch(u64 ticket) {

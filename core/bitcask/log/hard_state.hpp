@@ -20,6 +20,9 @@ class MetaWriter {
   /// durable. Otherwise a later start could not prove which generation is the newest
   /// (docs/build-on/FORMAT.md). `missing`: the files that do not exist yet, as bits.
   void start(const Meta& found, unsigned missing, Output out);
+  /// Erases the next slot of the `hiding` files. It may hold a generation that never reached the
+  /// other file, and whose number and manifest are now used again. REQUIRES: right after start().
+  void erase_next(unsigned hiding, Output out);
 
   /// The content of the next generation. The setters below change it, and flush() writes it.
   [[nodiscard]] const Meta& wanted() const { return wanted_; }

@@ -167,6 +167,17 @@ void Recovery::note_meta_files(const MetaChoice& choice) {
   }
 }
 
+// A missing file is made anew, and then the other one has proven the generation.
+unsigned Recovery::hiding_meta() const {
+  if (!meta_unreadable_ || missing_meta_ != 0) return 0;
+  unsigned files = 0;
+  for (u64 file = 0; file < kMetaFiles; ++file) {
+    const auto& next = slots_.slots[file][(meta_.generation + 1) % 2];
+    if (!next && next.error() == HeaderFault::damaged) files |= 1U << file;
+  }
+  return files;
+}
+
 void Recovery::fail_outdated() {
   fail(
       "the newest metadata may be lost in both files, and this node's last vote with it, so it "

@@ -68,6 +68,8 @@ class Recovery {
   [[nodiscard]] unsigned missing_meta() const { return missing_meta_; }
   /// Metadata files that could not stand in for the other one, as bits.
   [[nodiscard]] unsigned faulty_meta() const { return faulty_meta_; }
+  /// Metadata files in which a read error may hide the next generation, as bits.
+  [[nodiscard]] unsigned hiding_meta() const;
   [[nodiscard]] Manifest& manifest() { return manifest_; }
   [[nodiscard]] const LogJudgement& judgement() const { return judgement_; }
   [[nodiscard]] BuiltLog& log() { return log_; }

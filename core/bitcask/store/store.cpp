@@ -173,6 +173,7 @@ void Store::begin_incarnation(Output out) {
     incarnation = std::max(incarnation, row.incarnation);
   }
   meta_.start(meta, recovery_.missing_meta(), out);
+  meta_.erase_next(recovery_.hiding_meta(), out);
   meta_.set_hard_state(term, vote, 0);
   meta_.set_incarnation(incarnation.next());
   const bool has_ids = meta.has_ids || (meta.generation == 0 && options_.has_ids);

@@ -72,10 +72,11 @@ struct SegmentSizes {
 struct Survey {
   Meta meta;
   unsigned missing_meta = 0;         // files, as bits
+  unsigned hiding_meta = 0;          // likewise
   bool log_is_intact = false;        // the manifest too, and all its files are there
   bool rot_is_in_log = false;        // not in a file that only the snapshot needs
   std::vector<BatchExtent> batches;  // that are damaged or have entries; in their order
-  SNOWFLK_STATE(meta, missing_meta, log_is_intact, rot_is_in_log, batches);
+  SNOWFLK_STATE(meta, missing_meta, hiding_meta, log_is_intact, rot_is_in_log, batches);
 };
 
 /// A copyable value. The bytes of a Write stay in place until it is done, as long as the store

@@ -92,6 +92,7 @@ void Store::end_survey() {
       std::ranges::count(listed.merged, rotten.number, &ManifestFile::number) == 0;
   survey_ = Survey{.meta = recovery_.meta(),
                    .missing_meta = recovery_.missing_meta(),
+                   .hiding_meta = recovery_.hiding_meta(),
                    .log_is_intact = recovery_.step() == RecoveryStep::done,
                    .rot_is_in_log = scanned || is_spare || rot_->rule != rules::kReadBack,
                    .batches = extents_of(recovery_)};
@@ -120,6 +121,7 @@ void Store::replace(const SnapshotEdit& snapshot, Term term, Output out) {
   install(snapshot, out);
   // The term and the vote stay, unless the new log has a later term.
   meta_.start(survey_->meta, survey_->missing_meta, out);
+  meta_.erase_next(survey_->hiding_meta, out);
   if (term > survey_->meta.term) meta_.set_hard_state(term, NodeId{}, 0);
 }
 

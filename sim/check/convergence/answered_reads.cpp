@@ -27,7 +27,10 @@ std::optional<Clients::FinalRead> unanswered_read(const World& world) {
   const NodeBounds& bounds = world.options().node;
   const u64 at_once = u64{workload.clients} * workload.pipeline;
   const bool may_be_busy = at_once > std::min(bounds.pending_reads_max, bounds.peer_reads_max);
-  const bool impatient = workload.timeout < kAnswerTimeout;
+  // A busy leader drops a question. A protocol node does not ask again, but refuses at its timeout.
+  const Duration dropped =
+      world.options().protocol && may_be_busy ? world.options().node.request_timeout : Duration{0};
+  const bool impatient = workload.timeout < kAnswerTimeout + dropped;
   for (const Clients::FinalRead& read : world.clients().final_reads()) {
     const Outcome outcome = world.history().operation(read.operation).outcome;
     if (outcome == Outcome::ok || !is_in_core(world, read.node)) continue;
