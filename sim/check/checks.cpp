@@ -39,11 +39,11 @@ Checks::Checks(const WorldOptions& options)
       undisturbed_leader_(options.node.election_timeout_min),
       clean_stops_(options),
       refinement_(options.nodes, founders_of(options)),
+      scope_(options.scope),
       power_trials_ppm_(options.node.power_trials_ppm),
       whole_nodes_(!options.protocol),
       user_raft_(options.raft != nullptr),
-      leader_sticks_(options.node.leader_stickiness),
-      scope_(options.scope) {
+      leader_sticks_(options.node.leader_stickiness) {
   for (const StartingLog& log : options.start) {
     starting_entries_ = std::max<u64>(starting_entries_, log.entry_terms.size());
   }

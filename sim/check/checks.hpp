@@ -129,14 +129,14 @@ class Checks {
   Judged judged_;
   CommittedLog committed_log_;
   std::set<NodeId> only_voters_;  // Each of these has been the only voter at some time.
+  Scope scope_;
+  std::string waived_;
+  std::optional<std::string> expected_;
   u64 starting_entries_ = 0;
   u32 power_trials_ppm_;
   bool whole_nodes_;
   bool user_raft_;
   bool leader_sticks_;
-  Scope scope_;
-  std::string waived_;
-  std::optional<std::string> expected_;
   bool search_was_cut_ = false;
   std::optional<Violation> violation_;
 };

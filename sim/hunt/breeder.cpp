@@ -26,7 +26,7 @@ Breeder::Breeder(const Subject& subject, u64 seed,
   for (const bool protocol : {false, true}) {
     if (!suits(subject, protocol) || without.contains(protocol ? "protocol" : "whole")) continue;
     for (const std::string_view name : method_names()) {
-      if (!without.contains(name) && !(protocol && subject.raft == nullptr && name == "focus")) {
+      if (!without.contains(name) && (name != "focus" || !protocol || subject.raft != nullptr)) {
         methods_.push_back({.name = name, .protocol = protocol});
       }
     }

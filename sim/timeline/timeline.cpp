@@ -42,8 +42,9 @@ void Timeline::event(const World& world, const StepRecord& record) {
   times_.push_back(record.at);
   SNOWFLK_ASSERT(record.event.value == events());
   if (events() == 1) trace_file::append_event(first_line_, record, world.digest());
-  if (events() != 1 && (events() % events_per_copy_ != 0 || !copies_cheaply(world.options())))
+  if (events() != 1 && (events() % events_per_copy_ != 0 || !copies_cheaply(world.options()))) {
     return;
+  }
   copies_.push_back(Copy{.event = events(), .by_hand = false, .world = world});
   regular_copies_ += 1;
   if (regular_copies_ > kCopiesMax) thin_out();

@@ -10,7 +10,12 @@
 
 namespace {
 
-using namespace snowflk::protocol;
+using snowflk::protocol::Entry;
+using snowflk::protocol::Host;
+using snowflk::protocol::Role;
+using snowflk::protocol::Status;
+using snowflk::protocol::Stored;
+using snowflk::protocol::Time;
 
 class Odd {
  public:

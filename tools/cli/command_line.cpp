@@ -49,7 +49,7 @@ void add_commands(CLI::App& root, Subcommands commands, std::span<const std::str
       sim = root.add_subcommand("sim", "Run clusters in the simulator")->require_subcommand(1);
     }
     if (!is_offered(command)) continue;
-    CLI::App& parent = command.is_in_sim ? *sim : root;
+    CLI::App& parent = sim != nullptr && command.is_in_sim ? *sim : root;
     command.add(parent, action);
     if (command.add_options == nullptr) continue;
     // Of a group of commands, the first one runs something.

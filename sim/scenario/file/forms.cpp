@@ -252,13 +252,33 @@ ValueShape options_shape(std::string_view name) {
 
 }  // namespace
 
+namespace {
+
+std::vector<Key> with_scope_keys(std::vector<Key> keys) {
+  const std::vector<Key> scope{
+      {"program", kText, "The command of the Raft that this file tests. Only --node starts it"},
+      {"nodes_min", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
+       "A swarm of protocol nodes draws no smaller cluster, and shrinking makes none"},
+      {"nodes_max", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
+       "A swarm of protocol nodes draws no larger cluster"},
+      {"stage", word_shape(kStageWords),
+       "How much a user's Raft must be able to do; everything if left out"},
+      {"waive", ValueShape{.kind = Kind::list, .element = &kText},
+       "These properties fail no run of a user's Raft"},
+  };
+  keys.insert(std::ranges::find(keys, "by_hand", &Key::name), scope.begin(), scope.end());
+  return keys;
+}
+
+}  // namespace
+
 const Form& scenario_form() {
   static const ValueShape kStartShape = form_shape(start_form());
   static const ValueShape kStepShape = form_shape(step_form());
   static const ValueShape kForkShape = form_shape(fork_form());
   static const Form kForm{
       .name = "a scenario",
-      .keys = {
+      .keys = with_scope_keys({
           {"$schema", kText, "The path of docs/scenario.schema.json, for editors"},
           {"form", ValueShape{.kind = Kind::integer, .low = 1, .high = i64{kNewestForm}},
            "Which defaults the nodes have. Write 2 for those of a server of snowflk 0.2. In form "
@@ -276,15 +296,6 @@ const Form& scenario_form() {
            "out"},
           {"generator", ValueShape{.kind = Kind::integer, .low = 1, .high = i64{kGeneratorVersion}},
            "The version of the generator that draws a swarm; the newest if left out"},
-          {"program", kText, "The command of the Raft that this file tests. Only --node starts it"},
-          {"nodes_min", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
-           "A swarm of protocol nodes draws no smaller cluster, and shrinking makes none"},
-          {"nodes_max", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
-           "A swarm of protocol nodes draws no larger cluster"},
-          {"stage", word_shape(kStageWords),
-           "How much a user's Raft must be able to do; everything if left out"},
-          {"waive", ValueShape{.kind = Kind::list, .element = &kText},
-           "These properties fail no run of a user's Raft"},
           {"by_hand", kByHand, "What happens only when the script says so"},
           {"recorded", kBoolean,
            "The script is a recorded schedule. After each step, all that is not by hand happens "
@@ -328,7 +339,7 @@ const Form& scenario_form() {
            "How every run must end; pass if left out. Any other verdict makes the file a control: "
            "a run that ends otherwise fails"},
           {"property", kText, "The property that every run must break, if the verdict is not pass"},
-      }};
+      })};
   return kForm;
 }
 

@@ -39,8 +39,9 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
         static_cast<Stage>(std::ranges::find(kStageWords, stage->text) - kStageWords.begin());
   }
   for (const Value* name : items_of(file.find("waive"))) {
-    if (!can_be_waived(name->text))
+    if (!can_be_waived(name->text)) {
       return wrong_key("waive", "expected some of " + waivable_properties());
+    }
     scope.waived.push_back(name->text);
   }
   return std::nullopt;

@@ -23,8 +23,9 @@ Escape& the_escape() {
 
 sim::Violation death_by(int signal) {
   if (signal == SIGABRT) return sim::fatal("fails an assertion or aborts");
-  if (signal != SIGVTALRM)
+  if (signal != SIGVTALRM) {
     return sim::fatal(std::string{"crashes with SIG"} + ::sigabbrev_np(signal));
+  }
   sim::Violation endless = sim::fatal("hangs");
   endless.rule = sim::kHangs;
   return endless;

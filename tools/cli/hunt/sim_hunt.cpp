@@ -93,8 +93,9 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const HuntArguments& arguments,
 }
 
 Exit distil_into(const std::string& file, sim::hunt::Crew crew, const Corpus& worlds) {
-  if (worlds.empty())
+  if (worlds.empty()) {
     return refuse("--distil: there is no world for these nodes; run a hunt with --corpus first");
+  }
   if (!can_write_in(std::filesystem::absolute(file).parent_path())) return Exit::environment;
   Corpus replaced;
   if (std::error_code error; std::filesystem::is_regular_file(file, error) &&

@@ -31,5 +31,6 @@ u64 number_in(const Json& value, std::string_view name, u64 most = (u64{1} << 53
 const std::string& text_in(const Json& value, std::string_view name);
 /// Null counts as an empty list, because Go writes one so.
 const Json& list_in(const Json& value, std::string_view name);
+const Json& list_in(Json&& value, std::string_view name) = delete;
 
 }  // namespace snowflk::tools::program

@@ -53,8 +53,9 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
     if (!sim::can_be_waived(name)) {
       throw CLI::ValidationError{"expected some of " + sim::waivable_properties()};
     }
-    if (!scope.waives(name))
+    if (!scope.waives(name)) {
       scope.waived.insert(std::ranges::lower_bound(scope.waived, name), name);
+    }
   };
   command
       .add_option_function<std::string>(
