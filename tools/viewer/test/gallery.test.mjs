@@ -14,6 +14,10 @@ const course = [
   'Figure 7',
   'Figure 8',
   'Pre-vote',
+  'A read',
+  'Exactly once',
+  'A transaction',
+  'A lock that expires',
   'Snapshots',
   'A change of members',
   'A torn write',
@@ -33,7 +37,7 @@ const linksOf = (page) =>
 test('the index has the course in its order, each lesson with a picture', { skip }, async () => {
   const page = await open('gallery/index.html');
   assert.deepEqual(await page.locator('.course h3 a').allInnerTexts(), course);
-  assert.equal(await page.locator('.course li:has(a) svg:has(circle, rect)').count(), 11);
+  assert.equal(await page.locator('.course li:has(a) svg:has(circle, rect)').count(), 15);
 
   // The picture of Figure 8 has the logs of its part (c), in which only entry 1 is committed.
   const figure8 = page.locator('.course li').nth(5);
@@ -58,7 +62,7 @@ test('the index links every page, and each page leads to the next', { skip }, as
     const { lesson, run, story, notes } = headOf(link.page);
     assert.equal(run.verdict, 'pass', link.page);
     assert.equal(lesson.title, link.title);
-    assert.equal(lesson.place, at < course.length ? `${at + 1} of 11` : undefined);
+    assert.equal(lesson.place, at < course.length ? `${at + 1} of 15` : undefined);
     assert.equal(lesson.index, 'index.html');
     assert.deepEqual(lesson.next, links[at + 1]);
     // Drawings call the nodes n1 to n5, and the paper calls them S1 to S5.
