@@ -33,6 +33,8 @@ std::string flaw_of_restart(WatchedWorld trial) {
   if (!trial.wait(options.election_timeout_max * 4, is_led)) return "";
   const Duration asking = options.heartbeat_interval * 22;  // The leader asks for all clocks.
   trial.run_for(asking);
+  // A node that repairs itself tells no time, and the majority that had the log's may need it.
+  if (trial.found_damage()) return "";
   const i64 counted_ms = (milliseconds(2500) + asking).value / milliseconds(1).value * 95 / 100;
   const i64 left = parse_integer(reply_at(trial, node, {"PTTL", "lasting"})).value_or(0);
   if (const i64 gained = left + counted_ms - 60'000; left > 0 && gained > 1100) {
