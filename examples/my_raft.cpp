@@ -14,6 +14,7 @@
 #include <cstdlib>
 #include <set>
 #include <stdexcept>
+#include <utility>
 
 #include <snowflk/codec.hpp>
 #include <snowflk/protocol.hpp>
@@ -216,7 +217,7 @@ class MyRaft {
     for (Index index = log_.size(); index > commit_; --index) {
       if (term_at(index) != term_ && !mistake("commit")) return;
       const auto has_it = [&](Index match) { return match >= index; };
-      if (std::ranges::count_if(match_, has_it) > nodes_ / 2) commit_ = index;
+      if (std::cmp_greater(std::ranges::count_if(match_, has_it), nodes_ / 2)) commit_ = index;
     }
   }
 

@@ -31,7 +31,7 @@ std::expected<u64, CommandError> number_in(Bytes word, i64 most = INT64_MAX) {
 std::expected<MemberChange, CommandError> take_change(Words& words) {
   constexpr std::array kVerbs{MemberVerb::add, MemberVerb::promote, MemberVerb::remove,
                               MemberVerb::address};
-  const auto* verb =
+  const auto verb =
       std::ranges::find_if(kVerbs, [&](MemberVerb it) { return is_word(words[0], name_of(it)); });
   if (verb == kVerbs.end()) return std::unexpected{syntax_error()};
   const bool adds = *verb == MemberVerb::add;

@@ -28,8 +28,9 @@ namespace detail {
 template <class T>
 inline constexpr bool kIsBytes = std::is_same_v<T, Bytes>;
 
+/// If these two are consteval, clang 19 for WebAssembly takes the wrong branch of `if constexpr`.
 template <class T>
-consteval bool fixed() {
+constexpr bool fixed() {
   if constexpr (kIsBytes<T>) {
     return false;
   } else if constexpr (Described<T>) {
@@ -41,7 +42,7 @@ consteval bool fixed() {
 
 /// The encoded size, if all Bytes in it are empty.
 template <class T>
-consteval std::size_t size_at_least() {
+constexpr std::size_t size_at_least() {
   if constexpr (kIsBytes<T>) {
     return sizeof(u32);
   } else if constexpr (Described<T>) {

@@ -69,7 +69,7 @@ void encode(Sender sender, const raft::AppendEntries& message, std::span<const E
   for (const Entry& entry : entries) payload_bytes += entry.payload.size();
   const u64 frame_bytes = append_entries_frame_bytes(entries.size(), payload_bytes);
   const std::size_t before = out.size();
-  out.reserve(std::max(before + frame_bytes, 2 * before));
+  out.reserve(std::max<u64>(before + frame_bytes, 2 * before));
   out.resize(before + frame_bytes - payload_bytes);
 
   std::byte* at = trace::store(out.data() + before + kFrameHeaderBytes, message);

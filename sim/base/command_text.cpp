@@ -69,7 +69,7 @@ std::string phrase_command_of(const kv::CommandView& command) {
   if (kv::is_transaction(command.op())) {
     const std::vector<kv::CommandView> parts = command.parts();
     std::string text = "MULTI; ";
-    for (u64 at = 0; at < std::min(parts.size(), kKeysShown); ++at) {
+    for (u64 at = 0; at < std::min<u64>(parts.size(), kKeysShown); ++at) {
       text += phrase_command_of(parts[at]) + "; ";
     }
     return text + (parts.size() > kKeysShown ? "…; EXEC" : "EXEC");

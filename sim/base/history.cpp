@@ -23,7 +23,7 @@ void append(std::vector<char>& arena, std::string_view text) {
 }  // namespace
 
 u64 History::make_room(std::size_t bytes) {
-  SNOWFLK_ASSERT(bytes >> kChunkShift == 0);
+  SNOWFLK_ASSERT(u64{bytes} >> kChunkShift == 0);
   if (arena_.size() + bytes > kChunkBytes) {
     if (arena_.size() < kChunkBytes / 2) arena_.shrink_to_fit();
     full_.push_back(std::make_shared<const std::vector<char>>(std::exchange(arena_, {})));

@@ -126,7 +126,7 @@ class KeyspaceCall {
     std::string text = value();
     if (const std::string_view part = words_[3]; !part.empty()) {
       if (offset() + part.size() > kValueBytesMax) return void(out_ += reply::kValueTooLong);
-      text.resize(std::max(text.size(), offset()));
+      text.resize(std::max<u64>(text.size(), offset()));
       put(0, text.replace(offset(), part.size(), part));
     }
     reply::integer(std::ssize(text), out_);
@@ -136,7 +136,7 @@ class KeyspaceCall {
     if (offset() >= 8 * kValueBytesMax) return void(out_ += reply::kValueTooLong);
     getbit();
     std::string text = value();
-    text.resize(std::max(text.size(), offset() / 8 + 1));
+    text.resize(std::max<u64>(text.size(), offset() / 8 + 1));
     const int mask = 128 >> offset() % 8;
     char& letter = text[offset() / 8];
     letter = static_cast<char>(words_[3] == "1" ? letter | mask : letter & ~mask);
@@ -236,7 +236,7 @@ class KeyspaceCall {
   [[nodiscard]] std::string value() const { return std::string{find(0).value_or("")}; }
   [[nodiscard]] i64 deadline() const { return keys_.deadline(words_[1]); }
   [[nodiscard]] i64 number(std::size_t at) const { return parse_integer(words_[at]).value_or(0); }
-  [[nodiscard]] std::size_t offset() const { return static_cast<std::size_t>(number(2)); }
+  [[nodiscard]] u64 offset() const { return static_cast<u64>(number(2)); }
   [[nodiscard]] bool has(std::string_view flag) const {
     return std::ranges::any_of(words_.subspan(3),
                                [&](std::string_view word) { return is(word, flag); });
@@ -349,7 +349,7 @@ void add_parts(Command& command, std::vector<std::string_view>& keys) {
 
 bool parse_keyspace_command(Command& command) {
   const Words words = command.words;
-  const auto* row = std::ranges::find_if(
+  const auto row = std::ranges::find_if(
       kKeyspaceRows, [&](const KeyspaceRow& it) { return is(words[0], it.name); });
   if (row == kKeyspaceRows.end()) return false;
   if (refuse_bad_arguments(command)) return true;

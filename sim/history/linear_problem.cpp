@@ -28,7 +28,7 @@ ValueTable::ValueTable() : ends_{0}, hashes_{0}, slots_(64, 0) {}
 std::string_view ValueTable::text(ValueId id) const {
   SNOWFLK_ASSERT(id != kAbsent);
   SNOWFLK_ASSERT(id < ends_.size());
-  return {arena_.data() + ends_[id - 1], ends_[id] - ends_[id - 1]};
+  return {arena_.data() + ends_[id - 1], arena_.data() + ends_[id]};
 }
 
 ValueId ValueTable::intern(std::string_view value) {

@@ -109,7 +109,7 @@ std::string_view name_of(Verb verb) { return signature_of(verb).name; }
 
 std::expected<Command, std::string> parse_command(Words words) {
   if (words.empty()) return std::unexpected("an empty command");
-  const auto* signature = std::ranges::find_if(
+  const auto signature = std::ranges::find_if(
       kSignatures, [&](const Signature& s) { return same_word(words[0], s.name); });
   Command command;
   command.words = words;

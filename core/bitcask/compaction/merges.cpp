@@ -107,7 +107,7 @@ bool Merges::sort(u64 moves_max) {
 bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
   const Keydir& keys = records.keydir();
   const NodeBounds& bounds = store.bounds();
-  const std::size_t end = std::min(keys.tables(), table_ + bounds.tables_per_step_max);
+  const std::size_t end = std::min<u64>(keys.tables(), table_ + bounds.tables_per_step_max);
   switch (step_) {
     case MergeStep::idle: return false;
     case MergeStep::measuring:
@@ -330,7 +330,7 @@ void Merges::name(const Keydir& keys) {
 }
 
 bool Merges::move(Records& records, const NodeBounds& bounds) {
-  const std::size_t end = std::min(moves_.size(), next_ + bounds.moves_per_step_max);
+  const std::size_t end = std::min<u64>(moves_.size(), next_ + bounds.moves_per_step_max);
   for (; next_ < end; ++next_) {
     const Move& move = moves_[next_];
     if (move.to == 0) continue;

@@ -77,7 +77,7 @@ class KeydirTable {
       number |= (part & 0x7f) << shift;
       if (part < 0x80) break;
     }
-    const u64 length = number / 2;
+    const std::size_t length = number / 2;
     return {.key = {arena_.data() + end, length},
             .bytes = end - at + length,
             .erased = number % 2 != 0};

@@ -60,7 +60,7 @@ constexpr auto kPaperRules = std::to_array<PaperRule>({
 }  // namespace
 
 std::string_view paper_rule_of(std::string_view property) {
-  const auto* const row = std::ranges::find(kPaperRules, property, &PaperRule::property);
+  const auto row = std::ranges::find(kPaperRules, property, &PaperRule::property);
   return row == kPaperRules.end() ? "" : row->rule;
 }
 

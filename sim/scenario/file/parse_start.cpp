@@ -97,7 +97,8 @@ std::optional<ParseError> loses_committed_entry(const Scenario& scenario, u32 fo
       return other.members.empty() && (other.entry_terms.size() < index ||
                                        other.entry_terms[index - 1] != log.entry_terms[index - 1]);
     };
-    if (std::ranges::count_if(std::span{scenario.start}.first(founders), lacks) > founders / 2) {
+    if (std::ranges::count_if(std::span{scenario.start}.first(founders), lacks) >
+        i64{founders / 2}) {
       return ParseError{scenario.file.find("start")->line, fmt::format("$.start.{}", at + 1),
                         fmt::format("entry {} is committed here, but most nodes lack it: give "
                                     "them this entry too",
