@@ -22,6 +22,9 @@ if(TARGET snowflk_program)
   snowflk_install(snowflk_program snowflk "Replicates a C++ type, and simulates clusters of it"
     -lsnowflk ${program_needs} -pthread)
   install(TARGETS snowflk OPTIONAL COMPONENT program)
+  # tools/playground builds it. The command looks for it there, from its own folder.
+  install(FILES ${CMAKE_BINARY_DIR}/share/snowflk/playground.html OPTIONAL COMPONENT program
+    DESTINATION ${CMAKE_INSTALL_BINDIR}/../share/snowflk)
   configure_file(${PROJECT_SOURCE_DIR}/cmake/install/program.cmake.in ${made}/program.cmake @ONLY)
   install(CODE "set(executable [[$<TARGET_FILE:snowflk>]])" COMPONENT program)
   install(SCRIPT ${made}/program.cmake COMPONENT program)

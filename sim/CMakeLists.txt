@@ -3,6 +3,9 @@ include(${PROJECT_SOURCE_DIR}/cmake/deps.cmake)
 snowflk_need_fmt()
 snowflk_need_json()
 file(GLOB_RECURSE sim_sources CONFIGURE_DEPENDS *.cpp)
+if(CMAKE_CXX_COMPILER_TARGET MATCHES "^wasm")  # It has no processes.
+  list(FILTER sim_sources EXCLUDE REGEX "/sim/workers/")
+endif()
 
 # The thread sanitizer is for the server, and the simulator has one thread. So it gets exactly the
 # options of the preset release, and ccache has its objects from that build.
@@ -18,7 +21,7 @@ elseif(SNOWFLK_SANITIZE)  # These builds run few seeds.
 endif()
 
 # snowflk_sim_run has what `sim run` needs. That is all but the searches, and what reads past runs.
-snowflk_take(other_sources sim_sources hunt/ search/ timeline/ "chain/(compare|read)"
+snowflk_take(other_sources sim_sources hunt/ play/ search/ timeline/ "chain/(compare|read)"
   "history/(edn|first_values|history_(edn|events|json|lines))" page/history_ swarm/chosen_world
   "scenario/file/(key_tables|schema)" check/property_table)
 add_library(snowflk_sim_run OBJECT ${sim_sources})

@@ -190,6 +190,8 @@ class Raft {
   [[nodiscard]] LogIndex commit_index() const { return commit_index_; }
   [[nodiscard]] const Log& log() const { return log_; }
   [[nodiscard]] const Options& options() const { return options_; }
+  /// The votes of a candidate, or the pre-votes of a pre-candidate.
+  [[nodiscard]] const VoteSet& votes() const { return votes_; }
   /// Bytes of entries in the log that are not known to be committed.
   [[nodiscard]] u64 uncommitted_bytes() const { return uncommitted_bytes_; }
   /// The leader's view of a member. REQUIRES: role() is leader, configuration() has `member`.

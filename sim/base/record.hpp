@@ -331,7 +331,8 @@ SNOWFLK_ENUM(Fate, sent,
 );
 struct SendNote {
   Fate fate = Fate::sent;
-  u32 copies = 1;  // of sent: how many are under way
+  u32 copies = 1;        // of sent: how many are under way
+  VirtualTime due = {};  // of sent: when the last copy reaches the other end
 };
 
 struct StepRecord {

@@ -25,6 +25,12 @@ void Schedule::end_delays() {
   std::ranges::make_heap(heap_, Later{});
 }
 
+void Schedule::cancel(EventKind kind) {
+  move_row_to_heap();
+  std::erase_if(heap_, [&](const Pending& pending) { return pending.kind == kind; });
+  std::ranges::make_heap(heap_, Later{});
+}
+
 void Schedule::fill_row() {
   const auto count = static_cast<std::ptrdiff_t>(std::min(kRowMin, heap_.size()));
   for (std::ptrdiff_t taken = 0; taken < count; ++taken) {

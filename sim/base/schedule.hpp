@@ -154,6 +154,8 @@ class Schedule {
     }
     std::ranges::make_heap(heap_, Later{});
   }
+  /// Removes all events of this kind.
+  void cancel(EventKind kind);
   /// Time passes without an event. REQUIRES: none is due before `at`.
   void advance_to(VirtualTime at) {
     SNOWFLK_ASSERT(at >= now_);

@@ -39,6 +39,15 @@ class Slots {
     return values_[slot];
   }
   [[nodiscard]] std::size_t in_use() const { return values_.size() - free_.size(); }
+  [[nodiscard]] std::vector<u64> taken() const {
+    std::vector<bool> is_free(values_.size());
+    for (const u64 slot : free_) is_free[slot] = true;
+    std::vector<u64> slots;
+    for (u64 slot = 0; slot < values_.size(); ++slot) {
+      if (!is_free[slot]) slots.push_back(slot);
+    }
+    return slots;
+  }
 
  private:
   std::vector<T> values_;

@@ -5,6 +5,7 @@
 // Protocol nodes get no check of storage. A user's Raft gets only those that hold for every Raft.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <set>
 
@@ -77,6 +78,12 @@ class Checks {
   bool waive(const Violation& violation);
   /// The first waived property that did not hold; empty: none.
   [[nodiscard]] const std::string& waived() const { return waived_; }
+  /// The copy of the world in which a trial has found a violation with this sentence.
+  struct FailedCopy {
+    std::shared_ptr<const World> world;
+    std::string sentence;
+  };
+  [[nodiscard]] FailedCopy& failed_copy() { return failed_copy_; }
 
  private:
   void observe_host(const World& world, const StepRecord& record, const StepView& view);
@@ -90,6 +97,7 @@ class Checks {
   void observe_events(const StepView& view);
   Finding compare_keydirs(const World& world, const PlainRun& plain);
 
+  FailedCopy failed_copy_;
   ElectionSafety election_safety_;
   LeaderAppendOnly leader_append_only_;
   LogMatching log_matching_;

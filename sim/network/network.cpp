@@ -74,7 +74,9 @@ SendNote Network::send(NodeId from, NodeId to, Bytes frame, Schedule& schedule, 
     }
     const u64 slot = store(from, to, frame, cause);
     damage(link, messages_[slot]);
-    put_under_way(link, slot, arrival(link, departure), schedule);
+    const VirtualTime due = arrival(link, departure);
+    put_under_way(link, slot, due, schedule);
+    note.due = std::max(note.due, due);
     note.copies += 1;
   }
   if (happens(link.straggler, options_.straggler_ppm)) {

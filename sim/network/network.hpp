@@ -35,7 +35,7 @@ struct Message {
   node::Channel channel = node::Channel::datagram;
   u64 epoch = 0;                             // of a stream
   EventId cause;                             // the step that sent it
-  bool lost = false;                         // a full queue dropped it under way
+  bool lost = false;                         // a full queue or a script took it under way
   bool damaged = false;                      // a bit is flipped
   Impossible impossible = Impossible::none;  // arrives in its place
   std::vector<std::byte> bytes;
@@ -88,6 +88,9 @@ class Network {
   /// An impossible message came in place of one that arrived.
   void count_impossible() { counters_.impossible += 1; }
   [[nodiscard]] const Message& message(u64 slot) const { return messages_[slot]; }
+  [[nodiscard]] const Slots<Message>& messages() const { return messages_; }
+  /// The datagram in `slot` will not arrive.
+  void lose(u64 slot) { messages_[slot].lost = true; }
 
   [[nodiscard]] LinkState link(NodeId from, NodeId to) const { return at(from, to).state; }
   /// When a narrow link will have sent all that it has taken.

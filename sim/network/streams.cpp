@@ -245,7 +245,7 @@ SendNote Streams::send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule&
                         .argument = slot,
                         .node = to.value,
                         .kind = EventKind::stream_message});
-  return SendNote{.fate = Fate::sent, .copies = 1};
+  return SendNote{.fate = Fate::sent, .copies = 1, .due = receiver.last_arrival};
 }
 
 void Streams::send_exactly(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,

@@ -36,6 +36,7 @@ class Streams {
   /// Of the pair that `token` names.
   [[nodiscard]] Ends ends_of(u64 token) const;
   [[nodiscard]] const Message& message(u64 slot) const { return messages_[slot]; }
+  [[nodiscard]] const Slots<Message>& messages() const { return messages_; }
 
   /// EventKind::stream_up at `node` with argument `token`. False: that stream is gone again.
   bool up(NodeId node, u64 token, StreamUp& happening);

@@ -4,9 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "sim/base/frames_seen.hpp"
 #include "sim/page/event_text.hpp"
-#include "sim/protocol/protocol_node.hpp"
+#include "sim/page/node_facts.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/phrases.hpp"
@@ -14,8 +13,8 @@
 namespace snowflk::sim::page {
 namespace {
 
-/// Only the cells of a short log have room for their commands.
-constexpr u64 kCommandsShown = 12;
+/// The commands of a long log would be most of its page.
+constexpr u64 kCommandsShown = 1000;
 
 static_assert(std::variant_size_v<Happening> < kFault);
 
@@ -26,25 +25,10 @@ constexpr std::array<std::string_view, sizeof...(T)> names_of(
   return {T::kName...};
 }
 
-/// The messages of a user's Raft come after all of ours.
-u8 place_of(Bytes frame) {
-  if (const auto message = user_message_in(frame)) {
-    return static_cast<u8>(1 + wire::kFrameKinds.size() + message->place);
-  }
-  const wire::FrameKind kind = peek_kind(frame).value_or(wire::FrameKind{});
-  const auto found = std::ranges::find(wire::kFrameKinds, kind);
-  return found == wire::kFrameKinds.end() ? u8{0}
-                                          : static_cast<u8>(found - wire::kFrameKinds.begin() + 1);
-}
-
 u8 kind_of(const Happening& what) {
   const bool is_fault = !std::holds_alternative<NodeResumed>(what) && !story::phrase(what).empty();
   return static_cast<u8>(what.index() | (is_fault ? kFault : 0U));
 }
-
-u32 number(u64 value) { return static_cast<u32>(value); }
-
-Answer answer_of(bool granted) { return granted ? Answer::granted : Answer::refused; }
 
 Weight weight_of(const StepRecord& record, const Event& event) {
   if ((event.kind & kFault) != 0 || event.text.contains("prints: ")) return Weight::notable;
@@ -56,77 +40,15 @@ Weight weight_of(const StepRecord& record, const Event& event) {
   return is_housekeeping(record.bytes) ? Weight::routine : Weight::quiet;
 }
 
-u8 work_of(const node::Node& node) {
-  const auto bit = [](bool does, Work work) { return does ? 1U << static_cast<u8>(work) : 0U; };
-  return static_cast<u8>(bit(node.is_snapshotting(), Work::snapshot) |
-                         bit(node.is_merging(), Work::merge) |
-                         bit(node.is_installing(), Work::install) |
-                         bit(node.is_repairing(), Work::repair) | bit(node.is_full(), Work::full));
-}
-
-NodeRow row_of_raft(const std::optional<RaftView>& raft, story::Standing standing) {
-  NodeRow row;
-  row.standing = static_cast<u8>(standing);
-  if (!raft) return row;
-  row.term = number(raft->term.value);
-  row.vote = static_cast<u8>(raft->vote.value);
-  row.leader = static_cast<u8>(raft->leader.value);
-  row.commit = number(raft->commit.value);
-  row.first = number(raft->log->first_index().value);
-  row.last = number(raft->log->last_index().value);
-  return row;
-}
-
-NodeRow row_of_protocol(const ProtocolNode& node, story::Standing standing) {
-  NodeRow row = row_of_raft(node.view(), standing);
-  row.applied = number(node.registers().applied().value);
-  row.durable = std::min(row.last, number(node.storage().durable_index().value));
-  row.keys = number(node.registers().values().size());
-  return row;
-}
-
 }  // namespace
 
-void read_message(Bytes bytes, Event& event) {
-  const wire::FrameKind kind = peek_kind(bytes).value_or(wire::FrameKind{});
-  event.message = place_of(bytes);
-  if (event.message > wire::kFrameKinds.size()) event.answer = Answer::opaque;
-  wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
-    if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
-      const auto message = fields_in<raft::AppendEntries>(bytes);
-      if (message) event.entries = static_cast<u8>(std::min<u64>(message->entry_count, UINT8_MAX));
-    } else if constexpr (std::is_same_v<T, raft::AppendEntriesReply>) {
-      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->success);
-    } else if constexpr (requires(T message) { message.vote_granted; }) {
-      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->vote_granted);
-    }
-  });
-}
-
-bool is_housekeeping(Bytes frame) {
-  constexpr std::array<std::string_view, 9> kNames{"introduction", "directories",  "ping",
-                                                   "room",         "compare",      "compare_reply",
-                                                   "compared",     "acknowledged", "replicates"};
-  return std::ranges::find(kNames, name_of(peek_kind(frame).value_or(wire::FrameKind{}))) !=
-         kNames.end();
-}
-
-std::vector<std::string_view> message_names() {
-  std::vector<std::string_view> names{""};
-  for (const wire::FrameKind kind : wire::kFrameKinds) names.push_back(name_of(kind));
-  return names;
-}
-
-NodeRow row_of(const node::Node& state, story::Standing standing) {
-  NodeRow row = row_of_raft(view_of(state.raft()), standing);
-  row.work = work_of(state);
-  if (state.raft() == nullptr) return row;
-  row.snapshot = number(state.store().snapshot().value);
-  row.applied = number(state.applied_index().value);
-  row.durable = number(state.durable_index().value);
-  row.keys = number(state.replica().records().size());
-  return row;
-}
+Columns::Columns(const Columns& other, const scenario::Scenario& scenario, std::size_t steps_done)
+    : scenario_(scenario),
+      data_(other.data_),
+      seen_(other.seen_),
+      next_step_(steps_done),
+      messages_(other.messages_),
+      calls_(other.calls_) {}
 
 void Columns::event(const World& world, const StepRecord& record) {
   if (const auto& numbers = world.replay().numbers(); !numbers.empty() && data_.events() == 0) {
@@ -144,7 +66,7 @@ void Columns::event(const World& world, const StepRecord& record) {
   }
   event.weight = weight_of(record, event);
   data_.add(event);
-  note_messages(record, event);
+  messages_.observe(world, record, event, data_);
   note_call(record);
   if (!record.node.nobody()) {
     note_log(world, record);
@@ -171,6 +93,24 @@ void Columns::say(const World& world, std::string_view text) {
 void Columns::touched(const World& world) {
   data_.end_event();
   note_world(world);
+  messages_.follow_holds(world, data_);
+}
+
+void Columns::ended(const World& world) {
+  if (!shows_copy_) touched(world);
+  messages_.end(world, data_);
+}
+
+/// One event stands for the whole trial.
+void Columns::failed_in_trial(const World* copy) {
+  in_trial_ = true;
+  shows_copy_ = copy != nullptr;
+  if (copy == nullptr) return;
+  data_.add({.microseconds = static_cast<u64>(copy->now().value) / 1000,
+             .kind = std::variant_size_v<Happening>,
+             .text = "the trial on a copy of the cluster has led to this state"});
+  note_world(*copy);
+  for (const NodeId node : copy->nodes()) note_entries(*copy, node, {}, LogIndex{UINT32_MAX});
 }
 
 void Columns::note_world(const World& world) {
@@ -199,17 +139,30 @@ void Columns::note_files(const World& world, NodeId node) {
 }
 
 void Columns::note_node(const World& world, NodeId node) {
-  const story::Actor actor = story::actor_of(world, node);
-  SNOWFLK_ASSERT(actor.state != nullptr || actor.protocol != nullptr);
-  NodeRow row = actor.state != nullptr ? row_of(*actor.state, actor.standing)
-                                       : row_of_protocol(*actor.protocol, actor.standing);
-  if (!world.is_up(node)) row.work = 0;
-  if (actor.raft) {
-    row.vote = data_.lane(actor.raft->vote);
-    row.leader = data_.lane(actor.raft->leader);
-  }
-  data_.set_node(data_.lane(node), row);
+  const u8 lane = data_.lane(node);
+  const NodeFacts facts = facts_of(world, node, data_);
+  data_.set_node(lane, facts);
   note_timer(world, node);
+  const std::array<u32, 3> keys_from{facts.applied, facts.keys, facts.standing};
+  if (std::exchange(seen_[lane].keys_from, keys_from) != keys_from) {
+    data_.set_keys(lane, keys_of(world.host(node)));
+  }
+}
+
+void Columns::note_entries(const World& world, NodeId node, LogIndex first, LogIndex last) {
+  const story::Actor actor = story::actor_of(world, node);
+  if (!actor.raft) return;
+  const raft::Log& log = *actor.raft->log;
+  last = std::min(last, log.last_index());
+  for (LogIndex index = std::max(first, log.first_index()); index <= last; index = index.next()) {
+    const u32 term = number(log.term_at(index).value);
+    if (index.value > kCommandsShown) {
+      data_.set_entry(data_.lane(node), number(index.value), term);
+    } else {
+      data_.set_command(data_.lane(node), number(index.value), term,
+                        story::phrase_entry(actor, index));
+    }
+  }
 }
 
 void Columns::note_log(const World& world, const StepRecord& record) {
@@ -217,16 +170,7 @@ void Columns::note_log(const World& world, const StepRecord& record) {
   if (!raft) return;
   const raft::Log& log = *raft->log;
   const auto note = [&](LogIndex first, LogIndex last) {
-    for (LogIndex index = first; index <= last && index <= log.last_index(); index = index.next()) {
-      const u32 term = number(log.term_at(index).value);
-      if (index.value > kCommandsShown) {
-        data_.set_entry(data_.lane(record.node), number(index.value), term);
-      } else {
-        const story::Actor actor = story::actor_of(world, record.node);
-        data_.set_command(data_.lane(record.node), number(index.value), term,
-                          story::phrase_entry(actor, index));
-      }
-    }
+    note_entries(world, record.node, first, last);
   };
   if (!std::exchange(seen_[data_.lane(record.node)].has_log, true)) {
     return note(log.first_index(), log.last_index());
@@ -239,28 +183,6 @@ void Columns::note_log(const World& world, const StepRecord& record) {
     const auto* appended =
         of_raft == nullptr ? nullptr : std::get_if<raft::EntriesAppended>(of_raft);
     if (appended != nullptr) note(appended->first, appended->first + (appended->count - 1));
-  }
-}
-
-/// Only at the end it is known which messages never arrived.
-void Columns::note_messages(const StepRecord& record, const Event& event) {
-  first_sent_.push_back(sent_.size());
-  for (std::size_t at = 0; at < record.notes.size(); ++at) {
-    const node::Send& send = record.effects->sends[at];
-    Sent sent;
-    sent.event = data_.events();
-    sent.to = static_cast<u8>(send.to.value);
-    sent.message = place_of(send.frame);
-    sent.fate = static_cast<u8>(record.notes[at].fate);
-    sent_.push_back(sent);
-  }
-  if (event.peer == 0 || event.before == 0 || event.before >= data_.events()) return;
-  const std::size_t cause = data_.events() - event.before;
-  for (std::size_t at = first_sent_[cause]; at < first_sent_[cause + 1]; ++at) {
-    Sent& sent = sent_[at];
-    if (sent.arrived || sent.to != event.node || sent.message != event.message) continue;
-    sent.arrived = true;
-    return;
   }
 }
 
@@ -297,16 +219,18 @@ void Columns::note_call(const StepRecord& record) {
 }
 
 std::string Columns::finish(std::string_view about) {
-  for (const Sent& sent : sent_) {
-    if (!sent.arrived) data_.add_lost(sent);
-  }
+  messages_.finish(data_);
   data_.set_calls(std::move(calls_));
   static constexpr auto kKinds = names_of(std::type_identity<Happening>{});
   std::vector<std::string_view> messages = message_names();
   if (const AnyProtocol* raft = scenario_.raft) {
     messages.insert(messages.end(), raft->messages.begin(), raft->messages.end());
   }
-  return data_.pack(about, {.kinds = kKinds, .messages = messages});
+  std::vector<std::string_view> kinds{kKinds.begin(), kKinds.end()};
+  kinds.emplace_back("trial");
+  std::string members{about};
+  if (in_trial_) members += R"(,"in_trial":true)";
+  return data_.pack(members, {.kinds = kinds, .messages = messages});
 }
 
 }  // namespace snowflk::sim::page

@@ -58,8 +58,8 @@ class Packer {
     }
     add(name, column);
   }
-  template <class Row, class T>
-  void add(std::string_view name, const std::vector<Row>& rows, T Row::* member) {
+  template <class Base, std::derived_from<Base> Row, class T>
+  void add(std::string_view name, const std::vector<Row>& rows, T Base::* member) {
     std::vector<T> column;
     column.reserve(rows.size());
     for (const Row& row : rows) column.push_back(row.*member);
@@ -104,6 +104,59 @@ void pack_rows(Packer& packer, const std::vector<std::vector<NodeRow>>& rows) {
   packer.add("row_vote", rows, &NodeRow::vote);
   packer.add("row_leader", rows, &NodeRow::leader);
   packer.add("row_work", rows, &NodeRow::work);
+  packer.add("row_lease", rows, &NodeRow::lease);
+  packer.add("row_voters", rows, &NodeRow::voters);
+  packer.add("row_outgoing", rows, &NodeRow::outgoing);
+  packer.add("row_learners", rows, &NodeRow::learners);
+  packer.add("row_votes", rows, &NodeRow::votes);
+  packer.add("row_transferee", rows, &NodeRow::transferee);
+}
+
+template <class Row>
+void pack_messages(Packer& packer, const std::string& table, const std::vector<Row>& rows) {
+  packer.add(table + "_event", rows, &MessageRow::event);
+  packer.add(table + "_text", rows, &MessageRow::text);
+  packer.add(table + "_to", rows, &MessageRow::to);
+  packer.add(table + "_message", rows, &MessageRow::message);
+  packer.add(table + "_answer", rows, &MessageRow::answer);
+  packer.add(table + "_entries", rows, &MessageRow::entries);
+}
+
+void pack_rows(Packer& packer, const std::vector<LostRow>& rows) {
+  pack_messages(packer, "lost", rows);
+  packer.add("lost_us", rows, &LostRow::microseconds);
+  packer.add("lost_fate", rows, &LostRow::fate);
+  packer.add("lost_remains", rows, &LostRow::remains);
+}
+
+void pack_rows(Packer& packer, const std::vector<WaitRow>& rows) {
+  pack_messages(packer, "wait", rows);
+  packer.add("wait_from", rows, &WaitRow::from);
+  packer.add("wait_from_note", rows, &WaitRow::from_note);
+  packer.add("wait_until", rows, &WaitRow::until);
+  packer.add("wait_until_note", rows, &WaitRow::until_note);
+}
+
+void pack_rows(Packer& packer, const std::vector<std::vector<ProgressRow>>& rows) {
+  packer.add("progress_event", rows, &ProgressRow::event);
+  packer.add("progress_next", rows, &ProgressRow::next);
+  packer.add("progress_match", rows, &ProgressRow::match);
+  packer.add("progress_peer", rows, &ProgressRow::peer);
+}
+
+void pack_rows(Packer& packer, const std::vector<std::vector<KeyRow>>& rows) {
+  packer.add("key_event", rows, &KeyRow::event);
+  packer.add("key_name", rows, &KeyRow::name);
+  packer.add("key_value", rows, &KeyRow::value);
+  packer.add("key_deadline", rows, &KeyRow::deadline);
+}
+
+void pack_rows(Packer& packer, const std::vector<std::vector<FileRow>>& rows) {
+  packer.add("file_event", rows, &FileRow::event);
+  packer.add("file_note", rows, &FileRow::note);
+  packer.add("file_name", rows, &FileRow::name);
+  packer.add("file_entry", rows, &FileRow::entry);
+  packer.add("file_state", rows, &FileRow::state);
 }
 
 void write_numbers(trace::JsonWriter& json, std::span<const NodeId> numbers) {
@@ -120,6 +173,10 @@ PageData::PageData(u32 nodes)
       timers_(nodes + 1),
       files_(nodes + 1),
       files_now_(nodes + 1),
+      progress_(nodes + 1),
+      facts_now_(nodes + 1),
+      keys_(nodes + 1),
+      keys_now_(nodes + 1),
       cut_from_(nodes + 1) {}
 
 PageData::PageData(const std::vector<NodeId>& numbers)
@@ -160,7 +217,14 @@ u32 PageData::add(const Event& event) {
   return events();
 }
 
-void PageData::set_node(u32 node, NodeRow row) {
+void PageData::set_node(u32 node, const NodeFacts& facts) {
+  for (std::size_t at = 0; at < facts.progress.size(); ++at) {
+    const ProgressRow& progress = facts.progress[at];
+    if (progress.peer == 0 || progress == facts_now_[node].progress[at]) continue;
+    progress_[node].emplace_back(progress).event = events();
+  }
+  facts_now_[node] = facts;
+  NodeRow row = static_cast<const NodeRow&>(facts);
   row.event = events();
   row.note = note_;
   std::vector<NodeRow>& rows = rows_[node];
@@ -172,6 +236,25 @@ void PageData::set_node(u32 node, NodeRow row) {
     if (rows.back().event == row.event && rows.back().note == row.note) rows.pop_back();
   }
   rows.push_back(row);
+}
+
+void PageData::set_keys(u32 node, std::span<const KeySeen> keys) {
+  std::map<u32, KeyRow> now;
+  for (const KeySeen& key : keys) {
+    const u32 name = id_of(key.name);
+    now[name] = {
+        .event = events(), .name = name, .value = id_of(key.value), .deadline = key.deadline};
+  }
+  std::map<u32, KeyRow>& before = keys_now_[node];
+  for (const auto& [name, row] : before) {
+    if (!now.contains(name)) keys_[node].push_back({.event = events(), .name = name});
+  }
+  for (const auto& [name, row] : now) {
+    if (before[name].value != row.value || before[name].deadline != row.deadline) {
+      keys_[node].push_back(row);
+    }
+  }
+  before = std::move(now);
 }
 
 void PageData::set_entry(u32 node, u32 index, u32 term, u32 count) {
@@ -250,10 +333,13 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   if (!about.empty()) (head += ',') += about;
   write_names(json, "kinds", names.kinds);
   write_names(json, "messages", names.messages);
+  write_names(json, "housekeeping", kHousekeeping);
   write_names(json, "standings", story::Standing::leader);
   write_names(json, "fates", Fate::held);
   write_names(json, "outcomes", Outcome::unknown);
-  write_names(json, "works", Work::full);
+  write_names(json, "works", Work::lies);
+  write_sizes(json, "progress", progress_);
+  write_sizes(json, "keys", keys_);
   write_sizes(json, "timers", timers_);
   write_sizes(json, "files", files_);
   write_sizes(json, "rows", rows_);
@@ -282,15 +368,11 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   packer.add("log_term", logs_, &LogRow::term);
   packer.add("timer_event", timers_, &TimerRow::event);
   packer.add("timer_us", timers_, &TimerRow::microseconds);
-  packer.add("file_event", files_, &FileRow::event);
-  packer.add("file_note", files_, &FileRow::note);
-  packer.add("file_name", files_, &FileRow::name);
-  packer.add("file_entry", files_, &FileRow::entry);
-  packer.add("file_state", files_, &FileRow::state);
-  packer.add("lost_event", lost_, &LostRow::event);
-  packer.add("lost_to", lost_, &LostRow::to);
-  packer.add("lost_message", lost_, &LostRow::message);
-  packer.add("lost_fate", lost_, &LostRow::fate);
+  pack_rows(packer, files_);
+  pack_rows(packer, progress_);
+  pack_rows(packer, keys_);
+  pack_rows(packer, lost_);
+  pack_rows(packer, waits_);
   packer.add("cut_event", cuts_, &CutRow::event);
   packer.add("cut_note", cuts_, &CutRow::note);
   packer.add("cut_from", cuts_, &CutRow::from);

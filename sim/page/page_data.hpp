@@ -6,6 +6,7 @@
 // without stepping through those before it.
 #pragma once
 
+#include <array>
 #include <map>
 #include <span>
 #include <string>
@@ -14,17 +15,26 @@
 
 #include "core/base/describe.hpp"
 #include "core/base/types.hpp"
+#include "core/raft/quorum.hpp"
 
 namespace snowflk::sim::page {
 
 /// Added to the kind of an event that is a fault.
 inline constexpr u8 kFault = 0x80;
 
+/// Columns have at most 32 bits.
+inline u32 number(u64 value) { return static_cast<u32>(value); }
+
 /// What a message answers. One of a user's Raft is `opaque`, and so are its entries.
 enum class Answer : u8 { none, granted, refused, opaque };
 
 /// How much an event tells. The stage hides routine, and plays quiet events quickly.
 enum class Weight : u8 { notable, quiet, routine };
+
+/// With these, nodes keep each other informed. They belong to no election, write, read or repair.
+inline constexpr auto kHousekeeping = std::to_array<std::string_view>(
+    {"introduction", "directories", "ping", "room", "compare", "compare_reply", "compared",
+     "acknowledged", "replicates", "report", "type_version", "clock_reading", "clock_probe"});
 
 struct Event {
   u64 microseconds = 0;  // since the run began; never less than that of the event before
@@ -42,8 +52,8 @@ struct Event {
 // A script changes a world between two events. A row of such a change has the earlier event, and in
 // `note` the place of the next note, counted from 1. A row of the event itself has 0 there.
 
-/// What a node does in the background. NodeRow::work has a bit for each.
-SNOWFLK_ENUM(Work, snapshot, merge, install, repair, full);
+/// What a node does in the background, or its disk. NodeRow::work has a bit for each.
+SNOWFLK_ENUM(Work, snapshot, merge, install, repair, full, filled, lies);
 
 /// The state of a node from `event` on.
 struct NodeRow {
@@ -57,11 +67,45 @@ struct NodeRow {
   u32 last = 0;
   u32 snapshot = 0;  // the last index in it
   u32 keys = 0;
+  u32 lease = 0;  // when it ends, in milliseconds since the run began; 0: the node has none
+  // These four are sets of nodes, with the bit id - 1.
+  u16 voters = 0;
+  u16 outgoing = 0;  // the old voters of a joint configuration
+  u16 learners = 0;
+  u16 votes = 0;  // that a candidate has counted
+  u8 transferee = 0;
   u8 standing = 0;  // story::Standing
   u8 vote = 0;
   u8 leader = 0;
   u8 work = 0;
   friend bool operator==(const NodeRow&, const NodeRow&) = default;
+};
+/// What a leader knows of the log of `peer`, from `event` on.
+struct ProgressRow {
+  u32 event = 0;
+  u32 next = 0;
+  u32 match = 0;
+  u8 peer = 0;  // 0: there is no such member
+  friend bool operator==(const ProgressRow&, const ProgressRow&) = default;
+};
+/// A row, and what is stored apart because it changes often.
+struct NodeFacts : NodeRow {
+  std::array<ProgressRow, raft::kMembersMax> progress{};
+  friend bool operator==(const NodeFacts&, const NodeFacts&) = default;
+};
+/// The page shows the keys of a node that has at most so many.
+inline constexpr u32 kKeysShown = 12;
+struct KeySeen {
+  std::string name;
+  std::string value;  // never empty
+  u32 deadline = 0;   // in milliseconds of the log's time, since the run began; 0: it has none
+};
+/// From `event` on, the key has this value.
+struct KeyRow {
+  u32 event = 0;
+  u32 name = 0;   // a text
+  u32 value = 0;  // a text; 0: the key is gone
+  u32 deadline = 0;
 };
 /// From `event` on, the entries from `first` on have this term.
 struct LogRow {
@@ -91,12 +135,28 @@ struct FileRow {
   u32 entry = 0;
   FileState state = FileState::gone;
 };
-/// A message that never arrived.
-struct LostRow {
+/// Stands for the moment of what has not happened by the end of the run.
+inline constexpr u32 kNotYet = UINT32_MAX;
+struct MessageRow {
   u32 event = 0;  // that sent it
+  u32 text = 0;
   u8 to = 0;
   u8 message = 0;
-  u8 fate = 0;  // sim::Fate
+  Answer answer = Answer::none;
+  u8 entries = 0;
+};
+/// A message that has not arrived.
+struct LostRow : MessageRow {
+  u32 microseconds = 0;  // from its sending until it is due or lost
+  u8 fate = 0;           // sim::Fate
+  u8 remains = 0;        // 1: it is still under way at the end of the run, or waits
+};
+/// A script holds this message between two moments.
+struct WaitRow : MessageRow {
+  u32 from = 0;
+  u32 from_note = 0;
+  u32 until = kNotYet;
+  u32 until_note = 0;
 };
 /// From `event` on, `from` does not reach the nodes of this set (bit id - 1).
 struct CutRow {
@@ -138,8 +198,10 @@ class PageData {
   u32 add(const Event& event);
   [[nodiscard]] u32 events() const { return static_cast<u32>(kinds_.size() - 1); }
 
-  /// Adds a row if the state has changed. `row.event` is set to the newest event.
-  void set_node(u32 node, NodeRow row);
+  /// Adds a row if the state has changed.
+  void set_node(u32 node, const NodeFacts& facts);
+  /// `keys`: all that the page shows of the node now.
+  void set_keys(u32 node, std::span<const KeySeen> keys);
   /// `count` entries from `index` on in this node's log have this term from the newest event on.
   void set_entry(u32 node, u32 index, u32 term, u32 count = 1);
   /// The same for one entry, with its command.
@@ -148,13 +210,21 @@ class PageData {
   /// `files`: all that the node has now.
   void set_files(u32 node, std::span<const FileSeen> files);
   void set_cut(u32 from, u16 to);
-  void add_lost(const LostRow& lost) { lost_.push_back(lost); }
+  void set_messages(std::vector<LostRow> lost, std::vector<WaitRow> waits) {
+    lost_ = std::move(lost);
+    waits_ = std::move(waits);
+  }
   void set_calls(std::vector<CallRow> calls) { calls_ = std::move(calls); }
   void add_note(std::string_view text, NoteKind kind, u64 microseconds);
   /// The faults stop here, so the last passage ends here. Only the first call counts.
   void set_healing();
   /// What is set from now on, up to the next event, has changed after the newest event.
   void end_event() { note_ = note_count_ + 1; }
+  /// What new rows have in `note`.
+  [[nodiscard]] u32 note() const { return note_; }
+  [[nodiscard]] u32 notes() const { return note_count_; }
+  /// The number by which rows name this text.
+  u32 id_of(const std::string& text);
 
   /// All columns as bytes: a length u32, a JSON object of that length, and then the numbers of each
   /// column, aligned to 8 bytes. The object has the members of `about` (JSON without its braces), a
@@ -162,8 +232,6 @@ class PageData {
   [[nodiscard]] std::string pack(std::string_view about, const PageNames& names) const;
 
  private:
-  u32 id_of(const std::string& text);
-
   // Of each event. Its number is its place, so each column begins with a zero.
   std::vector<u32> microseconds_{0};  // since the event before
   std::vector<u32> causes_{0};
@@ -183,7 +251,12 @@ class PageData {
   std::vector<std::vector<TimerRow>> timers_;
   std::vector<std::vector<FileRow>> files_;
   std::vector<std::map<u32, FileRow>> files_now_;  // by name
+  std::vector<std::vector<ProgressRow>> progress_;
+  std::vector<NodeFacts> facts_now_;
+  std::vector<std::vector<KeyRow>> keys_;
+  std::vector<std::map<u32, KeyRow>> keys_now_;  // by name
   std::vector<LostRow> lost_;
+  std::vector<WaitRow> waits_;
   std::vector<CutRow> cuts_;
   std::vector<u16> cut_from_;
   std::vector<CallRow> calls_;

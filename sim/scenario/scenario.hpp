@@ -106,11 +106,13 @@ enum class Verb : u8 {
   duplicate,
   exchange,
   hold,
+  intercept,
   release,
   stream_up,
   stream_down,
   by_hand,
   redraw,
+  chaos,
   isolate,
   cut,
   heal,
@@ -192,6 +194,7 @@ struct Step {
   i64 ns = 0;
   Duration by;
   u64 number = 1;
+  u64 sent_in = 0;
   u64 client = 0;
   u64 up_to = 0;
   std::vector<NodeRef> ask;

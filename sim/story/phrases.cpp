@@ -459,7 +459,7 @@ std::string phrase_reply(std::string_view resp) {
     trace::append_quoted(quoted, as_bytes(value), kWordShown);
     return quoted;
   }
-  if (kind == '*') return fmt::format("{} values", first);
+  if (kind == '*') return fmt::format("{} {}", first, first == "1" ? "value" : "values");
   if (kind == '_') return "nil";
   return std::string{first};
 }

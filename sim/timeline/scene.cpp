@@ -78,6 +78,7 @@ NodeScene node_scene(const World& world, NodeId id) {
 }
 
 std::string message_text(const Message& message) {
+  if (message.lost) return {};
   return fmt::format("{} n{} -> n{}{}", frame_name(message.bytes), message.from.value,
                      message.to.value, message.damaged ? ", damaged" : "");
 }

@@ -126,10 +126,22 @@ std::vector<CommandHelp> help_of_runs() {
         {"sim explore --priorities --budget 60s", "Tries unusual orders of events for a minute."}},
        codes_of_runs("no failure was found",
                      {{Exit::unfinished, "the search is not complete; --resume continues it"}})},
+  };
+}
+
+std::vector<CommandHelp> help_of_pages() {
+  return {
       {"sim gallery",
        {{"sim gallery pages", "Writes the pages; begin with pages/index.html."},
         {"sim gallery pages first.json second.json", "Writes pages for scenarios of your own."}},
        {{Exit::pass, "the pages are written"}, kWrongInput, kNoOutput, kSignalled}},
+      {"sim play",
+       {{"sim play", "Writes playground.html."},
+        {"sim play figure8 --page mine.html", "Writes a playground that opens with Figure 8."}},
+       {{Exit::pass, "the page is written"},
+        kWrongInput,
+        {Exit::environment, "the playground is not installed, or the file could not be written"},
+        kSignalled}},
   };
 }
 
@@ -410,9 +422,9 @@ constexpr ValueName kValueNames[] = {
 }  // namespace
 
 const CommandHelp* help_of(std::string_view command) {
-  static const std::vector<CommandHelp> kParts[] = {help_of_program(),   help_of_runs(),
-                                                    help_of_campaigns(), help_of_failures(),
-                                                    help_of_servers(),   help_of_members()};
+  static const std::vector<CommandHelp> kParts[] = {
+      help_of_program(),  help_of_runs(),    help_of_pages(),  help_of_campaigns(),
+      help_of_failures(), help_of_servers(), help_of_members()};
   for (const std::vector<CommandHelp>& part : kParts) {
     const auto found = std::ranges::find(part, command, &CommandHelp::command);
     if (found != part.end()) return &*found;

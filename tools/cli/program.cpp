@@ -24,6 +24,7 @@ Subcommands all_commands() {
       sim_command("tlc", add_sim_tlc, Needs::our_raft),
       with_node("explore", add_sim_explore),
       sim_command("gallery", add_sim_gallery, Needs::our_raft),
+      sim_command("play", add_sim_play, Needs::our_raft),
       sim_command("new", add_sim_new, Needs::our_raft),
       {.name = "serve", .add = add_serve},
       {.name = "demo", .add = add_demo},

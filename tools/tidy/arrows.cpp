@@ -51,7 +51,7 @@ const std::array kLayers{
     Layers{"sim",
            {"base",     "workers", "swarm",    "network", "disk",     "history", "clients",
             "state",    "journal", "protocol", "world",   "check",    "story",   "trace_file",
-            "scenario", "chain",   "search",   "hunt",    "timeline", "page"}},
+            "scenario", "chain",   "search",   "hunt",    "timeline", "page",    "play"}},
     Layers{"sim/world", {"links", "plan", "nodes"}},
     Layers{"sim/check", {"spec", "raft", "node", "clients", "state", "storage", "convergence"}},
     Layers{"sim/scenario", {"syntax"}},

@@ -1,4 +1,4 @@
-// Records the README's animations: the stage plays a lesson of the gallery, in light and in dark.
+// Records the README's animations: a partition in the playground, in light and in dark.
 //
 // usage: SNOWFLK=path/to/snowflk node animation.mjs
 import { execFileSync } from 'node:child_process';
@@ -8,37 +8,40 @@ import { join } from 'node:path';
 import gifenc from 'gifenc';
 import { PNG } from 'pngjs';
 import { launch } from './browser.mjs';
+import { Hand } from './test/play/hand.mjs';
 
-const LESSON = 'election-partition.html';
 const IMAGES = new URL('../../docs/images/', import.meta.url);
-const SIZE = { width: 900, height: 620 };
-const FRAMES_A_CAPTION = 12;
+const SIZE = { width: 1060, height: 640 };
 const [FRAME, READING] = [90, 2200]; // milliseconds
 const BYTES_MAX = 500_000; // Both together stay under 1 MB.
 const CLEAR = 255; // the colour of a pixel that stays as it was
 
-/** In the page: the places among the steps to show, each with its caption if it rests there. */
-function storyboard(frames) {
-  const { cursor } = window.snowflk;
-  const shots = [];
-  cursor.captions.forEach(({ from, event, kind }, caption) => {
-    if (kind !== 'note') return;
-    const [begin, end] = [cursor.placeOf(from), cursor.placeOf(event)];
-    const count = Math.min(frames, Math.floor(end - begin) * 3);
-    for (let at = 1; at < count; ++at) shots.push({ place: begin + ((end - begin) * at) / count });
-    shots.push({ caption });
-  });
-  return shots;
-}
-
-/** In the page. */
-function show({ place, caption }) {
-  const viewer = window.snowflk;
-  const { cursor } = viewer;
-  if (place === undefined) cursor.toCaption(caption);
-  else cursor.toEvent(cursor.steps[Math.floor(place)]);
-  viewer.draw();
-  viewer.stage.draw(cursor, (place ?? 0) % 1, false);
+async function perform(page) {
+  const hand = new Hand(page);
+  const frames = [];
+  const shoot = async (delay = FRAME) =>
+    frames.push({ pixels: PNG.sync.read(await page.screenshot()).data, delay });
+  const playUntil = async (selector) => {
+    while ((await page.locator(selector).count()) === 0) {
+      await hand.pass(0.025);
+      await shoot();
+    }
+  };
+  await hand.rest();
+  await shoot(READING);
+  const leader = await hand.leader();
+  await hand.send('SET x 1');
+  await playUntil('#answer:has-text("OK")');
+  await hand.drawAround(leader, shoot);
+  await hand.send('SET x 2');
+  await playUntil('#note:has-text("has won")');
+  await shoot(READING);
+  await hand.press('Join all links');
+  await playUntil('#answer:has-text("failed")');
+  await shoot(READING);
+  await page.click(`.node[data-node="${leader}"] .body`);
+  await shoot(READING);
+  return frames;
 }
 
 /** Each frame holds only the pixels that differ from the frame before. */
@@ -64,20 +67,13 @@ function encode(frames) {
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'snowflk-animation-'));
-execFileSync(process.env.SNOWFLK, ['sim', 'gallery', folder]);
+execFileSync(process.env.SNOWFLK, ['sim', 'play'], { cwd: folder });
 const browser = await launch('--disable-lcd-text');
 for (const colorScheme of ['light', 'dark']) {
-  const page = await browser.newPage({ viewport: SIZE, colorScheme });
-  await page.goto(`file://${join(folder, LESSON)}`);
-  await page.waitForFunction(() => window.snowflk?.frames.length > 0);
-  await page.addStyleTag({ content: 'header > *, #legend { display: none !important }' });
-  await page.evaluate(() => new Promise(requestAnimationFrame));
-  const frames = [];
-  for (const shot of await page.evaluate(storyboard, FRAMES_A_CAPTION)) {
-    await page.evaluate(show, shot);
-    const pixels = PNG.sync.read(await page.screenshot()).data;
-    frames.push({ pixels, delay: shot.place === undefined ? READING : FRAME });
-  }
+  const page = await browser.newPage({ viewport: SIZE, colorScheme, reducedMotion: 'reduce' });
+  await page.goto(`file://${join(folder, 'playground.html')}`);
+  await page.addStyleTag({ content: '#said, #now, #legend { display: none !important }' });
+  const frames = await perform(page);
   const bytes = encode(frames);
   if (bytes.length > BYTES_MAX) throw new Error(`the animation has ${bytes.length} bytes`);
   writeFileSync(new URL(`stage-${colorScheme}.gif`, IMAGES), bytes);

@@ -1,30 +1,42 @@
-// Writes page.html: the page as one file, with its script and style in it. The program contains
-// this file (tools/CMakeLists.txt), so a machine without node can build everything.
+// Writes a page as one file, with its script and style in it.
 //
-// usage: node build.mjs [OUTPUT]
+// usage: node build.mjs [OUTPUT]            the page of a run [page.html]
+//        node build.mjs OUTPUT WASM BUILD   the playground, with this simulator of this build
+//
+// The program contains page.html (tools/CMakeLists.txt), so a machine without node can build it.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { deflateSync } from 'node:zlib';
+import { bundle, source } from './bundle.mjs';
 
-const here = dirname(fileURLToPath(import.meta.url));
-const { outputFiles } = await build({
-  entryPoints: [join(here, 'src/main.ts')],
-  bundle: true,
-  minify: true,
-  format: 'iife',
-  target: 'es2022',
-  charset: 'ascii',
-  legalComments: 'none',
-  write: false,
-});
-const script = outputFiles[0].text.trim().replaceAll('</script', '<\\/script');
+const PLAYGROUND_BYTES_MAX = 3_000_000;
+
+const [output = source('../page.html'), wasm, build] = process.argv.slice(2);
+const read = (name) => readFileSync(source(name), 'utf8');
+// Either of these would change where a browser takes the script to end.
+const script = (entry) =>
+  bundle(entry, 'iife').replaceAll('</script', '<\\/script').replaceAll('<!--', '\\x3c!--');
+
 // page.css has the colours and the basic rules, so it comes first.
-const sheets = readdirSync(join(here, 'src'), { recursive: true })
-  .filter((name) => name.endsWith('.css') && name !== 'page.css')
+const sheets = readdirSync(source('.'), { recursive: true })
+  .filter((name) => name.endsWith('.css') && name !== 'page.css' && !name.startsWith('play'))
   .sort();
-const style = ['page.css', ...sheets].map((name) => readFileSync(join(here, 'src', name), 'utf8'));
-const page = readFileSync(join(here, 'src/page.html'), 'utf8')
+const style = ['page.css', ...sheets, ...(wasm ? ['play/play.css'] : [])].map(read);
+let page = read('page.html');
+if (wasm) {
+  const simulator = deflateSync(readFileSync(wasm), { level: 9 }).toString('base64');
+  const text = (id, content) => `<script type="text/plain" id="${id}">${content}</script>`;
+  const parts = [
+    `<!--build ${build}-->`,
+    text('worker', script('play/worker.ts')),
+    text('simulator', simulator),
+  ];
+  page = page
+    .replace("script-src 'unsafe-inline'", "$& 'wasm-unsafe-eval'; worker-src blob:")
+    .replace('<script>', (tag) => [...parts, tag].join('\n'));
+}
+page = page
   .replace('/*style*/', () => style.join('').trim())
-  .replace('/*script*/', () => script);
-writeFileSync(process.argv[2] ?? join(here, 'page.html'), page);
+  .replace('/*script*/', () => script(wasm ? 'play/main.ts' : 'main.ts'));
+const bytes = Buffer.byteLength(page);
+if (bytes > PLAYGROUND_BYTES_MAX) throw new Error(`the page has ${bytes} bytes`);
+writeFileSync(output, page);

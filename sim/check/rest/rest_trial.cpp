@@ -15,6 +15,7 @@ void RestTrial::expect(bool holds, std::string_view otherwise) {
   finding_ = Violation{.property = "rest",
                        .kind = ViolationKind::liveness,
                        .sentence = fmt::format("the cluster was at rest, but {}", otherwise)};
+  keep_copy(*finding_);
 }
 
 }  // namespace snowflk::sim

@@ -16,16 +16,16 @@ namespace snowflk::sim {
 
 class WatchedWorld {
  public:
-  /// Borrows checks.judged(), and so do its copies.
+  /// Borrows `checks`, and so do its copies.
   WatchedWorld(const World& world, Checks& checks)
-      : world_(world), checks_(checks), judged_(&checks.judged()) {
+      : world_(world), checks_(checks), of_run_(&checks) {
     checks_.end_power_trials();
     world_.end_digest();
   }
 
   [[nodiscard]] const World& world() const { return world_; }
   [[nodiscard]] ScriptControls controls() { return ScriptControls{world_}; }
-  [[nodiscard]] Judged& judged() const { return *judged_; }
+  [[nodiscard]] Judged& judged() const { return of_run_->judged(); }
   void end_workload() { world_.limit_operations(0); }
   void hasten() { sim::hasten(world_); }
 
@@ -53,11 +53,13 @@ class WatchedWorld {
   /// Sends a command, and waits for its reply in RESP2. Empty: it was not carried out, or not
   /// answered.
   std::string reply_to(NodeId node, const std::vector<std::string_view>& words);
+  /// Keeps this world as it is now, for the page of the failure.
+  void keep_copy(const Violation& violation) const;
 
  private:
   World world_;
   Checks checks_;
-  Judged* judged_;
+  Checks* of_run_;
   bool found_damage_ = false;
   u64 timeouts_now_ = 0;
 };

@@ -86,9 +86,7 @@ bool rests_well(RunState& run) {
     excuse_rest(*why, run.checks.judged());
     return true;
   }
-  run.violation = judge_rest(world, run.checks);
-  if (run.violation) run.say("a trial on a copy of this cluster fails; its events are not shown");
-  return !run.violation;
+  return run.take_trial(judge_rest(world, run.checks));
 }
 
 }  // namespace

@@ -14,11 +14,12 @@ namespace {
 
 constexpr auto kProtocolVerbs = [] {
   using enum Verb;
-  return std::array{none,    run,       until,    expect,  propose,   give_up,      deliver,
-                    drop,    duplicate, exchange, hold,    release,   by_hand,      redraw,
-                    isolate, cut,       heal,     split,   bridge,    ring,         jam,
-                    crash,   power_cut, restart,  pause,   resume,    leave_out,    campaign,
-                    wake,    drift,     jump,     advance, hold_disk, release_disk, finish};
+  return std::array{none,      run,       until,    expect,  propose,   give_up,      deliver,
+                    drop,      duplicate, exchange, hold,    release,   by_hand,      redraw,
+                    isolate,   cut,       heal,     split,   bridge,    ring,         jam,
+                    crash,     power_cut, restart,  pause,   resume,    leave_out,    campaign,
+                    wake,      drift,     jump,     advance, hold_disk, release_disk, finish,
+                    intercept, chaos};
 }();
 
 /// The key of the step that needs whole nodes; empty: none does.

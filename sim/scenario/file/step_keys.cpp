@@ -46,6 +46,7 @@ constexpr std::array kBesideVerbs{
             "Take all messages or disk operations that wait, not only the oldest"},
     StepKey{"number", kTerm, &Step::number,
             "Which message or read, counted from the oldest: 1 is the oldest, 2 the next"},
+    StepKey{"sent_in", kTerm, &Step::sent_in, "Only messages that this event has sent"},
     StepKey{"term", kNumber, &Step::term, "Only messages of this term"},
     StepKey{
         "last_entry", kNumber, &Step::last_entry,

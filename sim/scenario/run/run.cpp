@@ -77,8 +77,7 @@ bool do_rest(RunState& run) {
   const WorldOptions& options = run.world.options();
   if (options.node.connection_trial && options.type == &kv::key_value_type() &&
       run.manner.tries_rest) {
-    run.violation = judge_connections(run.world, run.checks);
-    if (run.violation) return false;
+    if (!run.take_trial(judge_connections(run.world, run.checks))) return false;
   }
   if ((run.scenario->heal || !as_told) && !converge(run)) return false;
   return !as_told || final_claims(run);
@@ -188,6 +187,16 @@ bool RunState::run_for(Duration span) {
 void RunState::fail(ViolationKind kind, std::string property, std::string sentence) {
   violation =
       Violation{.property = std::move(property), .kind = kind, .sentence = std::move(sentence)};
+}
+
+bool RunState::take_trial(Finding finding) {
+  violation = std::move(finding);
+  if (!violation || watcher == nullptr) return !violation;
+  say("a trial on a copy of this cluster fails; its events are not shown");
+  const Checks::FailedCopy& copy = checks.failed_copy();
+  watcher->failed_in_trial(violation->sentence.contains(copy.sentence) ? copy.world.get()
+                                                                       : nullptr);
+  return false;
 }
 
 bool RunState::mistake(const Step& step, std::string_view why) {

@@ -29,6 +29,8 @@ class Watcher {
   /// Called before an event if the script or the healing changed the world since the last one.
   /// Between two such calls only the world's own steps changed it.
   virtual void touched(const World&) {}
+  /// The run fails in a trial on a copy of its world. `copy` is that world then; null: it is gone.
+  virtual void failed_in_trial(const World* /*copy*/) {}
   /// After the last event.
   virtual void ended(const World&) {}
   /// Asked after every event. False: the run ends here, and its violation is kStopped.

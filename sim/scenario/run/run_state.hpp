@@ -40,6 +40,7 @@ struct RunParts {
   std::vector<Order> orders;
   std::size_t steps_done = 0;   // of the script, with the current one
   bool passed_over = false;     // the current step found nothing to act on
+  bool has_had_chaos = false;   // by the verb of that name
   bool exceeds_model = false;   // as in RunResult
   std::vector<UserCall> calls;  // likewise
   // Of a recorded schedule:
@@ -117,6 +118,8 @@ struct RunState : RunParts {
     if (watcher != nullptr) watcher->say(world, text);
   }
   void fail(ViolationKind kind, std::string property, std::string sentence);
+  /// Takes the result of a trial on a copy of the world. False: it is a violation.
+  bool take_trial(Finding finding);
   /// The script asks for something impossible, which says nothing about the core. Returns false. If
   /// the step is optional, or the schedule is recorded, it is skipped, and the result is true.
   bool mistake(const Step& step, std::string_view why);
@@ -137,6 +140,9 @@ void finish(RunState& run);
 
 /// Runs the whole script. False: there is a violation, run.violation.
 bool do_script(RunState& run);
+/// The parts of that: what comes before the first step, and the next step.
+bool begin_script(RunState& run);
+bool do_step(RunState& run, const Step& step);
 /// From now on, what `words` name happens only when the script says so, and all else by itself.
 void take_over(RunState& run, const std::vector<std::string>& words);
 /// Tells the watcher the logs of `nodes`. Equal logs share a line.

@@ -26,23 +26,6 @@ bool act(RunState& run, const Step& step) {
   return row_of(step.verb).act(run, step);
 }
 
-bool do_step(RunState& run, const Step& step) {
-  run.passed_over = false;
-  if (run.scenario->recorded) run.steps_began.push_back(run.world.now());
-  if (!wait_for(run, step)) return false;
-  if (!step.note.empty()) run.say(step.note);
-  if (const std::string text = telling(run, step); !text.empty()) run.say(text);
-  const std::optional<Digest> before = reach_of(run, step);
-  if (!act(run, step)) return false;
-  if (!run.settle()) return false;
-  if (before && !run.passed_over && !run.chaos_is_over && before == reach_of(run, step) &&
-      !run.has_no_effect(step, fmt::format("\"{}\" changes nothing here", name_of(step.verb)))) {
-    return false;
-  }
-  if (run.passed_over) run.steps_passed_over.push_back(run.steps_done - 1);
-  return !run.scenario->comes_to_rest() || come_to_rest(run);
-}
-
 /// The nodes make the snapshots of `start` themselves, so that the checks have seen all entries.
 /// Meanwhile no timer fires.
 bool compact_starting_logs(RunState& run) {
@@ -142,17 +125,38 @@ bool all_orders_came(RunState& run) {
 }
 
 // All nodes are started in the first instant; the script begins after that.
-bool do_script(RunState& run) {
+bool begin_script(RunState& run) {
   const Scenario& scenario = *run.scenario;
   if (scenario.deviations.priorities) run.change().prioritize(*scenario.deviations.priorities);
   if (!scenario.compacted.empty() && !compact_starting_logs(run)) return false;
   if (!scenario.by_hand.empty() && scenario.compacted.empty()) take_over(run, scenario.by_hand);
   if (scenario.recorded) run.controls().dismiss_supervisor();
   if (!scenario.script.empty() && !run.run_for(Duration{0})) return false;
-  if (scenario.comes_to_rest() && !come_to_rest(run)) return false;
-  for (const Step& step : scenario.script) {
+  return !scenario.comes_to_rest() || come_to_rest(run);
+}
+
+bool do_step(RunState& run, const Step& step) {
+  run.steps_done += 1;
+  run.passed_over = false;
+  if (run.scenario->recorded) run.steps_began.push_back(run.world.now());
+  if (!wait_for(run, step)) return false;
+  if (!step.note.empty()) run.say(step.note);
+  if (const std::string text = telling(run, step); !text.empty()) run.say(text);
+  const std::optional<Digest> before = reach_of(run, step);
+  if (!act(run, step)) return false;
+  if (!run.settle()) return false;
+  if (before && !run.passed_over && !run.chaos_is_over && before == reach_of(run, step) &&
+      !run.has_no_effect(step, fmt::format("\"{}\" changes nothing here", name_of(step.verb)))) {
+    return false;
+  }
+  if (run.passed_over) run.steps_passed_over.push_back(run.steps_done - 1);
+  return !run.scenario->comes_to_rest() || come_to_rest(run);
+}
+
+bool do_script(RunState& run) {
+  if (!begin_script(run)) return false;
+  for (const Step& step : run.scenario->script) {
     if (run.chaos_is_over) return true;
-    run.steps_done += 1;
     if (!do_step(run, step)) return false;
   }
   return true;

@@ -35,6 +35,7 @@ std::optional<Digest> reach_of(const RunState& run, const Step& step) {
   const Scenario& scenario = *run.scenario;
   // A random fault may have done the same a moment before, or the step may end one.
   if (scenario.recorded || scenario.swarm || scenario.file.find("faults") != nullptr) return {};
+  if (run.has_had_chaos) return {};
   if (std::ranges::count(kSwitchingVerbs, step.verb) == 0 || !step.at.empty()) return {};
   Digest digest;
   digest.add(run.world.counters().events);

@@ -6,6 +6,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/kv/service.hpp"
+#include "sim/base/user_frame.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/message_traits.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
@@ -95,15 +96,22 @@ u64 the_recorded(const RunState& run, const Step& step, std::span<const u64> num
   return equal != nullptr ? equal->number : counted.value_or(numbers.back());
 }
 
+template <class AnyMessage>
+bool fits_step(const AnyMessage& message, std::string_view kind, const Step& step,
+               std::span<const MessageFilter> filters) {
+  const auto matches = [&](const MessageFilter& filter) {
+    return filter.matches(message.from, message.to, kind);
+  };
+  return (step.sent_in == 0 || step.sent_in == message.cause.value) &&
+         std::ranges::any_of(filters, matches) && has_traits(message.bytes, step);
+}
+
 /// The numbers of all held messages that fit, oldest first.
 std::vector<u64> all_fitting(const RunState& run, const Step& step) {
   const std::vector<MessageFilter> filters = filters_of(run, step);
   std::vector<u64> numbers;
   for (const HeldMessage& message : run.world.links().holds().messages()) {
-    const bool fits = std::ranges::any_of(filters, [&](const MessageFilter& filter) {
-      return filter.matches(message.from, message.to, message.kind);
-    });
-    if (fits && has_traits(message.bytes, step)) numbers.push_back(message.number);
+    if (fits_step(message, message.kind, step, filters)) numbers.push_back(message.number);
   }
   return numbers;
 }
@@ -210,6 +218,22 @@ bool do_hold(RunState& run, const Step& step) {
   return true;
 }
 
+/// A held message does not remember that it is spoiled, so only intact ones count.
+bool do_intercept(RunState& run, const Step& step) {
+  const std::vector<MessageFilter> filters = filters_of(run, step);
+  u64 count = 0;
+  for (const Pending& pending : run.world.schedule().in_order()) {
+    if (pending.kind != EventKind::datagram) continue;
+    const Message& message = run.world.links().network().message(pending.argument);
+    if (message.lost || message.damaged || message.impossible != Impossible::none) continue;
+    if (!fits_step(message, frame_name(message.bytes), step, filters)) continue;
+    if (++count < step.number) continue;
+    run.change().links().intercept(pending.argument);
+    return true;
+  }
+  return run.mistake(step, fmt::format("no such datagram is under way: {}", telling(run, step)));
+}
+
 bool do_release(RunState& run, const Step& step) {
   if (step.word == "any" && step.links.empty()) {
     run.controls().stop_holding_all();
@@ -257,7 +281,7 @@ constexpr std::array kVerbsOfMessages{
             .key = {"deliver", kMessage, &Step::word,
                     "The oldest waiting message of this type arrives now"},
             .may_have = {"link", "newest", "all", "number", "flip", "impossible", "term",
-                         "last_entry", "entries", "granted"},
+                         "last_entry", "entries", "granted", "sent_in"},
             .wrong = wrong_pick,
             .is_fault = [](const Step& step) { return step.flip || !step.impossible.empty(); },
             .tell = tell_message,
@@ -265,7 +289,8 @@ constexpr std::array kVerbsOfMessages{
     VerbRow{
         .verb = Verb::drop,
         .key = {"drop", kMessage, &Step::word, "The oldest waiting message of this type is lost"},
-        .may_have = {"link", "newest", "all", "number", "term", "last_entry", "entries", "granted"},
+        .may_have = {"link", "newest", "all", "number", "term", "last_entry", "entries", "granted",
+                     "sent_in"},
         .wrong = wrong_pick,
         .is_fault = always,
         .tell = tell_message,
@@ -274,7 +299,7 @@ constexpr std::array kVerbsOfMessages{
             .key = {"duplicate", kMessage, &Step::word,
                     "The oldest waiting message of this type arrives now, and a copy of it waits"},
             .may_have = {"link", "newest", "all", "number", "flip", "impossible", "term",
-                         "last_entry", "entries", "granted"},
+                         "last_entry", "entries", "granted", "sent_in"},
             .wrong = wrong_pick,
             .is_fault = always,
             .tell = tell_message,
@@ -291,6 +316,13 @@ constexpr std::array kVerbsOfMessages{
             .may_have = {"link"},
             .tell = tell_message,
             .act = do_hold},
+    VerbRow{.verb = Verb::intercept,
+            .key = {"intercept", kMessage, &Step::word,
+                    "Of the datagrams of this type that are under way, the next to arrive waits"},
+            .may_have = {"link", "number", "term", "last_entry", "entries", "granted", "sent_in"},
+            .wrong = wrong_pick,
+            .tell = tell_message,
+            .act = do_intercept},
     VerbRow{.verb = Verb::release,
             .key = {"release", kMessage, &Step::word,
                     "Messages of this type wait no longer, and those that waited arrive"},

@@ -84,6 +84,12 @@ std::optional<ParseError> wrong_until(const StepText& text) {
   return text.error("as", "\"until\" can have \"as\" only if it waits for \"leader\"");
 }
 
+std::optional<ParseError> wrong_chaos(const StepText& text) {
+  const Duration every = text.step.span;
+  if (every == Duration{0} || (every >= milliseconds(1) && every <= seconds(3600))) return {};
+  return text.error("chaos", "expected 0s, or a duration from 1ms to 1h");
+}
+
 /// The nodes whose logs are named in `claims`.
 std::vector<NodeId> nodes_of_logs(const RunState& run, const std::vector<Claim>& claims) {
   std::vector<NodeId> nodes;
@@ -147,6 +153,25 @@ std::span<const VerbRow> verbs_of_time() {
               .act =
                   [](RunState& run, const Step& step) {
                     run.change().fork(step.seed);
+                    return true;
+                  }},
+      VerbRow{.verb = Verb::chaos,
+              .key = {"chaos", kDuration, &Step::span,
+                      "From now on, random crashes, power cuts, pauses and partitions come at this "
+                      "mean interval, and no other class of faults does. 0s: none comes"},
+              .wrong = wrong_chaos,
+              .is_fault = [](const Step& step) { return step.span != Duration{0}; },
+              .tell =
+                  [](const RunState&, const Step& step) {
+                    return step.span == Duration{0}
+                               ? std::string{"no new random fault comes"}
+                               : fmt::format("a random fault comes every {}", print(step.span));
+                  },
+              .act =
+                  [](RunState& run, const Step& step) {
+                    run.has_had_chaos = true;
+                    World& world = run.change();
+                    world.faults().set_chaos(step.span, world.schedule());
                     return true;
                   }},
   };

@@ -165,7 +165,8 @@ void drive(World& world, Host& at, const node::Input& input, StepBuffers& buffer
   if (raft != nullptr && world.membership().observe(*raft)) redirect_clients(world);
   const WorldOptions& options = world.options();
   if (options.raft != nullptr && !world.violation()) watch_user_raft(world, at, effects);
-  if (options.faults.aimed_every != Duration{0} && !world.healed()) aim_fault(world, at, effects);
+  const Duration aimed_every = world.faults().options().aimed_every;
+  if (aimed_every != Duration{0} && !world.healed()) aim_fault(world, at, effects);
   // A Halt ends the incarnation, unless a trap does it already.
   if (effects.halt.empty() || world.lives().has_sprung()) return;
   world.lives().halt(at, effects.halt.front().kind, world.surroundings());

@@ -31,6 +31,16 @@ void Links::hold(NodeId from, const node::Send& sent, EventId cause) {
                           .cause = cause});
 }
 
+void Links::intercept(u64 slot) {
+  const Message& message = network_.message(slot);
+  node::Send sent;
+  sent.to = message.to;
+  sent.channel = message.channel;
+  sent.frame = message.bytes;
+  hold(message.from, sent, message.cause);
+  network_.lose(slot);
+}
+
 void Links::deliver_held(u64 held, bool keep_copy, const Spoiling& spoiling, Schedule& schedule) {
   HeldMessage message = holds_.take(held);
   if (message.channel == node::Channel::datagram) {

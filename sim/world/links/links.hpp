@@ -31,6 +31,8 @@ class Links {
   void count_impossible() { network_.count_impossible(); }
   /// See ScriptControls::deliver().
   void deliver_held(u64 held, bool keep_copy, const Spoiling& spoiling, Schedule& schedule);
+  /// The datagram in `slot` is held from now on.
+  void intercept(u64 slot);
 
   // ---- Cuts ----------------------------------------------------------------------------------
 

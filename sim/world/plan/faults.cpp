@@ -47,6 +47,16 @@ void Faults::begin(Schedule& schedule) {
   }
 }
 
+void Faults::set_chaos(Duration every, Schedule& schedule) {
+  schedule.cancel(EventKind::fault);
+  for (const FaultRow& row : kFaultRows) options_.*row.every = Duration{0};
+  // Four classes share the rate. Three of them count for each node.
+  options_.partition_every = every * 4;
+  options_.process_crash_every = options_.machine_crash_every = options_.pause_every =
+      every * 4 * i64{nodes_};
+  begin(schedule);
+}
+
 void Faults::schedule_next(FaultClass kind, Schedule& schedule) {
   const Duration mean = interval(kind);
   if (mean == Duration{0}) return;

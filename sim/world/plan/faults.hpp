@@ -50,6 +50,8 @@ class Faults {
   void begin(Schedule& schedule);
   /// Later draws come from other streams (Prng::fork). Which disks may be damaged does not change.
   void fork(u64 number);
+  /// What the verb `chaos` does.
+  void set_chaos(Duration every, Schedule& schedule);
   /// No more faults come.
   void stop() { stopped_ = true; }
   /// Draws the fault of EventKind::fault with `argument`, and schedules the next of its class.

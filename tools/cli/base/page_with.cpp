@@ -7,7 +7,6 @@
 namespace snowflk::tools {
 namespace {
 
-constexpr std::string_view kPlaceOfRun = "<!--run-->";
 constexpr std::string_view kPlaceOfSecond = "<!--second-->";
 
 std::string deflated(const std::string& bytes) {
@@ -40,8 +39,7 @@ std::string as_base64(std::string_view bytes) {
 
 }  // namespace
 
-std::string page_with(const std::string& run) {
-  const std::string_view page = viewer_page();
+std::string page_with(const std::string& run, std::string_view page) {
   const std::size_t place = page.find(kPlaceOfRun);
   SNOWFLK_ASSERT(place != page.npos);
   std::string whole{page.substr(0, place)};

@@ -6,11 +6,13 @@
 
 namespace snowflk::tools {
 
-/// The page without a run. The comment <!--run--> marks where a run is inserted.
+inline constexpr std::string_view kPlaceOfRun = "<!--run-->";
+
+/// The page without a run.
 std::string_view viewer_page();
 
-/// The page with `run`, the result of PageData::pack().
-std::string page_with(const std::string& run);
+/// The page with `run`, the result of PageData::pack(). The playground takes a scenario instead.
+std::string page_with(const std::string& run, std::string_view page = viewer_page());
 
 /// `page` with a second run, which is taken from the page `other`.
 std::string with_second_run(std::string page, std::string_view other);

@@ -31,7 +31,14 @@ KeyBox::Said said_in(const NodeAnswer& answer) {
 KeyBox::Said value_at(const NodeView& node, const std::string& key) {
   auto connection = connect_to_node(node);
   if (!connection) return {.outcome = sim::Outcome::failed, .text = connection.error().text};
-  return said_in(connection->call({"GET", key}, kValuePatience));
+  KeyBox::Said said = said_in(connection->call({"GET", key}, kValuePatience));
+  if (said.outcome != sim::Outcome::ok || !said.text) return said;
+  constexpr i64 kShownMsMax = 1'000'000'000'000;
+  const NodeAnswer left = connection->call({"PTTL", key}, kValuePatience);
+  if (left && left->integer > 0) {
+    said.deadline = real::monotonic_now() + milliseconds(std::min(left->integer, kShownMsMax));
+  }
+  return said;
 }
 
 }  // namespace
@@ -55,7 +62,7 @@ KeyBox::Said KeyBox::ask(const NodeView& node, const std::string& key,
       said_in(recorded_call(recording_, kBoxClient, node.id, *connection, words, kBoxPatience));
   if (value && said.outcome == sim::Outcome::ok) witness_.expect(key, value);
   const std::lock_guard lock{mutex_};
-  if (values_.key != key) values_ = {.key = key, .by_node = {}};
+  if (values_.key != key || value) values_ = {.key = key, .by_node = {}};
   asks_ += 1;
   for (u32 id = 1; id <= kDemoNodesMax && !readers_.contains(id); ++id) {
     readers_[id] =
@@ -80,6 +87,10 @@ void KeyBox::keep_reading(const std::stop_token& stop, NodeId id) {
     if (node == nodes.end()) continue;
     std::unique_lock lock{mutex_};
     const bool may_differ = (*node != read || !answered) && real::monotonic_now() >= next;
+    // The next read may take long. Until then, the last value would seem to be the current one.
+    if (answered && (node->cut_off != read.cut_off || node->leader != read.leader)) {
+      values_.by_node.erase(id.value);
+    }
     if (node->stands_still()) {
       values_.by_node.erase(id.value);
       answered = false;
@@ -92,7 +103,7 @@ void KeyBox::keep_reading(const std::stop_token& stop, NodeId id) {
       const Said said = value_at(*node, key);
       answered = said.outcome == sim::Outcome::ok;
       lock.lock();
-      if (values_.key == key) values_.by_node[id.value] = said;
+      if (asks_ == read_asks) values_.by_node[id.value] = said;
     }
   }
 }

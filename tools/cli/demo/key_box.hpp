@@ -18,7 +18,8 @@ class KeyBox {
   struct Said {
     sim::Outcome outcome = sim::Outcome::pending;
     std::optional<std::string>
-        text{};  // the value, "OK" or an error; nothing: there is no such key
+        text{};                 // the value, "OK" or an error; nothing: there is no such key
+    Instant deadline = kNever;  // of the key
   };
   struct Values {
     std::optional<std::string> key;

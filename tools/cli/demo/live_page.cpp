@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "real/os/clock.hpp"
 #include "tools/cli/base/viewer_page.hpp"
 #include "tools/cli/demo/node_actions.hpp"
 
@@ -22,8 +23,12 @@ HttpResponse json_response(const nlohmann::json& object) {
 }
 
 nlohmann::json json_of(const KeyBox::Said& said) {
-  return {{"outcome", name_of(said.outcome)},
-          {"text", said.text ? nlohmann::json(*said.text) : nlohmann::json{}}};
+  nlohmann::json json{{"outcome", name_of(said.outcome)},
+                      {"text", said.text ? nlohmann::json(*said.text) : nlohmann::json{}}};
+  if (said.deadline != kNever) {
+    json["expires_in_ms"] = (said.deadline - real::monotonic_now()).value / 1'000'000;
+  }
+  return json;
 }
 
 std::optional<std::string> parameter(const HttpRequest& request, const char* name) {

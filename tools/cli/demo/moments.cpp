@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/page/columns.hpp"
+#include "sim/page/messages.hpp"
 
 namespace snowflk::tools {
 namespace {

@@ -32,7 +32,7 @@ struct Stored {
 };
 
 struct NodeState {
-  sim::page::NodeRow row;
+  sim::page::NodeFacts row;
   u64 election = 0;  // when its timer runs out, in microseconds like events; 0: it does not run
   bool cut_off = false;
   std::shared_ptr<const Stored> stored = std::make_shared<Stored>();

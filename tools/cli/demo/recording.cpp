@@ -95,6 +95,10 @@ void Recording::take(const Sample& sample) {
   const bool turns = sample.row.standing != state.row.standing;
   if (sample.row.first != 0) {
     state.row = sample.row;
+    if (sample.lease != kLongAgo) {
+      state.row.lease =
+          static_cast<u32>(std::min<u64>(microseconds_of(sample.lease) / 1000, sim::page::kNotYet));
+    }
     Stored stored{.terms = {sample.terms.begin(), sample.terms.begin() + sample.term_count},
                   .files = {sample.files.begin(), sample.files.begin() + sample.file_count}};
     if (stored != *state.stored) state.stored = std::make_shared<Stored>(std::move(stored));

@@ -6,6 +6,7 @@
 
 #include "tools/cli/base/html.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/gallery/playground_file.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -121,11 +122,16 @@ std::string file_url(std::string_view file) {
   return url;
 }
 
-std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view left_out) {
+std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view left_out,
+                          bool has_playground) {
   std::string index{kIndexHead};
   if (!pages.empty() && pages.front().listed->lesson != 0) {
     index += fmt::format("<a class=\"start\" href=\"{}\">Begin the course</a>\n",
                          file_url(pages.front().file));
+  }
+  if (has_playground) {
+    index +=
+        fmt::format("<a class=\"start\" href=\"{}\">Open the playground</a>\n", kPlaygroundFile);
   }
   index += "</header>\n<main>\n";
   std::vector<std::string> headings;

@@ -19,6 +19,7 @@ struct GalleryPage {
 std::string file_url(std::string_view file);
 
 /// `left_out` is a sentence for the end of the index, or empty.
-std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view left_out);
+std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view left_out,
+                          bool has_playground);
 
 }  // namespace snowflk::tools

@@ -16,6 +16,7 @@
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/gallery/gallery_index.hpp"
+#include "tools/cli/gallery/playground_file.hpp"
 #include "tools/cli/run/lesson_page.hpp"
 
 namespace snowflk::tools {
@@ -31,7 +32,7 @@ struct GalleryArguments {
 /// Names the file of each page: "replication-figure8.html". A name that is taken gets a number.
 std::vector<GalleryPage> pages_of(const Catalogue& catalogue) {
   std::vector<GalleryPage> pages;
-  std::set<std::string> taken{std::string{kIndexFile}};
+  std::set<std::string> taken{std::string{kIndexFile}, std::string{kPlaygroundFile}};
   for (const Listed& listed : catalogue.listed) {
     const std::string stem = (listed.topic.empty() ? "" : listed.topic + "-") +
                              std::filesystem::path{listed.loaded.name}.stem().string();
@@ -45,7 +46,8 @@ std::vector<GalleryPage> pages_of(const Catalogue& catalogue) {
 }
 
 /// What a page says of its place in the gallery.
-std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at) {
+std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at,
+                        bool has_playground) {
   const Listed& listed = *pages[at].listed;
   std::string text;
   trace::JsonWriter json{text};
@@ -56,6 +58,8 @@ std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at) {
                 fmt::format("{} of {}", listed.lesson, std::ranges::count_if(pages, is_lesson)));
   }
   json.member("index", kIndexFile);
+  if (has_playground)
+    json.member("playground", kPlaygroundFile).member("scenario", listed.loaded.text);
   if (at + 1 < pages.size()) {
     const GalleryPage& next = pages[at + 1];
     json.key("next").begin_object();
@@ -72,12 +76,17 @@ Exit run(const GalleryArguments& arguments) {
   const std::filesystem::path directory{arguments.directory};
   std::error_code created;  // if it fails, writing a page says why
   std::filesystem::create_directories(directory, created);
+  const auto playground = read_playground();
+  if (playground) {
+    if (const auto problem = write_file(directory / kPlaygroundFile, *playground))
+      return refuse(*problem);
+  }
   std::vector<GalleryPage> pages = pages_of(*catalogue);
   for (std::size_t at = 0; at < pages.size(); ++at) {
     const Listed& listed = *pages[at].listed;
     RunFiles files;
-    files.push_back(
-        lesson_page_file((directory / pages[at].file).string(), lesson_json(pages, at)));
+    files.push_back(lesson_page_file((directory / pages[at].file).string(),
+                                     lesson_json(pages, at, playground.has_value())));
     std::optional<Thumbnail> thumbnail;
     if (listed.lesson != 0) thumbnail.emplace(listed.loaded.scenario, listed.motif);
     Finished done;
@@ -89,7 +98,8 @@ Exit run(const GalleryArguments& arguments) {
   }
   const std::string index = (directory / kIndexFile).string();
   const std::string left_out = left_out_sentence(*catalogue);
-  if (const auto problem = write_file(index, gallery_index(pages, left_out))) {
+  if (const auto problem =
+          write_file(index, gallery_index(pages, left_out, playground.has_value()))) {
     return refuse(*problem);
   }
   Output out;

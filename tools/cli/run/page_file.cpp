@@ -22,6 +22,8 @@ class PageFile final : public RunFile {
   }
   void say(const sim::World& world, std::string_view text) override { columns_->say(world, text); }
   void touched(const sim::World& world) override { columns_->touched(world); }
+  void ended(const sim::World& world) override { columns_->ended(world); }
+  void failed_in_trial(const sim::World* copy) override { columns_->failed_in_trial(copy); }
   void finish(const Finished& run) override {
     // Equal runs have equal pages, wherever and however fast they ran.
     Finished told = outcome_ == nullptr ? run : *outcome_;

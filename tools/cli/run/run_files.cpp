@@ -108,6 +108,9 @@ class Watchers final : public sim::scenario::Watcher {
   void say(const sim::World& world, std::string_view text) override {
     for (Watcher* each : all_) each->say(world, text);
   }
+  void failed_in_trial(const sim::World* copy) override {
+    for (Watcher* each : all_) each->failed_in_trial(copy);
+  }
   void touched(const sim::World& world) override {
     for (Watcher* each : all_) each->touched(world);
   }

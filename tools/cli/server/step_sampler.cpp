@@ -9,8 +9,9 @@
 #include <fmt/format.h>
 
 #include "sim/base/command_text.hpp"
-#include "sim/page/columns.hpp"
 #include "sim/page/event_text.hpp"
+#include "sim/page/messages.hpp"
+#include "sim/page/node_facts.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/phrases.hpp"
 
@@ -148,10 +149,11 @@ void StepSampler::after(const node::Node& node, const node::Effects& effects) {
   const bool waits = raft != nullptr && raft->role() != raft::Role::leader;
   const Instant election = waits ? raft->deadline() : kNever;
   const bool refuses = node.phase() == node::Phase::refusing;
-  const sim::page::NodeRow row = sim::page::row_of(
+  const sim::page::NodeFacts row = sim::page::facts_of(
       node, refuses ? sim::story::Standing::refusing : sim::story::standing_of(node));
   const bool turns = last_.node == 0 || row.standing != last_.row.standing;
-  const bool differs = row != last_.row || election != last_.election;
+  const Instant lease = sim::page::lease_end(raft, now_);
+  const bool differs = row != last_.row || lease != last_.lease || election != last_.election;
   if (event.weight == Weight::routine && !turns && !(differs && takes_state())) return;
 
   add_clause(event.text, phrases.text);
@@ -160,6 +162,7 @@ void StepSampler::after(const node::Node& node, const node::Effects& effects) {
   }
   last_ = {.at = now_,
            .election = election,
+           .lease = lease,
            .row = row,
            .node = static_cast<u8>(node.options().self.value),
            .peer = event.peer,

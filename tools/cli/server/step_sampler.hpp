@@ -34,7 +34,8 @@ struct Sample {
 
   Instant at;
   Instant election = kNever;  // when its election timer runs out
-  sim::page::NodeRow row;
+  Instant lease = kLongAgo;   // when its lease ends
+  sim::page::NodeFacts row;
   u8 node = 0;
   // These are the members of sim::page::Event.
   u8 peer = 0;

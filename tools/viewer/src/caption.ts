@@ -4,7 +4,7 @@ import { byId, setText } from './dom.ts';
 import { NOTABLE, type Run } from './run.ts';
 
 /** "n2 gets request vote from n1: term 3; votes for n1 in term 3" */
-function sentenceOf(run: Run, event: number): string {
+export function sentenceOf(run: Run, event: number): string {
   const node = run.node[event] === 0 ? '' : run.nameOf(run.node[event]);
   const [title, text] = [run.titleOf(event).replaceAll('_', ' '), run.partsOf(event).text];
   if (run.peer[event] !== 0) return `${node} gets ${title}${text && `: ${text}`}`;
@@ -28,7 +28,7 @@ function lastNotable(run: Run, event: number): number {
 
 /** `banner` takes the place of the caption, unless it is empty. `paused`: of a live page. */
 export function showCaption(
-  { run, event, caption, stop }: Cursor,
+  { run, event, caption, stop, time }: Cursor,
   banner: string,
   paused: boolean,
 ): void {
@@ -36,12 +36,13 @@ export function showCaption(
   const text = banner || (caption?.text ?? sentenceOf(run, notable));
   // Where a note is true, it has the reader's whole attention.
   const tellsAll = caption ? stop >= 0 && caption.kind !== 'broken' : !banner && notable === event;
+  const isPlaying = run.head.play && time > run.time[event];
   const place = byId('caption');
   place.dataset.kind = caption?.kind ?? (paused ? 'paused' : 'event');
   setText(byId('label'), caption?.label ?? (paused ? 'Paused: the cluster has gone on since' : ''));
   const isNew = byId('note').textContent !== text;
   setText(byId('note'), text);
-  setText(byId('now'), tellsAll ? '' : sentenceOf(run, event));
+  setText(byId('now'), tellsAll ? '' : sentenceOf(run, isPlaying ? notable : event));
   setText(byId('printed'), run.partsOf(event).printed);
   if (isNew) fitCaption();
 }

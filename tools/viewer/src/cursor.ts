@@ -2,12 +2,14 @@
 // The stage and the lanes share it.
 import type { Moment } from './moment.ts';
 import { captionAt, captionsOf, type Caption } from './notes.ts';
-import { after, ROUTINE, type Run } from './run.ts';
+import { after, ROUTINE, type Note, type Run } from './run.ts';
 
 export class Cursor {
   event = 1;
   /** A place in `captions`; -1: none shows. */
   private shown = -1;
+  /** In the playground, the cursor may stand between two events. */
+  private between: number | undefined;
   readonly captions: Caption[];
   private readonly ends: Uint32Array; // the event of each caption
   /** The events that stepping and playing stop at. */
@@ -43,9 +45,14 @@ export class Cursor {
   }
   /** In microseconds since the run began. */
   get time(): number {
-    return this.captions[this.stop]?.time ?? this.run.time[this.event];
+    return this.between ?? this.captions[this.stop]?.time ?? this.run.time[this.event];
   }
   get moment(): Moment {
+    if (this.run.head.play) {
+      const { event, time } = this;
+      const isPast = (note: Note) => note.event <= event && note.time <= time;
+      return { event, notes: this.run.head.notes.filter(isPast).length + 1 };
+    }
     return { event: this.event, notes: this.captions[this.stop]?.notes ?? 0 };
   }
   /** The place of `event` among the steps. A hidden event lies just behind the step before it. */
@@ -61,12 +68,18 @@ export class Cursor {
     return this.next === undefined && (this.stop < 0 || this.stop + 1 === this.ends.length);
   }
 
+  toTime(time: number): void {
+    this.toEvent(this.run.eventAfter(time) - 1);
+    this.between = Math.max(0, Math.min(time, this.run.head.play?.end ?? this.run.end));
+  }
   toEvent(event: number): void {
+    this.between = undefined;
     this.event = Math.max(1, Math.min(this.run.events, event));
     this.shown = captionAt(this.captions, this.ends, this.event);
   }
   toCaption(place: number): void {
     if (this.captions[place] === undefined) return;
+    this.between = undefined;
     this.event = this.ends[place];
     this.shown = place;
   }

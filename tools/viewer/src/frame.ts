@@ -27,13 +27,14 @@ function help(): HTMLElement {
 }
 
 function header(run: Run, key: Buttons, hasSecond: boolean): HTMLElement {
-  const { lesson, live } = run.head;
+  const { lesson, live, play } = run.head;
   const title = element('div', { class: 'row' });
   if (lesson) title.append(element('a', { href: lesson.index }, '‹ All lessons'));
   title.append(element('h1', {}, live ? 'Live cluster' : (lesson?.title ?? run.title)));
   if (lesson?.place) title.append(element('span', { class: 'soft' }, `Lesson ${lesson.place}`));
-  if (run.failed) title.append(element('span', { class: 'verdict failed' }, 'Failed'));
-  else if (!lesson && !live) title.append(element('span', { class: 'verdict passed' }, 'Passed'));
+  if (run.failed && !play) title.append(element('span', { class: 'verdict failed' }, 'Failed'));
+  else if (!lesson && !live && !play)
+    title.append(element('span', { class: 'verdict passed' }, 'Passed'));
   const tools = element(
     'div',
     { class: 'row' },
@@ -45,7 +46,8 @@ function header(run: Run, key: Buttons, hasSecond: boolean): HTMLElement {
       key('S', { id: 'to-stage' }),
       key('L', { id: 'to-lanes' }),
     ),
-    ...(live ? [] : [key('x', { class: 'wide-only' })]),
+    ...(lesson ? [key('a')] : []),
+    ...(live || play ? [] : [key('x', { class: 'wide-only' })]),
     key('t'),
     key('?', { class: 'wide-only' }),
   );
@@ -68,7 +70,9 @@ function transport(run: Run, key: Buttons): HTMLElement {
       { class: 'row' },
       ...(run.head.live
         ? [following, key('l', { id: 'follow' }), ...steps]
-        : [key('['), ...steps, key(']', { id: 'next-note' })]),
+        : run.head.play
+          ? steps
+          : [key('['), ...steps, key(']', { id: 'next-note' })]),
     ),
     element('span', { id: 'track' }, scrub, element('span', { id: 'ticks' })),
     element('span', { id: 'clock' }),
@@ -77,14 +81,14 @@ function transport(run: Run, key: Buttons): HTMLElement {
   );
 }
 
-export function frame(run: Run, press: (key: string) => void, second?: Run): HTMLElement[] {
+export function frame(run: Run, press: (key: string) => void, hasSecond: boolean): HTMLElement[] {
   const key: Buttons = (name, attributes) => {
     const { button: text, means, shown } = keyNamed(name);
     const title = `${means} (key: ${shown ?? name})`;
     return button(text ?? means, () => press(name), { title, ...attributes });
   };
   return [
-    header(run, key, second !== undefined),
+    header(run, key, hasSecond),
     element(
       'section',
       { id: 'caption', 'aria-label': 'Caption', tabindex: '0' },
@@ -96,7 +100,12 @@ export function frame(run: Run, press: (key: string) => void, second?: Run): HTM
     stageFrame(),
     lanesFrame(['e', 'f', 'v', 'c', 's', '0', 'y'].map((name) => key(name))),
     transport(run, key),
-    element('input', { id: 'other', type: 'file', accept: '.html', hidden: '' }),
+    element('input', {
+      id: 'other',
+      type: 'file',
+      accept: run.head.play ? '.json' : '.html',
+      hidden: '',
+    }),
     help(),
   ];
 }

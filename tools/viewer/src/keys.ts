@@ -1,5 +1,6 @@
 // The keys, and what the help says of them. A new key is a row here.
 import { byId } from './dom.ts';
+import { asLink } from './packing.ts';
 import type { Viewer } from './viewer.ts';
 
 export interface Key {
@@ -8,6 +9,18 @@ export interface Key {
   button?: string; // its short name on the page
   means: string;
   act: (viewer: Viewer) => void;
+}
+
+async function takeOver(viewer: Viewer): Promise<void> {
+  const { playground, scenario } = viewer.run.head.lesson ?? {};
+  if (!playground || !scenario) {
+    viewer.say('This page was written without the playground. See: snowflk sim play');
+    return;
+  }
+  const { moment, time } = viewer.cursor;
+  location.assign(
+    `${playground}#${await asLink(scenario)}&take=${moment.event},${moment.notes},${time}`,
+  );
 }
 
 export const KEYS: Key[] = [
@@ -22,8 +35,20 @@ export const KEYS: Key[] = [
   { press: ',', button: '−', means: 'play slower', act: (v) => v.changeSpeed(0.5) },
   { press: ']', button: 'Note ›', means: 'next note', act: (v) => v.stepCaption(1) },
   { press: '[', button: '‹ Note', means: 'note before', act: (v) => v.stepCaption(-1) },
-  { press: 'PageDown', means: 'next note, for a presenter', act: (v) => v.stepCaption(1) },
+  { press: 'PageDown', means: 'next note, and then the next lesson', act: (v) => v.present() },
   { press: 'PageUp', means: 'note before', act: (v) => v.stepCaption(-1) },
+  {
+    press: 'm',
+    button: 'Messages',
+    means: 'list the messages that are under way',
+    act: (v) => v.stage.listMessages(),
+  },
+  {
+    press: 'a',
+    button: 'Take over from here',
+    means: 'open this moment of a lesson in the playground',
+    act: (v) => void takeOver(v),
+  },
   { press: 'S', button: 'Stage', means: 'show the stage', act: (v) => v.setView('stage') },
   { press: 'L', button: 'Lanes', means: 'show the lanes', act: (v) => v.setView('lanes') },
   {

@@ -244,6 +244,7 @@ export class Lanes {
     const step = Math.max(1, Math.ceil((until - from) / MARKS_MAX));
     const path = new Path2D();
     for (let at = from; at < until; at += step) {
+      if (run.column('lost_remains')[at]) continue;
       const event = events[at];
       const x = this.xOf(this.axis.at(event), window);
       const y = this.laneOf(run.node[event]);

@@ -1,12 +1,10 @@
 // Reads the run that is in this file, and shows it. Without one, a file can be opened.
-import { byId, element } from './dom.ts';
-import { frame } from './frame.ts';
 import { historyOf } from './history/data.ts';
 import { showHistory } from './history/view.ts';
-import { keyNamed } from './keys.ts';
 import { startLive } from './live/live.ts';
 import { Unreadable, unpack, type Run } from './run.ts';
-import { Viewer } from './viewer.ts';
+import { complain, onFile, showRun, takeText } from './start.ts';
+import type { Viewer } from './viewer.ts';
 
 /** The run in another page of this kind. */
 async function readPage(file: File): Promise<Run> {
@@ -20,17 +18,10 @@ async function readPage(file: File): Promise<Run> {
   return unpack(packed);
 }
 
-function complain(error: unknown): void {
-  const text =
-    error instanceof Unreadable ? error.message : `This page cannot show the run: ${String(error)}`;
-  byId('page').replaceChildren(element('p', { class: 'message', role: 'alert' }, text));
-}
-
 let viewer: Viewer | undefined;
 
 /** Compares the run in `file` with the one that is shown; shows it, if there is none. */
-async function take(file: File | undefined): Promise<void> {
-  if (!file) return;
+async function take(file: File): Promise<void> {
   try {
     const run = await readPage(file);
     if (viewer && historyOf(run)) viewer.say(`${file.name} shows a history, not a run.`);
@@ -44,27 +35,12 @@ async function take(file: File | undefined): Promise<void> {
 
 /** `second`: another run in this page, to which the reader can change, and back. */
 function show(run: Run, second?: Run): Viewer {
-  const press = (name: string) => viewer && keyNamed(name).act(viewer);
-  byId('page').replaceChildren(...frame(run, press, second));
-  document.title = run.head.live ? 'snowflk demo' : (run.head.lesson?.title ?? run.title);
-  const other = byId<HTMLInputElement>('other');
-  other.addEventListener('change', () => take(other.files?.[0]));
   const changeTo = (next: Run) => {
-    viewer?.end();
     history.replaceState(null, '', '#'); // It leads to an event of the other run.
     show(next, run);
   };
-  viewer = new Viewer(run, second && (() => changeTo(second)));
-  Object.assign(window, { snowflk: viewer }); // for tests
+  viewer = showRun(run, viewer, second && (() => changeTo(second)));
   return viewer;
-}
-
-/** What the program has put into this element; empty: nothing. */
-function takeText(id: string): string {
-  const place = byId(id);
-  const text = (place.textContent ?? '').trim();
-  place.remove(); // Its text would stay in memory.
-  return text.startsWith('<!--') ? '' : text;
 }
 
 async function begin(): Promise<void> {
@@ -79,9 +55,5 @@ async function begin(): Promise<void> {
   if (!showHistory(run)) show(run, second === '' ? undefined : await unpack(second));
 }
 
-addEventListener('dragover', (event) => event.preventDefault());
-addEventListener('drop', (event) => {
-  event.preventDefault();
-  void take(event.dataTransfer?.files[0]);
-});
+onFile(take);
 begin().catch(complain);

@@ -21,6 +21,12 @@ export interface NodeState {
   last: number;
   snapshot: number;
   keys: number;
+  voters: number[]; // empty: not known
+  outgoing: number[]; // the old voters, during a change
+  learners: number[];
+  votes: number[]; // that a candidate has counted
+  transferee: number;
+  lease: number; // when it ends, in milliseconds
   work: string[];
   /** It changed with this very event. */
   changed: boolean;
@@ -86,6 +92,12 @@ export function nodesAt(run: Run, at: Moment | number): NodeState[] {
       last: number('last'),
       snapshot: number('snapshot'),
       keys: number('keys'),
+      voters: membersOf(number('voters')),
+      outgoing: membersOf(number('outgoing')),
+      learners: membersOf(number('learners')),
+      votes: membersOf(number('votes')),
+      transferee: number('transferee'),
+      lease: number('lease'),
       work: run.head.works.filter((_, bit) => (number('work') >> bit) & 1),
       changed: row >= 0 && number('event') === moment.event,
       cutOffFrom: membersOf(cuts[node]),
@@ -113,8 +125,9 @@ export function timerAt(run: Run, node: number, event: number, time: number): nu
   const row = after(events, event, from, run.timerStart[node + 1]) - 1;
   let length = row < from ? 0 : run.column('timer_us')[row];
   if (length === 0) return 0;
-  // A script may fire a timer early, or hold it beyond its time.
   const begun = run.time[events[row]];
+  if (run.head.play) return Math.max(0, 1 - (time - begun) / length);
+  // A script may fire a timer early, or hold it beyond its time.
   const ends = row + 1 < run.timerStart[node + 1] ? events[row + 1] : run.events;
   const lasts = run.time[ends] - begun;
   if (run.kindOf(ends) === 'input_given') length = Math.max(1, lasts);
@@ -123,7 +136,7 @@ export function timerAt(run: Run, node: number, event: number, time: number): nu
 }
 
 /** A newcomer gives up its vote for the term in which it joins. It stores that as its own. */
-export function hasNoVote(run: Run, { node, vote, term }: NodeState): boolean {
+export function hasJustJoined(run: Run, { node, vote, term }: NodeState): boolean {
   if (vote !== node) return false;
   const [standings, terms] = [run.column('row_standing'), run.column('row_term')];
   const names = (rows: number[]) => rows.map((row) => run.head.standings[standings[row]]);
@@ -131,6 +144,61 @@ export function hasNoVote(run: Run, { node, vote, term }: NodeState): boolean {
   const inTerm = names(turns.filter((row) => terms[row] === term));
   if (inTerm.includes('candidate') || inTerm.includes('leader')) return false;
   return names(turns).some((name) => name === 'learner' || name === 'waiting');
+}
+
+/** The leader of the latest term. */
+export function leaderAmong(states: NodeState[]): NodeState | undefined {
+  return states.filter(({ standing }) => standing === 'leader').sort((a, b) => b.term - a.term)[0];
+}
+
+/** The node whose configuration counts: the leader, or else the one with the longest log. */
+export function bestInformed(states: NodeState[]): NodeState {
+  return leaderAmong(states) ?? states.reduce((a, b) => (b.last > a.last ? b : a));
+}
+
+export type Progress = Map<number, { next: number; match: number }>;
+
+/** What a leader knows of the log of each other member. Empty for other nodes. */
+export function progressAt(run: Run, state: NodeState | undefined, event: number): Progress {
+  const found: Progress = new Map();
+  if (state?.standing !== 'leader') return found;
+  const missing = new Set([...state.voters, ...state.outgoing, ...state.learners]);
+  missing.delete(state.node);
+  const [events, peers, next, match] = ['event', 'peer', 'next', 'match'].map((name) =>
+    run.column(`progress_${name}`),
+  );
+  const [from, to] = run.progressStart.slice(state.node);
+  for (let row = after(events, event, from, to) - 1; row >= from && missing.size > 0; --row) {
+    if (missing.delete(peers[row])) found.set(peers[row], { next: next[row], match: match[row] });
+  }
+  return found;
+}
+
+export interface KeyState {
+  name: string;
+  value: string;
+  deadline: number; // milliseconds; 0: it has none
+}
+
+/** By name. Empty if the node has many. */
+export function keysAt(run: Run, { node, keys }: NodeState, event: number): KeyState[] {
+  const [events, names, values, deadlines] = ['event', 'name', 'value', 'deadline'].map((name) =>
+    run.column(`key_${name}`),
+  );
+  const seen = new Set<number>();
+  const found: KeyState[] = [];
+  const [from, to] = run.keyStart.slice(node);
+  for (let row = after(events, event, from, to) - 1; row >= from && found.length < keys; --row) {
+    if (!seen.has(names[row]) && values[row] !== 0) {
+      found.push({
+        name: run.textOfId(names[row]),
+        value: run.textOfId(values[row]),
+        deadline: deadlines[row],
+      });
+    }
+    seen.add(names[row]);
+  }
+  return found.sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
 /** By name. */

@@ -60,22 +60,29 @@ function notesOf(run: Run): Caption[] {
   });
 }
 
+function trialOf(run: Run): string {
+  if (!run.head.in_trial) return '';
+  const isShown = run.kindOf(run.events) === 'trial';
+  return isShown ? ', in a trial on a copy' : ', in a later trial that the picture does not show';
+}
+
 /** In the order in which they show. */
 export function captionsOf(run: Run): Caption[] {
-  const { story, notes, live, run: outcome } = run.head;
+  const { story, notes, live, play, run: outcome } = run.head;
   if (live) return [];
-  const captions = notesOf(run);
+  const captions = play ? [] : notesOf(run);
   const first = notes.findIndex((note) => note.kind !== 'remark');
   const event = first < 0 ? 1 : Math.max(1, notes[first].event);
-  if (story !== '') {
+  if (story !== '' && !play) {
     const label = captions.length > 0 ? 'Press Play, or go from note to note' : 'Press Play';
     captions.unshift({ kind: 'story', label, text: story, from: event, event, notes: first + 1 });
   }
   if (run.failed) {
+    const rule = (outcome.property || outcome.verdict).replaceAll('_', ' ');
     const culprit = culpritOf(run);
     captions.push({
       kind: 'broken',
-      label: `Broken rule: ${(outcome.property || outcome.verdict).replaceAll('_', ' ')}`,
+      label: `Broken rule: ${rule}${trialOf(run)}`,
       text: withShortNames(outcome.sentence),
       from: culprit,
       event: culprit,

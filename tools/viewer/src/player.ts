@@ -1,6 +1,6 @@
 // Plays a run: moves the cursor from step to step, and rests at each caption while it is read.
 import type { Cursor } from './cursor.ts';
-import { NOTABLE } from './run.ts';
+import { NOTABLE, type Play } from './run.ts';
 
 // In milliseconds, at normal speed.
 const NOTABLE_STEP = 650;
@@ -8,6 +8,10 @@ const QUIET_STEP = 110;
 const GLIDE = 220;
 const READING = 1200;
 const READING_A_LETTER = 45;
+
+// In the playground, a typical message flies so long, and time is at least so many times slower.
+const FLIGHT = 500;
+const SLOW_MOTION = 10;
 
 const SLOWEST = 1 / 4;
 const FASTEST = 4096;
@@ -48,12 +52,36 @@ export class Player {
 
   /** Lets the time since the last frame pass. Returns whether the cursor has moved. */
   advance(cursor: Cursor): boolean {
+    const { play } = cursor.run.head;
     const now = performance.now();
     const passed = Math.min(100, now - this.drawnAt); // A hidden tab gets no frames.
     this.drawnAt = now;
     if (this.offset < 0) this.offset = Math.min(0, this.offset + passed / GLIDE);
+    else if (this.playing && play) return this.flow(cursor, play, passed * this.speed);
     else if (this.playing) return this.spend(cursor, passed * this.speed);
     return false;
+  }
+
+  /** Virtual time passes evenly. On a fast network it slows down before each step. */
+  private flow(cursor: Cursor, { delay, end, open }: Play, time: number): boolean {
+    const { run } = cursor;
+    const usual = 1000 / SLOW_MOTION;
+    const [broken] = cursor.captions;
+    const limit = broken ? run.time[broken.event] : end;
+    while (time > 0 && cursor.time < limit) {
+      const step = Math.min(limit, cursor.next === undefined ? end : run.time[cursor.next]);
+      const isNear = cursor.time >= step - delay;
+      const rate = isNear ? Math.min(usual, Math.max(1, delay) / FLIGHT) : usual;
+      const goal = isNear ? step : step - delay;
+      const needed = (goal - cursor.time) / rate;
+      cursor.toTime(needed <= time ? goal : cursor.time + time * rate);
+      time -= needed;
+    }
+    if (cursor.time >= limit && !open) {
+      cursor.toVerdict();
+      this.pause();
+    }
+    return true;
   }
 
   private spend(cursor: Cursor, time: number): boolean {

@@ -1,5 +1,6 @@
 // A run as the program wrote it (sim/page/columns.hpp): columns of numbers, looked up by event.
 // Events are numbered from 1.
+import { inflated } from './packing.ts';
 
 export interface Note {
   event: number;
@@ -17,6 +18,7 @@ export interface Outcome {
   build: string;
   scenario: string;
   repro: string;
+  digest: string;
 }
 
 /** A page of the gallery. */
@@ -25,6 +27,20 @@ export interface Lesson {
   place?: string; // "6 of 11"
   index: string;
   next?: { title: string; page: string };
+  playground?: string; // its page, if the gallery has one
+  scenario?: string;
+}
+
+/** A run of the playground (sim/play/playground.cpp). Times are in microseconds. */
+export interface Play {
+  text: string; // of its scenario
+  open: boolean; // More time can pass.
+  end: number;
+  delay: number; // of a typical message
+  whole: boolean; // Its nodes have files and members.
+  founders: number;
+  /** What holds before each step of the script. */
+  marks: { event: number; time: number; holds: boolean; chaos: boolean; by_hand: string[] }[];
 }
 
 interface Head {
@@ -36,6 +52,10 @@ interface Head {
   begins?: number; // microseconds. A real cluster keeps only its newest events.
   story: string;
   lesson?: Lesson;
+  play?: Play;
+  acted_at?: number;
+  in_trial?: boolean; // It has failed on a copy of the cluster.
+  housekeeping: string[];
   run: Outcome;
   kinds: string[];
   messages: string[];
@@ -45,6 +65,8 @@ interface Head {
   works: string[];
   timers: number[];
   files: number[];
+  progress: number[];
+  keys: number[];
   rows: number[];
   logs: number[];
   notes: Note[];
@@ -86,6 +108,8 @@ export class Run {
   readonly logStart: number[];
   readonly timerStart: number[];
   readonly fileStart: number[];
+  readonly progressStart: number[];
+  readonly keyStart: number[];
   /** By node: the rows in which its role or term changes. */
   readonly turns: Uint32Array[] = [];
   /** Events at which a node begins to lead, and those that are faults. */
@@ -117,6 +141,8 @@ export class Run {
     this.logStart = starts(head.logs);
     this.timerStart = starts(head.timers ?? []);
     this.fileStart = starts(head.files ?? []);
+    this.progressStart = starts(head.progress ?? []);
+    this.keyStart = starts(head.keys ?? []);
     const elections: number[] = [];
     for (let node = 0; node <= head.nodes; ++node) this.turns.push(this.turnsOf(node, elections));
     this.elections = Uint32Array.from(elections).sort();
@@ -142,6 +168,7 @@ export class Run {
 
   /** "swarm, seed 7"; real clusters and histories have no seed. */
   get title(): string {
+    if (this.head.play) return 'Raft playground';
     const { scenario, seed } = this.head.run;
     return Number(seed) === 0 ? scenario : `${scenario}, seed ${seed}`;
   }
@@ -157,8 +184,9 @@ export class Run {
   get end(): number {
     return this.time[this.events];
   }
+  /** The page of an older release lacks some. */
   column(name: string): Numbers {
-    return this.columns[name];
+    return this.columns[name] ?? new Uint8Array();
   }
 
   kindOf(event: number): string {
@@ -203,6 +231,12 @@ export class Run {
 
 export class Unreadable extends Error {}
 
+/** The program writes each byte of a text as one character. */
+function fromBytes(_: string, value: unknown): unknown {
+  if (typeof value !== 'string' || !/[\x80-\xff]/.test(value)) return value;
+  return new TextDecoder().decode(Uint8Array.from(value, (letter) => letter.charCodeAt(0)));
+}
+
 /** Reads what the program wrote. Throws Unreadable with a sentence. */
 export function readRun(bytes: ArrayBuffer): Run {
   const cut = 'The run in this file is cut off or damaged. Write the page again.';
@@ -210,7 +244,7 @@ export function readRun(bytes: ArrayBuffer): Run {
   const length = new DataView(bytes).getUint32(0, true);
   let head: Head;
   try {
-    head = JSON.parse(new TextDecoder().decode(new Uint8Array(bytes, 4, length)));
+    head = JSON.parse(new TextDecoder().decode(new Uint8Array(bytes, 4, length)), fromBytes);
   } catch {
     throw new Unreadable(cut);
   }
@@ -230,32 +264,6 @@ export function readRun(bytes: ArrayBuffer): Run {
 
 /** Unpacks the text of a page's `run` element: base64 of a deflated run. */
 export async function unpack(text: string): Promise<Run> {
-  const packed = fromBase64(text);
-  const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream('deflate'));
-  let bytes: ArrayBuffer;
-  try {
-    bytes = await new Response(stream).arrayBuffer();
-  } catch {
-    throw new Unreadable('The run in this file is cut off or damaged. Write the page again.');
-  }
+  const bytes = await inflated(text).catch(() => new ArrayBuffer(0));
   return readRun(bytes);
-}
-
-function fromBase64(text: string): Uint8Array<ArrayBuffer> {
-  const native = Uint8Array as unknown as { fromBase64?: (t: string) => Uint8Array<ArrayBuffer> };
-  try {
-    if (native.fromBase64) return native.fromBase64(text);
-    // In pieces: the decoded text of a long run would take hundreds of megabytes.
-    const clean = text.trim();
-    const piece = 1 << 20;
-    const padding = clean.endsWith('==') ? 2 : clean.endsWith('=') ? 1 : 0;
-    const bytes = new Uint8Array((clean.length / 4) * 3 - padding);
-    for (let from = 0, at = 0; from < clean.length; from += piece) {
-      const part = atob(clean.slice(from, from + piece));
-      for (let i = 0; i < part.length; ++i) bytes[at++] = part.charCodeAt(i);
-    }
-    return bytes;
-  } catch {
-    throw new Unreadable('The run in this file is cut off or damaged. Write the page again.');
-  }
 }

@@ -23,7 +23,7 @@ export class Transport {
       setText(byId('following'), live);
       byId('following').dataset.live = String(live === 'Live');
       byId('follow').setAttribute('aria-disabled', String(live !== 'Paused'));
-    } else {
+    } else if (!run.head.play) {
       const isLast =
         event > (cursor.captions.at(-1)?.event ?? 0) || cursor.stop + 1 === cursor.captions.length;
       byId('next-note').setAttribute('aria-disabled', String(isLast));

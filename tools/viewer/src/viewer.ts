@@ -29,7 +29,18 @@ export function firstDifference(one: Run, other: Run): number {
   return one.events === other.events ? 0 : events + 1;
 }
 
+/** The playground takes part in what a viewer does. */
+export interface Guide {
+  /** Before each frame. Returns the caption, unless a rule is broken. */
+  frame(cursor: Cursor): string;
+  /** The part of the address that holds the run. */
+  address(): string;
+  /** Whether time stands still. */
+  waits(): boolean;
+}
+
 export class Viewer {
+  guide: Guide | undefined;
   cursor: Cursor;
   view: View = 'stage';
   /** The cursor stays at the newest event of a real cluster. */
@@ -80,6 +91,21 @@ export class Viewer {
     return this.showsRoutine || this.view === 'lanes';
   }
 
+  /** Takes a run of the playground that has the same past, and goes to `time` in it. */
+  goOnWith(run: Run, time?: number): void {
+    const before = this.cursor;
+    this.takeRun(run);
+    this.cursor.toTime(time ?? before.time);
+    if (time === undefined && this.selected !== before.event) this.cursor.toEvent(before.event);
+    history.replaceState(null, '', this.link());
+    this.redraw();
+  }
+  private takeRun(run: Run): void {
+    this.cursor = new Cursor(run, this.withRoutine);
+    this.lanes.setRun(run);
+    this.hits = search(run, byId<HTMLInputElement>('query').value);
+  }
+
   // ---- A real cluster --------------------------------------------------------------------------
 
   /** Takes the same run when it has gone on. It may have lost its oldest events. */
@@ -90,10 +116,8 @@ export class Viewer {
     const end = this.lanes.axis.end;
     const kept = run.time[this.selected] === time;
     const event = kept ? this.selected : run.eventAfter(time) - 1;
-    this.cursor = new Cursor(run, this.withRoutine);
+    this.takeRun(run);
     this.cursor.toEvent(this.follows ? run.events : event);
-    this.lanes.setRun(run);
-    this.hits = search(run, byId<HTMLInputElement>('query').value);
     if (this.follows) {
       const by = this.lanes.axis.end - end;
       this.lanes.move(to - from < 150 ? 0 : from + by, to + by);
@@ -130,7 +154,9 @@ export class Viewer {
     this.pending = 0;
     const begin = performance.now();
     const { cursor, player, follows } = this;
-    if (player.advance(cursor)) this.tell();
+    const waits = this.stage.isInUse || this.guide?.waits();
+    if (!waits && player.advance(cursor)) this.tell();
+    if (this.guide) this.banner = this.guide.frame(cursor);
     this.transport.show(cursor, player, this.liveState);
     this.showCaption();
     const live = follows ? this.liveFlights.now(player.still.matches) : undefined;
@@ -144,7 +170,8 @@ export class Viewer {
 
   private showCaption(): void {
     const { cursor, follows } = this;
-    showCaption(cursor, follows ? this.banner : '', this.liveState === 'Paused');
+    const hasBanner = follows || (this.guide && !cursor.caption);
+    showCaption(cursor, hasBanner ? this.banner : '', this.liveState === 'Paused');
   }
 
   setView(view: View): void {
@@ -192,6 +219,13 @@ export class Viewer {
   stepCaption(by: 1 | -1): void {
     this.go(() => this.cursor.stepCaption(by));
   }
+  /** For a presenter's clicker. */
+  present(): void {
+    const { event, stop } = this.cursor;
+    this.stepCaption(1);
+    const next = this.run.head.lesson?.next;
+    if (next && this.selected === event && this.cursor.stop === stop) location.assign(next.page);
+  }
   stepOnNode(by: number): void {
     this.toNode(this.run.node[this.selected], by);
   }
@@ -229,8 +263,9 @@ export class Viewer {
     } else if (cursor.atEnd && this.run.head.live) {
       this.follow();
     } else {
-      if (cursor.atEnd) this.toBeginning();
+      if (cursor.atEnd && !this.run.head.play?.open) this.toBeginning();
       player.play();
+      this.say('');
       this.redraw();
     }
   }
@@ -307,6 +342,7 @@ export class Viewer {
 
   /** The part of the address that leads back to this moment. */
   link(): string {
+    if (this.guide) return `#${this.guide.address()}&t=${Math.floor(this.cursor.time)}`;
     const { axis, window } = this.lanes;
     const stop = this.cursor.stop < 0 ? '' : `&caption=${this.cursor.stop}`;
     const moment = this.follows ? '' : `&e=${this.selected}${stop}`;
@@ -330,12 +366,13 @@ export class Viewer {
     this.copy(location.href.split('#')[0] + this.link(), 'the link');
   }
   copyCommand(): void {
-    this.copy(this.run.head.run.repro, 'the command');
+    if (!this.guide) this.copy(this.run.head.run.repro, 'the command');
   }
   private copy(text: string, what: string): void {
-    navigator.clipboard.writeText(text).then(
+    // A page that comes over plain HTTP has no clipboard.
+    (navigator.clipboard?.writeText(text) ?? Promise.reject()).then(
       () => this.say(`Copied ${what}.`),
-      () => this.say(text), // The browser does not allow it: show it instead.
+      () => prompt(`Copy ${what}:`, text),
     );
   }
 
@@ -345,7 +382,7 @@ export class Viewer {
     for (const id of ['ring', 'drawing']) sizes.observe(byId(id));
     signal.addEventListener('abort', () => sizes.disconnect());
     addEventListener('keydown', (event) => this.onKey(event), { signal });
-    addEventListener('hashchange', () => this.readLink(), { signal });
+    addEventListener('hashchange', () => this.guide ?? this.readLink(), { signal });
     const dark = matchMedia('(prefers-color-scheme: dark)');
     dark.addEventListener('change', () => this.resize(), { signal });
     const query = byId<HTMLInputElement>('query');
@@ -364,7 +401,7 @@ export class Viewer {
     const typing = target.matches('input:not(#scrub), select, textarea');
     if (typing && !(searching && event.key === 'Escape')) return;
     const key = keyOf(event);
-    if (!key || (event.key === ' ' && target.matches('button'))) return;
+    if (!key || (event.key === ' ' && target.matches('button, summary'))) return;
     if (event.key !== 'Escape') event.preventDefault(); // It also closes a popover.
     key.act(this);
   }

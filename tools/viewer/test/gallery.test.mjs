@@ -25,6 +25,9 @@ const course = [
 ];
 if (!skip) snowflk('sim', 'gallery', 'gallery');
 
+// A gallery has the playground if the program has it.
+const playground = !skip && snowflk('sim', 'play') ? ['playground.html'] : [];
+
 /** The JSON object that the run in a page begins with. */
 function headOf(file) {
   const html = readFileSync(join(folder, 'gallery', file), 'utf8');
@@ -54,7 +57,7 @@ test('the index has the course in its order, each lesson with a picture', { skip
 test('the index links every page, and each page leads to the next', { skip }, async () => {
   const links = await linksOf(await open('gallery/index.html'));
   assert.deepEqual(
-    ['index.html', ...links.map((link) => link.page)].sort(),
+    ['index.html', ...playground, ...links.map((link) => link.page)].sort(),
     readdirSync(join(folder, 'gallery')).sort(),
   );
   assert(links.some((link) => link.page === 'snapshot-follower_far_behind.html'));
@@ -69,6 +72,20 @@ test('the index links every page, and each page leads to the next', { skip }, as
     assert.doesNotMatch(story + JSON.stringify(notes), /\bS[1-5]\b/, link.page);
   });
 });
+
+test(
+  'Page Down goes through all notes of a lesson, and then to the next one',
+  { skip },
+  async () => {
+    const page = await open('gallery/election-election.html');
+    await ready(page);
+    const captions = await page.evaluate(() => window.snowflk.cursor.captions.length);
+    for (let at = 1; at < captions; ++at) await page.keyboard.press('PageDown');
+    assert.match(await page.textContent('#label'), /^Note (\d+) of \1$/);
+    await page.keyboard.press('PageDown');
+    await page.locator('h1', { hasText: 'A write' }).waitFor();
+  },
+);
 
 test('the command of a page repeats its run in a folder without scenarios', { skip }, () => {
   const { run } = headOf('replication-figure8.html');
@@ -93,7 +110,7 @@ test('stories and file names stay text, and no page replaces another', { skip },
     writeFileSync(join(folder, file), JSON.stringify({ story, script: [{ until: 'leader' }] }));
   }
   snowflk('sim', 'gallery', 'own', ...files);
-  assert.equal(readdirSync(join(folder, 'own')).length, 5);
+  assert.equal(readdirSync(join(folder, 'own')).length, 5 + playground.length);
   const page = await open('own/index.html');
   assert.deepEqual(await page.locator('li p').allInnerTexts(), Array(4).fill(story));
   assert.equal(await page.locator('img, script, b').count(), 0);

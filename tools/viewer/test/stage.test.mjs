@@ -39,6 +39,9 @@ function readCaptions() {
     all.push({
       text: document.getElementById('note').textContent,
       fits: caption.scrollHeight <= caption.clientHeight,
+      cut: [...document.querySelectorAll('.entry small')]
+        .filter((each) => each.scrollWidth > each.clientWidth)
+        .map((each) => each.textContent),
       nodes: nodesOf('.node.marked'),
       entries: nodesOf('#logs .cells .marked').length,
     });
@@ -48,8 +51,8 @@ function readCaptions() {
 }
 
 test('every note of every page of the gallery shows, and marks its nodes', { skip }, async () => {
-  const files = readdirSync(join(folder, 'gallery')).filter((name) => name !== 'index.html');
-  const page = await stage(FIGURE_8);
+  const files = readdirSync(join(folder, 'gallery')).filter((name) => name.includes('-'));
+  const page = await stage(FIGURE_8, { viewport: { width: 1366, height: 768 } });
   let count = 0;
   for (const file of files) {
     await page.goto(`file://${join(folder, 'gallery', file)}`);
@@ -64,6 +67,7 @@ test('every note of every page of the gallery shows, and marks its nodes', { ski
       file,
     );
     for (const { text, fits } of shown) assert(fits, `${file}: too long for the caption: ${text}`);
+    for (const { cut } of shown) assert.deepEqual(cut, [], `${file}: a command is cut off`);
     for (const { text, nodes, entries } of own.length > 0 ? shown.slice(1) : []) {
       const named = new Set([...text.matchAll(/\bn(\d)\b/g)].map((found) => found[1]));
       assert.deepEqual(nodes, [...named].sort(), `${file}: ${text}`);
@@ -98,7 +102,7 @@ function readStage(events) {
         columns: [...document.querySelectorAll('.indexes .cells span')].map((i) => +i.textContent),
       };
     });
-    return { nodes, cuts };
+    return { nodes, cuts, flights: window.snowflk.stage.flights };
   });
 }
 
@@ -111,7 +115,7 @@ function compare(shown, real, where) {
   assert.equal(shown.role, real.standing, where);
   if (real.log_first === 0) return 0; // Its log is not open.
   assert.equal(shown.term, `term ${real.term}`, where);
-  const vote = shown.vote === 'no vote' ? `voted n${real.node}` : shown.vote;
+  const vote = shown.vote === 'has joined' ? `voted n${real.node}` : shown.vote;
   assert.equal(vote, real.vote === 0 ? '' : `voted n${real.vote}`, where);
   const snapshot = real.snapshot === 0 ? undefined : `snapshot up to ${real.snapshot}`;
   assert.equal(shown.snapshot, snapshot, where);
@@ -129,6 +133,20 @@ function compare(shown, real, where) {
   );
   if (indexes.at(-1) === real.log_last) assert.equal(terms.at(-1), real.last_term, where);
   return indexes.length;
+}
+
+/** No message that is under way shows as lost. Returns how many of them show. */
+function compareFlights(shown, real, where) {
+  const keyOf = ({ name, from, to, sent }) => `${name} n${from} -> n${to} ${sent}`;
+  const underWay = new Set(real.map(({ what, cause }) => `${what} ${cause}`));
+  const flying = shown.filter(({ kind }) => kind !== 'lost').map(keyOf);
+  const lost = shown.filter(({ kind }) => kind === 'lost').map(keyOf);
+  assert.deepEqual(
+    lost.filter((key) => underWay.has(key) && !flying.includes(key)),
+    [],
+    where,
+  );
+  return flying.filter((key) => underWay.has(key)).length;
 }
 
 /** In the page: `count` events spread over the run, and those right after starts and installs. */
@@ -152,6 +170,7 @@ test('the stage shows the state that `sim replay --at` prints', { skip }, async 
     join(folder, 'swarm.json'),
   );
   let entries = 0;
+  let flights = 0;
   for (let seed = first; seed <= last; ++seed) {
     const run = ['swarm.json', '--seed', `${seed}`];
     snowflk('sim', 'run', ...run, '--page', `${seed}.html`);
@@ -166,7 +185,8 @@ test('the stage shows the state that `sim replay --at` prints', { skip }, async 
       .split('\n');
     assert.equal(lines.length, events.length);
     lines.forEach((line, at) => {
-      const { nodes, links } = JSON.parse(line);
+      const { nodes, links, under_way: underWay } = JSON.parse(line);
+      flights += compareFlights(shown[at].flights, underWay, `seed ${seed}, event ${events[at]}`);
       const started = links.filter(({ from, to }) => nodes[from - 1].starts * nodes[to - 1].starts);
       const cuts = new Set(started.map(({ from, to }) => [from, to].sort().join()));
       assert.equal(shown[at].cuts, cuts.size, `seed ${seed}, event ${events[at]}`);
@@ -176,6 +196,7 @@ test('the stage shows the state that `sim replay --at` prints', { skip }, async 
       }
     });
   }
+  assert(flights > 100, `only ${flights} messages were compared`);
   assert(entries > 1000, `only ${entries} entries were compared`);
   await page.context().close();
 });

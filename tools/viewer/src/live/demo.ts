@@ -5,6 +5,7 @@ import { readRun, Unreadable, type Run } from '../run.ts';
 export interface Said {
   outcome: 'ok' | 'failed' | 'unknown';
   text: string | null; // the value, "OK" or an error; null: there is no such key
+  expires_in_ms?: number;
 }
 export interface Member {
   id: number;

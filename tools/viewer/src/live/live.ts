@@ -1,11 +1,11 @@
 // The page over a real cluster: `snowflk demo` serves it, tells what happens, and takes commands.
 import { button, byId, element, setText } from '../dom.ts';
 import type { Run } from '../run.ts';
+import type { Offer } from '../stage/menu.ts';
 import type { Viewer } from '../viewer.ts';
 import { Box, textOfValue } from './box.ts';
 import { fetchRun, fetchState, order, sentenceOf, type Member, type State } from './demo.ts';
 import { Load } from './load.ts';
-import { Menu } from './menu.ts';
 
 const EVERY = 200; // milliseconds
 const SILENCE_SHOWN = 1000; // likewise
@@ -21,7 +21,12 @@ function bannerOf({ banner, load, silence_ms }: State): string {
 
 function answerOf(member: Member | undefined): string {
   if (!member?.value) return '';
-  return member.value.outcome === 'ok' ? textOfValue(member.value) : 'no answer';
+  const { outcome, expires_in_ms: left } = member.value;
+  if (outcome !== 'ok') return 'no answer';
+  return (
+    textOfValue(member.value) +
+    (left === undefined ? '' : ` for ${Math.max(0, Math.ceil(left / 1000))} s`)
+  );
 }
 
 /** The controls beside the ring, and on its nodes. */
@@ -29,7 +34,6 @@ class Controls {
   private nodes: Member[] = [];
   private readonly box = new Box(() => this.viewer.follow());
   private readonly load = new Load((action) => this.order(action));
-  private readonly menu = new Menu((action, node) => this.order(action, node));
 
   constructor(private readonly viewer: Viewer) {
     const members = element(
@@ -38,14 +42,31 @@ class Controls {
       element('span', { class: 'soft' }, 'Click a node to act on it.'),
       button('Add a member', () => this.order('add')),
     );
-    byId('side').append(this.box.place, this.load.place, members, this.menu.place);
+    byId('side').append(this.box.place, this.load.place, members);
     byId('side').classList.add('live');
-    viewer.stage.onChoose = (node, place) => {
-      const member = this.nodes.find(({ id }) => id === node);
-      if (!member) return;
-      viewer.follow(); // The actions are those of the node as it is now.
-      this.menu.open(member, place);
+    // The actions are those of the node as it is now.
+    viewer.stage.onChoose = ({ kind }) => kind === 'node' && !viewer.hasEnded && viewer.follow();
+    viewer.stage.actionsOn = (subject) => {
+      const member = this.nodes.find(({ id }) => subject.kind === 'node' && id === subject.node);
+      return { offers: member ? this.offersOf(member) : [], address: member?.redis_cli };
     };
+  }
+
+  private offersOf({ id, standing, cut_off }: Member): Offer[] {
+    const offer = (label: string, action: string, applies = true) => ({
+      label,
+      applies,
+      act: () => this.order(action, id),
+    });
+    const runs = standing !== 'down';
+    return [
+      runs ? offer('Kill', 'kill') : offer('Restart', 'restart'),
+      standing === 'paused' ? offer('Resume', 'resume') : offer('Pause', 'pause', runs),
+      cut_off ? offer('Reconnect', 'join') : offer('Cut off', 'cut', runs),
+      offer('Make leader', 'transfer', standing === 'follower' && !cut_off),
+      offer('Flip a byte', 'flip', !runs),
+      offer('Remove', 'remove'),
+    ];
   }
 
   update(state: State): void {
@@ -53,7 +74,6 @@ class Controls {
     this.box.place.hidden = this.load.place.hidden = !state.has_keys;
     this.box.update(state.nodes);
     this.load.update(state);
-    this.menu.update(state.nodes);
     this.viewer.setBanner(bannerOf(state));
     for (let node = 1; node <= NODES; ++node) {
       // A paused page shows an earlier moment, at which the values may have been others.
@@ -67,7 +87,6 @@ class Controls {
 
   end(): void {
     this.nodes = [];
-    this.menu.update([]);
     byId('side').inert = true;
     this.viewer.hasEnded = true;
     this.viewer.setBanner('The demo has ended.');

@@ -1,6 +1,6 @@
-// The files of a node and its work on them, as a few short labels.
+// The keys and files of a node, and its work on them, as a few short labels.
 import { element } from '../dom.ts';
-import type { FileState, NodeState } from '../moment.ts';
+import type { FileState, KeyState, NodeState } from '../moment.ts';
 
 /** The beginning of a file's name, and what the stage calls such files. */
 const KINDS: Record<string, string> = { merged: 'merged', seg: 'segment', hint: 'hint' };
@@ -12,7 +12,15 @@ const WORK: Record<string, string> = {
   install: 'installs a snapshot',
   repair: 'repairs',
   full: 'disk full',
+  filled: 'disk full',
+  lies: 'disk lies',
 };
+const KEY_LETTERS_MAX = 40; // More keys are only counted, and a click on the node shows them.
+
+/** "lock = a, until 3.2 s" */
+export function keyText({ name, value, deadline }: KeyState): string {
+  return `${name} = ${value}${deadline === 0 ? '' : `, until ${deadline / 1000} s`}`;
+}
 
 function chip(text: string, kind: string, files: FileState[] = []): HTMLElement {
   const title = files.slice(0, 20).map((file) => file.name);
@@ -25,16 +33,23 @@ function shortName({ name }: FileState): string {
   return KINDS[kind] ? `${KINDS[kind]} ${Number.parseInt(number, 16)}` : name;
 }
 
-export function fileChips(files: FileState[], state: NodeState): HTMLElement[] {
+export function fileChips(files: FileState[], state: NodeState, keys: KeyState[]): HTMLElement[] {
   const names: typeof WORK =
     state.standing === 'leader' ? { ...WORK, install: 'sends its snapshot' } : WORK;
-  const chips = state.work.map((work) => chip(names[work], work === 'full' ? 'damaged' : 'work'));
+  const works = [...new Set(state.work.map((work) => names[work]))];
+  const chips = works.map((work) => chip(work, work.startsWith('disk') ? 'damaged' : 'work'));
   const damaged = files.filter((file) => file.damaged);
   if (damaged.length > 0) {
     const name = damaged.length === 1 ? shortName(damaged[0]) : `${damaged.length} files`;
     chips.push(chip(`${name} damaged`, 'damaged', damaged));
   }
   if (state.snapshot > 0) chips.push(chip(`snapshot up to ${state.snapshot}`, 'snapshot'));
+  const texts = keys.map(keyText);
+  if (texts.length === 1 || (texts.length > 1 && texts.join('   ').length <= KEY_LETTERS_MAX)) {
+    chips.push(...texts.map((text) => chip(text, 'key')));
+  } else if (state.keys > 1 && state.standing !== 'down') {
+    chips.push(chip(`${state.keys} keys`, 'key'));
+  }
   for (const [begin, kind] of Object.entries(KINDS)) {
     const some = files.filter(({ name, damaged }) => !damaged && name.startsWith(`${begin}-`));
     if (some.length > NAMED_MAX)

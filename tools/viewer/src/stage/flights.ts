@@ -1,103 +1,212 @@
-// The messages that are under way at a place of a run, and what the stage calls them.
+// The messages that are under way at a place of a run.
 import type { Cursor } from '../cursor.ts';
-import { after, GRANTED, OPAQUE, REFUSED, ROUTINE, type Run } from '../run.ts';
+import { nodesAt } from '../moment.ts';
+import { after, ROUTINE, type Play, type Run } from '../run.ts';
+import { messageIn, type Looks } from './looks.ts';
 
-export interface Flight {
+export interface Flight extends Looks {
   from: number; // a node; 0: a client
   to: number;
   share: number; // of its way, from 0 to 1
-  label: string;
-  kind:
-    | 'vote'
-    | 'entries'
-    | 'heartbeat'
-    | 'granted'
-    | 'refused'
-    | 'request'
-    | 'other'
-    | 'lost'
-    | 'held';
+  name: string;
+  text: string;
+  sent: number; // an event; 0: a script has sent it
 }
 
 const FLIGHTS_MAX = 48;
 const LOOK_AHEAD = 3000; // events. A message that arrives later shows only on its last part.
 const LOST_STEPS = 2; // how long a lost message shows
-const LOST_AT = 0.4;
+const LOST_AT = 0.42;
 
-function looksOf(name: string, answer: number, entries: number): Pick<Flight, 'label' | 'kind'> {
-  const vote = name.startsWith('pre_vote') ? 'pre-vote' : name.includes('vote') ? 'vote' : '';
-  if (answer === GRANTED) return { label: `✓ ${vote || 'ok'}`, kind: 'granted' };
-  if (answer === REFUSED) return { label: `✗ ${vote ? `no ${vote}` : 'refused'}`, kind: 'refused' };
-  if (answer === OPAQUE) return { label: name.replaceAll('_', ' '), kind: vote ? 'vote' : 'other' };
-  if (vote) return { label: name.endsWith('reply') ? vote : `${vote}?`, kind: 'vote' };
-  if (name !== 'append_entries') return { label: name.replaceAll('_', ' '), kind: 'other' };
-  if (entries === 0) return { label: 'heartbeat', kind: 'heartbeat' };
-  const count = entries === 255 ? 'many' : entries;
-  return { label: entries === 1 ? '1 entry' : `${count} entries`, kind: 'entries' };
+/** Measures the way of a message: in steps, or in the playground in time. */
+interface Scale {
+  now: number;
+  /** No message arrives in the picture before this event. */
+  first: number;
+  ofEvent(event: number): number;
+  ofTime(time: number): number;
+  /** When the request has left that a script gives with this event. */
+  ofRequest(event: number): number;
+  /** A slower message waits at the end of its way. */
+  longest: number;
+  lostFor: number;
 }
 
-const short = (text: string) => (text.length > 18 ? `${text.slice(0, 17)}…` : text);
+function inSteps(cursor: Cursor, place: number): Scale {
+  const { run, steps } = cursor;
+  return {
+    now: place,
+    first: steps[Math.min(steps.length - 1, Math.ceil(place))],
+    ofEvent: (event) => cursor.placeOf(event),
+    ofTime: (time) =>
+      time > run.end ? steps.length : cursor.placeOf(run.eventAfter(time) - 1) + 0.5,
+    ofRequest: (event) => cursor.placeOf(event - 1),
+    longest: Infinity,
+    lostFor: LOST_STEPS,
+  };
+}
+
+function inTime({ run, event, time }: Cursor, { delay, marks }: Play): Scale {
+  const longest = 2 * delay;
+  const stepBefore = (at: number) => marks.filter((mark) => mark.event < at).at(-1)?.time ?? 0;
+  return {
+    now: time,
+    first: event + 1,
+    ofEvent: (at) => run.time[at],
+    ofTime: (at) => at,
+    ofRequest: (at) => Math.max(run.time[at] - longest, stepBefore(at) - 1),
+    longest,
+    lostFor: delay,
+  };
+}
+
+function shareOf({ now, longest }: Scale, begin: number, end: number): number {
+  return Math.min(1, (now - begin) / Math.max(Math.min(end - begin, longest), 0.01));
+}
+
+const short = (text: string) => (text.length > 28 ? `${text.slice(0, 27)}…` : text);
 
 /** The message, request or reply that arrives with `event`, at the beginning of its way. */
 export function arrivalAt(run: Run, event: number): Flight | undefined {
-  const [node, peer, kind] = [run.node[event], run.peer[event], run.kindOf(event)];
-  if (peer !== 0) {
-    const name = run.head.messages[run.message[event]] || 'message';
-    const looks = looksOf(name, run.column('answer')[event], run.column('entries')[event]);
-    return { from: peer, to: node, share: 0, ...looks };
-  }
+  const [to, peer, kind, sent] = [
+    run.node[event],
+    run.peer[event],
+    run.kindOf(event),
+    run.cause[event],
+  ];
+  if (peer !== 0) return { from: peer, to, share: 0, sent, ...messageIn(run, '', event) };
   if (kind === 'request_arrived') {
-    return { from: 0, to: node, share: 0, label: short(run.textOf(event)), kind: 'request' };
+    // What the node does follows in small letters.
+    const [text] = run.textOf(event).split(/; (?=[a-z])/);
+    return {
+      from: 0,
+      to,
+      share: 0,
+      sent,
+      name: 'request',
+      text,
+      label: short(text),
+      kind: 'request',
+    };
   }
-  const from = run.node[run.cause[event]];
+  const from = run.node[sent];
   if (kind !== 'returned' || from === 0) return undefined;
-  // Its text is "SET x 1: ok, OK".
-  const [, outcome, reply] = /: (ok|failed)(?:, (.*))?$/s.exec(run.textOf(event)) ?? [];
+  const text = run.textOf(event); // "SET x 1: ok, OK"
+  const [, outcome, reply] = /: (ok|failed)(?:, (.*))?$/s.exec(text) ?? [];
   if (outcome === undefined) return undefined;
   const label = short(reply ?? outcome);
-  return { from, to: 0, share: 0, label, kind: outcome === 'ok' ? 'request' : 'refused' };
+  return {
+    from,
+    to: 0,
+    share: 0,
+    sent,
+    name: 'answer',
+    text,
+    label,
+    kind: outcome === 'ok' ? 'request' : 'refused',
+  };
 }
 
-function lostAt(cursor: Cursor, place: number, withRoutine: boolean): Flight[] {
-  const { run, steps } = cursor;
-  const [events, to, messages] = ['event', 'to', 'message'].map((n) => run.column(`lost_${n}`));
+function arriving({ run, event: now }: Cursor, scale: Scale, withRoutine: boolean): Flight[] {
+  const weights = run.column('weight');
+  const newest = run.head.play ? now : scale.first;
   const flights: Flight[] = [];
-  const oldest = steps[Math.max(0, Math.floor(place) - LOST_STEPS)];
-  for (let at = after(events, oldest - 1); at < events.length; ++at) {
-    const age = place - cursor.placeOf(events[at]);
-    if (age < 0 || flights.length === FLIGHTS_MAX) break;
-    const name = run.head.messages[messages[at]];
-    const { label, kind } = looksOf(name, 0, 0);
-    if (age > LOST_STEPS || (kind === 'other' && !withRoutine)) continue;
-    const held = run.head.fates[run.column('lost_fate')[at]] === 'held'; // and dropped later
-    flights.push({
-      from: run.node[events[at]],
-      to: to[at],
-      share: LOST_AT * Math.min(1, age + 0.25),
-      label: `${held ? 'delayed' : 'lost'}: ${kind === 'heartbeat' ? 'append' : label}`,
-      kind: held ? 'held' : 'lost',
-    });
+  for (let event = scale.first; event <= Math.min(run.events, scale.first + LOOK_AHEAD); ++event) {
+    const sent = run.cause[event];
+    if (sent > newest || (weights[event] === ROUTINE && !withRoutine)) continue;
+    const [begin, end] = [
+      sent ? scale.ofEvent(sent) : scale.ofRequest(event),
+      scale.ofEvent(event),
+    ];
+    const hasLeft = run.peer[event] === 0 ? begin < scale.now : begin <= scale.now;
+    const flight = hasLeft && scale.now <= end && arrivalAt(run, event);
+    if (flight) flights.push({ ...flight, share: shareOf(scale, begin, end) });
+    if (flights.length === FLIGHTS_MAX) break;
   }
   return flights;
 }
 
+function inRow(run: Run, table: 'lost_' | 'wait_', at: number): Flight {
+  const [sent, to] = [run.column(`${table}event`)[at], run.column(`${table}to`)[at]];
+  return { from: run.node[sent], to, share: 0, sent, ...messageIn(run, table, at) };
+}
+
+const marked = (flight: Flight, kind: 'lost' | 'held', share: number): Flight => ({
+  ...flight,
+  kind,
+  share,
+  label: `${kind === 'held' ? 'delayed' : 'lost'}: ${flight.label}`,
+});
+
+/** A message that never arrives flies like any other, until it is lost. */
+function notArriving(cursor: Cursor, scale: Scale): Flight[] {
+  const { run } = cursor;
+  const [events, lasts, fates, remains] = ['event', 'us', 'fate', 'remains'].map((name) =>
+    run.column(`lost_${name}`),
+  );
+  const states = nodesAt(run, cursor.moment);
+  const flights: Flight[] = [];
+  const until = after(events, cursor.event);
+  for (let at = after(events, cursor.event - LOOK_AHEAD); at < until; ++at) {
+    const begin = scale.ofEvent(events[at]);
+    if (begin > scale.now) break;
+    const end = lasts[at] === 0 ? begin : scale.ofTime(run.time[events[at]] + lasts[at]);
+    // A recorded schedule holds hundreds, so they show only for a moment.
+    if (run.head.fates[fates[at]] === 'held' && !run.head.play) {
+      const age = scale.now - begin;
+      if (age <= LOST_STEPS)
+        flights.push(marked(inRow(run, 'lost_', at), 'held', LOST_AT * Math.min(1, age + 0.25)));
+    } else if (remains[at] || scale.now <= end + scale.lostFor) {
+      const flight = inRow(run, 'lost_', at);
+      const isCut = states[flight.from - 1]?.cutOffFrom.includes(flight.to);
+      const gets =
+        !isCut && (remains[at] || states[flight.to - 1]?.standing === 'down') ? 1 : LOST_AT;
+      if (remains[at] || scale.now < end)
+        flights.push({ ...flight, share: gets * shareOf(scale, begin, end) });
+      else flights.push(marked(flight, 'lost', gets));
+    }
+  }
+  return flights;
+}
+
+/** Those that a script holds stand in a row on their link, the oldest in front. */
+function waiting({ run, moment }: Cursor, shows: (flight: Flight) => boolean): Flight[] {
+  const hasCome = (end: string, at: number) => {
+    const event = run.column(`wait_${end}`)[at];
+    return event === moment.event
+      ? run.column(`wait_${end}_note`)[at] <= moment.notes
+      : event < moment.event;
+  };
+  const flights: Flight[] = [];
+  const rows = after(run.column('wait_from'), moment.event);
+  for (let at = rows - 1; at >= 0 && flights.length < 4 * FLIGHTS_MAX; --at) {
+    const flight = hasCome('from', at) && !hasCome('until', at) && inRow(run, 'wait_', at);
+    if (flight && shows(flight)) flights.unshift(flight);
+  }
+  return flights.map((flight) => {
+    const row = flights.filter(({ from, to }) => from === flight.from && to === flight.to);
+    return marked(flight, 'held', 0.65 - row.indexOf(flight) * Math.min(0.15, 0.6 / row.length));
+  });
+}
+
+/** Whether one step has sent both, with the same type and to the same node. */
+export function areTwins(one: Flight, other: Flight): boolean {
+  return one.sent === other.sent && one.to === other.to && one.name === other.name;
+}
+
 /** `place`: among the steps of the cursor. The flight that arrives next comes first. */
 export function flightsAt(cursor: Cursor, place: number, withRoutine: boolean): Flight[] {
-  const { run, steps } = cursor;
-  const weights = run.column('weight');
-  const first = steps[Math.min(steps.length - 1, Math.ceil(place))];
-  const flights: Flight[] = [];
-  for (let event = first; event <= Math.min(run.events, first + LOOK_AHEAD); ++event) {
-    const sent = run.cause[event] || event - 1;
-    if (sent > first || (weights[event] === ROUTINE && !withRoutine)) continue;
-    const [begin, end] = [cursor.placeOf(sent), cursor.placeOf(event)];
-    // A request of a script has no event that sent it, and leaves after the step before it.
-    const hasLeft = run.peer[event] === 0 ? begin < place : begin <= place;
-    const flight = hasLeft && place <= end && arrivalAt(run, event);
-    if (flight) flights.push({ ...flight, share: (place - begin) / Math.max(end - begin, 0.01) });
-    if (flights.length === FLIGHTS_MAX) break;
-  }
-  return [...flights, ...lostAt(cursor, place, withRoutine)];
+  const { play, housekeeping } = cursor.run.head;
+  const scale = play ? inTime(cursor, play) : inSteps(cursor, place);
+  const shows = ({ name }: Flight) => withRoutine || !housekeeping.includes(name);
+  const flights = [
+    ...arriving(cursor, scale, withRoutine),
+    ...notArriving(cursor, scale).filter(shows).slice(-FLIGHTS_MAX),
+  ];
+  const held = play ? waiting(cursor, shows) : [];
+  const isHeld = (flight: Flight) =>
+    held.some((each) => areTwins(each, flight) && flight.text.startsWith(each.text));
+  return [...flights.filter((flight) => !isHeld(flight)), ...held];
 }
 
 const LIVE_FLIGHT = 700; // milliseconds

@@ -51,6 +51,20 @@ export function touchesCircle(box: Box, centre: Point, radius: number): boolean 
   return Math.hypot(dx, dy) < radius;
 }
 
+export function distanceToLine(at: Point, from: Point, to: Point): number {
+  const [dx, dy] = [to.x - from.x, to.y - from.y];
+  const along = ((at.x - from.x) * dx + (at.y - from.y) * dy) / (dx * dx + dy * dy);
+  const share = Math.max(0, Math.min(1, along));
+  return Math.hypot(from.x + share * dx - at.x, from.y + share * dy - at.y);
+}
+
+/** Whether the line from `a` to `b` crosses that from `c` to `d`. */
+export function crosses(a: Point, b: Point, c: Point, d: Point): boolean {
+  const turnsLeft = (p: Point, q: Point, r: Point) =>
+    (q.x - p.x) * (r.y - p.y) > (q.y - p.y) * (r.x - p.x);
+  return turnsLeft(a, b, c) !== turnsLeft(a, b, d) && turnsLeft(c, d, a) !== turnsLeft(c, d, b);
+}
+
 /** The way from one place to another. Both directions of a link lie side by side. */
 export class Way {
   readonly along: Point; // of length 1

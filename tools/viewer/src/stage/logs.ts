@@ -4,28 +4,19 @@ import { element, setText } from '../dom.ts';
 import {
   entriesAt,
   filesAt,
+  keysAt,
   lastOpenLog,
+  leaderAmong,
+  progressAt,
+  type Progress,
   type Entry,
   type Moment,
   type NodeState,
 } from '../moment.ts';
 import type { Marks } from '../notes.ts';
 import type { Run } from '../run.ts';
+import { Cells, type Span } from './cells.ts';
 import { fileChips } from './files.ts';
-
-/** The indexes that show. */
-interface Span {
-  first: number;
-  last: number;
-}
-
-/** The newest entries, unless a caption names an older one. */
-function spanOf(logs: NodeState[], marks: Marks, cells: number): Span {
-  const newest = Math.max(0, ...logs.map((log) => log.last));
-  const named = Math.min(...marks.entries.map((entry) => entry.first));
-  const first = Math.max(1, Math.min(newest + 2 - cells, named - (cells >> 2)));
-  return { first, last: first + cells - 1 };
-}
 
 /**
  * A sentence that names no node means the leader's entry, and a failure all entries at that index.
@@ -49,6 +40,7 @@ interface Table {
   marks: Marks;
   /** The leader's entries in `span`. */
   leaders: (Entry | undefined)[];
+  progress: Progress;
 }
 
 function entriesIn(run: Run, moment: Moment, span: Span, log: NodeState) {
@@ -66,6 +58,7 @@ class Row {
   /** Stands for the entries that only the snapshot has, or for a log that ends before the span. */
   private readonly block = element('span');
   private readonly cells: HTMLElement[];
+  private readonly progress = element('span', { class: 'progress' });
   private readonly files = element('div', { class: 'files' });
   private readonly entriesShown: string[] = [];
   private filesShown = '';
@@ -81,6 +74,7 @@ class Row {
       { class: 'log-row', 'data-node': `${node}` },
       this.name,
       log,
+      this.progress,
       this.files,
     );
   }
@@ -98,7 +92,7 @@ class Row {
       const index = span.first + at;
       const { term = 0, command = '' } = (at >= covered && entries[at]) || {};
       const differs = (leaders[at]?.term ?? term) !== term;
-      cell.toggleAttribute('hidden', at < covered);
+      cell.toggleAttribute('hidden', at < covered || index > span.last);
       cell.setAttribute('data-index', `${index}`);
       if (this.entriesShown[at] !== `${term} ${command}`) {
         this.entriesShown[at] = `${term} ${command}`;
@@ -113,11 +107,14 @@ class Row {
         term !== 0 && (index <= log.commit ? 'committed' : 'open'),
         term !== 0 && index === log.commit && 'commit',
         files.some((file) => file.entry === index) && 'damaged',
-        at >= covered && isMarked(marks, log, index, differs) && 'marked',
+        !cell.hidden && isMarked(marks, log, index, differs) && 'marked',
       );
     });
-    const shown = JSON.stringify([files, state.work, state.snapshot, standing]);
-    if (shown !== this.filesShown) this.files.replaceChildren(...fileChips(files, state));
+    const known = table.progress.get(node);
+    setText(this.progress, known ? `${known.next} · ${known.match}` : '');
+    const keys = keysAt(run, state, moment.event);
+    const shown = JSON.stringify([files, keys, state.keys, state.work, state.snapshot, standing]);
+    if (shown !== this.filesShown) this.files.replaceChildren(...fileChips(files, state, keys));
     this.filesShown = shown;
   }
 
@@ -142,53 +139,54 @@ class Row {
 }
 
 export class Logs {
-  private cells = 8;
+  private cells!: Cells;
   private indexes: HTMLElement[] = [];
   private rows: Row[] = [];
 
   constructor(private readonly place: HTMLElement) {}
 
-  /** A run with short logs gets fewer cells, and wider ones. */
   fit(run: Run, nodes: number): void {
     const { place } = this;
-    const font = Number.parseFloat(getComputedStyle(place).fontSize);
-    const narrow = place.clientWidth < font * 45;
-    const room = narrow ? place.clientWidth - font * 4 : place.clientWidth * 0.54;
-    const longest = (run.column('row_last') as Uint32Array).reduce((a, b) => Math.max(a, b), 0);
-    const most = Math.floor(room / (font * (narrow ? 2.3 : 2.9)));
-    this.cells = Math.max(6, run.head.live ? most : Math.min(most, longest + 1));
-    place.classList.toggle('roomy', room / this.cells > font * 3.6);
-    const asked = run.column('call_invoked').some(Boolean);
-    place.classList.toggle('commands', asked && nodes <= 5 && room / this.cells > font * 5);
-    place.style.setProperty('--cells', `${this.cells}`);
+    this.cells = new Cells(run, nodes, place);
+    const { count, hasCommands, isRoomy, room } = this.cells;
+    place.classList.toggle('roomy', isRoomy);
+    place.classList.toggle('commands', hasCommands);
+    place.classList.toggle('without-progress', run.column('progress_event').length === 0);
+    place.style.setProperty('--room', `${room}px`);
     place.style.setProperty('--rows', `${Math.max(4, nodes)}`);
-    if (this.rows.length === nodes && this.indexes.length === this.cells) return;
-    this.indexes = Array.from({ length: this.cells }, () => element('span'));
-    this.rows = Array.from({ length: nodes }, (_, at) => new Row(at + 1, this.cells));
+    if (this.rows.length === nodes && this.indexes.length === count) return;
+    this.indexes = Array.from({ length: count }, () => element('span'));
+    this.rows = Array.from({ length: nodes }, (_, at) => new Row(at + 1, count));
     const head = element(
       'div',
       { class: 'log-row indexes' },
       element('span', {}, 'entry'),
       element('div', { class: 'cells' }, ...this.indexes),
-      element('span', { class: 'files' }, 'files'),
+      element(
+        'span',
+        { class: 'progress', title: "The leader's nextIndex and matchIndex" },
+        'next · match',
+      ),
+      element('span', { class: 'files' }, 'keys and files'),
     );
     place.replaceChildren(head, ...this.rows.map((row) => row.place));
   }
 
   show(run: Run, moment: Moment, states: NodeState[], marks: Marks): void {
     const logs = states.map((state) => lastOpenLog(run, moment, state));
-    const span = spanOf(logs, marks, this.cells);
-    const [leader] = states
-      .filter((state) => state.standing === 'leader')
-      .sort((a, b) => b.term - a.term);
+    const span = this.cells.spanOf(logs, marks);
+    this.place.style.setProperty('--cells', this.cells.columnsOf(span));
+    const leader = leaderAmong(states);
+    const progress = progressAt(run, leader, moment.event);
     const leaders = leader ? entriesIn(run, moment, span, leader) : [];
     // Long numbers need the room of two cells.
     const every = span.last > 9999 ? 2 : 1;
     for (const [at, place] of this.indexes.entries()) {
-      setText(place, (span.first + at) % every === 0 ? `${span.first + at}` : '');
+      place.hidden = span.first + at > span.last;
+      setText(place, !place.hidden && (span.first + at) % every === 0 ? `${span.first + at}` : '');
     }
     for (const [at, row] of this.rows.entries()) {
-      row.show({ run, moment, span, marks, leaders }, states[at], logs[at]);
+      row.show({ run, moment, span, marks, leaders, progress }, states[at], logs[at]);
     }
   }
 }

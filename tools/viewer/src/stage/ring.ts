@@ -1,14 +1,37 @@
 // The nodes in a ring: each with its role, term, vote and election timer.
 import { colourOfTerm } from '../colours.ts';
 import { element, setText } from '../dom.ts';
-import { hasNoVote, type NodeState } from '../moment.ts';
+import { bestInformed, hasJustJoined, type NodeState } from '../moment.ts';
 import type { Marks } from '../notes.ts';
 import type { Run } from '../run.ts';
+import { leaseOf } from './cards.ts';
 import type { Flight } from './flights.ts';
 import { layOut, type Box, type Layout } from './geometry.ts';
 import { Wires } from './wires.ts';
 
+/** What a candidate or a leader has besides its role. */
+function badgeOf(run: Run, state: NodeState, time: number): string {
+  const { standing, votes, voters, outgoing, transferee } = state;
+  if (standing.endsWith('candidate') && voters.length > 0) {
+    const tally = (of: number[]) =>
+      `${of.filter((node) => votes.includes(node)).length} of ${of.length}`;
+    if (outgoing.length > 0) return `${tally(outgoing)} old, ${tally(voters)} new`;
+    return `${tally(voters)} ${standing === 'candidate' ? 'votes' : 'pre-votes'}`;
+  }
+  if (standing === 'leader' && transferee !== 0) return `hands over to ${run.nameOf(transferee)}`;
+  return leaseOf(state, time).replace(/^./, 'lease $&');
+}
+
+/** Empty unless the configuration is joint. */
+function sideOf(node: number, { voters, outgoing }: NodeState): string {
+  if (outgoing.length === 0) return '';
+  const sides = [outgoing.includes(node) && 'old', voters.includes(node) && 'new'].filter(Boolean);
+  return sides.length === 0 ? '' : `${sides.join(' + ')} voter`;
+}
+
 class Figure {
+  readonly badge = element('span', { class: 'badge' });
+  readonly side = element('span', { class: 'side' });
   private readonly name = element('b');
   private readonly role = element('span', { class: 'role' });
   private readonly term = element('span', { class: 'term' });
@@ -19,9 +42,22 @@ class Figure {
   readonly place: HTMLElement;
 
   constructor(readonly node: number) {
-    this.body = element('div', { class: 'body' }, this.name, this.role, this.term, this.vote);
+    this.body = element(
+      'div',
+      { class: 'body', role: 'button', tabindex: '0' },
+      this.name,
+      this.role,
+      this.term,
+      this.vote,
+    );
     this.place = element('div', { class: 'node', 'data-node': `${node}` }, this.timer, this.body);
-    this.place.append(this.slot);
+    this.place.append(this.slot, this.side, this.badge);
+    this.body.onkeydown = (event) => {
+      if (event.key !== 'Enter' && event.key !== ' ') return;
+      event.preventDefault();
+      event.stopPropagation();
+      this.body.click();
+    };
   }
 
   show(run: Run, state: NodeState, marks: Marks): void {
@@ -33,7 +69,7 @@ class Figure {
     setText(this.term, state.first > 0 || term > 0 ? `term ${term}` : '');
     setText(
       this.vote,
-      vote === 0 ? '' : hasNoVote(run, state) ? 'no vote' : `voted ${run.nameOf(vote)}`,
+      vote === 0 ? '' : hasJustJoined(run, state) ? 'has joined' : `voted ${run.nameOf(vote)}`,
     );
     this.place.dataset.role = standing;
     this.place.style.setProperty('--term', colourOfTerm(term));
@@ -43,12 +79,12 @@ class Figure {
 
 export class Ring {
   private readonly figures: Figure[] = []; // by node - 1
-  private readonly wires = new Wires();
+  readonly wires = new Wires();
   private readonly client = element('div', { class: 'client' }, 'clients');
   private layout: Layout = layOut(1, 1, 1);
   private room: Box = { x: 0, y: 0, width: 0, height: 0 };
   private nodes = 0;
-  private choose: ((node: number, place: HTMLElement) => void) | undefined;
+  private states: NodeState[] = [];
 
   constructor(readonly place: HTMLElement) {
     place.replaceChildren(this.wires.place, this.client);
@@ -60,28 +96,8 @@ export class Ring {
       figure.place.hidden = true;
       this.figures.push(figure);
       this.place.append(figure.place);
-      this.makeButton(figure);
     }
     return this.figures[node - 1];
-  }
-
-  /** Makes each node a button. */
-  set onChoose(choose: (node: number, place: HTMLElement) => void) {
-    this.choose = choose;
-    for (const figure of this.figures) this.makeButton(figure);
-  }
-
-  private makeButton({ body, node, place }: Figure): void {
-    if (!this.choose) return;
-    body.role = 'button';
-    body.tabIndex = 0;
-    body.onclick = () => this.choose?.(node, place);
-    body.onkeydown = (event) => {
-      if (event.key !== 'Enter' && event.key !== ' ') return;
-      event.preventDefault();
-      event.stopPropagation();
-      body.click();
-    };
   }
 
   fit(nodes: number, withClients: boolean): void {
@@ -101,19 +117,28 @@ export class Ring {
   }
 
   show(run: Run, states: NodeState[], marks: Marks): void {
-    for (const state of states) this.figureOf(state.node).show(run, state, marks);
+    this.states = states;
+    const members = bestInformed(states);
+    for (const state of states) {
+      const figure = this.figureOf(state.node);
+      figure.show(run, state, marks);
+      setText(figure.side, sideOf(state.node, members));
+    }
     this.wires.drawLinks(this.layout, states);
   }
 
   /** `timers`: by node - 1, the share of its election timeout that is left. */
-  move(flights: Flight[], timers: number[]): void {
+  move(run: Run, time: number, flights: Flight[], timers: number[]): void {
     const { places, size, client } = this.layout;
     const taken = this.client.hidden ? [] : [client];
-    for (const { node, timer, slot } of this.figures.slice(0, this.nodes)) {
+    for (const { node, timer, slot, side, badge } of this.figures.slice(0, this.nodes)) {
       timer.style.setProperty('--left', timers[node - 1].toFixed(3));
-      if (!slot.hasChildNodes()) continue;
+      setText(badge, badgeOf(run, this.states[node - 1], time));
       const { x, y } = places[node];
-      taken.push({ x, y: y + size * 0.46, width: size, height: size * 0.22 });
+      const take = (below: number) =>
+        taken.push({ x, y: y + size * below, width: size * 1.4, height: size * 0.22 });
+      if (slot.hasChildNodes() || side.hasChildNodes()) take(0.46);
+      if (badge.hasChildNodes()) take(-0.5);
     }
     this.wires.drawFlights(this.layout, flights, this.room, taken);
   }

@@ -4,14 +4,18 @@ import { byId, element } from '../dom.ts';
 import { nodesAt, timerAt } from '../moment.ts';
 import { marksOf } from '../notes.ts';
 import type { Run } from '../run.ts';
+import { factsOf, wayOf, type Subject } from './cards.ts';
 import { flightsAt, type Flight } from './flights.ts';
 import { Logs } from './logs.ts';
+import { Menu, type Card } from './menu.ts';
+import { Pointer } from './pointer.ts';
 import { Ring } from './ring.ts';
 
 const LEGEND: [sign: string, text: string, meaning: string][] = [
   ['timer', '', 'election timer'],
   ['arrow vote', '', 'asks for a vote'],
   ['arrow entries', '', 'entries'],
+  ['arrow read', '', 'confirms a read'],
   ['arrow heartbeat', '', 'other'],
   ['arrow granted', '', 'granted'],
   ['arrow refused', '', 'refused'],
@@ -38,6 +42,13 @@ export function stageFrame(): HTMLElement {
 
 /** The highest node that has a state or sends a message. */
 function highestNode(run: Run): number {
+  if (run.head.play) {
+    // Spare nodes show once they are added.
+    const sets = ['row_voters', 'row_learners'].map((name) =>
+      (run.column(name) as Uint16Array).reduce((all, set) => all | set, 0),
+    );
+    return Math.max(run.head.play.founders, 32 - Math.clz32(sets[0] | sets[1]));
+  }
   let highest = run.nodes;
   const isUnknown = (node: number) =>
     run.rowStart[node] === run.rowStart[node + 1] && !run.peer.includes(node);
@@ -49,16 +60,51 @@ export class Stage {
   private readonly place = byId('stage');
   private readonly ring = new Ring(byId('ring'));
   private readonly logs = new Logs(byId('logs'));
-  private nodes = 0;
+  private readonly menu = new Menu();
+  readonly pointer = new Pointer(this.ring.wires, (subject, at) => this.choose(subject, at));
+  /** The demo and the playground add their actions to a menu. */
+  actionsOn: (subject: Subject) => Pick<Card, 'offers' | 'address'> = () => ({ offers: [] });
+  onChoose: (subject: Subject) => void = () => {};
+  /** What was drawn last. */
+  flights: Flight[] = [];
+  nodes = 0;
+  private cursor: Cursor | undefined;
   private shown: { run?: Run; moment?: string } = {};
+
+  constructor() {
+    this.place.append(this.menu.place);
+  }
+
+  /** The reader is about to choose something, so the picture must not move. */
+  get isInUse(): boolean {
+    return this.menu.isOpen || this.pointer.isDown;
+  }
+
+  private choose(subject: Subject, at: DOMRect): void {
+    this.onChoose(subject);
+    this.menu.open(() => {
+      const facts = this.cursor && factsOf(this.cursor, subject);
+      return facts && { ...facts, ...this.actionsOn(subject) };
+    }, at);
+  }
+
+  listMessages(): void {
+    const { cursor } = this;
+    if (!cursor || this.place.offsetParent === null) return;
+    const { left, top } = this.ring.place.getBoundingClientRect();
+    const at = new DOMRect(left, top + 100, 0, 0);
+    const offers = this.flights.map((flight) => ({
+      label: `${wayOf(cursor.run, flight)}: ${flight.label}`,
+      applies: true,
+      act: () => this.choose({ kind: 'message', flight }, at),
+    }));
+    const title = offers.length > 0 ? 'messages' : 'no message is under way';
+    this.menu.open(() => ({ title, fields: [], offers }), at);
+  }
 
   /** A lasting element under a node, for a short text. */
   slotOf(node: number): HTMLElement {
     return this.ring.figureOf(node).slot;
-  }
-  /** Makes each node a button. */
-  set onChoose(choose: (node: number, place: HTMLElement) => void) {
-    this.ring.onChoose = choose;
   }
   /** The next draw() measures its room again. */
   resize(): void {
@@ -79,11 +125,15 @@ export class Stage {
     const timers = Array.from({ length: this.nodes }, (_, at) =>
       timerAt(run, at + 1, cursor.event, time),
     );
-    this.ring.move(flights ?? flightsAt(cursor, place, withRoutine), timers);
+    this.cursor = cursor;
+    const all = flights ?? flightsAt(cursor, place, withRoutine);
+    this.flights = all.filter(({ from, to }) => Math.max(from, to) <= this.nodes);
+    this.ring.move(run, time, this.flights, timers);
+    this.menu.update();
   }
 
   private showMoment({ run, moment, caption, stop }: Cursor): void {
-    const key = `${moment.event} ${stop}`;
+    const key = `${moment.event} ${moment.notes} ${stop}`;
     if (this.shown.run === run && this.shown.moment === key) return;
     const isNew = this.shown.run !== run;
     if (isNew) {
@@ -96,7 +146,8 @@ export class Stage {
     this.place.classList.toggle('broken', marks.broken);
     this.logs.show(run, moment, states, marks);
     // The ring gets the room that the logs leave.
-    if (isNew) this.ring.fit(this.nodes, run.column('call_invoked').some(Boolean));
+    if (isNew)
+      this.ring.fit(this.nodes, 'play' in run.head || run.column('call_invoked').some(Boolean));
     this.ring.show(run, states, marks);
   }
 }

@@ -1,8 +1,18 @@
 // Draws what lies between the nodes: links, cuts, and messages with their labels.
 import { contextOf, shape } from '../dom.ts';
 import type { NodeState } from '../moment.ts';
+import type { Subject } from './cards.ts';
 import type { Flight } from './flights.ts';
-import { overlap, touchesCircle, Way, type Box, type Layout, type Point } from './geometry.ts';
+import {
+  crosses,
+  distanceToLine,
+  overlap,
+  touchesCircle,
+  Way,
+  type Box,
+  type Layout,
+  type Point,
+} from './geometry.ts';
 
 const ARROW = 'M0.75 0 L-0.6 0.62 L-0.28 0 L-0.6 -0.62 Z';
 const CROSS = 'M-0.5 -0.5 L0.5 0.5 M0.5 -0.5 L-0.5 0.5';
@@ -22,9 +32,39 @@ export class Wires {
   private readonly ruler = contextOf(document.createElement('canvas'));
   private linksShown = '';
   private crosses: Box[] = [];
+  private readonly stroke = shape('g', {});
+  /** Where the links and the messages are now. */
+  private lines: { node: number; other: number; from: Point; to: Point }[] = [];
+  private spots: { flight: Flight; box: Box }[] = [];
 
   constructor() {
-    this.place.append(this.links, this.messages);
+    this.place.append(this.links, this.messages, this.stroke);
+  }
+
+  /** The nearest message within `reach`, or else the nearest link. */
+  subjectAt(at: Point, reach: number): Subject | undefined {
+    const far = ({ x, y }: Point) => Math.hypot(x - at.x, y - at.y);
+    const [spot] = this.spots
+      .filter(({ box }) => touchesCircle(box, at, reach))
+      .sort((a, b) => far(a.box) - far(b.box));
+    if (spot) return { kind: 'message', flight: spot.flight };
+    const [link] = this.lines
+      .map((each) => ({ ...each, distance: distanceToLine(at, each.from, each.to) }))
+      .sort((a, b) => a.distance - b.distance);
+    return link?.distance <= reach
+      ? { kind: 'link', node: link.node, other: link.other }
+      : undefined;
+  }
+
+  /** Draws the reader's line. Returns the links that it crosses an odd number of times. */
+  drawStroke(points: Point[]): [number, number][] {
+    const path = points.map(({ x, y }) => `${x},${y}`).join(' ');
+    this.stroke.replaceChildren(shape('polyline', { class: 'stroke', points: path }));
+    const crossings = (from: Point, to: Point) =>
+      points.slice(1).filter((end, at) => crosses(points[at], end, from, to)).length;
+    return this.lines
+      .filter(({ from, to }) => crossings(from, to) % 2 === 1)
+      .map(({ node, other }) => [node, other]);
   }
 
   /** A cut in one direction has an arrow that ends at the cross. */
@@ -36,6 +76,7 @@ export class Wires {
     const shapes: SVGElement[] = [];
     const cuts: SVGElement[] = [];
     this.crosses = [];
+    this.lines = [];
     const cross = Math.max(11, size * 0.14);
     for (const one of states) {
       for (const other of states.slice(one.node)) {
@@ -45,6 +86,12 @@ export class Wires {
         const way = new Way(places[from.node], places[to.node], size / 2, 0);
         const absent = [one, other].some(({ standing }) => standing === 'absent');
         if (absent) continue;
+        this.lines.push({
+          node: one.node,
+          other: other.node,
+          from: places[one.node],
+          to: places[other.node],
+        });
         shapes.push(line(way.at(0), way.at(1), forth || back ? 'link cut' : 'link'));
         if (!forth && !back) continue;
         const at = way.at(0.5);
@@ -68,8 +115,11 @@ export class Wires {
       const way = new Way(places[flight.from], places[flight.to], size / 2 + arrow, arrow * 0.6);
       return [{ flight, way, at: way.at(flight.share) }];
     });
-    const boxes = [...taken, ...this.crosses];
-    for (const { at } of placed) boxes.push({ ...at, width: arrow * 1.3, height: arrow * 1.3 });
+    this.spots = placed.map(({ flight, at }) => ({
+      flight,
+      box: { ...at, width: arrow * 1.3, height: arrow * 1.3 },
+    }));
+    const boxes = [...taken, ...this.crosses, ...this.spots.map(({ box }) => box)];
     const isFree = (box: Box) =>
       Math.abs(box.x - room.x) < (room.width - box.width) / 2 &&
       Math.abs(box.y - room.y) < (room.height - box.height) / 2 &&
@@ -87,6 +137,7 @@ export class Wires {
       const box = besides(at, way, { width, height: font * 1.5 }, arrow).find(isFree);
       if (box) {
         boxes.push(box);
+        this.spots.push({ flight, box });
         group.append(...label(box, flight.label, font));
       }
       return group;

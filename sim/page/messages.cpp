@@ -1,0 +1,154 @@
+#include "sim/page/messages.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "sim/base/frames_seen.hpp"
+#include "sim/page/event_text.hpp"
+#include "sim/story/user_phrases.hpp"
+
+namespace snowflk::sim::page {
+namespace {
+
+/// The messages of a user's Raft come after all of ours.
+u8 place_of(Bytes frame) {
+  if (const auto message = user_message_in(frame)) {
+    return static_cast<u8>(1 + wire::kFrameKinds.size() + message->place);
+  }
+  const wire::FrameKind kind = peek_kind(frame).value_or(wire::FrameKind{});
+  const auto found = std::ranges::find(wire::kFrameKinds, kind);
+  return found == wire::kFrameKinds.end() ? u8{0}
+                                          : static_cast<u8>(found - wire::kFrameKinds.begin() + 1);
+}
+
+Answer answer_of(bool granted) { return granted ? Answer::granted : Answer::refused; }
+
+u32 microseconds_between(VirtualTime from, VirtualTime to) {
+  return static_cast<u32>(std::clamp<i64>(to.value / 1000 - from.value / 1000, 0, kNotYet));
+}
+
+MessageRow row_of_frame(const World& world, NodeId from, NodeId to, Bytes frame, PageData& data) {
+  Event read;
+  read_message(frame, read);
+  const AnyProtocol* raft = world.options().raft;
+  const auto message = user_message_in(frame);
+  return {.event = data.events(),
+          .text = data.id_of(message && raft != nullptr ? story::described(*raft, *message)
+                                                        : frame_text(from, frame)),
+          .to = data.lane(to),
+          .message = read.message,
+          .answer = read.answer,
+          .entries = read.entries};
+}
+
+}  // namespace
+
+void read_message(Bytes bytes, Event& event) {
+  const wire::FrameKind kind = peek_kind(bytes).value_or(wire::FrameKind{});
+  event.message = place_of(bytes);
+  if (event.message > wire::kFrameKinds.size()) event.answer = Answer::opaque;
+  wire::visit_kind(kind, [&]<class T>(std::type_identity<T>) {
+    if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
+      const auto message = fields_in<raft::AppendEntries>(bytes);
+      if (message) event.entries = static_cast<u8>(std::min<u64>(message->entry_count, UINT8_MAX));
+    } else if constexpr (std::is_same_v<T, raft::AppendEntriesReply>) {
+      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->success);
+    } else if constexpr (requires(T message) { message.vote_granted; }) {
+      if (const auto message = fields_in<T>(bytes)) event.answer = answer_of(message->vote_granted);
+    }
+  });
+}
+
+bool is_housekeeping(Bytes frame) {
+  return std::ranges::count(kHousekeeping, name_of(peek_kind(frame).value_or(wire::FrameKind{}))) !=
+         0;
+}
+
+std::vector<std::string_view> message_names() {
+  std::vector<std::string_view> names{""};
+  for (const wire::FrameKind kind : wire::kFrameKinds) names.push_back(name_of(kind));
+  return names;
+}
+
+Messages::Place Messages::find(const MessageRow& row, u64 frame) {
+  auto alike = sent_.end();
+  auto at = std::ranges::lower_bound(sent_, row.event, {}, &Sent::event);
+  for (; at != sent_.end() && at->event == row.event; ++at) {
+    if (at->to != row.to) continue;
+    if (at->frame == frame) return at;
+    if (frame == 0 && (alike == sent_.end() || at->message == row.message)) alike = at;
+  }
+  return alike;
+}
+
+void Messages::observe(const World& world, const StepRecord& record, const Event& event,
+                       PageData& data) {
+  if (const auto* frame = std::get_if<FrameDelivered>(&record.what);
+      frame != nullptr && event.before != 0) {
+    const MessageRow row{
+        .event = data.events() - event.before, .to = event.node, .message = event.message};
+    const auto arrived = find(row, frame->damaged ? 0 : frame_hash(record.bytes));
+    if (arrived != sent_.end()) sent_.erase(arrived);
+  }
+  for (std::size_t at = 0; at < record.notes.size(); ++at) {
+    const node::Send& send = record.effects->sends[at];
+    const LostRow row{row_of_frame(world, record.node, send.to, send.frame, data),
+                      microseconds_between(record.at, record.notes[at].due),
+                      static_cast<u8>(record.notes[at].fate)};
+    sent_.push_back({row, record.at, frame_hash(send.frame)});
+  }
+  begin_waits(world, data);
+}
+
+void Messages::begin_waits(const World& world, PageData& data) {
+  const auto all = world.links().holds().messages();
+  const auto first = std::ranges::upper_bound(all, newest_held_, {}, &HeldMessage::number);
+  for (const HeldMessage& held : std::span{first, all.end()}) {
+    newest_held_ = held.number;
+    WaitRow row{row_of_frame(world, held.from, held.to, held.bytes, data), data.events(),
+                data.note()};
+    row.event = number(held.cause.value);
+    waiting_[held.number] = {waits_.size(), frame_hash(held.bytes)};
+    waits_.push_back(row);
+    if (const auto sent = find(row, frame_hash(held.bytes)); sent != sent_.end()) {
+      sent->fate = static_cast<u8>(Fate::held);
+      sent->remains = 1;
+    }
+  }
+}
+
+void Messages::follow_holds(const World& world, PageData& data) {
+  const auto all = world.links().holds().messages();
+  std::erase_if(waiting_, [&](const auto& each) {
+    if (std::ranges::binary_search(all, each.first, {}, &HeldMessage::number)) return false;
+    const auto [place, frame] = each.second;
+    waits_[place].until = data.events();
+    waits_[place].until_note = data.note();
+    if (const auto sent = find(waits_[place], frame); sent != sent_.end()) {
+      sent->microseconds = microseconds_between(sent->at, world.now());
+      sent->remains = 0;
+    }
+    return true;
+  });
+  begin_waits(world, data);
+}
+
+void Messages::end(const World& world, PageData& data) {
+  for (const auto* slots :
+       {&world.links().network().messages(), &world.links().streams().messages()}) {
+    for (const u64 slot : slots->taken()) {
+      const Message& message = (*slots)[slot];
+      const MessageRow row{.event = number(message.cause.value),
+                           .to = data.lane(message.to),
+                           .message = place_of(message.bytes)};
+      const auto sent = find(row, message.damaged ? 0 : frame_hash(message.bytes));
+      if (sent != sent_.end() && !message.lost) sent->remains = 1;
+    }
+  }
+}
+
+void Messages::finish(PageData& data) {
+  data.set_messages({sent_.begin(), sent_.end()}, std::move(waits_));
+}
+
+}  // namespace snowflk::sim::page

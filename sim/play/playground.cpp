@@ -1,0 +1,126 @@
+#include "sim/play/playground.hpp"
+
+#include <fmt/format.h>
+
+#include "core/trace/json.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/trace_file/trace_file.hpp"
+
+namespace snowflk::sim::play {
+namespace {
+
+/// The stage draws a message on its way only if it knows the arrival, so the run is this far ahead.
+constexpr Duration kAhead = seconds(2);
+
+std::string_view verdict_word(const std::optional<Violation>& violation) {
+  return violation ? name_of(violation->kind) : "pass";
+}
+
+void write_marks(const PagedRun& run, trace::JsonWriter& json) {
+  const std::vector<scenario::Step>& script = run.scenario->script;
+  const std::vector<std::string>* by_hand = &run.scenario->by_hand;
+  json.key("marks").begin_array();
+  for (std::size_t at = 0; at < run.marks.size(); ++at) {
+    const StepMark& mark = run.marks[at];
+    if (at > 0 && script[at - 1].verb == scenario::Verb::by_hand) by_hand = &script[at - 1].words;
+    json.begin_object().member("event", mark.events).member("time", mark.at.value / 1000);
+    json.member("holds", mark.holds_messages).member("chaos", mark.has_chaos);
+    json.key("by_hand").raw(scenario::json_texts(*by_hand)).end_object();
+  }
+  json.end_array();
+}
+
+/// The members of the page's head.
+std::string about_run(const PagedRun& run, const std::string& text) {
+  const World& world = run.state.world;
+  const Violation violation = run.state.violation.value_or(Violation{});
+  const NetworkOptions& network = world.options().network;
+  std::string about;
+  trace::JsonWriter json{about};
+  json.member("story", run.scenario->story);
+  json.key("run")
+      .begin_object()
+      .member("seed", run.scenario->seed)
+      .member("verdict", verdict_word(run.state.violation))
+      .member("property", violation.property)
+      .member("sentence", violation.sentence)
+      .member("digest", trace_file::print(world.digest()))
+      .end_object();
+  json.key("play")
+      .begin_object()
+      .member("text", text)
+      .member("open", is_open(*run.scenario) && !run.state.violation)
+      .member("end", world.now().value / 1000)
+      .member("delay", (network.delay_min + network.delay_mean).value / 1000)
+      .member("whole", !world.options().protocol)
+      .member("founders", founders_of(world.options()));
+  write_marks(run, json);
+  json.end_object();
+  return about;
+}
+
+/// Why the run cannot be shown; empty: it can.
+std::string flaw_of(const PagedRun& run, std::optional<std::size_t> action) {
+  const std::optional<Violation>& violation = run.state.violation;
+  if (run.page.data().events() == 0) return "nothing happens in this scenario";
+  if (!violation) return {};
+  if (violation->property == scenario::kStopped) {
+    return fmt::format("the playground shows at most {} events; use snowflk sim run --page",
+                       kEventsMax);
+  }
+  if (action && run.marks.size() <= *action)
+    return "a rule is broken here, so go back in time first";
+  if (violation->kind != ViolationKind::mistake) return {};
+  // The sentence begins with a place in a file that the user of an action has never seen.
+  const std::size_t place = action ? violation->sentence.find("): ") : std::string::npos;
+  return violation->sentence.substr(place == std::string::npos ? 0 : place + 3);
+}
+
+}  // namespace
+
+Playground::Answer Playground::show(const std::string& text, std::optional<std::size_t> action) {
+  auto parsed = scenario::parse(text, kv::key_value_type(), raft_);
+  if (!parsed)
+    return std::unexpected{action ? parsed.error().text : describe("scenario", parsed.error())};
+  const auto run = rerun_.run(std::make_shared<scenario::Scenario>(*std::move(parsed)));
+  if (std::string flaw = flaw_of(*run, action); !flaw.empty())
+    return std::unexpected{std::move(flaw)};
+  text_ = text;
+  scenario_ = run->scenario;
+  marks_ = run->marks;
+  end_ = run->state.world.now();
+  std::string about = about_run(*run, text);
+  if (action) about += fmt::format(R"(,"acted_at":{})", marks_[*action].at.value / 1000);
+  return run->page.finish(about);
+}
+
+Playground::Answer Playground::open(const std::string& text) { return show(text, std::nullopt); }
+
+Playground::Answer Playground::act(const std::string& text, const Moment& moment,
+                                   std::string_view steps) {
+  if (Answer before = scenario_ && text == text_ ? Answer{} : open(text); !before) return before;
+  const auto added = scenario::parse_json(steps);
+  if (!added) return std::unexpected{added.error().text};
+  Moment within = moment;
+  within.microseconds = std::min(moment.microseconds, static_cast<u64>(end_.value) / 1000);
+  std::vector<std::string> script = steps_until(*scenario_, marks_, within);
+  const std::size_t action = script.size();
+  for (const scenario::Value& step : added->items) script.push_back(json_of(step));
+  script.push_back(run_step(kAhead));
+  return show(with_script(*scenario_, script), action);
+}
+
+Playground::Answer Playground::extend(const std::string& text) {
+  if (Answer before = scenario_ && text == text_ ? Answer{} : open(text); !before) return before;
+  const Duration after_script = marks_.empty() ? Duration{0} : end_ - marks_.back().at;
+  return open(with_script(*scenario_, steps_with_more(*scenario_, after_script + kAhead)));
+}
+
+Playground::Answer Playground::judge(const std::string& text, u64 seed) const {
+  const auto parsed = scenario::parse(text, kv::key_value_type(), raft_);
+  if (!parsed) return std::unexpected{describe("scenario", parsed.error())};
+  const scenario::RunResult result = scenario::run(*parsed, seed, nullptr);
+  return fmt::format("{} {}", verdict_word(result.violation), trace_file::print(result.digest));
+}
+
+}  // namespace snowflk::sim::play

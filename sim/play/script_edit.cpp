@@ -1,0 +1,106 @@
+#include "sim/play/script_edit.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/base/quantity.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/run/run.hpp"
+
+namespace snowflk::sim::play {
+namespace {
+
+using scenario::Scenario;
+using scenario::Step;
+using scenario::Verb;
+
+u64 microseconds_of(VirtualTime at) { return static_cast<u64>(at.value) / 1000; }
+
+/// A fault that waits for an effect may never come once the future has changed.
+std::string text_of_step(const Scenario& of, std::size_t at) {
+  const scenario::Value& value = of.file.find("script")->items[at];
+  std::string text = json_of(value);
+  const bool waits = !of.script[at].at.empty() || of.script[at].verb == Verb::fail;
+  if (waits && value.find("optional") == nullptr) text.insert(1, R"("optional": true, )");
+  return text;
+}
+
+bool has_begun(const Step& step, const StepMark& before, const Moment& moment) {
+  if (microseconds_of(before.at + step.after) > moment.microseconds) return false;
+  if (before.events != moment.event) return before.events < moment.event;
+  return before.notes + (step.note.empty() ? 0 : 1) < moment.notes;
+}
+
+bool is_past(const StepMark& mark, const Moment& moment) {
+  return mark.events <= moment.event && microseconds_of(mark.at) <= moment.microseconds;
+}
+
+}  // namespace
+
+bool is_plain_run(const Step& step) {
+  return step.verb == Verb::run && step.note.empty() && step.after == Duration{0};
+}
+
+bool is_open(const Scenario& scenario) {
+  return !scenario.heal && scenario.expect.empty() && !scenario.verdict &&
+         !scenario.deviations.crash_point;
+}
+
+std::string run_step(Duration span) { return fmt::format(R"({{"run": "{}"}})", print(span)); }
+
+std::vector<std::string> steps_until(const Scenario& scenario, std::span<const StepMark> marks,
+                                     const Moment& moment) {
+  std::vector<std::string> steps;
+  std::size_t at = 0;
+  for (; at < scenario.script.size() && at < marks.size(); ++at) {
+    const Step& step = scenario.script[at];
+    if (!has_begun(step, marks[at], moment)) break;
+    const bool waits = step.verb == Verb::run || step.verb == Verb::until;
+    if (waits && (at + 1 == marks.size() || !is_past(marks[at + 1], moment))) break;
+    steps.push_back(text_of_step(scenario, at));
+  }
+  if (at == marks.size()) return steps;
+  const StepMark& mark = marks[at];
+  if (mark.events >= moment.event && microseconds_of(mark.at) >= moment.microseconds) return steps;
+  // The page rounds times down, so the event of this microsecond may come at its very end.
+  VirtualTime end{static_cast<i64>(moment.microseconds + 1) * 1000};
+  if (at == scenario.script.size()) {
+    end = std::min(end, VirtualTime{run_options(scenario, scenario.seed).chaos.value});
+  }
+  if (end > mark.at) steps.push_back(run_step(end - mark.at));
+  return steps;
+}
+
+std::vector<std::string> steps_with_more(const Scenario& scenario, Duration span) {
+  std::vector<std::string> steps;
+  for (std::size_t at = 0; at < scenario.script.size(); ++at)
+    steps.push_back(text_of_step(scenario, at));
+  if (!steps.empty() && is_plain_run(scenario.script.back())) {
+    span = span + scenario.script.back().span;
+    steps.pop_back();
+  }
+  steps.push_back(run_step(span));
+  return steps;
+}
+
+std::string with_script(const Scenario& scenario, std::span<const std::string> steps) {
+  constexpr auto kOfTheEnd = std::to_array<std::string_view>(
+      {"$schema", "script", "heal", "expect", "verdict", "property", "crash_point"});
+  // The first step of a script would change what a swarm draws, and the default of "duration".
+  const scenario::Value file =
+      scenario.script.empty()
+          ? *scenario::parse_json(write_world(scenario, run_options(scenario, scenario.seed)))
+          : scenario.file;
+  std::string text = "{\n";
+  for (std::size_t at = 0; at < file.keys.size(); ++at) {
+    if (std::ranges::count(kOfTheEnd, file.keys[at]) != 0) continue;
+    text += fmt::format("  {}: {},\n", scenario::json_text(file.keys[at]), json_of(file.items[at]));
+  }
+  return text + fmt::format("  \"heal\": false,\n  \"script\": [\n    {}\n  ]\n}}\n",
+                            fmt::join(steps, ",\n    "));
+}
+
+}  // namespace snowflk::sim::play

@@ -1,0 +1,39 @@
+#include "tools/cli/gallery/playground_file.hpp"
+
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "core/kv/service.hpp"
+#include "tools/cli/base/build_id.hpp"
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/base/user_code.hpp"
+#include "tools/cli/base/viewer_page.hpp"
+
+namespace snowflk::tools {
+
+std::expected<std::string, std::string> read_playground() {
+  if (&served() != &kv::key_value_type()) {
+    return std::unexpected{
+        fmt::format("the playground runs the key-value store, and this program replicates {}",
+                    served().name())};
+  }
+  std::error_code unknown;
+  const auto program = std::filesystem::read_symlink("/proc/self/exe", unknown);
+  const std::string path = program.parent_path().parent_path() / "share/snowflk" / kPlaygroundFile;
+  auto page = read_file(path);
+  if (!page || !page->contains(kPlaceOfRun)) {
+    return std::unexpected{fmt::format(
+        "this program was built without the playground. Install the package snowflk, or run this "
+        "in the sources: tools/playground {}",
+        path)};
+  }
+  if (!page->contains(fmt::format("<!--build {}-->", build_id()))) {
+    complain(
+        fmt::format("{} is of another build, so its runs may differ from this program's", path));
+  }
+  return *std::move(page);
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,221 @@
+// What one can do to a node, an entry, a link or a message, as steps of a scenario.
+import type { Cursor } from '../cursor.ts';
+import { bestInformed, entriesAt, leaderAmong, nodesAt, type NodeState } from '../moment.ts';
+import type { Subject } from '../stage/cards.ts';
+import { areTwins, type Flight } from '../stage/flights.ts';
+import type { Stage } from '../stage/stage.ts';
+import type { Step } from './setups.ts';
+
+export interface Action {
+  label: string;
+  steps: Step[];
+  applies: boolean;
+}
+
+const action = (label: string, note: string, step: Step, applies = true): Action => ({
+  label,
+  steps: [{ note, ...step }],
+  applies,
+});
+
+/** Cuts these links. If all of them are cut, it joins them. */
+export function toggleLinks(states: NodeState[], links: [number, number][]): Action {
+  const isCut = ([a, b]: number[]) =>
+    states[a - 1].cutOffFrom.includes(b) && states[b - 1].cutOffFrom.includes(a);
+  const names = links.map(([a, b]) => `${a}<->${b}`);
+  const [[a, b]] = links;
+  const which = links.length === 1 ? `the link of n${a} and n${b}` : `${links.length} links`;
+  return links.every(isCut)
+    ? action('Join', `You join ${which}.`, { heal: names })
+    : action('Cut', `You cut ${which}.`, { cut: names });
+}
+
+function onProcess({ node, standing }: NodeState, hasLeases: boolean): Action[] {
+  const runs = standing !== 'down';
+  const timer = standing === 'leader' ? 'heartbeat' : 'election';
+  const hasTimer = /follower|candidate|leader/.test(standing);
+  return [
+    runs
+      ? action('Crash', `You crash n${node}.`, { crash: node })
+      : action('Restart', `You restart n${node}.`, { restart: node }),
+    action('Power off', `You cut the power of n${node}: what it has not synced is lost.`, {
+      power_cut: node,
+      unsynced: 'lost',
+    }),
+    standing === 'paused'
+      ? action('Resume', `You resume n${node}.`, { resume: node })
+      : action('Pause', `You pause n${node}.`, { pause: node }, runs),
+    action(
+      hasLeases ? 'Fire its timer (may break a lease)' : 'Fire its timer',
+      `You fire the ${timer} timer of n${node}: its clock jumps ahead.`,
+      { campaign: node },
+      hasTimer,
+    ),
+  ];
+}
+
+function onLinksOf(states: NodeState[], { node, cutOffFrom }: NodeState): Action[] {
+  const others = states.map((state) => state.node).filter((other) => other !== node);
+  const links = `${node}<->*`;
+  const isReached = !states.some((state) => state.cutOffFrom.includes(node));
+  return [
+    action(
+      'Cut it off',
+      `You cut n${node} off from the other nodes.`,
+      { cut: links },
+      others.some((other) => !cutOffFrom.includes(other)),
+    ),
+    action(
+      'Join all its links',
+      `You join the links of n${node}.`,
+      { heal: node },
+      cutOffFrom.length > 0 || !isReached,
+    ),
+    ...others.map((other) => {
+      const toggle = toggleLinks(states, [[node, other]]);
+      return { ...toggle, label: `${toggle.label} link to n${other}` };
+    }),
+  ];
+}
+
+/** Only commands and configurations have bytes of their own. */
+function canRot(
+  { run, event }: Cursor,
+  { node, first, durable }: NodeState,
+  index: number,
+): boolean {
+  if (first === 0 || index < first || index > durable) return false;
+  return !/^(no-op|use )/.test(entriesAt(run, node, event, index, index)[0]?.command ?? '');
+}
+
+function rot(cursor: Cursor, state: NodeState, entry: number): Action {
+  const note = `You flip a bit of entry ${entry} on the disk of n${state.node}. A start reads it.`;
+  return action('Rot a byte', note, { rot: state.node, entry }, canRot(cursor, state, entry));
+}
+
+function onDisk(cursor: Cursor, state: NodeState): Action[] {
+  const { node, work, standing } = state;
+  let entry = state.durable;
+  while (entry > state.first && !canRot(cursor, state, entry)) entry -= 1;
+  return [
+    work.includes('filled')
+      ? action('Free its disk', `The disk of n${node} has room again.`, { free: node })
+      : action('Fill its disk', `You fill the disk of n${node}.`, { fill: node }),
+    work.includes('lies')
+      ? action('Make its disk honest', `The disk of n${node} syncs again.`, { honest: node })
+      : action('Let its disk lie', `The disk of n${node} lies: a sync makes nothing durable.`, {
+          lie: node,
+        }),
+    rot(cursor, state, entry),
+    action(
+      'Take a snapshot',
+      `You tell n${node} to take a snapshot.`,
+      { compact: node },
+      standing !== 'down',
+    ),
+  ];
+}
+
+function onMember(states: NodeState[], { node }: NodeState): Action[] {
+  const leader = leaderAmong(states);
+  const { voters, learners } = bestInformed(states);
+  const isLed = leader !== undefined;
+  return [
+    learners.includes(node)
+      ? action(
+          'Make it a voter',
+          `You ask to make n${node} a voter.`,
+          { change: `promote ${node}` },
+          isLed,
+        )
+      : action(
+          'Hand over to it',
+          `You ask the leader to hand over to n${node}.`,
+          { transfer: node },
+          isLed && leader.node !== node && voters.includes(node),
+        ),
+    action(
+      'Remove it',
+      `You ask to remove n${node}.`,
+      { change: `remove ${node}` },
+      isLed && [...voters, ...learners].includes(node),
+    ),
+  ];
+}
+
+function onLink(states: NodeState[], a: number, b: number): Action[] {
+  const oneWay = (from: number, to: number) => {
+    const [link, way] = [`${from}->${to}`, `n${from} → n${to}`];
+    return states[from - 1].cutOffFrom.includes(to)
+      ? action(`Join ${way}`, `You join ${way}.`, { heal: link })
+      : action(`Cut ${way}`, `You cut ${way}.`, { cut: link });
+  };
+  const both = toggleLinks(states, [[a, b]]);
+  return [{ ...both, label: `${both.label} both ways` }, oneWay(a, b), oneWay(b, a)];
+}
+
+function onMessage(flight: Flight, all: Flight[]): Action[] {
+  const { from, to, name, sent, kind, text } = flight;
+  if (from === 0 || to === 0 || kind === 'lost') return [];
+  const waits = kind === 'held';
+  const twins = all.filter(
+    (each) => areTwins(each, flight) && each.kind !== 'lost' && (each.kind === 'held') === waits,
+  );
+  const place = twins.findIndex((each) => each.text === text);
+  const which = {
+    link: `${from}->${to}`,
+    sent_in: sent,
+    ...(place > 0 ? { number: place + 1 } : {}),
+  };
+  const message = `${name.replaceAll('_', ' ')} from n${from} to n${to}`;
+  const then = (label: string, verb: string, more = ''): Action => {
+    const note = `You ${verb} ${message}.${more}`;
+    if (waits) return action(label, note, { [verb]: name, ...which });
+    return {
+      label,
+      applies: true,
+      steps: [
+        { note, intercept: name, ...which },
+        { [verb]: name, newest: true },
+      ],
+    };
+  };
+  return [
+    then('Deliver now', 'deliver'),
+    then('Drop', 'drop'),
+    action(
+      'Delay',
+      `You delay ${message}. Click it to deliver it.`,
+      { intercept: name, ...which },
+      !waits,
+    ),
+    then('Duplicate', 'duplicate', ' One arrives, and one waits for you.'),
+  ];
+}
+
+export function actionsOn(subject: Subject, cursor: Cursor, stage: Stage): Action[] {
+  if (subject.kind === 'message') return onMessage(subject.flight, stage.flights);
+  const states = nodesAt(cursor.run, cursor.moment).slice(0, stage.nodes);
+  const state = states[subject.node - 1];
+  const whole = cursor.run.head.play?.whole;
+  if (!state) return [];
+  if (subject.kind === 'link') return onLink(states, subject.node, subject.other);
+  if (subject.kind === 'entry') return whole ? [rot(cursor, state, subject.index)] : [];
+  const ofWhole = whole ? [...onMember(states, state), ...onDisk(cursor, state)] : [];
+  return [
+    ...onProcess(
+      state,
+      states.some(({ lease }) => lease > 0),
+    ),
+    ...onLinksOf(states, state),
+    ...ofWhole,
+  ];
+}
+
+/** Words are separated by spaces. Quotes keep a word together. */
+export function command(line: string, to: number): Step[] {
+  const words = [...line.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map(
+    (found) => found[1] ?? found[2] ?? found[3],
+  );
+  return [{ note: `You send ${line.trim()} to n${to}.`, propose: words, to }];
+}

@@ -1,0 +1,190 @@
+// The panel beside the ring: the challenge, commands, switches, and the choice of a cluster.
+import type { Cursor } from '../cursor.ts';
+import { button, element, setText } from '../dom.ts';
+import { leaderAmong, nodesAt, type NodeState } from '../moment.ts';
+import type { Play } from '../run.ts';
+import { command } from './actions.ts';
+import { CHALLENGES } from './challenges.ts';
+import { answerOf, lastAnswer } from './headline.ts';
+import { CODES, type Step } from './setups.ts';
+
+export interface Orders {
+  act(steps: Step[]): void;
+  /** 0: free play. */
+  challenge(number: number): void;
+  find(): void;
+  listMessages(): void;
+}
+
+const options = (all: string[][]) => all.map(([value, text]) => element('option', { value }, text));
+const select = (name: string, all: string[][]) =>
+  element('select', { 'aria-label': name }, ...options(all));
+const line = (...parts: HTMLElement[]) => element('div', { class: 'line' }, ...parts);
+
+export class Controls {
+  readonly code = select('What the nodes run', Object.entries(CODES));
+  readonly size = select(
+    'Size of the cluster',
+    [5, 3].map((nodes) => [`${nodes}`, `${nodes} nodes`]),
+  );
+  private readonly challenge = select('Challenge', [
+    ['0', 'Free play, or choose a challenge'],
+    ...CHALLENGES.map(({ title }, at) => [`${at + 1}`, `Challenge ${at + 1}: ${title}`]),
+  ]);
+  private readonly goal = element('p', { id: 'goal', role: 'status' });
+  private readonly hint = element('p');
+  private readonly help = element('details', {}, element('summary', {}, 'Hint'), this.hint);
+  private readonly next = button(
+    'Next challenge',
+    () => this.orders.challenge(+this.challenge.value + 1),
+    { class: 'main' },
+  );
+  private readonly words = element('input', {
+    'aria-label': 'Command',
+    value: 'SET x 1',
+    maxlength: '1000',
+    required: '',
+    autocapitalize: 'off',
+    spellcheck: 'false',
+  });
+  private readonly to = select('Node that gets the command', []);
+  private readonly answer = element('p', { id: 'answer' });
+  private readonly heal = button('Join all links', () =>
+    this.orders.act([{ note: 'You join all links.', heal: 'all' }]),
+  );
+  private readonly add = button('Add a member', () => this.addMember());
+  private readonly switches = {
+    chaos: this.toggle('Random faults', (on) => [
+      {
+        note: on ? 'Random faults come now.' : 'No new random fault comes.',
+        chaos: on ? '700ms' : '0s',
+      },
+    ]),
+    timers: this.toggle('Hold timers', (on) => [
+      {
+        note: on ? 'A timer fires only when you fire it.' : 'Timers fire by themselves.',
+        by_hand: this.byHand(on, this.mark?.by_hand.includes('messages')),
+      },
+    ]),
+    messages: this.toggle('Hold messages', (on) => [
+      {
+        note: on ? 'New messages wait until you deliver them.' : 'All messages go on.',
+        by_hand: this.byHand(this.mark?.by_hand.includes('timers'), on),
+      },
+      ...(on ? [] : [{ release: 'any', optional: true }]),
+    ]),
+  };
+  private readonly setup = element(
+    'div',
+    {},
+    line(this.code),
+    line(
+      this.size,
+      button('Find it for me', () => this.orders.find(), {
+        title: 'Try random runs until one breaks a rule',
+      }),
+    ),
+  );
+  readonly parts: HTMLElement[];
+  private states: NodeState[] = [];
+  private mark: Play['marks'][number] | undefined;
+  private spare: number | undefined;
+
+  constructor(private readonly orders: Orders) {
+    const send = element('button', { type: 'submit', class: 'main' }, 'Send');
+    const form = element(
+      'form',
+      { class: 'card', 'aria-label': 'Send a command' },
+      line(this.words, this.to, send),
+      this.answer,
+    );
+    form.onsubmit = (event) => {
+      event.preventDefault();
+      const usual =
+        leaderAmong(this.states) ?? this.states.find(({ standing }) => standing !== 'down');
+      orders.act(command(this.words.value, +this.to.value || (usual?.node ?? 1)));
+    };
+    const begin = () => orders.challenge(+this.challenge.value);
+    for (const choice of [this.challenge, this.code, this.size]) choice.onchange = begin;
+    this.parts = [
+      element(
+        'div',
+        { class: 'card' },
+        line(this.challenge, button('Reset', begin)),
+        this.setup,
+        this.goal,
+        this.help,
+        this.next,
+      ),
+      form,
+      element(
+        'div',
+        { class: 'pairs' },
+        this.heal,
+        this.switches.chaos,
+        this.add,
+        this.switches.timers,
+        button('List messages', () => orders.listMessages()),
+        this.switches.messages,
+      ),
+    ];
+  }
+
+  private toggle(name: string, stepsOf: (on: boolean) => Step[]): HTMLElement {
+    const made: HTMLElement = button(
+      name,
+      () => this.orders.act(stepsOf(made.ariaChecked !== 'true')),
+      { role: 'switch', 'aria-checked': 'false' },
+    );
+    return made;
+  }
+  private byHand(timers = false, messages = false): string[] {
+    return [...(timers ? ['timers'] : []), ...(messages ? ['messages'] : [])];
+  }
+  private addMember(): void {
+    const note = `You ask to add n${this.spare}. It is a learner until you make it a voter.`;
+    this.orders.act([{ note, change: `add ${this.spare}` }]);
+  }
+
+  setChallenge(number: number): void {
+    this.challenge.value = `${number}`;
+    this.help.open = false;
+  }
+
+  showGoal(number: number, isSolved: boolean): void {
+    const { goal = '', hint = '', moral = '' } = CHALLENGES[number - 1] ?? {};
+    setText(this.goal, isSolved ? `✓ Solved. ${moral}` : goal);
+    setText(this.hint, hint);
+    this.goal.classList.toggle('passed', isSolved);
+    this.setup.hidden = number !== 0;
+    this.help.hidden = number === 0 || isSolved;
+    this.next.hidden = !isSolved || number === CHALLENGES.length;
+  }
+
+  show(cursor: Cursor, play: Play, nodes: number): void {
+    const { run, event, time } = cursor;
+    const states = nodesAt(run, cursor.moment);
+    this.states = states;
+    this.mark =
+      play.marks.filter((mark) => mark.event <= event && mark.time <= time).at(-1) ?? play.marks[0];
+    const isMember = (node: number) =>
+      states.some(({ voters, learners }) => [...voters, ...learners].includes(node));
+    this.spare = states.find(
+      ({ node, standing }) => node > play.founders && standing === 'waiting' && !isMember(node),
+    )?.node;
+    this.add.disabled = !this.spare || !leaderAmong(states);
+    this.heal.disabled = states.every(({ cutOffFrom }) => cutOffFrom.length === 0);
+    this.switches.chaos.ariaChecked = `${this.mark?.chaos === true}`;
+    this.switches.timers.ariaChecked = `${this.mark?.by_hand.includes('timers') === true}`;
+    this.switches.messages.ariaChecked = `${this.mark?.holds === true}`;
+    if (this.to.length !== nodes + 1) {
+      const named = states.slice(0, nodes).map(({ node }) => [`${node}`, `to n${node}`]);
+      this.to.replaceChildren(...options([['0', 'to leader'], ...named]));
+    }
+    const answered = lastAnswer(cursor);
+    const examples = play.whole
+      ? 'Try GET x, INCR n, or SET lock me NX PX 2000.'
+      : 'These nodes take SET key value.';
+    setText(this.answer, answered ? `Last answer: ${answerOf(run, answered)}` : examples);
+  }
+}

@@ -1,0 +1,61 @@
+// Starts the playground, with the run of its link, or the scenario in its file, or a new cluster.
+import { inflated } from '../packing.ts';
+import { complain, onFile, takeText } from '../start.ts';
+import { Backend } from './backend.ts';
+import { CHALLENGES } from './challenges.ts';
+import { Playground, type Opening } from './playground.ts';
+
+const BYTES_MAX = 4 << 20; // as for any scenario
+
+async function textIn(packed: string): Promise<string> {
+  try {
+    return new TextDecoder().decode(await inflated(packed, BYTES_MAX));
+  } catch {
+    throw new Error('this link is cut off or damaged, or its scenario has more than 4 MiB');
+  }
+}
+
+async function readLink(said: URLSearchParams): Promise<Opening> {
+  const numbers = (name: string, form: RegExp) =>
+    form
+      .exec(said.get(name) ?? '')
+      ?.slice(1)
+      .map(Number);
+  const [challenge] = numbers('challenge', /^(\d)$/) ?? [0];
+  return {
+    text: await textIn(said.get('run') ?? ''),
+    challenge: challenge <= CHALLENGES.length ? challenge : 0,
+    time: numbers('t', /^(\d{1,15})$/)?.[0],
+    take: numbers('take', /^(\d{1,9}),(\d{1,9}|Infinity),(\d{1,15})$/),
+  };
+}
+
+async function readFile(file: File): Promise<Opening> {
+  if (file.size > BYTES_MAX)
+    throw new Error(`${file.name} has more than 4 MiB, so it is no scenario`);
+  const bytes = await file.arrayBuffer();
+  try {
+    return { text: new TextDecoder('utf-8', { fatal: true }).decode(bytes) };
+  } catch {
+    throw new Error(`${file.name} is no text in UTF-8`);
+  }
+}
+
+async function begin(): Promise<void> {
+  const scenario = takeText('run');
+  const playground = new Playground(
+    new Backend(takeText('worker'), await inflated(takeText('simulator'))),
+  );
+  Object.assign(window, { playground }); // for tests
+  const start = () => {
+    const said = new URLSearchParams(location.hash.slice(1));
+    if (said.has('run')) playground.open(() => readLink(said));
+    else if (scenario) playground.open(async () => ({ text: await textIn(scenario) }));
+    else playground.challenge(0);
+  };
+  addEventListener('hashchange', start);
+  onFile((file) => playground.open(() => readFile(file)));
+  start();
+}
+
+begin().catch(complain);

@@ -1,0 +1,50 @@
+// A line over the page: an error, or what the simulator works on, with a button that stops it.
+import { button, element, setText } from '../dom.ts';
+
+const PATIENCE = 400; // milliseconds; shorter work does not show
+const LETTERS_MAX = 500;
+
+export class Notice {
+  private readonly text = element('span');
+  private readonly end = button('', () => (this.works ? this.stop() : this.hide()));
+  private readonly place = element(
+    'div',
+    { id: 'notice', role: 'alert', hidden: '' },
+    this.text,
+    this.end,
+  );
+  private works = false;
+
+  constructor(private readonly stop: () => void) {
+    document.body.append(this.place);
+  }
+
+  say(text: string, works = false): void {
+    this.works = works;
+    setText(this.text, text.slice(0, LETTERS_MAX));
+    setText(this.end, works ? 'Stop' : 'Close');
+    this.place.hidden = false;
+  }
+  hide(): void {
+    this.place.hidden = true;
+    this.works = false;
+  }
+
+  /** Shows the error of `work`, if it fails. Returns whether it has succeeded. */
+  async during(work: () => Promise<void>): Promise<boolean> {
+    const timer = setTimeout(
+      () => this.place.hidden && this.say('The simulator runs ...', true),
+      PATIENCE,
+    );
+    try {
+      await work();
+      if (this.works) this.hide();
+      return true;
+    } catch (error) {
+      this.say(`Not done: ${(error as Error).message}.`);
+      return false;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+}

@@ -1,0 +1,209 @@
+// The playground: a viewer whose run comes from the simulator, and changes with each action.
+import type { Cursor } from '../cursor.ts';
+import { button, byId, element } from '../dom.ts';
+import { nodesAt } from '../moment.ts';
+import { asLink } from '../packing.ts';
+import type { Play, Run } from '../run.ts';
+import { showRun } from '../start.ts';
+import type { Guide, Viewer } from '../viewer.ts';
+import { actionsOn, toggleLinks } from './actions.ts';
+import type { Backend } from './backend.ts';
+import { CHALLENGES } from './challenges.ts';
+import { Controls, type Orders } from './controls.ts';
+import { headlineAt } from './headline.ts';
+import { Notice } from './notice.ts';
+import { cluster, codeIn, programOf, randomWorld, type Step } from './setups.ts';
+
+/** More time is simulated when the cursor is this near to the end, in microseconds. */
+const NEAR_END = 1_000_000;
+/** A failure that was found plays from so many steps before its end. */
+const RUN_UP = 12;
+const FILE = 'playground.json';
+
+export interface Opening {
+  text: string;
+  challenge?: number;
+  /** Where the cursor stands. */
+  time?: number;
+  /** The moment of a lesson at which its script ends: event, notes and time. */
+  take?: number[];
+}
+
+export class Playground implements Guide, Orders {
+  private viewer!: Viewer;
+  private readonly controls = new Controls(this);
+  private readonly notice = new Notice(() => this.backend.stop('you have stopped the simulator'));
+  /** The end of all tasks so far. They run one after another. */
+  private queue: Promise<unknown> = Promise.resolve();
+  private orders = 0; // of the user, that have not ended
+  private extends = false;
+  private link = '';
+  private goal = 0;
+  private reachedAt: number | undefined;
+  private seed = 0;
+
+  constructor(readonly backend: Backend) {}
+
+  private get play(): Play {
+    return this.viewer.run.head.play as Play;
+  }
+
+  private enqueue(work: () => Promise<void>): Promise<boolean> {
+    const done = this.queue.then(() => this.notice.during(work));
+    this.queue = done;
+    return done;
+  }
+  private async order(work: () => Promise<void>): Promise<void> {
+    if (this.orders++ === 0) this.notice.hide();
+    const hasSucceeded = await this.enqueue(work);
+    // The error stays over an ordinary cluster.
+    if (!hasSucceeded && !this.viewer) await this.enqueue(() => this.begin(0));
+    this.orders -= 1;
+  }
+
+  // ---- Another run -----------------------------------------------------------------------------
+
+  open(read: () => Promise<Opening>): void {
+    void this.order(async () => this.show(await read()));
+  }
+  challenge(number: number): void {
+    void this.order(() => this.begin(number));
+  }
+
+  private async begin(challenge: number): Promise<void> {
+    const { code, size } = this.controls;
+    const scenario =
+      CHALLENGES[challenge - 1]?.scenario ?? cluster(code.value, +size.value, ++this.seed);
+    await this.show({ text: JSON.stringify(scenario), challenge, time: Infinity });
+    await this.extend();
+    if (!this.viewer.player.still.matches) this.viewer.togglePlay();
+  }
+
+  find(): void {
+    void this.order(async () => {
+      const world = randomWorld(this.controls.code.value);
+      let tried = { seed: 0, fails: false };
+      while (!tried.fails) {
+        this.notice.say(`${tried.seed} random runs have broken no rule so far.`, true);
+        const task = { kind: 'find', text: JSON.stringify(world), seed: tried.seed + 1 } as const;
+        tried = (await this.backend.ask(task)).tried ?? tried;
+      }
+      await this.show({ text: JSON.stringify({ ...world, seed: tried.seed }) });
+      this.viewer.step(-RUN_UP);
+      this.viewer.togglePlay();
+      this.viewer.say(`Seed ${tried.seed} breaks a rule.`);
+    });
+  }
+
+  private async show({ text, challenge = 0, time, take }: Opening): Promise<void> {
+    const steps = JSON.stringify([{ note: 'You take over. Click a node to act, and press Play.' }]);
+    const run = await this.backend.run(
+      take ? { kind: 'act', text, moment: take, steps } : { kind: 'open', text },
+    );
+    this.goal = challenge;
+    await this.study(run);
+    const focused = document.activeElement;
+    this.viewer = showRun(run, this.viewer);
+    this.furnish();
+    if (focused instanceof HTMLElement) focused.focus({ preventScroll: true });
+    this.controls.setChallenge(challenge);
+    this.controls.code.value = codeIn(text);
+    this.controls.size.value = this.play.founders < 5 ? '3' : '5';
+    this.viewer.goOnWith(run, run.head.acted_at ?? time);
+  }
+
+  private async study(run: Run): Promise<void> {
+    this.link = await asLink(run.head.play?.text ?? '');
+    this.reachedAt = CHALLENGES[this.goal - 1]?.reachedAt(run);
+  }
+
+  private furnish(): void {
+    const { viewer } = this;
+    const { stage } = viewer;
+    viewer.guide = this;
+    byId('side').className = 'live play';
+    byId('side').append(...this.controls.parts);
+    byId('said').after(
+      button('Open', () => byId('other').click(), { title: 'Open a scenario file' }),
+      button('Save', () => this.save(), { title: 'Save this run as a scenario file' }),
+      button('Copy link', () => viewer.copyLink()),
+    );
+    stage.actionsOn = (subject) => ({
+      offers: actionsOn(subject, viewer.cursor, stage).map(({ label, applies, steps }) => ({
+        label,
+        applies,
+        act: () => this.act(steps),
+      })),
+    });
+    stage.pointer.onStroke = (links) => {
+      if (links.length > 0)
+        this.act(toggleLinks(nodesAt(viewer.run, viewer.cursor.moment), links).steps);
+    };
+  }
+
+  // ---- This run --------------------------------------------------------------------------------
+
+  act(steps: Step[]): void {
+    void this.order(async () => {
+      const {
+        moment: { event, notes },
+        time,
+      } = this.viewer.cursor;
+      const run = await this.backend.run({
+        kind: 'act',
+        text: this.play.text,
+        moment: [event, notes, time],
+        steps: JSON.stringify(steps),
+      });
+      await this.study(run);
+      const { acted_at: actedAt = 0 } = run.head;
+      this.viewer.goOnWith(run, actedAt);
+      const idle = this.viewer.player.playing ? '' : 'Time stands still until you press Play.';
+      this.viewer.say(actedAt + 1 < time ? 'The action comes where the script has ended.' : idle);
+    });
+  }
+
+  private async extend(): Promise<void> {
+    if (!this.play.open) return;
+    const run = await this.backend.run({ kind: 'extend', text: this.play.text });
+    await this.study(run);
+    this.viewer.goOnWith(run);
+  }
+
+  listMessages(): void {
+    this.viewer.stage.listMessages();
+  }
+
+  private save(): void {
+    const { text } = this.play;
+    const { digest } = this.viewer.run.head.run;
+    const href = URL.createObjectURL(new Blob([text], { type: 'application/json' }));
+    element('a', { href, download: FILE }).click();
+    URL.revokeObjectURL(href);
+    this.notice.say(
+      `This gives the digest ${digest} too: ${programOf(codeIn(text))} sim run ${FILE}`,
+    );
+  }
+
+  address(): string {
+    return this.goal === 0 ? this.link : `${this.link}&challenge=${this.goal}`;
+  }
+  waits(): boolean {
+    return this.orders > 0;
+  }
+
+  frame(cursor: Cursor): string {
+    const { play, viewer } = this;
+    this.controls.show(cursor, play, viewer.stage.nodes || play.founders);
+    this.controls.showGoal(this.goal, cursor.event >= (this.reachedAt ?? Infinity));
+    const needsMore = viewer.player.playing ? play.end - cursor.time < NEAR_END : cursor.atEnd;
+    if (needsMore && play.open && !this.extends && !this.waits()) {
+      this.extends = true;
+      void this.enqueue(() => this.extend()).then((hasSucceeded) => {
+        this.extends = false;
+        if (!hasSucceeded) play.open = false;
+      });
+    }
+    return headlineAt(cursor);
+  }
+}

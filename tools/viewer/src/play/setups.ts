@@ -1,0 +1,110 @@
+// The clusters that the playground offers, as scenarios.
+
+/** Those of examples/my_raft.cpp. */
+const MISTAKES: Record<string, string> = {
+  timer: 'heartbeats reset no timer',
+  vote: 'a vote is not stored',
+  length: 'the longer log wins',
+  truncate: 'followers always truncate',
+  commit: 'old terms commit (Figure 8)',
+  old_vote: 'old votes count',
+  old_reply: 'old replies count',
+  match: 'matchIndex is kept',
+};
+
+/** What the nodes can run. */
+export const CODES: Record<string, string> = {
+  core: 'The real core',
+  leases: 'The real core, with leases',
+  lies: 'The real core, on disks that lie',
+  plain: 'A plain Raft, without a mistake',
+  ...Object.fromEntries(Object.entries(MISTAKES).map(([name, is]) => [name, `Mistake: ${is}`])),
+};
+
+const SPARE_NODES = 2;
+// Messages are slow, so that one can follow them and the timers at the same speed.
+const NETWORK = { delay_min: '40ms', delay_mean: '10ms' };
+const TIMES = {
+  election_timeout_min: '500ms',
+  election_timeout_max: '900ms',
+  heartbeat_interval: '200ms',
+};
+
+export type Step = Record<string, unknown>;
+export interface Scenario extends Record<string, unknown> {
+  node: Record<string, unknown>;
+  script: Step[];
+}
+
+const isExample = (code: string) => code === 'plain' || code in MISTAKES;
+
+/** The program that runs a saved file. */
+export function programOf(code: string): string {
+  return code in MISTAKES ? `MISTAKE=${code} my_raft` : isExample(code) ? 'my_raft' : 'snowflk';
+}
+
+function headOf(code: string) {
+  const program = programOf(code);
+  const story = `A run of the playground. To repeat it: ${program} sim run FILE`;
+  return { form: 2, story, ...(isExample(code) ? { program } : {}) };
+}
+
+/** The simulator explains what is wrong with a text that is no JSON. */
+function fileOf(text: string): Partial<Scenario> {
+  try {
+    return JSON.parse(text) ?? {};
+  } catch {
+    return {};
+  }
+}
+
+/** Empty: the example without a mistake. Nothing: the real core. */
+export function mistakeIn(text: string): string | undefined {
+  const { program } = fileOf(text);
+  if (program === undefined) return undefined;
+  const code = Object.keys(CODES)
+    .filter(isExample)
+    .find((each) => programOf(each) === program);
+  if (!code) throw new Error('this scenario tests a program that the playground does not have');
+  return code === 'plain' ? '' : code;
+}
+
+export function codeIn(text: string): string {
+  const mistake = mistakeIn(text);
+  if (mistake !== undefined) return mistake || 'plain';
+  const { node, script } = fileOf(text);
+  return script?.some((step) => step.lie === 'all') ? 'lies' : node?.leases ? 'leases' : 'core';
+}
+
+/** A cluster that has just elected its first leader. */
+export function cluster(code: string, nodes: number, seed: number): Scenario {
+  const whole = {
+    release: '0.3',
+    segment_bytes: 1 << 18,
+    founders: nodes,
+    leases: code === 'leases',
+  };
+  const lies =
+    code === 'lies' ? [{ note: 'All disks lie: a sync makes nothing durable.', lie: 'all' }] : [];
+  return {
+    ...headOf(code),
+    seed,
+    nodes: nodes + (isExample(code) ? 0 : SPARE_NODES),
+    network: NETWORK,
+    node: { ...TIMES, ...(isExample(code) ? {} : whole) },
+    heal: false,
+    script: [{ until: 'leader' }, { run: '400ms' }, ...lies],
+  };
+}
+
+/** Each seed gives it other faults. */
+export function randomWorld(code: string): Record<string, unknown> {
+  if (isExample(code)) return { ...headOf(code), swarm: true, nodes_min: 3, nodes_max: 5 };
+  if (code !== 'lies') return { ...headOf(code), swarm: true };
+  return {
+    ...cluster(code, 3, 1),
+    duration: '5s',
+    faults: { power_cut_every: '3s' },
+    workload: { clients: 1, operations: 5 },
+  };
+}

@@ -1,0 +1,107 @@
+// The simulator as WebAssembly (tools/wasm/exports.cpp), in a worker or under node.
+
+interface Exports {
+  memory: WebAssembly.Memory;
+  _initialize(): void;
+  begin(isExample: boolean): void;
+  room(text: number, size: number): number;
+  answer(): number;
+  answerSize(): number;
+  open(): number;
+  extend(): number;
+  act(event: number, notes: number, microseconds: bigint): number;
+  judge(seed: number): number;
+}
+
+/** The simulator has refused its input, and can go on. After any other error it cannot. */
+export class Refusal extends Error {}
+
+const U32_MAX = 2 ** 32 - 1;
+const BAD_DESCRIPTOR = 8; // an error of WASI
+
+export class Simulator {
+  private readonly code: Exports;
+  private printed = '';
+
+  /** With a `mistake`, which may be empty, the nodes run the Raft of examples/my_raft.cpp. */
+  constructor(
+    module: WebAssembly.Module,
+    readonly mistake?: string,
+  ) {
+    const system: WebAssembly.ModuleImports = {};
+    for (const { name } of WebAssembly.Module.imports(module)) system[name] = () => BAD_DESCRIPTOR;
+    system.environ_sizes_get = (count: number, bytes: number) => {
+      for (const at of [count, bytes]) this.view.setUint32(at, 0);
+      return 0;
+    };
+    system.fd_write = (_: number, parts: number, count: number, written: number) => {
+      this.view.setUint32(written, this.print(parts, count), true);
+      return 0;
+    };
+    const instance = new WebAssembly.Instance(module, { wasi_snapshot_preview1: system });
+    this.code = instance.exports as unknown as Exports;
+    this.code._initialize();
+    this.put([mistake ?? '']);
+    this.code.begin(mistake !== undefined);
+  }
+
+  get bytes(): number {
+    return this.code.memory.buffer.byteLength;
+  }
+
+  open(text: string): ArrayBuffer {
+    return this.call([text], () => this.code.open());
+  }
+  extend(text: string): ArrayBuffer {
+    return this.call([text], () => this.code.extend());
+  }
+  act(text: string, [event, notes, time]: number[], steps: string): ArrayBuffer {
+    const microseconds = BigInt(Math.floor(time));
+    return this.call([text, steps], () =>
+      this.code.act(event, Math.min(notes, U32_MAX), microseconds),
+    );
+  }
+  judge(text: string, seed: number): { verdict: string; digest: string } {
+    const answer = this.call([text], () => this.code.judge(seed));
+    const [verdict, digest] = new TextDecoder().decode(answer).split(' ');
+    return { verdict, digest };
+  }
+
+  private get view(): DataView {
+    return new DataView(this.code.memory.buffer);
+  }
+  private copy(at: number, size: number): ArrayBuffer {
+    return this.code.memory.buffer.slice(at, at + size);
+  }
+
+  private print(parts: number, count: number): number {
+    let written = 0;
+    for (let part = parts; part < parts + 8 * count; part += 8) {
+      const size = this.view.getUint32(part + 4, true);
+      this.printed += new TextDecoder().decode(this.copy(this.view.getUint32(part, true), size));
+      written += size;
+    }
+    return written;
+  }
+
+  private put(texts: string[]): void {
+    texts.forEach((text, place) => {
+      const bytes = new TextEncoder().encode(text);
+      const at = this.code.room(place, bytes.length);
+      new Uint8Array(this.code.memory.buffer).set(bytes, at);
+    });
+  }
+
+  private call(texts: string[], run: () => number): ArrayBuffer {
+    this.put(texts);
+    let hasSucceeded: number;
+    try {
+      hasSucceeded = run();
+    } catch (error) {
+      throw new Error(`the simulator has stopped: ${this.printed || error}`, { cause: error });
+    }
+    const answer = this.copy(this.code.answer(), this.code.answerSize());
+    if (!hasSucceeded) throw new Refusal(new TextDecoder().decode(answer));
+    return answer;
+  }
+}

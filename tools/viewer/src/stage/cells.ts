@@ -1,0 +1,89 @@
+// Which entries of the logs show, and how wide their cells are.
+import { contextOf } from '../dom.ts';
+import type { NodeState } from '../moment.ts';
+import type { Marks } from '../notes.ts';
+import type { Run } from '../run.ts';
+
+export interface Span {
+  first: number;
+  last: number;
+}
+
+/** A longer log shows more entries, and no commands. */
+const SHORT_LOG = 14;
+
+export class Cells {
+  /** The most that show at a time. */
+  readonly count: number;
+  /** Of all that show, in pixels. */
+  readonly room: number;
+  readonly hasCommands: boolean;
+  readonly isRoomy: boolean;
+  private readonly least: number;
+  /** By index: what its longest command needs, with the gap. */
+  private readonly widths: number[] = [];
+
+  constructor(run: Run, nodes: number, place: HTMLElement) {
+    const font = Number.parseFloat(getComputedStyle(place).fontSize);
+    const narrow = matchMedia('(max-width: 800px)').matches;
+    const room = Math.max(
+      1,
+      narrow ? place.clientWidth - font * 7 : place.clientWidth * 0.74 - font * 10,
+    );
+    const { live, play } = run.head;
+    const longest = (run.column('row_last') as Uint32Array).reduce((a, b) => Math.max(a, b), 0);
+    const asked =
+      run.column('call_invoked').some(Boolean) && run.column('log_command').some(Boolean);
+    this.hasCommands = !narrow && nodes <= 7 && (play ? true : asked && longest <= SHORT_LOG);
+    const most = Math.floor(room / (font * (this.hasCommands ? 4.2 : narrow ? 2.3 : 2.9)));
+    this.count = Math.max(6, live || play ? most : Math.min(most, longest + 1));
+    this.least = Math.min(room / this.count, font * 4.6);
+    this.isRoomy = this.least > font * 3.6;
+    if (this.hasCommands) this.measure(run, font, room / 2);
+    this.room = play ? room : Math.min(room, this.widthOf({ first: 1, last: this.count }));
+  }
+
+  private measure(run: Run, font: number, most: number): void {
+    const ruler = contextOf(document.createElement('canvas'));
+    ruler.font = `600 ${font * 0.85}px system-ui, sans-serif`;
+    const known: number[] = [];
+    run.column('log_command').forEach((text, row) => {
+      const index = run.column('log_first')[row];
+      known[text] ??= Math.min(most, ruler.measureText(run.textOfId(text)).width + font * 1.2);
+      this.widths[index] = Math.max(this.widths[index] ?? this.least, known[text]);
+    });
+  }
+
+  private widthsOf({ first, last }: Span): number[] {
+    return Array.from(
+      { length: last - first + 1 },
+      (_, at) => this.widths[first + at] ?? this.least,
+    );
+  }
+  private widthOf(span: Span): number {
+    return this.widthsOf(span).reduce((a, b) => a + b);
+  }
+
+  /** The newest entries, unless a caption names an older one. */
+  spanOf(logs: NodeState[], marks: Marks): Span {
+    const fits = (first: number, last: number) =>
+      first >= 1 && last - first < this.count && this.widthOf({ first, last }) <= this.room + 1;
+    const end = 1 + Math.max(0, ...logs.map((log) => log.last));
+    let first = end;
+    while (fits(first - 1, end)) first -= 1;
+    // A long command need not leave room for the next entry.
+    if (this.hasCommands && fits(first - 1, end - 1)) first -= 1;
+    const named = Math.min(...marks.entries.map((entry) => entry.first));
+    first = Math.max(1, Math.min(first, named - ((end - first + 1) >> 2)));
+    let last = first;
+    while (fits(first, last + 1)) last += 1;
+    return { first, last };
+  }
+
+  /** As grid-template-columns. */
+  columnsOf(span: Span): string {
+    return this.widthsOf(span)
+      .map((width) => `calc(${width}px - 0.3rem)`)
+      .join(' ');
+  }
+}

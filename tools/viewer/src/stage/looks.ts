@@ -1,0 +1,58 @@
+// What the stage calls a message, and which colour it gives it.
+import { GRANTED, OPAQUE, REFUSED, type Run } from '../run.ts';
+
+export interface Looks {
+  label: string;
+  kind:
+    | 'vote'
+    | 'entries'
+    | 'heartbeat'
+    | 'read'
+    | 'granted'
+    | 'refused'
+    | 'request'
+    | 'other'
+    | 'lost'
+    | 'held';
+}
+
+const OF_READS: Record<string, string> = {
+  read_index: 'may I read?',
+  read_index_reply: 'read index',
+  read_round: 'still leader?',
+  read_round_reply: 'my term',
+  lease_request: 'lease?',
+  lease_grant: '✓ lease',
+};
+
+function looksOf(name: string, answer: number, entries: number): Looks {
+  const vote = name.startsWith('pre_vote') ? 'pre-vote' : name.includes('vote') ? 'vote' : '';
+  const plain = name.replaceAll('_', ' ');
+  const appends = name === 'append_entries';
+  if (answer === GRANTED) return { label: `✓ ${vote || 'ok'}`, kind: 'granted' };
+  if (answer === REFUSED) return { label: `✗ ${vote ? `no ${vote}` : 'refused'}`, kind: 'refused' };
+  if (answer === OPAQUE)
+    return { label: plain, kind: vote ? 'vote' : appends ? 'entries' : 'other' };
+  if (vote) return { label: name.endsWith('reply') ? vote : `${vote}?`, kind: 'vote' };
+  if (name in OF_READS) return { label: OF_READS[name], kind: 'read' };
+  if (!appends) return { label: plain, kind: 'other' };
+  if (entries === 0) return { label: 'heartbeat', kind: 'heartbeat' };
+  const count = entries === 255 ? 'many' : entries;
+  return { label: entries === 1 ? '1 entry' : `${count} entries`, kind: 'entries' };
+}
+
+/** The message in the row `at` of the columns whose names begin with `table`. */
+export function messageIn(run: Run, table: '' | 'lost_' | 'wait_', at: number) {
+  const number = (name: string) => run.column(table + name)[at];
+  const name = run.head.messages[number('message')] || 'message';
+  // The text of an event goes on with what the receiver does.
+  const whole = run.textOfId(number('text'));
+  const text = table === '' && !whole.startsWith('prints: ') ? whole.split('; ')[0] : whole;
+  let [answer, entries] = [number('answer'), number('entries')];
+  if (answer === OPAQUE && run.head.play) {
+    // This is the Raft of examples/my_raft.cpp, so its texts are known.
+    answer = text.endsWith('yes') ? GRANTED : text.endsWith('no') ? REFUSED : 0;
+    entries = Number(/entries: (\d+)/.exec(text)?.[1] ?? 0);
+  }
+  return { name, text, ...looksOf(name, answer, entries) };
+}

@@ -1,0 +1,84 @@
+// What a mouse or a finger does on the stage: it chooses something, or draws across links.
+import { byId } from '../dom.ts';
+import type { Subject } from './cards.ts';
+import type { Point } from './geometry.ts';
+import type { Wires } from './wires.ts';
+
+const STROKE_MIN = 20; // pixels; a shorter move is a click
+
+export class Pointer {
+  /** Takes the links that a stroke has crossed. Without it, nothing can be drawn. */
+  onStroke: ((links: [number, number][]) => void) | undefined;
+  private points: Point[] = [];
+  /** A message moves on between the press and the click. */
+  private pressed: Subject | undefined;
+  private readonly ring = byId('ring');
+
+  constructor(
+    private readonly wires: Wires,
+    private readonly choose: (subject: Subject, at: DOMRect) => void,
+  ) {
+    const { ring } = this;
+    ring.addEventListener('pointerdown', (event) => this.press(event));
+    ring.addEventListener('pointermove', (event) => this.move(event));
+    ring.addEventListener('pointerup', () => this.release());
+    ring.addEventListener('pointercancel', () => this.clear());
+    byId('stage').addEventListener('click', (event) => this.click(event));
+  }
+
+  get isDown(): boolean {
+    return this.points.length > 0;
+  }
+  private get hasDrawn(): boolean {
+    const [first] = this.points;
+    return (
+      this.onStroke !== undefined &&
+      this.points.some(({ x, y }) => Math.hypot(x - first.x, y - first.y) > STROKE_MIN)
+    );
+  }
+
+  private pointOf({ clientX, clientY }: MouseEvent): Point {
+    const { left, top } = this.ring.getBoundingClientRect();
+    return { x: clientX - left, y: clientY - top };
+  }
+  private subjectOf(event: PointerEvent): Subject | undefined {
+    return this.wires.subjectAt(this.pointOf(event), event.pointerType === 'touch' ? 16 : 9);
+  }
+
+  private press(event: PointerEvent): void {
+    if (event.target !== this.ring || event.button !== 0) return;
+    this.points = [this.pointOf(event)];
+    this.pressed = this.subjectOf(event);
+    this.ring.setPointerCapture(event.pointerId);
+  }
+  private move(event: PointerEvent): void {
+    this.ring.style.cursor = this.subjectOf(event) ? 'pointer' : this.onStroke ? 'crosshair' : '';
+    if (this.isDown) this.points.push(this.pointOf(event));
+    if (this.hasDrawn) this.wires.drawStroke(this.points);
+  }
+  private release(): void {
+    if (this.hasDrawn) {
+      this.pressed = undefined;
+      this.onStroke?.(this.wires.drawStroke(this.points));
+    }
+    this.clear();
+  }
+  private clear(): void {
+    this.points = [];
+    this.wires.drawStroke([]);
+  }
+
+  private click({ target, clientX, clientY }: MouseEvent): void {
+    const place = (target as Element).closest<HTMLElement>('.node, .log-row .entry');
+    if (place) {
+      const node = Number(place.closest<HTMLElement>('[data-node]')?.dataset.node);
+      const { index } = place.dataset;
+      this.choose(
+        index ? { kind: 'entry', node, index: +index } : { kind: 'node', node },
+        place.getBoundingClientRect(),
+      );
+    } else if (target === this.ring && this.pressed) {
+      this.choose(this.pressed, new DOMRect(clientX - 10, clientY - 10, 20, 20));
+    }
+  }
+}

@@ -1,0 +1,46 @@
+// What the page of a run and the playground both do at their start.
+import { byId, element } from './dom.ts';
+import { frame } from './frame.ts';
+import { keyNamed } from './keys.ts';
+import { Unreadable, type Run } from './run.ts';
+import { Viewer } from './viewer.ts';
+
+export function complain(error: unknown): void {
+  const text =
+    error instanceof Unreadable ? error.message : `This page cannot show the run: ${String(error)}`;
+  byId('page').replaceChildren(element('p', { class: 'message', role: 'alert' }, text));
+}
+
+/** What the program has put into this element; empty: nothing. */
+export function takeText(id: string): string {
+  const place = byId(id);
+  const text = (place.textContent ?? '').trim();
+  place.remove(); // Its text would stay in memory.
+  return text.startsWith('<!--') ? '' : text;
+}
+
+/** Builds the page anew. `change`: shows its second run. */
+export function showRun(run: Run, before: Viewer | undefined, change?: () => void): Viewer {
+  before?.end();
+  byId('page').replaceChildren(
+    ...frame(run, (name) => keyNamed(name).act(viewer), change !== undefined),
+  );
+  document.title = run.head.live ? 'snowflk demo' : (run.head.lesson?.title ?? run.title);
+  const viewer: Viewer = new Viewer(run, change);
+  Object.assign(window, { snowflk: viewer }); // for tests
+  return viewer;
+}
+
+/** The reader drops a file on the page, or chooses one. */
+export function onFile(take: (file: File) => void): void {
+  addEventListener('dragover', (event) => event.preventDefault());
+  addEventListener('drop', (event) => {
+    event.preventDefault();
+    if (event.dataTransfer?.files[0]) take(event.dataTransfer.files[0]);
+  });
+  addEventListener('change', ({ target }) => {
+    if (!(target instanceof HTMLInputElement) || !target.files?.[0]) return;
+    take(target.files[0]);
+    target.value = ''; // The same file can be chosen again.
+  });
+}

@@ -1,0 +1,145 @@
+// What the stage shows besides roles and logs, and what a click adds.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { axe, open, ready, scenario, skip, snowflk } from './support.mjs';
+
+async function pageOf(t, ...run) {
+  snowflk('sim', 'run', ...run, '--page', 'run.html');
+  const page = await open('run.html', { reducedMotion: 'reduce' });
+  t.after(() => page.context().close());
+  await ready(page);
+  return page;
+}
+
+/** For each step: its event, and the texts of what `selector` finds, each after its node. */
+const textsOf = (page, selector) =>
+  page.evaluate((wanted) => {
+    const viewer = window.snowflk;
+    return [...viewer.cursor.steps].map((event) => {
+      viewer.cursor.toEvent(event);
+      viewer.stage.draw(viewer.cursor, 0, false);
+      const found = [...document.querySelectorAll(`[data-node] ${wanted}:not(:empty)`)];
+      return [
+        event,
+        found
+          .map((each) => `n${each.closest('[data-node]').dataset.node} ${each.textContent}`)
+          .join('; '),
+      ];
+    });
+  }, selector);
+const changes = (steps) => steps.filter(([, text], at) => text !== (steps[at - 1]?.[1] ?? ''));
+const storyOf = async (page, selector) =>
+  changes(await textsOf(page, selector)).map(([, text]) => text);
+
+const scripted = (more, ...script) =>
+  scenario({
+    form: 2,
+    story: 'A story.',
+    heal: false,
+    ...more,
+    script: [{ run: '200ms' }, { campaign: 1 }, { until: 'leader' }, ...script],
+  });
+
+test('tallies and progress are those in the state of random worlds', { skip }, async (t) => {
+  const file = scenario({
+    story: 'Faults.',
+    nodes: 5,
+    duration: '3s',
+    network: { loss: '10%' },
+    faults: { partition_every: '500ms' },
+    workload: { operations: 20 },
+  });
+  let compared = 0;
+  for (const seed of ['1', '2']) {
+    const page = await pageOf(t, file, '--seed', seed);
+    const steps = changes(await textsOf(page, ':is(.badge, .progress)'));
+    for (const [event, text] of steps.filter((_, at) => at % Math.ceil(steps.length / 20) === 0)) {
+      const replay = (form) =>
+        snowflk('sim', 'replay', file, '--seed', seed, '--at', `${event}`, form);
+      const state = replay('--state');
+      const field = (node, name) =>
+        Number.parseInt(state.split(`n${node}.node.raft.${name} = `)[1], 10);
+      const { nodes } = JSON.parse(replay('--json'));
+      const leader = nodes
+        .filter(({ standing }) => standing === 'leader')
+        .sort((a, b) => b.term - a.term)[0]?.node;
+      for (const [, node, votes, next, match] of text.matchAll(
+        /n(\d) (?:(\d) of 5|(\d+) · (\d+))/g,
+      )) {
+        const index = (name) => field(leader, `progress[${node - 1}].${name}_index`);
+        if (votes)
+          assert.equal(+votes, field(node, 'votes.granted').toString(2).replaceAll('0', '').length);
+        else assert.deepEqual([+next, +match], [index('next'), index('match')]);
+        compared += 1;
+      }
+    }
+  }
+  assert(compared > 80, `only ${compared} were compared`);
+});
+
+test('a key, its deadline, a lease and a transfer show while they last', { skip }, async (t) => {
+  const page = await pageOf(
+    t,
+    scripted(
+      { node: { leases: true } },
+      { propose: ['SET', 'x', 'a', 'PX', 300] },
+      { run: '500ms' },
+      { pause: 2 },
+      { transfer: 2 },
+      { run: '50ms' },
+    ),
+  );
+  const keys = await storyOf(page, '.chip.key');
+  assert.match(keys[0], /^n1 x = a, until 0\.5\d* s$/);
+  assert.deepEqual(
+    keys.map((text) => text.split('x = a').length - 1),
+    [1, 2, 3, 2, 1, 0],
+  );
+  assert.match(
+    (await storyOf(page, '.badge')).join('|'),
+    /1 of 3 pre-votes.*1 of 3 votes.*n1 lease until 0\.\d{3} s.*n1 hands over to n2$/,
+  );
+
+  await page.click('.log-row[data-node="1"] [data-index="2"]');
+  assert.match(
+    await page.innerText('#menu'),
+    /command\s+SET x a PX 300.*in the logs of\s+n1 n2 n3/s,
+  );
+  await page.keyboard.press('Escape');
+  await page.click('.node[data-node="1"] .body');
+  assert.match(await page.innerText('#menu'), /voters\s+n1 n2 n3.*hands over to\s+n2/s);
+  await axe(page);
+});
+
+test('the old and the new voters are named', { skip }, async (t) => {
+  const page = await pageOf(
+    t,
+    scripted(
+      { nodes: 4, node: { founders: 3 } },
+      { run: '200ms' },
+      { change: 'add 4' },
+      { run: '2s' },
+      { change: 'promote 4 remove 2' },
+      { run: '1s' },
+    ),
+  );
+  assert.deepEqual(await storyOf(page, '.side'), [
+    'n1 old + new voter; n2 old voter; n3 old + new voter; n4 new voter',
+    '',
+  ]);
+  assert.doesNotMatch(await page.innerText('#ring'), /no vote/);
+});
+
+test(
+  'at a failure, messages are still under way, and notes keep their letters',
+  { skip },
+  async (t) => {
+    const page = await pageOf(t, scripted({}, { note: 'Anführer (§5.2)', expect: { leader: 2 } }));
+    await page.locator('#ring g.entries').first().waitFor();
+    assert.equal(await page.locator('#ring .lost').count(), 0);
+    for (const key of ['m', 'Tab', 'Enter']) await page.keyboard.press(key);
+    assert.match(await page.innerText('#menu'), /says\s+.*term 1.*under way/s);
+    for (const key of ['Escape', '[']) await page.keyboard.press(key);
+    assert.equal(await page.innerText('#note'), 'Anführer (§5.2)');
+  },
+);

@@ -1,0 +1,282 @@
+// The playground in a browser, from disk. `.ci/run playground` builds it, and runs this.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { deflateSync } from 'node:zlib';
+import { axe, folder, open, program, snowflk } from '../support.mjs';
+import { Hand } from './hand.mjs';
+
+assert.match(snowflk('sim', 'play'), /^open playground.html/);
+
+async function play(t, file = 'playground.html', options = {}) {
+  const viewport = { width: 1366, height: 768 };
+  const page = await open(file, { viewport, reducedMotion: 'reduce', ...options });
+  t.after(() => page.context().close());
+  const hand = new Hand(page);
+  await hand.rest();
+  return hand;
+}
+const linkOf = (text) => `#run=${encodeURIComponent(deflateSync(text).toString('base64'))}`;
+
+async function save({ page }) {
+  const [download] = await Promise.all([page.waitForEvent('download'), page.click('text="Save"')]);
+  await download.saveAs(join(folder, 'saved.json'));
+  return JSON.parse(readFileSync(join(folder, 'saved.json')));
+}
+
+test('many kinds of actions and a rewind repeat natively, and by a link', async (t) => {
+  const hand = await play(t);
+  const { page } = hand;
+  const leader = await hand.leader();
+  const [a, b, c] = [1, 2, 3, 4, 5].filter((node) => node !== leader);
+  await hand.send('SET "größe x" <b>');
+  await hand.pass(0.6);
+  assert.match(await page.innerText('#answer'), /<b> → OK/);
+  for (const action of ['Drop', 'Delay', 'Duplicate']) {
+    await hand.onMessage('heartbeat', action);
+    await hand.pass(0.1);
+  }
+  assert.equal(await page.locator('#ring g.held').count(), 2);
+  await hand.onMessage('held', 'Deliver now');
+  assert.equal(await page.locator('#ring g.held').count(), 1);
+  await page.click(`.log-row[data-node="${a}"] [data-index="2"]`);
+  await hand.choose('Rot a byte');
+  assert.equal(await page.locator('#logs .entry.damaged').count(), 1);
+  await hand.onNode(a, 'Power off', 'Restart');
+  await hand.onNode(b, 'Pause', 'Resume', 'Fill its disk', 'Free its disk', 'Fire its timer');
+  await hand.drawAround(c);
+  assert.equal(await page.locator('#ring .link.cut').count(), 4);
+  await hand.press('Join all links');
+  await hand.pass(3);
+
+  // The rewind drops the snapshot.
+  const place = await page.inputValue('#scrub');
+  await hand.pass(0.5);
+  await hand.onNode(c, 'Take a snapshot');
+  await hand.pass(0.5);
+  await page.fill('#scrub', place);
+  await hand.press('Add a member');
+  await hand.pass(3);
+  assert.equal(await hand.role(6), 'learner');
+  await hand.onNode(6, 'Make it a voter');
+  await hand.pass(2);
+  await hand.onNode(6, 'Hand over to it');
+  await hand.pass(1);
+  assert.equal(await hand.leader(), 6);
+  await hand.onNode(c, 'Remove it');
+  await hand.pass(1);
+  await hand.onNode(b, 'Crash');
+  await hand.press('Random faults', 'switch');
+  await hand.pass(5);
+
+  const keys = (await save(hand)).script.flatMap(Object.keys);
+  const verbs =
+    'propose intercept drop duplicate deliver rot power_cut restart pause resume fill ' +
+    'free campaign cut heal change transfer crash chaos';
+  for (const verb of verbs.split(' ')) assert(keys.includes(verb), verb);
+  assert(!keys.includes('compact'));
+  const { digest } = await hand.outcome();
+  const native = JSON.parse(snowflk('sim', 'run', 'saved.json', '--json'));
+  assert.deepEqual([native.verdict, native.digest], ['pass', digest]);
+  const other = await play(t, `playground.html${new URL(page.url()).hash}`);
+  assert.equal((await other.outcome()).digest, digest);
+  assert.equal(await other.page.innerText('#logs'), await page.innerText('#logs'));
+});
+
+test('Figure 8 by hand ends in a broken rule, also natively', async (t) => {
+  const hand = await play(t);
+  await hand.select('Challenge', '5');
+  const first = await hand.leader();
+  const [second, third] = [1, 2, 3].filter((node) => node !== first);
+  const elect = async (node) => {
+    do {
+      await hand.onNode(node, 'Fire its timer');
+      await hand.pass(0.6);
+    } while ((await hand.role(node)) !== 'leader');
+  };
+  const keepEntry = async (node) => {
+    await hand.onNode(node, 'Cut it off');
+    await hand.send(`SET x ${node}`);
+    await hand.pass(0.4);
+  };
+  await keepEntry(first);
+  await elect(second);
+  await keepEntry(second);
+  await hand.onNode(first, `Join link to n${third}`);
+  await elect(first);
+  assert.equal(await hand.page.locator('#logs .entry.committed').count(), 1);
+  assert(!(await hand.isSolved()));
+  await hand.onNode(first, 'Crash');
+  await hand.press('Join all links');
+  await elect(second);
+  assert.equal(await hand.page.textContent('#label'), 'Broken rule: leader completeness');
+  assert(await hand.isSolved());
+  await save(hand);
+  const example = join(dirname(program), 'my_raft');
+  const { stdout } = spawnSync(example, ['sim', 'run', 'saved.json', '--json'], {
+    cwd: folder,
+    env: { MISTAKE: 'commit' },
+  });
+  assert.equal(JSON.parse(stdout).digest, (await hand.outcome()).digest);
+});
+
+test('the other challenges are solved as their hints say, and not by waiting', async (t) => {
+  const hand = await play(t);
+  const solutions = [
+    ['Crash', 3, 'SET x 1', 1],
+    ['Cut it off', 3],
+    ['Cut it off', 'SET x 1', 3],
+    ['Let its disk lie', 'SET x 1', 1, 'Power off', 'Restart', 1],
+  ];
+  for (const [at, solution] of solutions.entries()) {
+    await hand.select('Challenge', `${at + 1}`);
+    const leader = await hand.leader();
+    await hand.send('SET y 1');
+    await hand.pass(3);
+    assert(!(await hand.isSolved()));
+    for (const step of solution) {
+      if (typeof step === 'number') await hand.pass(step);
+      else
+        await (step.startsWith('SET')
+          ? hand.send(step)
+          : hand.onNode(at === 3 ? (leader % 3) + 1 : leader, step));
+    }
+    assert(await hand.isSolved(), `challenge ${at + 1}`);
+  }
+});
+
+test('"find it for me" plays a failure of each broken rule, and can be stopped', async (t) => {
+  const hand = await play(t);
+  const { page } = hand;
+  for (const code of 'lies timer vote length truncate commit old_vote old_reply match'.split(' ')) {
+    await hand.select('What the nodes run', code);
+    const begun = Date.now();
+    await hand.press('Find it for me');
+    t.diagnostic(`${code}: ${await page.innerText('#said')} ${Date.now() - begun} ms`);
+    await page.evaluate(() => window.snowflk.changeSpeed(64));
+    await page.locator('#label', { hasText: 'Broken rule' }).waitFor();
+  }
+  await hand.select('What the nodes run', 'core');
+  await page.click('text=Find it for me');
+  await page.click('#notice >> text=Stop');
+  await hand.rest();
+  await hand.onNode(1, 'Crash');
+  assert.equal(await hand.role(1), 'down');
+});
+
+test('each lesson can be taken over, with the picture that it shows', async (t) => {
+  snowflk('sim', 'gallery', 'site');
+  const hand = await play(t, 'site/playground.html');
+  const { page } = hand;
+  await page.goto(`file://${join(folder, 'site/index.html')}`);
+  const picture = () =>
+    page.$$eval('.node:not([hidden], [data-role=waiting]) .body, .link.cut, .chip.key', (all) =>
+      all.map((each) => each.textContent),
+    );
+  const lessons = await page.$$eval('.course h3 a', (all) => all.map((a) => a.href));
+  for (const [at, lesson] of lessons.entries()) {
+    await page.goto(lesson);
+    await hand.rest();
+    for (let note = 0; note < 1 + (at % 5); ++note) await hand.press('Note ›');
+    const before = await picture();
+    await page.click('text=Take over from here');
+    await page.locator('#note', { hasText: 'You take over' }).waitFor();
+    await hand.rest();
+    assert.deepEqual(await picture(), before, lesson);
+    await hand.pass(3);
+    assert.equal((await hand.outcome()).verdict, 'pass', lesson);
+  }
+});
+
+test('`sim play` and a dropped file open the run that `sim run` has', async (t) => {
+  const digestOf = (...args) => JSON.parse(snowflk('sim', 'run', '--json', ...args)).digest;
+  snowflk('sim', 'play', 'figure8', '--seed', '9', '--page', 'mine.html');
+  const hand = await play(t, 'mine.html');
+  assert.equal((await hand.outcome()).digest, digestOf('figure8', '--seed', '9'));
+  const text = readFileSync(
+    new URL('../../../../scenarios/keys/lock.json', import.meta.url),
+    'utf8',
+  );
+  await hand.drop(`\ufeff${text.replaceAll('\n', '\r\n')}`);
+  assert.equal((await hand.outcome()).digest, digestOf('lock'));
+});
+
+test('a link or a file stays text, is bounded, and cannot hang the page', async (t) => {
+  const hand = await play(t, `playground.html${linkOf(' '.repeat(50e6))}`);
+  const { page } = hand;
+  const says = (text) => page.locator('#notice', { hasText: text }).waitFor();
+  await says('more than 4 MiB');
+  assert(await hand.leader());
+  const scenario = (more) => JSON.stringify({ story: 'A story.', ...more });
+  for (const [text, error] of [
+    ['{"<img src=x>": 1}', '<img src=x>'],
+    ['', 'scenario'],
+    [scenario({ program: 'python3 mine.py' }), 'a program that the playground does not have'],
+    [scenario({ script: [{ run: '10h' }] }), 'at most 250000 events'],
+  ]) {
+    await hand.drop(text);
+    await says(error);
+  }
+  const slow = scenario({ script: [{ crash: 'all' }, ...Array(5000).fill({ run: '24h' })] });
+  await page.evaluate((hash) => location.assign(hash), linkOf(slow));
+  await page.click('#notice >> text=Stop');
+  await says('you have stopped');
+  await hand.drop(scenario({ script: [{ note: '<img src=x> Anführer', run: '100ms' }] }));
+  await hand.pass(0.01);
+  assert.equal(await page.innerText('#note'), '<img src=x> Anführer');
+});
+
+test('it works by keyboard and by touch, and fits a phone', async (t) => {
+  const hand = await play(t, 'playground.html', {
+    viewport: { width: 390, height: 844 },
+    hasTouch: true,
+    colorScheme: 'dark',
+  });
+  const { page } = hand;
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
+  await hand.untilMessage('heartbeat');
+  for (const key of ['m', 'Enter', 'Tab', 'Enter']) await page.keyboard.press(key);
+  await page.locator('#note', { hasText: 'You drop' }).waitFor();
+  await page.tap('.node[data-node="1"] .body');
+  await axe(page);
+  await page.tap('#menu >> text=Crash');
+  await hand.rest();
+  assert.equal(await hand.role(1), 'down');
+  await page.focus('.node[data-node="1"] .body');
+  for (const key of ['Enter', 'Enter']) await page.keyboard.press(key);
+  await page.locator('#note', { hasText: 'You restart n1' }).waitFor();
+});
+
+test('after five minutes an action still shows; the times are printed', async (t) => {
+  const hand = await play(t);
+  const { page } = hand;
+  const { size } = statSync(join(folder, 'playground.html'));
+  const drawnBy = await page.evaluate(() => Math.round(performance.now()));
+  t.diagnostic(`${size} bytes, first frame by ${drawnBy} ms`);
+  await hand.press('Random faults', 'switch');
+  for (let count = 0; count < 30; ++count) {
+    await hand.send(`SET k${count % 4} ${count}`);
+    await hand.pass(10);
+  }
+  for (const time of [300, 299, 298, 250, 170, 90, 10]) {
+    const { shown, ...figures } = await page.evaluate(async (seconds) => {
+      const { playground, snowflk: viewer } = window;
+      viewer.go(() => viewer.cursor.toTime(seconds * 1e6));
+      const begun = performance.now();
+      playground.act([{ power_cut: 'all' }]);
+      await playground.queue;
+      await new Promise(requestAnimationFrame);
+      return {
+        ms: Math.round(performance.now() - begun),
+        events: viewer.run.events,
+        simulatorMiB: playground.backend.memory >> 20,
+        pageMiB: performance.memory.usedJSHeapSize >> 20,
+        shown: document.querySelectorAll('.node[data-role=down]').length,
+      };
+    }, time);
+    assert.equal(shown, 5);
+    t.diagnostic(`at ${time} s: ${JSON.stringify(figures)}`);
+  }
+});

@@ -1,0 +1,83 @@
+// The functions that tools/viewer/src/play/simulator.ts calls.
+//
+// The caller writes its texts to where `room` says. A function returns whether it has succeeded.
+// Its answer, or else a sentence, is then at `answer`.
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+
+#include "core/base/assert.hpp"
+#include "sim/play/playground.hpp"
+#include "snowflk/protocol.hpp"
+
+/// The main() of examples/my_raft.cpp.
+int main_of_example(int argc, char** argv);
+
+namespace snowflk {
+namespace {
+
+struct Instance {
+  sim::play::Playground playground;
+  std::array<std::string, 2> texts;  // the scenario, and the steps of an action
+  std::string answer;
+};
+
+Instance& instance() {
+  static Instance one;
+  return one;
+}
+
+bool answer_with(sim::play::Playground::Answer answer) {
+  instance().answer = answer ? std::move(*answer) : answer.error();
+  return answer.has_value();
+}
+
+}  // namespace
+
+int run_program(const AnyProtocol& raft, int /*argc*/, char** /*argv*/) {
+  instance().playground = sim::play::Playground{&raft};
+  return 0;
+}
+
+extern "C" {
+
+/// With `is_example`, the nodes run the example's Raft, with the mistake that the first text names.
+[[clang::export_name("begin")]] void snowflk_begin(bool is_example) {
+  set_assert_handler([](const AssertInfo& info) {
+    std::fprintf(stderr, "%s:%d: the assertion `%s` fails", info.file, info.line, info.expression);
+  });
+  if (!is_example) return;
+  ::setenv("MISTAKE", instance().texts[0].c_str(), 1);
+  main_of_example(0, nullptr);
+}
+
+[[clang::export_name("room")]] char* snowflk_room(u32 text, u32 size) {
+  instance().texts[text].resize(size);
+  return instance().texts[text].data();
+}
+[[clang::export_name("answer")]] const char* snowflk_answer() { return instance().answer.data(); }
+[[clang::export_name("answerSize")]] u32 snowflk_answer_size() { return instance().answer.size(); }
+
+[[clang::export_name("open")]] bool snowflk_open() {
+  return answer_with(instance().playground.open(instance().texts[0]));
+}
+[[clang::export_name("extend")]] bool snowflk_extend() {
+  return answer_with(instance().playground.extend(instance().texts[0]));
+}
+[[clang::export_name("act")]] bool snowflk_act(u32 event, u32 notes, u64 microseconds) {
+  const auto& [text, steps] = instance().texts;
+  return answer_with(instance().playground.act(text, {event, notes, microseconds}, steps));
+}
+[[clang::export_name("judge")]] bool snowflk_judge(u32 seed) {
+  return answer_with(instance().playground.judge(instance().texts[0], seed));
+}
+
+// The C++ library for WASI has no exceptions. Here one ends the instance, and the page says so.
+void* __cxa_allocate_exception(std::size_t /*size*/) noexcept {
+  std::fputs("the code throws an exception", stderr);
+  std::abort();
+}
+void __cxa_throw(void*, void*, void (*)(void*)) { std::abort(); }
+}
+
+}  // namespace snowflk
