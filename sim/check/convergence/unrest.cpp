@@ -67,11 +67,16 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
          !world.node(leader).directories().refuses(node);
 }
 
-/// A wiped node that stays down has no state. One with a damaged value cannot confirm its own.
+/// A node with a damaged value cannot compare its state.
+bool abstains(const World& world, NodeId node) {
+  return world.host(node).disk.was_harmed() && world.node(node).comparison().has_abstained();
+}
+
+/// A wiped node that stays down has no state.
 bool has_majority(const World& world, Planted state) {
   return world.members().holds_for_majority([&](NodeId node) {
     const Host& host = world.host(node);
-    if (host.disk.was_harmed() && world.node(node).comparison().has_abstained()) return false;
+    if (abstains(world, node)) return false;
     return (world.is_up(node) || !host.wiped) && planted_in(host) == state;
   });
 }
@@ -93,6 +98,9 @@ std::string state_apart(const World& world, NodeId node, NodeId leader) {
     return fmt::format("no state has a majority, but n{} does not say so", node.value);
   }
   if (planted_in(world.host(node)) == planted_in(world.host(leader))) return {};
+  // The scrub, which would find that damage, waits for all members.
+  const bool scrubs = core_size(world) == world.member_ids().size();
+  if (!scrubs && abstains(world, has_rare_state(world, leader) ? leader : node)) return {};
   return fmt::format("n{} and the leader have different states", node.value);
 }
 
