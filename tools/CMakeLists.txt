@@ -78,7 +78,13 @@ set(projects ${PROJECT_SOURCE_DIR}/examples/new)
 set(rows)
 foreach(name python/README.md python/my_raft.py python/snowflk_node.py solved/my_raft.py
     go/README.md go/go.mod go/my_raft.go go/snowflk_node.go
-    rust/README.md rust/Cargo.toml rust/src/main.rs rust/src/snowflk_node.rs)
+    rust/README.md rust/Cargo.toml rust/src/main.rs rust/src/snowflk_node.rs
+    store/python/README.md store/python/my_store.py store/python/snowflk_store.py
+    store/solved/quorum_register.py store/solved/paxos.py store/solved/primary_backup.py
+    store/solved/quorum_register.json store/solved/paxos.json store/solved/primary_backup.json
+    store/go/README.md store/go/go.mod store/go/my_store.go store/go/snowflk_store.go
+    store/rust/README.md store/rust/Cargo.toml store/rust/src/main.rs
+    store/rust/src/snowflk_store.rs)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${projects}/${name})
   file(READ ${projects}/${name} text)
   string(APPEND rows "{\"${name}\", R\"text(${text})text\"},\n")

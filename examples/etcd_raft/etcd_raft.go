@@ -6,39 +6,10 @@ package main
 
 import (
 	"encoding/json"
-	"io"
-	"log"
-	"math/rand"
-	"runtime"
-	"sync"
-	"unsafe"
 
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
-
-// The library draws its timeouts from a private generator that the real clock seeds. This variable
-// is that generator, so that the simulator's numbers can take its place.
-//
-//go:linkname libraryRand go.etcd.io/etcd/raft.globalRand
-var libraryRand unsafe.Pointer
-
-// lockedRand repeats the type of that variable.
-type lockedRand struct {
-	mu   sync.Mutex
-	rand *rand.Rand
-}
-
-// chance is a generator that is cheap to seed at each input.
-type chance uint64
-
-func (c *chance) Seed(seed int64) { *c = chance(seed) }
-func (c *chance) Int63() int64 {
-	*c = *c*6364136223846793005 + 1
-	return int64(*c >> 1)
-}
-
-var generator = rand.New(new(chance))
 
 const ticksPerHeartbeat = 2
 
@@ -148,10 +119,6 @@ func (s *server) perform(ready raft.Ready) {
 }
 
 func main() {
-	runtime.GOMAXPROCS(1)
-	(*lockedRand)(libraryRand).rand = generator
-	// With os.Stderr here, the library's log appears in the story.
-	raft.SetLogger(&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)})
 	var messages []string
 	for _, name := range names {
 		messages = append(messages, name)

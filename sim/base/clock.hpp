@@ -33,8 +33,7 @@ class Clock {
   }
 
   [[nodiscard]] Instant monotonic(VirtualTime at) const {
-    SNOWFLK_ASSERT(at >= since_);
-    return base_ + elapsed(at - since_);
+    return base_ + elapsed(std::max(at, since_) - since_);
   }
 
   [[nodiscard]] WallTime wall(VirtualTime at) const {
@@ -72,6 +71,12 @@ class Clock {
     SNOWFLK_ASSERT(by.value >= 0);
     base_ = monotonic(at) + by;
     since_ = at;
+  }
+
+  /// The clock stands still for `span`, or until its next change.
+  void stand_still(VirtualTime at, Duration span) {
+    base_ = monotonic(at);
+    since_ = at + span;
   }
 
   /// From `at` on, the clock runs at another rate.

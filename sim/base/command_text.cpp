@@ -9,6 +9,7 @@
 #include "core/kv/service.hpp"
 #include "core/trace/text.hpp"
 #include "core/typed/typed_service.hpp"
+#include "sim/base/printable.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -105,13 +106,21 @@ std::string phrase_command_in(const machine::Type* of, Bytes payload) {
 
 }  // namespace
 
+void append_quoted_value(std::string& text, std::string_view value) {
+  if (value.size() > kWordShown || value.contains('"') || value.contains('\\') ||
+      printable(value) != value) {
+    return trace::append_quoted(text, as_bytes(value), kWordShown);
+  }
+  text += fmt::format("\"{}\"", value);
+}
+
 void append_value(std::string& text, std::string_view value) {
   const bool plain =
       !value.empty() && std::ranges::all_of(value, [](char c) { return c > ' ' && c < 0x7f; });
   if (plain && value.size() <= kWordShown) {
     text += value;
   } else {
-    trace::append_quoted(text, as_bytes(value), kWordShown);
+    append_quoted_value(text, value);
   }
 }
 

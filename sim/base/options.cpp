@@ -8,6 +8,7 @@
 #include "sim/base/protocol_options.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/releases.hpp"
+#include "sim/base/store_claims.hpp"
 #include "sim/base/versions.hpp"
 
 namespace snowflk::sim {
@@ -196,7 +197,8 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   }
   if (options.clock.wake_delay_max > milliseconds(20)) return "wake_delay_max is more than 20ms";
   if (options.faults.rot_nodes_max > options.nodes) return "rot_nodes_max is more than nodes";
-  if (options.faults.left_out_max * 2 >= options.nodes && options.faults.left_out_max > 0) {
+  if (options.faults.left_out_max * 2 >= options.nodes && options.faults.left_out_max > 0 &&
+      store_of(options) == nullptr) {
     return "so many nodes would be left out that no majority is left";
   }
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes is more than nodes";

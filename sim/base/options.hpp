@@ -349,7 +349,7 @@ struct WorldOptions {
   static constexpr std::string_view kName = "world";
   const machine::Type* type = &kv::key_value_type();  // what the nodes replicate; not a field
   bool protocol = false;              // The hosts hold protocol nodes (sim/protocol); not a field.
-  const AnyProtocol* raft = nullptr;  // the user's Raft that these run; null: core/raft
+  const AnyProtocol* raft = nullptr;  // the user's Raft or store; null: core/raft
   Scope scope;                        // not a field
   u64 seed = 1;
   u32 nodes = 3;                           // 1 to 9; their ids are 1 to nodes

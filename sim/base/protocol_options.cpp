@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/store_claims.hpp"
 #include "sim/base/user_frame.hpp"
-#include "snowflk/protocol.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -43,7 +43,14 @@ WorldOptions with_protocol_nodes(WorldOptions options, const AnyProtocol* raft) 
   node.introductions = node.compacts = node.repairs = node.reserves = node.leases = false;
   node.compacts_on_request = node.connection_trial = false;
   node.founders = node.varied_ppm = node.power_trials_ppm = 0;
-  if (raft != nullptr) workload.readers = options.network.impossible_ppm = 0;
+  if (raft == nullptr) return options;
+  options.network.impossible_ppm = 0;
+  if (raft->store == nullptr) {
+    workload.readers = 0;
+  } else {
+    options.converge_within = Duration{raft->store->survives.served_within.count()};
+    faults.coup_every = faults.kind_loss_every = Duration{0};
+  }
   return options;
 }
 
@@ -58,6 +65,7 @@ std::optional<std::string> invalid_for_protocol(const WorldOptions& options) {
   for (const StartingLog& start : options.start) {
     if (!start.members.empty()) key = "start.members";
   }
+  if (store_of(options) != nullptr && !options.start.empty()) key = "start";
   find_difference(options.network, possible.network, key);
   find_difference(options.disk, possible.disk, key);
   find_difference(options.faults, possible.faults, key);
@@ -97,7 +105,7 @@ std::optional<std::string> invalid(const AnyProtocol& raft) {
       return fmt::format("{} has \"{}\" twice", list, name);
     }
   }
-  return std::nullopt;
+  return raft.store != nullptr ? invalid(raft.store->survives) : std::nullopt;
 }
 
 }  // namespace snowflk::sim

@@ -4,6 +4,7 @@
 
 #include "core/kv/service.hpp"
 #include "core/node/node.hpp"
+#include "sim/base/store_claims.hpp"
 #include "sim/check/clients/judge_history.hpp"
 #include "sim/check/clients/log_order.hpp"
 #include "sim/check/clients/log_replay.hpp"
@@ -42,7 +43,7 @@ Checks::Checks(const WorldOptions& options)
       scope_(options.scope),
       power_trials_ppm_(options.node.power_trials_ppm),
       whole_nodes_(!options.protocol),
-      user_raft_(options.raft != nullptr),
+      user_node_(options.raft != nullptr),
       leader_sticks_(options.node.leader_stickiness) {
   for (const StartingLog& log : options.start) {
     starting_entries_ = std::max<u64>(starting_entries_, log.entry_terms.size());
@@ -68,7 +69,7 @@ StepView Checks::observe(const World& world, const StepRecord& record) {
   view.judged = &judged_;
   keep(spinning_node_.observe(view));
   view.judges("spinning_node");
-  user_raft_ ? observe_user_raft(world, view) : observe_node(view);
+  user_node_ ? observe_user_node(world, view) : observe_node(view);
   if (world.violation()) keep(Finding{world.violation()});
   if (!view.heard_from.nobody()) keep(frame_reading(record, judged_));
   if (whole_nodes_ && !violation_) observe_host(world, record, view);
@@ -148,11 +149,16 @@ void Checks::observe_node(const StepView& view) {
   keep(refinement_.observe(view));
 }
 
-void Checks::observe_user_raft(const World& world, const StepView& view) {
+void Checks::observe_user_node(const World& world, const StepView& view) {
   view.judges("message_storm");
-  view.judges("terms_rise");
   view.judges("interface");
   view.judges("no_exception");
+  if (const StoreFront* store = world.host(view.node).node.store()) {
+    if (Finding wrong = store_rules_.observe(view, *store); wrong && !waive(*wrong))
+      keep(std::move(wrong));
+    return;
+  }
+  view.judges("terms_rise");
   // The other checks do not build on these rules, so the run can go on if one is waived.
   if (Finding twice = vote_once_.observe_user_raft(view); twice && !waive(*twice)) {
     keep(std::move(twice));
@@ -191,6 +197,10 @@ void Checks::observe_events(const StepView& view) {
 }
 
 void Checks::look(const World& world) {
+  if (!violation_ && store_of(world.options()) != nullptr && !scope_.waives("linearizability")) {
+    Judged early;  // Only the whole history counts as judged.
+    keep(store_linearizability(world.history(), early));
+  }
   if (violation_ || !whole_nodes_) return;
   compare_states(world,
                  PlainRun{world.history(), committed_log_, world.options(), starting_entries_});
@@ -213,6 +223,11 @@ void Checks::compare_states(const World& world, const PlainRun& plain) {
 
 void Checks::finish(const World& world, bool searches) {
   if (violation_) return;
+  if (store_of(world.options()) != nullptr) {
+    keep(store_linearizability(world.history(), judged_));
+    search_was_cut_ = judged_.excuse_at(Property{"linearizability"}.index) == Excuse::search_limit;
+    return;
+  }
   const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
   keep(Finding{plain.finding()});
   if (plain.has_calls()) judged_.note("exactly_once");

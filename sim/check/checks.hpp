@@ -41,6 +41,7 @@
 #include "sim/check/storage/kept_for_others.hpp"
 #include "sim/check/storage/promises_kept.hpp"
 #include "sim/check/storage/snapshot_rules.hpp"
+#include "sim/check/stores/store_rules.hpp"
 
 namespace snowflk::sim {
 
@@ -68,6 +69,7 @@ class Checks {
   /// either.
   [[nodiscard]] bool search_was_cut() const { return search_was_cut_; }
   [[nodiscard]] Judged& judged() { return judged_; }
+  [[nodiscard]] const StateCounts& reached() const { return store_rules_.reached(); }
   /// Tries several power cuts of each node now, if the world has such trials.
   void try_power_cuts(const World& world);
   /// No further power cut is tried. That saves time in a copy that is a trial itself.
@@ -91,7 +93,7 @@ class Checks {
   void keep(Finding&& finding);
   [[gnu::cold]] void keep_violation(Violation&& violation);
   void observe_node(const StepView& view);
-  void observe_user_raft(const World& world, const StepView& view);
+  void observe_user_node(const World& world, const StepView& view);
   void observe_figure3(const StepView& view);
   void compare_states(const World& world, const PlainRun& plain);
   void observe_events(const StepView& view);
@@ -133,6 +135,7 @@ class Checks {
   ModelAgrees model_agrees_;
   OrderlyTransfers orderly_transfers_;
   AnyRaftSteps any_raft_steps_;
+  StoreRules store_rules_;
   RareSteps rare_steps_;
   Judged judged_;
   CommittedLog committed_log_;
@@ -143,7 +146,7 @@ class Checks {
   u64 starting_entries_ = 0;
   u32 power_trials_ppm_;
   bool whole_nodes_;
-  bool user_raft_;
+  bool user_node_;
   bool leader_sticks_;
   bool search_was_cut_ = false;
   std::optional<Violation> violation_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/base/store_claims.hpp"
 #include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim {
@@ -32,7 +33,7 @@ constexpr auto kExcuseRows = std::to_array<ExcuseRow>({
     {Excuse::too_few_members, "The cluster could spare no member."},
     {Excuse::no_answer, "The trial's own request was refused or not answered."},
     {Excuse::waived, "The user has waived the property."},
-    {Excuse::search_limit, "The search reached its limit, so the log alone judged the history."},
+    {Excuse::search_limit, "The search reached its limit, so only a log can judge the history."},
 });
 static_assert(kExcuseRows.size() == static_cast<std::size_t>(Excuse::search_limit) + 1);
 
@@ -43,6 +44,7 @@ bool is_on(Duration every) { return every != Duration{0}; }
 bool any(O) { return true; }
 bool protocol(O world) { return world.protocol; }
 bool user_raft(O world) { return world.raft != nullptr; }
+bool user_store(O world) { return store_of(world) != nullptr; }
 bool our_raft(O world) { return !user_raft(world); }
 bool whole(O world) { return !world.protocol; }
 bool type(O world) { return kv::service_of(world.type).type() != nullptr; }
@@ -123,6 +125,7 @@ constexpr auto kFloors = std::to_array<FloorRow>({
     {"terms_rise",               with::user_raft,      10},
     {"interface",                with::user_raft,      10},
     {"no_exception",             with::user_raft,      10},
+    {"agreement",                with::user_store,     10},
     {"keydir_matches_map",       with::store,          90},
     {"model_agrees",             with::store,          90},
     {"comes_back",               with::power_trials,   90},
@@ -177,6 +180,14 @@ static_assert(std::ranges::equal(kFloors, kJudgedNames, {}, [](const FloorRow& r
   return kJudgedNames[row.property.index];
 }));
 
+bool applies(std::size_t property, const WorldOptions& options) {
+  constexpr auto kOfStores =
+      std::to_array<Property>({"agreement", "convergence", "interface", "linearizability",
+                               "message_storm", "no_exception", "spinning_node"});
+  if (!with::user_store(options)) return kFloors[property].has_feature(options);
+  return std::ranges::count(kOfStores, property, &Property::index) != 0;
+}
+
 constexpr std::string_view kHeld = "held";
 constexpr std::string_view kBroken = "broken";
 
@@ -189,7 +200,7 @@ Outcomes outcomes_of(const Judged& judged, const WorldOptions& options, std::str
   for (std::size_t at = 0; at < outcomes.size(); ++at) {
     std::optional<Excuse> excuse = judged.excuse_at(at);
     if (excuse == Excuse::no_case && !broken.empty()) excuse = Excuse::ended_early;
-    if (excuse && !kFloors[at].has_feature(options)) excuse = Excuse::no_feature;
+    if (excuse && !applies(at, options)) excuse = Excuse::no_feature;
     if (options.scope.waives(kJudgedNames[at])) excuse = Excuse::waived;
     outcomes[at] = excuse ? name_of(*excuse) : kHeld;
     if (kJudgedNames[at] == broken) outcomes[at] = kBroken;

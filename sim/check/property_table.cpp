@@ -88,14 +88,17 @@ constexpr auto kProtocolProperties = std::to_array<PropertyRow>({
      "After the cluster has converged, its leader stays for four election timeouts. The check is "
      "skipped if a message or a sync from before the healing is still under way, or if a node was "
      "left deaf."},
-    {"message_storm", "liveness", "A user's Raft has at most 100,000 messages under way."},
+    {"message_storm", "liveness", "A user's nodes have at most 100,000 messages under way."},
     {"terms_rise", "safety",
      "The term of a user's Raft does not fall while it runs, and the terms in its log do not "
      "fall."},
     {"interface", "safety",
-     "A user's Raft calls its host with valid arguments, and reports a status that can exist. Each "
+     "A user's node calls its host with valid arguments. A Raft reports a status that can exist. "
+     "Each "
      "entry is empty or has a whole command."},
-    {"no_exception", "safety", "A user's Raft throws no exception."},
+    {"no_exception", "safety", "A user's node throws no exception."},
+    {"agreement", "safety",
+     "All nodes of a user's store that call `agree` with one name give one value."},
 });
 
 constexpr auto kStorageProperties = std::to_array<PropertyRow>({

@@ -4,6 +4,8 @@
 
 #include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
+#include "sim/base/store_claims.hpp"
+#include "sim/clients/not_done.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -41,6 +43,9 @@ bool can_be_sent(const kv::Service& service, const std::vector<std::string>& wor
 }
 
 Workload::Commands commands_of(const WorldOptions& world) {
+  if (const AnyStore* store = store_of(world)) {
+    return store->has_cas ? Workload::Commands::store_with_cas : Workload::Commands::store;
+  }
   if (world.raft != nullptr) return Workload::Commands::set;
   return world.protocol ? Workload::Commands::get_and_set : Workload::Commands::all;
 }
@@ -222,6 +227,14 @@ void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventI
   client.connection = connect(number, choose_node(client, number));
 }
 
+void Clients::turn_to(NodeId named, u32 number, Schedule& schedule, EventId cause) {
+  Client& client = client_of(number);
+  if (client.scripted || is_loyal(number) || client.asked.size() > 1 || client.connection == 0)
+    return;
+  disconnect(client.connection, schedule, cause);
+  client.connection = connect(number, named.nobody() ? choose_node(client, number) : named);
+}
+
 // A loyal client always asks the same node, even if that node has just restarted and does not know
 // yet what it has missed.
 bool Clients::is_loyal(u32 client) const {
@@ -340,8 +353,12 @@ std::optional<Returned> Clients::take_reply(u64 slot, Schedule& schedule, EventI
     const bool written = machine::write_resp(parcel.bytes, wire::Protocol::resp2, resp_);
     SNOWFLK_ASSERT(written);
   }
+  const u32 number = connection.client;
+  if (outcome == Outcome::ok && workload_.is_for_store()) last_server_ = connection.node;
+  if (outcome == Outcome::failed && workload_.is_for_store())
+    turn_to(node_to_ask(as_text(parcel.bytes)), number, schedule, event);
   release(slot);
-  return finish(connection.client, operation, outcome, as_text(resp_), schedule, event);
+  return finish(number, operation, outcome, as_text(resp_), schedule, event);
 }
 
 std::optional<Returned> Clients::give_up(u64 operation, Schedule& schedule, EventId event) {
@@ -371,125 +388,6 @@ std::optional<Returned> Clients::notice_broken(u64 connection_id, Schedule& sche
   const bool never_stood = !connection.at_node && connection.dead;
   const Outcome outcome = never_stood ? Outcome::failed : Outcome::unknown;
   return finish(connection.client, operation, outcome, {}, schedule, event);
-}
-
-// ---- At a node ------------------------------------------------------------------------------
-
-bool Clients::arrives(u64 slot) {
-  Connection& connection = connection_of(parcels_[slot].connection);
-  if (connection.dead) {
-    release(slot);
-    return false;
-  }
-  connection.at_node = true;
-  return true;
-}
-
-void Clients::refuse(u64 slot, Schedule& schedule, EventId cause) {
-  const u64 id = parcels_[slot].connection;
-  release(slot);
-  Connection& connection = connection_of(id);
-  if (connection.dead) return;
-  connection.dead = true;
-  tell_broken(id, schedule, cause);
-}
-
-std::optional<ClientLeft> Clients::leave(u64 connection_id) {
-  Connection& connection = connection_of(connection_id);
-  if (!connection.at_node || connection.dead) return std::nullopt;
-  connection.dead = true;
-  return ClientLeft{.client = connection.client, .connection = connection_id};
-}
-
-void Clients::answer(const node::Reply& reply, Schedule& schedule, EventId cause) {
-  SNOWFLK_ASSERT(reply.client.value >= 1);
-  SNOWFLK_ASSERT(reply.client.value <= connections_.size());
-  Connection& connection = connection_of(reply.client.value);
-  if (connection.dead) return;
-  const u64 slot = parcels_.take();
-  Parcel& parcel = parcels_[slot];
-  parcel.connection = reply.client.value;
-  parcel.request = reply.request.value;
-  parcel.client = connection.client;
-  parcel.bytes.assign(reply.reply.begin(), reply.reply.end());
-  schedule.push(Pending{.at = to_client(connection, schedule.now()),
-                        .cause = cause,
-                        .argument = slot,
-                        .node = connection.node.value,
-                        .kind = EventKind::client_reply});
-}
-
-void Clients::disconnect(u64 connection_id, Schedule& schedule, EventId cause) {
-  Connection& connection = connection_of(connection_id);
-  // The client's end closes at once. The node hears of it after all earlier requests.
-  connection.at_client = false;
-  schedule.push(Pending{.at = to_node(connection, schedule.now()),
-                        .cause = cause,
-                        .argument = connection_id,
-                        .node = connection.node.value,
-                        .kind = EventKind::client_gone});
-}
-
-void Clients::reset(u64 connection_id, Schedule& schedule, EventId cause) {
-  Connection& connection = connection_of(connection_id);
-  if (connection.dead) return;
-  tell_broken(connection_id, schedule, cause);
-  schedule.push(Pending{.at = to_node(connection, schedule.now()),
-                        .cause = cause,
-                        .argument = connection_id,
-                        .node = connection.node.value,
-                        .kind = EventKind::client_gone});
-}
-
-void Clients::crash(NodeId node, CrashKind kind, Schedule& schedule, EventId cause) {
-  for (u64 id = 1; id <= connections_.size(); ++id) {
-    Connection& connection = connection_of(id);
-    if (connection.node != node) continue;
-    if (!connection.at_node || connection.dead) continue;
-    connection.dead = true;
-    // A machine without power closes no connection: its clients time out.
-    if (kind == CrashKind::process) tell_broken(id, schedule, cause);
-  }
-}
-
-void Clients::tell_broken(u64 connection_id, Schedule& schedule, EventId cause) {
-  Connection& connection = connection_of(connection_id);
-  schedule.push(Pending{.at = to_client(connection, schedule.now()),
-                        .cause = cause,
-                        .argument = connection_id,
-                        .node = connection.node.value,
-                        .kind = EventKind::client_broken});
-}
-
-void Clients::tell_broken_again(u64 connection_id, Schedule& schedule, EventId cause) {
-  schedule.push(Pending{.at = schedule.now(),
-                        .cause = cause,
-                        .argument = connection_id,
-                        .node = connection_of(connection_id).node.value,
-                        .kind = EventKind::client_broken});
-}
-
-u64 Clients::any_connection(Prng& prng) const {
-  std::vector<u64> standing;
-  for (u64 id = 1; id <= connections_.size(); ++id) {
-    const Connection& connection = connections_[id - 1];
-    if (connection.at_client && connection.at_node && !connection.dead) standing.push_back(id);
-  }
-  return standing.empty() ? 0 : standing[prng.below(standing.size())];
-}
-
-VirtualTime Clients::to_node(Connection& connection, VirtualTime now) {
-  Prng& delay = client_of(connection.client).delay;
-  const VirtualTime when = now + network_.delay_min + geometric(delay, network_.delay_mean);
-  connection.last_to_node = std::max(when, connection.last_to_node + Duration{1});
-  return connection.last_to_node;
-}
-
-VirtualTime Clients::to_client(Connection& connection, VirtualTime now) {
-  Prng& delay = client_of(connection.client).delay;
-  const VirtualTime when = now + network_.delay_min + geometric(delay, network_.delay_mean);
-  connection.last_to_client = std::max(when, connection.last_to_client + Duration{1});
-  return connection.last_to_client;
 }
 
 void Clients::fork(u64 number) {

@@ -114,6 +114,8 @@ class Clients {
   [[nodiscard]] const History& history() const { return history_; }
   [[nodiscard]] const Workload& workload() const { return workload_; }
   [[nodiscard]] u64 answered() const { return answered_; }
+  /// The node of a user's store that has given the last result; nobody for other nodes.
+  [[nodiscard]] NodeId last_server() const { return last_server_; }
   /// A final read and the node that was asked. Reads on a connection that the node had already
   /// closed are left out.
   struct FinalRead {
@@ -166,6 +168,8 @@ class Clients {
   }
   NodeId choose_node(Client& client, u32 number) const;
   void change_node(Client& client, u32 number, Schedule& schedule, EventId cause);
+  /// After "not done". Nobody: to any node.
+  void turn_to(NodeId named, u32 number, Schedule& schedule, EventId cause);
   u64 connect(u32 client, NodeId node);
   bool has_final_read() const {
     return final_reads_ && final_read_ < workload_.final_reads() && options_.clients > 0;
@@ -190,6 +194,7 @@ class Clients {
   u32 left_ = 0;
   u32 avoided_ = 0;
   u32 leaders_ = 0;
+  NodeId last_server_;
   bool final_reads_ = false;
   std::size_t final_read_ = 0;  // its number
   std::vector<FinalRead> final_asked_;
@@ -203,9 +208,9 @@ class Clients {
   std::vector<std::string_view> word_views_;          // reused
   std::vector<std::byte> resp_;                       // reused
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(service_), seed_, nodes_, options_, network_, workload_, left_,
-                avoided_, SNOWFLK_NOT_STATE(leaders_), final_reads_, final_read_, final_asked_,
-                answered_, clients_, connections_, parcels_, history_, SNOWFLK_NOT_STATE(noted_),
-                SNOWFLK_NOT_STATE(words_, word_views_, resp_));
+                avoided_, SNOWFLK_NOT_STATE(leaders_), last_server_, final_reads_, final_read_,
+                final_asked_, answered_, clients_, connections_, parcels_, history_,
+                SNOWFLK_NOT_STATE(noted_), SNOWFLK_NOT_STATE(words_, word_views_, resp_));
 };
 
 }  // namespace snowflk::sim

@@ -177,13 +177,18 @@ void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::strin
   if (type_ != nullptr) {
     return draw_typed(*type_, seen, client <= options_.readers, prng, words);
   }
-  if (client <= options_.readers || (commands_ == Commands::get_and_set && prng.chance({1, 4}))) {
+  const bool may_read = commands_ == Commands::get_and_set || is_for_store();
+  if (client <= options_.readers || (may_read && prng.chance({1, is_for_store() ? 2U : 4U}))) {
     words = {"GET", keys_[any_key(prng)]};
     return;
   }
   if (commands_ != Commands::all) {
     const std::size_t key = any_key(prng);
+    const std::string last = last_values_[key];
     words = {"SET", keys_[key], fresh_value(client, key, values)};
+    if (commands_ != Commands::store_with_cas || last.empty() || prng.chance({1, 2})) return;
+    words.insert(words.end(), {"IFEQ", last});
+    if (prng.chance({1, 2})) last_values_[key] = last;  // So two may compete for one value.
     return;
   }
   if (options_.keyspace_ppm != 0 && happens(values, options_.keyspace_ppm)) {

@@ -20,8 +20,9 @@ namespace snowflk::sim {
 
 class Workload {
  public:
-  /// Protocol nodes take only GET and SET, and a user's Raft only SET.
-  enum class Commands : u8 { all, get_and_set, set };
+  /// Protocol nodes take only GET and SET, and a user's Raft only SET. A user's store gets as many
+  /// reads as writes, and may have compare-and-set.
+  enum class Commands : u8 { all, get_and_set, set, store, store_with_cas };
 
   Workload() = default;
   /// `type`: a user's; null: the key-value store.
@@ -40,6 +41,7 @@ class Workload {
   /// Replaces `words` by the final read `number`, or by several together. Returns the next number.
   std::size_t draw_final_read(std::size_t number, std::vector<std::string>& words,
                               const AnyMachine* seen = nullptr) const;
+  [[nodiscard]] bool is_for_store() const { return commands_ >= Commands::store; }
   /// `client` has got the reply to `operation`.
   void answered(u32 client, const History& history, const Operation& operation);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/base/store_claims.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::hunt {
@@ -37,6 +38,9 @@ Breeder::Breeder(const Subject& subject, u64 seed,
 // A method gets work in proportion to its yield, but always some. New seeds get much, or all
 // worlds would descend from a few.
 std::size_t Breeder::draw_method() {
+  // A store shows few of its states, so they are a weak guide.
+  if (store_of(subject_.raft) != nullptr && methods_[0].name == kBySeed && prng_.chance({1, 2}))
+    return 0;
   std::vector<u64> weights;
   weights.reserve(methods_.size());
   for (const Method& method : methods_) {

@@ -86,6 +86,7 @@ bool hunt(const Crew& crew, const HuntOptions& options, Tally& tally) {
     Reached known = reached;  // A worker that is started again must not know more than the others.
     const auto take = [&](std::size_t at, const Report& report) {
       tally.runs += 1;
+      for (const auto& [name, count] : report.named) tally.named[name] += count;
       tally.work += report.work;
       tally.digest = mix64(tally.digest + report.digest);
       if (report.violation) {

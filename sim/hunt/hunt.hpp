@@ -45,6 +45,7 @@ struct Tally {
   u64 work = 0;
   u64 digest = 0;  // of all runs, if the crew has digests
   std::array<u64, kSignals.size()> states{};
+  StateCounts named;         // by a user's store
   std::vector<Recipe> kept;  // the worlds that have reached a new state
   std::vector<FailureGroup> failures;
   std::vector<Breeder::Method> methods;

@@ -11,6 +11,7 @@
 #include "sim/swarm/octaves.hpp"
 #include "sim/swarm/ranges.hpp"
 #include "sim/swarm/scoped.hpp"
+#include "sim/swarm/store_worlds.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 #include "sim/swarm/table.hpp"
 
@@ -62,6 +63,7 @@ void focus_on_coups(u32 number, WorldOptions& options) {
 }
 
 void add_focus(u32 number, WorldOptions& options) {
+  if (store_of(options) != nullptr) return swarm::focus_on_few_faults(number, options);
   if (options.raft != nullptr) return focus_on_coups(number, options);
   const auto focuses = swarm::focuses_of(kGeneratorVersion);
   if (options.protocol || options.nodes < 3 || options.type->newest_version() > 1) return;
@@ -145,6 +147,7 @@ bool suits(const Subject& subject, bool protocol) {
 
 WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
   WorldOptions options = drawn_world(recipe.seed, recipe.protocol, *subject.type);
+  if (store_of(subject.raft) != nullptr) options = swarm::drawn_for_store(options, *subject.raft);
   if (recipe.protocol) options = with_protocol_nodes(options, subject.raft);
   // The ranges are those of snowflk 0.2 and later.
   const bool may_change = recipe.protocol || options.node.minor >= swarm::kModernMinor;

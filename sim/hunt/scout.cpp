@@ -2,7 +2,9 @@
 
 #include "core/base/maybe.hpp"
 #include "sim/base/cues.hpp"
+#include "sim/base/user_frame.hpp"
 #include "sim/protocol/node_failure.hpp"
+#include "sim/protocol/store_front.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
@@ -54,6 +56,7 @@ class Scout final : public scenario::Watcher {
     report_.work += work_of(*record.effects);
     if (!world.options().protocol) see_node(world.node(record.node), record);
     if (!record.effects->events.empty()) see_cluster(world, record);
+    if (const StoreFront* store = world.host(record.node).node.store()) see_store(*store, record);
     // New code is rarer than a new pair of flags, so only its moments count from then on.
     if (known_code_ == 0 && !code_tap.found.empty()) report_.moments.clear();
     const bool is_new_code =
@@ -97,6 +100,29 @@ class Scout final : public scenario::Watcher {
     before = after;
   }
 
+  /// A state that a store names counts as code, alone and after the last other one. Any step counts
+  /// by the kinds of its input and its effects, together with the node's step before.
+  void see_store(const StoreFront& store, const StepRecord& record) {
+    const auto hash_of = [](std::string_view name) { return hash64(as_bytes(name), 0); };
+    const auto bit_of = [&](Bytes frame) {
+      return u64{1} << (16 + hash_of(frame_name(frame)) % 48);
+    };
+    report_.work += 1;
+    u64 effects = 0;
+    for (const node::Send& send : record.effects->sends) effects |= bit_of(send.frame);
+    for (const StoreDeed& deed :
+         record.stepped ? std::span{store.deeds} : std::span<const StoreDeed>{}) {
+      effects |= u64{1} << static_cast<u8>(deed.kind);
+      if (deed.kind != StoreDeed::Kind::reached) continue;
+      const u64 name = hash_of(deed.name);
+      reach_code(name);
+      if (name != last_named_) reach_code(name + mix64(std::exchange(last_named_, name)));
+    }
+    const u64 step = mix64(effects) + mix64(bit_of(record.bytes) + record.what.index());
+    const u64 before = std::exchange(last_steps_[record.node.value - 1], step);
+    reached_.add(Reached::state_of(Signal::cluster, step + mix64(before)), report_.states);
+  }
+
   /// Each event of Raft counts with each two relations that the node has to others.
   void see_cluster(const World& world, const StepRecord& record) {
     const auto own = world.raft(record.node);
@@ -124,6 +150,8 @@ class Scout final : public scenario::Watcher {
 
   Reached& reached_;
   Report& report_;
+  u64 last_named_ = 0;
+  std::array<u64, kNodesMax> last_steps_{};
   std::size_t known_ = 0;
   std::size_t known_code_ = 0;
   std::array<Flags, kNodesMax> flags_{};  // after the last step of each node
@@ -169,6 +197,7 @@ Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, boo
   report.work = (report.work + result.judged.work() + kWorkOfStart) * (twice ? 3 : 1) /
                 (recipe.protocol ? 3 : 1);
   report.violation = result.violation;
+  report.named = result.reached;
   if (twice && !report.violation) {
     report.violation =
         difference_of(result, run_in(world, options, nullptr, nullptr, scenario::kSecondOfTwo));

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/check/stores/store_rules.hpp"
 #include "sim/hunt/reached.hpp"
 #include "sim/hunt/recipe.hpp"
 
@@ -23,7 +24,8 @@ struct Report {
   u64 digest = 0;
   std::vector<u32> states;
   std::vector<Moment> moments;  // the last few
-  SNOWFLK_STATE(violation, work, digest, states, moments);
+  StateCounts named;            // by a user's store
+  SNOWFLK_STATE(violation, work, digest, states, moments, named);
 };
 
 /// `reached` is the same afterwards.

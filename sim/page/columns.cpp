@@ -4,11 +4,14 @@
 #include <array>
 #include <utility>
 
+#include "sim/base/store_claims.hpp"
+#include "sim/check/stores/store_rules.hpp"
 #include "sim/page/event_text.hpp"
 #include "sim/page/node_facts.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/phrases.hpp"
+#include "sim/story/store_phrases.hpp"
 
 namespace snowflk::sim::page {
 namespace {
@@ -65,6 +68,13 @@ void Columns::event(const World& world, const StepRecord& record) {
     read_message(record.bytes, event);
   }
   event.weight = weight_of(record, event);
+  if (store_of(scenario_.raft) != nullptr && record.stepped && !event.text.contains("prints: ")) {
+    if (story::store_acts(record, story::actor_of(world, record.node))) {
+      event.weight = Weight::notable;
+    } else if (event.weight == Weight::notable) {
+      event.weight = Weight::quiet;
+    }
+  }
   data_.add(event);
   messages_.observe(world, record, event, data_);
   note_call(record);
@@ -99,6 +109,10 @@ void Columns::touched(const World& world) {
 void Columns::ended(const World& world) {
   if (!shows_copy_) touched(world);
   messages_.end(world, data_);
+  if (store_of(scenario_.raft) == nullptr) return;
+  for (const OperationId id : judge_store_history(world.history()).operations) {
+    if (id.value < calls_.size()) calls_[id.value].is_named = 1;
+  }
 }
 
 /// One event stands for the whole trial.
@@ -144,7 +158,8 @@ void Columns::note_node(const World& world, NodeId node) {
   data_.set_node(lane, facts);
   note_timer(world, node);
   const std::array<u32, 3> keys_from{facts.applied, facts.keys, facts.standing};
-  if (std::exchange(seen_[lane].keys_from, keys_from) != keys_from) {
+  if (std::exchange(seen_[lane].keys_from, keys_from) != keys_from ||
+      store_of(scenario_.raft) != nullptr) {
     data_.set_keys(lane, keys_of(world.host(node)));
   }
 }
@@ -229,6 +244,7 @@ std::string Columns::finish(std::string_view about) {
   std::vector<std::string_view> kinds{kKinds.begin(), kKinds.end()};
   kinds.emplace_back("trial");
   std::string members{about};
+  if (store_of(scenario_.raft) != nullptr) members += R"(,"store":true)";
   if (in_trial_) members += R"(,"in_trial":true)";
   return data_.pack(members, {.kinds = kinds, .messages = messages});
 }

@@ -6,6 +6,7 @@
 
 #include "sim/base/frames_seen.hpp"
 #include "sim/story/phrases.hpp"
+#include "sim/story/store_phrases.hpp"
 #include "sim/story/user_phrases.hpp"
 #include "sim/world/world.hpp"
 #include "snowflk/protocol.hpp"
@@ -167,13 +168,15 @@ std::string event_text(const World& world, const StepRecord& record) {
                                       : text_of_frame(*frame, record.bytes);
     names_sender = text.starts_with(story::n(frame->from));
   }
-  add(text, text_of_happening(record.what));
+  const story::Actor actor = story::actor_of(world, record.node);
+  const bool jumps = std::holds_alternative<ClockJumped>(record.what);
+  add(text, jumps ? story::phrase_fault(record.what, actor) : text_of_happening(record.what));
   if (record.node.nobody()) return text;
   // After a sentence about the sender, a phrase without a subject would seem to be about it too.
   const auto tell = [&](const std::string& phrase) {
     add(text, names_sender ? with_subject(record.node, phrase) : phrase);
   };
-  const story::Actor actor = story::actor_of(world, record.node);
+  for (const std::string& phrase : story::store_phrases(record, actor, true)) tell(phrase);
   for (const node::Event& event : record.effects->events) {
     if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
       // Its log is gone if the node halted in this step.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/base/command_text.hpp"
+#include "sim/base/printable.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/world/world.hpp"
 
@@ -69,6 +70,7 @@ void add_protocol(const ProtocolNode& node, NodeRow& row) {
   row.applied = number(node.registers().applied().value);
   row.durable = std::min(row.last, number(node.storage().durable_index().value));
   row.keys = number(node.registers().values().size());
+  if (const StoreFront* store = node.store()) row.keys = number(store->fields.size() + 1);
 }
 
 u32 within_column(i64 milliseconds) {
@@ -131,6 +133,16 @@ Instant lease_end(const raft::Raft* raft, Instant now) {
 std::vector<KeySeen> keys_of(const Host& host) {
   std::vector<KeySeen> keys;
   if (!host.running) return keys;
+  if (const StoreFront* store = host.node.store()) {
+    constexpr std::size_t kFieldBytesShown = 120;
+    if (!store->label.empty())
+      keys.push_back({.name = "label", .value = printable(store->label, kFieldBytesShown)});
+    for (const auto& [name, value] : store->fields) {
+      keys.push_back({.name = '.' + printable(name, kFieldBytesShown),
+                      .value = value.empty() ? "\"\"" : printable(value, kFieldBytesShown)});
+    }
+    return keys;
+  }
   if (const ProtocolNode* node = host.node.protocol()) {
     if (node->registers().values().size() > kKeysShown) return keys;
     for (const auto& [name, value] : node->registers().values()) {

@@ -16,7 +16,8 @@ NodeFacts facts_of(const node::Node& node, story::Standing standing);
 /// When the lease ends that `raft` has `now`; kLongAgo: it has none, or is null.
 Instant lease_end(const raft::Raft* raft, Instant now);
 
-/// Empty if the node is down, replicates a user's type, or has more than kKeysShown.
+/// Empty if the node is down, replicates a user's type, or has more than kKeysShown. A user's
+/// store has "label", and each field with a dot before its name.
 std::vector<KeySeen> keys_of(const Host& host);
 
 }  // namespace snowflk::sim::page

@@ -381,6 +381,7 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
   packer.add("call_returned", calls_, &CallRow::returned);
   packer.add("call_client", calls_, &CallRow::client);
   packer.add("call_outcome", calls_, &CallRow::outcome);
+  packer.add("call_named", calls_, &CallRow::is_named);
   packer.add("text_end", text_ends_);
   packer.add("texts", all_texts_);
   json.end_object().end_object();

@@ -170,7 +170,8 @@ struct CallRow {
   u32 invoked = 0;   // an event; 0: there is no such call
   u32 returned = 0;  // likewise; 0: never
   u32 client = 0;
-  u8 outcome = 0;  // sim::Outcome
+  u8 outcome = 0;   // sim::Outcome
+  u8 is_named = 0;  // 1: it is among those of a user's store that no order explains
 };
 
 SNOWFLK_ENUM(NoteKind,

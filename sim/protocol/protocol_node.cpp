@@ -13,6 +13,7 @@ void ProtocolNode::start(const ProtocolStep& step, u64 entropy) {
   incarnation_.value += 1;
   commands_.clear();
   registers_ = {};
+  front_ = {.starts = incarnation_.value, .requests = front_.requests};
   if (user_class_ == nullptr) {
     core_.emplace(step, incarnation_, entropy);
   } else {
@@ -29,6 +30,7 @@ void ProtocolNode::crash(Unsynced unsynced, bool under_way) {
 template <class Server>
 void ProtocolNode::on_request(const ProtocolStep& step, const node::ClientRequest& request,
                               Server& server) {
+  if (store() != nullptr) return user_->on_request(step, request);
   const Registers::Asker asker{.client = request.client, .request = request.request};
   const auto call = register_call_in(request.command);
   SNOWFLK_ASSERT(call && (call->value || core_));  // The parser of scenarios refuses the rest.
@@ -64,7 +66,7 @@ void ProtocolNode::take(const ProtocolStep& step, const node::Input& input, Serv
     core_->campaign(step);
   }
   server.settle(step, registers_);
-  registers_.go_on(step, server.view());
+  if (store() == nullptr) registers_.go_on(step, server.view());
   step.effects.deadline = std::min(server.deadline(), registers_.deadline());
 }
 
@@ -74,8 +76,9 @@ void ProtocolNode::step(Instant now, const node::Input& input, node::Effects& ef
   effects.disk.clear();
   effects.arena.clear();
   effects.events.clear();
+  front_.deeds.clear();
   if (user_) user_->begin_step();
-  const ProtocolStep step{now, options_, storage_, commands_, writer_, effects};
+  const ProtocolStep step{now, options_, storage_, commands_, writer_, effects, front_};
   if (const auto* booted = std::get_if<node::Booted>(&input)) start(step, booted->entropy);
   core_ ? take(step, input, *core_) : take(step, input, *user_);
   storage_.sync(effects);
@@ -85,6 +88,7 @@ void ProtocolNode::step(Instant now, const node::Input& input, node::Effects& ef
 void ProtocolNode::walk(state::Visitor& visitor) const {
   state::walk_members(visitor, *this);
   if (!user_) return;
+  if (store() != nullptr) state::walk_member<true>(visitor, "store", front_);
   state::walk_member<true>(visitor, "raft", user_->mirror());
   state::walk_member<true>(visitor, "host", user_->host_state());
 }

@@ -1,5 +1,6 @@
-// A protocol node: a Raft, stable storage without files, and a small state machine. It takes the
-// inputs of a whole node and gives the same kinds of effects. One value serves all incarnations.
+// A protocol node: stable storage without files, and a Raft with a small state machine, or a user's
+// store. It takes the inputs of a whole node and gives the same kinds of effects. One value serves
+// all incarnations.
 #pragma once
 
 #include <array>
@@ -8,7 +9,8 @@
 #include <vector>
 
 #include "sim/protocol/core_raft.hpp"
-#include "sim/protocol/user_raft.hpp"
+#include "sim/protocol/store_front.hpp"
+#include "sim/protocol/user_node.hpp"
 #include "sim/state/visitor.hpp"
 
 namespace snowflk::sim {
@@ -24,15 +26,19 @@ class ProtocolNode {
   /// The host's disk tells it when a sync ends, even if the node never hears of that.
   [[nodiscard]] StableStorage& storage() { return storage_; }
 
-  /// Nothing before its first start.
+  /// Nothing before its first start, and for a store.
   [[nodiscard]] std::optional<RaftView> view() const {
-    return user_ ? user_->view() : view_of(raft());
+    return user_ && store() == nullptr ? user_->view() : view_of(raft());
   }
-  /// Null for a user's Raft.
+  /// Null for a Raft.
+  [[nodiscard]] const StoreFront* store() const {
+    return user_class_ != nullptr && user_class_->store != nullptr ? &front_ : nullptr;
+  }
+  /// Null for a user's node.
   [[nodiscard]] const raft::Raft* raft() const { return core_ ? &core_->raft() : nullptr; }
   /// Null for core/raft, and before the first start.
-  [[nodiscard]] const UserRaft* user() const { return user_ ? &*user_ : nullptr; }
-  /// What a user's Raft has done wrong; null: nothing. Its sentence follows "node 2".
+  [[nodiscard]] const UserNode* user() const { return user_ ? &*user_ : nullptr; }
+  /// What a user's node has done wrong; null: nothing. Its sentence follows "node 2".
   [[nodiscard]] const Violation* finding() const {
     return user_ && user_->finding() ? &*user_->finding() : nullptr;
   }
@@ -57,15 +63,16 @@ class ProtocolNode {
   StableStorage storage_;
   Incarnation incarnation_;
   std::optional<CoreRaft> core_;
-  std::optional<UserRaft> user_;
+  std::optional<UserNode> user_;
   std::vector<std::string> commands_;
   Registers registers_;
+  StoreFront front_;
   std::array<Instant, kNodesMax> heard_at_{};
   node::EffectsWriter writer_;
-  // walk() adds what can be seen of `user_`.
+  // walk() adds what can be seen of `user_`, and the front of a store.
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_, user_class_), storage_, incarnation_, core_,
-                SNOWFLK_NOT_STATE(user_), commands_, registers_, heard_at_,
-                SNOWFLK_NOT_STATE(writer_));
+                SNOWFLK_NOT_STATE(user_), commands_, registers_, SNOWFLK_NOT_STATE(front_),
+                heard_at_, SNOWFLK_NOT_STATE(writer_));
 };
 
 }  // namespace snowflk::sim

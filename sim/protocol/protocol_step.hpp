@@ -9,6 +9,8 @@
 
 namespace snowflk::sim {
 
+struct StoreFront;
+
 struct ProtocolStep {
   Instant now;
   const node::Options& options;
@@ -16,6 +18,7 @@ struct ProtocolStep {
   std::vector<std::string>& commands;  // of the log in memory, by index - 1
   node::EffectsWriter& writer;
   node::Effects& effects;
+  StoreFront& front;  // Only a user's store uses it.
 
   void emit(const node::NodeEvent& event) const { effects.events.emplace_back(event); }
   void emit(const raft::Event& event) const { effects.events.emplace_back(event); }

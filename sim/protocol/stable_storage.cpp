@@ -42,6 +42,11 @@ void StableStorage::store(Write write) {
 }
 
 void StableStorage::keep(Write& write) {
+  if (write.name) {
+    values_.erase(*write.name);
+    if (write.value) values_.emplace(*std::move(write.name), *std::move(write.value));
+    return;
+  }
   if (write.first == LogIndex{}) {
     hard_state_ = write.hard_state;
     return;

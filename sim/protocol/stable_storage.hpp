@@ -1,7 +1,9 @@
-// The stable storage of a protocol node: a term, a vote and a log, and the writes that are not
-// durable yet. It has no files. The host's disk only decides how long a sync takes.
+// The stable storage of a protocol node: a term, a vote and a log, or the named values of a store,
+// and the writes that are not durable yet. It has no files. The host's disk only decides how long a
+// sync takes.
 #pragma once
 
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -30,12 +32,14 @@ class StableStorage {
  public:
   StableStorage(const WorldOptions& world, NodeId node);
 
-  /// A change of the hard state, or of the log.
+  /// A change of the hard state, of the log, or of a named value.
   struct Write {
     raft::HardState hard_state{};
     LogIndex first{};  // `entries` replace the log from here on; 0: it changes the hard state.
     std::vector<StoredEntry> entries{};
-    SNOWFLK_STATE(hard_state, first, entries);
+    std::optional<std::string> name{};
+    std::optional<std::string> value{};  // nothing: the name is removed
+    SNOWFLK_STATE(hard_state, first, entries, name, value);
   };
   /// Returns its ticket. Tickets count from 1 in each incarnation. REQUIRES: it leaves no gap after
   /// last_written().
@@ -60,6 +64,7 @@ class StableStorage {
   // What a start finds.
   [[nodiscard]] const raft::HardState& hard_state() const { return hard_state_; }
   [[nodiscard]] std::span<const StoredEntry> log() const { return log_; }
+  [[nodiscard]] const auto& values() const { return values_; }
   /// That of a scenario's starting log. No node stores a later one.
   [[nodiscard]] LogIndex commit_index() const { return commit_index_; }
 
@@ -70,6 +75,7 @@ class StableStorage {
 
   raft::HardState hard_state_;
   std::vector<StoredEntry> log_;
+  std::map<std::string, std::string> values_;
   LogIndex commit_index_;
   Ring<Write> pending_;  // The last has the ticket `ticket_`.
   LogIndex last_written_;
@@ -78,8 +84,8 @@ class StableStorage {
   u64 synced_ = 0;
   u64 syncs_ = 0;
   Prng crashes_;
-  SNOWFLK_STATE(hard_state_, log_, commit_index_, pending_, last_written_, ticket_, syncing_,
-                synced_, syncs_, crashes_);
+  SNOWFLK_STATE(hard_state_, log_, values_, commit_index_, pending_, last_written_, ticket_,
+                syncing_, synced_, syncs_, crashes_);
 };
 
 }  // namespace snowflk::sim

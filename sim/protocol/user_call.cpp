@@ -24,6 +24,7 @@ std::string input_line(const UserCall& call) {
     case UserCall::Kind::timeout: return "timeout";
     case UserCall::Kind::proposal: return "proposal";
     case UserCall::Kind::written: return fmt::format("written {}", call.number);
+    case UserCall::Kind::request: return fmt::format("request {}", call.number);
     case UserCall::Kind::message: break;
   }
   return fmt::format("{} from node {}: {}", call.name, call.number,
@@ -32,9 +33,10 @@ std::string input_line(const UserCall& call) {
 
 std::string answer_line(const UserCall& call) {
   constexpr std::array kRoles{"follower", "pre_candidate", "candidate", "leader"};
-  const protocol::Status& status = call.status;
   const std::string timer =
       call.deadline == kNever ? "no timer" : "timer at " + in_microseconds(call.deadline);
+  if (!call.status) return call.answer + timer;
+  const protocol::Status& status = *call.status;
   return fmt::format("{}{}; {}, term {}, vote {}, last index {}, commit {}, leader {}", call.answer,
                      timer, kRoles[static_cast<std::size_t>(status.role) % kRoles.size()],
                      status.term, status.vote, status.last_index, status.commit_index,
@@ -44,11 +46,13 @@ std::string answer_line(const UserCall& call) {
 }  // namespace
 
 const char* UserCall::place(const AnyProtocol& raft) const {
-  constexpr std::array kOfClass{"its constructor", "on_message()", "on_timeout()", "on_proposal()",
-                                "on_written()"};
-  constexpr std::array kOfProgram{"its answer to start", "its answer to a message",
+  constexpr std::array kOfClass{"its constructor", "on_message()", "on_timeout()",
+                                "on_proposal()",   "on_written()", "on_request()"};
+  constexpr std::array kOfProgram{"its answer to start",     "its answer to a message",
                                   "its answer to a timeout", "its answer to a proposal",
-                                  "its answer to written"};
+                                  "its answer to written",   "its answer to a request"};
+  if (kind == Kind::timeout && raft.store != nullptr)
+    return raft.command.empty() ? "on_timer()" : "its answer to a timer";
   return (raft.command.empty() ? kOfClass : kOfProgram)[static_cast<std::size_t>(kind)];
 }
 
@@ -57,7 +61,7 @@ bool UserCall::has_answer_of(const UserCall& other) const {
     return std::tuple{of.role, of.term, of.vote, of.last_index, of.commit_index, of.leader};
   };
   return answer == other.answer && deadline == other.deadline &&
-         parts(status) == parts(other.status);
+         status.transform(parts) == other.status.transform(parts);
 }
 
 Violation two_answers(const UserCall& first, const UserCall& second) {

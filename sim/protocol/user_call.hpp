@@ -1,4 +1,4 @@
-// One call of a user's Raft, with all that the simulator saw of its result.
+// One call of a user's node, with all that the simulator saw of its result.
 #pragma once
 
 #include <memory>
@@ -12,16 +12,16 @@
 namespace snowflk::sim {
 
 struct UserCall {
-  enum class Kind : u8 { start, message, timeout, proposal, written };
+  enum class Kind : u8 { start, message, timeout, proposal, written, request };
   Kind kind = Kind::start;
-  u64 number = 0;           // the sender of a message, or the number of a write
+  u64 number = 0;           // the sender of a message, or the number of a write or a request
   std::string_view name{};  // of a message; it borrows from AnyProtocol::messages
   std::string bytes{};      // of a message or a command
   NodeId node{};
   Instant now{};
   std::string answer{};  // what it has sent and written
   Instant deadline = kNever;
-  protocol::Status status{};
+  std::optional<protocol::Status> status{};  // of a Raft
 
   /// "on_timeout()" for a class, "its answer to a timeout" for a program.
   [[nodiscard]] const char* place(const AnyProtocol& raft) const;

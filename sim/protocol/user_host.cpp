@@ -6,6 +6,7 @@
 
 #include "sim/base/command_text.hpp"
 #include "sim/base/user_frame.hpp"
+#include "sim/protocol/node_failure.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -33,22 +34,22 @@ void UserHost::lend(const ProtocolStep* step) {
   if (step != nullptr) state_.now = step->now;
 }
 
-void UserHost::note(std::string_view call, u64 number, std::string_view word,
-                    std::string_view bytes) {
-  answer_.append(call) += fmt::format_int{number}.c_str();
+void UserHost::note(std::string_view call, std::string_view word, std::string_view bytes) {
+  answer_ += call;
   for (const std::string_view part : {word, bytes}) {
     if (!part.empty()) (answer_ += ' ') += part;
   }
   answer_ += "; ";
 }
 
-// It does not throw, because the caller may be a library in C.
-void UserHost::object(std::string what) {
-  if (misuse_.empty()) misuse_ = std::move(what);
+void UserHost::object(std::string what) { object(against_interface(std::move(what))); }
+
+void UserHost::object(Violation violation) {
+  if (!objection_) objection_ = std::move(violation);
 }
 
 bool UserHost::takes_call() {
-  if (step_ == nullptr || !misuse_.empty()) return false;
+  if (step_ == nullptr || objection_) return false;
   if (++calls_ <= kCallsPerStepMax) return true;
   object(fmt::format("sends or writes more than {} times in one call", kCallsPerStepMax));
   return false;
@@ -65,16 +66,19 @@ void UserHost::wake_at(protocol::Time deadline) {
   state_.deadline = wanted > state_.now + kLongestTimer ? kNever : std::max(wanted, state_.now);
 }
 
-void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
-  if (!takes_call()) return;
+std::optional<u32> UserHost::place_of_message(std::string_view name) {
   const auto known = std::ranges::find(raft_->messages, name);
-  if (known == raft_->messages.end()) {
-    std::string shown;
-    append_value(shown, name);
-    return object(
-        fmt::format("sends {}, which is not in {}", shown,
-                    raft_->command.empty() ? raft_->name + "::messages" : "its greeting"));
-  }
+  if (known != raft_->messages.end()) return static_cast<u32>(known - raft_->messages.begin());
+  std::string shown;
+  append_value(shown, name);
+  object(fmt::format("sends {}, which is not in {}", shown,
+                     raft_->command.empty() ? raft_->name + "::messages" : "its greeting"));
+  return std::nullopt;
+}
+
+void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
+  const auto place = takes_call() ? place_of_message(name) : std::nullopt;
+  if (!place) return;
   if (to == settings_.id) {
     const char* const hint = " (a node in global variables needs --process-per-start)";
     return object(fmt::format("sends {} to itself{}", name, raft_->command.empty() ? "" : hint));
@@ -86,10 +90,9 @@ void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
   if (step_->effects.arena.size() + bytes.size() > kSentPerStepMax) {
     return object(fmt::format("sends more than {} MiB in one call", kSentPerStepMax >> 20));
   }
-  note("send ", to, name, bytes);
-  const auto place = static_cast<u32>(known - raft_->messages.begin());
+  note("send " + std::to_string(to), name, bytes);
   step_->send(NodeId{to}, [&](wire::Sender sender, std::vector<std::byte>& out) {
-    append_user_frame(sender, {.place = place, .name = name, .bytes = bytes}, out);
+    append_user_frame(sender, {.place = *place, .name = name, .bytes = bytes}, out);
   });
 }
 
@@ -103,7 +106,7 @@ std::optional<StableStorage::Write> UserHost::write_of(u64 first,
                                   : fmt::format("the log that it has written ends at {}", last)));
     return std::nullopt;
   }
-  note("entries from ", first, "on:", std::to_string(entries.size()));
+  note("entries from " + std::to_string(first), "on:", std::to_string(entries.size()));
   StableStorage::Write write{.first = LogIndex{first}};
   if (first_written_ == LogIndex{} || write.first < first_written_) first_written_ = write.first;
   for (const protocol::Entry& entry : entries) {
@@ -114,13 +117,13 @@ std::optional<StableStorage::Write> UserHost::write_of(u64 first,
 
 void UserHost::store_vote(u64 term, u32 vote) {
   if (!takes_call()) return;
-  note("store_vote ", term, std::to_string(vote));
+  note("store_vote " + std::to_string(term), std::to_string(vote));
   step_->storage.store({.hard_state = {Term{term}, NodeId{vote}}});
 }
 
 u64 UserHost::write_vote(u64 term, u32 vote) {
   if (!takes_call()) return 0;
-  note("write_vote ", term, std::to_string(vote));
+  note("write_vote " + std::to_string(term), std::to_string(vote));
   return step_->storage.begin({.hard_state = {Term{term}, NodeId{vote}}});
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "sim/base/violation.hpp"
 #include "sim/protocol/protocol_step.hpp"
 #include "snowflk/protocol.hpp"
 
@@ -30,8 +31,8 @@ class UserHost final : public protocol::Host {
   [[nodiscard]] const std::string& answer() const { return answer_; }
   /// The first index that was written since the last call; 0: none.
   LogIndex take_first_written() { return std::exchange(first_written_, {}); }
-  /// The first wrong call, in words that follow "node 2"; empty: there was none.
-  [[nodiscard]] const std::string& misuse() const { return misuse_; }
+  /// The first wrong call. Its sentence follows "node 2".
+  [[nodiscard]] const std::optional<Violation>& objection() const { return objection_; }
   [[nodiscard]] const State& state() const { return state_; }
 
   [[nodiscard]] const protocol::Settings& settings() const override { return settings_; }
@@ -44,10 +45,20 @@ class UserHost final : public protocol::Host {
   u64 write_vote(u64 term, u32 vote) override;
   u64 write_entries(u64 first, std::span<const protocol::Entry> entries) override;
 
- private:
-  void note(std::string_view call, u64 number, std::string_view word, std::string_view bytes = {});
-  void object(std::string what);
+  // The host of a store builds on these.
+  /// False: a call has no effect now.
   [[nodiscard]] bool takes_call();
+  /// REQUIRES: it is lent.
+  [[nodiscard]] const ProtocolStep& step() const { return *step_; }
+  /// Adds a call to answer().
+  void note(std::string_view call, std::string_view word, std::string_view bytes = {});
+  /// They do not throw, because the caller may be a library in C.
+  void object(std::string what);
+  void object(Violation violation);
+  /// It objects to a name that the nodes have not declared.
+  std::optional<u32> place_of_message(std::string_view name);
+
+ private:
   std::optional<StableStorage::Write> write_of(u64 first, std::span<const protocol::Entry> entries);
 
   const AnyProtocol* raft_;
@@ -56,7 +67,7 @@ class UserHost final : public protocol::Host {
   const ProtocolStep* step_ = nullptr;
   u64 calls_ = 0;  // in this step
   LogIndex first_written_;
-  std::string misuse_;
+  std::optional<Violation> objection_;
   std::string answer_;
 };
 

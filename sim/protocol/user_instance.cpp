@@ -6,6 +6,7 @@
 #include "sim/base/printable.hpp"
 #include "sim/base/user_hook.hpp"
 #include "sim/protocol/node_failure.hpp"
+#include "sim/protocol/store_server.hpp"
 #include "snowflk/replicated.hpp"
 
 namespace snowflk::sim {
@@ -42,8 +43,9 @@ Finding UserInstance::guarded(const char* place, const Call& call) {
     died->sentence += fmt::format(" in {}", place);
     return died;
   }
-  if (!host_.misuse().empty()) {
-    return against_interface(fmt::format("{}, in {}", host_.misuse(), place));
+  if (Finding wrong = host_.objection()) {
+    wrong->sentence += fmt::format(", in {}", place);
+    return wrong;
   }
   if (!thrown) return finding;
   constexpr std::size_t kShownBytes = 200;
@@ -59,6 +61,10 @@ Finding UserInstance::look(const std::function<Finding(const AnyServer&)>& at) {
 Finding UserInstance::dispatch(const ProtocolStep& step, const UserCall& call) {
   switch (call.kind) {
     case UserCall::Kind::start: {
+      if (raft_->store != nullptr) {
+        server_ = std::make_unique<StoreServer>(host_, *raft_->store);
+        break;
+      }
       protocol::Stored stored{.term = step.storage.hard_state().current_term.value,
                               .vote = step.storage.hard_state().voted_for.value};
       for (const StoredEntry& entry : step.storage.log()) {
@@ -75,6 +81,9 @@ Finding UserInstance::dispatch(const ProtocolStep& step, const UserCall& call) {
       server_->on_timeout(host_);
       break;
     case UserCall::Kind::proposal: server_->on_proposal(host_, call.bytes); break;
+    case UserCall::Kind::request:
+      dynamic_cast<StoreServer&>(*server_).on_request(call.number, call.bytes);
+      break;
     case UserCall::Kind::written:
       if (server_->on_written(host_, call.number)) break;
       return against_interface(
@@ -101,7 +110,8 @@ Finding UserInstance::perform(const ProtocolStep& step, UserCall& call, std::str
   call.deadline = host_.state().deadline;
   host_.lend(nullptr);
   if (finding) finding->details = last_errors(printed);
-  return finding ? finding : look([&](const AnyServer& server) {
+  if (finding || raft_->store != nullptr) return finding;
+  return look([&](const AnyServer& server) {
     call.status = server.status();
     return Finding{};
   });
@@ -112,13 +122,14 @@ Finding UserInstance::repeat_calls(const ProtocolStep& step) {
   destroy();
   host_.rewind(first_state_);
   StableStorage storage = *first_storage_;
+  StoreFront front{.starts = step.front.starts, .requests = step.front.requests};
   std::string printed;
   for (const UserCall& first : calls_.all()) {
     node::EffectsWriter writer;
     node::Effects effects;
     UserCall second = first;
     const Finding finding = perform(
-        {first.now, step.options, storage, step.commands, writer, effects}, second, printed);
+        {first.now, step.options, storage, step.commands, writer, effects, front}, second, printed);
     if (finding) second.answer += finding->sentence + "; ";
     if (!second.has_answer_of(first)) return two_answers(first, second);
   }

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "sim/base/store_claims.hpp"
 #include "sim/search/guarded_run.hpp"
 #include "sim/search/rewrites.hpp"
 
@@ -131,7 +132,9 @@ std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Sce
   add_healed(before_healing);
   if (!recorder.saw_healing()) return tellings;
   std::ranges::move(recorder.losses(), std::back_inserter(before_healing.scenario.script));
-  add_healed(std::move(before_healing));
+  if (const AnyStore* store = store_of(options); store == nullptr || store->survives.loss) {
+    add_healed(std::move(before_healing));
+  }
   // A failure may need what the clients wrote after the healing.
   const auto& script = whole.scenario.script;
   const auto is_request = [](const Step& step) { return step.verb == scenario::Verb::propose; };

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sim/base/store_claims.hpp"
+#include "sim/search/random_edits.hpp"
 #include "sim/search/release.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/step_parts.hpp"
@@ -35,6 +37,8 @@ class Shrinker {
          &Shrinker::shorten_crashes, &Shrinker::ask_leaders, &Shrinker::drop_nodes,
          &Shrinker::drop_waits);
     drop_steps(1);
+    if (store_of(best_->options) != nullptr)
+      each(edit_at_random, &Shrinker::drop_nodes, &Shrinker::drop_waits);
     while (!exhausted() &&
            (tidy() || coarsen() || release_order() || drop_windows() || drop_pairs())) {
       drop_steps(1);

@@ -1,6 +1,7 @@
 #include "sim/story/actor.hpp"
 
 #include "core/node/membership/member_directories.hpp"
+#include "sim/base/printable.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/world/world.hpp"
 
@@ -40,6 +41,7 @@ std::string_view name_of(Standing standing) {
     case Standing::learner: return "learner";
     case Standing::removed: return "removed";
     case Standing::refusing: return "refusing";
+    case Standing::up: return "up";
     case Standing::follower: return "follower";
     case Standing::pre_candidate: return "pre-candidate";
     case Standing::candidate: return "candidate";
@@ -56,6 +58,7 @@ Actor actor_of(const World& world, NodeId node) {
   if (state.is_whole()) actor.state = &state.whole();
   actor.protocol = state.protocol();
   if (actor.protocol != nullptr) actor.user = actor.protocol->user();
+  actor.store = state.store();
   actor.disk = &world.host(node).disk;
   actor.raft = state.view();
   if (actor.raft) actor.term = actor.raft->term;
@@ -65,6 +68,10 @@ Actor actor_of(const World& world, NodeId node) {
     actor.standing = Standing::down;
   } else if (world.is_paused(node)) {
     actor.standing = Standing::paused;
+  } else if (actor.store != nullptr) {
+    constexpr std::size_t kLabelBytesShown = 13;
+    actor.standing = Standing::up;
+    actor.label = printable(actor.store->label, kLabelBytesShown);
   } else {
     actor.standing = state.is_whole() ? standing_of(state.whole()) : standing_in(actor.raft->role);
   }

@@ -9,8 +9,9 @@
 
 namespace snowflk::sim {
 class ProtocolNode;
-class UserRaft;
+class UserNode;
 class World;
+struct StoreFront;
 }  // namespace snowflk::sim
 
 namespace snowflk::sim::story {
@@ -22,6 +23,7 @@ enum class Standing : u8 {
   booting,
   waiting,
   refusing,
+  up,  // a node of a user's store
   follower,
   learner,
   removed,
@@ -43,7 +45,9 @@ struct Actor {
   const node::Node* state = nullptr;
   const ProtocolNode* protocol = nullptr;
   const Disk* disk = nullptr;      // null: nobody
-  const UserRaft* user = nullptr;  // if the node runs a user's Raft
+  const UserNode* user = nullptr;  // if the node runs a user's Raft or store
+  const StoreFront* store = nullptr;
+  std::string label{};  // that a store shows while it is up
 };
 
 /// As it is now. Borrows from `world`.

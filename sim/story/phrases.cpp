@@ -456,7 +456,7 @@ std::string phrase_reply(std::string_view resp) {
     std::string quoted;
     std::string_view value = resp.substr(end + 2);
     value.remove_suffix(std::min<std::size_t>(2, value.size()));
-    trace::append_quoted(quoted, as_bytes(value), kWordShown);
+    append_quoted_value(quoted, value);
     return quoted;
   }
   if (kind == '*') return fmt::format("{} {}", first, first == "1" ? "value" : "values");

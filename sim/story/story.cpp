@@ -9,6 +9,7 @@
 #include "sim/story/entries.hpp"
 #include "sim/story/in_order.hpp"
 #include "sim/story/phrases.hpp"
+#include "sim/story/store_phrases.hpp"
 #include "sim/story/user_phrases.hpp"
 
 namespace snowflk::sim::story {
@@ -61,7 +62,7 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
   if (!gather(record)) {
     if (style_.every_operation) observe_operation(record, history);
     const bool better = std::holds_alternative<NodeResumed>(record.what);
-    std::string text = phrase(record.what);
+    std::string text = phrase_fault(record.what, actor);
     if (record.aimed && !text.empty()) text += " (aimed)";
     add(told, std::move(text), better ? Tone::plain : Tone::fault);
   }
@@ -72,10 +73,11 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
 void Story::observe_events(const StepRecord& record, const Actor& actor, Sentences& told) {
   std::vector<std::string> printed = printed_in(record, actor);
   std::string end = end_in_step(record, actor);
-  const bool matters =
-      every_message_ || (style_.every_operation && !record.effects->events.empty());
+  const bool acts = !record.effects->events.empty() || store_acts(record, actor);
+  const bool matters = every_message_ || (style_.every_operation && acts);
   if (matters || !printed.empty() || !end.empty()) add(told, message_in_step(record, actor));
   for (std::string& line : printed) add(told, std::move(line));
+  for (std::string& line : store_phrases(record, actor, matters)) add(told, std::move(line));
   bool log = false;
   for (const bool first : {true, false}) {
     for (const node::Event& event : record.effects->events) {
@@ -244,7 +246,7 @@ void Story::print(VirtualTime at, const Actor& actor, const Sentence& sentence) 
   std::string term;
   if (!actor.node.nobody()) {
     node = fmt::format("n{}", actor.node.value);
-    role = name_of(actor.standing);
+    role = actor.label.empty() ? name_of(actor.standing) : actor.label;
     if (actor.standing >= Standing::follower) term = fmt::format("{}", actor.term.value);
   }
   const bool coloured = style_.colour && sentence.tone != Tone::plain;
@@ -267,6 +269,7 @@ Roles:
   booting       reads its directory
   refusing      found its log damaged: neither votes nor serves
   paused, down  is not running
+  up            a node of a user's store that shows no label
 Lines:
   --            the script, or a note of the scenario
   log 1 1 4 | commit 2

@@ -4,7 +4,7 @@
 
 #include "sim/base/printable.hpp"
 #include "sim/base/user_hook.hpp"
-#include "sim/protocol/user_raft.hpp"
+#include "sim/protocol/user_node.hpp"
 #include "snowflk/replicated.hpp"
 
 namespace snowflk::sim::story {

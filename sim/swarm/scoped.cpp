@@ -1,6 +1,7 @@
 #include "sim/swarm/scoped.hpp"
 
 #include "core/base/hash.hpp"
+#include "sim/swarm/store_worlds.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
@@ -24,6 +25,17 @@ void limit_faults(Stage stage, FaultOptions& faults) {
   if (every == Duration{0}) every = seconds(2);
 }
 
+void limit_to_stage(Stage stage, WorldOptions& options) {
+  limit_faults(stage, options.faults);
+  NetworkOptions network;
+  network.delay_min = options.network.delay_min;
+  network.delay_mean = options.network.delay_mean;
+  network.loss_ppm = options.network.loss_ppm;
+  options.network = network;
+  if (stage != Stage::elections) return;
+  options.workload.clients = options.workload.readers = options.workload.operations = 0;
+}
+
 }  // namespace
 
 void limit_to(const Scope& scope, WorldOptions& options) {
@@ -33,15 +45,8 @@ void limit_to(const Scope& scope, WorldOptions& options) {
     options.nodes = scope.nodes_min + static_cast<u32>(mix64(options.seed) % sizes);
     options.faults.left_out_max = std::min(options.faults.left_out_max, minority_of(options.nodes));
   }
-  if (scope.stage == Stage::everything) return;
-  limit_faults(scope.stage, options.faults);
-  NetworkOptions network;
-  network.delay_min = options.network.delay_min;
-  network.delay_mean = options.network.delay_mean;
-  network.loss_ppm = options.network.loss_ppm;
-  options.network = network;
-  if (scope.stage != Stage::elections) return;
-  options.workload.clients = options.workload.readers = options.workload.operations = 0;
+  if (scope.stage != Stage::everything) limit_to_stage(scope.stage, options);
+  if (const AnyStore* store = store_of(options)) limit_to_claims(store->survives, options);
 }
 
 }  // namespace snowflk::sim::swarm

@@ -1,4 +1,4 @@
-// Limits a drawn world of protocol nodes to a scope.
+// Limits a drawn world of protocol nodes to a scope, and to the claims of a user's store.
 #pragma once
 
 #include "sim/base/options.hpp"

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/node/membership/versions.hpp"
+#include "sim/world/faults/claimed_faults.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -78,6 +79,7 @@ bool may_be_damaged(const World& world) {
 
 // A node with a damaged disk may refuse to take part. So a majority of the other nodes must remain.
 std::vector<LeftOut> draw_left_out(World& world) {
+  if (store_of(world.options()) != nullptr) return draw_down_for_good(world);
   std::vector<LeftOut> drawn;
   if (world.options().faults.left_out_max == 0 || is_spared(world)) return drawn;
   Prng& prng = world.faults().healing_stream();

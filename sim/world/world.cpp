@@ -4,6 +4,7 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "core/trace/digest.hpp"
+#include "sim/base/store_claims.hpp"
 #include "sim/disk/starting_log.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/world/events/dispatch.hpp"
@@ -170,6 +171,9 @@ void World::add_to_digest(const StepRecord& record) {
   if (!record.bytes.empty()) digest_.add(frame_hash(record.bytes));
   if (!record.stepped) return;
   add_effects(digest_, buffers_.effects);
+  if (store_of(options_) == nullptr) return;
+  for (const UserCall& call : host(record.node).node.protocol()->user()->calls())
+    digest_.add(hash64(as_bytes(call.answer), 0));
 }
 
 void World::fork(u64 number) {

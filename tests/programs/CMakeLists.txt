@@ -1,4 +1,4 @@
-# Rafts that are programs (docs/test/ANY_LANGUAGE.md), and a class that misbehaves as they can.
+# Rafts and stores that are programs, and a class that misbehaves as they can.
 function(snowflk_program_test name)
   snowflk_test(NAME programs/${name} ${ARGN}
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh $<TARGET_FILE_DIR:snowflk>)
@@ -10,8 +10,9 @@ if(NOT SNOWFLK_SANITIZE)
   add_executable(odd_class odd_class.cc)
   target_link_libraries(odd_class PRIVATE snowflk::snowflk snowflk_warnings)
   set_target_properties(odd_class PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-  foreach(name commands odd_class projects scope)
+  foreach(name commands odd_class projects scope stores)
     snowflk_program_test(${name})
   endforeach()
   snowflk_program_test(languages LONG programs)
+  snowflk_program_test(store_mistakes LONG programs)
 endif()

@@ -8,7 +8,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 # shellcheck source=tests/examples/pages.sh
 . "$top/tests/examples/pages.sh"
-cp "$top"/examples/*.py "$top"/tests/programs/*.py .
+cp "$top"/examples/{,stores/}*.py "$top"/tests/programs/*.py .
 unset MISTAKE
 echo '{"story": "Nothing fails."}' >calm.json
 
@@ -45,4 +45,10 @@ starts_project() (  # starts_project LANGUAGE: the first commands of its README 
   says 'there is no leader'
   exits 4 eval "$(offered 'to repeat it')"
   says 'prints: the timer has fired'
+)
+
+starts_store() (  # starts_store LANGUAGE: the commands of its README find a wrong read.
+  green snowflk sim new --kind store "$1" "$1_store"
+  cd "$1_store"
+  exits 5 eval "$(sed -n 's/^    //p' README.md)"
 )

@@ -6,6 +6,8 @@
 mkdir .cargo
 printf '%s\n' 'source.crates-io.replace-with = "debian"' \
   'source.debian.directory = "/usr/share/cargo/registry"' >.cargo/config.toml
+starts_store rust
+green rustfmt --check rust_store/src/main.rs
 starts_project rust
 green rustfmt --check rust/src/main.rs
 cp "$top/tests/programs/whole_raft.rs" rust/src/main.rs

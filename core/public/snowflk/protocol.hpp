@@ -143,6 +143,8 @@ class AnyServer {
   [[nodiscard]] virtual bool is_lost() const { return false; }
 };
 
+struct AnyStore;
+
 struct AnyProtocol {
   std::string name;
   std::vector<std::string> messages;
@@ -151,7 +153,8 @@ struct AnyProtocol {
   std::string (*describe)(std::string_view name, std::string_view bytes) = nullptr;
   // Only a program that `--node` runs has these two.
   std::string command{};
-  void (*renew)() = nullptr;  // Servers that start later get a new process.
+  void (*renew)() = nullptr;        // Servers that start later get a new process.
+  const AnyStore* store = nullptr;  // Null for a Raft. A store (store_node.hpp) has no `start`.
 };
 
 int run_program(const AnyProtocol& raft, int argc, char** argv);

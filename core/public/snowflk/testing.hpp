@@ -20,8 +20,8 @@
 #include <string>
 #include <vector>
 
-#include "snowflk/protocol.hpp"
 #include "snowflk/replicated.hpp"
+#include "snowflk/store_node.hpp"
 
 namespace snowflk {
 
@@ -182,6 +182,7 @@ template <class State>
 }
 
 // The same three for a Raft of yours (protocol.hpp). watch() leaves out a world's faults of files.
+// The first two also take a store of yours (store_node.hpp).
 SimResult simulate(const AnyProtocol& raft, const SimOptions& options);
 SimResult replay(const AnyProtocol& raft, const std::string& file, const SimOptions& options);
 SimResult watch(const AnyProtocol& raft, const SimWorld& world, const SimProperty& property,

@@ -50,6 +50,7 @@ constexpr auto kPaperRules = std::to_array<PaperRule>({
      "follower commits only entries that match the leader's"},
     {"linearizability", "section 8: each command takes effect once, before its answer"},
     {"acknowledged_survives", "section 5.3: a committed entry is durable"},
+    {"agreement"},
     {"client_order"},
     {"interface"},
     {"no_exception"},

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/store_claims.hpp"
 #include "sim/check/convergence/participants.hpp"
 #include "sim/check/convergence/type_switch.hpp"
 #include "sim/check/convergence/unrest.hpp"
@@ -21,6 +22,7 @@
 #include "sim/scenario/converge/find_rest.hpp"
 #include "sim/scenario/converge/operator_duties.hpp"
 #include "sim/scenario/converge/protocol_trials.hpp"
+#include "sim/scenario/converge/store_serves.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/world/script/replacement.hpp"
 
@@ -104,6 +106,7 @@ bool converge(RunState& run) {
   run.change().hurry_clients(run.world.options().converge_within / (8 * kOperationsAfterHealing));
   const VirtualTime limit = run.world.now() + run.world.options().converge_within;
   if (!run.settle()) return false;  // nodes that read wrong data from their disks start again
+  if (store_of(run.world.options()) != nullptr) return store_serves(run, limit);
   if (run.world.options().protocol) return protocol_converges(run, limit);
   if (!admit_new_directories(run, limit)) return false;
   if (!find_rest(run, limit)) return false;

@@ -256,7 +256,7 @@ namespace {
 
 std::vector<Key> with_scope_keys(std::vector<Key> keys) {
   const std::vector<Key> scope{
-      {"program", kText, "The command of the Raft that this file tests. Only --node starts it"},
+      {"program", kText, "The command of the nodes that this file tests. Only --node starts it"},
       {"nodes_min", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
        "A swarm of protocol nodes draws no smaller cluster, and shrinking makes none"},
       {"nodes_max", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},

@@ -12,6 +12,7 @@
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "sim/swarm/scoped.hpp"
+#include "sim/swarm/store_worlds.hpp"
 #include "sim/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
@@ -176,6 +177,7 @@ WorldOptions quiet_options(const Scenario& scenario) {
 
 WorldOptions drawn_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = swarm_options(seed, scenario.generator, scenario.mode, *scenario.type);
+  if (store_of(scenario.raft) != nullptr) options = swarm::drawn_for_store(options, *scenario.raft);
   swarm::limit_to(scenario.scope, options);
   if (const u32 form = form_of(scenario); form > 1) {
     const u32 least = node_defaults(form).minor;

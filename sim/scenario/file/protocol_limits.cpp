@@ -6,8 +6,9 @@
 #include <fmt/format.h>
 
 #include "core/kv/command.hpp"
-#include "sim/protocol/registers.hpp"
-#include "snowflk/protocol.hpp"
+#include "sim/base/printable.hpp"
+#include "sim/base/store_claims.hpp"
+#include "sim/protocol/store_front.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -46,6 +47,25 @@ std::string needs_whole_nodes(std::string_view key) {
   return fmt::format("\"{}\" needs whole nodes, and this scenario has protocol nodes", key);
 }
 
+std::string needs_raft(std::string_view key) {
+  return fmt::format("\"{}\" needs a Raft, and this program runs a store", key);
+}
+
+std::string why_not_for_store(const Step& step, const AnyStore& store) {
+  if (step.verb == Verb::campaign) return needs_raft("campaign");
+  if (step.verb == Verb::until && step.word == "leader") return needs_raft("leader");
+  if (step.verb != Verb::propose) return {};
+  std::vector<std::byte> command;
+  const std::vector<std::string_view> words{step.words.begin(), step.words.end()};
+  const auto is_text = [](std::string_view word) { return printable(word) == word; };
+  if (!std::ranges::all_of(words, is_text)) return "a store takes only printable text";
+  const auto request =
+      kv::encode_command(words, command) ? store_request_in(command) : std::nullopt;
+  if (request && (store.has_cas || request->operation != stores::Operation::cas)) return {};
+  return store.has_cas ? "this store takes only GET key and SET key value [IFEQ old]"
+                       : "this store takes only GET key and SET key value";
+}
+
 /// Empty: the step is possible.
 std::string why_not(const Step& step, const AnyProtocol* raft) {
   if (const auto key = key_for_whole_nodes(step); !key.empty()) return needs_whole_nodes(key);
@@ -53,6 +73,7 @@ std::string why_not(const Step& step, const AnyProtocol* raft) {
     return fmt::format("\"{}\" needs snowflk's own Raft, and this program runs {}", key,
                        raft->name);
   }
+  if (const AnyStore* store = store_of(raft)) return why_not_for_store(step, *store);
   if (step.verb != Verb::propose) return {};
   std::vector<std::byte> command;
   const std::vector<std::string_view> words{step.words.begin(), step.words.end()};
@@ -62,8 +83,13 @@ std::string why_not(const Step& step, const AnyProtocol* raft) {
                          : raft->name + " takes only SET key value";
 }
 
-std::optional<ParseError> claim_for_whole_nodes(std::span<const Claim> claims) {
+std::optional<ParseError> impossible_claim(std::span<const Claim> claims, const AnyProtocol* raft) {
   for (const Claim& claim : claims) {
+    if (store_of(raft) != nullptr && claim.subject != Subject::reply &&
+        claim.subject != Subject::outcome) {
+      return ParseError{
+          .line = claim.line, .path = claim.path, .text = needs_raft(name_of(claim.subject))};
+    }
     constexpr std::array kOfWholeNodes{Subject::members, Subject::voters, Subject::joint,
                                        Subject::leases};
     if (std::ranges::count(kOfWholeNodes, claim.subject) == 0) continue;
@@ -84,9 +110,9 @@ std::optional<ParseError> beyond_protocol(const Scenario& scenario) {
     if (std::string why = why_not(step, scenario.raft); !why.empty()) {
       return ParseError{.line = step.line, .path = step.path, .text = std::move(why)};
     }
-    if (auto wrong = claim_for_whole_nodes(step.claims)) return wrong;
+    if (auto wrong = impossible_claim(step.claims, scenario.raft)) return wrong;
   }
-  return claim_for_whole_nodes(scenario.expect);
+  return impossible_claim(scenario.expect, scenario.raft);
 }
 
 }  // namespace snowflk::sim::scenario

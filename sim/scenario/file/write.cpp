@@ -253,7 +253,7 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   steps.reserve(scenario.script.size());
   for (const Step& step : scenario.script) steps.push_back(write_step(step));
   add("script", script_text(steps));
-  add("expect", std::string{expect});
+  if (!expect.empty()) add("expect", std::string{expect});
   return fmt::format("{{\n{}\n}}\n", fmt::join(lines, ",\n"));
 }
 

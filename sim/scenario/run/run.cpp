@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/protocol_options.hpp"
+#include "sim/base/store_claims.hpp"
 #include "sim/check/connection_order.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/scenario/file/defaults.hpp"
@@ -157,6 +158,7 @@ void RunState::look_for_crash(const StepRecord& record) {
 bool RunState::take_in(const StepRecord& record) {
   if (crash_trap) look_for_crash(record);
   tally.observe(record);
+  if (store_of(world.options()) != nullptr) claim_watch.observe(world, record);
   count_fault(record.what, fired);
   if (watcher != nullptr) watcher->event(world, record);
   if (watcher != nullptr && !watcher->goes_on()) {
@@ -278,6 +280,11 @@ void finish(RunState& run) {
                         run.violation->sentence));
     run.violation.reset();
   }
+  if (const auto claim = run.claim_watch.exceeded(); !claim.empty()) {
+    const std::string note = fmt::format("this run goes beyond the store's claim \"{}\"", claim);
+    run.exceeds_model = true;
+    run.violation ? static_cast<void>(run.violation->details += note + '\n') : run.say(note);
+  }
   if (run.watcher != nullptr) run.watcher->ended(run.world);
   add_counters(run.world, run.fired);
   if (!run.chaos_is_over && run.scenario->checked) judge_verdict(run);
@@ -317,6 +324,7 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                    .steps_began = std::move(run.steps_began),
                    .picked = std::move(run.picked),
                    .waived = run.checks.waived(),
+                   .reached = run.checks.reached(),
                    .calls = std::move(run.calls)};
 }
 

@@ -6,6 +6,7 @@
 
 #include "core/base/hash.hpp"
 #include "sim/base/violation.hpp"
+#include "sim/check/stores/store_rules.hpp"
 #include "sim/clients/answer_counts.hpp"
 #include "sim/protocol/user_call.hpp"
 #include "sim/scenario/coverage/fault_report.hpp"
@@ -96,10 +97,11 @@ struct RunResult {
   std::vector<VirtualTime> steps_began;        // when each step began, before its wait
   std::vector<PickedMessage> picked;           // by steps that act on one message, in order
   std::string waived;                          // the first waived property that did not hold
+  StateCounts reached;                         // by a user's store
   std::vector<UserCall> calls;                 // of a user's Raft, if the state was asked for
   SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, judged, events, end, digest, state,
                 faults, answers, steps_done, exceeds_model, steps_passed_over, steps_began, picked,
-                waived, SNOWFLK_NOT_STATE(calls));
+                waived, reached, SNOWFLK_NOT_STATE(calls));
 };
 
 /// The options of a run: those of the file, and for the others defaults or the seed's draw.

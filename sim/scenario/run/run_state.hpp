@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/check/checks.hpp"
+#include "sim/check/stores/claim_watch.hpp"
 #include "sim/scenario/run/claims.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/world/script/script_controls.hpp"
@@ -23,6 +24,7 @@ struct RunParts {
   Explorer* explorer = nullptr;
   Checks checks;
   Tally tally;
+  ClaimWatch claim_watch;
   FiredFaults fired;
   Bindings bindings;
   RunManner manner;

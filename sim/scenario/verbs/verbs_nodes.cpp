@@ -5,6 +5,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
+#include "sim/base/store_claims.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
@@ -282,6 +283,17 @@ bool do_wake(RunState& run, const Step& step) {
     return run.mistake(step,
                        fmt::format("the deadline of {} has not come", run.bindings.print(node)));
   }
+  // A store may rely on its clock, so the time of the whole world passes.
+  if (store_of(run.world.options()) != nullptr) {
+    constexpr Duration kWaitMax = seconds(3600);
+    const Duration wait =
+        run.world.host(node).clock.when(run.world.host(node).deadline, run.world.now()) -
+        run.world.now();
+    if (wait > kWaitMax)
+      return run.mistake(step, run.bindings.print(node) + " has no timer within an hour");
+    if (wait > Duration{0} && !run.run_for(wait)) return false;
+    if (!run.world.host(node).is_due(run.world.now())) return true;
+  }
   run.controls().pass_deadline(node);
   return true;
 }
@@ -290,6 +302,9 @@ Duration jump_of(const Step& step) { return Duration{step.ms * kNanosecondsPerMs
 
 bool do_clock(RunState& run, const Step& step) {
   const NodeId node = node_of(run, step);
+  if (const AnyStore* store = store_of(run.world.options())) {
+    run.claim_watch.require(step.verb == Verb::drift || store->survives.clock_jumps, "clock_jumps");
+  }
   if (step.verb == Verb::drift) {
     run.controls().set_drift(node, step.ppm);
   } else if (step.verb == Verb::advance) {

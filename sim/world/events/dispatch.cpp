@@ -235,7 +235,8 @@ const AnyMachine* newest_state(std::span<const Host> hosts) {
 u32 leaders_among(std::span<const Host> hosts) {
   u32 leaders = 0;
   for (const Host& at : hosts) {
-    if (at.running && at.node.view()->role == raft::Role::leader) leaders |= set_of(at.id);
+    const auto raft = at.node.view();
+    if (at.running && raft && raft->role == raft::Role::leader) leaders |= set_of(at.id);
   }
   return leaders;
 }

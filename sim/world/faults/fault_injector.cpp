@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/world/faults/claimed_faults.hpp"
 #include "sim/world/faults/coup.hpp"
 #include "sim/world/faults/lost_vote.hpp"
 #include "sim/world/faults/operator.hpp"
@@ -10,8 +11,16 @@
 namespace snowflk::sim {
 
 bool FaultInjector::begin(const Pending& pending, StepRecord& record) {
-  const auto fault = world_.faults().draw(pending.argument, world_.leader(), world_.schedule());
-  if (!fault) return false;
+  const bool is_store = store_of(world_.options()) != nullptr;
+  const NodeId leader = is_store ? world_.clients().last_server() : world_.leader();
+  auto fault = world_.faults().draw(pending.argument, leader, world_.schedule());
+  if (!fault || !fit_to_claims(world_, *fault)) return false;
+  if (world_.faults().is_scripted()) {
+    const NodeId highest = world_.members().highest();
+    const u32 added = 2 * set_of(highest) - 1;
+    fault->side &= added;
+    if (fault->node > highest || fault->side == added) return false;
+  }
   if (row_of(fault->kind).hits == Hits::damaged_node && !may_be_damaged(world_)) return false;
   record.node = {};
   if (fault->is_aimed) world_.faults().count(FaultClass::aimed);
@@ -198,7 +207,7 @@ void FaultInjector::end_incarnation(Host& at, CrashKind kind, StepRecord& record
 
 bool FaultInjector::crash(const Fault& fault, CrashKind kind, StepRecord& record) {
   Host& at = hit(fault, record);
-  if (!at.running) return false;
+  if (!at.running || !may_crash(world_, at.id)) return false;
   record.what = NodeCrashed{.kind = kind};
   end_incarnation(at, kind, record);
   return true;
@@ -232,7 +241,7 @@ bool FaultInjector::relapse(const Fault& fault, StepRecord& record) {
   const CrashKind drawn = fails ? CrashKind::machine : CrashKind::process;
   const CrashKind kind = power != 0 ? drawn : fault.crash;
   Host& at = hit(fault, record);
-  if (!at.running) return false;
+  if (!at.running || !may_crash(world_, at.id)) return false;
   record.what = NodeCrashed{.kind = kind};
   record.stopped = true;
   world_.lives().end(at, kind, Unsynced::drawn, world_.surroundings());
@@ -241,8 +250,13 @@ bool FaultInjector::relapse(const Fault& fault, StepRecord& record) {
 }
 
 bool FaultInjector::arm_trap(const Fault& fault) {
+  if (!may_crash(world_, fault.node)) return false;
+  std::string effect{effect_name(fault.effect)};
+  if (store_of(world_.options()) != nullptr) {
+    effect = draw_store_effect(*world_.options().raft, world_.faults().place_stream(fault.kind));
+  }
   world_.lives().traps().arm(Trap{.node = fault.node,
-                                  .effect = std::string{effect_name(fault.effect)},
+                                  .effect = std::move(effect),
                                   .nth = fault.nth,
                                   .before = fault.before,
                                   .crash = fault.crash,
@@ -351,7 +365,7 @@ bool FaultInjector::jump_clock(const Fault& fault, StepRecord& record) {
       jump.by = Duration{-leap.value};
     }
   }
-  hit(jump, record).clock.jump_wall(jump.by);
+  hit(jump, record).jump_clock(jump.by, world_.schedule());
   record.what = ClockJumped{.by = jump.by};
   return true;
 }

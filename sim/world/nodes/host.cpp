@@ -54,10 +54,24 @@ void Host::set_drift(i64 ppm, Schedule& schedule) {
   set_deadline(deadline, schedule);
 }
 
+void Host::jump_clock(Duration by, Schedule& schedule) {
+  if (node.store() == nullptr) return clock.jump_wall(by);
+  if (by < Duration{0}) return clock.stand_still(schedule.now(), Duration{-by.value});
+  clock.advance(schedule.now(), by);
+  set_drift(clock.drift_ppm(), schedule);  // The deadline comes sooner now.
+}
+
 void Host::resume(Schedule& schedule) {
   if (lasting == LastingFault::frozen) return;
   paused = false;
   awake_since = schedule.now();
+  // A process that resumes finds its timers and all sockets ready, and may take them in any order.
+  const auto place_of_source = [&](const Pending& one) {
+    const u64 source = one.kind == EventKind::client_request ? one.argument : one.peer;
+    return mix64(static_cast<u64>(schedule.now().value) + (source << 8) +
+                 static_cast<u64>(one.kind));
+  };
+  if (node.store() != nullptr) std::ranges::stable_sort(backlog, {}, place_of_source);
   release_backlog(backlog, schedule);
 }
 

@@ -92,6 +92,9 @@ struct Host {
   [[nodiscard]] bool is_deadline_held() const {
     return timers_held && (work_held || deadline != Instant{0});
   }
+  /// The wall clock jumps. A user's store has only the monotonic one, which stands still in place
+  /// of a jump back.
+  void jump_clock(Duration by, Schedule& schedule);
   void set_deadline(Instant next, Schedule& schedule);
   void set_drift(i64 ppm, Schedule& schedule);
 

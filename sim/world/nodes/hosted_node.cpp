@@ -34,9 +34,12 @@ std::optional<RaftView> HostedNode::view() const {
 
 const raft::Raft* HostedNode::raft() const { return whole_ ? whole_->raft() : protocol_->raft(); }
 
+const StoreFront* HostedNode::store() const { return whole_ ? nullptr : protocol_->store(); }
+
 node::Phase HostedNode::phase() const {
   if (whole_) return whole_->phase();
-  return protocol_->view() ? node::Phase::running : node::Phase::booting;
+  return protocol_->user() != nullptr || protocol_->view() ? node::Phase::running
+                                                           : node::Phase::booting;
 }
 
 const node::Options& HostedNode::options() const {

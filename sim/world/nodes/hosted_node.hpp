@@ -11,6 +11,7 @@
 namespace snowflk::sim {
 
 class ProtocolNode;
+struct StoreFront;
 namespace state {
 class Visitor;
 }
@@ -50,6 +51,8 @@ class HostedNode {
   /// Null for a whole node.
   [[nodiscard]] const ProtocolNode* protocol() const { return protocol_.get(); }
   [[nodiscard]] ProtocolNode* protocol() { return protocol_.get(); }
+  /// Null unless it runs a user's store.
+  [[nodiscard]] const StoreFront* store() const;
 
  private:
   std::optional<node::Node> whole_;

@@ -2,6 +2,7 @@
 
 #include "core/bitcask/format/directory_ids.hpp"
 #include "sim/base/step_marks.hpp"
+#include "sim/base/store_claims.hpp"
 #include "sim/base/versions.hpp"
 #include "sim/protocol/protocol_node.hpp"
 
@@ -160,6 +161,10 @@ void Lives::end(Host& at, CrashKind kind, Unsynced unsynced, const Surroundings&
     node->crash(unsynced, at.disk.under_way_at_crash() != 0);
     step_marks() = step_marks() + 1;
   }
+  // A trap that was laid before this crash could take more nodes down than a store claims.
+  const AnyStore* store = store_of(world.options);
+  if (store != nullptr && down_max(store->survives, world.options.nodes) < hosts_.size())
+    traps_.disarm_random();
   const BreakKind heard = kind == CrashKind::process ? BreakKind::reset : BreakKind::silence;
   world.streams.crash(at.id, heard, world.present.schedule, world.present.event);
   world.clients.crash(at.id, kind, world.present.schedule, world.present.event);
@@ -183,7 +188,8 @@ void Lives::halt(Host& at, node::HaltKind kind, const Surroundings& world) {
 
 void Lives::boot_later(const Host& at, const Surroundings& world,
                        std::optional<Duration> down) const {
-  if (at.given_up) return;
+  const AnyStore* store = store_of(world.options);
+  if (at.given_up || (store != nullptr && !store->survives.restarts)) return;
   if (!restarts_ && !world.healed) return;
   if (!down) down = world.faults.down_time(at.id);
   world.present.schedule.push(Pending{.at = world.present.schedule.now() + *down,

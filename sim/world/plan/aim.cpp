@@ -21,6 +21,11 @@ bool Aim::observe(NodeId node, node::Phase phase, const raft::Raft* raft,
   return true;
 }
 
+void Aim::see_named(std::string_view name, NodeId node, VirtualTime now) {
+  constexpr u64 kNamedCues = 1024;
+  see(static_cast<u32>(hash64(as_bytes(name), 0) % kNamedCues), node, now);
+}
+
 // The chance grows with the square of the pause, so a cue that comes all the time gets hardly any.
 void Aim::see(std::size_t cue, NodeId node, VirtualTime now) {
   if (seen_.size() <= cue) seen_.resize(cue + 1);

@@ -24,6 +24,8 @@ class Aim {
   /// After each step of a node. `raft` may be null. True: a fault is to come now.
   bool observe(NodeId node, node::Phase phase, const raft::Raft* raft, const node::Effects& effects,
                VirtualTime now);
+  /// Before observe(): the step of a user's store has shown this cue.
+  void see_named(std::string_view name, NodeId node, VirtualTime now);
   void fork(u64 number) { random_.fork(number); }
 
  private:

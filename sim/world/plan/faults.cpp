@@ -49,6 +49,7 @@ void Faults::begin(Schedule& schedule) {
 
 void Faults::set_chaos(Duration every, Schedule& schedule) {
   schedule.cancel(EventKind::fault);
+  is_scripted_ = true;
   for (const FaultRow& row : kFaultRows) options_.*row.every = Duration{0};
   // Four classes share the rate. Three of them count for each node.
   options_.partition_every = every * 4;

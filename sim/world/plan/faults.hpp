@@ -52,6 +52,8 @@ class Faults {
   void fork(u64 number);
   /// What the verb `chaos` does.
   void set_chaos(Duration every, Schedule& schedule);
+  /// After that verb, faults spare the nodes that were never members.
+  [[nodiscard]] bool is_scripted() const { return is_scripted_; }
   /// No more faults come.
   void stop() { stopped_ = true; }
   /// Draws the fault of EventKind::fault with `argument`, and schedules the next of its class.
@@ -105,14 +107,15 @@ class Faults {
   u32 nodes_ = 0;
   bool protocol_ = false;
   bool stopped_ = false;
+  bool is_scripted_ = false;
   Class classes_[kFaultClassCount];
   u64 counts_[kFaultClassCount] = {};
   std::vector<Prng> down_times_;  // by id - 1
   std::vector<NodeId> rotten_;    // the nodes whose disks may be damaged, drawn at the start
   Prng rot_;
   Prng healing_;
-  SNOWFLK_STATE(options_, nodes_, SNOWFLK_NOT_STATE(protocol_), stopped_, classes_, counts_,
-                down_times_, rotten_, rot_, healing_);
+  SNOWFLK_STATE(options_, nodes_, SNOWFLK_NOT_STATE(protocol_), stopped_, is_scripted_, classes_,
+                counts_, down_times_, rotten_, rot_, healing_);
 };
 
 }  // namespace snowflk::sim

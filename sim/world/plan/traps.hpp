@@ -79,6 +79,9 @@ class Traps {
   /// `node` is about to do `effect`. Removes and returns the trap that fires, if any.
   std::optional<Trap> fire(NodeId node, std::string_view effect, bool vote_at_stake,
                            VirtualTime now);
+  void disarm_random() {
+    std::erase_if(traps_, [](const Trap& trap) { return trap.comes_back; });
+  }
   /// All are taken away.
   void disarm() { traps_.clear(); }
 

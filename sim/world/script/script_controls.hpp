@@ -53,7 +53,7 @@ class ScriptControls {
   void set_drift(NodeId id, i64 ppm) { world_.host(id).set_drift(ppm, world_.schedule()); }
   /// Both clocks of `id` go forward by `by`. REQUIRES: by >= 0.
   void advance_clock(NodeId id, Duration by);
-  void jump_clock(NodeId id, Duration by) { world_.host(id).clock.jump_wall(by); }
+  void jump_clock(NodeId id, Duration by) { world_.host(id).jump_clock(by, world_.schedule()); }
 
   // ---- Links ---------------------------------------------------------------------------------
 

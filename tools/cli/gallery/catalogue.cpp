@@ -29,7 +29,7 @@ constexpr Lesson kCourse[] = {
     {"read", "A read", {.note = 7, .ring = true, .logs = true}},
     {"exactly_once", "Exactly once", {.note = 5, .ring = true, .logs = true}},
     {"all_or_nothing", "A transaction", {.note = 7, .logs = true}},
-    {"lock", "A lock that expires", {.note = 5, .logs = true}},
+    {"lock", "A lock that expires", {.note = 5, .ring = true, .logs = true}},
     {"snapshot", "Snapshots", {.note = 4, .logs = true}},
     {"change_of_members", "A change of members", {.note = 4, .ring = true, .logs = true}},
     {"torn_tail", "A torn write", {.note = 2, .ring = true, .logs = true}},

@@ -12,10 +12,11 @@ namespace snowflk::tools {
 
 struct Listed {
   Loaded loaded;
-  std::string topic;  // its folder: "replication"; may be empty
-  std::string title;  // "Figure 8"
-  u32 lesson = 0;     // its number in the course, from 1; 0: it is no lesson
-  Motif motif = {};   // of a lesson
+  std::string topic;       // its folder: "replication"; may be empty
+  std::string title;       // "Figure 8"
+  u32 lesson = 0;          // its number in the course, from 1; 0: it is no lesson
+  Motif motif = {};        // of a lesson
+  std::string store = {};  // the example that it runs; then `loaded` has only its name and story
 };
 
 struct Catalogue {

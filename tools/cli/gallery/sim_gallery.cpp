@@ -15,8 +15,10 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/base/output.hpp"
+#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/gallery/gallery_index.hpp"
 #include "tools/cli/gallery/playground_file.hpp"
+#include "tools/cli/gallery/store_lessons.hpp"
 #include "tools/cli/run/lesson_page.hpp"
 
 namespace snowflk::tools {
@@ -58,8 +60,9 @@ std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at,
                 fmt::format("{} of {}", listed.lesson, std::ranges::count_if(pages, is_lesson)));
   }
   json.member("index", kIndexFile);
-  if (has_playground)
+  if (has_playground && listed.store.empty()) {
     json.member("playground", kPlaygroundFile).member("scenario", listed.loaded.text);
+  }
   if (at + 1 < pages.size()) {
     const GalleryPage& next = pages[at + 1];
     json.key("next").begin_object();
@@ -69,35 +72,48 @@ std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at,
   return text;
 }
 
+Exit write_gallery_page(const Loaded& loaded, const std::filesystem::path& directory,
+                        std::string lesson, GalleryPage& page) {
+  RunFiles files;
+  files.push_back(lesson_page_file((directory / page.file).string(), std::move(lesson)));
+  std::optional<Thumbnail> thumbnail;
+  if (page.listed->lesson != 0) thumbnail.emplace(loaded.scenario, page.listed->motif);
+  Finished done;
+  if (!run_into_files(loaded, loaded.scenario.seed, files, thumbnail ? &*thumbnail : nullptr, done))
+    return Exit::environment;
+  if (thumbnail) page.thumbnail = thumbnail->svg();
+  return Exit::pass;
+}
+
 Exit run(const GalleryArguments& arguments) {
-  const OrExit<Catalogue> catalogue =
+  OrExit<Catalogue> catalogue =
       arguments.scenarios.empty() ? bundled_catalogue() : catalogue_of(arguments.scenarios);
   if (!catalogue) return catalogue.error();
+  std::string left_out = left_out_sentence(*catalogue);
+  StoreLessons stores;
+  if (arguments.scenarios.empty() && served().type() == nullptr && !stores.add_to(*catalogue)) {
+    left_out = "The lessons on other protocols are left out, because they need python3.";
+  }
   const std::filesystem::path directory{arguments.directory};
   std::error_code created;  // if it fails, writing a page says why
   std::filesystem::create_directories(directory, created);
   const auto playground = read_playground();
   if (playground) {
-    if (const auto problem = write_file(directory / kPlaygroundFile, *playground))
+    if (const auto problem = write_file(directory / kPlaygroundFile, *playground)) {
       return refuse(*problem);
+    }
   }
   std::vector<GalleryPage> pages = pages_of(*catalogue);
   for (std::size_t at = 0; at < pages.size(); ++at) {
     const Listed& listed = *pages[at].listed;
-    RunFiles files;
-    files.push_back(lesson_page_file((directory / pages[at].file).string(),
-                                     lesson_json(pages, at, playground.has_value())));
-    std::optional<Thumbnail> thumbnail;
-    if (listed.lesson != 0) thumbnail.emplace(listed.loaded.scenario, listed.motif);
-    Finished done;
-    if (!run_into_files(listed.loaded, listed.loaded.scenario.seed, files,
-                        thumbnail ? &*thumbnail : nullptr, done)) {
-      return Exit::environment;
-    }
-    if (thumbnail) pages[at].thumbnail = thumbnail->svg();
+    const auto write = [&](const Loaded& loaded) {
+      return write_gallery_page(loaded, directory, lesson_json(pages, at, playground.has_value()),
+                                pages[at]);
+    };
+    const Exit written = listed.store.empty() ? write(listed.loaded) : stores.with(listed, write);
+    if (written != Exit::pass) return written;
   }
   const std::string index = (directory / kIndexFile).string();
-  const std::string left_out = left_out_sentence(*catalogue);
   if (const auto problem =
           write_file(index, gallery_index(pages, left_out, playground.has_value()))) {
     return refuse(*problem);

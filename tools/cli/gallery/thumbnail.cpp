@@ -57,7 +57,7 @@ std::string draw_node(const sim::story::Actor& actor, Point at, long radius) {
            label(at, is_down ? "gone" : "bad", name);
   }
   std::string svg;
-  if (actor.standing == Standing::leader) {
+  if (actor.standing == Standing::leader || actor.label == "primary") {
     svg += circle("leader", radius + 4, "none");
     svg += fmt::format(R"(<path class="crown" d="M{} {}l-2-9 6 4 4-7 4 7 6-4-2 9z"/>)", at.x - 8,
                        at.y - radius - 6);

@@ -95,7 +95,8 @@ void write_hunt_counts(const sim::hunt::Tally& tally, trace::JsonWriter& json) {
   for (const sim::hunt::Signal signal : sim::hunt::kSignals) {
     json.member(name_of(signal), tally.states[static_cast<std::size_t>(signal)]);
   }
-  json.end_object().key("methods").begin_array();
+  write_reached(tally.named, json.end_object());
+  json.key("methods").begin_array();
   for (const auto& method : tally.methods) {
     json.begin_object().member("name", method.name).member("protocol", method.protocol);
     json.member("worlds", method.runs)
@@ -137,6 +138,7 @@ Exit report_hunt(const sim::hunt::Crew& crew, const sim::hunt::Tally& tally,
     failed += group.count;
   }
   json.end_array().end_object();
+  if (!output.json) out.write(reached_lines(tally.named));
   out.line(output.json ? text
                        : fmt::format("runs={} failed={} causes={} states={} kept={}{}", tally.runs,
                                      failed, tally.failures.size(), tally.all_states(),

@@ -4,6 +4,8 @@
 
 #include "sim/base/printable.hpp"
 #include "sim/protocol/node_failure.hpp"
+#include "tools/cli/node/store_program.hpp"
+#include "tools/cli/run/run_report.hpp"
 
 namespace snowflk::tools::program {
 namespace {
@@ -12,9 +14,16 @@ constexpr u64 kProtocolVersion = 1;
 
 }  // namespace
 
+std::optional<NodeProgram>& the_program() {
+  static std::optional<NodeProgram> only;
+  return only;
+}
+
 std::shared_ptr<NodeProcess> NodeProgram::process() {
   if (shared_ && shared_->lines.is_usable()) return shared_;
-  auto started = std::make_shared<NodeProcess>(options_.command);
+  const std::string move =
+      options_.directory.empty() ? "" : "cd " + shell_word(options_.directory) + " && ";
+  auto started = std::make_shared<NodeProcess>(move + options_.command);
   exchange(started->lines, [&](const Json& greeting) { take_greeting(greeting); });
   if (!options_.process_per_start) shared_ = started;
   return started;
@@ -25,10 +34,13 @@ void NodeProgram::take_greeting(const Json& greeting) {
   if (const Json& version = member_of(greeting, "protocol"); version != kProtocolVersion) {
     refuse_value(version, "\"protocol\"", fmt::format("{} for this snowflk", kProtocolVersion));
   }
-  if (const auto kind = greeting.find("kind"); kind != greeting.end() && *kind != "raft") {
-    refuse_value(*kind, "\"kind\"", "\"raft\"");
+  if (const Json kind = greeting.value("kind", Json("raft")); kind == "store") {
+    store_ = store_in(greeting);
+  } else if (kind == "raft") {
+    allow_keys(greeting, {"protocol", "kind", "messages"});
+  } else {
+    refuse_value(kind, "\"kind\"", R"("raft" or "store")");
   }
-  allow_keys(greeting, {"protocol", "kind", "messages"});
   std::vector<std::string> names;
   for (const Json& name : list_in(member_of(greeting, "messages"), "\"messages\"")) {
     names.push_back(text_in(name, "the name of a message"));

@@ -1,12 +1,12 @@
-// A user's program whose processes serve simulated nodes (docs/test/NODE_PROTOCOL.md). Nothing here
-// depends on the kind of the nodes. A program that misbehaves makes these classes throw
-// NodeFailure.
+// A user's program whose processes serve simulated nodes (docs/test/NODE_PROTOCOL.md). A program
+// that misbehaves makes these classes throw NodeFailure.
 #pragma once
 
 #include <functional>
 #include <memory>
 #include <set>
 
+#include "snowflk/store_node.hpp"
 #include "tools/cli/node/json_line.hpp"
 #include "tools/cli/node/line_process.hpp"
 #include "tools/cli/run/node_options.hpp"
@@ -33,14 +33,20 @@ class NodeProgram {
   void exchange(LineProcess& process, const std::function<void(const Json&)>& take) const;
   /// The names in the greeting. REQUIRES: process() has returned.
   [[nodiscard]] const std::vector<std::string>& messages() const { return messages_; }
+  /// Likewise. Null: its nodes are those of a Raft.
+  [[nodiscard]] const AnyStore* store() const { return store_ ? &*store_ : nullptr; }
 
  private:
   void take_greeting(const Json& greeting);
 
   ProgramOptions options_;
   std::vector<std::string> messages_;
+  std::optional<AnyStore> store_;
   std::shared_ptr<NodeProcess> shared_;
 };
+
+/// The one that `--node` has named.
+std::optional<NodeProgram>& the_program();
 
 /// One node in a process, from its start to its crash.
 class ProgramNode {

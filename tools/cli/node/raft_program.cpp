@@ -2,14 +2,10 @@
 #include "tools/cli/node/raft_program.hpp"
 
 #include <charconv>
-#include <cstdlib>
-#include <optional>
 
 #include <fmt/format.h>
 
 #include "core/kv/command.hpp"
-#include "sim/base/printable.hpp"
-#include "sim/protocol/node_failure.hpp"
 #include "sim/protocol/registers.hpp"
 #include "tools/cli/node/node_program.hpp"
 
@@ -20,14 +16,7 @@ using protocol::Entry;
 using protocol::Host;
 using Microseconds = std::chrono::microseconds;
 
-std::optional<NodeProgram>& the_program() {
-  static std::optional<NodeProgram> only;
-  return only;
-}
-
-// ---- Commands as text: "key=value", with %20 for a byte that is no letter, digit, dot or dash
-// ----
-
+// A command is the text "key=value", with %20 for a byte that is no letter, digit, dot or dash.
 std::string escaped(std::string_view bytes) {
   std::string text;
   for (const char c : bytes) {
@@ -194,43 +183,10 @@ class ProgramServer final : public AnyServer {
   protocol::Status status_;
 };
 
-std::unique_ptr<AnyServer> start_server(Host& host, const protocol::Stored& stored) {
-  return std::make_unique<ProgramServer>(host, stored);
-}
-
-/// Lists and objects come last, because a long text is cut.
-std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
-  const Json body = Json::parse(bytes, nullptr, false);
-  if (!body.is_object()) return std::string{bytes};
-  std::string text;
-  for (const bool structured : {false, true}) {
-    for (auto field = body.begin(); field != body.end(); ++field) {
-      if (field->is_structured() != structured) continue;
-      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", field.key(), field->dump());
-    }
-  }
-  return text;
-}
-
-void renew_process() { the_program()->renew(); }
-
 }  // namespace
 
-std::expected<AnyProtocol, sim::Violation> open_raft_program(const ProgramOptions& options) {
-  NodeProgram& program = the_program().emplace(options);
-  std::at_quick_exit(renew_process);  // A worker waits for its program, which leaves no zombie.
-  try {
-    program.process();
-  } catch (sim::NodeFailure& failure) {
-    failure.violation.details = sim::last_errors(failure.printed);
-    return std::unexpected(failure.violation);
-  }
-  return AnyProtocol{.name = "the program",
-                     .messages = program.messages(),
-                     .start = start_server,
-                     .describe = fields_of,
-                     .command = options.command,
-                     .renew = renew_process};
+std::unique_ptr<AnyServer> start_raft(Host& host, const protocol::Stored& stored) {
+  return std::make_unique<ProgramServer>(host, stored);
 }
 
 }  // namespace snowflk::tools::program

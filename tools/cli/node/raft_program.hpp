@@ -1,17 +1,10 @@
-// A user's Raft that is a program.
+// A server of a user's Raft that runs in the program of `--node`.
 #pragma once
 
-#include <expected>
-#include <string>
-
-#include "sim/base/violation.hpp"
 #include "snowflk/protocol.hpp"
-#include "tools/cli/run/node_options.hpp"
 
 namespace snowflk::tools::program {
 
-/// Starts the program, and reads its greeting. A process has one such program at a time. The
-/// sentence of an error follows "the program". REQUIRES: SIGPIPE is ignored.
-std::expected<AnyProtocol, sim::Violation> open_raft_program(const ProgramOptions& options);
+std::unique_ptr<AnyServer> start_raft(protocol::Host& host, const protocol::Stored& stored);
 
 }  // namespace snowflk::tools::program

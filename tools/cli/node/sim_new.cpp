@@ -1,4 +1,4 @@
-// `snowflk sim new`: writes a small project for a user's Raft.
+// `snowflk sim new`: writes a small project for a user's Raft or store.
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -18,6 +18,7 @@ namespace {
 struct NewArguments {
   std::string language;
   std::string directory;
+  std::string kind = "raft";
   bool solved = false;
 };
 
@@ -30,8 +31,9 @@ std::map<std::filesystem::path, std::string_view> files_of(const NewArguments& a
       files[std::filesystem::path{arguments.directory} / path.substr(folder.size())] = text;
     }
   };
-  add(arguments.language + '/');
-  if (arguments.solved) add("solved/");
+  const std::string top = arguments.kind == "store" ? "store/" : "";
+  add(top + arguments.language + '/');
+  if (arguments.solved) add(top + "solved/");
   return files;
 }
 
@@ -60,15 +62,21 @@ Exit write_project(const NewArguments& arguments) {
 }  // namespace
 
 void add_sim_new(CLI::App& sim, Action& action) {
-  auto* command = sim.add_subcommand("new", "Write a small project for a Raft of yours");
+  auto* command = sim.add_subcommand("new", "Write a small project for a Raft or a store of yours");
   const auto arguments = std::make_shared<NewArguments>();
   command->add_option("LANGUAGE", arguments->language, "python, go or rust")
       ->required()
       ->check(CLI::IsMember({"python", "go", "rust"}));
   command->add_option("DIR", arguments->directory, "Where to write it; no file is overwritten")
       ->required();
-  command->add_flag("--solved", arguments->solved,
-                    "For python: write a whole Raft, with mistakes that can be switched on");
+  command
+      ->add_option(
+          "--kind", arguments->kind,
+          "raft: the simulator judges its log; store: any protocol, judged by its answers [raft]")
+      ->check(CLI::IsMember({"raft", "store"}));
+  command->add_flag(
+      "--solved", arguments->solved,
+      "For python: write a whole Raft or three stores, with mistakes that can be switched on");
   command->callback(
       [arguments, &action] { action = [arguments] { return write_project(*arguments); }; });
 }

@@ -1,15 +1,58 @@
 // Runs a command with a user's program in place of snowflk's own nodes.
+#include <cstdlib>
+
 #include <fmt/format.h>
 
 #include "sim/base/printable.hpp"
 #include "sim/base/protocol_options.hpp"
+#include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
+#include "tools/cli/node/node_program.hpp"
 #include "tools/cli/node/raft_program.hpp"
 
 namespace snowflk::tools {
+namespace program {
+namespace {
+
+/// Lists and objects come last, because a long text is cut.
+std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
+  const Json body = Json::parse(bytes, nullptr, false);
+  if (!body.is_object()) return std::string{bytes};
+  std::string text;
+  for (const bool structured : {false, true}) {
+    for (auto field = body.begin(); field != body.end(); ++field) {
+      if (field->is_structured() != structured) continue;
+      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", field.key(), field->dump());
+    }
+  }
+  return text;
+}
+
+void renew_process() { the_program()->renew(); }
+
+std::expected<AnyProtocol, sim::Violation> open_program(const ProgramOptions& options) {
+  NodeProgram& program = the_program().emplace(options);
+  std::at_quick_exit(renew_process);  // A worker waits for its program, which leaves no zombie.
+  try {
+    program.process();
+  } catch (sim::NodeFailure& failure) {
+    failure.violation.details = sim::last_errors(failure.printed);
+    return std::unexpected(failure.violation);
+  }
+  return AnyProtocol{.name = "the program",
+                     .messages = program.messages(),
+                     .start = start_raft,
+                     .describe = fields_of,
+                     .command = options.command,
+                     .renew = renew_process,
+                     .store = program.store()};
+}
+
+}  // namespace
+}  // namespace program
 
 Exit run_with_program(ProgramOptions& arguments, const Action& action) {
   if (tested_raft() != nullptr || served().type() != nullptr) {
@@ -24,7 +67,7 @@ Exit run_with_program(ProgramOptions& arguments, const Action& action) {
     }
     words.insert(words.end(), {"--node-timeout", arguments.timeout_text});
   }
-  const auto raft = program::open_raft_program(arguments);
+  const auto raft = program::open_program(arguments);
   if (!raft) {
     complain(fmt::format("--node: `{}` gives no valid greeting: it {}",
                          sim::printable(arguments.command), raft.error().sentence));

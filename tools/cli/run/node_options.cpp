@@ -8,9 +8,9 @@ namespace snowflk::tools {
 
 Wrapper add_node_options(CLI::App& command) {
   const auto arguments = std::make_shared<ProgramOptions>();
-  auto* node = command.add_option(
-      "--node", arguments->command,
-      "Test the Raft that this shell command runs; see docs/test/ANY_LANGUAGE.md");
+  auto* node = command.add_option("--node", arguments->command,
+                                  "Test the Raft or store that this shell command runs; see "
+                                  "docs/test/ANY_LANGUAGE.md and ANY_STORE.md");
   node->option_text("COMMAND")->check(
       [](const std::string& text) { return text.empty() ? "the value is empty" : ""; });
   command

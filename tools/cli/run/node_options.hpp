@@ -10,6 +10,7 @@ namespace snowflk::tools {
 
 struct ProgramOptions {
   std::string command;             // for /bin/sh
+  std::string directory;           // in which it runs; empty: the current one
   std::string timeout_text;        // as it was typed; empty: not given
   Duration timeout = seconds(10);  // for each line, in real time
   bool process_per_start = false;

@@ -183,6 +183,7 @@ class Reporter {
   /// Returns false if printing is of no use any more.
   bool take(Finished& run) {
     done_ += 1;
+    for (const auto& [name, count] : run.result.reached) reached_[name] += count;
     add_fired(run.result.faults, fired_);
     outcomes_.add(outcomes_of(loaded_, run));
     if (run.ledger) ledger_.add(*run.ledger);
@@ -197,6 +198,7 @@ class Reporter {
 
   [[nodiscard]] u64 done() const { return done_; }
   void say_coverage() {
+    out_.write(reached_lines(reached_));
     if (arguments_.report) {
       out_.write(sim::story::wrapped("came: " + phrase_fired(fired_)));
       out_.write(outcomes_.table());
@@ -233,6 +235,7 @@ class Reporter {
   u64 done_ = 0;
   u64 failed_ = 0;
   sim::scenario::FiredFaults fired_;
+  sim::StateCounts reached_;
   sim::OutcomeCounts outcomes_;
   sim::scenario::LedgerCounts ledger_;
 };

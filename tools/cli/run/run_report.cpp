@@ -5,7 +5,9 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/base/printable.hpp"
 #include "sim/base/random.hpp"
+#include "sim/base/store_claims.hpp"
 #include "sim/check/raft/paper_rules.hpp"
 #include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/run/twice.hpp"
@@ -43,6 +45,14 @@ std::string notes_of(const Finished& run) {
   return violation ? notes_on(*violation) : "";
 }
 
+/// Adds a 0 for each declared state that was never reached.
+sim::StateCounts with_declared(sim::StateCounts reached) {
+  if (const AnyStore* store = sim::store_of(tested_raft())) {
+    for (const std::string& name : store->states) reached.try_emplace(name, 0);
+  }
+  return reached;
+}
+
 }  // namespace
 
 std::string shell_word(std::string_view word) {
@@ -64,8 +74,30 @@ std::string sim_command_line(std::string_view words) {
 
 std::string notes_on(const sim::Violation& violation) {
   const std::string_view rule = sim::paper_rule_of(violation.property);
-  if (tested_raft() == nullptr || rule.empty()) return violation.details;
+  if (tested_raft() == nullptr || tested_raft()->store != nullptr || rule.empty())
+    return violation.details;
   return fmt::format("{}the rule in the paper: {}\n", violation.details, rule);
+}
+
+void write_reached(const sim::StateCounts& reached, trace::JsonWriter& json) {
+  if (sim::store_of(tested_raft()) == nullptr) return;
+  json.key("reached").begin_array();
+  for (const auto& [name, count] : with_declared(reached)) {
+    json.begin_object().member("name", name).member("count", count).end_object();
+  }
+  json.end_array();
+}
+
+std::string reached_lines(const sim::StateCounts& reached) {
+  std::string came;
+  std::string never;
+  for (const auto& [name, count] : with_declared(reached)) {
+    if (count == 0) never += (never.empty() ? "never reached: " : ", ") + sim::printable(name);
+    if (count != 0)
+      came +=
+          fmt::format("{}{} ({})", came.empty() ? "reached: " : ", ", sim::printable(name), count);
+  }
+  return came + (came.empty() ? "" : "\n") + never + (never.empty() ? "" : "\n");
 }
 
 std::string_view verdict_of(const Finished& run) {
@@ -221,6 +253,7 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
   if (loaded.scenario.raft != nullptr) {
     json.member("notes", notes_of(run)).member("waived", run.result.waived);
   }
+  write_reached(run.result.reached, json);
   write_faults(loaded, run, json);
   json.key("properties").begin_object();
   const sim::Outcomes outcomes = outcomes_of(loaded, run);

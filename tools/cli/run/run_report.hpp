@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/trace/json.hpp"
 #include "sim/check/outcomes.hpp"
 #include "sim/scenario/coverage/ledger.hpp"
 #include "sim/scenario/run/run.hpp"
@@ -59,5 +60,9 @@ std::string json_object(const Loaded& loaded, const Finished& run);
 
 sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed);
 sim::trace_file::Ending ending_of(const Finished& run);
+
+/// How often a user's store has reached each state, also a declared one that never came.
+void write_reached(const sim::StateCounts& reached, trace::JsonWriter& json);
+std::string reached_lines(const sim::StateCounts& reached);
 
 }  // namespace snowflk::tools

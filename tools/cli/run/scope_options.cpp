@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/base/store_claims.hpp"
 #include "sim/check/raft/paper_rules.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/file/write.hpp"
@@ -59,18 +60,21 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
   };
   command
       .add_option_function<std::string>(
-          "--nodes", take_nodes, "For your Raft: draw only clusters of these sizes, such as 3..5")
+          "--nodes", take_nodes, "For your nodes: draw only clusters of these sizes, such as 3..5")
       ->option_text("MIN..MAX");
   command.add_option_function<std::string>(
       "--stage", take_stage,
-      "For your Raft: test elections, replication, crashes or everything [everything]");
-  command.add_option("--waive", "For your Raft: these properties fail no run")
+      "For your nodes: test elections, replication, crashes or everything [everything]");
+  command.add_option("--waive", "For your nodes: these properties fail no run")
       ->delimiter(',')
       ->take_all()
       ->each(take_waived);
 }
 
 std::string misplaced_scope(const sim::Scope& scope, bool has_protocol_nodes) {
+  if (sim::store_of(tested_raft()) != nullptr && scope.stage == sim::Stage::elections) {
+    return "--stage: the first stage of a store is replication";
+  }
   if (tested_raft() != nullptr) return {};
   if (scope.stage != sim::Stage::everything) return "--stage needs a Raft of yours: give --node";
   if (!scope.waived.empty()) return "--waive needs a Raft of yours: give --node";

@@ -29,6 +29,9 @@ std::optional<std::string> mistake_in(const TestCall& call) {
   const auto ms = options.endless_after.count();
   if (ms < 10 || ms > 10'000) return "endless_after: expected 10 ms to 10 seconds";
   if (call.property != nullptr && !*call.property) return "the property is an empty function";
+  if (call.property != nullptr && call.raft != nullptr && call.raft->store != nullptr) {
+    return "a property cannot look into a store: let its nodes call agree() or fail()";
+  }
   if (call.raft != nullptr) return sim::invalid(*call.raft);
   return call.type == nullptr ? std::nullopt : typed::invalid(*call.type);
 }

@@ -46,7 +46,7 @@ function header(run: Run, key: Buttons, hasSecond: boolean): HTMLElement {
       key('S', { id: 'to-stage' }),
       key('L', { id: 'to-lanes' }),
     ),
-    ...(lesson ? [key('a')] : []),
+    ...(lesson && !run.head.store ? [key('a')] : []),
     ...(live || play ? [] : [key('x', { class: 'wide-only' })]),
     key('t'),
     key('?', { class: 'wide-only' }),

@@ -1,5 +1,6 @@
 // The captions of a run: its story, its notes, and the rule that it broke.
 import { after, type Run } from './run.ts';
+import { endOfNamed } from './stage/store.ts';
 
 export interface Caption {
   kind: 'story' | 'note' | 'broken';
@@ -23,7 +24,8 @@ function withShortNames(sentence: string): string {
 
 /** A check of the history fails at the end, and names the operation with its times. */
 function culpritOf(run: Run): number {
-  const { sentence } = run.head.run;
+  const { sentence, property } = run.head.run;
+  if (run.head.store) return (property === 'linearizability' && endOfNamed(run)) || run.events;
   const ofLog = sentence.split('The log agrees').at(-1) ?? '';
   const returned = /\([\d.]+ s to ([\d.]+) s\)/.exec(ofLog)?.[1];
   if (returned === undefined) return run.events;
@@ -113,7 +115,9 @@ export function marksOf(run: Run, caption: Caption | undefined): Marks {
   if (!caption || caption.kind === 'story') return marks;
   // A check compares the logs of all nodes that it names. A note may speak of each in turn.
   // Neither a value in quotes nor the key of an operation is a name.
-  const text = caption.text.replace(/process \d+: .*? \(/g, '').replace(/"(?:[^"\\]|\\.)*"/g, '');
+  const text = caption.text
+    .replace(/(?:process|client) \d+: .*? \(/g, '')
+    .replace(/"(?:[^"\\]|\\.)*"/g, '');
   for (const sentence of marks.broken ? [text] : text.split(/[.;] /)) {
     const named = [...sentence.matchAll(/\bn(\d+)\b/g)].map((found) => Number(found[1]));
     const { numbers } = run.head;

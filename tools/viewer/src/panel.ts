@@ -3,6 +3,7 @@ import { colourOfTerm } from './colours.ts';
 import { button, element, secondsOf } from './dom.ts';
 import { causesOf, effectsOf, nodesAt, entriesAt, type NodeState } from './moment.ts';
 import type { Run } from './run.ts';
+import { fieldRows, historyAt } from './stage/store.ts';
 
 const CELLS = 16; // of each log
 
@@ -23,10 +24,14 @@ export class Panel {
       element('h2', {}, `Event ${event}, ${secondsOf(this.run.time[event])}`),
       this.describe(event),
       ...(other ? [this.compared(event, other)] : []),
-      element('h2', {}, 'The logs after it'),
-      ...this.logs(states, event),
-      element('h2', {}, 'The nodes'),
-      this.table(states),
+      ...(this.run.head.store
+        ? [...fieldRows(this.run, states, event), historyAt(this.run, event)]
+        : [
+            element('h2', {}, 'The logs after it'),
+            ...this.logs(states, event),
+            element('h2', {}, 'The nodes'),
+            this.table(states),
+          ]),
       this.chain(event),
     );
   }

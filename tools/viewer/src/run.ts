@@ -55,6 +55,7 @@ interface Head {
   play?: Play;
   acted_at?: number;
   in_trial?: boolean; // It has failed on a copy of the cluster.
+  store?: boolean; // The nodes are those of a user's store.
   housekeeping: string[];
   run: Outcome;
   kinds: string[];

@@ -1,7 +1,9 @@
 // What the stage shows besides roles and logs, and what a click adds.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { axe, open, ready, scenario, skip, snowflk } from './support.mjs';
+import { axe, folder, open, ready, scenario, skip, snowflk } from './support.mjs';
 
 async function pageOf(t, ...run) {
   snowflk('sim', 'run', ...run, '--page', 'run.html');
@@ -141,5 +143,42 @@ test(
     assert.match(await page.innerText('#menu'), /says\s+.*term 1.*under way/s);
     for (const key of ['Escape', '[']) await page.keyboard.press(key);
     assert.equal(await page.innerText('#note'), 'Anführer (§5.2)');
+  },
+);
+
+test(
+  "a store's page shows labels, fields, and the operations that no order explains",
+  { skip },
+  async (t) => {
+    snowflk('sim', 'new', '--kind', 'store', '--solved', 'python', 'stores');
+    const lesson = JSON.parse(
+      readFileSync(join(folder, 'stores/primary_backup.json'), 'utf8').replaceAll(
+        '"new"',
+        '"<b>new"',
+      ),
+    );
+    lesson.script.pop();
+    const page = await pageOf(
+      t,
+      scenario(lesson),
+      '--node',
+      'MISTAKE=read_after_pause python3 stores/primary_backup.py',
+    );
+    await page.locator('#side .named').first().waitFor();
+    assert.deepEqual(await page.locator('#side .calls li').allTextContents(), [
+      '✗ client 1: SET x old → OK',
+      'client 2: GET x → "old"',
+      '✗ client 3: SET x <b>new → OK',
+      '✗ client 4: GET x → "old"',
+    ]);
+    assert.deepEqual(await page.locator('.node .role').allTextContents(), [
+      'primary',
+      'primary',
+      'backup',
+    ]);
+    assert.deepEqual(await page.locator('#logs [data-node="2"] .chip').allTextContents(), [
+      'data = {"x":"<b>new"}',
+      'view = 22',
+    ]);
   },
 );

@@ -22,6 +22,9 @@ const course = [
   'A change of members',
   'A torn write',
   'A repair',
+  'A quorum register',
+  'Paxos',
+  'A primary with a lease',
 ];
 if (!skip) snowflk('sim', 'gallery', 'gallery');
 
@@ -40,7 +43,7 @@ const linksOf = (page) =>
 test('the index has the course in its order, each lesson with a picture', { skip }, async () => {
   const page = await open('gallery/index.html');
   assert.deepEqual(await page.locator('.course h3 a').allInnerTexts(), course);
-  assert.equal(await page.locator('.course li:has(a) svg:has(circle, rect)').count(), 15);
+  assert.equal(await page.locator('.course li:has(a) svg:has(circle, rect)').count(), 18);
 
   // The picture of Figure 8 has the logs of its part (c), in which only entry 1 is committed.
   const figure8 = page.locator('.course li').nth(5);
@@ -65,7 +68,7 @@ test('the index links every page, and each page leads to the next', { skip }, as
     const { lesson, run, story, notes } = headOf(link.page);
     assert.equal(run.verdict, 'pass', link.page);
     assert.equal(lesson.title, link.title);
-    assert.equal(lesson.place, at < course.length ? `${at + 1} of 15` : undefined);
+    assert.equal(lesson.place, at < course.length ? `${at + 1} of 18` : undefined);
     assert.equal(lesson.index, 'index.html');
     assert.deepEqual(lesson.next, links[at + 1]);
     // Drawings call the nodes n1 to n5, and the paper calls them S1 to S5.

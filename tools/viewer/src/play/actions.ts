@@ -100,7 +100,11 @@ function onDisk(cursor: Cursor, state: NodeState): Action[] {
   return [
     work.includes('filled')
       ? action('Free its disk', `The disk of n${node} has room again.`, { free: node })
-      : action('Fill its disk', `You fill the disk of n${node}.`, { fill: node }),
+      : action(
+          'Fill its disk',
+          `You fill the disk of n${node}. It can still use the files that it has.`,
+          { fill: node },
+        ),
     work.includes('lies')
       ? action('Make its disk honest', `The disk of n${node} syncs again.`, { honest: node })
       : action('Let its disk lie', `The disk of n${node} lies: a sync makes nothing durable.`, {
@@ -116,7 +120,7 @@ function onDisk(cursor: Cursor, state: NodeState): Action[] {
   ];
 }
 
-function onMember(states: NodeState[], { node }: NodeState): Action[] {
+function onMember(states: NodeState[], { node, standing }: NodeState): Action[] {
   const leader = leaderAmong(states);
   const { voters, learners } = bestInformed(states);
   const isLed = leader !== undefined;
@@ -132,7 +136,7 @@ function onMember(states: NodeState[], { node }: NodeState): Action[] {
           'Hand over to it',
           `You ask the leader to hand over to n${node}.`,
           { transfer: node },
-          isLed && leader.node !== node && voters.includes(node),
+          isLed && leader.node !== node && standing !== 'down' && voters.includes(node),
         ),
     action(
       'Remove it',

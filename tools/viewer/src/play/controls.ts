@@ -5,7 +5,8 @@ import { leaderAmong, nodesAt, type NodeState } from '../moment.ts';
 import type { Play } from '../run.ts';
 import { command } from './actions.ts';
 import { CHALLENGES } from './challenges.ts';
-import { answerOf, lastAnswer } from './headline.ts';
+import { answerOf } from '../caption.ts';
+import { lastAnswer } from './headline.ts';
 import { CODES, type Step } from './setups.ts';
 
 export interface Orders {

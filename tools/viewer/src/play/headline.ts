@@ -1,21 +1,15 @@
 // The caption of the playground: the last action, election, fault or answer.
-import { sentenceOf } from '../caption.ts';
+import { answerOf, sentenceOf } from '../caption.ts';
 import type { Cursor } from '../cursor.ts';
 import { nodesAt } from '../moment.ts';
-import { after, type Run } from '../run.ts';
+import { after } from '../run.ts';
 
 const LETTERS_MAX = 400;
+export const TAKEN_OVER = 'You take over. Click a node to act, and press Play.';
+const HELD = ' No timer fires by itself until you switch off "Hold timers".';
 const INVITATION =
   'Click a node or a message to act on it. Draw across links to cut them. Drag the ' +
   'slider to go back in time.';
-
-/** "SET x 1 → OK" */
-export function answerOf(run: Run, event: number): string {
-  return run
-    .textOf(event)
-    .replace(/: ok, (?!.*: ok, )/s, ' → ')
-    .replace(/: unknown$/, ': no answer came');
-}
 
 /** 0: there is none yet. */
 export function lastAnswer({ run, event }: Cursor): number {
@@ -30,12 +24,19 @@ export function headlineAt(cursor: Cursor): string {
     .slice(0, moment.notes - 1)
     .filter(({ kind }) => kind !== 'remark')
     .at(-1);
-  const [election, fault, answer] = [lastOf(run.elections), lastOf(run.faults), lastAnswer(cursor)];
+  // A full disk refuses an operation again and again.
+  const faults = run.faults.filter((each) => run.kindOf(each) !== 'disk_op_finished');
+  const [election, fault, answer] = [lastOf(run.elections), lastOf(faults), lastAnswer(cursor)];
   const newest = Math.max(election, fault, answer);
-  if (note && note.time >= run.time[newest]) return note.text.slice(0, LETTERS_MAX);
+  if (note && note.time >= run.time[newest]) {
+    const isHeld =
+      note.text === TAKEN_OVER && run.head.play?.marks.at(-1)?.by_hand.includes('timers');
+    return note.text.slice(0, LETTERS_MAX) + (isHeld ? HELD : '');
+  }
   if (newest === 0 || (!note && newest === run.elections[0])) return INVITATION;
   if (newest === answer) return answerOf(run, answer).slice(0, LETTERS_MAX);
-  if (newest === fault) return sentenceOf(run, fault);
+  if (newest === fault)
+    return `At ${(run.time[fault] / 1e6).toFixed(1)} s: ${sentenceOf(run, fault)}`;
   const { node, term } = nodesAt(run, election)[run.node[election] - 1];
   return `n${node} has won the election of term ${term}.`;
 }

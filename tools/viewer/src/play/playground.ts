@@ -10,7 +10,7 @@ import { actionsOn, toggleLinks } from './actions.ts';
 import type { Backend } from './backend.ts';
 import { CHALLENGES } from './challenges.ts';
 import { Controls, type Orders } from './controls.ts';
-import { headlineAt } from './headline.ts';
+import { headlineAt, TAKEN_OVER } from './headline.ts';
 import { Notice } from './notice.ts';
 import { cluster, codeIn, programOf, randomWorld, type Step } from './setups.ts';
 
@@ -96,7 +96,7 @@ export class Playground implements Guide, Orders {
   }
 
   private async show({ text, challenge = 0, time, take }: Opening): Promise<void> {
-    const steps = JSON.stringify([{ note: 'You take over. Click a node to act, and press Play.' }]);
+    const steps = JSON.stringify([{ note: TAKEN_OVER }]);
     const run = await this.backend.run(
       take ? { kind: 'act', text, moment: take, steps } : { kind: 'open', text },
     );

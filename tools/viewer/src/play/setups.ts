@@ -103,6 +103,7 @@ export function randomWorld(code: string): Record<string, unknown> {
   if (code !== 'lies') return { ...headOf(code), swarm: true };
   return {
     ...cluster(code, 3, 1),
+    nodes: 3,
     duration: '5s',
     faults: { power_cut_every: '3s' },
     workload: { clients: 1, operations: 5 },

@@ -15,6 +15,7 @@ import type { Run } from '../run.ts';
 import { keyText } from './files.ts';
 import type { Flight } from './flights.ts';
 import type { Card } from './menu.ts';
+import { shownBy } from './store.ts';
 
 export type Subject =
   | { kind: 'node'; node: number }
@@ -44,6 +45,13 @@ function ofNode({ run, moment, time }: Cursor, state: NodeState): Facts {
       .filter(Boolean)
       .map((each) => run.nameOf(each))
       .join(' ');
+  if (run.head.store) {
+    const { label, fields } = shownBy(run, state, moment.event);
+    return {
+      title: run.nameOf(node),
+      fields: [['state', label], ...fields, ['does not reach', names(state.cutOffFrom)]],
+    };
+  }
   const runs = first > 0 && standing !== 'down';
   const progress = [...progressAt(run, state, moment.event)]
     .sort(([a], [b]) => a - b)

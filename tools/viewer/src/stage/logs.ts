@@ -164,7 +164,7 @@ export class Logs {
       element('div', { class: 'cells' }, ...this.indexes),
       element(
         'span',
-        { class: 'progress', title: "The leader's nextIndex and matchIndex" },
+        { class: 'progress', title: 'nextIndex and matchIndex of the newest leader' },
         'next · match',
       ),
       element('span', { class: 'files' }, 'keys and files'),

@@ -7,6 +7,7 @@ import type { Run } from '../run.ts';
 import { leaseOf } from './cards.ts';
 import type { Flight } from './flights.ts';
 import { layOut, type Box, type Layout } from './geometry.ts';
+import { shownBy } from './store.ts';
 import { Wires } from './wires.ts';
 
 /** What a candidate or a leader has besides its role. */
@@ -60,19 +61,24 @@ class Figure {
     };
   }
 
-  show(run: Run, state: NodeState, marks: Marks): void {
+  show(run: Run, event: number, state: NodeState, marks: Marks): void {
     const { standing, term, vote, work } = state;
     const absence = run.rowStart[this.node] === run.rowStart[this.node + 1] ? 'no record' : '';
     const repairs = standing === 'refusing' && work.includes('repair');
     setText(this.name, run.nameOf(this.node));
-    setText(this.role, repairs ? 'repairing' : standing === 'absent' ? absence : standing);
+    const label = standing === 'up' ? shownBy(run, state, event).label : '';
+    setText(
+      this.role,
+      label || (repairs ? 'repairing' : standing === 'absent' ? absence : standing),
+    );
     setText(this.term, state.first > 0 || term > 0 ? `term ${term}` : '');
     setText(
       this.vote,
       vote === 0 ? '' : hasJustJoined(run, state) ? 'has joined' : `voted ${run.nameOf(vote)}`,
     );
     this.place.dataset.role = standing;
-    this.place.style.setProperty('--term', colourOfTerm(term));
+    const hue = [...label].reduce((sum, letter) => sum + letter.charCodeAt(0), term);
+    this.place.style.setProperty('--term', colourOfTerm(hue));
     this.place.classList.toggle('marked', marks.nodes.has(state.node));
   }
 }
@@ -116,12 +122,12 @@ export class Ring {
     this.client.hidden = !withClients;
   }
 
-  show(run: Run, states: NodeState[], marks: Marks): void {
+  show(run: Run, event: number, states: NodeState[], marks: Marks): void {
     this.states = states;
     const members = bestInformed(states);
     for (const state of states) {
       const figure = this.figureOf(state.node);
-      figure.show(run, state, marks);
+      figure.show(run, event, state, marks);
       setText(figure.side, sideOf(state.node, members));
     }
     this.wires.drawLinks(this.layout, states);

@@ -10,6 +10,7 @@ import { Logs } from './logs.ts';
 import { Menu, type Card } from './menu.ts';
 import { Pointer } from './pointer.ts';
 import { Ring } from './ring.ts';
+import { fieldRows, historyAt } from './store.ts';
 
 const LEGEND: [sign: string, text: string, meaning: string][] = [
   ['timer', '', 'election timer'],
@@ -138,16 +139,22 @@ export class Stage {
     const isNew = this.shown.run !== run;
     if (isNew) {
       this.nodes = highestNode(run);
-      this.logs.fit(run, this.nodes);
+      this.place.classList.toggle('store', run.head.store === true);
+      if (!run.head.store) this.logs.fit(run, this.nodes);
     }
     this.shown = { run, moment: key };
     const states = nodesAt(run, moment).slice(0, this.nodes);
     const marks = marksOf(run, caption);
     this.place.classList.toggle('broken', marks.broken);
-    this.logs.show(run, moment, states, marks);
+    if (run.head.store) {
+      byId('logs').replaceChildren(...fieldRows(run, states, moment.event));
+      byId('side').replaceChildren(historyAt(run, moment.event));
+    } else {
+      this.logs.show(run, moment, states, marks);
+    }
     // The ring gets the room that the logs leave.
     if (isNew)
       this.ring.fit(this.nodes, 'play' in run.head || run.column('call_invoked').some(Boolean));
-    this.ring.show(run, states, marks);
+    this.ring.show(run, moment.event, states, marks);
   }
 }

@@ -1,5 +1,5 @@
-// One incarnation of a user's Raft in a protocol node. It turns the node's inputs into the calls of
-// snowflk/protocol.hpp, and their results into events.
+// One incarnation of a user's Raft or store in a protocol node. It turns the node's inputs into
+// calls, and what they change in a Raft into events.
 #pragma once
 
 #include "sim/protocol/raft_mirror.hpp"
@@ -8,21 +8,24 @@
 
 namespace snowflk::sim {
 
-class UserRaft {
+class UserNode {
  public:
-  UserRaft(const ProtocolStep& step, Incarnation incarnation, u64 entropy, const AnyProtocol& raft);
+  UserNode(const ProtocolStep& step, Incarnation incarnation, u64 entropy, const AnyProtocol& raft);
 
   /// Forgets calls() and printed().
   void begin_step();
   void on_frame(const ProtocolStep& step, const node::FrameReceived& input);
   void on_deadline(const ProtocolStep& step);
   void propose(const ProtocolStep& step, Bytes command);
+  /// REQUIRES: it is a store.
+  void on_request(const ProtocolStep& step, const node::ClientRequest& request);
   /// Ends each step: it reports the writes that have completed.
   void settle(const ProtocolStep& step, Registers& /*unused*/);
   /// Destroys the user's object. The view stays as it was.
   void crash() { instance_.destroy(); }
 
   [[nodiscard]] Instant deadline() const { return host_state().deadline; }
+  /// REQUIRES: it is a Raft.
   [[nodiscard]] RaftView view() const { return mirror_.view(); }
   /// After it, the class is called no more. Its sentence follows "node 2".
   [[nodiscard]] const Finding& finding() const { return finding_; }

@@ -1,0 +1,212 @@
+// Runs any replicated store in the simulator (docs/test/ANY_STORE.md).
+//
+//   int main(int argc, char** argv) { return snowflk::main<MyNode>(argc, argv); }
+//
+// One object of your class is one node, from its start to its crash. It does no I/O: its Host gives
+// it time, random numbers, a network and a disk. The simulator does not look into it.
+#pragma once
+
+#include <map>
+#include <utility>
+#include <variant>
+
+#include "snowflk/protocol.hpp"
+
+namespace snowflk {
+namespace stores {
+
+using protocol::Time;
+
+enum class Operation : std::uint8_t { read, write, cas };
+
+struct Request {
+  std::uint64_t id = 0;  // No other request of the run has it, on any node.
+  Operation operation = Operation::read;
+  std::string key{};
+  std::string value{};     // of a write or a cas
+  std::string expected{};  // A cas writes only if the key has this value.
+};
+
+/// A read gives the value, or nothing for a missing key. A write gives true. A cas gives whether it
+/// has written.
+using Result = std::variant<std::monostate, bool, std::string>;
+
+struct Start {
+  std::uint32_t id = 0;
+  std::uint32_t nodes = 0;  // The ids are 1 to `nodes`.
+  bool restarted = false;
+  std::map<std::string, std::string> stored{};  // what is durable
+};
+
+inline constexpr std::uint32_t kAll = 100;
+inline constexpr std::uint32_t kMinority = 101;
+
+/// What a store claims to survive. Random worlds stay within it. The defaults claim the most.
+struct Survives {
+  std::uint32_t down = kAll;                // nodes that are down at the same time
+  std::uint32_t down_for_good = kMinority;  // The others must serve; one node always remains.
+  bool restarts = true;                     // false: each crash is for good
+  bool loss = true;                         // of messages, also by partitions
+  bool reordering = true;                   // of the messages between two nodes
+  bool duplicates = true;
+  bool pauses = true;       // of a process or its disk, while its clock goes on
+  bool clock_jumps = true;  // A clock jumps ahead, or stands still for a while.
+  std::uint32_t drift_ppm = 50'000;
+  Time delay{};  // No message takes longer, and nothing pauses; 0: there is no bound.
+  Time served_within = std::chrono::seconds{10};  // after the faults
+};
+
+using Fields = std::vector<std::pair<std::string, std::string>>;
+
+/// The machine of one node. It outlives the node. A wrong argument ends the run with the property
+/// `interface`.
+class Host {
+ public:
+  Host(const Host&) = delete;
+  Host& operator=(const Host&) = delete;
+
+  /// It never goes back. No time passes during a call. Clocks differ in origin and rate.
+  [[nodiscard]] virtual Time now() const = 0;
+  /// A number below `bound`, which must not be 0.
+  virtual std::uint64_t random(std::uint64_t bound) = 0;
+  /// `name` is one of the class's `messages`. A message to itself arrives right after this call.
+  virtual void send(std::uint32_t to, std::string_view name, std::string_view bytes) = 0;
+  /// on_timer() comes once. This replaces a timer of the same name.
+  virtual void set_timer(std::string_view name, Time after) = 0;
+  virtual void cancel_timer(std::string_view name) = 0;
+  /// These two become durable later, each as a whole, in the order of the calls. Each returns a
+  /// number, counted from 1 at each start, and on_written() then gets it.
+  virtual std::uint64_t write(std::string_view name, std::string_view value) = 0;
+  virtual std::uint64_t remove(std::string_view name) = 0;
+
+  /// Only the node that got a request answers it. Nobody hears a second answer, or one after a
+  /// restart.
+  virtual void reply(std::uint64_t request, const Result& result) = 0;
+  /// The request will never take effect. The client turns to the node `other`; 0: to any.
+  virtual void not_done(std::uint64_t request, std::uint32_t other) = 0;
+
+  /// Whoever says this name, at any time, must say this value.
+  virtual void agree(std::string_view name, std::string_view value) = 0;
+  /// Ends the run with the property `assertion`.
+  virtual void fail(std::string_view text) = 0;
+  /// A rare state. Hunts steer by these, and faults aim at them.
+  virtual void reached(std::string_view name) = 0;
+  /// For the story and the stage. It replaces what was shown before.
+  virtual void show(std::string_view label, const Fields& fields) = 0;
+  /// While a node recovers, it counts as down for Survives::down.
+  virtual void recovering(bool is_so) = 0;
+
+ protected:
+  Host() = default;
+  ~Host() = default;
+};
+
+}  // namespace stores
+
+/// A node of a store. These members are optional:
+///
+///   void on_timer(stores::Host&, std::string_view name);
+///   void on_written(stores::Host&, std::uint64_t number);
+///   static constexpr bool has_cas = true;
+///   static constexpr stores::Survives survives{.restarts = false};
+///   static constexpr std::array states{"conflict"};  // A report says which were never reached.
+///   static std::string describe(std::string_view name, std::string_view bytes);  // for pages
+template <class Node>
+concept StoreNode = requires(Node& node, stores::Host& host, const stores::Start& start,
+                             const stores::Request& request, std::uint32_t from,
+                             std::string_view name, std::string_view bytes) {
+  { *std::begin(Node::messages) } -> std::convertible_to<std::string_view>;
+  Node(host, start);
+  node.on_message(host, from, name, bytes);
+  node.on_request(host, request);
+};
+
+// ---- The same without templates, as snowflk's library sees it ---------------------------------
+
+class AnyStoreNode {
+ public:
+  AnyStoreNode() = default;
+  AnyStoreNode(const AnyStoreNode&) = delete;
+  AnyStoreNode& operator=(const AnyStoreNode&) = delete;
+  virtual ~AnyStoreNode() = default;
+  virtual void on_message(stores::Host& host, std::uint32_t from, std::string_view name,
+                          std::string_view bytes) = 0;
+  virtual void on_request(stores::Host& host, const stores::Request& request) = 0;
+  virtual void on_timer(stores::Host& host, std::string_view name) = 0;
+  virtual void on_written(stores::Host& host, std::uint64_t number) = 0;
+  /// As those of AnyServer.
+  [[nodiscard]] virtual std::string_view printed() const { return {}; }
+  [[nodiscard]] virtual bool is_lost() const { return false; }
+};
+
+struct AnyStore {
+  std::unique_ptr<AnyStoreNode> (*start)(stores::Host&, const stores::Start&) = nullptr;
+  bool has_cas = false;
+  stores::Survives survives{};
+  std::vector<std::string> states{};
+};
+
+namespace detail {
+
+template <class Node>
+concept MeantAsStore = MeantAsProtocol<Node> && !Protocol<Node> && requires { &Node::on_request; };
+
+template <StoreNode Node>
+class StoreNodeOf final : public AnyStoreNode {
+ public:
+  StoreNodeOf(stores::Host& host, const stores::Start& start) : node_(host, start) {}
+
+  static AnyStore store() {
+    AnyStore made{.start = [](stores::Host& host, const stores::Start& start) {
+      return std::unique_ptr<AnyStoreNode>{std::make_unique<StoreNodeOf>(host, start)};
+    }};
+    if constexpr (requires { Node::has_cas; }) made.has_cas = Node::has_cas;
+    if constexpr (requires { Node::survives; }) made.survives = Node::survives;
+    if constexpr (requires { Node::states; }) {
+      for (const auto& name : Node::states) made.states.emplace_back(name);
+    }
+    return made;
+  }
+  static std::string describe(std::string_view name, std::string_view bytes) {
+    if constexpr (requires { &Node::describe; }) return Node::describe(name, bytes);
+    return std::string{bytes};
+  }
+  void on_message(stores::Host& host, std::uint32_t from, std::string_view name,
+                  std::string_view bytes) override {
+    node_.on_message(host, from, name, bytes);
+  }
+  void on_request(stores::Host& host, const stores::Request& request) override {
+    node_.on_request(host, request);
+  }
+  void on_timer(stores::Host& host, std::string_view name) override {
+    if constexpr (requires { &Node::on_timer; }) return node_.on_timer(host, name);
+    host.fail("it has set a timer, but has no public on_timer(Host&, std::string_view)");
+  }
+  void on_written(stores::Host& host, std::uint64_t number) override {
+    if constexpr (requires { &Node::on_written; }) node_.on_written(host, number);
+  }
+
+ private:
+  Node node_;
+};
+
+}  // namespace detail
+
+template <detail::MeantAsStore Node>
+const AnyProtocol& protocol_of() {
+  static const AnyStore kStore = detail::StoreNodeOf<Node>::store();
+  static const AnyProtocol kProtocol{
+      .name = std::string{type_name<Node>()},
+      .messages = std::vector<std::string>(std::begin(Node::messages), std::end(Node::messages)),
+      .describe = detail::StoreNodeOf<Node>::describe,
+      .store = &kStore};
+  return kProtocol;
+}
+
+/// The simulator's commands, for your store. Returns the exit code.
+template <detail::MeantAsStore Node>
+int main(int argc, char** argv) {
+  return run_program(protocol_of<Node>(), argc, argv);
+}
+
+}  // namespace snowflk

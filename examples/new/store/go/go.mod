@@ -1,0 +1,3 @@
+module my_store
+
+go 1.19

@@ -1,0 +1,1 @@
+../../../stores/snowflk_store.py

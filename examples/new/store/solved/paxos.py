@@ -1,0 +1,1 @@
+../../../stores/paxos.py

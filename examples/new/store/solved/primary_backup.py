@@ -1,0 +1,1 @@
+../../../stores/primary_backup.py

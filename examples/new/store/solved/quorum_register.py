@@ -1,0 +1,1 @@
+../../../stores/quorum_register.py

@@ -1,0 +1,1 @@
+../../etcd_raft/library.go

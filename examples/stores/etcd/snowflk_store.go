@@ -1,0 +1,1 @@
+../../new/store/go/snowflk_store.go

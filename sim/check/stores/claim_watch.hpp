@@ -1,0 +1,42 @@
+// Notices when a run goes beyond what a user's store claims to survive. A random world never does.
+// A script may, and so may a schedule from which the shrinker has removed a step.
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "sim/base/record.hpp"
+
+namespace snowflk::sim {
+
+class World;
+
+class ClaimWatch {
+ public:
+  /// After each event. REQUIRES: the world runs a store.
+  void observe(const World& world, const StepRecord& record);
+  /// For what a script does without an event. `claim` is a literal.
+  void require(bool holds, std::string_view claim);
+  /// The name of the first claim that the run has gone beyond; empty: none.
+  [[nodiscard]] std::string_view exceeded() const { return exceeded_; }
+
+ private:
+  struct Sent {
+    u64 frame = 0;  // its hash, plus the event that has sent it
+    VirtualTime at;
+    u32 start = 0;        // of its sender
+    bool is_owed = true;  // false: its receiver has been down since
+  };
+  struct Link {
+    std::vector<Sent> under_way;
+    u64 last_frame = 0;
+  };
+  void watch_nodes(const World& world, const StepRecord& record);
+  void watch_arrival(const World& world, const StepRecord& record, Link& link);
+  void watch_link(const World& world, NodeId from, NodeId to, Link& link);
+
+  std::map<std::pair<NodeId, NodeId>, Link> links_;
+  std::string_view exceeded_;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,125 @@
+// The connections of clients, and what happens at their nodes.
+#include <algorithm>
+
+#include "sim/clients/clients.hpp"
+
+namespace snowflk::sim {
+
+bool Clients::arrives(u64 slot) {
+  Connection& connection = connection_of(parcels_[slot].connection);
+  if (connection.dead) {
+    release(slot);
+    return false;
+  }
+  connection.at_node = true;
+  return true;
+}
+
+void Clients::refuse(u64 slot, Schedule& schedule, EventId cause) {
+  const u64 id = parcels_[slot].connection;
+  release(slot);
+  Connection& connection = connection_of(id);
+  if (connection.dead) return;
+  connection.dead = true;
+  tell_broken(id, schedule, cause);
+}
+
+std::optional<ClientLeft> Clients::leave(u64 connection_id) {
+  Connection& connection = connection_of(connection_id);
+  if (!connection.at_node || connection.dead) return std::nullopt;
+  connection.dead = true;
+  return ClientLeft{.client = connection.client, .connection = connection_id};
+}
+
+void Clients::answer(const node::Reply& reply, Schedule& schedule, EventId cause) {
+  SNOWFLK_ASSERT(reply.client.value >= 1);
+  SNOWFLK_ASSERT(reply.client.value <= connections_.size());
+  Connection& connection = connection_of(reply.client.value);
+  if (connection.dead) return;
+  const u64 slot = parcels_.take();
+  Parcel& parcel = parcels_[slot];
+  parcel.connection = reply.client.value;
+  parcel.request = reply.request.value;
+  parcel.client = connection.client;
+  parcel.bytes.assign(reply.reply.begin(), reply.reply.end());
+  schedule.push(Pending{.at = to_client(connection, schedule.now()),
+                        .cause = cause,
+                        .argument = slot,
+                        .node = connection.node.value,
+                        .kind = EventKind::client_reply});
+}
+
+void Clients::disconnect(u64 connection_id, Schedule& schedule, EventId cause) {
+  Connection& connection = connection_of(connection_id);
+  // The client's end closes at once. The node hears of it after all earlier requests.
+  connection.at_client = false;
+  schedule.push(Pending{.at = to_node(connection, schedule.now()),
+                        .cause = cause,
+                        .argument = connection_id,
+                        .node = connection.node.value,
+                        .kind = EventKind::client_gone});
+}
+
+void Clients::reset(u64 connection_id, Schedule& schedule, EventId cause) {
+  Connection& connection = connection_of(connection_id);
+  if (connection.dead) return;
+  tell_broken(connection_id, schedule, cause);
+  schedule.push(Pending{.at = to_node(connection, schedule.now()),
+                        .cause = cause,
+                        .argument = connection_id,
+                        .node = connection.node.value,
+                        .kind = EventKind::client_gone});
+}
+
+void Clients::crash(NodeId node, CrashKind kind, Schedule& schedule, EventId cause) {
+  for (u64 id = 1; id <= connections_.size(); ++id) {
+    Connection& connection = connection_of(id);
+    if (connection.node != node) continue;
+    if (!connection.at_node || connection.dead) continue;
+    connection.dead = true;
+    // A machine without power closes no connection: its clients time out.
+    if (kind == CrashKind::process) tell_broken(id, schedule, cause);
+  }
+}
+
+void Clients::tell_broken(u64 connection_id, Schedule& schedule, EventId cause) {
+  Connection& connection = connection_of(connection_id);
+  schedule.push(Pending{.at = to_client(connection, schedule.now()),
+                        .cause = cause,
+                        .argument = connection_id,
+                        .node = connection.node.value,
+                        .kind = EventKind::client_broken});
+}
+
+void Clients::tell_broken_again(u64 connection_id, Schedule& schedule, EventId cause) {
+  schedule.push(Pending{.at = schedule.now(),
+                        .cause = cause,
+                        .argument = connection_id,
+                        .node = connection_of(connection_id).node.value,
+                        .kind = EventKind::client_broken});
+}
+
+u64 Clients::any_connection(Prng& prng) const {
+  std::vector<u64> standing;
+  for (u64 id = 1; id <= connections_.size(); ++id) {
+    const Connection& connection = connections_[id - 1];
+    if (connection.at_client && connection.at_node && !connection.dead) standing.push_back(id);
+  }
+  return standing.empty() ? 0 : standing[prng.below(standing.size())];
+}
+
+VirtualTime Clients::to_node(Connection& connection, VirtualTime now) {
+  Prng& delay = client_of(connection.client).delay;
+  const VirtualTime when = now + network_.delay_min + geometric(delay, network_.delay_mean);
+  connection.last_to_node = std::max(when, connection.last_to_node + Duration{1});
+  return connection.last_to_node;
+}
+
+VirtualTime Clients::to_client(Connection& connection, VirtualTime now) {
+  Prng& delay = client_of(connection.client).delay;
+  const VirtualTime when = now + network_.delay_min + geometric(delay, network_.delay_mean);
+  connection.last_to_client = std::max(when, connection.last_to_client + Duration{1});
+  return connection.last_to_client;
+}
+
+}  // namespace snowflk::sim

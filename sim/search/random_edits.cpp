@@ -1,0 +1,131 @@
+#include "sim/search/random_edits.hpp"
+
+#include "sim/search/rewrites.hpp"
+#include "sim/search/step_parts.hpp"
+
+namespace snowflk::sim::search {
+namespace {
+
+using scenario::Step;
+using scenario::Verb;
+
+/// One edit at a drawn span of a script, which is not empty.
+class RandomEdit {
+ public:
+  RandomEdit(Recording& recording, Prng& prng)
+      : recording_(recording),
+        script_(recording.scenario.script),
+        prng_(prng),
+        first_(script_.begin() + below(std::ssize(script_))),
+        end_(first_ + 1 + below(std::min<i64>(script_.end() - first_, i64{1} << below(6)))) {}
+
+  void apply() {
+    constexpr std::array kEdits{&RandomEdit::remove,   &RandomEdit::remove_at_node,
+                                &RandomEdit::exchange, &RandomEdit::exchange,
+                                &RandomEdit::widen,    &RandomEdit::move,
+                                &RandomEdit::change,   &RandomEdit::free_disks};
+    (this->*kEdits.at(prng_.below(kEdits.size())))();
+  }
+
+ private:
+  i64 below(i64 bound) { return static_cast<i64>(prng_.below(static_cast<u64>(bound))); }
+  u32 any_node() { return static_cast<u32>(1 + below(recording_.scenario.nodes)); }
+  /// `instead` takes the place of the steps of the span that are gone.
+  template <class IsGone>
+  void replace(IsGone is_gone, std::optional<Step> instead) {
+    const auto last =
+        std::find_if(std::reverse_iterator{end_}, std::reverse_iterator{first_}, is_gone).base();
+    if (last == first_) return;
+    const auto rest = script_.erase(std::remove_if(first_, last, is_gone), last);
+    if (instead) script_.insert(rest, *std::move(instead));
+  }
+
+  void remove() { script_.erase(first_, end_); }
+  void remove_at_node() {
+    replace([node = any_node()](const Step& step) { return touches(step, node); }, std::nullopt);
+  }
+  /// All nodes, or all but a few, talk until they are done.
+  void exchange() {
+    std::vector<u32> apart;
+    for (i64 left = below(3); left > 0; --left) apart.push_back(any_node());
+    Step talk;
+    talk.verb = Verb::exchange;
+    for (u32 node = 1; node <= recording_.scenario.nodes; ++node) {
+      if (std::ranges::count(apart, node) == 0) talk.nodes.push_back({.number = node, .name = {}});
+    }
+    if (talk.nodes.size() < 2) return;
+    replace(
+        [&](const Step& step) {
+          return is_message(step) &&
+                 std::ranges::none_of(apart, [&](u32 node) { return touches(step, node); });
+        },
+        talk);
+  }
+  /// One step delivers all messages of a link, or of a kind.
+  void widen() {
+    if (first_->verb != Verb::deliver && first_->verb != Verb::duplicate) return move();
+    Step all;
+    all.verb = Verb::deliver;
+    all.all = true;
+    all.word = below(2) == 0 ? "any" : first_->word;
+    if (all.word == "any") all.links = first_->links;
+    replace(
+        [&](const Step& step) {
+          return is_message(step) &&
+                 (all.word == "any" ? step.links == all.links : step.word == all.word);
+        },
+        all);
+  }
+  void move() { std::rotate(first_, below(2) == 0 ? first_ + 1 : end_ - 1, end_); }
+  void change() {
+    Step& step = *first_;
+    if (step.verb == Verb::propose && below(2) == 0) {
+      const bool reads = step.words.size() == 2;
+      step.words = {reads ? "SET" : "GET", step.words[1]};
+      if (reads) step.words.push_back("v" + std::to_string(below(10)));
+    } else if (step.nodes.size() == 1) {
+      step.nodes[0].number = any_node();
+    } else if (step.verb == Verb::deliver || step.verb == Verb::duplicate) {
+      step.frame = 0;
+      step.number = 1;
+      step.all = false;
+      step.newest = below(2) == 0;
+    }
+  }
+  void free_disks() {
+    if (!drives_disks(recording_)) return remove();
+    recording_ = with_disks_by_themselves(recording_, below(2) == 0);
+  }
+
+  Recording& recording_;
+  std::vector<Step>& script_;
+  Prng& prng_;
+  std::vector<Step>::iterator first_;
+  std::vector<Step>::iterator end_;
+};
+
+}  // namespace
+
+void edit_at_random(Smallest& best) {
+  constexpr std::size_t kStepsReadable = 12;
+  constexpr u64 kTriesWithoutGain = 2'000;
+  constexpr u64 kTriesAtOnce = 32;
+  best.begin("random edits");
+  for (u64 end = best.runs() + kTriesWithoutGain;
+       best.size() > kStepsReadable && best.runs() < end && !best.exhausted();) {
+    const std::size_t before = best.size();
+    best.adopt_first(kTriesAtOnce, [&, first = best.runs()](u64 index) {
+      Prng prng{first + index, before, 0};
+      Recording edited = *best;
+      const auto& script = edited.scenario.script;
+      for (u64 left = 1 + prng.below(3); !script.empty() && (left > 0 || script.size() > before);
+           left -= std::min<u64>(left, 1)) {
+        RandomEdit{edited, prng}.apply();
+      }
+      return edited;
+    });
+    if (best.size() < before) end = best.runs() + kTriesWithoutGain;
+  }
+}
+
+}  // namespace snowflk::sim::search

@@ -1,0 +1,90 @@
+#include "sim/story/store_phrases.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/base/printable.hpp"
+#include "sim/base/user_frame.hpp"
+#include "sim/protocol/protocol_node.hpp"
+#include "sim/story/phrases.hpp"
+
+namespace snowflk::sim::story {
+namespace {
+
+constexpr std::size_t kDeedBytesShown = 200;
+
+std::string phrase_deed(const StoreDeed& deed) {
+  using enum StoreDeed::Kind;
+  const std::string name = printable(deed.name);
+  const std::string value = printable(deed.value, kDeedBytesShown);
+  switch (deed.kind) {
+    case request: return fmt::format("gets request {}: {}", name, value);
+    case timer: return fmt::format("its timer {} fires", name);
+    case written: return fmt::format("its write of {} is durable", name);
+    case write: return fmt::format("begins to write {}: {}", name, value);
+    case remove: return "begins to remove " + name;
+    case reply: return fmt::format("answers request {} with {}", name, value);
+    case not_done: return fmt::format("answers request {} with \"not done\"", name);
+    case agree: return fmt::format("says that {} is {}", name, value);
+    case reached: return "reaches the state: " + name;
+    case show: break;
+  }
+  if (name.empty()) return value.empty() ? "" : "shows " + value;
+  return fmt::format("becomes {}{}{}", name, value.empty() ? "" : ": ", value);
+}
+
+std::string phrase_start(const Actor& actor) {
+  if (actor.store->starts == 1) return "is up";
+  std::string found;
+  for (const auto& [name, value] : actor.protocol->storage().values()) {
+    found += fmt::format("{}{} {}", found.empty() ? "" : ", ", name, value);
+  }
+  return "is up again, and its disk has " +
+         (found.empty() ? "nothing" : printable(found, kDeedBytesShown));
+}
+
+std::string phrase_sends(const node::Effects& effects) {
+  std::string text;
+  std::string_view last;
+  for (const node::Send& send : effects.sends) {
+    const std::string_view name = frame_name(send.frame);
+    if (std::exchange(last, name) != name)
+      text += fmt::format("{} {} to", text.empty() ? "sends" : ",", name);
+    text += ' ' + n(send.to);
+  }
+  return printable(text, kDeedBytesShown);
+}
+
+}  // namespace
+
+bool store_acts(const StepRecord& record, const Actor& actor) {
+  if (actor.store == nullptr || !record.stepped) return false;
+  const auto is_act = [](const StoreDeed& deed) { return deed.kind != StoreDeed::Kind::timer; };
+  return record.booted || std::ranges::any_of(actor.store->deeds, is_act);
+}
+
+std::vector<std::string> store_phrases(const StepRecord& record, const Actor& actor, bool all) {
+  constexpr std::size_t kDeedsShown = 40;
+  std::vector<std::string> told;
+  if (actor.store == nullptr || !record.stepped) return told;
+  if (record.booted) told.push_back(phrase_start(actor));
+  for (const StoreDeed& deed : actor.store->deeds) {
+    if (all || (deed.kind == StoreDeed::Kind::show && !deed.name.empty()))
+      told.push_back(phrase_deed(deed));
+  }
+  if (const std::size_t count = told.size(); count > kDeedsShown + 1) {
+    told.resize(kDeedsShown);
+    told.push_back(fmt::format("makes {} more calls", count - kDeedsShown));
+  }
+  if (all) told.push_back(phrase_sends(*record.effects));
+  return told;
+}
+
+std::string phrase_fault(const Happening& what, const Actor& actor) {
+  const auto* jump = std::get_if<ClockJumped>(&what);
+  if (jump == nullptr || actor.store == nullptr) return phrase(what);
+  const Duration span{std::abs(jump->by.value)};
+  return (span == jump->by ? "its clock jumps ahead by " : "its clock stands still for ") +
+         snowflk::print(span);
+}
+
+}  // namespace snowflk::sim::story

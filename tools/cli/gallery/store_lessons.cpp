@@ -1,0 +1,64 @@
+#include "tools/cli/gallery/store_lessons.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/output.hpp"
+#include "tools/cli/node/project_files.hpp"
+#include "tools/cli/run/node_options.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct StoreLesson {
+  const char* name;
+  const char* title;
+  u32 note;  // of its picture
+};
+constexpr StoreLesson kStoreLessons[] = {{"quorum_register", "A quorum register", 2},
+                                         {"paxos", "Paxos", 3},
+                                         {"primary_backup", "A primary with a lease", 3}};
+
+}  // namespace
+
+bool StoreLessons::add_to(Catalogue& catalogue) {
+  if (!programs_.make()) return false;
+  for (const auto& [path, text] : project_files()) {
+    if (!path.starts_with("store/") || !path.ends_with(".py")) continue;
+    if (const auto problem =
+            write_file(programs_.file(std::filesystem::path{path}.filename().string()), text)) {
+      complain(problem->sentence);
+      return false;
+    }
+  }
+  for (const auto& [name, title, note] : kStoreLessons) {
+    const auto end = std::ranges::find(catalogue.listed, 0U, &Listed::lesson);
+    Listed lesson{.loaded = {},
+                  .topic = "stores",
+                  .title = title,
+                  .lesson = static_cast<u32>(end - catalogue.listed.begin() + 1),
+                  .motif = {.note = note, .ring = true},
+                  .store = name};
+    const auto describe = [&](const Loaded& loaded) {
+      lesson.loaded.name = loaded.name;
+      lesson.loaded.scenario.story = loaded.scenario.story;
+      return Exit::pass;
+    };
+    if (with(lesson, describe) != Exit::pass) return false;
+    catalogue.listed.insert(end, std::move(lesson));
+  }
+  return true;
+}
+
+Exit StoreLessons::with(const Listed& lesson, const std::function<Exit(const Loaded&)>& use) const {
+  const std::string file = lesson.store + ".json";
+  const std::string_view text =
+      std::ranges::find(project_files(), "store/solved/" + file, &ProjectFile::path)->text;
+  ProgramOptions options;
+  options.command = "python3 " + lesson.store + ".py";
+  options.directory = programs_.file("");
+  return run_with_program(options, [&] { return use(load_text(file, std::string{text}).value()); });
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,22 @@
+// The last lessons of the course. They run the stores of examples/stores, so they need python3.
+#pragma once
+
+#include <functional>
+
+#include "tools/cli/base/scratch_directory.hpp"
+#include "tools/cli/gallery/catalogue.hpp"
+
+namespace snowflk::tools {
+
+class StoreLessons {
+ public:
+  /// False: they cannot run, and the reason was printed.
+  bool add_to(Catalogue& catalogue);
+  /// Calls `use` while the program of the lesson runs.
+  Exit with(const Listed& lesson, const std::function<Exit(const Loaded&)>& use) const;
+
+ private:
+  ScratchDirectory programs_;
+};
+
+}  // namespace snowflk::tools
