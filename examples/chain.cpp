@@ -34,7 +34,7 @@ class Chain {
   Chain(Host& host, const snowflk::stores::Start& start) : id_(start.id) {
     for (std::uint32_t node = 1; node <= start.nodes; ++node) {
       chain_.insert(node);
-      host.set_timer(std::to_string(node), kSilence);
+      host.set_timer(std::to_string(node), silence);
     }
     on_timer(host, "alive");
   }
@@ -51,7 +51,7 @@ class Chain {
   }
 
   void on_message(Host& host, std::uint32_t from, std::string_view name, std::string_view bytes) {
-    if (name == "alive") return host.set_timer(std::to_string(from), kSilence);
+    if (name == "alive") return host.set_timer(std::to_string(from), silence);
     std::uint64_t number = 0;
     std::string key;
     std::string value;
@@ -67,7 +67,7 @@ class Chain {
   void on_timer(Host& host, std::string_view name) {
     if (name == "alive") {
       for (const std::uint32_t node : chain_) host.send(node, "alive", "");
-      host.set_timer("alive", kSilence / 2);
+      host.set_timer("alive", silence / 2);
     } else {
       chain_.erase(static_cast<std::uint32_t>(name[0] - '0'));
       if (!unfinished_.empty()) host.reached("writes are repeated");
@@ -81,7 +81,7 @@ class Chain {
   }
 
  private:
-  static constexpr auto kSilence = 200ms;
+  static constexpr auto silence = 200ms;
 
   void pass_on(Host& host, const std::string& write) const {
     if (id_ != *chain_.rbegin()) return host.send(*chain_.upper_bound(id_), "write", write);

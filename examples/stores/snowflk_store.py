@@ -19,7 +19,11 @@ class Request:
 
 
 class Node:
-    """One node, from its start to its crash. Bodies and stored values are any JSON."""
+    """One node, from its start to its crash.
+
+    Bodies and stored values are JSON: tuples come back as lists, the keys of a dict as sorted
+    strings, and numbers keep 64 bits.
+    """
 
     messages: list[str] = []  # the names of all that it sends
     operations = ["read", "write"]  # and "cas", if it has that
@@ -93,7 +97,7 @@ class Node:
         self._call("show", label, fields)
 
     def recovering(self, is_so: bool) -> None:
-        """While a node recovers, it counts as down for the claim "down"."""
+        """While a node recovers, it counts as down for the claim "down". It must end that."""
         self._call("recovering", is_so)
 
     def _call(self, *call: object) -> None:

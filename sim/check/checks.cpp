@@ -154,8 +154,9 @@ void Checks::observe_user_node(const World& world, const StepView& view) {
   view.judges("interface");
   view.judges("no_exception");
   if (const StoreFront* store = world.host(view.node).node.store()) {
-    if (Finding wrong = store_rules_.observe(view, *store); wrong && !waive(*wrong))
+    if (Finding wrong = store_rules_.observe(view, *store); wrong && !waive(*wrong)) {
       keep(std::move(wrong));
+    }
     return;
   }
   view.judges("terms_rise");

@@ -229,8 +229,9 @@ void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventI
 
 void Clients::turn_to(NodeId named, u32 number, Schedule& schedule, EventId cause) {
   Client& client = client_of(number);
-  if (client.scripted || is_loyal(number) || client.asked.size() > 1 || client.connection == 0)
+  if (client.scripted || is_loyal(number) || client.asked.size() > 1 || client.connection == 0) {
     return;
+  }
   disconnect(client.connection, schedule, cause);
   client.connection = connect(number, named.nobody() ? choose_node(client, number) : named);
 }
@@ -355,8 +356,9 @@ std::optional<Returned> Clients::take_reply(u64 slot, Schedule& schedule, EventI
   }
   const u32 number = connection.client;
   if (outcome == Outcome::ok && workload_.is_for_store()) last_server_ = connection.node;
-  if (outcome == Outcome::failed && workload_.is_for_store())
+  if (outcome == Outcome::failed && workload_.is_for_store()) {
     turn_to(node_to_ask(as_text(parcel.bytes)), number, schedule, event);
+  }
   release(slot);
   return finish(number, operation, outcome, as_text(resp_), schedule, event);
 }

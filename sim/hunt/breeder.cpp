@@ -39,8 +39,9 @@ Breeder::Breeder(const Subject& subject, u64 seed,
 // worlds would descend from a few.
 std::size_t Breeder::draw_method() {
   // A store shows few of its states, so they are a weak guide.
-  if (store_of(subject_.raft) != nullptr && methods_[0].name == kBySeed && prng_.chance({1, 2}))
+  if (store_of(subject_.raft) != nullptr && methods_[0].name == kBySeed && prng_.chance({1, 2})) {
     return 0;
+  }
   std::vector<u64> weights;
   weights.reserve(methods_.size());
   for (const Method& method : methods_) {

@@ -106,8 +106,9 @@ NodeFacts facts_of(const World& world, NodeId node, const PageData& data) {
   add_work(host.disk.is_full(), Work::filled, facts);
   add_work(host.disk.is_lying(), Work::lies, facts);
   const Instant lease = lease_end(host.node.raft(), host.clock.monotonic(world.now()));
-  if (lease != kLongAgo)
+  if (lease != kLongAgo) {
     facts.lease = within_column(host.clock.when(lease, world.now()).value / 1'000'000);
+  }
   return facts;
 }
 
@@ -135,8 +136,9 @@ std::vector<KeySeen> keys_of(const Host& host) {
   if (!host.running) return keys;
   if (const StoreFront* store = host.node.store()) {
     constexpr std::size_t kFieldBytesShown = 120;
-    if (!store->label.empty())
+    if (!store->label.empty()) {
       keys.push_back({.name = "label", .value = printable(store->label, kFieldBytesShown)});
+    }
     for (const auto& [name, value] : store->fields) {
       keys.push_back({.name = '.' + printable(name, kFieldBytesShown),
                       .value = value.empty() ? "\"\"" : printable(value, kFieldBytesShown)});

@@ -68,8 +68,9 @@ std::string flaw_of(const PagedRun& run, std::optional<std::size_t> action) {
     return fmt::format("the playground shows at most {} events; use snowflk sim run --page",
                        kEventsMax);
   }
-  if (action && run.marks.size() <= *action)
+  if (action && run.marks.size() <= *action) {
     return "a rule is broken here, so go back in time first";
+  }
   if (violation->kind != ViolationKind::mistake) return {};
   // The sentence begins with a place in a file that the user of an action has never seen.
   const std::size_t place = action ? violation->sentence.find("): ") : std::string::npos;
@@ -80,11 +81,13 @@ std::string flaw_of(const PagedRun& run, std::optional<std::size_t> action) {
 
 Playground::Answer Playground::show(const std::string& text, std::optional<std::size_t> action) {
   auto parsed = scenario::parse(text, kv::key_value_type(), raft_);
-  if (!parsed)
+  if (!parsed) {
     return std::unexpected{action ? parsed.error().text : describe("scenario", parsed.error())};
+  }
   const auto run = rerun_.run(std::make_shared<scenario::Scenario>(*std::move(parsed)));
-  if (std::string flaw = flaw_of(*run, action); !flaw.empty())
+  if (std::string flaw = flaw_of(*run, action); !flaw.empty()) {
     return std::unexpected{std::move(flaw)};
+  }
   text_ = text;
   scenario_ = run->scenario;
   marks_ = run->marks;

@@ -76,8 +76,9 @@ std::vector<std::string> steps_until(const Scenario& scenario, std::span<const S
 
 std::vector<std::string> steps_with_more(const Scenario& scenario, Duration span) {
   std::vector<std::string> steps;
-  for (std::size_t at = 0; at < scenario.script.size(); ++at)
+  for (std::size_t at = 0; at < scenario.script.size(); ++at) {
     steps.push_back(text_of_step(scenario, at));
+  }
   if (!steps.empty() && is_plain_run(scenario.script.back())) {
     span = span + scenario.script.back().span;
     steps.pop_back();

@@ -33,15 +33,17 @@ void StoreFront::reply(const ProtocolStep& step, u64 request, const stores::Resu
   step.writer.reply(step.effects, asker.mapped().client, asker.mapped().request,
                     [&](std::vector<std::byte>& out) {
                       machine::ReplyWriter answer{out};
-                      if (const auto* value = std::get_if<std::string>(&result))
+                      if (const auto* value = std::get_if<std::string>(&result)) {
                         return answer.bulk(as_bytes(*value));
+                      }
                       result == stores::Result{true} ? answer.ok() : answer.nil();
                     });
 }
 
 void StoreFront::refuse(const ProtocolStep& step, u64 request, NodeId other) {
-  if (const auto asker = askers.extract(request))
+  if (const auto asker = askers.extract(request)) {
     Registers::refuse(step, asker.mapped(), not_done_text(other));
+  }
 }
 
 }  // namespace snowflk::sim

@@ -12,6 +12,7 @@ struct StoreDeed {
   enum class Kind : u8 {
     request,
     timer,
+    own_message,
     written,
     write,
     remove,

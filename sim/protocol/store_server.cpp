@@ -11,6 +11,7 @@ namespace {
 using Deed = StoreDeed::Kind;
 
 constexpr std::size_t kStoreTimersMax = 1'000;
+constexpr u32 kOwnMessagesMax = 10'000;
 constexpr std::size_t kStoreFieldsMax = 10;
 constexpr std::size_t kStoreNameBytesMax = 200;
 constexpr std::size_t kWritesUnderWayMax = 100'000;
@@ -18,8 +19,9 @@ constexpr std::size_t kSaidPerStepMax = 64 << 20;
 
 std::string request_text(const stores::Request& request) {
   if (request.operation == stores::Operation::read) return "read " + request.key;
-  if (request.operation == stores::Operation::write)
+  if (request.operation == stores::Operation::write) {
     return fmt::format("write {} {}", request.key, request.value);
+  }
   return fmt::format("cas {} from {} to {}", request.key, request.expected, request.value);
 }
 
@@ -50,9 +52,15 @@ StoreServer::StoreServer(UserHost& host, const AnyStore& store)
 }
 
 void StoreServer::end_call() {
-  for (printed_ += node_->printed(); !to_itself_.empty() && !host_.objection();
-       to_itself_.pop_front()) {
-    node_->on_message(*this, host_.settings().id, to_itself_[0].first, to_itself_[0].second);
+  printed_ += node_->printed();
+  for (u32 count = 1; !to_itself_.empty(); ++count, to_itself_.pop_front()) {
+    const auto& [name, bytes] = to_itself_.front();
+    if (count > kOwnMessagesMax) {
+      host_.object(fmt::format("sends itself more than {} messages in a row, the last one {}",
+                               kOwnMessagesMax, name));
+    }
+    if (!add_deed(Deed::own_message, name)) break;
+    node_->on_message(*this, host_.settings().id, name, bytes);
     printed_ += node_->printed();
   }
   stores::Time earliest = stores::Time::max();
@@ -68,9 +76,10 @@ void StoreServer::on_request(u64 id, std::string_view command) {
   std::string late;  // after a pause, or in a script that holds the timers
   for (const auto& [name, due] : timers_) {
     const auto ms = (now() - due) / stores::Time{milliseconds(1).value};
-    if (ms > 0)
+    if (ms > 0) {
       late +=
           fmt::format("{} {} by {} ms", late.empty() ? ", while timers are late:" : ",", name, ms);
+    }
   }
   add_deed(Deed::request, std::to_string(id), request_text(request) + late);
   node_->on_request(*this, request);
@@ -111,7 +120,7 @@ bool StoreServer::on_written(protocol::Host&, u64 number) {
 // ---- Calls of the node --------------------------------------------------------------------------
 
 bool StoreServer::add_deed(Deed kind, std::string_view name, std::string_view value) {
-  constexpr std::array kWords{"request", "timer",    "written", "write",   "remove",
+  constexpr std::array kWords{"request", "timer",    "message", "written", "write", "remove",
                               "reply",   "not_done", "agree",   "reached", "show"};
   const char* const word = kWords.at(static_cast<std::size_t>(kind));
   if (name.size() > kStoreNameBytesMax) {
@@ -138,8 +147,9 @@ void StoreServer::set_timer(std::string_view name, stores::Time after) {
   if (!host_.takes_call()) return;
   timers_[std::string{name}] =
       now() + std::clamp(after, stores::Time{}, stores::Time::max() - now());
-  if (timers_.size() > kStoreTimersMax)
+  if (timers_.size() > kStoreTimersMax) {
     host_.object(fmt::format("has more than {} timers", kStoreTimersMax));
+  }
 }
 
 void StoreServer::cancel_timer(std::string_view name) { timers_.erase(std::string{name}); }
@@ -172,8 +182,9 @@ void StoreServer::reply(u64 request, const stores::Result& result) {
                              printable(request_text(*open), kStoreNameBytesMax),
                              printable(result_text(result), kStoreNameBytesMax), wanted));
   }
-  if (add_deed(Deed::reply, std::to_string(request), result_text(result)))
+  if (add_deed(Deed::reply, std::to_string(request), result_text(result))) {
     front().reply(host_.step(), request, result);
+  }
 }
 
 void StoreServer::not_done(u64 request, u32 other) {
@@ -193,13 +204,15 @@ void StoreServer::agree(std::string_view name, std::string_view value) {
 void StoreServer::reached(std::string_view name) { add_deed(Deed::reached, name); }
 
 void StoreServer::fail(std::string_view text) {
-  if (host_.takes_call())
+  if (host_.takes_call()) {
     host_.object(fatal("fails with `" + printable(text, 2 * kStoreNameBytesMax) + '`'));
+  }
 }
 
 void StoreServer::show(std::string_view label, const stores::Fields& fields) {
-  if (fields.size() > kStoreFieldsMax)
+  if (fields.size() > kStoreFieldsMax) {
     host_.object(fmt::format("shows more than {} fields", kStoreFieldsMax));
+  }
   if (!host_.takes_call() || (label == front().label && fields == front().fields)) return;
   std::string changed;
   for (const auto& field : fields) {

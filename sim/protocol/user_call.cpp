@@ -51,8 +51,9 @@ const char* UserCall::place(const AnyProtocol& raft) const {
   constexpr std::array kOfProgram{"its answer to start",     "its answer to a message",
                                   "its answer to a timeout", "its answer to a proposal",
                                   "its answer to written",   "its answer to a request"};
-  if (kind == Kind::timeout && raft.store != nullptr)
+  if (kind == Kind::timeout && raft.store != nullptr) {
     return raft.command.empty() ? "on_timer()" : "its answer to a timer";
+  }
   return (raft.command.empty() ? kOfClass : kOfProgram)[static_cast<std::size_t>(kind)];
 }
 

@@ -37,8 +37,9 @@ class Shrinker {
          &Shrinker::shorten_crashes, &Shrinker::ask_leaders, &Shrinker::drop_nodes,
          &Shrinker::drop_waits);
     drop_steps(1);
-    if (store_of(best_->options) != nullptr)
+    if (store_of(best_->options) != nullptr) {
       each(edit_at_random, &Shrinker::drop_nodes, &Shrinker::drop_waits);
+    }
     while (!exhausted() &&
            (tidy() || coarsen() || release_order() || drop_windows() || drop_pairs())) {
       drop_steps(1);

@@ -19,6 +19,7 @@ std::string phrase_deed(const StoreDeed& deed) {
   switch (deed.kind) {
     case request: return fmt::format("gets request {}: {}", name, value);
     case timer: return fmt::format("its timer {} fires", name);
+    case own_message: return fmt::format("gets {} from itself", name);
     case written: return fmt::format("its write of {} is durable", name);
     case write: return fmt::format("begins to write {}: {}", name, value);
     case remove: return "begins to remove " + name;
@@ -47,8 +48,9 @@ std::string phrase_sends(const node::Effects& effects) {
   std::string_view last;
   for (const node::Send& send : effects.sends) {
     const std::string_view name = frame_name(send.frame);
-    if (std::exchange(last, name) != name)
+    if (std::exchange(last, name) != name) {
       text += fmt::format("{} {} to", text.empty() ? "sends" : ",", name);
+    }
     text += ' ' + n(send.to);
   }
   return printable(text, kDeedBytesShown);
@@ -58,7 +60,9 @@ std::string phrase_sends(const node::Effects& effects) {
 
 bool store_acts(const StepRecord& record, const Actor& actor) {
   if (actor.store == nullptr || !record.stepped) return false;
-  const auto is_act = [](const StoreDeed& deed) { return deed.kind != StoreDeed::Kind::timer; };
+  const auto is_act = [](const StoreDeed& deed) {
+    return deed.kind != StoreDeed::Kind::timer && deed.kind != StoreDeed::Kind::own_message;
+  };
   return record.booted || std::ranges::any_of(actor.store->deeds, is_act);
 }
 
@@ -68,8 +72,9 @@ std::vector<std::string> store_phrases(const StepRecord& record, const Actor& ac
   if (actor.store == nullptr || !record.stepped) return told;
   if (record.booted) told.push_back(phrase_start(actor));
   for (const StoreDeed& deed : actor.store->deeds) {
-    if (all || (deed.kind == StoreDeed::Kind::show && !deed.name.empty()))
+    if (all || (deed.kind == StoreDeed::Kind::show && !deed.name.empty())) {
       told.push_back(phrase_deed(deed));
+    }
   }
   if (const std::size_t count = told.size(); count > kDeedsShown + 1) {
     told.resize(kDeedsShown);

@@ -67,7 +67,8 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
     add(told, std::move(text), better ? Tone::plain : Tone::fault);
   }
   if (!actor.node.nobody()) observe_events(record, actor, told);
-  tell(record.at, actor, told, is_a_cause(record.what));
+  tell(record.at, actor, told,
+       is_a_cause(record.what) || (actor.store != nullptr && every_message_));
 }
 
 void Story::observe_events(const StepRecord& record, const Actor& actor, Sentences& told) {

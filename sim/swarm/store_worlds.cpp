@@ -9,8 +9,9 @@ namespace {
 void limit_network(const stores::Survives& survives, NetworkOptions& network) {
   network.flip_ppm = 0;  // For a store, that is only another loss.
   if (!survives.loss) network.loss_ppm = network.queue_max = 0;
-  if (!survives.duplicates)
+  if (!survives.duplicates) {
     network.duplicate_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
+  }
   if (!survives.reordering) network.reorder_ppm = 0;
   if (!survives.reordering || bounds_delay(survives)) {
     network.tail_ppm = network.straggler_ppm = network.late_answer_ppm = 0;

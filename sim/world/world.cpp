@@ -172,8 +172,9 @@ void World::add_to_digest(const StepRecord& record) {
   if (!record.stepped) return;
   add_effects(digest_, buffers_.effects);
   if (store_of(options_) == nullptr) return;
-  for (const UserCall& call : host(record.node).node.protocol()->user()->calls())
+  for (const UserCall& call : host(record.node).node.protocol()->user()->calls()) {
     digest_.add(hash64(as_bytes(call.answer), 0));
+  }
 }
 
 void World::fork(u64 number) {

@@ -35,6 +35,10 @@ shrunk=$(offered 'the smallest scenario that fails alike')
 red env MISTAKE=no_resend chain sim run "$shrunk"
 never_says 'goes beyond'
 green chain sim run "$shrunk"
+# One more crash would leave no node.
+echo '{"story": "Two crashes.", "script": [{"crash": [1, 2]}, {"run": "500ms"},
+  {"propose": ["SET", "x", "1"], "to": 3}, {"run": "10ms"}]}' >last.json
+green chain sim explore --crash-points last.json
 
 odd() {  # odd CODE WORDS FOR_EACH_REQUEST [FOR_THE_CLASS]
   exits "$1" snowflk sim swarm --seeds 1..2 --nodes 3..3 --twice 100% --failures none \
@@ -43,7 +47,7 @@ odd() {  # odd CODE WORDS FOR_EACH_REQUEST [FOR_THE_CLASS]
 }
 odd 0 'never reached: rare' 'self.reached("asked")' 'Odd.states = ["asked", "rare"]'
 says 'reached: asked ('
-odd 5 'which was "not done"' 'request.value and self.random % 2 and self.not_done(request.id)'
+odd 5 '-> not done' 'request.value and self.random % 2 and self.not_done(request.id)'
 odd 4 'no node has served a read of k0' 'self.not_done(request.id)'
 odd 3 'two steps disagree on' 'self.agree("leader", self.id)'
 odd 7 'too \x1b[2Jlate' 'self.fail("too \x1b[2Jlate")'
@@ -58,8 +62,9 @@ odd 3 'more than 10 fields' 'self.show("x", **dict.fromkeys("abcdefghijk"))'
 odd 3 'a time' 'self.set_timer("x", -1)'
 odd 6 'gives two answers to one input' 'import time; self.write("x", time.time())'
 odd 4 'spinning_node' 'self.on_timer("x")' 'Odd.on_timer = lambda n, name: n.set_timer(name, 0)'
-odd 3 'in one call' 'self.on_message()' \
-  'Odd.on_message = lambda n, *_: [n.send(n.id, "ping", 0) for _ in range(50)]'
+odd 3 'sends itself more than' 'self.on_message()' \
+  'Odd.on_message = lambda n, *_: n.send(n.id, "ping", 0)'
+odd 4 'is still recovering' 'self.recovering(True)'
 odd 1 'restart' '' 'Odd.survives = {"restart": False}'
 odd 1 '"minority" or "all"' '' 'Odd.survives = {"down": "some"}'
 odd 1 'between 5 ms and 10 s' '' 'Odd.survives = {"delay": 20}'

@@ -27,8 +27,10 @@ void ClaimWatch::watch_nodes(const World& world, const StepRecord& record) {
     require(survives.restarts || at.starts <= 1, "restarts");
     require(std::abs(at.clock.drift_ppm()) <= i64{survives.drift_ppm}, "drift_ppm");
     // A timer that a script holds back is as late as after a pause.
-    const bool is_late = at.running && at.timers_held &&
-                         at.clock.monotonic(world.now()) - milliseconds(1) > at.deadline;
+    const auto [due, was_held] =
+        std::exchange(timers_[at.id], {at.running ? at.deadline : kNever, at.timers_held});
+    const bool is_late =
+        (was_held || at.timers_held) && at.clock.monotonic(world.now()) - milliseconds(1) > due;
     require(may_pause(survives) || !(at.paused || is_late), "pauses");
   }
   require(for_good <= down_for_good_max(survives, world.size()), "down_for_good");
@@ -52,9 +54,10 @@ void ClaimWatch::watch_arrival(const World& world, const StepRecord& record, Lin
 
 void ClaimWatch::watch_link(const World& world, NodeId from, NodeId to, Link& link) {
   const stores::Survives& survives = store_of(world.options())->survives;
-  if (!world.is_up(to) && !survives.restarts && world.host(to).starts != 0) link.under_way.clear();
+  const bool is_down = !world.is_up(to) && world.host(to).starts != 0;
+  if (is_down && !survives.restarts) link.under_way.clear();
   for (Sent& sent : link.under_way) {
-    sent.is_owed = sent.is_owed && world.is_up(to);
+    sent.is_owed = sent.is_owed && !is_down;
     const bool may_be_lost =
         !sent.is_owed || !world.is_up(from) || sent.start != world.host(from).starts;
     require(may_be_lost || is_in_time(survives, world.now() - sent.at), "delay");

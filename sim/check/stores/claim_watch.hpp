@@ -27,6 +27,10 @@ class ClaimWatch {
     u32 start = 0;        // of its sender
     bool is_owed = true;  // false: its receiver has been down since
   };
+  struct Timer {
+    Instant due = kNever;
+    bool is_held = false;
+  };
   struct Link {
     std::vector<Sent> under_way;
     u64 last_frame = 0;
@@ -36,6 +40,7 @@ class ClaimWatch {
   void watch_link(const World& world, NodeId from, NodeId to, Link& link);
 
   std::map<std::pair<NodeId, NodeId>, Link> links_;
+  std::map<NodeId, Timer> timers_;  // before the event
   std::string_view exceeded_;
 };
 

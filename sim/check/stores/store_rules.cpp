@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/command_text.hpp"
 #include "sim/base/printable.hpp"
 #include "sim/protocol/node_failure.hpp"
 #include "sim/protocol/store_front.hpp"
@@ -11,16 +12,30 @@ namespace {
 
 /// Whether `later` has read the value of `write`, or was a cas that has found it.
 bool has_seen(const History& history, const Operation& later, const Operation& write) {
-  if (later.outcome != Outcome::ok || history.word(later, 1) != history.word(write, 1))
+  if (later.outcome != Outcome::ok || history.word(later, 1) != history.word(write, 1)) {
     return false;
+  }
   const std::string_view value = history.word(write, 2);
-  if (later.word_count == 5)
+  if (later.word_count == 5) {
     return history.word(later, 4) == value && history.reply(later) == "+OK\r\n";
+  }
   return history.reply(later) == fmt::format("${}\r\n{}\r\n", value.size(), value);
 }
 
 std::string client_operation(const History& history, OperationId id) {
-  return "client" + describe(history, id).substr(std::string_view{"process"}.size());
+  const Operation& operation = history.operation(id);
+  std::string text = fmt::format("client {}:", operation.process);
+  for (u32 at = 0; at < operation.word_count; ++at) {
+    append_value(text += ' ', history.word(operation, at));
+  }
+  const std::string begin = text_of(operation.invoked_at);
+  if (operation.returned_event == kNoEvent) {
+    return fmt::format("{} -> no answer (from {} on)", text, begin);
+  }
+  return fmt::format(
+      "{} -> {} ({} to {})", text,
+      operation.outcome == Outcome::ok ? reply_text(history.reply(operation)) : "not done", begin,
+      text_of(operation.returned_at));
 }
 
 /// In a shrunk schedule the times are often equal, so words give the order.
@@ -69,20 +84,17 @@ LinearVerdict judge_store_history(const History& history) {
   const std::vector<OperationId> named = verdict.operations;
   constexpr std::size_t kNamedFew = 8;
   if (named.empty() || named.size() > kNamedFew) return verdict;
-  verdict.sentence = unexplained(history, named);
   for (u32 at = 0; at < history.operations().size(); ++at) {
     const Operation& write = history.operations()[at];
     if (write.word_count < 3 || std::ranges::count(named, OperationId{at}) != 0) continue;
     const auto sees = [&](OperationId id) {
       return has_seen(history, history.operation(id), write);
     };
-    if (std::ranges::none_of(named, sees) || verdict.operations.size() == 2 * named.size())
-      continue;
-    verdict.sentence += verdict.operations == named ? ". They saw the values of " : "; ";
-    verdict.sentence += client_operation(history, OperationId{at});
-    if (write.outcome == Outcome::failed) verdict.sentence += ", which was \"not done\"";
-    verdict.operations.push_back(OperationId{at});
+    const bool has_room = verdict.operations.size() < 2 * named.size();
+    if (has_room && std::ranges::any_of(named, sees)) verdict.operations.push_back(OperationId{at});
   }
+  std::ranges::sort(verdict.operations);
+  verdict.sentence = unexplained(history, verdict.operations);
   return verdict;
 }
 

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/protocol/store_front.hpp"
 #include "sim/scenario/converge/find_rest.hpp"
 
 namespace snowflk::sim::scenario {
@@ -70,6 +71,17 @@ class FinalOperation {
   std::vector<OperationId> asked_;
 };
 
+/// A node that recovers for ever would keep all crashes away.
+bool recovers_in_time(RunState& run, NodeId node, VirtualTime limit) {
+  const World& world = run.world;
+  while (world.is_up(node) && !world.is_left_out(node) && world.host(node).node.store()->recovers) {
+    if (run.advance(limit)) continue;
+    return !run.violation &&
+           fails_to_converge(run, fmt::format("n{} is still recovering", node.value));
+  }
+  return true;
+}
+
 }  // namespace
 
 bool store_serves(RunState& run, VirtualTime limit) {
@@ -85,6 +97,9 @@ bool store_serves(RunState& run, VirtualTime limit) {
     for (const std::string& key : keys) {
       if (!FinalOperation{run, limit, key, writes}.is_served()) return false;
     }
+  }
+  for (const NodeId node : run.world.nodes()) {
+    if (!recovers_in_time(run, node, limit)) return false;
   }
   run.checks.judged().note("convergence");
   run.say("the store has served a read and a write of each key");

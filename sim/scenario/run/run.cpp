@@ -283,6 +283,8 @@ void finish(RunState& run) {
   if (const auto claim = run.claim_watch.exceeded(); !claim.empty()) {
     const std::string note = fmt::format("this run goes beyond the store's claim \"{}\"", claim);
     run.exceeds_model = true;
+    // The searches of sim explore know no claims.
+    if (run.chaos_is_over || run.scenario->deviations.priorities) run.violation.reset();
     run.violation ? static_cast<void>(run.violation->details += note + '\n') : run.say(note);
   }
   if (run.watcher != nullptr) run.watcher->ended(run.world);

@@ -289,8 +289,9 @@ bool do_wake(RunState& run, const Step& step) {
     const Duration wait =
         run.world.host(node).clock.when(run.world.host(node).deadline, run.world.now()) -
         run.world.now();
-    if (wait > kWaitMax)
+    if (wait > kWaitMax) {
       return run.mistake(step, run.bindings.print(node) + " has no timer within an hour");
+    }
     if (wait > Duration{0} && !run.run_for(wait)) return false;
     if (!run.world.host(node).is_due(run.world.now())) return true;
   }

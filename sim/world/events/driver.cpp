@@ -137,8 +137,9 @@ void watch_user_raft(World& world, const Host& at, const node::Effects& effects)
 void aim_fault(World& world, const Host& at, const node::Effects& effects) {
   if (const StoreFront* store = at.node.store()) {
     for (const StoreDeed& deed : store->deeds) {
-      if (deed.kind == StoreDeed::Kind::reached)
+      if (deed.kind == StoreDeed::Kind::reached) {
         world.aim().see_named(deed.name, at.id, world.now());
+      }
     }
   }
   if (!world.aim().observe(at.id, at.node.phase(), at.node.raft(), effects, world.now())) return;

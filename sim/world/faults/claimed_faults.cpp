@@ -41,8 +41,9 @@ std::vector<LeftOut> draw_down_for_good(World& world) {
   u32 down = nodes_down(world);
   for (u32 turn = 0; turn < most; ++turn) {
     const NodeId node{static_cast<u32>(1 + world.faults().healing_stream().below(world.size()))};
-    if (std::cmp_greater(std::popcount(down | set_of(node)), down_max(survives, world.size())))
+    if (std::cmp_greater(std::popcount(down | set_of(node)), down_max(survives, world.size()))) {
       continue;
+    }
     down |= set_of(node);
     drawn.push_back({.node = node, .fault = LastingFault::down});
   }

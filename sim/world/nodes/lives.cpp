@@ -163,8 +163,9 @@ void Lives::end(Host& at, CrashKind kind, Unsynced unsynced, const Surroundings&
   }
   // A trap that was laid before this crash could take more nodes down than a store claims.
   const AnyStore* store = store_of(world.options);
-  if (store != nullptr && down_max(store->survives, world.options.nodes) < hosts_.size())
+  if (store != nullptr && down_max(store->survives, world.options.nodes) < hosts_.size()) {
     traps_.disarm_random();
+  }
   const BreakKind heard = kind == CrashKind::process ? BreakKind::reset : BreakKind::silence;
   world.streams.crash(at.id, heard, world.present.schedule, world.present.event);
   world.clients.crash(at.id, kind, world.present.schedule, world.present.event);

@@ -15,7 +15,8 @@ constexpr Duration kRareAfter = seconds(2);
 
 bool Aim::observe(NodeId node, node::Phase phase, const raft::Raft* raft,
                   const node::Effects& effects, VirtualTime now) {
-  for_each_cue(node, phase, raft, effects, [&](std::size_t cue) { see(cue, node, now); });
+  for_each_cue(node, phase, raft, effects,
+               [&](std::size_t cue) { see(cue, node, now, kRareAfter); });
   if (node != target_ || steps_left_-- > 0) return false;
   target_ = {};
   return true;
@@ -23,15 +24,17 @@ bool Aim::observe(NodeId node, node::Phase phase, const raft::Raft* raft,
 
 void Aim::see_named(std::string_view name, NodeId node, VirtualTime now) {
   constexpr u64 kNamedCues = 1024;
-  see(static_cast<u32>(hash64(as_bytes(name), 0) % kNamedCues), node, now);
+  // Its author has called it rare, and the worlds of a store are short.
+  constexpr Duration kNamedRareAfter = milliseconds(50);
+  see(static_cast<u32>(hash64(as_bytes(name), 0) % kNamedCues), node, now, kNamedRareAfter);
 }
 
 // The chance grows with the square of the pause, so a cue that comes all the time gets hardly any.
-void Aim::see(std::size_t cue, NodeId node, VirtualTime now) {
+void Aim::see(std::size_t cue, NodeId node, VirtualTime now, Duration rare_after) {
   if (seen_.size() <= cue) seen_.resize(cue + 1);
-  const Duration pause = std::min(now - std::exchange(seen_[cue], now), kRareAfter);
+  const Duration pause = std::min(now - std::exchange(seen_[cue], now), rare_after);
   if (loaded_ == 0 || !target_.nobody()) return;
-  const auto hundredths = static_cast<u32>(pause.value * 100 / kRareAfter.value);
+  const auto hundredths = static_cast<u32>(pause.value * 100 / rare_after.value);
   if (hundredths == 0) return;
   if (!happens(random_, hundredths * hundredths * 25)) return;  // at most one in four
   loaded_ -= 1;

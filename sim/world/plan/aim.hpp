@@ -29,7 +29,7 @@ class Aim {
   void fork(u64 number) { random_.fork(number); }
 
  private:
-  void see(std::size_t cue, NodeId node, VirtualTime now);
+  void see(std::size_t cue, NodeId node, VirtualTime now, Duration rare_after);
 
   Prng random_;
   std::vector<VirtualTime> seen_;  // by cue: when a node showed it last

@@ -36,7 +36,7 @@ TEST_CASE("each property judges at least its floor of the worlds that have its f
     CHECK(row.judged * 100 >= row.runs * row.floor_percent);
     tried += row.runs == 0 ? 0 : 1;
   }
-  CHECK(worlds.size() - tried == 12);  // tests/examples and tests/typed have these.
+  CHECK(worlds.size() - tried == 13);  // The tests of users' code have these.
 }
 
 TEST_CASE("a property has held, is broken, or has the first excuse that its check gave") {

@@ -20,7 +20,7 @@ class Witness {
   static constexpr std::array messages{"beat"};
 
   Witness(stores::Host& host, const stores::Start& start)
-      : start_(start), life_(host.random(1 << 30)) {
+      : start_(start), life_(host.random(1 << 30)), due_(host.now()) {
     if (start.restarted) host.reached("restarts");
     host.recovering(start.restarted);
     // Each beat writes a name, and then removes the one before.
@@ -28,8 +28,7 @@ class Witness {
     for (const auto& [name, value] : start.stored) host.remove(name);
     host.set_timer("cancelled", 1ms);
     host.cancel_timer("cancelled");
-    host.set_timer("beat", 0ms);
-    due_ = host.now();
+    on_timer(host, "beat");
   }
   void on_timer(stores::Host& host, std::string_view name) {
     if (name != "beat" || host.now() < due_) host.fail("a wrong timer has fired");
@@ -37,8 +36,9 @@ class Witness {
     host.write(std::to_string(sent_ + 1), "");
     host.remove(std::to_string(sent_));
     if (++sent_ == 5) host.recovering(false);
-    for (u32 to = 1; to <= start_.nodes; ++to)
+    for (u32 to = 1; to <= start_.nodes; ++to) {
       host.send(to, "beat", std::to_string(life_ << 20 | sent_));
+    }
     host.set_timer("beat", 20ms);
     due_ = host.now() + 20ms;
   }
@@ -56,7 +56,7 @@ class Witness {
   stores::Start start_;
   u64 life_;
   u64 sent_ = 0;
-  stores::Time due_{};
+  stores::Time due_;
   std::map<u64, std::set<u64>> got_;  // by the life of their sender
 };
 
@@ -120,6 +120,16 @@ TEST_CASE("a script that goes beyond a claim is named as such") {
     CHECK(result.violation.value().details ==
           fmt::format("this run goes beyond the store's claim \"{}\"\n", claim));
   };
+  // The first message is sent before its receiver starts, and the last event is the late one.
+  const std::string by_hand = R"({"story": "A fault.", "nodes": 2, "heal": false, "by_hand": )";
+  CHECK(ClaimingStore{{.loss = false, .reordering = false}}
+            .run(by_hand + R"(["messages"], "script": [
+      {"run": "30ms"}, {"deliver": "beat", "link": "1->2", "number": 2}]})")
+            .exceeds_model);
+  CHECK(ClaimingStore{{.pauses = false}}
+            .run(by_hand + R"(["timers"], "script": [
+      {"crash": 2}, {"run": "30ms"}, {"wake": 1}]})")
+            .exceeds_model);
   const std::string held = R"({"hold": "beat"}, {"run": "50ms"}, )";
   goes_beyond("down", {.down = 1}, R"({"crash": 1}, {"restart": 1}, {"run": "1ms"}, {"crash": 2})");
   goes_beyond("restarts", {.restarts = false}, R"({"crash": 1}, {"restart": 1})");

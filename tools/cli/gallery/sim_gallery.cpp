@@ -79,8 +79,10 @@ Exit write_gallery_page(const Loaded& loaded, const std::filesystem::path& direc
   std::optional<Thumbnail> thumbnail;
   if (page.listed->lesson != 0) thumbnail.emplace(loaded.scenario, page.listed->motif);
   Finished done;
-  if (!run_into_files(loaded, loaded.scenario.seed, files, thumbnail ? &*thumbnail : nullptr, done))
+  if (!run_into_files(loaded, loaded.scenario.seed, files, thumbnail ? &*thumbnail : nullptr,
+                      done)) {
     return Exit::environment;
+  }
   if (thumbnail) page.thumbnail = thumbnail->svg();
   return Exit::pass;
 }

@@ -46,8 +46,9 @@ OrExit<std::string> text_to_play(const PlayArguments& arguments) {
 
 Exit run(const PlayArguments& arguments) {
   if (arguments.page == "-") return refuse("--page: expected a file, found -");
-  if (const auto why = overwriting({{"--page", arguments.page}}, arguments.scenario))
+  if (const auto why = overwriting({{"--page", arguments.page}}, arguments.scenario)) {
     return refuse(*why);
+  }
   const auto text = text_to_play(arguments);
   if (!text) return text.error();
   const auto page = read_playground();

@@ -112,8 +112,9 @@ class ProgramStoreNode final : public AnyStoreNode {
  public:
   ProgramStoreNode(stores::Host& host, const stores::Start& start) : node_(the_program().value()) {
     std::string stored;
-    for (const auto& [name, value] : start.stored)
+    for (const auto& [name, value] : start.stored) {
       stored += fmt::format("{}{}:{}", stored.empty() ? "" : ",", json_string(name), value);
+    }
     ask(host, "start",
         fmt::format(R"("id":{},"nodes":{},"restarted":{},"stored":{{{}}})", start.id, start.nodes,
                     start.restarted, stored));
@@ -127,10 +128,12 @@ class ProgramStoreNode final : public AnyStoreNode {
     std::string members = fmt::format(
         R"("request":{{"id":{},"operation":"{}","key":{})", request.id,
         kOperationNames.at(static_cast<std::size_t>(request.operation)), json_string(request.key));
-    if (request.operation != stores::Operation::read)
+    if (request.operation != stores::Operation::read) {
       members += R"(,"value":)" + json_string(request.value);
-    if (request.operation == stores::Operation::cas)
+    }
+    if (request.operation == stores::Operation::cas) {
       members += R"(,"expected":)" + json_string(request.expected);
+    }
     ask(host, "request", members + '}');
   }
   void on_timer(stores::Host& host, std::string_view name) override {
@@ -148,8 +151,9 @@ class ProgramStoreNode final : public AnyStoreNode {
                           host.random(u64{1} << 53), members),
               [&](const Json& answer) {
                 allow_keys(answer, {"step", "do"});
-                for (const Json& call : list_in(member_of(answer, "do"), "\"do\""))
+                for (const Json& call : list_in(member_of(answer, "do"), "\"do\"")) {
                   perform_for_store(call, host);
+                }
               });
   }
 
@@ -167,16 +171,20 @@ AnyStore store_in(const Json& greeting) {
   AnyStore store{.start = start_store_node};
   const Json& operations = member_of(greeting, "operations");
   std::set<std::string> names;
-  for (const Json& name : list_in(operations, "\"operations\""))
+  for (const Json& name : list_in(operations, "\"operations\"")) {
     names.insert(text_in(name, "an operation"));
+  }
   store.has_cas = names.erase("cas") != 0;
-  if (names != std::set<std::string>{"read", "write"})
+  if (names != std::set<std::string>{"read", "write"}) {
     refuse_value(operations, "\"operations\"", R"(["read", "write"] or ["read", "write", "cas"])");
-  if (const Json claims = greeting.value("survives", Json{}); !claims.is_null())
+  }
+  if (const Json claims = greeting.value("survives", Json{}); !claims.is_null()) {
     store.survives = survives_in(claims);
+  }
   const Json states = greeting.value("states", Json{});
-  for (const Json& name : list_in(states, "\"states\""))
+  for (const Json& name : list_in(states, "\"states\"")) {
     store.states.push_back(text_in(name, "the name of a state"));
+  }
   return store;
 }
 

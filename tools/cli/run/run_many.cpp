@@ -7,6 +7,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/base/store_claims.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/story/phrases.hpp"
 #include "snowflk/any_machine.hpp"
@@ -246,6 +247,9 @@ Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArgu
   auto options = options_of(arguments, seeds);
   if (!options) return options.error();
   const bool keeps_ledger = !arguments.ledger.empty();
+  if (keeps_ledger && sim::store_of(tested_raft()) != nullptr) {
+    return refuse("--ledger: the simulator sees no phases in a store; use --report");
+  }
   if (keeps_ledger && !is_writable(arguments.ledger)) return Exit::environment;
   const StopSignals signals;
   Output out;

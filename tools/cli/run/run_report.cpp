@@ -74,8 +74,9 @@ std::string sim_command_line(std::string_view words) {
 
 std::string notes_on(const sim::Violation& violation) {
   const std::string_view rule = sim::paper_rule_of(violation.property);
-  if (tested_raft() == nullptr || tested_raft()->store != nullptr || rule.empty())
+  if (tested_raft() == nullptr || tested_raft()->store != nullptr || rule.empty()) {
     return violation.details;
+  }
   return fmt::format("{}the rule in the paper: {}\n", violation.details, rule);
 }
 
@@ -93,9 +94,10 @@ std::string reached_lines(const sim::StateCounts& reached) {
   std::string never;
   for (const auto& [name, count] : with_declared(reached)) {
     if (count == 0) never += (never.empty() ? "never reached: " : ", ") + sim::printable(name);
-    if (count != 0)
+    if (count != 0) {
       came +=
           fmt::format("{}{} ({})", came.empty() ? "reached: " : ", ", sim::printable(name), count);
+    }
   }
   return came + (came.empty() ? "" : "\n") + never + (never.empty() ? "" : "\n");
 }
