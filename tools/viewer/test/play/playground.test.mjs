@@ -166,7 +166,7 @@ test('"find it for me" plays a failure of each broken rule, and can be stopped',
   assert.equal(await hand.role(1), 'down');
 });
 
-test('each lesson can be taken over, with the picture that it shows', async (t) => {
+test('each lesson on Raft can be taken over, with the picture that it shows', async (t) => {
   snowflk('sim', 'gallery', 'site');
   const hand = await play(t, 'site/playground.html');
   const { page } = hand;
@@ -179,6 +179,11 @@ test('each lesson can be taken over, with the picture that it shows', async (t) 
   for (const [at, lesson] of lessons.entries()) {
     await page.goto(lesson);
     await hand.rest();
+    if (lesson.includes('/stores-')) {
+      // Its nodes are a program in Python, which the playground cannot run.
+      assert.equal(await page.getByRole('button', { name: 'Take over from here' }).count(), 0);
+      continue;
+    }
     for (let note = 0; note < 1 + (at % 5); ++note) await hand.press('Note ›');
     const before = await picture();
     await page.click('text=Take over from here');
