@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 
 namespace snowflk::sim {
 namespace {
@@ -9,6 +10,17 @@ namespace {
 bool cuts_links(LastingFault fault) {
   return fault == LastingFault::isolated || fault == LastingFault::deaf ||
          fault == LastingFault::mute;
+}
+
+/// A process that resumes finds its timers and all sockets ready, and may take them in any order.
+void shuffle_sources(u64 seed, std::vector<Pending>& backlog) {
+  std::multimap<u64, Pending> by_source;
+  for (const Pending& one : backlog) {
+    const u64 source = one.kind == EventKind::client_request ? one.argument : one.peer;
+    by_source.emplace(mix64(seed + (source << 8) + static_cast<u64>(one.kind)), one);
+  }
+  backlog.clear();
+  for (const auto& [place, one] : by_source) backlog.push_back(one);
 }
 
 }  // namespace
@@ -65,13 +77,7 @@ void Host::resume(Schedule& schedule) {
   if (lasting == LastingFault::frozen) return;
   paused = false;
   awake_since = schedule.now();
-  // A process that resumes finds its timers and all sockets ready, and may take them in any order.
-  const auto place_of_source = [&](const Pending& one) {
-    const u64 source = one.kind == EventKind::client_request ? one.argument : one.peer;
-    return mix64(static_cast<u64>(schedule.now().value) + (source << 8) +
-                 static_cast<u64>(one.kind));
-  };
-  if (node.store() != nullptr) std::ranges::stable_sort(backlog, {}, place_of_source);
+  if (node.store() != nullptr) shuffle_sources(static_cast<u64>(schedule.now().value), backlog);
   release_backlog(backlog, schedule);
 }
 
