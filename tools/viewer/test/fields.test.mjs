@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { axe, folder, open, ready, scenario, skip, snowflk } from './support.mjs';
+import { axe, drawn, folder, open, ready, scenario, skip, snowflk } from './support.mjs';
 
 async function pageOf(t, ...run) {
   snowflk('sim', 'run', ...run, '--page', 'run.html');
@@ -142,6 +142,7 @@ test(
     for (const key of ['m', 'Tab', 'Enter']) await page.keyboard.press(key);
     assert.match(await page.innerText('#menu'), /says\s+.*term 1.*under way/s);
     for (const key of ['Escape', '[']) await page.keyboard.press(key);
+    await drawn(page);
     assert.equal(await page.innerText('#note'), 'Anführer (§5.2)');
   },
 );

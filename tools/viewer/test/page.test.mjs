@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { axe, folder, open as openFile, ready, scenario, skip, snowflk } from './support.mjs';
+import { axe, drawn, folder, open as openFile, ready, scenario, skip, snowflk } from './support.mjs';
 
 const selected = (page) => page.evaluate(() => window.snowflk.selected);
 const open = (file, options) => openFile(`${file}#view=lanes`, options);
 async function state(page) {
-  await page.evaluate(() => new Promise(requestAnimationFrame));
+  await drawn(page);
   return page.locator('#state').innerText();
 }
 
@@ -177,7 +177,7 @@ test('the text of users stays text', { skip }, async () => {
   await page.keyboard.press('Home');
   await page.fill('#query', 'returned');
   await page.keyboard.press('Enter');
-  await page.evaluate(() => new Promise(requestAnimationFrame));
+  await drawn(page);
   assert((await state(page)).includes('<b onclick'));
   await page.keyboard.press('Escape');
   await page.keyboard.press('S');

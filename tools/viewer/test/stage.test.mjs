@@ -3,13 +3,12 @@ import assert from 'node:assert/strict';
 import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { axe, folder, open, ready, scenario, skip, snowflk } from './support.mjs';
+import { axe, drawn, folder, open, ready, scenario, skip, snowflk } from './support.mjs';
 
 const PROJECTOR = { width: 1920, height: 1080 };
 const PHONE = { width: 390, height: 844 };
 const FIGURE_8 = 'gallery/replication-figure8.html';
 
-const drawn = (page) => page.evaluate(() => new Promise(requestAnimationFrame));
 const selected = (page) => page.evaluate(() => window.snowflk.selected);
 const note = (page) => page.locator('#note').innerText();
 
@@ -251,6 +250,7 @@ test('buttons play, pause, step and scrub, and both views share the cursor', { s
   await drawn(page);
   assert((await page.locator('#state').innerText()).startsWith(`Event ${paused},`));
   await click('Stage');
+  await drawn(page);
 
   await page.locator('#scrub').fill('0');
   assert.equal(await selected(page), 1);

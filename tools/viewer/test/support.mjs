@@ -49,6 +49,8 @@ export async function open(file, options = {}) {
   return page;
 }
 export const ready = (page) => page.waitForFunction(() => window.snowflk !== undefined);
+/** A key or a click shows only with the next frame. */
+export const drawn = (page) => page.evaluate(() => new Promise(requestAnimationFrame));
 
 /** Fails if axe finds a problem of accessibility on the page as it is now. */
 export async function axe(page) {
