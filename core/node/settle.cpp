@@ -76,8 +76,11 @@ void Parts::tend_storage(const Context& context) {
   const auto installs = [&] { return std::pair{needs_reserve(), catch_up_.sender().index()}; };
   const auto before = installs();
   if (disk_.watch_room(context, needs_reserve())) compactor_.compact_all(context, membership_);
-  const bool strands = compactor_.lacks_room_to_renew(store_) && CatchUp::owes_snapshot(context) &&
-                       !membership_.successor(context).nobody();
+  const auto strands_member = [&] {
+    return compactor_.lacks_room_to_renew(store_) && CatchUp::owes_snapshot(context) &&
+           !membership_.successor(context).nobody();
+  };
+  const bool strands = strands_member();
   if (strands || disk_.gives_way(context)) {
     hand_over(context, raft::StepDownReason::disk_full, true);
   }
@@ -90,6 +93,7 @@ void Parts::tend_storage(const Context& context) {
   receive_snapshot(context);
   if (phase_ != Phase::running) return;
   if (installs() != before) more_work_ = true;
+  if (!strands && strands_member()) more_work_ = true;
   const bool awaited_room = disk_.awaits_room();
   if (const auto why = disk_.watch_progress(context)) hand_over(context, *why, false);
   if (awaited_room && !disk_.awaits_room() && requests_.parked() != 0) more_work_ = true;
