@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { axe, drawn, folder, open as openFile, ready, scenario, skip, snowflk } from './support.mjs';
+import { axe, drawn, folder, open as load, ready, scenario, skip, snowflk } from './support.mjs';
 
 const selected = (page) => page.evaluate(() => window.snowflk.selected);
-const open = (file, options) => openFile(`${file}#view=lanes`, options);
+const open = (file, options) => load(`${file}#view=lanes`, options);
 async function state(page) {
   await drawn(page);
   return page.locator('#state').innerText();
@@ -231,7 +231,7 @@ test(
 test('what a program prints stands at its step, as lines of text', { skip }, async () => {
   const node = `echo '{"protocol":1,"messages":["a"]}'; read l; printf '<b>größer\\nzwei' >&2`;
   snowflk('sim', 'run', scenario({ story: 'It ends.' }), '--node', node, '--page', 'node.html');
-  const page = await openFile('node.html');
+  const page = await load('node.html');
   await ready(page);
   assert.equal(await page.locator('#printed:visible').innerText(), '<b>größer\nzwei');
   await page.context().close();
