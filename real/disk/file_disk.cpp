@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "core/base/assert.hpp"
 #include "core/bitcask/io/reserve.hpp"
@@ -108,6 +109,7 @@ void FileDisk::collect(std::vector<DiskResult>& results) {
     const std::lock_guard lock{mutex_};
     std::ranges::move(results_, std::back_inserter(results));
     results_.clear();
+    has_rung_ = false;
   }
   // Later reads must open a renamed or replaced file again.
   const auto finish = [&](bitcask::Lane lane, u64 up_to) {
@@ -156,6 +158,11 @@ void FileDisk::run_operations() {
     } else {
       post(node::DiskDone{.lane = op.lane, .up_to = op.sequence});
     }
+    // The core waits for the sync of a batch, and not for its write.
+    const bool sync_follows = &lane == &log && std::holds_alternative<bitcask::Write>(op.action) &&
+                              !log.empty() &&
+                              std::holds_alternative<bitcask::Sync>(log.front().action);
+    if (why_not || !sync_follows) wake_loop(lock);
   }
 }
 
@@ -175,6 +182,7 @@ void FileDisk::run_reads() {
     }
     lock.lock();
     post(std::move(result));
+    wake_loop(lock);
   }
 }
 
@@ -196,15 +204,21 @@ Result<std::vector<std::byte>> FileDisk::read_from_disk(const PendingRead& pendi
 
 /// REQUIRES: mutex_ is held. The last DiskDone of a lane includes those before it.
 void FileDisk::post(DiskResult result) {
-  const bool rung = !results_.empty();
   auto* done = std::get_if<node::DiskDone>(&result);
-  auto* before = rung ? std::get_if<node::DiskDone>(&results_.back()) : nullptr;
+  auto* before = results_.empty() ? nullptr : std::get_if<node::DiskDone>(&results_.back());
   if (done != nullptr && before != nullptr && before->lane == done->lane) {
     before->up_to = done->up_to;
   } else {
     results_.push_back(std::move(result));
   }
-  if (!rung) ring(ready_.get());
+}
+
+/// The loop may run at once, and must not find the mutex locked.
+void FileDisk::wake_loop(std::unique_lock<std::mutex>& lock) {
+  if (std::exchange(has_rung_, true)) return;
+  lock.unlock();
+  ring(ready_.get());
+  lock.lock();
 }
 
 /// The bytes, if the page cache has all of them. Never waits for the disk.

@@ -48,7 +48,7 @@ class FileDisk {
   FileDisk(const FileDisk&) = delete;
   FileDisk& operator=(const FileDisk&) = delete;
 
-  /// Readable while there are results to collect.
+  /// Readable while there are results to collect. The write of a batch waits for its sync.
   [[nodiscard]] int ready_fd() const { return ready_.get(); }
 
   /// Queues `op` until the next kick().
@@ -67,6 +67,7 @@ class FileDisk {
   void run_operations();
   void run_reads();
   void post(DiskResult result);
+  void wake_loop(std::unique_lock<std::mutex>& lock);
   std::optional<ReadResult> read_from_cache(const bitcask::DiskRead& read);
 
   /// A FIFO for few elements: taking the first one moves the others.
@@ -95,6 +96,7 @@ class FileDisk {
   std::condition_variable read_work_;
   // Under mutex_:
   bool stopping_ = false;
+  bool has_rung_ = false;  // since the last collect()
   Histogram sync_latency_;
   Queue<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
   Queue<PendingRead> reads_;

@@ -13,6 +13,11 @@
 namespace snowflk::real {
 namespace {
 
+/// After so many small writes in a row, zeros are written ahead of them in a segment.
+constexpr u64 kSmallWritesMin = 8;
+constexpr u64 kSmallWriteBytes = 8 << 10;
+constexpr u64 kZerosAheadBytes = 64 << 10;
+
 bool write_all(int fd, Bytes bytes, u64 offset) {
   while (!bytes.empty()) {
     const ssize_t wrote = ::pwrite(fd, bytes.data(), bytes.size(), static_cast<off_t>(offset));
@@ -28,10 +33,10 @@ bool write_all(int fd, Bytes bytes, u64 offset) {
   return true;
 }
 
-bool write_zeros(int fd, u64 size) {
+bool write_zeros(int fd, u64 from, u64 end) {
   static constexpr std::array<std::byte, 65536> kZeros{};
-  for (u64 at = 0; at < size; at += kZeros.size()) {
-    const auto piece = std::min<u64>(kZeros.size(), size - at);
+  for (u64 at = from; at < end; at += kZeros.size()) {
+    const auto piece = std::min<u64>(kZeros.size(), end - at);
     if (!write_all(fd, std::span{kZeros}.first(piece), at)) return false;
   }
   return true;
@@ -51,7 +56,7 @@ bool reserve(int fd, u64 size) {
   } while (result != 0 && errno == EINTR);
   if (result == 0) return true;
   // Not every file system can reserve space, but each can write zeros.
-  return errno == EOPNOTSUPP && write_zeros(fd, size);
+  return errno == EOPNOTSUPP && write_zeros(fd, 0, size);
 }
 
 /// Whether the file was unlinked. Asks for no timestamps: that would make the kernel keep finer
@@ -187,8 +192,9 @@ std::optional<FileTable> FileTable::share(bitcask::FileId file) {
 
 bool FileTable::create(const bitcask::Create& create) {
   forget(create);
-  const OpenFile* const file = take(create.file, O_CREAT | O_TRUNC);
+  OpenFile* const file = take(create.file, O_CREAT | O_TRUNC);
   if (file == nullptr) return false;
+  if (create.file.kind == bitcask::FileKind::segment) file->unwritten_end = create.size;
   if (reserve(file->fd->get(), create.size)) return true;
   const int error = errno;
   unlink({.file = create.file});  // A part of a file would only take up space.
@@ -200,7 +206,17 @@ bool FileTable::write(const bitcask::Write& write) {
   OpenFile* const file = take(write.file);
   if (file == nullptr) return false;
   file->unsynced = true;
-  return write_all(file->fd->get(), write.bytes, write.offset);
+  const u64 end = write.offset + write.bytes.size();
+  u64 zeros_end = end;
+  file->small_writes = write.bytes.size() <= kSmallWriteBytes ? file->small_writes + 1 : 0;
+  // The sync of a block that was only reserved must also store the file's map of blocks, and takes
+  // twice as long. With zeros ahead, many small batches share one such sync.
+  if (end > file->unwritten_from && file->small_writes >= kSmallWritesMin) {
+    zeros_end = std::clamp(file->unwritten_end, end, end + kZerosAheadBytes);
+  }
+  file->unwritten_from = std::max(file->unwritten_from, zeros_end);
+  return write_all(file->fd->get(), write.bytes, write.offset) &&
+         write_zeros(file->fd->get(), end, zeros_end);
 }
 
 bool FileTable::sync(const bitcask::Sync& sync) {

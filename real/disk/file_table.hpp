@@ -66,6 +66,10 @@ class FileTable {
     std::shared_ptr<Fd> fd;
     u64 used = 0;  // when, by uses_
     bool unsynced = false;
+    u64 small_writes = 0;  // in a row
+    // These bytes were never written. Only the table that has created a segment knows of any.
+    u64 unwritten_from = 0;
+    u64 unwritten_end = 0;
   };
 
   OpenFile* take(bitcask::FileId file, int flags = 0);

@@ -137,6 +137,8 @@ void InlineDriver::begin_batch_sync() {
   const auto* sync = std::get_if<bitcask::Sync>(&waiting.front().action);
   if (sync == nullptr) return;
   if (auto files = files_.share(sync->file)) {
+    // The disk begins while the thread starts. The sync reports any error of these writes.
+    ::sync_file_range(files->open(sync->file)->get(), 0, 0, SYNC_FILE_RANGE_WRITE);
     batch_sync_.emplace(*std::move(files), std::span{waiting}.first(1));
   }
 }

@@ -9,6 +9,7 @@
 #include <optional>
 #include <thread>
 
+#include "core/base/prng.hpp"
 #include "real/disk/file_disk.hpp"
 #include "tests/catch.hpp"
 
@@ -104,6 +105,42 @@ TEST_CASE("what is written, synced and read back is the same") {
   CHECK(as_text(*read.bytes) == text);
   CHECK(disk.directory.files()->size() == 1);
   CHECK(disk.directory.files()->front().size == 65536);
+}
+
+TEST_CASE("the zeros ahead of small writes change no byte of a segment, nor its size") {
+  constexpr u64 kBlock = 4096;
+  constexpr u64 kBlocks = 100;
+  const Place place;
+  const Directory directory = *Directory::open(place.path, false);
+  Prng random{GENERATE(range(u64{0}, u64{20})), 0, 0};
+  FileTable files{directory, 1};
+  REQUIRE(!files.perform(bitcask::Create{.file = kSegment, .size = kBlocks * kBlock}));
+  std::string expected(kBlocks * kBlock, '\0');
+  for (u64 next = 0; next < kBlocks; ++next) {
+    // A repair writes anywhere, and another file may close this one.
+    const u64 offset = (random.chance({1, 30}) ? random.below(kBlocks) : next) * kBlock;
+    if (random.chance({1, 100})) {
+      REQUIRE(!files.perform(bitcask::Create{.file = kManifest, .size = 1}));
+    }
+    const std::string block(1 + random.below(kBlock), static_cast<char>(1 + next));
+    REQUIRE(!files.perform(
+        bitcask::Write{.file = kSegment, .offset = offset, .bytes = as_bytes(block)}));
+    expected.replace(offset, block.size(), block);
+  }
+  std::vector<std::byte> found(expected.size() + 1);
+  found.resize(read_whole(files.open(kSegment)->get(), found, 0).value());
+  CHECK((as_text(found) == expected));
+}
+
+TEST_CASE("the write and the sync of a batch wake the loop once") {
+  Harness disk;
+  disk.collect_done(disk.submit(bitcask::Create{.file = kSegment, .size = 65536}));
+  const bitcask::Write write{.file = kSegment, .offset = 0, .bytes = as_bytes("batch")};
+  for (int batch = 0; batch < 20; ++batch) {
+    disk.submit(write);
+    CHECK(disk.collect_done(disk.submit(bitcask::Sync{.file = kSegment})).size() == 1);
+  }
+  CHECK(disk.collect_done(disk.submit(write)).size() == 1);  // No sync follows this one.
 }
 
 TEST_CASE("a new file reads as zeros, even if it replaces another one") {
