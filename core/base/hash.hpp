@@ -6,6 +6,7 @@
 
 #include <bit>
 #include <cstring>
+#include <utility>
 
 #include "core/base/types.hpp"
 
@@ -39,13 +40,36 @@ inline u64 load_tail(Bytes bytes) {
   return tail;
 }
 
+/// The steps of hash64().
+class Hasher {
+ public:
+  constexpr Hasher(u64 key, u64 size) : state_(mix64(key + 0x9e3779b97f4a7c15ULL) ^ size) {}
+  constexpr void add(u64 word) { state_ = std::rotl((state_ ^ word) * kFactor, 29); }
+  [[nodiscard]] constexpr u64 finish(u64 tail) const { return mix64((state_ ^ tail) * kFactor); }
+
+ private:
+  static constexpr u64 kFactor = 0x9fb21c651e98df25ULL;
+  u64 state_;
+};
+
 /// A hash of `bytes` under `key`.
 inline u64 hash64(Bytes bytes, u64 key) {
-  u64 state = mix64(key + 0x9e3779b97f4a7c15ULL) ^ bytes.size();
+  Hasher hasher{key, bytes.size()};
   for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) {
-    state = std::rotl((state ^ load_le64(bytes.data() + at)) * 0x9fb21c651e98df25ULL, 29);
+    hasher.add(load_le64(bytes.data() + at));
   }
-  return mix64((state ^ load_tail(bytes)) * 0x9fb21c651e98df25ULL);
+  return hasher.finish(load_tail(bytes));
+}
+
+/// hash64() under two keys. It takes no longer than under one.
+inline std::pair<u64, u64> hash64_twice(Bytes bytes, u64 first_key, u64 second_key) {
+  Hasher first{first_key, bytes.size()};
+  Hasher second{second_key, bytes.size()};
+  for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) {
+    first.add(load_le64(bytes.data() + at));
+    second.add(load_le64(bytes.data() + at));
+  }
+  return {first.finish(load_tail(bytes)), second.finish(load_tail(bytes))};
 }
 
 /// A 128-bit hash of a chain of words: the digest of a run. The order of the words matters.

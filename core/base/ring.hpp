@@ -50,6 +50,11 @@ class Ring {
     first_ = (first_ + 1) & (slots_.size() - 1);
     count_ -= 1;
   }
+  /// The elements before `at` move, so this is quick near the front.
+  void erase(std::size_t at) {
+    for (; at > 0; --at) (*this)[at] = std::move((*this)[at - 1]);
+    pop_front();
+  }
   void clear() {
     for (std::size_t at = 0; at < count_; ++at) release((*this)[at]);
     first_ = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <tuple>
 
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
@@ -114,7 +115,7 @@ void Replica::chain(const EntryHead& head, Bytes payload, Bytes reply) {
   SNOWFLK_ASSERT(head.index == applied_.next());
   applied_ = head.index;
   u64 digest = mix64(digest_ ^ applied_.value);
-  digest = hash64(payload, digest ^ mix64(head.term.value));
+  std::tie(digest, last_hash_) = hash64_twice(payload, digest ^ mix64(head.term.value), 0);
   digest = hash64(computed_, digest);
   digest_ = hash64(reply, digest);
   computed_.clear();

@@ -57,6 +57,8 @@ class Replica {
   }
   /// What the entry that was just applied or skipped has cost.
   [[nodiscard]] u64 last_work() const { return last_work_; }
+  /// hash64(command, 0) of that entry.
+  [[nodiscard]] u64 last_hash() const { return last_hash_; }
 
   /// The last entry applied; zero at first.
   [[nodiscard]] LogIndex applied() const { return applied_; }
@@ -83,10 +85,11 @@ class Replica {
   Sessions sessions_;
   std::vector<std::byte> computed_;  // the values that the entry has computed
   u64 last_work_ = 0;
+  u64 last_hash_ = 0;
   LogIndex applied_;
   u64 digest_ = 0;
-  SNOWFLK_STATE(records_, machine_, sessions_, SNOWFLK_NOT_STATE(computed_, last_work_), applied_,
-                digest_);
+  SNOWFLK_STATE(records_, machine_, sessions_, SNOWFLK_NOT_STATE(computed_, last_work_, last_hash_),
+                applied_, digest_);
 };
 
 }  // namespace snowflk::machine

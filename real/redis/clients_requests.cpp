@@ -53,7 +53,9 @@ bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
 
 void Clients::go_on(Client& client, node::Now now) {
   client.starved = false;
-  if (client.session.user && client.waiting == 0 && client.stream.input.size() >= kPipelineBytes) {
+  // A SET needs its key only when it is applied, and more of them are likely to follow one.
+  if (client.session.user && client.waiting == 0 && client.stream.input.size() >= kPipelineBytes &&
+      client.session.last != "set") {
     target_.expect(client.stream.input.unread());
   }
   while (!client.leaving && client.ending.empty() && !client.awaits_verdict) {

@@ -1,6 +1,7 @@
 #include "core/bitcask/compaction/merges.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -14,6 +15,16 @@ namespace {
 /// A merge writes at most 125 MB a second. It makes up for a short delay, such as a late timer.
 constexpr Duration kTimePerByte{8};
 constexpr Duration kDelayMax = milliseconds(10);
+
+/// In a loop from `next` to `end`, prefetches the keys in groups. key_at(place) gives each.
+template <class KeyAt>
+void prefetch_group(const Records& records, std::size_t next, std::size_t end, KeyAt key_at) {
+  if (next % Records::kPrefetchMax != 0) return;
+  std::array<Bytes, Records::kPrefetchMax> keys{};
+  const std::size_t count = std::min(keys.size(), end - next);
+  for (std::size_t at = 0; at < count; ++at) keys[at] = key_at(next + at);
+  records.prefetch_for_change(std::span{keys}.first(count));
+}
 
 }  // namespace
 
@@ -230,19 +241,26 @@ ReadStatus Merges::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes,
   const Bytes got =
       bytes ? bytes->first(std::min<std::size_t>(bytes->size(), read_.length)) : Bytes{};
   if (step_ == MergeStep::checking) return check(got, store, out);
-  return take(got, records.keydir(), store, out);
+  return take(got, records, store, out);
 }
 
 /// Copies the records that still count.
-ReadStatus Merges::take(Bytes bytes, const Keydir& keys, Store& store, Output out) {
+ReadStatus Merges::take(Bytes bytes, const Records& records, Store& store, Output out) {
   const u64 number = file_.file().number | kMergedBit;
-  for (; next_ < window_end_; ++next_) {
-    Move& move = moves_[next_];
+  const auto bytes_of = [&](const Move& move) {
     const auto location = RecordLocation::unpack(move.from);
     const u64 at = location.offset - read_.offset;
     const Bytes read = at < bytes.size() ? bytes.subspan(at) : Bytes{};
-    const auto record = store.check_record(
-        location, read.first(std::min<std::size_t>(read.size(), location.length)));
+    return read.first(std::min<std::size_t>(read.size(), location.length));
+  };
+  const Keydir& keys = records.keydir();
+  for (; next_ < window_end_; ++next_) {
+    prefetch_group(records, next_, window_end_, [&](std::size_t at) {
+      return peek_record(bytes_of(moves_[at])).value_or(RecordView{}).key;
+    });
+    Move& move = moves_[next_];
+    const auto location = RecordLocation::unpack(move.from);
+    const auto record = store.check_record(location, bytes_of(move));
     if (!record) return missed(location, record.error(), store, out);
     tries_ = {};
     if (keys.find(record->key) != move.from) continue;  // It has another value by now.
@@ -331,11 +349,15 @@ void Merges::name(const Keydir& keys) {
 
 bool Merges::move(Records& records, const NodeBounds& bounds) {
   const std::size_t end = std::min<u64>(moves_.size(), next_ + bounds.moves_per_step_max);
+  const auto key_at = [&](std::size_t at) {
+    return Bytes{keys_}.subspan(moves_[at].key_at, moves_[at].key_bytes);
+  };
   for (; next_ < end; ++next_) {
+    prefetch_group(records, next_, end, key_at);
     const Move& move = moves_[next_];
     if (move.to == 0) continue;
-    records.relocate(Bytes{keys_}.subspan(move.key_at, move.key_bytes),
-                     RecordLocation::unpack(move.from), RecordLocation::unpack(move.to));
+    records.relocate(key_at(next_), RecordLocation::unpack(move.from),
+                     RecordLocation::unpack(move.to));
   }
   if (next_ < moves_.size()) return true;
   if (sizes_) {

@@ -89,7 +89,7 @@ class Merges {
   void start_copying(Store& store, Output out);
   void copy(Instant now, const Store& store, Output out);
   void ask(const Store& store, Output out);
-  ReadStatus take(Bytes bytes, const Keydir& keys, Store& store, Output out);
+  ReadStatus take(Bytes bytes, const Records& records, Store& store, Output out);
   void keep_key(Move& move, Bytes key);
   ReadStatus missed(const RecordLocation& location, ReadFault fault, Store& store, Output out);
   ReadStatus check(Bytes bytes, Store& store, Output out);

@@ -68,14 +68,10 @@ u32 place_mask(u64 segment, u64 offset) {
 
 void mask_records(MutableBytes records, u64 segment, u64 offset) {
   u64 at = 0;
-  while (at + kRecordHeaderBytes <= records.size()) {
+  while (const auto next = peek_record(records.subspan(at))) {
     std::byte* const record = records.data() + at;
-    const u64 key_bytes = load_le<u32>(record + 4);
-    const u64 value_bytes = load_le<u32>(record + 8);
-    const u64 end = at + align_up(kRecordHeaderBytes + key_bytes + value_bytes, kRecordAlign);
-    if (end > records.size()) return;
     store_le<u32>(record, load_le<u32>(record) ^ place_mask(segment, offset + at));
-    at = end;
+    at += next->bytes;
   }
 }
 
@@ -85,18 +81,14 @@ void mask_payload(MutableBytes payload, u64 segment, u64 offset) {
 }
 
 std::expected<RecordView, RecordFault> decode_record(Bytes bytes, u32 mask) {
-  if (bytes.size() < kRecordHeaderBytes) return std::unexpected(RecordFault::too_short);
-  const u64 key_bytes = load_le<u32>(bytes.data() + 4);
-  const u64 value_bytes = load_le<u32>(bytes.data() + 8);
-  const u64 size = align_up(kRecordHeaderBytes + key_bytes + value_bytes, kRecordAlign);
-  if (size > bytes.size()) return std::unexpected(RecordFault::too_short);
+  const auto record = peek_record(bytes);
+  if (!record) return std::unexpected(RecordFault::too_short);
+  const u64 size = record->bytes;
   if (crc32c(bytes.subspan(4, size - 4)) != (load_le<u32>(bytes.data()) ^ mask)) {
     return std::unexpected(RecordFault::checksum);
   }
   if (load_le<u32>(bytes.data() + 12) != 0) return std::unexpected(RecordFault::flags);
-  return RecordView{.key = bytes.subspan(kRecordHeaderBytes, key_bytes),
-                    .value = bytes.subspan(kRecordHeaderBytes + key_bytes, value_bytes),
-                    .bytes = static_cast<u32>(size)};
+  return *record;
 }
 
 RecordLocation RecordLocation::of(u64 segment, u64 offset, u32 bytes) {

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <expected>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -42,6 +43,18 @@ struct RecordView {
   Bytes value;
   u32 bytes = 0;  // what the record takes, padding included
 };
+
+/// The record at the start of `bytes`, unless it ends after them. Its checksum is not checked.
+inline std::optional<RecordView> peek_record(Bytes bytes) {
+  if (bytes.size() < kRecordHeaderBytes) return std::nullopt;
+  const u32 key_bytes = load_le<u32>(bytes.data() + 4);
+  const u32 value_bytes = load_le<u32>(bytes.data() + 8);
+  const u64 size = align_up(u64{kRecordHeaderBytes} + key_bytes + value_bytes, kRecordAlign);
+  if (size > bytes.size()) return std::nullopt;
+  return RecordView{.key = bytes.subspan(kRecordHeaderBytes, key_bytes),
+                    .value = bytes.subspan(kRecordHeaderBytes + key_bytes, value_bytes),
+                    .bytes = static_cast<u32>(size)};
+}
 
 /// The mask for the checksum of the record at `offset` of a segment's file, applied by exclusive
 /// or. Two places have the same mask with a probability of 2^-32.

@@ -22,8 +22,7 @@ u32 Keydir::table_of(u64 hash) const {
   return directory_[hash >> (64 - depth_)];
 }
 
-std::optional<u64> Keydir::find(Bytes key) const {
-  const u64 hash = hash_of(key);
+std::optional<u64> Keydir::find(u64 hash, Bytes key) const {
   return tables_[table_of(hash)].find(hash, key);
 }
 
@@ -49,11 +48,6 @@ std::optional<u64> Keydir::erase(Bytes key) {
   size_ -= 1;
   key_bytes_ -= KeydirTable::stored_bytes(key);
   return before;
-}
-
-void Keydir::prefetch(std::span<const u64> hashes) const {
-  for (const u64 hash : hashes) tables_[table_of(hash)].prefetch_slot(hash);
-  for (const u64 hash : hashes) tables_[table_of(hash)].prefetch_entry(hash);
 }
 
 void Keydir::clear() { *this = Keydir{salt_, table_keys_max_}; }

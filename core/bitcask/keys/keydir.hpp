@@ -22,7 +22,7 @@ class Keydir {
   /// `salt` keys the hash, so that clients cannot choose keys that collide.
   explicit Keydir(u64 salt = 0, u64 table_keys_max = kShippedBounds.table_keys_max);
 
-  [[nodiscard]] std::optional<u64> find(Bytes key) const;
+  [[nodiscard]] std::optional<u64> find(Bytes key) const { return find(hash_of(key), key); }
   /// Returns the previous value. REQUIRES: key.size() <= kKeyBytesMax.
   std::optional<u64> put(Bytes key, u64 value) { return put(hash_of(key), key, value); }
   /// Puts `value` only if the present value is `expected`. Returns whether it did.
@@ -38,8 +38,10 @@ class Keydir {
   /// For many keys at once. Directories with the same salt have the same hashes.
   [[nodiscard]] u64 hash_of(Bytes key) const { return hash64(key, salt_); }
   std::optional<u64> put(u64 hash, Bytes key, u64 value);
-  /// Prefetches the keys with these hashes, so that their cache misses overlap.
-  void prefetch(std::span<const u64> hashes) const;
+  [[nodiscard]] std::optional<u64> find(u64 hash, Bytes key) const;
+  /// See KeydirTable.
+  void prefetch_slot(u64 hash) const { tables_[table_of(hash)].prefetch_slot(hash); }
+  void prefetch_entry(u64 hash) const { tables_[table_of(hash)].prefetch_entry(hash); }
 
   /// The keys lie in so many tables, which can be visited one at a time. A key may meanwhile move
   /// to a later table, and never to an earlier one.

@@ -25,6 +25,15 @@ constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
 /// The hash does not give each table the same number of keys.
 constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
 
+/// memcmp would also load the bytes after a short key, which were not prefetched.
+bool is_same_key(Bytes a, Bytes b) {
+  if (a.size() != b.size()) return false;
+  for (std::size_t at = 0; at + 8 <= a.size(); at += 8) {
+    if (load_le64(a.data() + at) != load_le64(b.data() + at)) return false;
+  }
+  return load_tail(a) == load_tail(b);
+}
+
 }  // namespace
 
 u64 KeydirTable::probe(u64 hash, Bytes key) const {
@@ -32,7 +41,7 @@ u64 KeydirTable::probe(u64 hash, Bytes key) const {
   u64 at = wrapped(hash);
   for (; slots_[at] != kNoEntry; at = wrapped(at + 1)) {
     if (tag_of(slots_[at]) != tag_of(hash)) continue;
-    if (as_text(entry_at(place_in(slots_[at])).key) == as_text(key)) break;
+    if (is_same_key(entry_at(place_in(slots_[at])).key, key)) break;
   }
   return at;
 }

@@ -39,10 +39,32 @@ void Records::prefetch(std::span<const Bytes> keys) const {
   std::array<u64, kPrefetchMax> room{};
   const auto words = std::span{room}.first(keys.size());
   for (std::size_t at = 0; at < keys.size(); ++at) words[at] = keydir_.hash_of(keys[at]);
-  keydir_.prefetch(words);
-  changes_.prefetch(words);
-  for (std::size_t at = 0; at < keys.size(); ++at) words[at] = keydir_.find(keys[at]).value_or(0);
+  for (const u64 hash : words) keydir_.prefetch_slot(hash);
+  for (const u64 hash : words) keydir_.prefetch_entry(hash);
+  for (std::size_t at = 0; at < keys.size(); ++at) {
+    words[at] = keydir_.find(words[at], keys[at]).value_or(0);
+  }
   cache_.prefetch(words);
+}
+
+void Records::prefetch_for_change(std::span<const Bytes> keys) const {
+  SNOWFLK_ASSERT(keys.size() <= kPrefetchMax);
+  std::array<u64, kPrefetchMax> hashes{};
+  for (std::size_t at = 0; at < keys.size(); ++at) hashes[at] = prefetch_slots(keys[at]);
+  for (std::size_t at = 0; at < keys.size(); ++at) prefetch_entries(hashes[at]);
+}
+
+/// A put needs the slots of its key, and then the entries that they name. Returns the key's hash.
+u64 Records::prefetch_slots(Bytes key) const {
+  const u64 hash = keydir_.hash_of(key);
+  keydir_.prefetch_slot(hash);
+  changes_.prefetch_slot(hash);
+  return hash;
+}
+
+void Records::prefetch_entries(u64 hash) const {
+  keydir_.prefetch_entry(hash);
+  changes_.prefetch_entry(hash);
 }
 
 std::optional<Bytes> Records::value_of(Bytes key, const Operands& operands) const {
@@ -64,22 +86,24 @@ bool Records::count_dead(std::optional<u64> slot) {
 }
 
 void Records::put(Bytes key, Bytes value, RecordLocation location) {
-  count_dead(keydir_.put(key, location.pack()));
-  if (tracks_) note(key, location.pack());
+  put_unread(key, location);
   cache_.put(location, value);
 }
 
 Derived Records::put_computed(LogIndex index, u32 sub, Bytes key, Bytes value) {
   const u64 handle = pending_.add(index, sub, key, value);
-  count_dead(keydir_.put(key, kComputed | handle));
-  if (tracks_) note(key, kComputed | handle);
+  put_slot(keydir_.hash_of(key), key, kComputed | handle);
   return Derived{
       .index = index, .sub = sub, .key = pending_.key(handle), .value = pending_.value(handle)};
 }
 
 void Records::put_unread(Bytes key, RecordLocation location) {
-  count_dead(keydir_.put(key, location.pack()));
-  if (tracks_) note(key, location.pack());
+  put_slot(keydir_.hash_of(key), key, location.pack());
+}
+
+void Records::put_slot(u64 hash, Bytes key, u64 slot) {
+  count_dead(keydir_.put(hash, key, slot));
+  if (tracks_) note(hash, key, slot);
 }
 
 void Records::derived_durable(LogIndex index, u32 sub, RecordLocation location) {
@@ -129,21 +153,22 @@ u64 Records::reap(std::size_t table) {
   return expired.size();
 }
 
+// Each key passes three stages: its slots are prefetched, then its entries, and then it is put.
 void BulkPuts::put(u32 offset, u32 length, Bytes key) {
-  keys_[count_] = key;
-  hashes_[count_] = records_.keydir_.hash_of(key);
-  places_[count_] = RecordLocation::of(segment_, offset_ + offset, length).pack();
-  if (++count_ == keys_.size()) flush();
+  if (taken_ - done_ == kUnderWayMax) put_oldest();
+  row(taken_++) = {.key = key,
+                   .hash = records_.prefetch_slots(key),
+                   .place = RecordLocation::of(segment_, offset_ + offset, length).pack()};
+  if (taken_ >= kUnderWayMax / 2) records_.prefetch_entries(row(taken_ - kUnderWayMax / 2).hash);
+}
+
+void BulkPuts::put_oldest() {
+  const Row& oldest = row(done_++);
+  records_.put_slot(oldest.hash, oldest.key, oldest.place);
 }
 
 void BulkPuts::flush() {
-  const auto hashes = std::span{hashes_}.first(std::exchange(count_, 0));
-  records_.keydir_.prefetch(hashes);
-  records_.changes_.prefetch(hashes);
-  for (std::size_t at = 0; at < hashes.size(); ++at) {
-    records_.count_dead(records_.keydir_.put(hashes[at], keys_[at], places_[at]));
-    if (records_.tracks_) records_.note(hashes[at], keys_[at], places_[at]);
-  }
+  while (done_ < taken_) put_oldest();
 }
 
 // ---- Snapshots ---------------------------------------------------------------------------------

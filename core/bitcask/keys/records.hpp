@@ -64,6 +64,8 @@ class Records {
   [[nodiscard]] u64 size() const { return keydir_.size() - deadlines_.expired(); }
   /// Prefetches these keys and their values. REQUIRES: there are at most kPrefetchMax.
   void prefetch(std::span<const Bytes> keys) const;
+  /// The same for what a change of these keys needs.
+  void prefetch_for_change(std::span<const Bytes> keys) const;
   static constexpr std::size_t kPrefetchMax = 32;
 
   /// Points the key at its record in the log. No put changes a deadline.
@@ -142,6 +144,9 @@ class Records {
  private:
   friend class BulkPuts;
   [[nodiscard]] Found resolve(u64 slot) const;
+  [[nodiscard]] u64 prefetch_slots(Bytes key) const;
+  void prefetch_entries(u64 hash) const;
+  void put_slot(u64 hash, Bytes key, u64 slot);
   void note(Bytes key, u64 slot) { note(changes_.hash_of(key), key, slot); }
   void note(u64 hash, Bytes key, u64 slot);
   bool count_dead(std::optional<u64> slot);
@@ -164,7 +169,7 @@ class Records {
                 was_emptied_);
 };
 
-/// Takes the many keys of one command, in groups. Their values stay out of the cache: they would
+/// Takes the many keys of one command. Their values stay out of the cache: they would
 /// push out those that clients read. The keys are borrowed until flush().
 class BulkPuts {
  public:
@@ -176,15 +181,21 @@ class BulkPuts {
   void flush();
 
  private:
-  static constexpr std::size_t kGroupMax = 32;
+  static constexpr std::size_t kUnderWayMax = 16;
+  struct Row {
+    Bytes key;
+    u64 hash = 0;
+    u64 place = 0;
+  };
+  Row& row(std::size_t number) { return rows_[number % kUnderWayMax]; }
+  void put_oldest();
 
   Records& records_;
   u64 segment_;
   u64 offset_;
-  std::size_t count_ = 0;
-  std::array<Bytes, kGroupMax> keys_{};
-  std::array<u64, kGroupMax> hashes_{};
-  std::array<u64, kGroupMax> places_{};
+  std::size_t taken_ = 0;
+  std::size_t done_ = 0;
+  std::array<Row, kUnderWayMax> rows_{};
 };
 
 }  // namespace snowflk::bitcask

@@ -32,6 +32,7 @@ void ValueCache::put(RecordLocation location, Bytes value) {
   if (!value.empty()) std::memcpy(bytes_.data() + head_ + kHeadBytes, value.data(), value.size());
   insert(location.pack(), head_);
   head_ += need;
+  if (wrapped_) prefetch_slot(word_at(tail_));  // The next put is likely to evict it.
 }
 
 /// Evicts values until [head_, head_ + need) is free and within the bound.
@@ -87,10 +88,14 @@ u64 ValueCache::slot_of(u64 location) const {
   }
 }
 
+void ValueCache::prefetch_slot(u64 location) const {
+  if (count_ != 0) prefetch_line(&table_[hash_of(location) & (table_.size() - 1)]);
+}
+
 void ValueCache::prefetch(std::span<const u64> locations) const {
   if (count_ == 0) return;
   const u64 mask = table_.size() - 1;
-  for (const u64 location : locations) prefetch_line(&table_[hash_of(location) & mask]);
+  for (const u64 location : locations) prefetch_slot(location);
   for (const u64 location : locations) {
     const u32 hash = hash_of(location);
     u64 at = hash & mask;

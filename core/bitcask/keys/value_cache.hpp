@@ -25,6 +25,8 @@ class ValueCache {
   void put(RecordLocation location, Bytes value);
   /// Prefetches the values at these packed locations, so that their cache misses overlap.
   void prefetch(std::span<const u64> locations) const;
+  /// Prefetches what a put() at this packed location needs.
+  void prefetch_slot(u64 location) const;
 
   [[nodiscard]] u64 size() const { return count_; }
   [[nodiscard]] u64 bytes_max() const { return bytes_max_; }

@@ -25,8 +25,8 @@ void EntryCache::append(LogIndex index, Bytes payload) {
   }
   SNOWFLK_ASSERT(at.has_value());
   if (!payload.empty()) std::memcpy(bytes_.data() + *at, payload.data(), payload.size());
-  rows_[(first_row_ + count_) % rows_.size()] = {.at = *at,
-                                                 .size = static_cast<u32>(payload.size())};
+  rows_[(first_row_ + count_) & (rows_.size() - 1)] = {.at = *at,
+                                                       .size = static_cast<u32>(payload.size())};
   count_ += 1;
   held_ += payload.size();
   evict();
@@ -57,7 +57,7 @@ void EntryCache::evict() {
 
 void EntryCache::pop_front() {
   held_ -= row(0).size;
-  first_row_ = (first_row_ + 1) % rows_.size();
+  first_row_ = (first_row_ + 1) & (rows_.size() - 1);
   first_index_ += 1;
   count_ -= 1;
 }
@@ -82,7 +82,7 @@ void EntryCache::grow_bytes(u64 size) {
   std::vector<std::byte> larger(std::max(kBytesMin, 2 * bytes_.size() + size));
   u64 at = 0;
   for (u64 nth = 0; nth < count_; ++nth) {
-    Row& moved = rows_[(first_row_ + nth) % rows_.size()];
+    Row& moved = rows_[(first_row_ + nth) & (rows_.size() - 1)];
     if (moved.size != 0) std::memcpy(larger.data() + at, bytes_.data() + moved.at, moved.size);
     moved.at = at;
     at += moved.size;

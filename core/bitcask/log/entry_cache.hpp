@@ -34,7 +34,9 @@ class EntryCache {
     u32 size = 0;
     SNOWFLK_STATE(at, size);
   };
-  [[nodiscard]] const Row& row(u64 nth) const { return rows_[(first_row_ + nth) % rows_.size()]; }
+  [[nodiscard]] const Row& row(u64 nth) const {
+    return rows_[(first_row_ + nth) & (rows_.size() - 1)];
+  }
   void evict();
   void pop_front();
   [[nodiscard]] std::optional<u64> place_for(u64 size) const;
@@ -47,7 +49,7 @@ class EntryCache {
   u64 count_ = 0;
   u64 first_row_ = 0;
   LogIndex durable_;
-  std::vector<Row> rows_;         // a ring
+  std::vector<Row> rows_;         // a ring; its size is a power of two
   std::vector<std::byte> bytes_;  // a ring, in which no payload is split
   SNOWFLK_STATE(budget_, held_, first_index_, count_, first_row_, durable_, rows_, bytes_);
 };

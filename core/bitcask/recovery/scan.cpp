@@ -31,6 +31,7 @@ void SegmentScanner::feed(Bytes bytes, SegmentScan& out) {
   view_ = goes_on ? Bytes{window_} : bytes;
   while (step(out)) {
   }
+  if (end() == header_.bytes) drop_before(end());  // No later byte can complete a batch.
   keep_rest(goes_on);
 }
 

@@ -2,9 +2,9 @@
 #include "core/node/apply/applier.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "core/base/assert.hpp"
-#include "core/base/hash.hpp"
 #include "core/machine/reply.hpp"
 
 namespace snowflk::node {
@@ -14,6 +14,25 @@ std::optional<Replacement> replacement_in(const std::optional<machine::AdminComm
   if (!order || order->kind != machine::AdminCommand::Kind::replace_member) return std::nullopt;
   return Replacement{.member = {static_cast<u32>(order->operands[0])},
                      .directory = static_cast<u64>(order->operands[1])};
+}
+
+constexpr std::size_t kPrefetchedEntries = 16;
+
+/// Most commands put their first record. Their cache misses overlap if all are asked for at once.
+void prefetch_after(LogIndex index, const bitcask::Store& store, const bitcask::Records& records) {
+  std::array<Bytes, kPrefetchedEntries> keys{};
+  std::size_t count = 0;
+  const LogIndex last = std::min(store.durable_index(), index + kPrefetchedEntries);
+  for (LogIndex at = index.next(); at <= last; at = at.next()) {
+    const Bytes payload = store.payload(at).value_or(Bytes{});
+    if (payload.size() < bitcask::kPayloadPrefixBytes) continue;
+    const auto record = bitcask::peek_record(payload.subspan(bitcask::kPayloadPrefixBytes));
+    if (!record) continue;
+    keys[count++] = record->key;
+    const auto place = store.record_location(at, bitcask::kPayloadPrefixBytes, record->bytes);
+    records.cache().prefetch_slot(place.pack());
+  }
+  records.prefetch_for_change(std::span{keys}.first(count));
 }
 
 }  // namespace
@@ -40,11 +59,11 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     ahead_.applied(index);  // A configuration has a payload, which may have been asked for.
     if (entry.kind == raft::EntryKind::configuration) machine::ReplyWriter{reply_}.ok();
     return AppliedEntry{
-        .index = index, .term = entry.term, .payload_hash = hash64(Bytes{}, 0), .reply = reply_};
+        .index = index, .term = entry.term, .payload_hash = replica_.last_hash(), .reply = reply_};
   }
   const auto payload = ahead_.payload(index, last, store, out);
   if (!payload) return std::nullopt;
-  const u64 payload_hash = hash64(*payload, 0);
+  if (index.value % kPrefetchedEntries == 0) prefetch_after(index, store, replica_.records());
   const machine::ApplyStatus ran = apply_command(head, entry.size, *payload, store, out);
   if (ran == machine::ApplyStatus::waits) return std::nullopt;
   if (ran == machine::ApplyStatus::stops) {
@@ -63,7 +82,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
   ahead_.applied(index);
   return AppliedEntry{.index = index,
                       .term = entry.term,
-                      .payload_hash = payload_hash,
+                      .payload_hash = replica_.last_hash(),
                       .reply = reply_,
                       .replacement = replacement_in(order_),
                       .lacked_value = lacked_value};

@@ -87,14 +87,17 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
 u64 Reads::fetched_bytes() const {
   constexpr u64 kBytesMin = 64 << 10;
   u64 bytes = 0;
-  for (const FetchingRead& read : fetching_) bytes += std::max(read.fetch.bytes(), kBytesMin);
+  for (std::size_t at = 0; at < fetching_.size(); ++at) {
+    bytes += std::max(fetching_[at].fetch.bytes(), kBytesMin);
+  }
   return bytes;
 }
 
 std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
                                                 const bitcask::Store& store, bitcask::Output out,
                                                 StepBudget& budget) {
-  for (FetchingRead& fetching : fetching_) {
+  for (std::size_t at = 0; at < fetching_.size(); ++at) {
+    FetchingRead& fetching = fetching_[at];
     if (!budget.may_read()) break;
     if (!std::exchange(fetching.news, false)) continue;
     SNOWFLK_ASSERT(fetching.read.confirmed);
@@ -106,7 +109,7 @@ std::optional<ReadAnswer> Reads::answer_fetched(const machine::Replica& replica,
       continue;
     }
     const Origin origin = fetching.read.origin;
-    fetching_.erase(fetching_.begin() + (&fetching - fetching_.data()));
+    fetching_.erase(at);
     return ReadAnswer{.origin = origin, .reply = reply_};
   }
   return std::nullopt;
@@ -131,7 +134,8 @@ bitcask::ReadStatus Reads::on_read(bitcask::DiskReadId id,
                                    std::expected<Bytes, bitcask::DiskError> bytes,
                                    const bitcask::Store& store, bitcask::Records& records,
                                    bitcask::Output out) {
-  for (FetchingRead& fetching : fetching_) {
+  for (std::size_t at = 0; at < fetching_.size(); ++at) {
+    FetchingRead& fetching = fetching_[at];
     const bitcask::ReadStatus fetched = fetching.fetch.on_read(id, bytes, store, records, out);
     if (fetched == bitcask::ReadStatus::not_mine) continue;
     if (fetched == bitcask::ReadStatus::rot) rotten_ = fetching.fetch.rotten();
@@ -146,16 +150,15 @@ bitcask::ReadStatus Reads::on_read(bitcask::DiskReadId id,
 
 void Reads::forget(ClientId client) {
   waiting_.remove_if([&](const WaitingRead& read) { return read.origin.is_client(client); });
-  std::erase_if(fetching_, [&](const FetchingRead& fetching) {
-    return fetching.read.origin.is_client(client);
-  });
+  fetching_.remove_if(
+      [&](const FetchingRead& fetching) { return fetching.read.origin.is_client(client); });
   if (!gathered()) asked_ = false;
 }
 
 Instant Reads::expiry() const {
   Instant earliest = waiting_.empty() ? kNever : waiting_.front().deadline;
-  for (const FetchingRead& fetching : fetching_) {
-    earliest = std::min(earliest, fetching.read.deadline);
+  for (std::size_t at = 0; at < fetching_.size(); ++at) {
+    earliest = std::min(earliest, fetching_[at].read.deadline);
   }
   return earliest;
 }

@@ -36,6 +36,7 @@ struct FetchingRead {
   Fetch fetch;
   bool news = false;    // a disk read has ended since it was last tried
   bool failed = false;  // the disk cannot read a value
+  void release() { *this = {}; }
   SNOWFLK_STATE(read, fetch, news, failed);
 };
 
@@ -92,7 +93,7 @@ class Reads {
       expired(waiting_.front().origin);
       waiting_.pop_front();
     }
-    std::erase_if(fetching_, [&](const FetchingRead& fetching) {
+    fetching_.remove_if([&](const FetchingRead& fetching) {
       if (fetching.read.deadline > now) return false;
       expired(fetching.read.origin);
       return true;
@@ -113,7 +114,7 @@ class Reads {
   bool answer(Bytes command, const machine::Replica& replica, Fetch& fetch, StepBudget& budget);
 
   Ring<WaitingRead> waiting_;  // in the order they came, so the confirmed ones are in front
-  std::vector<FetchingRead> fetching_;
+  Ring<FetchingRead> fetching_;
   u64 gathering_round_ = 1;
   u64 asked_round_ = 0;
   bool asked_ = false;

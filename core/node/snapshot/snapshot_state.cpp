@@ -101,6 +101,7 @@ std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto) {
   std::vector<raft::TermRun> terms = terms_until(log.compacted(), upto);
   for (LogIndex index = log.first_index(); index <= upto; index = index.next()) {
     const Term term = log.entry(index).term;
+    if (term == log.term_at(upto)) index = upto;  // Most entries are of the last term.
     if (terms.empty() || terms.back().term != term) terms.push_back({.last = {}, .term = term});
     terms.back().last = index;
   }

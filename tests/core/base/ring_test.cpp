@@ -43,6 +43,18 @@ TEST_CASE("a copy of a ring is independent of it") {
   CHECK(ring.front() == 1);
 }
 
+TEST_CASE("a ring keeps the order of the others when one element is erased") {
+  Ring<std::size_t> ring;
+  for (std::size_t value = 0; value < 10; ++value) {
+    ring.push_back(value);
+    if (value < 6) ring.pop_front();  // The last four lie around the end of the array.
+  }
+  const std::size_t erased = GENERATE(0U, 1U, 2U, 3U);
+  ring.erase(erased);
+  REQUIRE(ring.size() == 3);
+  for (std::size_t at = 0; at < 3; ++at) CHECK(ring[at] == (at < erased ? 6 : 7) + at);
+}
+
 TEST_CASE("a ring frees the large buffers of elements that leave it, and keeps the small ones") {
   struct Element {
     std::vector<std::byte> buffer;
