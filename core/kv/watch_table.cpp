@@ -33,7 +33,7 @@ std::pair<u64, u64> take_pair(Bytes& rest) {
 
 void WatchTable::become_exact() {
   if (std::exchange(is_exact_, true)) return;
-  if (has_begun()) horizon_ = {std::ranges::max(slots_) / 2};
+  slots_.for_each([&](std::size_t, u64 mark) { horizon_ = std::max(horizon_, {mark / 2}); });
 }
 
 void WatchTable::note(const ChangedKeys::Row& change) {
@@ -55,12 +55,10 @@ void WatchTable::save(std::vector<std::byte>& out) const {
   if (!has_begun() && !is_exact_) return;
   for (const std::byte byte : as_bytes(is_exact_ ? kExactMagic : kWatchMagic)) out.push_back(byte);
   if (!has_begun()) return;
-  SNOWFLK_ASSERT(slots_.size() == kSlots);
   if (is_exact_) append_pair(horizon_.value, keys_.size(), out);
   keys_.for_each([&](const ChangedKeys::Row& row) { append_pair(row.hash, row.mark, out); });
-  for (std::size_t slot = 0; slot < kSlots; ++slot) {
-    if (slots_[slot] != 0) append_pair(static_cast<u16>(slot), slots_[slot], out);
-  }
+  slots_.for_each(
+      [&](std::size_t slot, u64 mark) { append_pair(static_cast<u16>(slot), mark, out); });
 }
 
 u64 WatchTable::saved_bytes() const {
@@ -68,7 +66,7 @@ u64 WatchTable::saved_bytes() const {
 }
 
 bool WatchTable::load(Bytes saved) {
-  slots_.clear();
+  slots_ = SparseSlots{};
   used_slots_ = 0;
   keys_ = {};
   horizon_ = {};

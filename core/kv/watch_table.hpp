@@ -21,6 +21,7 @@
 #include "core/base/hash.hpp"
 #include "core/base/types.hpp"
 #include "core/kv/changed_keys.hpp"
+#include "core/kv/sparse_slots.hpp"
 
 namespace snowflk::kv {
 
@@ -42,7 +43,9 @@ class WatchTable {
   enum class Changed : u8 { no, maybe, yes };
 
   [[nodiscard]] bool has_begun() const { return !slots_.empty(); }
-  void begin() { slots_.resize(kSlots); }
+  void begin() {
+    if (!has_begun()) slots_ = SparseSlots{kSlots};
+  }
   void set_bound(u64 keys) { keys_max_ = keys; }
   /// From now on, it tells keys apart.
   void become_exact();
@@ -60,7 +63,7 @@ class WatchTable {
  private:
   void note(const ChangedKeys::Row& change);
 
-  std::vector<u64> slots_;
+  SparseSlots slots_;
   u64 used_slots_ = 0;
   bool is_exact_ = false;
   ChangedKeys keys_;

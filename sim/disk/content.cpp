@@ -178,6 +178,7 @@ u8 Content::spoil(Page& page, u8 sectors, Prng& prng, u32 garbage_ppm) {
 
 // The dirty sectors whose bytes differ from those on the platter.
 u8 Content::changed_sectors(const Page& page) {
+  if (page.dirty == 0) return 0;
   std::array<std::byte, kSectorBytes> was{};
   std::array<std::byte, kSectorBytes> is{};
   u8 changed = 0;

@@ -190,8 +190,8 @@ void LinearSearch::set_up(std::span<const u32> members, std::span<const Part> pa
   members_ = members;
   parts_.assign(parts.begin(), parts.end());
   generation_ += 1;
-  configuration_ = Fingerprint{};
-  configuration_.toggle(UINT64_MAX, generation_);
+  configuration_ = {};
+  configuration_.taken.toggle(UINT64_MAX, generation_);
   entries_.assign(1, Entry{});
   calls_.assign(members.size(), kNone);
   returns_.assign(members.size(), kNone);
@@ -270,20 +270,20 @@ void LinearSearch::put_back(u32 member) {
 void LinearSearch::assign(u32 cell, ValueId value) {
   const ValueId before = cells_[cell];
   if (before == value) return;
-  changes_.push_back(Changed{.cell = cell, .before = before});
-  if (before != kAbsent) configuration_.toggle(cell, before);
-  if (value != kAbsent) configuration_.toggle(cell, value);
+  changes_.push_back(Changed{.cell = cell, .before = before, .after = value});
+  if (before != kAbsent) configuration_.cells.toggle(cell, before);
+  if (value != kAbsent) configuration_.cells.toggle(cell, value);
   if (before == kAbsent) present_ += 1;
   if (value == kAbsent) present_ -= 1;
   cells_[cell] = value;
 }
 
 /// Restores the cells to their state after `count` changes, and the configuration of that time.
-void LinearSearch::undo_to(std::size_t count, const Fingerprint& configuration) {
+void LinearSearch::undo_to(std::size_t count, const Configuration& configuration) {
   while (changes_.size() > count) {
-    const auto [cell, before] = changes_.back();
+    const auto [cell, before, after] = changes_.back();
     changes_.pop_back();
-    if (cells_[cell] == kAbsent) present_ += 1;
+    if (after == kAbsent) present_ += 1;
     if (before == kAbsent) present_ -= 1;
     cells_[cell] = before;
   }
@@ -305,7 +305,7 @@ bool LinearSearch::allowed(u32 member) {
     return true;
   }
   if (op.command.key_count() != 1 || op.command.has(Command::kCoversAll)) {
-    return replies_as_recorded(op) || any_reply;
+    return apply_wide(member) || any_reply;
   }
   // The effect of a one-key command depends only on the key's value. A search that comes back to
   // the same value need not build the same texts again.
@@ -321,6 +321,30 @@ bool LinearSearch::allowed(u32 member) {
         .operation = members_[member], .before = before, .after = cells_[cell], .fits = fits};
   }
   return any_reply || effect.fits;
+}
+
+/// Like replies_as_recorded(). A long search comes back to the same values in many orders.
+bool LinearSearch::apply_wide(u32 member) {
+  if (steps_ < kEffectSlots) return replies_as_recorded(operation(member));
+  wide_effects_.resize(kEffectSlots);
+  const Fingerprint before = configuration_.cells;
+  WideEffect& effect = wide_effects_[mix64(before.low + members_[member]) & (kEffectSlots - 1)];
+  if (effect.operation == members_[member] && effect.before == before) {
+    for (const Changed& changed : effect.changes) assign(changed.cell, changed.after);
+    steps_ += effect.steps;
+    return effect.fits;
+  }
+  const std::size_t first = changes_.size();
+  const u64 steps = steps_;
+  const bool fits = replies_as_recorded(operation(member));
+  constexpr std::size_t kChangesMax = 64;  // This bounds the memory of all slots.
+  if (changes_.size() - first > kChangesMax) return fits;
+  effect.operation = members_[member];
+  effect.fits = fits;
+  effect.before = before;
+  effect.steps = steps_ - steps;
+  effect.changes.assign(changes_.begin() + static_cast<std::ptrdiff_t>(first), changes_.end());
+  return fits;
 }
 
 /// Applies the operation to the cells by the model. Returns whether the model gives the recorded
@@ -340,10 +364,12 @@ bool LinearSearch::replies_as_recorded(const LinearOperation& op) {
 /// Remembers the configuration and returns whether it is new. Each bucket has two slots; the older
 /// entry is overwritten.
 bool LinearSearch::first_visit() {
-  const u64 bucket = mix64(configuration_.low) & (memo_.size() - 1) & ~u64{1};
-  if (memo_[bucket] == configuration_ || memo_[bucket + 1] == configuration_) return false;
+  const auto& [cells, taken] = configuration_;
+  const Fingerprint both{.high = cells.high ^ taken.high, .low = cells.low ^ taken.low};
+  const u64 bucket = mix64(both.low) & (memo_.size() - 1) & ~u64{1};
+  if (memo_[bucket] == both || memo_[bucket + 1] == both) return false;
   memo_[bucket + 1] = memo_[bucket];
-  memo_[bucket] = configuration_;
+  memo_[bucket] = both;
   return true;
 }
 
@@ -398,7 +424,7 @@ bool LinearSearch::take(u32 member, u32 round, u32 optional) {
   steps_ += 1;
   const LinearOperation& op = operation(member);
   const std::size_t undo = changes_.size();
-  const Fingerprint before = configuration_;
+  const Configuration before = configuration_;
   if (!allowed(member)) {
     undo_to(undo, before);
     return false;
@@ -408,7 +434,7 @@ bool LinearSearch::take(u32 member, u32 round, u32 optional) {
   if (unchanged && optional != kNone) return false;
   const bool dead = !unchanged && is_dead_end(changes_.back().before);
   const bool is_spent = parts_[member] != Part::repeated;
-  if (is_spent) configuration_.toggle(UINT64_MAX - 1, member);
+  if (is_spent) configuration_.taken.toggle(UINT64_MAX - 1, member);
   if (dead || (round != kRoundReads && !first_visit())) {
     undo_to(undo, before);
     return false;

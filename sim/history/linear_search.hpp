@@ -85,6 +85,10 @@ class LinearSearch {
     void toggle(u64 a, u64 b);
     friend bool operator==(const Fingerprint&, const Fingerprint&) = default;
   };
+  struct Configuration {
+    Fingerprint cells;
+    Fingerprint taken;  // the operations, and the number of the search
+  };
   struct Taken {
     u32 member = 0;
     u32 undo = 0;          // the number of changed cells before it
@@ -92,7 +96,7 @@ class LinearSearch {
     u32 round = 0;         // the round that found it, if it is required
     u64 newest = 0;        // `newest_` before it
     u32 idle = 0;          // optional ones in a row, up to this one, that matter to no call
-    Fingerprint before;    // the configuration without it
+    Configuration before;  // the configuration without it
   };
   /// The position of the search among the calls before the first return. It goes through them in
   /// rounds: first operations that never write, then writes, the likely ones first.
@@ -109,6 +113,7 @@ class LinearSearch {
   struct Changed {
     u32 cell = 0;
     ValueId before = kAbsent;
+    ValueId after = kAbsent;
   };
   /// The effect of a one-key operation on that key's value, from the last time it was tried on it.
   struct Effect {
@@ -116,6 +121,14 @@ class LinearSearch {
     ValueId before = kAbsent;
     ValueId after = kAbsent;
     bool fits = false;  // the reply was the recorded one
+  };
+  /// The same for an operation of any keys, by the values of all cells.
+  struct WideEffect {
+    u32 operation = kNone;
+    bool fits = false;
+    Fingerprint before;
+    u64 steps = 0;
+    std::vector<Changed> changes;
   };
   static constexpr u64 kEffectSlots = 4096;
   /// What furthest() keeps while its searches run.
@@ -145,9 +158,10 @@ class LinearSearch {
   void lift(u32 member);
   void put_back(u32 member);
   [[nodiscard]] bool allowed(u32 member);
+  bool apply_wide(u32 member);
   bool replies_as_recorded(const LinearOperation& op);
   void assign(u32 cell, ValueId value);
-  void undo_to(std::size_t count, const Fingerprint& configuration);
+  void undo_to(std::size_t count, const Configuration& configuration);
   [[nodiscard]] bool first_visit();
   [[nodiscard]] u32 first_return() const;
   [[nodiscard]] u32 due_call(u32 limit) const;
@@ -193,9 +207,10 @@ class LinearSearch {
   RegisterHints hints_;
   std::optional<Trail> trail_;
   std::vector<Fingerprint> memo_;
-  std::vector<Effect> effects_;  // by operation and value; a slot keeps the last one
+  std::vector<Effect> effects_;           // by operation and value; a slot keeps the last one
+  std::vector<WideEffect> wide_effects_;  // likewise; empty until a search is long
   std::string reply_;
-  Fingerprint configuration_;
+  Configuration configuration_;
   u64 present_ = 0;  // cells that hold a value
   u64 newest_ = 0;   // the last invocation of the required operations taken
   u64 generation_ = 0;

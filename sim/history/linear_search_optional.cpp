@@ -107,7 +107,7 @@ void LinearSearch::chain_twins() {
 
 LinearSearch::Waiting LinearSearch::as_next(u32 member) {
   const std::size_t undo = changes_.size();
-  const Fingerprint before = configuration_;
+  const Configuration before = configuration_;
   Waiting waiting{.member = member, .allowed = allowed(member), .result = 0};
   for (std::size_t at = undo; at < changes_.size(); ++at) {
     const u32 cell = changes_[at].cell;

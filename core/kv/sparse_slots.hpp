@@ -1,0 +1,50 @@
+// An array of numbers that are zero at first. It has memory only for the blocks that were written,
+// so that it is quick to copy and to save while few are.
+#pragma once
+
+#include <array>
+#include <vector>
+
+#include "core/base/types.hpp"
+
+namespace snowflk::kv {
+
+/// A copyable value.
+class SparseSlots {
+ public:
+  /// REQUIRES: `count` is a multiple of 32, and at most 2^20.
+  explicit SparseSlots(std::size_t count = 0) : numbers_(count / kBlockSlots) {}
+
+  [[nodiscard]] bool empty() const { return numbers_.empty(); }
+  [[nodiscard]] u64 operator[](std::size_t slot) const {
+    const std::size_t number = numbers_[slot / kBlockSlots];
+    return number == 0 ? 0 : blocks_[number - 1][slot % kBlockSlots];
+  }
+  /// The reference is valid until the next call.
+  u64& operator[](std::size_t slot) {
+    u16& number = numbers_[slot / kBlockSlots];
+    if (number == 0) {
+      blocks_.emplace_back();
+      number = static_cast<u16>(blocks_.size());
+    }
+    return blocks_[number - 1U][slot % kBlockSlots];
+  }
+  /// Calls visit(slot, value) for each slot that is not zero, in ascending order.
+  template <class Visit>
+  void for_each(Visit&& visit) const {
+    for (std::size_t block = 0; block < numbers_.size(); ++block) {
+      if (numbers_[block] == 0) continue;
+      for (std::size_t at = 0; at < kBlockSlots; ++at) {
+        const u64 value = blocks_[numbers_[block] - 1U][at];
+        if (value != 0) visit(block * kBlockSlots + at, value);
+      }
+    }
+  }
+
+ private:
+  static constexpr std::size_t kBlockSlots = 32;
+  std::vector<u16> numbers_;  // of each block: its place in blocks_, from 1; 0: it has none
+  std::vector<std::array<u64, kBlockSlots>> blocks_;
+};
+
+}  // namespace snowflk::kv
