@@ -73,6 +73,7 @@ void Parts::on(const Context& context, const PeerDown& input) {
 }
 
 void Parts::on(const Context& context, const ClientRequest& input) {
+  if (input.more_follow && raft_ && gathers_entries(options_)) replicator_.gather();
   requests_.on_request(lend(context), input);
 }
 

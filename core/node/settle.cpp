@@ -38,6 +38,10 @@ void Parts::settle(const Context& context, bool ran) {
   if (installer_.is_installing() && phase_ != Phase::stopped) install(context);
   if (phase_ != Phase::running) return;
   const Requests::Lent lent = lend(context);
+  if (replicator_.end_gathering()) {
+    raft_->send_proposals(replicator_.raft_output());
+    handle_raft_output(context);
+  }
   membership_.allow_leases(context, *raft_);
   watch_transferee(context);
   do {

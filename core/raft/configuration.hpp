@@ -60,6 +60,8 @@ class Configuration {
 
   /// The place of `node` in members(); their number if it is none.
   [[nodiscard]] std::size_t position(NodeId node) const {
+    const std::size_t guess = node.value - 1;  // In most clusters the ids are 1, 2, 3 and so on.
+    if (guess < ids_.size() && ids_[guess] == node) return guess;
     return static_cast<std::size_t>(std::ranges::find(ids_, node) - ids_.begin());
   }
   /// Null: `node` is no member.

@@ -89,12 +89,23 @@ Instant Raft::deadline() const {
 }
 
 std::optional<LogIndex> Raft::propose(Instant now, EntryKind kind, u32 size, Output& out) {
+  const auto index = propose_unsent(now, kind, size, out);
+  if (index) send_proposals(out);
+  return index;
+}
+
+std::optional<LogIndex> Raft::propose_unsent(Instant now, EntryKind kind, u32 size, Output& out) {
   SNOWFLK_MAYBE(now >= heartbeat_deadline_);
   SNOWFLK_ASSERT(kind != EntryKind::configuration);
   if (role_ != Role::leader || !transferee_.nobody()) return std::nullopt;
-  append_as_leader(kind, size, out);
-  replicate_to_all(out);
+  append_unacknowledged(kind, size, out);
   return log_.last_index();
+}
+
+void Raft::send_proposals(Output& out) {
+  if (role_ != Role::leader) return;
+  acknowledge_own_log(out);
+  replicate_to_all(out);
 }
 
 void Raft::step_down(Instant now, StepDownReason reason, Output& out) {
@@ -147,10 +158,7 @@ void Raft::send(NodeId to, Gate gate, const Message& message, Output& out) {
 }
 
 std::size_t Raft::position(NodeId member) const {
-  // In most clusters the ids are 1, 2, 3 and so on.
-  const std::vector<NodeId>& ids = configuration().ids();
-  std::size_t at = member.value - 1;
-  if (at >= ids.size() || ids[at] != member) at = configuration().position(member);
+  const std::size_t at = configuration().position(member);
   SNOWFLK_ASSERT(at < progress_.size());
   return at;
 }

@@ -97,6 +97,10 @@ class Raft {
   /// Appends an entry to the leader's log and starts to replicate it. Nothing if the server
   /// does not lead, or hands over. REQUIRES: `kind` is not `configuration`.
   std::optional<LogIndex> propose(Instant now, EntryKind kind, u32 size, Output& out);
+  /// The same in two steps, so that many entries share their messages, also that to the leader
+  /// itself.
+  std::optional<LogIndex> propose_unsent(Instant now, EntryKind kind, u32 size, Output& out);
+  void send_proposals(Output& out);
   /// Asks for the index that `read` must wait for to be linearizable. The answer is in this or a
   /// later Output. False: no leader is known. On a leader an answer always comes; it is unconfirmed
   /// if the server stops leading first. On a follower the request or the reply may be lost: then
@@ -268,6 +272,8 @@ class Raft {
   void on(Instant now, NodeId from, const AppendEntriesReply& m, Output& out);
   void on_refusal(Progress& progress, const AppendEntriesReply& m);
   void append_as_leader(EntryKind kind, u32 size, Output& out);
+  void append_unacknowledged(EntryKind kind, u32 size, Output& out);
+  void acknowledge_own_log(Output& out);
   void replicate(NodeId to, Output& out);
   void replicate_to_all(Output& out);
   void send_entries(NodeId to, Progress& progress, Output& out);

@@ -111,7 +111,7 @@ void Raft::on(Instant now, NodeId from, const ReadRoundReply& m, Output& out) {
 }
 
 void Raft::answer_confirmed_reads(Output& out) {
-  if (role_ != Role::leader) return;
+  if (role_ != Role::leader || pending_reads_.empty()) return;
   release_reads(confirmed_round(), out);
   if (!read_round_wanted_ || confirmed_round() < read_round_) return;
   start_read_round(out);

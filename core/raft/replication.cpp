@@ -7,13 +7,21 @@
 namespace snowflk::raft {
 
 void Raft::append_as_leader(EntryKind kind, u32 size, Output& out) {
+  append_unacknowledged(kind, size, out);
+  acknowledge_own_log(out);
+}
+
+void Raft::append_unacknowledged(EntryKind kind, u32 size, Output& out) {
   SNOWFLK_ASSERT(role_ == Role::leader);
   // "If command received from client: append entry to local log"
   log_.append(EntryInfo{.term = hard_state_.current_term, .size = size, .kind = kind});
   uncommitted_bytes_ += size;
   out.events.emplace_back(EntriesAppended{
       .first = log_.last_index(), .count = 1, .last_term = hard_state_.current_term});
-  // A leader acknowledges its own entries: its match index advances once the entry is durable here.
+}
+
+/// A leader's own match index advances once its entries are durable here.
+void Raft::acknowledge_own_log(Output& out) {
   send(options_.self, Gate::durable,
        AppendEntriesReply{.term = hard_state_.current_term,
                           .success = true,

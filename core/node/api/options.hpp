@@ -92,6 +92,9 @@ constexpr bool audits(const Options& options) { return options.version >= wire::
 /// and as the target of a transfer.
 constexpr bool checks_presence(const Options& options) { return options.version >= 6; }
 
+/// Whether the node's version sends the entries of requests that come together in one message.
+constexpr bool gathers_entries(const Options& options) { return options.version >= 6; }
+
 /// The metadata format that makes programs older than `version` refuse a directory. The first
 /// versions shared one format.
 constexpr u16 meta_format_of(u16 version) {

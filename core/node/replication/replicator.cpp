@@ -99,9 +99,11 @@ void Replicator::on_append_entries(Instant now, raft::Raft& raft, const Membersh
 LogIndex Replicator::propose(const Context& context, raft::Raft& raft, Membership& membership,
                              raft::EntryKind kind, Bytes payload) {
   SNOWFLK_ASSERT(context.leads());
-  const auto index =
-      raft.propose(context.now, kind, static_cast<u32>(payload.size()), raft_output_);
+  const auto size = static_cast<u32>(payload.size());
+  const auto index = gathers_ ? raft.propose_unsent(context.now, kind, size, raft_output_)
+                              : raft.propose(context.now, kind, size, raft_output_);
   SNOWFLK_ASSERT(index.has_value());
+  has_unsent_ = gathers_;
   context.store.append(*index, context.term(), static_cast<u8>(kind),
                        clock_.stamp(context, membership.versions()), payload);
   membership.note_entry(context.store, *index, kind);

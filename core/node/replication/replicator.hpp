@@ -2,6 +2,7 @@
 #pragma once
 
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "core/node/membership/membership.hpp"
@@ -37,6 +38,14 @@ class Replicator {
   /// Appends an entry, and returns its index. REQUIRES: the node leads.
   LogIndex propose(const Context& context, raft::Raft& raft, Membership& membership,
                    raft::EntryKind kind, Bytes payload);
+  /// From now on, proposals are not sent. Otherwise the first few of many would each take one of
+  /// the messages that may be in flight, and the others would wait for a follower's sync.
+  void gather() { gathers_ = true; }
+  /// Ends that. Returns whether Raft has proposals to send.
+  [[nodiscard]] bool end_gathering() {
+    gathers_ = false;
+    return std::exchange(has_unsent_, false);
+  }
 
   /// Whether a message has waited for changes that are durable now.
   [[nodiscard]] bool has_durable_message(const bitcask::Store& store) const {
@@ -70,12 +79,14 @@ class Replicator {
   LogClock clock_;
   DurabilityGate gate_;
   PendingSends pending_sends_;
+  bool gathers_ = false;
+  bool has_unsent_ = false;
   // These are reused from call to call.
   raft::Output raft_output_;
   decltype(raft::Output::reads) reads_;
   std::vector<raft::EntryInfo> entry_infos_;
   std::vector<wire::Entry> entries_;
-  SNOWFLK_STATE(stored_hard_state_, clock_, gate_, pending_sends_,
+  SNOWFLK_STATE(stored_hard_state_, clock_, gate_, pending_sends_, gathers_, has_unsent_,
                 SNOWFLK_NOT_STATE(raft_output_, reads_, entry_infos_, entries_));
 };
 
