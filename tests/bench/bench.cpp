@@ -3,6 +3,8 @@
 
 #include <ctime>
 
+#include <fmt/format.h>
+
 namespace snowflk::bench {
 namespace {
 
@@ -51,6 +53,12 @@ std::vector<double> cpu_nanoseconds_each(const std::vector<std::function<void()>
     medians.push_back(times[times.size() / 2]);
   }
   return medians;
+}
+
+std::string paired_ratio(std::vector<double> ours, const std::vector<double>& theirs) {
+  for (std::size_t round = 0; round < ours.size(); ++round) ours[round] /= theirs.at(round);
+  const auto [least, most] = std::ranges::minmax(ours);
+  return fmt::format("{:.2f} ({:.2f}-{:.2f})", median(ours), least, most);
 }
 
 }  // namespace snowflk::bench

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -33,6 +34,9 @@ inline double median(std::vector<double> values) {
   std::ranges::sort(values);
   return values[values.size() / 2];
 }
+
+/// The median of the ratios of each round, with the least and the most: "1.20 (1.11-1.32)".
+std::string paired_ratio(std::vector<double> ours, const std::vector<double>& theirs);
 
 /// CPU seconds of this process so far.
 double cpu_seconds();

@@ -81,9 +81,9 @@ void compare(const char* what, u64 proposal_every, u32 clients, Duration think) 
     return;
   }
   std::printf("  %s libraft_events_per_s=%.0f events_per_proposal=%" PRIu64
-              " ratio_to_libraft=%.2f protocol_ratio_to_libraft=%.2f\n",
-              what, median(theirs), proposal_every, median(mine) / median(theirs),
-              median(protocol) / median(theirs));
+              " ratio_to_libraft=%s protocol_ratio_to_libraft=%s\n",
+              what, median(theirs), proposal_every, paired_ratio(mine, theirs).c_str(),
+              paired_ratio(protocol, theirs).c_str());
   std::fflush(stdout);
 }
 

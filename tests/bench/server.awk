@@ -6,7 +6,13 @@ function median(table, key, peer,    sorted, i, j, value) {
     for (j = i; j > 1 && sorted[j - 1] > value; --j) sorted[j] = sorted[j - 1]
     sorted[j] = value
   }
+  least = sorted[1]
+  most = sorted[i - 1]
   return sorted[int(i / 2)]
+}
+function print_ratio(name, table, key, peer,    middle) {
+  middle = median(table, key, peer)
+  if (key != peer) printf " %s=%.2f (%.2f-%.2f)", name, middle, least, most
 }
 function x_of(value) { return 60 + 135 * (log(value) / log(10) - 2) }
 function y_of(value) { return 280 - 60 * log(value) / log(10) }
@@ -21,7 +27,8 @@ function draw(    colours, i, value) {
     label(x_of(value) - 15, 358, value, "black")
     label(20, y_of(value / 1e3) + 4, value / 1e3, "black")
   }
-  label(20, 22, "p99 in ms, with 1 client, 50 clients, and 50 pipelines of 16", "black")
+  label(20, 22, "p99 in ms, with 1 client, " clients " clients, and as many pipelines of 16",
+    "black")
   label(280, 380, "writes a second", "black")
   split("#b22 #27b #171 #a60 #849 #555", colours)
   for (i = 1; i in names; ++i) {
@@ -46,14 +53,16 @@ END {
     key = keys[at]
     split(key, word)
     shape = substr(key, length(word[1]) + 1)
-    printf "%-38s per_s=%-7d p99_ms=%-7.2f cpu_us=%-6.1f x_redis=%.2f", key, median(rate, key),
-      median(p99, key), median(cpu, key), median(rate, key, "redis" shape)
+    printf "%-38s per_s=%-7d p99_ms=%-7.2f cpu_us=%-6.1f", key, median(rate, key),
+      median(p99, key), median(cpu, key)
+    print_ratio("x_redis", rate, key, "redis" shape)
+    print_ratio("cpu_x_redis", cpu, key, "redis" shape)
     if (word[2] == "set") {
-      printf " x_etcd=%.1f", median(rate, key, "etcd_3" shape)
+      print_ratio("x_etcd", rate, key, "etcd_3" shape)
       points[word[1]] = points[word[1]] x_of(median(rate, key)) "," y_of(median(p99, key)) " "
     }
     if (sub(/^snowflk/, "other", word[1]) && (word[1] in seen)) {
-      printf " x_other=%.2f", median(rate, key, word[1] shape)
+      print_ratio("x_other", rate, key, word[1] shape)
     }
     print ""
   }

@@ -6,15 +6,18 @@
 #   OTHER   another build of snowflk, which is measured in the same run
 #
 # All servers run on the loopback, with their data in TMPDIR, and take turns for ROUNDS rounds [5].
-# Each figure is a median, and each ratio the median of the rounds' ratios. cpu_us is the leader's
-# processor time for a command. Values have 64 bytes. redis-benchmark uses 100,000 keys, and h2load
-# puts one key of etcd by gRPC.
+# Each figure is a median. Each ratio is the median of the rounds' ratios, with the least and the
+# most. cpu_us is the leader's processor time for a command. Values have 64 bytes. There are one or
+# CLIENTS clients [50]. redis-benchmark uses KEYS keys [100000], and h2load puts one key of etcd by
+# gRPC.
 set -euo pipefail
 export LC_ALL=C
 plot=$(realpath "${1:?usage: server.sh PLOT SNOWFLK [OTHER]}")
 here=$(dirname "$(readlink -f "$0")")
 snowflk=$(realpath "${2:?}")
 other=${3:+$(realpath "$3")}
+clients=${CLIENTS:-50}
+keys=${KEYS:-100000}
 scratch=$(mktemp -d)
 pids=()
 trap '{ kill -9 "${pids[@]}" || true; wait; } 2>/dev/null; rm -rf "$scratch"' EXIT
@@ -78,7 +81,7 @@ start_etcd() {
 
 # These two take SERVER COMMAND CLIENTS PIPELINE COUNT, and print the rate and the p99 in ms.
 load_redis() {
-  redis-benchmark -h "$host" -p "${port[$1]}" -t "$2" -c "$3" -P "$4" -n "$5" -r 100000 -d 64 \
+  redis-benchmark -h "$host" -p "${port[$1]}" -t "$2" -c "$3" -P "$4" -n "$5" -r "$keys" -d 64 \
     --csv | awk -F '"' 'NR == 2 { print $4, $14 }'
 }
 load_etcd() {
@@ -91,6 +94,12 @@ load_etcd() {
   (($(etcd_metric "${port[$1]}" etcd_mvcc_put_total) == before + $5)) ||
     { echo "bench: etcd has refused writes" >&2; exit 2; }
   echo "$rate" "$(sort -n -k 3 times | awk -v at=$(($5 * 99 / 100)) 'NR == at { print $3 / 1e3 }')"
+}
+
+fill() {  # fill SERVER: sets each key that redis-benchmark may draw
+  awk -v keys="$keys" 'BEGIN { for (key = 0; key < keys; ++key) {
+    printf "*3\r\n$3\r\nSET\r\n$16\r\nkey:%012d\r\n$64\r\n%064d\r\n", key, 0 } }' |
+    redis-cli -h "$host" -p "${port[$1]}" --pipe >/dev/null
 }
 
 ticks() { awk '{ print $14 + $15 }' "/proc/${leader[$1]}/stat"; }
@@ -110,13 +119,16 @@ for nodes in 1 3; do
   start_snowflk snowflk_$nodes "$snowflk" $nodes
   [ -z "$other" ] || start_snowflk other_$nodes "$other" $nodes
 done
-for server in "${servers[@]}"; do load_redis "$server" set 50 16 400000 >/dev/null; done
+for server in "${servers[@]}"; do
+  fill "$server"
+  load_redis "$server" set 50 16 400000 >/dev/null
+done
 start_etcd
-for shape in 'set 1 1 2000' 'set 50 1 24000' 'set 50 16 192000' \
-  'get 1 1 8000' 'get 50 1 40000' 'get 50 16 400000'; do
+for shape in 'set 1 1 2000' "set $clients 1 24000" "set $clients 16 192000" \
+  'get 1 1 8000' "get $clients 1 40000" "get $clients 16 400000"; do
   for _ in $(seq "${ROUNDS:-5}"); do
     # shellcheck disable=SC2086  # four words
     for server in "${servers[@]}"; do measure "$server" $shape; done
   done
 done >figures
-awk -v plot="$plot" -f "$here/server.awk" figures
+awk -v plot="$plot" -v clients="$clients" -f "$here/server.awk" figures

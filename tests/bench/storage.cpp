@@ -107,9 +107,10 @@ Rates print_rates(std::string_view what, const std::vector<Measured>& all) {
   fmt::print("  {:<23} {:>9.0f} /s; ratio to", what, ours);
   for (const Measured& each : all) {
     if (!each.rates.contains(what)) continue;
-    const double rate =
-        rates.stores.emplace_back(each.kind.name, median(each.rates.at(what))).second;
-    if (&each != all.data()) fmt::print(" {}={:.2f}", each.kind.name, ours / rate);
+    rates.stores.emplace_back(each.kind.name, median(each.rates.at(what)));
+    if (&each == all.data()) continue;
+    fmt::print(" {}={}", each.kind.name,
+               paired_ratio(all.front().rates.at(what), each.rates.at(what)));
   }
   fmt::print("\n");
   return rates;
