@@ -221,6 +221,7 @@ StepView World::view(const StepRecord& record) const {
   view.applied = node.applied_index();
   view.began_anew = at.began_anew;
   view.rolled_back = at.rolled_back;
+  view.lost_directory = at.wiped || at.lost_id;
   view.any_diverged = !view.events.empty() && std::ranges::any_of(lives_.hosts(), &Host::diverged);
   view.disk_harmed = at.disk.was_harmed();
   view.disk_reads = at.disk.is_reading();

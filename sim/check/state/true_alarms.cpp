@@ -1,6 +1,7 @@
 #include "sim/check/state/true_alarms.hpp"
 
 #include "core/base/describe.hpp"
+#include "sim/base/frames_seen.hpp"
 #include "sim/world/nodes/host.hpp"
 
 namespace snowflk::sim {
@@ -10,6 +11,20 @@ bool votes_alone_with_learners(const StepView& view) {
   if (view.raft == nullptr) return false;
   const raft::Configuration& members = view.raft->configuration();
   return members.is_only_voter(view.node) && members.ids().size() > 1;
+}
+
+/// A leader may not know yet that a directory is lost, so an operator can still admit that one. The
+/// node is then told that its present directory has been replaced.
+bool may_be_replaced(const StepView& view) {
+  const auto kind = peek_kind(view.heard);
+  return view.lost_directory &&
+         (kind == wire::kKindOf<wire::Directories> || kind == wire::kKindOf<wire::Introduction>);
+}
+
+/// A node that runs checks the copies of its hints, also in the step in which it leaves Raft.
+bool has_not_run(const StepView& view) {
+  return view.log == nullptr && view.halt.empty() &&
+         (view.state == nullptr || !view.state->is_installing());
 }
 
 }  // namespace
@@ -25,7 +40,7 @@ Finding TrueAlarms::observe(const StepView& view) {
                                             std::to_string(event.index.value);
                                   },
                                   [&](const node::OlderCopy&) {
-                                    if (view.rolled_back) return;
+                                    if (view.rolled_back || may_be_replaced(view)) return;
                                     claim = "that its directory is an older copy";
                                   },
                                   [&](const bitcask::RotFound& event) {
@@ -38,7 +53,7 @@ Finding TrueAlarms::observe(const StepView& view) {
                                   },
                                   [](const auto&) {}});
   for (const bitcask::DiskRead& read : view.reads) {
-    const bool falls_back = read.file.kind == bitcask::FileKind::hint_copy && view.log == nullptr;
+    const bool falls_back = read.file.kind == bitcask::FileKind::hint_copy && has_not_run(view);
     if (falls_back && !may_find_damage) claim = "that it needs the copy of a hint";
   }
   if (claim.empty()) return std::nullopt;

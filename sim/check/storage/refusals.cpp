@@ -60,6 +60,16 @@ bool stops_for_a_value(const node::Node& node) {
          node.store().rot()->bytes != 0;
 }
 
+/// A survey removes a merged file that no snapshot lists yet, and with it the damage that the node
+/// has named. Returns that survey, or null.
+const bitcask::Survey* survey_after_removal(const Host& host) {
+  const bitcask::Store& store = host.node.whole().store();
+  const bitcask::Rot* rot = store.rot();
+  const bool is_removed = rot != nullptr && rot->rule == bitcask::rules::kReadBack &&
+                          rot->file.kind == FileKind::merged && !host.disk.has(rot->file);
+  return is_removed ? store.survey() : nullptr;
+}
+
 std::string phrase(const DiskDamage& damage) {
   const bool of_all = damage.kind == DamageKind::wiped || damage.kind == DamageKind::rolled_back ||
                       damage.kind == DamageKind::dropped;
@@ -98,7 +108,11 @@ std::vector<DiskDamage> excuses(const World& world, NodeId node) {
   }
   if (stops_for_a_value(host.node.whole())) return {};
   std::vector<DiskDamage> damages = host.disk.damages();
+  const bitcask::Survey* survey = survey_after_removal(host);
   std::erase_if(damages, [&](const DiskDamage& damage) {
+    if (survey != nullptr && !survey->log_is_intact && damage.file.kind == FileKind::segment) {
+      return false;
+    }
     const bool took_id = host.lost_id && rot == nullptr && damage.file.kind == FileKind::ids;
     return !took_id && !explains(damage, rot, host.disk);
   });
@@ -114,6 +128,9 @@ Finding unexcused_refusal(const World& world, bool states_may_differ) {
   for (u32 id = 1; id <= world.size(); ++id) {
     if (!refuses(world, NodeId{id}) || !excuses(world, NodeId{id}).empty()) continue;
     const bitcask::Rot* rot = world.node(NodeId{id}).store().rot();
+    // With an intact log it starts again soon, or the check of convergence fails.
+    const bitcask::Survey* survey = survey_after_removal(world.host(NodeId{id}));
+    if (survey != nullptr && survey->log_is_intact) continue;
     if (is_outvoted(world, NodeId{id}) && states_may_differ) continue;
     return Violation{
         .property = "refusal_without_rot",
