@@ -27,12 +27,12 @@ function draw(    colours, i, value) {
     label(x_of(value) - 15, 358, value, "black")
     label(20, y_of(value / 1e3) + 4, value / 1e3, "black")
   }
-  label(20, 22, "p99 in ms, with 1 client, " clients " clients, and as many pipelines of 16",
+  label(20, 22, "p99 in ms, with 1 client, " clients " clients, and " clients " pipelines",
     "black")
   label(280, 380, "writes a second", "black")
   split("#b22 #27b #171 #a60 #849 #555", colours)
   for (i = 1; i in names; ++i) {
-    printf "<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>\n",
+    printf "<polyline points='%s'\n fill='none' stroke='%s' stroke-width='2'/>\n",
       points[names[i]], colours[i] > plot
     label(620, 30 + 20 * i, names[i], colours[i])
   }
