@@ -38,10 +38,7 @@ void Parts::settle(const Context& context, bool ran) {
   if (installer_.is_installing() && phase_ != Phase::stopped) install(context);
   if (phase_ != Phase::running) return;
   const Requests::Lent lent = lend(context);
-  if (replicator_.end_gathering()) {
-    raft_->send_proposals(replicator_.raft_output());
-    handle_raft_output(context);
-  }
+  send_gathered(context);
   membership_.allow_leases(context, *raft_);
   watch_transferee(context);
   do {
@@ -72,6 +69,12 @@ void Parts::settle(const Context& context, bool ran) {
   }
   auditor_.go_on(context, membership_);
   if (stopping_ && ran) leave_if_stopping(context);
+}
+
+void Parts::send_gathered(const Context& context) {
+  if (!replicator_.end_gathering()) return;
+  raft_->send_proposals(replicator_.raft_output());
+  handle_raft_output(context);
 }
 
 /// Room, snapshots, merges and installs. A received snapshot makes the node start again.
