@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { axe, drawn, folder, open, ready, scenario, skip, snowflk } from './support.mjs';
+import { axe, folder, open, ready, scenario, skip, snowflk } from './support.mjs';
 
 async function pageOf(t, ...run) {
   snowflk('sim', 'run', ...run, '--page', 'run.html');
@@ -141,8 +141,8 @@ test(
     assert.equal(await page.locator('#ring .lost').count(), 0);
     for (const key of ['m', 'Tab', 'Enter']) await page.keyboard.press(key);
     assert.match(await page.innerText('#menu'), /says\s+.*term 1.*under way/s);
-    for (const key of ['Escape', '[']) await page.keyboard.press(key);
-    await drawn(page);
+    // The second key comes before the next frame, while the closed menu still has the focus.
+    await Promise.all(['Escape', '['].map((key) => page.keyboard.press(key)));
     assert.equal(await page.innerText('#note'), 'Anführer (§5.2)');
   },
 );

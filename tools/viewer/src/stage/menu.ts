@@ -35,7 +35,10 @@ export class Menu {
 
   constructor() {
     // The keys of the page are not meant while a menu is open. The browser handles Escape.
-    this.place.addEventListener('keydown', (event) => event.stopPropagation());
+    // A closed menu can keep the focus until the next frame.
+    this.place.addEventListener('keydown', (event) => {
+      if (this.isOpen) event.stopPropagation();
+    });
   }
 
   get isOpen(): boolean {
