@@ -51,8 +51,8 @@ struct Furthest {
 /// Runs one search after another in the same memory.
 class LinearSearch {
  public:
-  /// `memo_slots`: how many configurations are remembered, a power of two, 16 bytes each.
-  LinearSearch(LinearProblem& problem, u64 memo_slots);
+  /// `memo_slots_max`: how many configurations can be remembered, a power of two, 16 bytes each.
+  LinearSearch(LinearProblem& problem, u64 memo_slots_max);
 
   /// Looks for an order of `members` (in the order of invocation), each treated as `parts` says.
   /// The result is undecided if the search without bounds takes `steps_max` steps. Up to four
@@ -131,6 +131,7 @@ class LinearSearch {
     std::vector<Changed> changes;
   };
   static constexpr u64 kEffectSlots = 4096;
+  static constexpr u64 kMemoSlotsFirst = 1024;
   /// What furthest() keeps while its searches run.
   struct Trail {
     Furthest best;
@@ -163,6 +164,7 @@ class LinearSearch {
   void assign(u32 cell, ValueId value);
   void undo_to(std::size_t count, const Configuration& configuration);
   [[nodiscard]] bool first_visit();
+  bool remember(Fingerprint configuration);
   [[nodiscard]] u32 first_return() const;
   [[nodiscard]] u32 due_call(u32 limit) const;
   [[nodiscard]] u32 round_of(u32 entry, u32 due, u32 limit) const;
@@ -206,6 +208,8 @@ class LinearSearch {
   bool all_near_ = false;  // a waiting call uses all keys
   RegisterHints hints_;
   std::optional<Trail> trail_;
+  u64 memo_slots_max_;
+  u64 visited_ = 0;  // configurations that this search has put into memo_
   std::vector<Fingerprint> memo_;
   std::vector<Effect> effects_;           // by operation and value; a slot keeps the last one
   std::vector<WideEffect> wide_effects_;  // likewise; empty until a search is long

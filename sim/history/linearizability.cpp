@@ -1,7 +1,6 @@
 #include "sim/history/linearizability.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <numeric>
 
 #include "sim/history/linear_explain.hpp"
@@ -10,15 +9,6 @@
 
 namespace snowflk::sim {
 namespace {
-
-/// Memory grows with the history: most histories are small, and a campaign judges millions of them.
-/// A hard one of 250 operations took 36 thousand steps with this factor, and 27 times as many with
-/// a sixteenth of it.
-u64 memo_slots(const LinearProblem& problem, const LinearLimits& limits) {
-  SNOWFLK_ASSERT(std::has_single_bit(limits.memo_slots_max));
-  const u64 wanted = std::bit_ceil(std::max<u64>(problem.operations.size() * 32, 64));
-  return std::min(wanted, limits.memo_slots_max);
-}
 
 std::vector<Part> parts_of(const LinearProblem& problem, std::span<const u32> members) {
   std::vector<Part> parts;
@@ -107,7 +97,7 @@ LinearVerdict judge_linearizable(const History& history, const LinearLimits& lim
   const std::optional<MergedCalls> merged = merge_calls(history);
   const History& plain = merged ? merged->history : history;
   LinearProblem problem = make_linear_problem(plain);
-  LinearSearch search{problem, memo_slots(problem, limits)};
+  LinearSearch search{problem, limits.memo_slots_max};
   LinearVerdict verdict;
   verdict.partitions = problem.partition_count();
   verdict.skipped = problem.skipped;
@@ -157,7 +147,7 @@ u64 patience_for(bool is_named, const LinearVerdict& verdict, const LinearLimits
 std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict& verdict,
                                      const LinearLimits& limits) {
   LinearProblem problem = make_linear_problem(history);
-  LinearSearch search{problem, memo_slots(problem, limits)};
+  LinearSearch search{problem, limits.memo_slots_max};
   u64 named_until = 0;  // No order gets past all operations that the verdict names.
   for (const OperationId id : verdict.operations) {
     const u64 returned = history.operation(id).returned_event;

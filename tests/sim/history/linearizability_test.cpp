@@ -95,6 +95,28 @@ TEST_CASE("two concurrent writes may take effect in either order, but only in on
   CHECK(judge(h) == kNo);
 }
 
+TEST_CASE("a long search keeps the effects and replies of operations with several keys") {
+  // The write that was invoked first took effect last, so the search tries many orders in vain.
+  const auto judged = [](std::string_view deleted, std::string_view last_b) {
+    HistoryBuilder h;
+    std::vector<OperationId> writes{h.invoke(0, "MSET a last b last")};
+    for (u64 process = 1; process <= 11; ++process) {
+      writes.push_back(h.invoke(process, process % 2 == 0 ? "MSET a 0 b 0" : "MSET a 1 b 1"));
+    }
+    const OperationId del = h.invoke(12, "DEL a b");
+    for (const OperationId write : writes) h.ok(write, "OK");
+    h.ok(del, deleted);
+    h.done(0, "GET a", "last");
+    h.done(0, "GET b", last_b);
+    const LinearVerdict verdict = judge_linearizable(h.history());
+    CHECK(verdict.steps > 20'000);
+    return verdict.judgement;
+  };
+  CHECK(judged(":2", "last") == kYes);
+  CHECK(judged(":1", "last") == kNo);
+  CHECK(judged(":2", "1") == kNo);
+}
+
 TEST_CASE("reads during a write see the old value and then the new one, never the old one again") {
   HistoryBuilder h;
   h.done(1, "SET x old", "OK");

@@ -1,0 +1,159 @@
+// The values of the keys during a search: how an operation changes them, and how that is undone.
+#include <algorithm>
+
+#include "core/base/hash.hpp"
+#include "sim/history/keyspace_model.hpp"
+#include "sim/history/linear_search.hpp"
+
+namespace snowflk::sim {
+
+/// The cells of one operation, in the form that the model's run() expects.
+struct SearchState {
+  LinearSearch& search;
+  const LinearOperation& operation;
+
+  std::optional<std::string_view> find(std::size_t at) const {
+    const ValueId value = search.cells_[search.problem_.cell(operation, at)];
+    if (value == kAbsent) return std::nullopt;
+    return search.problem_.values.text(value);
+  }
+  void put(std::size_t at, std::string_view text) {
+    const ValueId given = search.problem_.given[operation.first_cell + at];
+    search.assign(search.problem_.cell(operation, at),
+                  given != kAbsent ? given : search.problem_.values.intern(text));
+  }
+  void erase(std::size_t at) { search.assign(search.problem_.cell(operation, at), kAbsent); }
+  [[nodiscard]] std::size_t size() const { return search.present_; }
+};
+
+/// All cells, for a history that run() is not enough for.
+class SearchKeyspace final : public ModelKeyspace {
+ public:
+  explicit SearchKeyspace(LinearSearch& search) : search_(search), problem_(search.problem_) {}
+
+  [[nodiscard]] std::optional<std::string_view> find(std::string_view key) const override {
+    const ValueId value = search_.cells_[cell_of(key)];
+    if (value == kAbsent) return std::nullopt;
+    return problem_.values.text(value & ~kWithDeadline);
+  }
+  [[nodiscard]] i64 deadline(std::string_view key) const override {
+    return search_.cells_[cell_of(key)] / kWithDeadline;
+  }
+  [[nodiscard]] std::size_t size() const override { return search_.present_; }
+  [[nodiscard]] std::vector<std::string> keys() const override {
+    std::vector<std::string> all;
+    for (u32 cell = 0; cell < problem_.key_count; ++cell) {
+      if (search_.cells_[cell] != kAbsent) all.emplace_back(problem_.keys.text(cell + 1));
+    }
+    std::ranges::sort(all);
+    search_.steps_ += all.size();  // Steps bound the time of a search.
+    return all;
+  }
+  void put(std::string_view key, std::string_view value, i64 deadline) override {
+    search_.assign(cell_of(key),
+                   problem_.values.intern(value) | (deadline != 0 ? kWithDeadline : 0));
+  }
+  void erase(std::string_view key) override { search_.assign(cell_of(key), kAbsent); }
+
+ private:
+  [[nodiscard]] u32 cell_of(std::string_view key) const { return problem_.keys.intern(key) - 1; }
+
+  LinearSearch& search_;
+  LinearProblem& problem_;
+};
+
+void LinearSearch::assign(u32 cell, ValueId value) {
+  const ValueId before = cells_[cell];
+  if (before == value) return;
+  changes_.push_back(Changed{.cell = cell, .before = before, .after = value});
+  if (before != kAbsent) configuration_.cells.toggle(cell, before);
+  if (value != kAbsent) configuration_.cells.toggle(cell, value);
+  if (before == kAbsent) present_ += 1;
+  if (value == kAbsent) present_ -= 1;
+  cells_[cell] = value;
+}
+
+/// Restores the cells to their state after `count` changes, and the configuration of that time.
+void LinearSearch::undo_to(std::size_t count, const Configuration& configuration) {
+  while (changes_.size() > count) {
+    const auto [cell, before, after] = changes_.back();
+    changes_.pop_back();
+    if (after == kAbsent) present_ += 1;
+    if (before == kAbsent) present_ -= 1;
+    cells_[cell] = before;
+  }
+  configuration_ = configuration;
+}
+
+/// Applies the operation to the cells. False: the model gives another reply; the cells may have
+/// changed.
+bool LinearSearch::allowed(u32 member) {
+  const LinearOperation& op = operation(member);
+  const bool any_reply = op.any_reply || is_free(parts_[member]);
+  if (op.plain_get) return (cells_[problem_.cell(op, 0)] & ~kWithDeadline) == op.value;
+  if (op.is_expiry) {
+    if (cells_[problem_.cell(op, 0)] >= kWithDeadline) assign(problem_.cell(op, 0), kAbsent);
+    return true;
+  }
+  if (op.plain_set) {
+    assign(problem_.cell(op, 0), op.value);
+    return true;
+  }
+  if (op.command.key_count() != 1 || op.command.has(Command::kCoversAll)) {
+    return apply_wide(member) || any_reply;
+  }
+  // The effect of a one-key command depends only on the key's value. A search that comes back to
+  // the same value need not build the same texts again.
+  const u32 cell = problem_.cell(op, 0);
+  const ValueId before = cells_[cell];
+  const u64 slot = mix64((u64{members_[member]} << 32) | before) & (kEffectSlots - 1);
+  Effect& effect = effects_[slot];
+  if (effect.operation == members_[member] && effect.before == before) {
+    assign(cell, effect.after);
+  } else {
+    const bool fits = replies_as_recorded(op);
+    effect = Effect{
+        .operation = members_[member], .before = before, .after = cells_[cell], .fits = fits};
+  }
+  return any_reply || effect.fits;
+}
+
+/// Like replies_as_recorded(). A long search comes back to the same values in many orders.
+bool LinearSearch::apply_wide(u32 member) {
+  if (steps_ < kEffectSlots) return replies_as_recorded(operation(member));
+  wide_effects_.resize(kEffectSlots);
+  const Fingerprint before = configuration_.cells;
+  WideEffect& effect = wide_effects_[mix64(before.low + members_[member]) & (kEffectSlots - 1)];
+  if (effect.operation == members_[member] && effect.before == before) {
+    for (const Changed& changed : effect.changes) assign(changed.cell, changed.after);
+    steps_ += effect.steps;
+    return effect.fits;
+  }
+  const std::size_t first = changes_.size();
+  const u64 steps = steps_;
+  const bool fits = replies_as_recorded(operation(member));
+  constexpr std::size_t kChangesMax = 64;  // This bounds the memory of all slots.
+  if (changes_.size() - first > kChangesMax) return fits;
+  effect.operation = members_[member];
+  effect.fits = fits;
+  effect.before = before;
+  effect.steps = steps_ - steps;
+  effect.changes.assign(changes_.begin() + static_cast<std::ptrdiff_t>(first), changes_.end());
+  return fits;
+}
+
+/// Applies the operation to the cells by the model. Returns whether the model gives the recorded
+/// reply.
+bool LinearSearch::replies_as_recorded(const LinearOperation& op) {
+  reply_.clear();
+  if (!problem_.is_simple) {
+    SearchKeyspace keys{*this};
+    run_on_keyspace(op.command, keys, reply_);
+    return reply_fits(reply_, op.reply);
+  }
+  SearchState state{*this, op};
+  sim::run(op.command, state, reply_);
+  return reply_ == op.reply;
+}
+
+}  // namespace snowflk::sim
