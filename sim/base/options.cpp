@@ -4,11 +4,11 @@
 #include <type_traits>
 
 #include "core/node/api/options.hpp"
-#include "sim/base/configuration_text.hpp"
 #include "sim/base/protocol_options.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/releases.hpp"
-#include "sim/base/store_claims.hpp"
+#include "sim/base/text/configuration_text.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/base/versions.hpp"
 
 namespace snowflk::sim {

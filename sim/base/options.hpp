@@ -17,7 +17,7 @@
 #include "core/kv/service.hpp"
 #include "core/node/api/options.hpp"
 #include "sim/base/fault_classes.hpp"
-#include "sim/base/scope.hpp"
+#include "sim/base/user/scope.hpp"
 
 namespace snowflk {
 struct AnyProtocol;

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/store_claims.hpp"
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/store_claims.hpp"
+#include "sim/base/user/user_frame.hpp"
 
 namespace snowflk::sim {
 namespace {

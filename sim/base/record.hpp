@@ -15,7 +15,7 @@
 #include "sim/base/fault_words.hpp"
 #include "sim/base/history.hpp"
 #include "sim/base/impossible.hpp"
-#include "sim/base/time.hpp"
+#include "sim/base/time/time.hpp"
 
 namespace snowflk::sim {
 

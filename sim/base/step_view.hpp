@@ -13,9 +13,9 @@
 #include "core/node/api/boundary.hpp"
 #include "core/raft/events.hpp"
 #include "core/raft/raft.hpp"
-#include "sim/base/configuration_text.hpp"
 #include "sim/base/impossible.hpp"
 #include "sim/base/judged.hpp"
+#include "sim/base/text/configuration_text.hpp"
 #include "sim/base/violation.hpp"
 
 namespace snowflk::node {

@@ -4,7 +4,7 @@
 
 #include "core/kv/service.hpp"
 #include "core/node/node.hpp"
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/check/clients/judge_history.hpp"
 #include "sim/check/clients/log_order.hpp"
 #include "sim/check/clients/log_replay.hpp"

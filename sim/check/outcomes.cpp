@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "snowflk/any_machine.hpp"
 
 namespace snowflk::sim {

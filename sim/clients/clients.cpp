@@ -4,7 +4,7 @@
 
 #include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/clients/not_done.hpp"
 
 namespace snowflk::sim {

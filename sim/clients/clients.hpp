@@ -17,8 +17,8 @@
 #include "sim/base/history.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
-#include "sim/base/schedule.hpp"
-#include "sim/base/slots.hpp"
+#include "sim/base/time/schedule.hpp"
+#include "sim/base/time/slots.hpp"
 #include "sim/clients/session.hpp"
 #include "sim/clients/workload.hpp"
 

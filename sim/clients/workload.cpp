@@ -4,7 +4,7 @@
 #include <array>
 
 #include "core/kv/service.hpp"
-#include "sim/base/user_hook.hpp"
+#include "sim/base/user/user_hook.hpp"
 #include "sim/clients/random_call.hpp"
 #include "sim/swarm/octaves.hpp"
 #include "snowflk/any_machine.hpp"

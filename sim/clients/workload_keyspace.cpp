@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "core/kv/command.hpp"
-#include "sim/base/clock.hpp"
+#include "sim/base/time/clock.hpp"
 #include "sim/clients/random_call.hpp"
 #include "sim/clients/workload.hpp"
 #include "sim/swarm/octaves.hpp"

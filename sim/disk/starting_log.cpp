@@ -6,7 +6,7 @@
 #include "core/bitcask/testing/image.hpp"
 #include "core/kv/command.hpp"
 #include "core/raft/messages.hpp"
-#include "sim/base/configuration_text.hpp"
+#include "sim/base/text/configuration_text.hpp"
 
 namespace snowflk::sim {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/kv/command_table.hpp"
-#include "sim/base/encoding.hpp"
+#include "sim/base/text/encoding.hpp"
 #include "sim/history/model.hpp"
 #include "sim/history/sessions.hpp"
 

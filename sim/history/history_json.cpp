@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/kv/command_table.hpp"
-#include "sim/base/json_bytes.hpp"
+#include "sim/base/text/json_bytes.hpp"
 #include "sim/history/history_events.hpp"
 #include "sim/history/model.hpp"
 #include "sim/history/sessions.hpp"

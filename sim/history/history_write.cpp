@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/base/json_bytes.hpp"
+#include "sim/base/text/json_bytes.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
 #include "sim/history/model.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::hunt {

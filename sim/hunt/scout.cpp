@@ -2,7 +2,7 @@
 
 #include "core/base/maybe.hpp"
 #include "sim/base/cues.hpp"
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/protocol/node_failure.hpp"
 #include "sim/protocol/store_front.hpp"
 #include "sim/scenario/run/twice.hpp"

@@ -8,7 +8,7 @@
 
 #include "core/base/state.hpp"
 #include "core/wire/frame.hpp"
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/network/network.hpp"
 
 namespace snowflk::sim {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 
 namespace snowflk::sim {
 

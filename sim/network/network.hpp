@@ -15,8 +15,8 @@
 #include "sim/base/impossible.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
-#include "sim/base/schedule.hpp"
-#include "sim/base/slots.hpp"
+#include "sim/base/time/schedule.hpp"
+#include "sim/base/time/slots.hpp"
 
 namespace snowflk::sim {
 

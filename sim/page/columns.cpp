@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/check/stores/store_rules.hpp"
 #include "sim/page/event_text.hpp"
 #include "sim/page/node_facts.hpp"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sim/base/command_text.hpp"
-#include "sim/base/printable.hpp"
+#include "sim/base/text/command_text.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/world/world.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/printable.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/protocol/node_failure.hpp"
 
 namespace snowflk::sim {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/printable.hpp"
+#include "sim/base/text/printable.hpp"
 
 namespace snowflk::sim {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/command_text.hpp"
-#include "sim/base/user_frame.hpp"
+#include "sim/base/text/command_text.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/protocol/node_failure.hpp"
 
 namespace snowflk::sim {

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "core/trace/text.hpp"
-#include "sim/base/printable.hpp"
-#include "sim/base/user_hook.hpp"
+#include "sim/base/text/printable.hpp"
+#include "sim/base/user/user_hook.hpp"
 #include "sim/protocol/node_failure.hpp"
 #include "sim/protocol/store_server.hpp"
 #include "snowflk/replicated.hpp"

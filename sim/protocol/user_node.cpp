@@ -1,6 +1,6 @@
 #include "sim/protocol/user_node.hpp"
 
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/protocol/store_front.hpp"
 
 namespace snowflk::sim {

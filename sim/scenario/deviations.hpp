@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/base/priorities.hpp"
 #include "sim/base/record.hpp"
+#include "sim/base/time/priorities.hpp"
 #include "sim/scenario/syntax/json.hpp"
 #include "sim/world/plan/traps.hpp"
 

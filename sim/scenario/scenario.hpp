@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "sim/base/options.hpp"
-#include "sim/base/time.hpp"
+#include "sim/base/time/time.hpp"
 #include "sim/base/violation.hpp"
 #include "sim/scenario/deviations.hpp"
 #include "sim/scenario/syntax/json.hpp"

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/search/guarded_run.hpp"
 #include "sim/search/rewrites.hpp"
 

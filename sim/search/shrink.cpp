@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/search/random_edits.hpp"
 #include "sim/search/release.hpp"
 #include "sim/search/rewrites.hpp"

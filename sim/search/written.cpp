@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/search/guarded_run.hpp"
 #include "sim/search/rewrites.hpp"

@@ -19,7 +19,7 @@
 #include "core/base/ring.hpp"
 #include "core/base/state.hpp"
 #include "core/node/node.hpp"
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/schedule.hpp"
 #include "sim/state/visitor.hpp"
 
 namespace snowflk::sim::state {

@@ -1,7 +1,7 @@
 #include "sim/story/actor.hpp"
 
 #include "core/node/membership/member_directories.hpp"
-#include "sim/base/printable.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/world/world.hpp"
 

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/command_text.hpp"
 #include "sim/base/releases.hpp"
+#include "sim/base/text/command_text.hpp"
 #include "sim/protocol/protocol_node.hpp"
 
 namespace snowflk::sim::story {

@@ -10,9 +10,9 @@
 #include "core/machine/reply.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "core/trace/text.hpp"
-#include "sim/base/command_text.hpp"
-#include "sim/base/configuration_text.hpp"
 #include "sim/base/releases.hpp"
+#include "sim/base/text/command_text.hpp"
+#include "sim/base/text/configuration_text.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/user_phrases.hpp"
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "sim/base/printable.hpp"
 #include "sim/base/record.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/story/actor.hpp"
 
 namespace snowflk::sim::story {

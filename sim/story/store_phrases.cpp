@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/printable.hpp"
-#include "sim/base/user_frame.hpp"
+#include "sim/base/text/printable.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/story/phrases.hpp"
 

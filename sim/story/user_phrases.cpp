@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/printable.hpp"
-#include "sim/base/user_hook.hpp"
+#include "sim/base/text/printable.hpp"
+#include "sim/base/user/user_hook.hpp"
 #include "sim/protocol/user_node.hpp"
 #include "snowflk/replicated.hpp"
 

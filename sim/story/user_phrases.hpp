@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/base/record.hpp"
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/story/actor.hpp"
 #include "snowflk/protocol.hpp"
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "sim/base/clock.hpp"
 #include "sim/base/pinned_bounds.hpp"
 #include "sim/base/protocol_options.hpp"
+#include "sim/base/time/clock.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

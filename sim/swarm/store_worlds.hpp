@@ -1,7 +1,7 @@
 // Turns a drawn world of protocol nodes into one for a user's store.
 #pragma once
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 
 namespace snowflk::sim::swarm {
 

@@ -9,7 +9,7 @@
 
 #include "core/trace/json.hpp"
 #include "core/wire/frame.hpp"
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/network/network.hpp"
 #include "sim/trace_file/trace_file.hpp"
 

@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "core/base/assert.hpp"
-#include "sim/base/step_marks.hpp"
+#include "sim/base/user/step_marks.hpp"
 #include "sim/workers/child_process.hpp"
 
 namespace snowflk::sim {

@@ -4,7 +4,7 @@
 
 #include "core/node/membership/member_directories.hpp"
 #include "core/trace/digest.hpp"
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/disk/starting_log.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/world/events/dispatch.hpp"

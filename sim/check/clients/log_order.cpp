@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "sim/base/command_text.hpp"
+#include "sim/base/text/command_text.hpp"
 #include "sim/check/clients/typed_replay.hpp"
 #include "sim/history/linearizability.hpp"
 

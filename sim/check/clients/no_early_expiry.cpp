@@ -8,7 +8,7 @@
 #include "core/base/hash.hpp"
 #include "core/kv/command.hpp"
 #include "core/node/node.hpp"
-#include "sim/base/clock.hpp"
+#include "sim/base/time/clock.hpp"
 
 namespace snowflk::sim {
 namespace {

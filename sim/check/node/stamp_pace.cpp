@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/node/node.hpp"
-#include "sim/base/clock.hpp"
+#include "sim/base/time/clock.hpp"
 
 namespace snowflk::sim {
 

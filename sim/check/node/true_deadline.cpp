@@ -4,7 +4,7 @@
 
 #include "core/base/hash.hpp"
 #include "core/node/node.hpp"
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/check/node/drawn_step.hpp"
 
 namespace snowflk::sim {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/command_text.hpp"
-#include "sim/base/user_hook.hpp"
+#include "sim/base/text/command_text.hpp"
+#include "sim/base/user/user_hook.hpp"
 #include "sim/check/clients/typed_replay.hpp"
 
 namespace snowflk::sim {

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/command_text.hpp"
-#include "sim/base/printable.hpp"
+#include "sim/base/text/command_text.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/protocol/node_failure.hpp"
 #include "sim/protocol/store_front.hpp"
 

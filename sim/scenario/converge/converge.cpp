@@ -12,7 +12,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/check/convergence/participants.hpp"
 #include "sim/check/convergence/type_switch.hpp"
 #include "sim/check/convergence/unrest.hpp"

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
-#include "sim/base/json_bytes.hpp"
+#include "sim/base/text/json_bytes.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 
 namespace snowflk::sim::scenario {

@@ -6,8 +6,8 @@
 #include <fmt/format.h>
 
 #include "core/kv/command.hpp"
-#include "sim/base/printable.hpp"
-#include "sim/base/store_claims.hpp"
+#include "sim/base/text/printable.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/protocol/store_front.hpp"
 
 namespace snowflk::sim::scenario {

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/base/printable.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/check/raft/paper_rules.hpp"
 #include "sim/scenario/file/parse_parts.hpp"
 #include "sim/scenario/file/write.hpp"

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/protocol_options.hpp"
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/check/connection_order.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/scenario/file/defaults.hpp"

@@ -9,7 +9,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/nearest.hpp"
 #include "core/bitcask/io/disk.hpp"
-#include "sim/base/json_bytes.hpp"
+#include "sim/base/text/json_bytes.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "sim/scenario/syntax/words.hpp"

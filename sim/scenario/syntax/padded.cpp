@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/json_bytes.hpp"
+#include "sim/base/text/json_bytes.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include <fmt/format.h>
-#include "sim/base/encoding.hpp"
+#include "sim/base/text/encoding.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

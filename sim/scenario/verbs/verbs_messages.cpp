@@ -6,7 +6,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/kv/service.hpp"
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/message_traits.hpp"
 #include "sim/scenario/verbs/verbs.hpp"

@@ -5,7 +5,7 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "core/node/membership/member_directories.hpp"
-#include "sim/base/step_marks.hpp"
+#include "sim/base/user/step_marks.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/world/world.hpp"
 

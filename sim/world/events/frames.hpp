@@ -2,7 +2,7 @@
 #pragma once
 
 #include "sim/base/record.hpp"
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/schedule.hpp"
 #include "sim/world/events/driver.hpp"
 
 namespace snowflk::sim {

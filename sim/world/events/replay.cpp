@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/command_text.hpp"
+#include "sim/base/text/command_text.hpp"
 #include "sim/journal/journal.hpp"
 #include "sim/journal/node_state.hpp"
 #include "sim/world/events/effects_digest.hpp"

@@ -8,7 +8,7 @@
 #include "core/base/hash.hpp"
 #include "core/node/api/boundary.hpp"
 #include "sim/base/record.hpp"
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/schedule.hpp"
 
 namespace snowflk::sim {
 

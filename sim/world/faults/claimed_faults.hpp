@@ -1,7 +1,7 @@
 // Keeps random faults within what a user's store claims to survive.
 #pragma once
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 
 namespace snowflk::sim {
 

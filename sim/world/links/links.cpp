@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 
 namespace snowflk::sim {
 

@@ -8,7 +8,7 @@
 
 #include "core/base/state.hpp"
 #include "sim/base/options.hpp"
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/schedule.hpp"
 #include "sim/network/cuts.hpp"
 #include "sim/network/network.hpp"
 #include "sim/network/streams.hpp"

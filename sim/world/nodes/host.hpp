@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "sim/base/clock.hpp"
 #include "sim/base/fault_words.hpp"
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/clock.hpp"
+#include "sim/base/time/schedule.hpp"
 #include "sim/base/versions.hpp"
 #include "sim/disk/disk.hpp"
 #include "sim/world/nodes/hosted_node.hpp"

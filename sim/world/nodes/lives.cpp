@@ -1,8 +1,8 @@
 #include "sim/world/nodes/lives.hpp"
 
 #include "core/bitcask/format/directory_ids.hpp"
-#include "sim/base/step_marks.hpp"
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/step_marks.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/base/versions.hpp"
 #include "sim/protocol/protocol_node.hpp"
 

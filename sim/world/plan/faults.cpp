@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/base/clock.hpp"
 #include "sim/base/protocol_options.hpp"
+#include "sim/base/time/clock.hpp"
 #include "sim/world/plan/traps.hpp"
 
 namespace snowflk::sim {

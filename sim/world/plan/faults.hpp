@@ -10,7 +10,7 @@
 #include "core/base/state.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/schedule.hpp"
 #include "sim/network/network_shapes.hpp"
 
 namespace snowflk::sim {

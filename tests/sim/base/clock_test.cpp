@@ -1,4 +1,4 @@
-#include "sim/base/clock.hpp"
+#include "sim/base/time/clock.hpp"
 
 #include "sim/base/random.hpp"
 #include "tests/catch.hpp"

@@ -1,5 +1,5 @@
 // A configuration has one text.
-#include "sim/base/configuration_text.hpp"
+#include "sim/base/text/configuration_text.hpp"
 
 #include "tests/catch.hpp"
 

@@ -1,9 +1,9 @@
-#include "sim/base/priorities.hpp"
+#include "sim/base/time/priorities.hpp"
 
 #include <map>
 #include <vector>
 
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/schedule.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {

@@ -1,5 +1,5 @@
 // The order of events, whether they wait in the row or in the heap.
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/schedule.hpp"
 
 #include "tests/catch.hpp"
 

@@ -1,7 +1,7 @@
 // A reader who knows the paper can follow a story: it tells entries, commits and logs.
 #include <algorithm>
 
-#include "sim/base/command_text.hpp"
+#include "sim/base/text/command_text.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/phrases.hpp"
 #include "tests/sim/story/teller.hpp"

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/base/assert.hpp"
-#include "sim/base/step_marks.hpp"
+#include "sim/base/user/step_marks.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim {

@@ -14,7 +14,7 @@
 
 #include "core/kv/service.hpp"
 #include "core/typed/typed_service.hpp"
-#include "sim/base/user_hook.hpp"
+#include "sim/base/user/user_hook.hpp"
 #include "sim/workers/runner.hpp"
 #include "snowflk/protocol.hpp"
 #include "tools/cli/base/current_run.hpp"

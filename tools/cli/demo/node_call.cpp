@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/machine/reply.hpp"
-#include "sim/base/command_text.hpp"
+#include "sim/base/text/command_text.hpp"
 #include "tools/cli/run/run_report.hpp"
 
 namespace snowflk::tools {

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "sim/base/priorities.hpp"
+#include "sim/base/time/priorities.hpp"
 #include "tools/cli/explore/explore_runs.hpp"
 
 namespace snowflk::tools {

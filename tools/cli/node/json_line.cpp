@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/base/printable.hpp"
+#include "sim/base/text/printable.hpp"
 
 namespace snowflk::tools::program {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/printable.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/protocol/node_failure.hpp"
 #include "tools/cli/node/store_program.hpp"
 #include "tools/cli/run/run_report.hpp"

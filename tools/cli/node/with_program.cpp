@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/printable.hpp"
 #include "sim/base/protocol_options.hpp"
+#include "sim/base/text/printable.hpp"
 #include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "tools/cli/base/commands.hpp"

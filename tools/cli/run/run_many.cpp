@@ -7,7 +7,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/story/phrases.hpp"
 #include "snowflk/any_machine.hpp"

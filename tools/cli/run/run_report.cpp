@@ -5,9 +5,9 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
-#include "sim/base/printable.hpp"
 #include "sim/base/random.hpp"
-#include "sim/base/store_claims.hpp"
+#include "sim/base/text/printable.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/check/raft/paper_rules.hpp"
 #include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/run/twice.hpp"

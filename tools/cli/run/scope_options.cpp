@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 #include "sim/check/raft/paper_rules.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/file/write.hpp"

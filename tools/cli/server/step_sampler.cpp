@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/command_text.hpp"
+#include "sim/base/text/command_text.hpp"
 #include "sim/page/event_text.hpp"
 #include "sim/page/messages.hpp"
 #include "sim/page/node_facts.hpp"

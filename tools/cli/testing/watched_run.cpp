@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/user_hook.hpp"
+#include "sim/base/user/user_hook.hpp"
 #include "sim/story/entries.hpp"
 #include "tools/cli/run/judge_seeds.hpp"
 

@@ -1,6 +1,6 @@
-#include "sim/base/store_claims.hpp"
+#include "sim/base/user/store_claims.hpp"
 
-#include "sim/base/clock.hpp"
+#include "sim/base/time/clock.hpp"
 
 namespace snowflk::sim {
 namespace {

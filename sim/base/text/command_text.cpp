@@ -1,4 +1,4 @@
-#include "sim/base/command_text.hpp"
+#include "sim/base/text/command_text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 #include "core/kv/service.hpp"
 #include "core/trace/text.hpp"
 #include "core/typed/typed_service.hpp"
-#include "sim/base/printable.hpp"
+#include "sim/base/text/printable.hpp"
 
 namespace snowflk::sim {
 namespace {

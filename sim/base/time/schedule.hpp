@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "core/base/state.hpp"
-#include "sim/base/priorities.hpp"
 #include "sim/base/random.hpp"
-#include "sim/base/time.hpp"
+#include "sim/base/time/priorities.hpp"
+#include "sim/base/time/time.hpp"
 
 namespace snowflk::sim {
 
@@ -87,7 +87,7 @@ class Schedule {
   }
   /// The events that wait get their own times back, so that no later one overtakes them.
   void end_delays();
-  /// From now on priorities decide which event is next (sim/base/priorities.hpp).
+  /// From now on priorities decide which event is next (sim/base/time/priorities.hpp).
   void set_priorities(const Priorities& priorities) {
     move_row_to_heap();
     priorities_ = priorities;

@@ -1,4 +1,4 @@
-#include "sim/base/json_bytes.hpp"
+#include "sim/base/text/json_bytes.hpp"
 
 #include <charconv>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/schedule.hpp"
 
 #include <utility>
 

@@ -13,7 +13,7 @@
 
 #include "core/base/state.hpp"
 #include "sim/base/random.hpp"
-#include "sim/base/time.hpp"
+#include "sim/base/time/time.hpp"
 
 namespace snowflk::sim {
 

@@ -1,4 +1,4 @@
-// Virtual time: the one clock of a simulated world. No node ever sees it (sim/base/clock.hpp).
+// Virtual time: the one clock of a simulated world. No node ever sees it (sim/base/time/clock.hpp).
 #pragma once
 
 #include "core/base/types.hpp"

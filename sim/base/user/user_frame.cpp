@@ -1,4 +1,4 @@
-#include "sim/base/user_frame.hpp"
+#include "sim/base/user/user_frame.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "sim/base/configuration_text.hpp"
+#include "sim/base/text/configuration_text.hpp"
 
 #include <functional>
 

@@ -1,6 +1,6 @@
-#include "sim/base/priorities.hpp"
+#include "sim/base/time/priorities.hpp"
 
-#include "sim/base/schedule.hpp"
+#include "sim/base/time/schedule.hpp"
 
 namespace snowflk::sim {
 

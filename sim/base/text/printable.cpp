@@ -1,11 +1,11 @@
-#include "sim/base/printable.hpp"
+#include "sim/base/text/printable.hpp"
 
 #include <algorithm>
 #include <bit>
 
 #include <fmt/format.h>
 
-#include "sim/base/json_bytes.hpp"
+#include "sim/base/text/json_bytes.hpp"
 
 namespace snowflk::sim {
 
