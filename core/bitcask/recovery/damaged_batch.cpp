@@ -15,6 +15,7 @@ bool DamagedBatch::open(const BatchExtent& extent, Bytes read, bool doubts_rows)
   if (!decode_head(head, extent.seed, extent.segment)) head = read.last(kUnitBytes);
   const auto header = decode_head(head, extent.seed, extent.segment);
   if (!header || header->blocks * kBlockBytes != extent.bytes) return false;
+  if (header->sequence != extent.sequence) return false;  // This read was misdirected.
   if (header->first_index != extent.first.value || header->count != extent.count) return false;
 
   extent_ = extent;

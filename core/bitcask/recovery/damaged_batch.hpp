@@ -17,10 +17,11 @@ struct BatchExtent {
   u64 offset = 0;
   u64 bytes = 0;
   u32 seed = 0;
+  u64 sequence = 0;
   LogIndex first;  // of its entries
   u32 count = 0;
   bool damaged = false;
-  SNOWFLK_STATE(segment, offset, bytes, seed, first, count, damaged);
+  SNOWFLK_STATE(segment, offset, bytes, seed, sequence, first, count, damaged);
 
   [[nodiscard]] bool has(LogIndex index) const { return first <= index && index < first + count; }
 };

@@ -71,6 +71,7 @@ class Recovery {
   /// Metadata files in which a read error may hide the next generation, as bits.
   [[nodiscard]] unsigned hiding_meta() const;
   [[nodiscard]] Manifest& manifest() { return manifest_; }
+  [[nodiscard]] const Manifest& manifest() const { return manifest_; }
   [[nodiscard]] const LogJudgement& judgement() const { return judgement_; }
   [[nodiscard]] BuiltLog& log() { return log_; }
   [[nodiscard]] Bytes tail_payload(const TailEntry& entry) const;

@@ -7,20 +7,30 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// Whether the batches follow each other from the start of the segment up to this one. If not, some
-/// reads may have been misdirected, and a patch would overwrite the batch that belongs there.
-bool is_in_place(const SegmentScan& scan, std::size_t at) {
+/// Whether no batch of the segment can have a lower number than `sequence`.
+bool begins_segment(const Recovery& recovery, std::size_t segment, u64 sequence) {
+  const Incarnation incarnation = recovery.scans()[segment].header.incarnation;
+  const LogStart& start = recovery.manifest().start;
+  if (sequence == 1 + (incarnation == start.incarnation ? start.sequence : 0)) return true;
+  const auto precedes = [&](const Piece& piece) {
+    return piece.headed() && piece.header.sequence + 1 == sequence;
+  };
+  return std::ranges::any_of(std::span{recovery.scans()}.first(segment), [&](const auto& scan) {
+    return scan.header.incarnation == incarnation && std::ranges::any_of(scan.pieces, precedes);
+  });
+}
+
+/// A head names its segment, but not its offset. Only a row of batches without a gap, from the
+/// first of the segment on, proves that no read was misdirected. A patch in the wrong place would
+/// overwrite another batch.
+bool is_in_place(const Recovery& recovery, const JudgedPiece& judged) {
+  const auto row = std::span{recovery.scans()[judged.segment].pieces}.first(judged.piece + 1);
   const auto breaks = [](const Piece& first, const Piece& second) {
     return !first.headed() || !second.headed() ||
            first.header.sequence + 1 != second.header.sequence;
   };
-  const auto last = std::ranges::adjacent_find(scan.pieces, breaks);
-  if (last == scan.pieces.end()) return true;
-  if (last < scan.pieces.begin() + static_cast<std::ptrdiff_t>(at)) return false;
-  // If all of these were shifted, a later batch has too low a number for its place.
-  return std::none_of(last + 1, scan.pieces.end(), [&](const Piece& later) {
-    return later.headed() && later.header.sequence <= last->header.sequence + 1;
-  });
+  if (std::ranges::adjacent_find(row, breaks) != row.end()) return false;
+  return begins_segment(recovery, judged.segment, row.front().header.sequence);
 }
 
 std::vector<BatchExtent> extents_of(const Recovery& recovery) {
@@ -34,9 +44,10 @@ std::vector<BatchExtent> extents_of(const Recovery& recovery) {
                        .offset = piece.offset,
                        .bytes = piece.bytes,
                        .seed = segment_seed(scan.header),
+                       .sequence = piece.header.sequence,
                        .first = {piece.header.first_index},
                        .count = piece.header.count,
-                       .damaged = damaged && is_in_place(scan, judged.piece)});
+                       .damaged = damaged && is_in_place(recovery, judged)});
   }
   return batches;
 }
