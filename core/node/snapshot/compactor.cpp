@@ -145,10 +145,10 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   const bitcask::Store& store = context.store;
   const LogIndex applied = context.replica.applied();
   if (applied == LogIndex{} || snapshots_.step() != bitcask::SnapshotStep::idle) return false;
+  // After a start, a node with a snapshot may not know yet that the cluster allows snapshots.
+  if (snapshots_.is_distrusted()) return true;
   if (!membership.can_compact(context.options, *context.raft)) return false;
-  if (snapshots_.is_distrusted() || snapshot_lacks_shape(context, membership.versions())) {
-    return true;
-  }
+  if (snapshot_lacks_shape(context, membership.versions())) return true;
   if (facts.rebuild_waits) return true;
   if (manual_ == ManualCompaction::snapshot && store.snapshot() < manual_at_) return true;
   if (context.options.compacts_on_request) {
