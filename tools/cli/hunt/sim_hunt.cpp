@@ -135,7 +135,15 @@ bool hunt_in_view(sim::hunt::Crew crew, const sim::hunt::HuntOptions& options,
                   std::chrono::nanoseconds budget, sim::hunt::Tally& tally) {
   const bool is_timed = options.runs_max == UINT64_MAX;
   StatusLine status;
+  std::size_t announced = 0;
   crew.goes_on = [&] {
+    // The files come at the end, which may be hours away.
+    for (; options.keeps_going && announced < tally.failures.size(); ++announced) {
+      const sim::hunt::FailureGroup& group = tally.failures[announced];
+      status.clear();
+      complain(fmt::format("run {} breaks {}; its line for a corpus is: {}", group.run,
+                           group.violation.property, print(group.first)));
+    }
     status.show([&] {
       const auto left = std::chrono::ceil<std::chrono::seconds>(budget - status.elapsed());
       return fmt::format(
