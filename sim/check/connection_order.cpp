@@ -189,6 +189,7 @@ class CountingConnection {
 
 Finding judge_connections(const World& world, Checks& checks) {
   constexpr u64 kEventsMax = 1'000;
+  constexpr Duration kLengthMax = seconds(3600);
   constexpr std::size_t kConnections = 4;
   if (may_flush(world.history())) {
     return checks.judged().excuse("connection_order", Excuse::other_faults);
@@ -202,7 +203,7 @@ Finding judge_connections(const World& world, Checks& checks) {
   }
   for (u64 events = 0; events < kEventsMax && shared.flaw.empty(); ++events) {
     for (CountingConnection& connection : connections) connection.go_on();
-    if (!shared.trial.step(kEndOfTime)) break;
+    if (!shared.trial.step(world.now() + kLengthMax)) break;
   }
   checks.judged().excuse("connection_order", Excuse::no_answer);
   if (shared.flaw.empty()) return shared.trial.violation();

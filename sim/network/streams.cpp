@@ -273,6 +273,12 @@ u64 Streams::store(NodeId from, NodeId to, u64 epoch, Bytes frame, EventId cause
   return slot;
 }
 
+bool Streams::is_behind_others(u64 slot) const {
+  const Message& message = messages_[slot];
+  const Pair& pair = pairs_[pair_of(message.from, message.to)];
+  return !(message.to == pair.ends.first ? pair.first : pair.second).waiting.empty();
+}
+
 Message* Streams::arrive(u64 slot, bool open) {
   Message& message = messages_[slot];
   Pair& pair = pairs_[pair_of(message.from, message.to)];

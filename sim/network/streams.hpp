@@ -69,6 +69,8 @@ class Streams {
   /// EventKind::stream_message. Null: its stream is gone, or its direction is cut and it waits.
   /// Otherwise borrowed until release(slot).
   Message* arrive(u64 slot, bool open);
+  /// Whether earlier messages of its direction wait for the end of a cut.
+  [[nodiscard]] bool is_behind_others(u64 slot) const;
   void release(u64 slot) { messages_.give_back(slot); }
 
   /// Later draws come from other streams (Prng::fork).

@@ -51,7 +51,8 @@ class World {
   // ---- Time goes on --------------------------------------------------------------------------
 
   /// The next event, if it is due by `limit`; otherwise nothing, and now() is `limit`. The record
-  /// borrows from the world until the next non-const call.
+  /// borrows from the world until the next non-const call. A quiet world with random faults needs
+  /// a limit, because it draws faults for ever, and some of them make no event.
   std::optional<StepRecord> step(VirtualTime limit = kEndOfTime);
   /// The next event that a script ordered, if one is left. No time passes.
   std::optional<StepRecord> step_ordered();

@@ -67,16 +67,17 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
          !world.node(leader).directories().refuses(node);
 }
 
-/// A node with a damaged value cannot compare its state.
+/// A node with a damaged value cannot compare its state. The only member has no need to.
 bool abstains(const World& world, NodeId node) {
+  if (world.members().ids().size() == 1) return false;
   return world.host(node).disk.was_harmed() && world.node(node).comparison().has_abstained();
 }
 
-/// A wiped node that stays down has no state.
+/// A node that refuses its directory has no state, and neither has a wiped node that stays down.
 bool has_majority(const World& world, Planted state) {
   return world.members().holds_for_majority([&](NodeId node) {
     const Host& host = world.host(node);
-    if (abstains(world, node)) return false;
+    if (host.given_up || abstains(world, node)) return false;
     return (world.is_up(node) || !host.wiped) && planted_in(host) == state;
   });
 }

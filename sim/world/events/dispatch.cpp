@@ -350,7 +350,10 @@ bool dispatch(World& world, const Pending& pending, StepBuffers& buffers, StepRe
       if (pending.kind == EventKind::read_done) at.disk.drop_read(pending.argument);
       return false;
     }
-    if (defer(at, world.clients(), pending)) return false;
+    // In the backlog of a paused node, a message would overtake those that a cut holds back.
+    const bool queues = pending.kind == EventKind::stream_message &&
+                        world.links().streams().is_behind_others(pending.argument);
+    if (!queues && defer(at, world.clients(), pending)) return false;
   }
   return happen(world, pending, buffers, record);
 }

@@ -13,6 +13,8 @@
 namespace snowflk::sim {
 namespace {
 
+constexpr VirtualTime kAnHour = VirtualTime{} + seconds(3600);
+
 WorldOptions options_of(u64 seed) {
   WorldOptions options = swarm_options(seed, kGeneratorVersion, Mode::swarm);
   options.seed = seed;
@@ -26,7 +28,7 @@ std::string list_of(const World& world) {
 }
 
 void run(World& world, u64 events) {
-  for (u64 at = 0; at < events && world.step(); ++at) {
+  for (u64 at = 0; at < events && world.step(kAnHour); ++at) {
   }
 }
 
@@ -39,8 +41,8 @@ TEST_CASE("a fork of a world at any event equals it, and stays equal at every st
     World fork = world;
     RC_ASSERT(state::equal(world, fork));
     for (int step = 0; step < 60; ++step) {
-      const bool goes_on = world.step().has_value();
-      RC_ASSERT(goes_on == fork.step().has_value());
+      const bool goes_on = world.step(kAnHour).has_value();
+      RC_ASSERT(goes_on == fork.step(kAnHour).has_value());
       RC_ASSERT(state::digest_of(world) == state::digest_of(fork));
       RC_ASSERT(world.digest() == fork.digest());
       if (!goes_on) break;
@@ -63,7 +65,7 @@ TEST_CASE("every event changes the state") {
   for (int event = 0; event < 500; ++event) {
     const Digest digest = state::digest_of(world);
     CHECK(seen.emplace(digest.high, digest.low).second);
-    if (!world.step()) break;
+    if (!world.step(kAnHour)) break;
   }
 }
 
