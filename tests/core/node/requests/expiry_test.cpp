@@ -78,15 +78,22 @@ TEST_CASE("clocks that are wrong one after the other are no majority") {
 
 TEST_CASE("after a long stop, a leader gives no deadline before it has heard the clocks") {
   Three cluster;
+  cluster.ask(cluster.leader, {"SET", "old", "1", "EX", "100"});
   for (const u32 id : {1U, 2U, 3U}) {
     cluster.host(id).wall_offset_ms = kYearsMs;
-    cluster.host(id).loses = wire::kKindOf<wire::ClockProbe>;
+    // Voters tell their time with their votes, and in answer to probes.
+    cluster.host(id).loses =
+        id == 1 ? wire::kKindOf<wire::ClockReading> : wire::kKindOf<wire::ClockProbe>;
+    if (id != 1) cluster.host(id).options.election_timeout_max = seconds(30);
     cluster.restart(id);
   }
-  const auto set = cluster.request(cluster.elect(), {"SET", "k", "1", "EX", "100"});
+  REQUIRE(cluster.elect() == 1);
+  const auto renew = cluster.request(1, {"SETNX", "old", "2"});
+  const auto set = cluster.request(1, {"SET", "k", "1", "EX", "100"});
   cluster.run(milliseconds(100));
   for (const u32 id : {1U, 2U, 3U}) cluster.host(id).loses = {};
   cluster.run(seconds(1));
+  CHECK(cluster.reply(renew) == ":1");
   CHECK(cluster.reply(set) == "+OK");
   CHECK(cluster.left("k") > 98'000);
 }

@@ -8,6 +8,7 @@
 #include "snowflk/replicated.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
+#include "tests/typed/till.hpp"
 
 namespace snowflk::test {
 namespace {
@@ -168,6 +169,21 @@ TEST_CASE("a state above 8 MiB is refused before minor 5, and sent in parts from
     CHECK(shops.ask(node, "tally") == ":10");
     CHECK(shops.cluster.node(node).refused_install().empty());
   }
+}
+
+TEST_CASE("without a snapshot, an older program halts at the entry that begins a later type") {
+  BenchCluster cluster{1, 256U << 10, [](Host& host) {
+                         host.options.type = service_of<till::V2>();
+                         host.options.compacts = false;
+                       }};
+  cluster.run(seconds(1));
+  REQUIRE(cluster.node(1).replica().machine().type_version() == 2);
+  REQUIRE(cluster.node(1).store().snapshot() == LogIndex{});
+  cluster.host(1).options.type = service_of<till::V1>();
+  cluster.restart(1);
+  cluster.run(seconds(1));
+  REQUIRE(cluster.host(1).halts.size() == 1);
+  CHECK(cluster.host(1).halts[0].reason.contains("version 2"));
 }
 
 TEST_CASE("a large state is in one hint, however many snapshots were taken") {
