@@ -60,6 +60,7 @@ class Parts {
   // settle.cpp: what follows each input.
   void settle(const Context& context, bool ran);
   void send_gathered(const Context& context);
+  void probe_while_in_doubt(const Context& context);
   void watch_transferee(const Context& context);
   void hand_over(const Context& context, raft::StepDownReason why, bool waits);
   void apply_committed(const Context& context);

@@ -41,6 +41,7 @@ void Parts::settle(const Context& context, bool ran) {
   send_gathered(context);
   membership_.allow_leases(context, *raft_);
   watch_transferee(context);
+  probe_while_in_doubt(context);
   do {
     while (replicator_.has_durable_message(store_)) {
       if (replicator_.release_message(context, *raft_, membership_)) handle_raft_output(context);
@@ -74,6 +75,17 @@ void Parts::settle(const Context& context, bool ran) {
 void Parts::send_gathered(const Context& context) {
   if (!replicator_.end_gathering()) return;
   raft_->send_proposals(replicator_.raft_output());
+  handle_raft_output(context);
+}
+
+/// A follower reports an installed snapshot only in answer to a part, and a leader in doubt sends
+/// none. So before each comparison it asks those that wait whether its log now suffices.
+void Parts::probe_while_in_doubt(const Context& context) {
+  if (context.now < auditor_.deadline() || !auditor_.comparison().is_in_doubt()) return;
+  const LogIndex compacted = raft_->log().first_index().previous();
+  for (const NodeId member : raft_->configuration().ids()) {
+    raft_->on_snapshot(member, compacted, replicator_.raft_output());
+  }
   handle_raft_output(context);
 }
 
