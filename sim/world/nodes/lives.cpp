@@ -123,8 +123,11 @@ std::vector<std::byte> stored_ids(const Disk& disk) {
 }
 
 bool has_damaged_ids(const Disk& disk) {
-  const auto kind_of = [](const DiskDamage& damage) { return damage.file.kind; };
-  return std::ranges::count(disk.damages(), bitcask::FileKind::ids, kind_of) > 1;
+  const auto is_damaged = [&](u64 number) {
+    const bitcask::FileId file{bitcask::FileKind::ids, number};
+    return std::ranges::count(disk.damages(), file, &DiskDamage::file) != 0;
+  };
+  return is_damaged(0) && is_damaged(1);
 }
 
 std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world) {
