@@ -66,7 +66,8 @@ class Alone {
   }
   void settle() {
     for (bool moved = true; moved;) {
-      moved = false;
+      moved = effects_.deadline <= now_.monotonic;
+      if (moved) step(node::DeadlinePassed{});
       for (unsigned lane = 0; lane < bitcask::kLaneCount; ++lane) {
         if (done_[lane] == wanted_[lane]) continue;
         done_[lane] = wanted_[lane];
