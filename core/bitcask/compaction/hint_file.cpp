@@ -7,8 +7,10 @@ namespace {
 
 constexpr Duration kRetry = milliseconds(100);
 
-bool has_deadlines(const HintFile::Content& content) {
-  return content.deadlines != nullptr && content.deadlines->size() != 0;
+/// Null: there are none.
+const Keydir* deadlines_of(const HintFile::Content& content) {
+  return content.deadlines != nullptr && content.deadlines->size() != 0 ? content.deadlines
+                                                                        : nullptr;
 }
 
 // A chunk is closed when it is full, so it has one row at least.
@@ -20,7 +22,8 @@ u64 bytes_of_rows(const Keydir& keys) {
 }  // namespace
 
 u64 HintFile::bytes_for(const Content& content) {
-  const u64 deadlines = has_deadlines(content) ? bytes_of_rows(*content.deadlines) : 0;
+  const Keydir* rows = deadlines_of(content);
+  const u64 deadlines = rows != nullptr ? bytes_of_rows(*rows) : 0;
   return bytes_of_rows(content.keys) + deadlines + content.state.size();
 }
 
@@ -51,8 +54,9 @@ void HintFile::create(const Content& content, Store& store, Output out) {
 /// A table that is split off after the end has no row that the hint lacks.
 bool HintFile::has_tables(const Content& content) const {
   if (ended_) return false;
+  const Keydir* deadlines = deadlines_of(content);
   return table_ < content.keys.tables() ||
-         (has_deadlines(content) && deadline_table_ < content.deadlines->tables());
+         (deadlines != nullptr && deadline_table_ < deadlines->tables());
 }
 
 void HintFile::add_table(const Content& content, u16 format) {
