@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/bitcask/format/meta.hpp"
 #include "sim/world/faults/tampering.hpp"
 
 namespace snowflk::sim {
@@ -31,13 +32,30 @@ bool is_next_segment(bitcask::FileId file, bitcask::FileId of, const Disk& disk)
                               [&](const auto& one) { return of < one.file && one.file < file; });
 }
 
+/// A power cut in the first start can leave one valid metadata file. If its manifest is `lost` and
+/// a later one exists, that file looks like an old copy (docs/build-on/FORMAT.md).
+bool makes_meta_look_old(bitcask::FileId lost, const Disk& disk) {
+  if (lost.kind != FileKind::manifest || !disk.has({lost.kind, lost.number + 1})) return false;
+  bitcask::MetaSlots slots;
+  for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
+    std::vector<std::byte> bytes(bitcask::kMetaBytes);
+    bytes.resize(disk.peek({FileKind::meta, number}, 0, bytes));
+    bitcask::read_meta_file(bytes, number, slots);
+  }
+  return bitcask::choose_meta(slots).meta.manifest == lost.number &&
+         std::ranges::any_of(slots.slots, [](const auto& file) { return !file[0] && !file[1]; });
+}
+
 /// Whether the harm can explain why a node refuses: because of what it found at `rot` or, if that
 /// is null, because of its metadata. Compares files, not bytes: if a header is lost, or lies where
 /// another batch was, the rest of its segment is read differently.
 bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& disk) {
   if (damage.kind == DamageKind::wiped) return true;
   if (damage.kind == DamageKind::rolled_back) return rot == nullptr;
-  if (rot == nullptr) return damage.file.kind == FileKind::meta;
+  if (rot == nullptr) {
+    return damage.file.kind == FileKind::meta ||
+           (damage.kind == DamageKind::lost_file && makes_meta_look_old(damage.file, disk));
+  }
   // A page that is stale only once does not excuse a running node, which reads it again.
   const bool served = rot->rule == bitcask::rules::kReadBack;
   if (served && damage.kind == DamageKind::stale_once) return false;
