@@ -22,6 +22,12 @@ bool awaits_computed(const Context& context) {
          context.store.derived_load() > context.options.bounds.derived_bytes_max;
 }
 
+/// A leader appends ticks and switches of the type without a request.
+bool may_append_own(const Context& context, const Membership& membership) {
+  return context.leads() && (context.records().deadlines().next() != bitcask::kNoDeadline ||
+                             membership.type_versions().is_due(context));
+}
+
 }  // namespace
 
 /// `ran`: the node was running before the input. If it was not, it does not halt in this step, so
@@ -68,7 +74,11 @@ void Parts::settle(const Context& context, bool ran) {
     hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
     hand_over(context, raft::StepDownReason::stopping, true);
   }
+  const bool was_in_doubt = auditor_.comparison().is_in_doubt();
   auditor_.go_on(context, membership_);
+  // A doubt ends an install, and its end allows the next one.
+  const bool is_sending = catch_up_.sender().active();
+  if (auditor_.comparison().is_in_doubt() ? is_sending : was_in_doubt) more_work_ = true;
   if (stopping_ && ran) leave_if_stopping(context);
 }
 
@@ -115,7 +125,8 @@ void Parts::tend_storage(const Context& context) {
   if (!strands && strands_member()) more_work_ = true;
   const bool awaited_room = disk_.awaits_room();
   if (const auto why = disk_.watch_progress(context)) hand_over(context, *why, false);
-  if (awaited_room && !disk_.awaits_room() && requests_.parked() != 0) more_work_ = true;
+  if (!awaited_room || disk_.awaits_room()) return;
+  if (requests_.parked() != 0 || may_append_own(context, membership_)) more_work_ = true;
 }
 
 /// A leader that should not lead tries one transfer, and steps down if that fails. Unless it

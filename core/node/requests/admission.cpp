@@ -110,9 +110,11 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   if (judged.order && judged.order->kind == Kind::give_up) {
     const auto why = membership.why_not_given_up(context.options.version, *judged.order);
     if (why) return refuse(*why);
-    if (!lent.disk.has_room(context, command.size())) return Admitted::wait;
+    // The first entry carries the order out, so nothing may hold up the second one.
+    if (const auto held = hold_for_room(lent, origin, command)) return *held;
     propose_version(lent, context.options.version);
-    return admit_write(lent, origin, command);
+    propose(lent, origin, raft::EntryKind::command, command);
+    return Admitted::done;
   }
   if (!membership.uses(*context.raft, judged.since)) {
     // If no member is too old, the entry that begins the version is on its way.
@@ -163,7 +165,9 @@ std::optional<Requests::Admitted> Requests::check_values(const Context& context,
   return Admitted::done;
 }
 
-Requests::Admitted Requests::admit_write(const Lent& lent, const Origin& origin, Bytes command) {
+/// Nothing: the log can take the write now.
+std::optional<Requests::Admitted> Requests::hold_for_room(const Lent& lent, const Origin& origin,
+                                                          Bytes command) {
   const Context& context = lent.context;
   SNOWFLK_ASSERT(context.leads());
   SNOWFLK_ASSERT(!lent.stopping);
@@ -176,6 +180,11 @@ Requests::Admitted Requests::admit_write(const Lent& lent, const Origin& origin,
   if (lent.disk.strains_reserve(context)) return Admitted::wait;
   if (!lent.disk.has_room(context, command.size())) return Admitted::wait;
   if (forwards_.has_others(origin, context.options.self, 0)) return Admitted::wait;
+  return std::nullopt;
+}
+
+Requests::Admitted Requests::admit_write(const Lent& lent, const Origin& origin, Bytes command) {
+  if (const auto held = hold_for_room(lent, origin, command)) return *held;
   propose(lent, origin, raft::EntryKind::command, command);
   return Admitted::done;
 }

@@ -98,6 +98,7 @@ class Requests {
                            const machine::CommandInfo& judged);
   std::optional<Admitted> check_values(const Context& context, const Origin& origin,
                                        std::span<const Bytes> keys);
+  std::optional<Admitted> hold_for_room(const Lent& lent, const Origin& origin, Bytes command);
   Admitted admit_write(const Lent& lent, const Origin& origin, Bytes command);
   void await_entry(const Lent& lent, const Origin& origin, LogIndex index);
   void propose(const Lent& lent, const Origin& origin, raft::EntryKind kind, Bytes payload);
