@@ -28,6 +28,13 @@ bool may_append_own(const Context& context, const Membership& membership) {
                              membership.type_versions().is_due(context));
 }
 
+/// Returns whether installs need another turn: a doubt ends one, and its end allows the next.
+bool audit(const Context& context, Auditor& auditor, Membership& membership, bool is_sending) {
+  const bool was_in_doubt = auditor.comparison().is_in_doubt();
+  auditor.go_on(context, membership);
+  return auditor.comparison().is_in_doubt() ? is_sending : was_in_doubt;
+}
+
 }  // namespace
 
 /// `ran`: the node was running before the input. If it was not, it does not halt in this step, so
@@ -74,11 +81,7 @@ void Parts::settle(const Context& context, bool ran) {
     hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
     hand_over(context, raft::StepDownReason::stopping, true);
   }
-  const bool was_in_doubt = auditor_.comparison().is_in_doubt();
-  auditor_.go_on(context, membership_);
-  // A doubt ends an install, and its end allows the next one.
-  const bool is_sending = catch_up_.sender().active();
-  if (auditor_.comparison().is_in_doubt() ? is_sending : was_in_doubt) more_work_ = true;
+  more_work_ |= audit(context, auditor_, membership_, catch_up_.sender().active());
   if (stopping_ && ran) leave_if_stopping(context);
 }
 
