@@ -97,7 +97,7 @@ void Repairer::begin_drop(const Context& context) {
 // ---- Any node ----------------------------------------------------------------------------------
 
 void Repairer::on_request(const Context& context, NodeId from, const wire::Repair& request) {
-  pause_scrub(context);
+  if (context.members.has(from)) pause_scrub(context);
   const raft::Log* log = context.raft ? &context.raft->log() : nullptr;
   const auto copy = request.index == LogIndex{}
                         ? source_.of_value(from, context.records().find(request.key), context.out())
