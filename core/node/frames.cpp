@@ -84,7 +84,7 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
       },
       [&](const wire::Repair& request) { on_repair(context, from, request); },
       [&](const wire::Rebuild& request) {
-        if (context.members.has(from)) repairer_.pause_scrub(context);
+        repairer_.on_damaged_peer(context, from);
         if (catch_up_.on_rebuild(context, membership_, from, request)) {
           step_down(context, raft::StepDownReason::newer_term);
         }

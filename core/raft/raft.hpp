@@ -112,7 +112,7 @@ class Raft {
   void postpone_election(Instant now) { reset_election_deadline(now); }
   /// Drops the log's entries up to `upto`, except for their terms (§7). REQUIRES: they are applied.
   void compact(LogIndex upto);
-  /// `from` has a snapshot up to `index`: a leader goes on with the entries after it.
+  /// `from` may have a snapshot up to `index`: a leader goes on with the entries after it.
   void on_snapshot(NodeId from, LogIndex index, Output& out);
   /// A leader becomes a follower and keeps its term. No effect on others.
   void step_down(Instant now, StepDownReason reason, Output& out);

@@ -97,7 +97,7 @@ void Repairer::begin_drop(const Context& context) {
 // ---- Any node ----------------------------------------------------------------------------------
 
 void Repairer::on_request(const Context& context, NodeId from, const wire::Repair& request) {
-  if (context.members.has(from)) pause_scrub(context);
+  on_damaged_peer(context, from);
   const raft::Log* log = context.raft ? &context.raft->log() : nullptr;
   const auto copy = request.index == LogIndex{}
                         ? source_.of_value(from, context.records().find(request.key), context.out())
@@ -107,6 +107,10 @@ void Repairer::on_request(const Context& context, NodeId from, const wire::Repai
 
 /// A node that finds damage is out until it is repaired. So it scrubs only while the cluster can do
 /// without it: the others are a majority, all are there, and none is damaged.
+void Repairer::on_damaged_peer(const Context& context, NodeId peer) {
+  if (context.members.has(peer)) pause_scrub(context);
+}
+
 void Repairer::pause_scrub(const Context& context) {
   const Options& options = context.options;
   if (!options.repairs || options.scrub_interval == Duration{0}) return;

@@ -60,8 +60,10 @@ class Repairer {
 
   /// A damaged peer asks for a copy.
   void on_request(const Context& context, NodeId from, const wire::Repair& request);
-  /// The scrub begins after its interval, and not while a peer is damaged.
+  /// The scrub begins after its interval.
   void pause_scrub(const Context& context);
+  /// `peer` is damaged. If it is a member, the scrub pauses.
+  void on_damaged_peer(const Context& context, NodeId peer);
   void scrub(const Context& context, const Membership& membership);
   [[nodiscard]] Instant scrub_deadline() const { return scrub_.deadline(); }
   [[nodiscard]] u64 scrubs() const { return scrub_.passes(); }
