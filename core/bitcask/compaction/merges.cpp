@@ -111,6 +111,7 @@ void Merges::mark(const Keydir& keys, u64 records_max) {
 bool Merges::sort(u64 moves_max) {
   for (std::size_t i = 0; i < moves_max && next_ > 0; ++i, --next_) {
     std::ranges::pop_heap(std::span{moves_}.first(next_), {}, &Move::from);
+    SNOWFLK_ASSERT(next_ == moves_.size() || moves_[next_ - 1].from <= moves_[next_].from);
   }
   return next_ == 0;
 }
@@ -127,7 +128,12 @@ bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
       return true;
     case MergeStep::marking:
       while (table_ < end) mark(keys, bounds.merge_records_max);
-      if (table_ < keys.tables() || !sort(bounds.moves_per_step_max)) return true;
+      if (table_ < keys.tables()) return true;
+      // A table that splits from now on has been visited. More marks would break the heap.
+      step_ = MergeStep::sorting;
+      [[fallthrough]];
+    case MergeStep::sorting:
+      if (!sort(bounds.moves_per_step_max)) return true;
       if (sizes_) {
         step_ = MergeStep::sizing;
         return true;

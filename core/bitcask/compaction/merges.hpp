@@ -27,6 +27,7 @@ namespace snowflk::bitcask {
 SNOWFLK_ENUM(MergeStep, idle,
              measuring,  // how much of each file is live
              marking,    // which records are copied
+             sorting,    // by their places
              sizing,     // reads them for their sizes instead
              copying,
              checking,  // reads the new file back
