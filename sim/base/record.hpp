@@ -68,6 +68,7 @@ struct FrameDelivered {
                          // does not know
   Impossible impossible = Impossible::none;  // came in place of the frame that was sent
   bool is_read = false;                      // Only a node in the phase `running` reads frames.
+  bool is_taken = false;  // The node accepted the sender before the step, which may change that.
   SNOWFLK_FIELDS(FrameDelivered, from, size, damaged);
 };
 struct StreamUp {

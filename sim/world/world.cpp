@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/node/membership/member_directories.hpp"
 #include "core/trace/digest.hpp"
 #include "sim/base/user/store_claims.hpp"
 #include "sim/disk/starting_log.hpp"
@@ -12,14 +11,6 @@
 
 namespace snowflk::sim {
 namespace {
-
-/// From minor 5 on, a sender first has to name its directory.
-bool takes_frames(const node::Node& node, NodeId from, Bytes frame) {
-  const u16 minor = std::min(wire::frame_minor(frame).value_or(0), node.options().version);
-  const bool must_introduce = node.options().introduces && minor >= wire::Directories::kSince;
-  if (must_introduce && node.directories().shown_by(from) == 0) return false;
-  return !node.directories().refuses(from);
-}
 
 std::vector<Host> new_hosts(const WorldOptions& options) {
   SNOWFLK_ASSERT(!invalid(options));
@@ -234,10 +225,9 @@ StepView World::view(const StepRecord& record) const {
   }
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     view.heard_from = frame->from;
-    // A node ignores frames from a member whose directory it refuses or lacks, so the checks do
-    // too.
-    const bool counts = view.log == nullptr || view.state == nullptr ||
-                        takes_frames(*view.state, frame->from, record.bytes);
+    // The checks ignore the frames that the node ignores. An introduction counts if it is accepted.
+    const bool counts =
+        frame->is_taken || view.log == nullptr || node.takes_frame(frame->from, record.bytes);
     view.impossible = frame->impossible;
     if (counts && frame->impossible == Impossible::none) view.heard = record.bytes;
     view.heard_wrong = frame->damaged || frame->foreign;

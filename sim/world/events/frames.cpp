@@ -45,6 +45,7 @@ void deliver_frame(World& world, Host& at, Message& message, StepBuffers& buffer
         (frame.ahead != 0 && version_of_kind(world.options().node.minor, bytes) > at.version);
   }
   frame.is_read = at.node.phase() == node::Phase::running;
+  frame.is_taken = frame.is_read && at.node.takes_frame(frame.from, message.bytes);
   record.what = frame;
   record.cause = message.cause;
   record.bytes = message.bytes;

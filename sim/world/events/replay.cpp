@@ -189,6 +189,8 @@ bool JournalReplay::step(World& world, const Pending& pending, node::Effects& ef
     record.what = NodeBooted{.start = at.starts};
   } else if (const auto* frame = std::get_if<node::FrameReceived>(&step.input)) {
     record.bytes = frame->frame;
+    std::get<FrameDelivered>(record.what).is_taken =
+        at.node.phase() == node::Phase::running && at.node.takes_frame(frame->from, frame->frame);
   } else if (const auto* read = std::get_if<node::ReadDone>(&step.input)) {
     if (read->bytes) record.brought = read->bytes->size();
   } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {

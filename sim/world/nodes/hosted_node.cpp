@@ -1,5 +1,8 @@
 #include "sim/world/nodes/hosted_node.hpp"
 
+#include <algorithm>
+
+#include "core/node/membership/member_directories.hpp"
 #include "sim/protocol/protocol_node.hpp"
 #include "sim/state/walk.hpp"
 
@@ -52,6 +55,15 @@ LogIndex HostedNode::applied_index() const {
 
 LogIndex HostedNode::durable_index() const {
   return whole_ ? whole_->durable_index() : protocol_->storage().durable_index();
+}
+
+bool HostedNode::takes_frame(NodeId from, Bytes frame) const {
+  if (!whole_) return true;
+  // From minor 5 on, a sender first has to name its directory.
+  const u16 minor = std::min(wire::frame_minor(frame).value_or(0), options().version);
+  const bool must_introduce = options().introduces && minor >= wire::Directories::kSince;
+  if (must_introduce && whole_->directories().shown_by(from) == 0) return false;
+  return !whole_->directories().refuses(from);
 }
 
 u64 HostedNode::state_digest() const {

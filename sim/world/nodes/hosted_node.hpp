@@ -36,6 +36,8 @@ class HostedNode {
   [[nodiscard]] LogIndex applied_index() const;
   [[nodiscard]] LogIndex durable_index() const;
   [[nodiscard]] u64 state_digest() const;
+  /// A whole node ignores the frames of a member whose directory it refuses or lacks.
+  [[nodiscard]] bool takes_frame(NodeId from, Bytes frame) const;
   void walk(state::Visitor& visitor) const;
 
   [[nodiscard]] bool is_whole() const { return whole_.has_value(); }
