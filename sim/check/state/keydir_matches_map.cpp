@@ -60,7 +60,8 @@ class Comparison {
     bytes_.resize(host_.disk.peek(read.file, read.offset, bytes_));
     const auto record = store.check_record(location, bytes_);
     const bool good = record && as_text(record->key) == key;
-    if (!good && host_.disk.counters().rotted > 0) return;
+    // Rot explains wrong bytes, but no key that a merge has left behind.
+    if (!good && host_.disk.counters().rotted > 0 && !store.was_merged(location)) return;
     if (!good) {
       finding_ = wrong(key, "points to byte " + std::to_string(location.offset) + " of " +
                                 bitcask::file_name(read.file) + ", which is not its record");
