@@ -36,6 +36,7 @@ void restore_as_77(const testing::Scratch& scratch, TestCluster& cluster, LocalN
                                         " --cluster-id 77 --node-id " +
                                         std::to_string(node.id.value))
               .exit == 0);
+  for (const char* ids : {"/ids.0", "/ids.1"}) CHECK(std::filesystem::exists(node.data + ids));
   std::string config = testing::read_whole(node.config);
   std::ofstream{node.config} << config.insert(config.find("cluster_id:"), "cluster_id: 77 #");
   cluster.start(node);

@@ -264,7 +264,9 @@ class Copier {
   bool write_ids(const bitcask::DirectoryIds& ids) {
     std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
     bitcask::encode_ids(ids, bytes);
-    write_file({bitcask::FileKind::ids, 1}, bytes);
+    for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
+      write_file({bitcask::FileKind::ids, number}, bytes);
+    }
     return perform(bitcask::SyncDirectory{});
   }
 
