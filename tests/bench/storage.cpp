@@ -26,6 +26,8 @@ namespace snowflk::bench {
 namespace {
 
 constexpr std::size_t kStoredKeys = 200'000;
+/// These fill two segments. With fewer, one load would get the snapshots and merges of all.
+constexpr std::size_t kPuts = 5 * kStoredKeys;
 constexpr std::size_t kBatch = 1'000;
 constexpr std::size_t kSingles = 300;
 constexpr std::size_t kGets = 200'000;
@@ -50,9 +52,9 @@ struct PutLoad {
   std::size_t at_once;
   bool syncs;  // each time; otherwise once, at the end
 };
-constexpr std::array kPutLoads{PutLoad{"puts", kStoredKeys, 1, false},
-                               PutLoad{"puts in batches", kStoredKeys, kBatch, false},
-                               PutLoad{"puts in synced batches", kStoredKeys, kBatch, true},
+constexpr std::array kPutLoads{PutLoad{"puts", kPuts, 1, false},
+                               PutLoad{"puts in batches", kPuts, kBatch, false},
+                               PutLoad{"puts in synced batches", kPuts, kBatch, true},
                                PutLoad{"synced puts", kSingles, 1, true}};
 constexpr std::array<std::string_view, 2> kGetLoads{"gets after a start", "gets again"};
 
@@ -67,7 +69,7 @@ void measure(Measured& it, std::span<const Pair> pairs, std::span<const std::str
   for (const PutLoad& load : kPutLoads) {
     const double seconds = seconds_of([&] {
       for (std::size_t at = 0; at < load.count; at += load.at_once) {
-        it.store->put(pairs.subspan(at, load.at_once),
+        it.store->put(pairs.subspan(at % kStoredKeys, load.at_once),
                       load.syncs || at + load.at_once == load.count);
       }
     });
