@@ -46,6 +46,16 @@ bool makes_meta_look_old(bitcask::FileId lost, const Disk& disk) {
          std::ranges::any_of(slots.slots, [](const auto& file) { return !file[0] && !file[1]; });
 }
 
+/// Whether two faults have made the bytes of one read stale, so that two of its tries may be wrong.
+bool was_stale_twice(const bitcask::Rot& rot, const Disk& disk) {
+  const auto is_there = [&](const DiskDamage& damage) {
+    return damage.kind == DamageKind::stale_once && damage.file == rot.file &&
+           damage.offset + damage.bytes > rot.offset &&
+           (rot.bytes == 0 || damage.offset < rot.offset + rot.bytes);
+  };
+  return std::ranges::count_if(disk.damages(), is_there) >= 2;
+}
+
 /// Whether the harm can explain why a node refuses: because of what it found at `rot` or, if that
 /// is null, because of its metadata. Compares files, not bytes: if a header is lost, or lies where
 /// another batch was, the rest of its segment is read differently.
@@ -58,7 +68,7 @@ bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& dis
   }
   // A page that is stale only once does not excuse a running node, which reads it again.
   const bool served = rot->rule == bitcask::rules::kReadBack;
-  if (served && damage.kind == DamageKind::stale_once) return false;
+  if (served && damage.kind == DamageKind::stale_once && !was_stale_twice(*rot, disk)) return false;
   if (damage.file == rot->file) return true;
   if (rot->rule == bitcask::rules::kWitnessedLost &&
       is_next_segment(damage.file, rot->file, disk)) {
