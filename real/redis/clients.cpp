@@ -279,6 +279,13 @@ void Clients::send(Client& client, Instant now) {
   }
 }
 
+/// A client that waits for its turn may seem slow only because the server is late.
+void Clients::send_before_judging(Client& client, Instant now) {
+  if (!client.touched) return;
+  send(client, now);
+  count(client);
+}
+
 /// Reads from `client` only while there is room for more requests.
 void Clients::watch(Client& client) {
   const bool full = client.stream.input.size() >= kReadAheadBytes;
@@ -355,6 +362,7 @@ void Clients::on_time(Instant now) {
   const Duration idle_max = config_.limits.client_idle_timeout;
   look_at_ = idle_max > Duration{0} ? now + kLookInterval : kNever;
   for (auto& [id, client] : clients_) {
+    send_before_judging(client, now);
     if (client.stalled != kNever) {
       look_at_ = now + kLookInterval;
       // A client that reads may be far behind for a moment. Only one that has stopped is cut off.

@@ -111,6 +111,7 @@ class Clients {
 
   void measure_reply(const Client& client, node::RequestId request);
   void send(Client& client, Instant now);
+  void send_before_judging(Client& client, Instant now);
   [[nodiscard]] Instant sends_away_at() const;
   void watch(Client& client);
   void close(u64 id, Instant now);

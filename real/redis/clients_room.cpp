@@ -103,6 +103,7 @@ void Clients::end_largest(Instant now, Duration timeout, u64 (*bytes_of)(const C
   u64 sum = 0;
   for (auto& [id, client] : clients_) {
     if (!client.ending.empty()) continue;
+    send_before_judging(client, now);
     sum += bytes_of(client);
     const u64 share = client.is_stranger() ? 0 : goal / clients_.size();
     if (bytes_of(client) <= share || now - client.moved < timeout) continue;

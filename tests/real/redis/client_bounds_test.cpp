@@ -286,6 +286,40 @@ TEST_CASE("clients with costly pipelines take turns, and a turn ends in time") {
   CHECK(counter.clients->counters().commands < 1000);
 }
 
+TEST_CASE("a client is not cut off because the server is late") {
+  Counter counter{{.client_bytes_max = 16 << 20}};
+  Plain busy{counter.port()};
+  Plain reader{counter.port()};
+  reader.send("GET big\r\n");
+  REQUIRE(counter.hears(1));
+  const std::string value(12 << 20, 'v');
+  const auto hears_a_socket = [&] {
+    const auto ready = counter.poller.wait(milliseconds(1));
+    for (const Ready& each : ready) counter.clients->on_ready(each, monotonic_now());
+    return !ready.empty();
+  };
+  node::Now late = now();
+  late.monotonic = late.monotonic + seconds(3600);
+  SECTION("another client uses up the turn") {
+    std::string sent = "CLIENT REPLY OFF\r\n";
+    for (int i = 0; i < 200; ++i) sent += "COMMAND DOCS\r\n";
+    busy.send(sent);
+    REQUIRE(turn_until([] {}, hears_a_socket));
+    counter.answer_with(0, value);
+    counter.clients->settle(late);
+  }
+  SECTION("the loop stands still while the client reads") {
+    counter.answer_with(0, value);
+    counter.turn();
+    REQUIRE(turn_until([&] { reader.receive(); }, hears_a_socket));
+    counter.clients->on_time(late.monotonic);
+  }
+  while (counter.clients->settle(late)) {
+  }
+  REQUIRE(counter.clients->connected() == 2);
+  CHECK(counter.gets(reader, "$" + std::to_string(value.size()) + "\r\n" + value + "\r\n"));
+}
+
 TEST_CASE("a command about the server is refused with too many words") {
   Counter counter;
   for (std::string line :
