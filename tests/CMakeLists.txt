@@ -431,6 +431,9 @@ if(NOT SNOWFLK_SANITIZE)
   # A mutant proves nothing if it no longer applies.
   snowflk_test(NAME mutants/check COMMAND ${PROJECT_SOURCE_DIR}/tools/mutants --check)
   set_tests_properties(mutants/check PROPERTIES ENVIRONMENT PLANT=$<TARGET_FILE:snowflk_plant>)
+  file(GLOB yardstick CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/yardstick/*.mutant)
+  snowflk_test(NAME mutants/yardstick
+    COMMAND $<TARGET_FILE:snowflk_plant> where ${PROJECT_SOURCE_DIR} ${yardstick})
   # The tree keeps its own rules.
   snowflk_test(NAME tidy/tree COMMAND snowflk_tidy tree ${PROJECT_SOURCE_DIR})
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
