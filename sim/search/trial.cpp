@@ -110,7 +110,8 @@ void Effort::run_each(u64 count, const std::function<std::string(u64)>& work,
   if (next == count) return;
   const auto workers = static_cast<u32>(std::min<u64>(jobs, count - next));
   const auto in_worker = [&](u64 seed) {
-    if (std::exchange(is_quiet, false)) ::dup2(::open("/dev/null", O_WRONLY), STDERR_FILENO);
+    const int sink = std::exchange(is_quiet, false) ? ::open("/dev/null", O_WRONLY) : -1;
+    if (sink >= 0) ::dup2(sink, STDERR_FILENO);
     return work(seed);
   };
   static_cast<void>(
