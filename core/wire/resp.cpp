@@ -115,28 +115,6 @@ bool split_line(std::string_view line, Words& words) {
 
 // ---- RequestParser -------------------------------------------------------------------------
 
-std::span<Bytes> guess_keys(Bytes unread, std::span<Bytes> room) {
-  constexpr std::size_t kLookedAtMax = 16 << 10;
-  const std::string_view text = as_text(unread).substr(0, kLookedAtMax);
-  std::size_t found = 0;
-  for (std::size_t at = 0, word = 0; at < text.size() && found < room.size();) {
-    const char kind = text[at++];
-    std::size_t size = 0;
-    for (; at < text.size() && text[at] >= '0' && size < kLookedAtMax; ++at) {
-      size = size * 10 + static_cast<std::size_t>(text[at] - '0');
-    }
-    at += 2;
-    if (kind == '*') {
-      word = 0;
-      continue;
-    }
-    if (kind != '$' || at + size > text.size()) break;
-    if (++word == 2) room[found++] = unread.subspan(at, size);
-    at += size + 2;
-  }
-  return room.first(found);
-}
-
 RequestParser::Status RequestParser::parse(Bytes unread, RequestLimits limits) {
   if (!fault_.empty()) return Status::fault;
   consumed_ = 0;

@@ -33,10 +33,6 @@ class Words {
 /// if something other than whitespace follows a closing quote.
 bool split_line(std::string_view line, Words& words);
 
-/// The second words of the first requests in `unread`, as many as fit into `room`. It validates
-/// nothing, so they are only good for a prefetch. Any bytes are allowed.
-std::span<Bytes> guess_keys(Bytes unread, std::span<Bytes> room);
-
 /// The rules for one connection.
 struct RequestLimits {
   bool authenticated = true;  // if not, only small requests are read

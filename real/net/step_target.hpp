@@ -10,8 +10,6 @@ namespace snowflk::real {
 class StepTarget {
  public:
   virtual void step(const node::Input& input) = 0;
-  /// A hint: the requests in these bytes of a client will come soon.
-  virtual void expect(Bytes /*requests*/) const {}
   /// About how long the value of `key` is.
   [[nodiscard]] virtual u64 stored_bytes(Bytes /*key*/) const { return 0; }
 

@@ -14,7 +14,6 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kPipelineBytes = 128;  // Less input is too few requests for a prefetch.
 constexpr Duration kPollInterval = milliseconds(5);
 constexpr std::size_t kKeptWords = 1024;  // A parser keeps memory for so many.
 
@@ -53,11 +52,6 @@ bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
 
 void Clients::go_on(Client& client, node::Now now) {
   client.starved = false;
-  // A SET needs its key only when it is applied, and more of them are likely to follow one.
-  if (client.session.user && client.waiting == 0 && client.stream.input.size() >= kPipelineBytes &&
-      client.session.last != "set") {
-    target_.expect(client.stream.input.unread());
-  }
   while (!client.leaving && client.ending.empty() && !client.awaits_verdict) {
     client.starved = !has_room(client);
     if (client.starved) return;

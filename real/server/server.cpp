@@ -3,7 +3,6 @@
 #include <malloc.h>
 
 #include <algorithm>
-#include <array>
 
 #include "core/base/assert.hpp"
 #include "core/node/api/advice.hpp"
@@ -311,12 +310,6 @@ void Server::step(const node::Input& input) {
   links_->set_type_version(type_renewal_.version());
   node::perform(effects_, *driver_);
   if (resident_ != nullptr) resident_->after(node_, effects_);
-}
-
-void Server::expect(Bytes requests) const {
-  std::array<Bytes, bitcask::Records::kPrefetchMax> room;
-  const auto keys = wire::guess_keys(requests, room);
-  if (keys.size() > 1) node_.replica().records().prefetch(keys);
 }
 
 u64 Server::stored_bytes(Bytes key) const {

@@ -69,7 +69,6 @@ class Server final : private StepTarget, public StatusSource {
  private:
   explicit Server(Config config, Poller poller);
   void step(const node::Input& input) override;
-  void expect(Bytes requests) const override;
   [[nodiscard]] u64 stored_bytes(Bytes key) const override;
   [[nodiscard]] FilesStatus files() const;
   [[nodiscard]] Report report_of(NodeId id) const;

@@ -2,7 +2,6 @@
 #include "core/wire/resp.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "core/kv/command.hpp"
 #include "core/wire/resp_reply.hpp"
@@ -68,11 +67,6 @@ void resp_requests(Bytes input) {
   const Bytes stream = input.subspan(1);
   const std::string whole = requests_of(stream, stream.size() + 1, limits);
   SNOWFLK_ASSERT(whole == requests_of(stream, 1 + choice / 2 % 16, limits));
-
-  std::array<Bytes, 4> room;
-  for (const Bytes key : wire::guess_keys(stream, room)) {
-    SNOWFLK_ASSERT(key.data() + key.size() <= stream.data() + stream.size());
-  }
 
   wire::Words words;
   if (wire::split_line(as_text(stream), words)) {

@@ -67,6 +67,13 @@ void mask_records(MutableBytes records, u64 segment, u64 offset);
 
 /// An entry's payload begins with this many bytes that belong to its owner. Its records follow.
 inline constexpr u32 kPayloadPrefixBytes = 16;
+
+/// The first record of a payload, as peek_record() sees it. Any bytes are allowed.
+inline std::optional<RecordView> peek_first_record(Bytes payload) {
+  if (payload.size() < kPayloadPrefixBytes) return std::nullopt;
+  return peek_record(payload.subspan(kPayloadPrefixBytes));
+}
+
 /// Like mask_records, for the records in a payload at `offset` of the segment's file.
 void mask_payload(MutableBytes payload, u64 segment, u64 offset);
 

@@ -24,9 +24,7 @@ void prefetch_after(LogIndex index, const bitcask::Store& store, const bitcask::
   std::size_t count = 0;
   const LogIndex last = std::min(store.durable_index(), index + kPrefetchedEntries);
   for (LogIndex at = index.next(); at <= last; at = at.next()) {
-    const Bytes payload = store.payload(at).value_or(Bytes{});
-    if (payload.size() < bitcask::kPayloadPrefixBytes) continue;
-    const auto record = bitcask::peek_record(payload.subspan(bitcask::kPayloadPrefixBytes));
+    const auto record = bitcask::peek_first_record(store.payload(at).value_or(Bytes{}));
     if (!record) continue;
     keys[count++] = record->key;
     const auto place = store.record_location(at, bitcask::kPayloadPrefixBytes, record->bytes);

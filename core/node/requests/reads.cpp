@@ -2,6 +2,7 @@
 #include "core/node/requests/reads.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -69,6 +70,8 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
   if (auto fetched = answer_fetched(replica, store, out, budget)) return fetched;
   while (WaitingRead* read = first_ready(replica.applied())) {
     if (!budget.may_read() || fetched_bytes() >= store.bounds().fetched_bytes_max) break;
+    if (prefetched_ == 0) prefetched_ = prefetch(replica.records());
+    prefetched_ -= 1;
     fetch_.clear();
     if (answer(read->command, replica, fetch_, budget)) {
       const ReadAnswer answered{.origin = read->origin, .reply = reply_};
@@ -81,6 +84,20 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
     pop_ready();
   }
   return std::nullopt;
+}
+
+/// Most reads need the key of their first record. Their cache misses overlap if all are asked for
+/// at once. Returns how many of the next reads it covers.
+std::size_t Reads::prefetch(const bitcask::Records& records) const {
+  if (waiting_.size() == 1) return 1;
+  std::array<Bytes, bitcask::Records::kPrefetchMax> keys{};
+  const std::size_t count = std::min(keys.size(), waiting_.size());
+  for (std::size_t at = 0; at < count; ++at) {
+    if (const auto record = bitcask::peek_first_record(waiting_[at].command))
+      keys[at] = record->key;
+  }
+  records.prefetch(std::span{keys}.first(count));
+  return count;
 }
 
 /// Each read that fetches also costs time in every step, so it counts with a least size.

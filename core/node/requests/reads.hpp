@@ -108,6 +108,7 @@ class Reads {
  private:
   [[nodiscard]] bool gathered() const;
   [[nodiscard]] u64 fetched_bytes() const;
+  [[nodiscard]] std::size_t prefetch(const bitcask::Records& records) const;
   std::optional<ReadAnswer> answer_fetched(const machine::Replica& replica,
                                            const bitcask::Store& store, bitcask::Output out,
                                            StepBudget& budget);
@@ -128,9 +129,10 @@ class Reads {
   // Reused from answer to answer.
   Fetch fetch_;
   std::vector<std::byte> reply_;
+  std::size_t prefetched_ = 0;  // So many of the next reads are in the processor's cache.
   SNOWFLK_STATE(waiting_, fetching_, gathering_round_, asked_round_, asked_, first_asked_,
                 last_asked_, ask_again_at_, awaits_entries_, attempts_, rotten_,
-                SNOWFLK_NOT_STATE(fetch_, reply_));
+                SNOWFLK_NOT_STATE(fetch_, reply_, prefetched_));
 };
 
 }  // namespace snowflk::node

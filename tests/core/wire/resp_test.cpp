@@ -138,17 +138,6 @@ TEST_CASE("requests of a client that has not authenticated have lower limits") {
   CHECK(fault_of("*1\r\n$16384\r\n", stranger).empty());
 }
 
-TEST_CASE("the keys of a pipeline are guessed, as far as they have come") {
-  std::array<Bytes, 4> room;
-  const auto keys =
-      guess_keys(as_bytes("*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n*\r\n*1\r\n$4\r\nPING\r\n"
-                          "*2\r\n$3\r\nGET\r\n$2\r\nbc\r\n*2\r\n$3\r\nGET\r\n$2\r\nd"),
-                 room);
-  REQUIRE(keys.size() == 2);
-  CHECK(as_text(keys[0]) == "a");
-  CHECK(as_text(keys[1]) == "bc");
-}
-
 TEST_CASE("after a fault nothing more is read") {
   Connection connection;
   connection.receive("*x\r\n");
