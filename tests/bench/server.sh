@@ -109,6 +109,7 @@ measure() {  # measure SERVER COMMAND CLIENTS PIPELINE COUNT
     [ "$2" = set ] || return 0
     load=load_etcd count=$((count / 8 / ($4 > 1 ? 4 : 1)))
   fi
+  sleep 0.5  # The previous server may still work in the background.
   before=$(ticks "$1")
   figures=$($load "${@:1:4}" "$count")
   echo "${*:1:4} $figures $((($(ticks "$1") - before) * 10 ** 9 / $(getconf CLK_TCK) / count))"
@@ -124,8 +125,8 @@ for server in "${servers[@]}"; do
   load_redis "$server" set 50 16 400000 >/dev/null
 done
 start_etcd
-for shape in 'set 1 1 2000' "set $clients 1 24000" "set $clients 16 192000" \
-  'get 1 1 8000' "get $clients 1 40000" "get $clients 16 400000"; do
+for shape in 'set 1 1 2000' "set $clients 1 24000" "set $clients 16 768000" \
+  'get 1 1 8000' "get $clients 1 40000" "get $clients 16 1200000"; do
   for _ in $(seq "${ROUNDS:-5}"); do
     # shellcheck disable=SC2086  # four words
     for server in "${servers[@]}"; do measure "$server" $shape; done
