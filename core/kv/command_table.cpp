@@ -239,10 +239,9 @@ const CommandTable& command_table() {
 const CommandSpec* CommandTable::find(Bytes name) const {
   if (name.empty()) return nullptr;
   const char initial = lower(as_text(name).front());
-  const auto initial_of = [](const CommandSpec& spec) { return spec.name.front(); };
-  auto row = std::ranges::lower_bound(rows_, initial, {}, initial_of);
-  for (; row != rows_.end() && initial_of(*row) == initial; ++row) {
-    if (row->name.size() == name.size() && is_word(name, row->name)) return &*row;
+  for (const CommandSpec& row : rows_.subspan(first_row_[static_cast<u8>(initial)])) {
+    if (row.name.front() != initial) break;
+    if (row.name.size() == name.size() && is_word(name, row.name)) return &row;
   }
   return nullptr;
 }

@@ -5,6 +5,7 @@
 // machine has a table of its own, which shares the commands of the server (core/typed).
 #pragma once
 
+#include <array>
 #include <expected>
 #include <span>
 #include <string>
@@ -67,7 +68,11 @@ struct CommandSpec {
 class CommandTable {
  public:
   /// REQUIRES: sorted by name, in lower case.
-  constexpr explicit CommandTable(std::span<const CommandSpec> rows) : rows_(rows) {}
+  constexpr explicit CommandTable(std::span<const CommandSpec> rows) : rows_(rows) {
+    for (auto at = static_cast<u32>(rows.size()); at > 0; --at) {
+      first_row_[static_cast<u8>(rows[at - 1].name.front())] = at - 1;
+    }
+  }
 
   [[nodiscard]] std::span<const CommandSpec> rows() const { return rows_; }
   /// The command called `name`, in any case; null if there is none.
@@ -79,6 +84,7 @@ class CommandTable {
 
  private:
   std::span<const CommandSpec> rows_;
+  std::array<u32, 256> first_row_{};  // by the first letter of the name
 };
 
 /// The commands of the key-value store.

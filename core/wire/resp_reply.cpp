@@ -2,6 +2,7 @@
 #include "core/wire/resp_reply.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <cstring>
 
 #include "core/base/assert.hpp"
@@ -17,17 +18,11 @@ void append_text(std::vector<std::byte>& out, std::string_view text) {
 }
 
 /// Appends a type, a number and a line end.
-void append_head(std::vector<std::byte>& out, char type, std::string_view number) {
-  out.push_back(static_cast<std::byte>(type));
-  append_text(out, number);
-  append_text(out, "\r\n");
-}
-
 template <std::integral I>
 void append_head(std::vector<std::byte>& out, char type, I number) {
-  char digits[24];
-  const auto end = std::to_chars(digits, digits + sizeof digits, number).ptr;
-  append_head(out, type, std::string_view(digits, static_cast<std::size_t>(end - digits)));
+  char head[24] = {type};
+  char* const end = std::to_chars(head + 1, std::end(head) - 2, number).ptr;
+  append_text(out, {head, std::copy_n("\r\n", 2, end)});
 }
 
 void append_line(std::vector<std::byte>& out, char type, std::string_view text) {

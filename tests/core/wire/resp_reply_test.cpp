@@ -124,8 +124,9 @@ TEST_CASE("any stream gives the same replies and faults, whole and in pieces") {
 }
 
 TEST_CASE("an integer is parsed only in the notation that Redis accepts") {
-  for (const std::string_view text : {"", "-", "+1", "01", "-0", "00", " 1", "1 ", "1a", "0x1",
-                                      "9223372036854775808", "-9223372036854775809"}) {
+  for (const std::string_view text :
+       {"", "-", "+1", "01", "-0", "00", " 1", "1 ", "1a", "0x1", "9223372036854775808",
+        "-9223372036854775809", "9999999999999999999", "18446744073709551617", "--1", "1/", "1:"}) {
     INFO(std::string(text));
     CHECK(!parse_integer(text));
   }
