@@ -93,8 +93,8 @@ std::size_t Reads::prefetch(const bitcask::Records& records) const {
   std::array<Bytes, bitcask::Records::kPrefetchMax> keys{};
   const std::size_t count = std::min(keys.size(), waiting_.size());
   for (std::size_t at = 0; at < count; ++at) {
-    if (const auto record = bitcask::peek_first_record(waiting_[at].command))
-      keys[at] = record->key;
+    const auto record = bitcask::peek_first_record(waiting_[at].command);
+    if (record) keys[at] = record->key;
   }
   records.prefetch(std::span{keys}.first(count));
   return count;
