@@ -85,11 +85,12 @@ load_redis() {
     --csv | awk -F '"' 'NR == 2 { print $4, $14 }'
 }
 load_etcd() {
-  local before rate
+  # etcd refuses writes once 5,000 wait to be applied.
+  local before rate pipeline=$(($3 * $4 > 4000 ? (4000 + $3 - 1) / $3 : $4))
   before=$(etcd_metric "${port[$1]}" etcd_mvcc_put_total)
   rm -f times
-  rate=$(h2load -c "$3" -m "$4" -n "$5" -d put -H content-type:application/grpc -H te:trailers \
-    --log-file times "http://$host:${port[$1]}/etcdserverpb.KV/Put" |
+  rate=$(h2load -c "$3" -m "$pipeline" -n "$5" -d put -H content-type:application/grpc \
+    -H te:trailers --log-file times "http://$host:${port[$1]}/etcdserverpb.KV/Put" |
     awk '/^finished/ { print $4 }')
   (($(etcd_metric "${port[$1]}" etcd_mvcc_put_total) == before + $5)) ||
     { echo "bench: etcd has refused writes" >&2; exit 2; }
