@@ -5,6 +5,7 @@
 #include <string_view>
 #include <thread>
 
+#include "core/base/types.hpp"
 #include "real/os/fd.hpp"
 
 namespace snowflk::real {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/quantity.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/protocol/protocol_node.hpp"
