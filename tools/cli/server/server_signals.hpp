@@ -4,6 +4,7 @@
 #include <atomic>
 #include <thread>
 
+#include "core/base/types.hpp"
 #include "real/os/fd.hpp"
 
 namespace snowflk::real {
