@@ -111,7 +111,7 @@ Breeder::Plan Breeder::plan() {
 
 // Flags come in groups, so one discovery may count as many states.
 void Breeder::learn(const Plan& plan, const Report& report, u64 states) {
-  const auto gain = static_cast<u64>(std::bit_width(states));
+  const u64 gain = static_cast<u32>(std::bit_width(states));
   if (gain != 0) {
     kept_[plan.recipe.protocol ? 1 : 0].push_back(
         {plan.recipe, report.moments, report.work * 16 / (gain * gain)});
