@@ -110,6 +110,8 @@ void Records::derived_durable(LogIndex index, u32 sub, RecordLocation location) 
   const auto handle = pending_.find(index, sub);
   if (!handle) return;  // Recovery knew of it, or it is reported twice.
   const Bytes key = pending_.key(*handle);
+  cache_.prefetch_slot(location.pack());
+  prefetch_entries(prefetch_slots(key));
   const u64 slot = kComputed | *handle;
   // Only if no later command has given the key another value meanwhile.
   if (keydir_.replace(key, slot, location.pack())) cache_.put(location, pending_.value(*handle));

@@ -18,19 +18,24 @@ std::optional<Replacement> replacement_in(const std::optional<machine::AdminComm
 
 constexpr std::size_t kPrefetchedEntries = 16;
 
-/// Most commands put their first record. Their cache misses overlap if all are asked for at once.
+/// Most commands put their first record. If it has no value, as in INCR, most read the old value.
+/// Their cache misses overlap if all are asked for at once.
 void prefetch_after(LogIndex index, const bitcask::Store& store, const bitcask::Records& records) {
   std::array<Bytes, kPrefetchedEntries> keys{};
+  std::array<Bytes, kPrefetchedEntries> read_keys{};
   std::size_t count = 0;
+  std::size_t read_count = 0;
   const LogIndex last = std::min(store.durable_index(), index + kPrefetchedEntries);
   for (LogIndex at = index.next(); at <= last; at = at.next()) {
     const auto record = bitcask::peek_first_record(store.payload(at).value_or(Bytes{}));
     if (!record) continue;
     keys[count++] = record->key;
+    if (record->value.empty()) read_keys[read_count++] = record->key;
     const auto place = store.record_location(at, bitcask::kPayloadPrefixBytes, record->bytes);
     records.cache().prefetch_slot(place.pack());
   }
   records.prefetch_for_change(std::span{keys}.first(count));
+  records.prefetch(std::span{read_keys}.first(read_count));
 }
 
 }  // namespace
