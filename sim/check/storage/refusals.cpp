@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "core/bitcask/format/meta.hpp"
+#include "core/bitcask/io/data_drop.hpp"
 #include "sim/world/faults/tampering.hpp"
 
 namespace snowflk::sim {
@@ -70,6 +71,9 @@ bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& dis
   const bool served = rot->rule == bitcask::rules::kReadBack;
   if (served && damage.kind == DamageKind::stale_once && !was_stale_twice(*rot, disk)) return false;
   if (damage.file == rot->file) return true;
+  if (damage.kind == DamageKind::lost_file && damage.file == bitcask::kDroppedManifest) {
+    return rot->rule == bitcask::rules::kManifest && !disk.has(rot->file);  // It was renamed.
+  }
   if (rot->rule == bitcask::rules::kWitnessedLost &&
       is_next_segment(damage.file, rot->file, disk)) {
     return true;  // The loss shows at the end of the segment before it.
