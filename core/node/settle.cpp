@@ -50,6 +50,8 @@ void Parts::settle(const Context& context, bool ran) {
   if (is_repairing()) repair(context);
   if (installer_.is_installing() && phase_ != Phase::stopped) install(context);
   if (phase_ != Phase::running) return;
+  // This input may have completed a snapshot, and Raft must not send the entries that have left.
+  raft_->compact(store_.floor());
   const Requests::Lent lent = lend(context);
   send_gathered(context);
   membership_.allow_leases(context, *raft_);
@@ -219,9 +221,7 @@ void Parts::compact(const Context& context) {
                         .files = listing_.files()});
   if (outcome.has_more_work || outcome.took_snapshot) more_work_ = true;
   if (outcome.is_at_rest) catch_up_.on_merged();
-  if (!outcome.took_snapshot) return;
-  raft_->compact(store_.floor());
-  replicator_.forget_pending_sends();
+  if (outcome.took_snapshot) replicator_.forget_pending_sends();
 }
 
 void Parts::receive_snapshot(const Context& context) {
