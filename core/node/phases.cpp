@@ -47,6 +47,7 @@ void Parts::reopen(const Context& context) {
   auditor_ = Auditor{options_};
   bitcask::StoreOptions anew = store_options(options_, random_.next());
   anew.first_number = store_.next_number();
+  anew.synced = store_.synced();
   store_ = bitcask::Store(anew);
   applier_ = Applier(*options_.type, records_options(options_), options_.version);
   cancel_background_work();

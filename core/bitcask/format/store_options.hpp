@@ -5,6 +5,7 @@
 
 #include "core/base/bounds.hpp"
 #include "core/base/types.hpp"
+#include "core/bitcask/format/manifest.hpp"
 #include "core/bitcask/format/meta.hpp"
 #include "core/bitcask/io/layout.hpp"
 
@@ -28,6 +29,7 @@ struct StoreOptions {
   bool has_ids = true;            // a new directory gets an id (directory_ids.hpp)
   u16 meta_format = kMetaFormat;  // the newest that is understood (meta.hpp)
   u64 first_number = 1;           // of new files; smaller numbers may have been in use
+  BatchId synced = {};            // Store::synced() of an earlier store of this process
   NodeBounds bounds = {};
   bool segment_per_entry = false;  // With this, the log can be cut after any entry.
 };

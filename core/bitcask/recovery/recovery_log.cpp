@@ -80,6 +80,11 @@ void Recovery::next_unlisted(Output out) {
 
 void Recovery::after_segments(Output out) {
   judgement_ = judge_log(scans_, manifest_.start, manifest_.witnessed);
+  // A batch that this process has synced is never torn. If it is intact, it is rehomed as usual.
+  if (!judgement_.rot && options_.synced > judgement_.witnessed) {
+    LogJudgement stricter = judge_log(scans_, manifest_.start, options_.synced);
+    if (stricter.rot) judgement_ = std::move(stricter);
+  }
   if (judgement_.rot) return refuse(*judgement_.rot, out);
   if (auto rot = build_log(scans_, judgement_, log_, manifest_.start)) return refuse(*rot, out);
   const bool same_term = judgement_.term == meta_.term;

@@ -246,6 +246,8 @@ class Store {
   [[nodiscard]] bool out_of_space(u64 bytes) const;
   /// Whether nothing was written for a while: the last batch is a witness.
   [[nodiscard]] bool is_quiet() const { return !writer_.unwitnessed(); }
+  /// The last batch that this process has synced. No witness on the disk may say so yet.
+  [[nodiscard]] BatchId synced() const;
   /// All entries of the log up to this one are durable.
   [[nodiscard]] LogIndex durable_index() const { return durable_index_; }
   /// Derived records that became durable by the last on_done; valid until the next.

@@ -78,10 +78,16 @@ void Store::refuse_dropped() {
   reason_ = sentence(*rot_);
 }
 
+BatchId Store::synced() const {
+  if (writer_.durable_batch() == 0) return options_.synced;
+  return {.incarnation = writer_.segment().incarnation, .sequence = writer_.durable_batch()};
+}
+
 void Store::begin_survey(std::span<const FoundFile> files, Output out) {
   SNOWFLK_ASSERT(state_ == StoreState::refusing);
   options_.first_number = std::max(options_.first_number, next_number());
   options_.bootstrap = false;
+  options_.synced = synced();
   Store fresh{options_};
   fresh.state_ = StoreState::refusing;
   fresh.reason_ = std::move(reason_);
