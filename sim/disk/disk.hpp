@@ -144,9 +144,11 @@ class Disk {
   /// `only_once`: a stale page is stale for one read only.
   std::optional<DiskBlemished> blemish(SectorFaultKind kind, Prng& prng, bool recent = false,
                                        bool only_once = false);
-  /// Makes the last page of the log read as before its write. The disk must have been idle since
-  /// `since`, so that the node had time to write a witness. Nothing: it was busy, or has no batch.
-  std::optional<DiskBlemished> stale_last(VirtualTime since);
+  /// Makes the last page of the log read as before its write. Nothing: there is no batch.
+  std::optional<DiskBlemished> stale_last();
+  [[nodiscard]] bool is_idle_since(VirtualTime since) const;
+  /// Whether this byte is in a segment, after its settled pages.
+  [[nodiscard]] bool is_unsettled(bitcask::FileId file, u64 offset) const;
   /// Makes a drawn sector of the metadata unreadable. Nothing: there is no metadata.
   std::optional<DiskBlemished> bad_meta_sector(Prng& prng);
   /// Removes a drawn durable file from the directory. Nothing: there is none, or one is lost

@@ -153,10 +153,18 @@ std::optional<DiskBlemished> Disk::blemish(SectorFaultKind kind, Prng& prng, boo
   return std::nullopt;
 }
 
-std::optional<DiskBlemished> Disk::stale_last(VirtualTime since) {
-  const bool busy =
-      std::ranges::any_of(lanes_, [](const auto& lane) { return !lane.queue.empty(); });
-  if (busy || last_finished_ > since) return std::nullopt;
+bool Disk::is_idle_since(VirtualTime since) const {
+  return last_finished_ <= since &&
+         std::ranges::all_of(lanes_, [](const auto& lane) { return lane.queue.empty(); });
+}
+
+bool Disk::is_unsettled(bitcask::FileId file, u64 offset) const {
+  const auto name = names_.find(file);
+  return file.kind == bitcask::FileKind::segment && name != names_.end() &&
+         offset / kPageBytes >= inodes_.at(name->second).content->settled_pages();
+}
+
+std::optional<DiskBlemished> Disk::stale_last() {
   for (auto entry = durable_names_.rbegin(); entry != durable_names_.rend(); ++entry) {
     const auto& [file, inode] = *entry;
     if (file.kind != bitcask::FileKind::segment) continue;

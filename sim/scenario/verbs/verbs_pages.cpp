@@ -8,6 +8,7 @@
 #include "core/base/assert.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
+#include "sim/world/faults/fault_injector.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -94,6 +95,13 @@ SectorFaultKind blemish_of(Verb verb) {
   return SectorFaultKind::bad_sector;
 }
 
+/// Wrong bytes in a batch without a witness can look like a torn write, so no swarm draws them.
+bool may_lack_witness(const Host& host, const DiskBlemished& blemish, VirtualTime now) {
+  if (blemish.kind == SectorFaultKind::bad_sector) return false;
+  if (!host.disk.is_unsettled(blemish.file, blemish.offset)) return false;
+  return !had_time_for_witness(host, now) || (host.is_deadline_held() && host.is_due(now));
+}
+
 /// Only one sector of the page goes bad. The other faults hit the whole page.
 bool do_blemish_by_file(RunState& run, const Step& step) {
   DiskBlemished blemish{.kind = blemish_of(step.verb),
@@ -105,6 +113,8 @@ bool do_blemish_by_file(RunState& run, const Step& step) {
   }
   if (!step.other_file.empty()) blemish.other = file_named(step.other_file);
   blemish.other_offset = step.other_byte;
+  const Host& host = run.world.host(node_of(run, step));
+  if (may_lack_witness(host, blemish, run.world.now())) run.exceeds_model = true;
   return run.controls().blemish_place(node_of(run, step), blemish) || no_such_byte(run, step);
 }
 

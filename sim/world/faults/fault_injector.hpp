@@ -7,6 +7,9 @@
 
 namespace snowflk::sim {
 
+/// Whether the node was idle for so long that it has written a witness, if it ever will.
+bool had_time_for_witness(const Host& host, VirtualTime now);
+
 /// Lives for one event of the world. Each function returns false if the fault had no effect; the
 /// event is then not recorded.
 class FaultInjector {
@@ -19,9 +22,6 @@ class FaultInjector {
   bool go_on(const Pending& pending, StepRecord& record);
 
  private:
-  /// A node whose disk was idle for so long has written a witness, if it ever will.
-  static constexpr Duration kIdle = seconds(1);
-
   bool begin(const Fault& fault, StepRecord& record);
   bool go_on(const OngoingFault& ongoing, u64 place, StepRecord& record);
   bool end(const OngoingFault& ended, StepRecord& record);
@@ -53,7 +53,6 @@ class FaultInjector {
   bool fill_disk(const Fault& fault, StepRecord& record);
   bool rot(const Fault& fault, StepRecord& record);
   bool blemish(const Fault& fault, SectorFaultKind kind, StepRecord& record);
-  std::optional<DiskBlemished> stale_last(Host& at);
   bool lose_file(const Fault& fault, StepRecord& record);
   bool wipe(const Fault& fault, StepRecord& record);
   void replace_later(const Fault& fault);

@@ -83,7 +83,7 @@ bool FaultInjector::blemish(const Fault& fault, SectorFaultKind kind, StepRecord
       return at.disk.bad_meta_sector(prng);
     }
     if (kind == SectorFaultKind::stale_read && happens(prng, options.stale_last_ppm)) {
-      return stale_last(at);
+      return had_time_for_witness(at, world_.now()) ? at.disk.stale_last() : std::nullopt;
     }
     const NodeTimes& node = world_.options().node;
     if (kind == SectorFaultKind::stale_read && node.repairs && node.compacts &&
@@ -98,11 +98,10 @@ bool FaultInjector::blemish(const Fault& fault, SectorFaultKind kind, StepRecord
   return blemished.has_value();
 }
 
-std::optional<DiskBlemished> FaultInjector::stale_last(Host& at) {
-  const VirtualTime since = world_.now() - kIdle;
-  const bool takes_part = at.running && at.node.phase() == node::Phase::running;
-  const bool could_write = takes_part && !at.paused && at.awake_since <= since;
-  return could_write ? at.disk.stale_last(since) : std::nullopt;
+bool had_time_for_witness(const Host& host, VirtualTime now) {
+  const VirtualTime since = now - seconds(1);
+  const bool takes_part = host.running && host.node.phase() == node::Phase::running;
+  return takes_part && !host.paused && host.awake_since <= since && host.disk.is_idle_since(since);
 }
 
 // The power fails first, so that no process has the file open when it is lost.

@@ -94,6 +94,21 @@ TEST_CASE("a drawn divergence exceeds the fault model if the nodes cannot repair
   CHECK(scenario::run_in(*scenario, options, nullptr).exceeds_model);
 }
 
+TEST_CASE("a stale page exceeds the fault model until its batch can have a witness") {
+  const auto exceeds_after = [](const std::string& wait) {
+    const auto scenario = scenario::parse(R"({"story": "The last page is stale.", "nodes": 1,
+      "heal": false, "script": [{"until": {"role": {"1": "leader"}}}, {"run": ")" +
+                                          wait + R"("},
+      {"stale_read": 1, "file": "seg-0000000000000001.log", "byte": 8192}]})");
+    if (!scenario) FAIL(scenario::describe("stale", scenario.error()));
+    const Failure failure = try_out(*scenario, 1).failure;
+    CHECK(failure.sentence.empty());
+    return failure.exceeds_model;
+  };
+  CHECK(exceeds_after("20ms"));
+  CHECK(!exceeds_after("2s"));
+}
+
 TEST_CASE("a founder that is lost before its cluster begins exceeds the fault model") {
   const auto scenario = scenario::parse(R"({"story": "n2 never starts.", "nodes": 3,
     "node": {"introductions": true}, "script": [{"leave_out": 2, "how": "down"}]})");
