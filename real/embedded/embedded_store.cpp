@@ -200,6 +200,7 @@ Bitcask::~Bitcask() {
     const node::Node& node = state_->driver.node();
     while ((node.is_snapshotting() || !node.store().can_edit()) && state_->driver.advance()) {
     }
+    state_->driver.witness_last_batch();
   } catch (const std::exception&) {
     state_.reset();  // A caller who wants errors calls sync() first.
   }

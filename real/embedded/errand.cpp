@@ -3,6 +3,7 @@
 #include <pthread.h>
 #include <signal.h>
 
+#include <atomic>
 #include <map>
 #include <mutex>
 #include <thread>
@@ -14,6 +15,7 @@ namespace {
 struct ErrandThreads {
   std::mutex mutex;
   std::map<const Errand*, std::jthread> all;
+  std::atomic<u64> forks = 0;
 };
 
 ErrandThreads& errand_threads() {
@@ -26,6 +28,7 @@ bool forks_wait() {
   const auto before = [] {
     errand_threads().mutex.lock();
     errand_threads().all.clear();
+    errand_threads().forks += 1;
   };
   const auto after = [] { errand_threads().mutex.unlock(); };
   static const bool kWait = ::pthread_atfork(before, after, after) == 0;
@@ -50,6 +53,8 @@ bool start_thread(const Errand* errand, std::packaged_task<void()>& work) {
 }
 
 }  // namespace
+
+u64 fork_count() { return forks_wait() ? errand_threads().forks.load() : 0; }
 
 Errand::Errand(std::function<void()> work) : work_(std::move(work)), done_(work_.get_future()) {
   if (forks_wait() && start_thread(this, work_)) {

@@ -7,7 +7,12 @@
 #include <functional>
 #include <future>
 
+#include "core/base/types.hpp"
+
 namespace snowflk::real {
+
+/// A number that grows with each later fork(), in both processes.
+u64 fork_count();
 
 class Errand {
  public:

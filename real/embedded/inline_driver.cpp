@@ -64,6 +64,10 @@ InlineDriver::InlineDriver(const node::Options& options, Directory directory, co
   });
 }
 
+node::Now InlineDriver::node_time() const {
+  return {.monotonic = monotonic_now() + skipped_, .wall = wall_now()};
+}
+
 void InlineDriver::check_node() const {
   if (!halted_.empty()) throw store_error(halted_);
   if (!node_.refusing_reason().empty() && !node_.is_repairing()) {
@@ -73,7 +77,8 @@ void InlineDriver::check_node() const {
 
 void InlineDriver::step(const node::Input& input) {
   check_node();
-  node_.step(now(), input, effects_);
+  forks_ = fork_count();
+  node_.step(node_time(), input, effects_);
   take_effects();
 }
 
@@ -151,7 +156,7 @@ void InlineDriver::end_batch_sync() {
   auto& waiting = waiting_in(bitcask::Lane::log);
   const node::DiskDone synced{.lane = bitcask::Lane::log, .up_to = waiting.front().sequence};
   halted_ = machine::kDiskErrorText;  // An exception must not let the node go on without the sync.
-  node_.step(now(), synced, effects_);
+  node_.step(node_time(), synced, effects_);
   batch_sync_->errand.wait();
   halted_ = batch_sync_->failure ? batch_sync_->failure->text : "";
   batch_sync_.reset();
@@ -267,6 +272,23 @@ void InlineDriver::tend(Instant begun) {
   const Instant end = now + std::max(now - begun, kTendingMin);
   // On a full disk, the caller needs the room of removed files at once.
   while (advance_besides_log(node_.is_full()) && monotonic_now() < end) {
+  }
+}
+
+// The node writes a witness after a pause, which is skipped here. If the segment is full, it first
+// makes another one, and pauses again.
+void InlineDriver::witness_last_batch() {
+  if (forks_ != fork_count()) return;  // The other process may have gone on with the log.
+  const auto is_witnessed = [this] {
+    while (operate(bitcask::Lane::log)) {
+    }
+    return node_.store().is_quiet();
+  };
+  for (int pauses = 0; pauses < 2 && !is_witnessed(); ++pauses) {
+    skipped_ = skipped_ + bitcask::Store::kWitnessAfter;
+    step(node::DeadlinePassed{});
+    while (!is_witnessed() && operate(bitcask::Lane::background)) {
+    }
   }
 }
 

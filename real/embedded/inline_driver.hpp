@@ -34,6 +34,9 @@ class InlineDriver {
   /// Runs merges and snapshots for as long as the log's work has taken since `begun`. With less
   /// time they would fall ever further behind.
   void tend(Instant begun);
+  /// Writes a witness for the last batch, if there is room. Without one, rot in a closed store
+  /// could look like a torn write. This must be the last call.
+  void witness_last_batch();
 
   /// The value of that record; borrowed until the next call. Nothing: it is damaged.
   std::optional<Bytes> value_at(const bitcask::RecordLocation& place);
@@ -59,6 +62,7 @@ class InlineDriver {
   std::vector<bitcask::DiskOp>& waiting_in(bitcask::Lane lane) {
     return lanes_[static_cast<unsigned>(lane)];
   }
+  [[nodiscard]] node::Now node_time() const;
   void check_node() const;
   void take_effects();
   bool operate(bitcask::Lane lane);
@@ -87,6 +91,8 @@ class InlineDriver {
   u64 answered_ = 0;
   u64 refusals_ = 0;
   std::string last_refusal_;
+  u64 forks_ = 0;     // fork_count() at the last step
+  Duration skipped_;  // The node's clock is so far ahead.
   // These come last, so that they end while the directory is still locked.
   std::optional<Away> batch_sync_;
   std::optional<Away> background_;

@@ -158,6 +158,35 @@ TEST_CASE("a damaged value of an embedded store fails alone") {
   CHECK(content_of(store).at("bad") == "mended");
 }
 
+TEST_CASE("zeros in the last batch of a closed store are damage, and no torn write") {
+  // The batch ends in each block of a segment in turn, also in the last one.
+  const std::size_t blocks = GENERATE(range(1U, 20U));
+  CAPTURE(blocks);
+  const Scratch scratch;
+  Bitcask{scratch.path(), test::kSmall}.put("key", std::string(blocks * 4096, 'v'));
+  REQUIRE(test::overwrite(scratch.path(), std::string(2000, 'v'), std::string(512, '\0'), 512));
+  CHECK_THROWS_WITH(Bitcask(scratch.path(), test::kSmall).get("key"), Catch::Contains("damaged"));
+}
+
+TEST_CASE("closing a synced store does not harm the child of a fork that went on with it") {
+  const Scratch scratch;
+  {
+    Bitcask store{scratch.path()};
+    store.put("parent", "1");
+    store.sync();
+    const pid_t child = ::fork();
+    REQUIRE(child >= 0);
+    if (child == 0) {
+      store.put("child", "2");
+      store.sync();
+      ::_exit(0);
+    }
+    REQUIRE(::waitpid(child, nullptr, 0) == child);
+  }
+  Bitcask store{scratch.path()};
+  CHECK(content_of(store) == Content{{"child", "2"}, {"parent", "1"}});
+}
+
 TEST_CASE("what was synced survives the end of the process") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";
