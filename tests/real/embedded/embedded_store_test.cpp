@@ -171,7 +171,7 @@ TEST_CASE("zeros in the last batch of a closed store are damage, and no torn wri
 TEST_CASE("closing a synced store does not harm the child of a fork that went on with it") {
   const Scratch scratch;
   {
-    Bitcask store{scratch.path()};
+    Bitcask store{scratch.path(), test::kSmall};
     store.put("parent", "1");
     store.sync();
     const pid_t child = ::fork();

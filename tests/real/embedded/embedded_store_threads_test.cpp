@@ -120,8 +120,8 @@ TEST_CASE("the child of a fork goes on with a store whose thread was syncing") {
       if (::fork() != 0) ::_exit(::wait(&status) > 0 && status == 0 ? 0 : 1);
       ::alarm(60);
       store.sync();
-      ::_exit(0);
     }();
+    ::_exit(0);
   }
   REQUIRE(::waitpid(parent, &status, 0) == parent);
   CHECK(status == 0);
