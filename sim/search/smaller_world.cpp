@@ -21,6 +21,7 @@ constexpr u64 kVariantsAtOnce = 16;
 constexpr u64 kVariantsWithoutGain = 600;
 constexpr u64 kVariantEvents = 1'500'000;  // of all variants together
 constexpr u64 kTrialEvents = 4'000;        // about what the trials at rest add to a run
+constexpr Duration kInPlaceOfTrial = seconds(5);
 
 class WorldShrinker {
  public:
@@ -39,6 +40,14 @@ class WorldShrinker {
       }
     }
     return changed;
+  }
+
+  /// The faults go on during the trial of connections, so it can find any failure. But no schedule
+  /// holds its events. This looks for the same failure in a longer run without the trial.
+  void leave_connection_trial(WorldOptions& best) {
+    WorldOptions next = best;
+    next.chaos = best.chaos + kInPlaceOfTrial;
+    if (std::exchange(next.node.connection_trial, false)) take(next, seeds_allowed(), best);
   }
 
   void ship_bounds(WorldOptions& best) {
@@ -147,6 +156,7 @@ WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOption
   for (int round = 0; round < kRoundsMax && shrinker.runs_left() != 0; ++round) {
     best = simpler_options(tried, best, failure, effort);
     effort.pass = "a smaller world";
+    shrinker.leave_connection_trial(best);
     shrinker.ship_bounds(best);
     const bool is_thorough = round == 0 || scenario.mode == Mode::protocol;
     const bool was_cut = shrinker.cut(best, is_thorough ? UINT64_MAX : kSeedsPerQuickCut);
