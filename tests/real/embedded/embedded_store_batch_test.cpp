@@ -172,6 +172,21 @@ TEST_CASE("a full disk refuses a whole batch, unless it only erases") {
   small_disk() = {};
 }
 
+TEST_CASE("a store that is closed on a full disk has a witness for its last batch") {
+  const std::size_t blocks = GENERATE(range(1U, 20U));
+  CAPTURE(blocks);
+  const Scratch scratch{quick_place()};
+  {
+    Bitcask store{scratch.path(), test::kSmall};
+    store.put("key", std::string(blocks * 4096, 'v'));
+    store.sync();
+    small_disk() = {.directory = scratch.path(), .bytes = test::bytes_in(scratch.path())};
+  }
+  small_disk() = {};
+  REQUIRE(test::overwrite(scratch.path(), std::string(2000, 'v'), std::string(512, '\0'), 512));
+  CHECK_THROWS_WITH(Bitcask(scratch.path(), test::kSmall).get("key"), Catch::Contains("damaged"));
+}
+
 TEST_CASE("a batch comes after earlier changes, and the last change of each key counts") {
   const Scratch scratch;
   const Content expected{{"", ""}, {"back", "2"}, {"kept", "1"}};
