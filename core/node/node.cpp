@@ -53,7 +53,7 @@ const std::string& Node::refused_install() const {
   return received.empty() ? parts_->catch_up_.refusal() : received;
 }
 
-bool Node::is_full() const { return parts_->disk_.is_full(); }
+bool Node::is_full() const { return parts_->disk_.is_known_full(); }
 bool Node::is_short_of_room() const { return parts_->disk_.room().is_short; }
 std::span<const bitcask::FoundFile> Node::files() const { return parts_->listing_.files(); }
 u64 Node::file_bytes() const { return parts_->listing_.bytes(); }

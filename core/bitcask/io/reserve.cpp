@@ -25,6 +25,7 @@ void Reserve::open(std::span<const FoundFile> files, u64 segment_bytes) {
     if (can_be && bytes_ == 0) {
       bytes_ = bytes;
       released_ = found.size != bytes;
+      unverified_ = released_;
     } else {
       stale_.push_back(found.file);
     }
@@ -44,6 +45,7 @@ void Reserve::wait(Instant until) {
 }
 
 bool Reserve::release(Output out) {
+  unverified_ = false;
   if (released_ || bytes_ == 0) return false;
   if (step_ == Step::taking) issue(Unlink{.file = {FileKind::reserve, tried_}}, out);
   issue(Create{.file = {FileKind::reserve, bytes_}, .size = 0}, out);
@@ -97,6 +99,7 @@ void Reserve::on_done(u64 up_to, Output out) {
   } else if (step_ == Step::taking) {
     if (bytes_ != 0 && bytes_ != tried_) issue(Unlink{.file = {FileKind::reserve, bytes_}}, out);
     bytes_ = tried_;
+    unverified_ = false;
     step_ = Step::idle;
     if (std::exchange(released_, false)) wait(Instant{0});  // There may be room for a larger one.
   }
@@ -105,6 +108,7 @@ void Reserve::on_done(u64 up_to, Output out) {
 bool Reserve::on_refused(u64 sequence) {
   const bool tries = step_ == Step::probing || step_ == Step::taking;
   if (tries && sequence == waits_for_) step_ = Step::refused;
+  if (step_ == Step::refused) unverified_ = false;
   if (sequence == look_.operation) look_.tight = true;
   return std::erase(operations_, sequence) != 0;
 }

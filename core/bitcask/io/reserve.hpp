@@ -2,7 +2,8 @@
 //
 // The room is an unused file, RESERVE.<its size>. When the disk refuses another file, this one is
 // emptied, and the disk counts as full. It stays full until the file and a quarter more fit again.
-// The empty file keeps its name, so a node that restarts knows all that.
+// The empty file keeps its name, so a node that restarts knows how much to reserve. A short file
+// does not prove that the disk is full, though: a power cut can lose the length of a new file.
 //
 // The core cannot ask how much room there is. It creates RESERVE.0 to find out, and removes it.
 #pragma once
@@ -26,6 +27,8 @@ class Reserve {
   /// The size of the reserve; 0: there is none yet.
   [[nodiscard]] u64 bytes() const { return bytes_; }
   [[nodiscard]] bool is_released() const { return released_; }
+  /// Whether the file was short at startup, and the disk has neither refused nor restored it since.
+  [[nodiscard]] bool is_unverified() const { return unverified_; }
   /// Empties the reserve, so that later operations can use its room. False: there is none to empty.
   bool release(Output out);
   /// Creates or grows the reserve, if a try is due. Returns whether a released reserve has just
@@ -63,12 +66,13 @@ class Reserve {
   u64 bytes_ = 0;
   u64 tried_ = 0;  // the size that is being tried
   bool released_ = false;
+  bool unverified_ = false;
   Instant retry_at_;
   u64 waits_for_ = 0;
   std::vector<u64> operations_;  // under way
   std::vector<FileId> stale_;    // other reserves
   Look look_;
-  SNOWFLK_STATE(step_, wanted_, bytes_, tried_, released_, retry_at_, waits_for_, operations_,
+  SNOWFLK_STATE(step_, wanted_, bytes_, tried_, released_, unverified_, retry_at_, waits_for_, operations_,
                 stale_, look_);
 };
 

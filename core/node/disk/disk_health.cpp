@@ -46,6 +46,11 @@ void DiskHealth::size_segments(const Context& context) const {
 
 void DiskHealth::on_done(const Context& context, u64 up_to) {
   reserve_.on_done(up_to, context.out());
+  // Recovery has accepted the directory. The store needs more round trips through this lane than
+  // the reserve does, so the node knows whether its disk is full before it runs.
+  if (reserve_.is_unverified() && context.store.state() == bitcask::StoreState::opening) {
+    take_reserve_back(context);
+  }
   size_segments(context);
 }
 

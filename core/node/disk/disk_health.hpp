@@ -27,6 +27,8 @@ class DiskHealth {
   void size_segments(const Context& context) const;
 
   [[nodiscard]] bool is_full() const { return reserve_.is_released(); }
+  /// For reports. During startup, is_full() also holds if the disk merely may be full.
+  [[nodiscard]] bool is_known_full() const { return is_full() && !reserve_.is_unverified(); }
   [[nodiscard]] DiskRoom room() const {
     return {.is_full = is_full(),
             .is_short = is_full() || reserve_.is_tight(),

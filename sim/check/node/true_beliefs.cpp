@@ -52,9 +52,20 @@ Finding judge_listing(const StepView& view, const Disk& disk) {
   return std::nullopt;
 }
 
+/// Operators are alerted by this, and peers are told.
+bool claims_full_disk_wrongly(const StepView& view, const Disk& disk) {
+  if (view.state == nullptr || disk.counters().no_space + disk.counters().ordered_errors != 0) {
+    return false;
+  }
+  return view.state->is_full() || (view.raft != nullptr && view.state->is_short_of_room());
+}
+
 }  // namespace
 
 Finding true_beliefs(const World& world, const StepView& view) {
+  if (claims_full_disk_wrongly(view, world.host(view.node).disk)) {
+    return false_belief(view, "disk_full", "its disk is full");
+  }
   if (view.raft == nullptr || !view.halt.empty()) return std::nullopt;
   const bool hears_member = view.role == raft::Role::leader && !view.heard.empty() &&
                             view.raft->configuration().has(view.heard_from);
