@@ -101,8 +101,8 @@ TEST_CASE("disk format 0: three nodes start on kept directories, and each has ev
   CHECK(cluster.ask(2, {"GET", "counter"}).text == "21");
 }
 
-TEST_CASE("disk formats 1 and 2: a store with snapshots and merged files has every key") {
-  KeptCluster cluster{GENERATE("format1_store", "format2_store")};
+TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has every key") {
+  KeptCluster cluster{GENERATE("format1_store", "format2_store", "format3_store")};
   for (int id = 1; id <= 3; ++id) {
     CAPTURE(id);
     for (int key = 1; key <= kKeys; ++key) {
@@ -120,8 +120,8 @@ TEST_CASE("disk formats 1 and 2: a store with snapshots and merged files has eve
   CHECK(wait_until(seconds(20), [&] { return cluster.ask(1, {"EXISTS", "key:2"}).integer == 0; }));
 }
 
-TEST_CASE("disk format 2: deadlines and the tokens of WATCH still hold") {
-  KeptCluster cluster{"format2_store"};
+TEST_CASE("disk formats 2 and 3: deadlines and the tokens of WATCH still hold") {
+  KeptCluster cluster{GENERATE("format2_store", "format3_store")};
   std::string token;
   std::ifstream{cluster.data(1) + "/../token"} >> token;
   CHECK(cluster.ask(1, {"EXPIRETIME", "key:3"}).integer == 4'000'000'000);
@@ -131,8 +131,8 @@ TEST_CASE("disk format 2: deadlines and the tokens of WATCH still hold") {
   CHECK(cluster.ask(3, {"EXISTS", "yes"}).integer == 1);
 }
 
-TEST_CASE("disk formats 1 and 2: a type continues from its snapshot") {
-  KeptCluster cluster{GENERATE("format1_type", "format2_type"), "locks"};
+TEST_CASE("disk formats 1 to 3: a type continues from its snapshot") {
+  KeptCluster cluster{GENERATE("format1_type", "format2_type", "format3_type"), "locks"};
   // A lock that is held answers with its owner.
   for (int lock = 1; lock <= 30; ++lock) {
     CAPTURE(lock);
@@ -142,9 +142,9 @@ TEST_CASE("disk formats 1 and 2: a type continues from its snapshot") {
   }
 }
 
-TEST_CASE("disk formats 1 and 2: an embedded store has every key") {
+TEST_CASE("disk formats 1 to 3: an embedded store has every key") {
   const TemporaryDirectory directory;
-  unpack(GENERATE("format1_embedded", "format2_embedded"), directory);
+  unpack(GENERATE("format1_embedded", "format2_embedded", "format3_embedded"), directory);
   std::map<std::string, std::string> expected;
   for (int key = 1; key <= kKeys; ++key) {
     if (!value_of(key).empty()) expected["key:" + std::to_string(key)] = value_of(key);
