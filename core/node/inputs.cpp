@@ -36,8 +36,8 @@ void Parts::step(const Now& now, const Input& input, Effects& effects) {
 void Parts::on(const Context& context, const Booted& input) {
   SNOWFLK_ASSERT(phase_ == Phase::booting);
   random_ = Prng(input.entropy, options_.self.value, 1);
-  store_ = bitcask::Store(store_options(options_, input.entropy));
   membership_.open(options_, input);
+  store_ = bitcask::Store(store_options(options_, input.entropy, membership_.directories().own()));
   listing_.open(input.files);
   disk_.open(context, input.files);
   store_.open(input.files, context.out());
@@ -139,6 +139,7 @@ void Parts::on(const Context& context, const DiskRefused& input) {
   if (in_background && (compactor_.on_refused(input) || installer_.on_refused(input))) {
     return disk_.on_no_space(context);
   }
+  if (no_room && store_.log_end().owns(input.sequence)) disk_.on_no_space(context);
   store_.on_refused(input.lane, input.sequence, input.error, context.out());
   if (store_.lacks_space()) disk_.on_no_space(context);
   update_phase(context);

@@ -26,7 +26,7 @@ raft::Log log_of(const bitcask::Recovered& recovered, const std::vector<raft::Te
 
 Parts::Parts(const Options& options)
     : options_(options),
-      store_(store_options(options, 0)),
+      store_(store_options(options, 0, 0)),
       applier_(*options.type, records_options(options), options.version),
       outbox_(options),
       membership_(options),
@@ -45,7 +45,8 @@ void Parts::reopen(const Context& context) {
   refusing_reason_.clear();
   reopens_ = false;
   auditor_ = Auditor{options_};
-  bitcask::StoreOptions anew = store_options(options_, random_.next());
+  bitcask::StoreOptions anew =
+      store_options(options_, random_.next(), membership_.directories().own());
   anew.first_number = store_.next_number();
   anew.synced = store_.synced();
   store_ = bitcask::Store(anew);
@@ -198,9 +199,9 @@ void Parts::leave_raft(const Context& context) {
   requests_.expire(lend(context), kNever);  // Nothing else would answer them.
 }
 
-/// A node that was asked to stop halts once all requests that it has accepted are answered and all
-/// its changes are durable. If that takes too long, as without a new leader, it halts at
-/// stop_deadline_.
+/// A node that was asked to stop halts once all requests that it has accepted are answered, all
+/// its changes are durable, and the end of its log is recorded. If that takes too long, as without
+/// a new leader, it halts at stop_deadline_.
 ///
 /// A former leader also waits for the next one, until hand_over_deadline_ or until no other node is
 /// connected. Meanwhile the others may still forward writes to it. It refuses them: without an
@@ -223,6 +224,8 @@ void Parts::leave_if_stopping(const Context& context) {
     hand_over_deadline_ = kNever;
   }
   if (hand_over_deadline_ != kNever) return;
+  if (requests_.under_way() == 0) store_.close();
+  if (!store_.log_end().is_settled() && now < stop_deadline_) return;
   const bool owes = requests_.under_way() > 0 || store_.durable_ticket() < store_.ticket();
   if (owes && now < stop_deadline_) return;
   leave(context);

@@ -89,6 +89,8 @@ struct FaultOptions {
   // Since version 11.
   Duration change_every;
   Duration transfer_every;
+  // Since version 14.
+  Duration damaged_range_every;
   // NOLINTNEXTLINE(readability-function-size): one row an option.
   static constexpr auto fields() {
     return field_list(
@@ -235,7 +237,10 @@ struct FaultOptions {
         Field{"change_every_ns", &FaultOptions::change_every,
               "Mean time between two commands that add, promote or remove members"},
         Field{"transfer_every_ns", &FaultOptions::transfer_every,
-              "Mean time between two commands that let the leader hand over"});
+              "Mean time between two commands that let the leader hand over"},
+        Field{"damaged_range_every_ns", &FaultOptions::damaged_range_every,
+              "Mean time between two power cuts after which a range of a file is zeroed, stale or "
+              "cut off"});
   }
 };
 
@@ -279,6 +284,7 @@ enum class FaultClass : u8 {
   aimed,
   change,
   transfer,
+  damaged_range,
 };
 
 /// Whom the faults of a class hit. Half of those with `one_node` or `each_node` are aimed at the
@@ -343,6 +349,7 @@ inline constexpr std::array kFaultRows = [] {
       FaultRow{aimed, &O::aimed_every, Hits::cluster},
       FaultRow{change, &O::change_every, Hits::one_node},
       FaultRow{transfer, &O::transfer_every, Hits::one_node},
+      FaultRow{damaged_range, &O::damaged_range_every, Hits::damaged_node},
   };
 }();
 inline constexpr unsigned kFaultClassCount = kFaultRows.size();

@@ -25,6 +25,12 @@ SNOWFLK_ENUM(SectorFaultKind,
              misdirected_write  // what was written there went to another place
 );
 
+/// What happens to a contiguous range of a file (sim/disk/disk_ranges.cpp).
+SNOWFLK_ENUM(RangeFault, zeroed,
+             stale,     // it holds what its blocks held before they were last written
+             truncated  // the file ends where the range begins
+);
+
 /// The fault in which a node stays for good when the others are healed.
 enum class LastingFault : u8 {
   none,

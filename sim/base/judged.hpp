@@ -28,7 +28,7 @@ inline constexpr auto kJudgedNames = std::to_array<std::string_view>({
     "pre_vote_first", "no_promise_by_a_leader", "promise_changes_nothing", "match_index_rises",
     "whole_terms_skipped", "clean_stops", "leader_has_room", "stable_leader", "message_storm",
     "terms_rise", "interface", "no_exception", "agreement", "keydir_matches_map", "model_agrees",
-    "comes_back", "damage_is_noticed", "ends_in_time",
+    "comes_back", "damage_is_noticed", "log_end_recorded", "ends_in_time",
     "equal_states", "rebuilt_state", "invariant", "state_digest", "true_alarms",
     "stamps_never_fall", "no_early_expiry", "stamp_pace", "metadata_in_turn", "id_stored_twice",
     "patch_restores", "whole_snapshot", "install_keeps_log", "rebuilt_up_to_date",

@@ -258,6 +258,7 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.repairs = options.node.repairs;
   made.reserves = options.node.reserves;
   made.copies_hints = options.node.copies_hints;
+  made.records_log_end = options.node.records_log_end;
   made.agrees_on_time = options.node.agrees_on_time;
   made.scrub_interval = options.node.scrub_interval;
   made.check_expensive_invariants = options.check_expensive_invariants;

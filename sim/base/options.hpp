@@ -262,6 +262,7 @@ struct NodeTimes : NodeBounds {
   u32 varied_ppm = 0;    // since generator version 13
   u32 power_trials_ppm = 0;
   bool connection_trial = false;
+  bool records_log_end = false;  // since generator version 14
   // NOLINTNEXTLINE(readability-function-size): one row an option.
   static constexpr auto fields_with(auto... bounds) {
     return field_list(
@@ -298,6 +299,8 @@ struct NodeTimes : NodeBounds {
               "Nodes are told with each request that more follow, as by a server under load"},
         Field{"copies_hints", &NodeTimes::copies_hints,
               "Nodes keep a copy of each hint, from which they rebuild a lost one"},
+        Field{"records_log_end", &NodeTimes::records_log_end,
+              "Nodes record the durable end of their logs in the file LOG_END, as a server does"},
         Field{"scrub_interval_ns", &NodeTimes::scrub_interval,
               "Pause between two readings of all data by a node that repairs; 0s: there are none"},
         Field{

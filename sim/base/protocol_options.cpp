@@ -41,7 +41,7 @@ WorldOptions with_protocol_nodes(WorldOptions options, const AnyProtocol* raft) 
   workload.any_ppm = workload.newest_ppm = workload.session_ppm = workload.keyspace_ppm = 0;
   NodeTimes& node = options.node;
   node.introductions = node.compacts = node.repairs = node.reserves = node.leases = false;
-  node.compacts_on_request = node.connection_trial = false;
+  node.compacts_on_request = node.connection_trial = node.records_log_end = false;
   node.founders = node.varied_ppm = node.power_trials_ppm = 0;
   if (raft == nullptr) return options;
   options.network.impossible_ppm = 0;

@@ -12,7 +12,7 @@ namespace snowflk::sim {
 
 /// The newest generator version. What a seed draws in a version never changes; new draws need a new
 /// version.
-inline constexpr u32 kGeneratorVersion = 13;
+inline constexpr u32 kGeneratorVersion = 14;
 
 enum class Stream : u8 {
   schedule = 1,  // the order of events at one instant
@@ -61,6 +61,7 @@ enum class Stream : u8 {
   swarm_protocol = 66,
   swarm_twelfth = 91,
   swarm_thirteenth = 92,
+  swarm_fourteenth = 96,
   swarm_ranges = 93,  // per option
   settings = 94,      // per start of a node
   hunt = 95,

@@ -200,6 +200,21 @@ struct FileLost {
   bitcask::FileId file;
   SNOWFLK_FIELDS(FileLost, file);
 };
+/// The machine lost its power, and comes back with a damaged range in a file.
+struct RangeDamaged {
+  static constexpr std::string_view kName = "range_damaged";
+  RangeFault fault = RangeFault::zeroed;
+  bitcask::FileId file;
+  u64 offset = 0;
+  u64 bytes = 0;  // 0: up to the end of the file
+  SNOWFLK_FIELDS(RangeDamaged, fault, file, offset, bytes);
+};
+/// "seg-0000000000000001.log is zeroed from byte 8192 on"
+inline std::string describe_range(const RangeDamaged& range) {
+  return bitcask::file_name(range.file) + " is " + std::string{name_of(range.fault)} +
+         " from byte " + std::to_string(range.offset) +
+         (range.bytes == 0 ? " on" : " for " + std::to_string(range.bytes) + " bytes");
+}
 /// The process has ended, and all its files are gone.
 struct NodeWiped {
   static constexpr std::string_view kName = "node_wiped";
@@ -321,7 +336,8 @@ using Happening =
                  StreamReset, DiskOpFinished, ReadFinished, DiskStalled, DiskFilled, DiskRotted,
                  ClockJumped, Invoked, Returned, RequestArrived, ClientLeft, ConnectionLost,
                  ClusterShaped, Swizzled, DriftChanged, DiskBlemished, FileLost, NodeWiped,
-                 NodeLeftOut, NodeUpgraded, KindLost, InputGiven, NodeTampered, LaneStalled>;
+                 NodeLeftOut, NodeUpgraded, KindLost, InputGiven, NodeTampered, LaneStalled,
+                 RangeDamaged>;
 
 /// What became of a frame that the step sent.
 SNOWFLK_ENUM(Fate, sent,

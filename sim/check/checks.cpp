@@ -80,9 +80,11 @@ StepView Checks::observe(const World& world, const StepRecord& record) {
 void Checks::observe_host(const World& world, const StepRecord& record, const StepView& view) {
   const Host& host = world.host(record.node);
   keep(disk_rules(host, *record.effects, judged_));
+  keep(hint_copy_is_used(view, host.disk));
   keep(true_removal_.observe(world, record.node, judged_));
   if (world.options().node.leases) keep(leases_.observe(world, record.node, judged_));
   if (!view.events.empty()) model_agrees_.observe(view, host.disk);
+  if (host.node.options().records_log_end) keep(log_end_recorded_.observe(host, view));
   if (record.stopped) keep(true_halt(host, record));
   if (record.stopped || violation_) return;
   keep(vote_is_durable(host, view));

@@ -39,6 +39,7 @@
 #include "sim/check/state/typed_states.hpp"
 #include "sim/check/storage/comes_back.hpp"
 #include "sim/check/storage/kept_for_others.hpp"
+#include "sim/check/storage/log_end_recorded.hpp"
 #include "sim/check/storage/promises_kept.hpp"
 #include "sim/check/storage/snapshot_rules.hpp"
 #include "sim/check/stores/store_rules.hpp"
@@ -125,6 +126,7 @@ class Checks {
   MatchIndexRises match_index_rises_;
   LeaderHasRoom leader_has_room_;
   CleanStops clean_stops_;
+  LogEndRecorded log_end_recorded_;
   SnapshotRules snapshot_rules_;
   KeptForOthers kept_for_others_;
   Refinement refinement_;

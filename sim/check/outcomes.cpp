@@ -74,6 +74,7 @@ bool deadlines(O world) { return world.workload.keyspace_ppm != 0; }
 bool connections(O world) { return world.node.connection_trial; }
 bool sessions(O world) { return world.workload.session_ppm != 0; }
 bool pipelines(O world) { return world.workload.pipeline > 1; }
+bool log_ends(O world) { return world.node.records_log_end; }
 bool power_trials(O world) { return world.node.power_trials_ppm != 0; }
 }  // namespace with
 
@@ -130,6 +131,7 @@ constexpr auto kFloors = std::to_array<FloorRow>({
     {"model_agrees",             with::store,          90},
     {"comes_back",               with::power_trials,   90},
     {"damage_is_noticed",        with::power_trials,   50},
+    {"log_end_recorded",         with::log_ends,       90},
     {"ends_in_time",             with::power_trials,   30},
     {"equal_states",             with::type,           10},
     {"rebuilt_state",            with::type,           10},

@@ -115,6 +115,9 @@ constexpr auto kStorageProperties = std::to_array<PropertyRow>({
     {"damage_is_noticed", "safety",
      "A node that started now with a damaged file would refuse, or keep all that it has promised. "
      "If the file has an intact twin, the node would start and mend it."},
+    {"log_end_recorded", "safety",
+     "With `records_log_end`, the file `LOG_END` covers each durable batch within a second, and "
+     "all of them once the node is idle or has shut down."},
     {"ends_in_time", "liveness",
      "If its peers and its disk fell silent now, a node would still answer all requests, "
      "step down, and stop when asked."},

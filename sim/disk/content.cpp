@@ -6,6 +6,8 @@
 #include <cstring>
 #include <utility>
 
+#include "core/bitcask/io/layout.hpp"
+
 namespace snowflk::sim {
 namespace {
 
@@ -256,6 +258,36 @@ void Content::rot(u64 offset, unsigned bit) {
   } else if (((page.dirty | page.stale) & sector) == 0) {
     page.cache.open()[offset % kPageBytes] ^= mask;
   }
+}
+
+void Content::corrupt(u64 offset, Bytes bytes) {
+  SNOWFLK_ASSERT(offset + bytes.size() <= size_);
+  for (u64 done = 0; done < bytes.size();) {
+    const u64 at = (offset + done) % kPageBytes;
+    const Bytes part = bytes.subspan(done, std::min<u64>(kPageBytes - at, bytes.size() - done));
+    Page& page = pages_[(offset + done) / kPageBytes];
+    for (PageBytes* copy : {&page.cache, &page.platter}) {
+      if (copy->never_written() && bitcask::all_zero(part)) continue;
+      std::memcpy(copy->open() + at, part.data(), part.size());
+      copy->pack();
+    }
+    done += part.size();
+  }
+}
+
+void Content::truncate(u64 size) {
+  corrupt(size, std::vector<std::byte>(size_ - size));  // The last page may grow again.
+  size_ = size;
+  for (u64* end : {&durable_size_, &written_, &synced_, &synced_before_, &settled_}) {
+    *end = std::min(*end, size);
+  }
+  pages_.resize((size_ + kPageBytes - 1) / kPageBytes);
+  std::erase_if(dirty_pages_, [&](u32 number) { return number >= pages_.size(); });
+}
+
+void Content::keep_previous() {
+  previous_.clear();
+  for (const Page& page : pages_) previous_.push_back(page.platter);
 }
 
 u64 Content::durable_pages() const {

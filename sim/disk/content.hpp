@@ -53,6 +53,14 @@ class Content {
   /// Flips one bit of the platter at `offset`, and of the cache unless the sector is dirty or
   /// stale. REQUIRES: offset < size(), bit < 8.
   void rot(u64 offset, unsigned bit);
+  /// Replaces bytes in the cache and on the platter. REQUIRES: they lie within the file.
+  void corrupt(u64 offset, Bytes bytes);
+  /// Durably shortens the file. REQUIRES: size < size().
+  void truncate(u64 size);
+  /// Remembers the present content, before a write in place.
+  void keep_previous();
+  /// The pages at the last keep_previous(); empty if there was none.
+  [[nodiscard]] const std::vector<PageBytes>& previous() const { return previous_; }
   /// Where the n-th durable page lies. REQUIRES: n < durable_pages().
   [[nodiscard]] u64 durable_page(u64 n) const;
   [[nodiscard]] u64 durable_pages() const;
@@ -90,6 +98,7 @@ class Content {
   void start_from_platter();
 
   std::vector<Page> pages_;
+  std::vector<PageBytes> previous_;
   std::vector<u32> dirty_pages_;
   u64 size_ = 0;
   u64 durable_size_ = 0;
@@ -97,8 +106,8 @@ class Content {
   u64 synced_ = 0;         // `written_` at the last sync that found new bytes at the end
   u64 synced_before_ = 0;  // at the sync of that kind before it
   u64 settled_ = 0;        // and at the one before that
-  SNOWFLK_STATE(pages_, dirty_pages_, size_, durable_size_, written_, synced_, synced_before_,
-                settled_);
+  SNOWFLK_STATE(pages_, previous_, dirty_pages_, size_, durable_size_, written_, synced_,
+                synced_before_, settled_);
 };
 
 }  // namespace snowflk::sim

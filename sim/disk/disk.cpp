@@ -237,6 +237,7 @@ void Disk::write_part(DiskTask& task, u64 bytes) {
   if (task.file.kind == bitcask::FileKind::meta && was_harmed_) {
     content->extend_to(task.offset + task.done + bytes);
   }
+  if (task.done == 0 && !bitcask::is_numbered(task.file.kind)) content->keep_previous();
   counters_.writebacks +=
       content->write(task.offset + task.done, part, writeback_, options_.writeback_ppm);
   if (!sector_faults_.empty()) {

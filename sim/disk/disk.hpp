@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/base/state.hpp"
+#include "core/bitcask/format/log_end.hpp"
 #include "core/bitcask/io/disk.hpp"
 #include "sim/base/flat_map.hpp"
 #include "sim/base/options.hpp"
@@ -57,6 +58,7 @@ struct DiskCounters {
   u64 no_space = 0;
   u64 sectors_at_risk = 0;  // dirty sectors that power cuts found
   u64 rotted = 0;
+  u64 damaged_ranges = 0;
   u64 garbage = 0;           // sectors that a power cut left neither old nor new
   u64 blemishes = 0;         // since the last lift_faults()
   u64 bad_sector_reads = 0;  // reads that met a bad sector
@@ -67,8 +69,8 @@ struct DiskCounters {
   u64 choices = 0;  // Disk::choices() at the last power cut with Unsynced::chosen
   SNOWFLK_STATE(bytes_written, largest_write, writes, syncs, reads, write_errors, sync_errors,
                 ordered_errors, read_errors, short_writes, short_reads, writebacks, no_space,
-                sectors_at_risk, rotted, garbage, blemishes, bad_sector_reads, blemished_reads,
-                lost_files, wipes, lies, choices);
+                sectors_at_risk, rotted, damaged_ranges, garbage, blemishes, bad_sector_reads,
+                blemished_reads, lost_files, wipes, lies, choices);
 };
 
 class Disk {
@@ -156,6 +158,17 @@ class Disk {
   std::optional<FileLost> lose_file(Prng& prng);
   /// The same for a file with the ids of the members' directories.
   std::optional<FileLost> lose_ids(Prng& prng);
+  /// Draws a range of any length in a file of any kind. Nothing: the drawn file is empty.
+  [[nodiscard]] std::optional<RangeDamaged> draw_range(Prng& prng) const;
+  /// Whether the format can tell that damage from a crash, if no other file is damaged later.
+  /// `directory`: the id of the directory, as for recorded_log_end().
+  [[nodiscard]] bool is_detectable(const RangeDamaged& range, u64 directory) const;
+  /// The damage is permanent. False: there is no such byte. REQUIRES: as lose_file().
+  bool damage_range(const RangeDamaged& range);
+  /// The newest synced record in LOG_END.
+  [[nodiscard]] std::optional<bitcask::LogEndRecord> recorded_log_end(u64 directory) const;
+  /// Whether `file` is LOG_END, and nothing else may show that a segment has lost its end.
+  [[nodiscard]] bool is_only_evidence(bitcask::FileId file) const;
   /// Removes all files, for good. False: there are none. REQUIRES: as lose_file().
   bool wipe();
   /// All files become those of `copy`, an earlier copy of this disk. REQUIRES: as lose_file().
@@ -343,6 +356,7 @@ class Disk {
   static Content& own(Inode& inode);
   Content* find(bitcask::FileId file);
   [[nodiscard]] std::optional<Place> settled_place(Prng& prng, bool recent) const;
+  [[nodiscard]] std::vector<std::byte> stale_bytes(bitcask::FileId file) const;
   [[nodiscard]] bool is_misdirected() const;
   void note_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes);
   bool show_blemishes(bitcask::FileId file, u64 offset, MutableBytes bytes);

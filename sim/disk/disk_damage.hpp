@@ -20,6 +20,7 @@ enum class DamageKind : u8 {
   wiped,        // all files
   rolled_back,  // likewise
   dropped,      // by the node itself, for room; the check drop_leaves_majority judges that
+  range,        // zeroed, stale or cut off
 };
 constexpr std::string_view phrase_of(DamageKind kind) {
   switch (kind) {
@@ -34,8 +35,14 @@ constexpr std::string_view phrase_of(DamageKind kind) {
     case DamageKind::wiped: return "all files are gone";
     case DamageKind::rolled_back: return "all files are an older copy";
     case DamageKind::dropped: return "the node has dropped its data for room";
+    case DamageKind::range: return "a range is zeroed, stale or cut off";
   }
   return "";
+}
+
+/// Whether the file holds votes or ids, which no peer can repair.
+constexpr bool is_metadata(bitcask::FileId file) {
+  return file.kind == bitcask::FileKind::meta || file.kind == bitcask::FileKind::ids;
 }
 
 /// `bytes` bytes of a file from `offset` on; both are 0 for a lost file and a wiped disk.

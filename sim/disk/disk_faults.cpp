@@ -34,6 +34,7 @@ constexpr bool can_be_lifted(DamageKind kind) {
     case DamageKind::lost_file:
     case DamageKind::rolled_back:
     case DamageKind::dropped:
+    case DamageKind::range:
     case DamageKind::wiped: return false;
     case DamageKind::bad_sector:
     case DamageKind::stale_read:
@@ -89,9 +90,7 @@ std::optional<DiskRotted> Disk::rot(Prng& prng, bool spares_metadata) {
       drawn -= content.durable_pages();
       continue;
     }
-    const bool is_metadata =
-        name.kind == bitcask::FileKind::meta || name.kind == bitcask::FileKind::ids;
-    if (spares_metadata && is_metadata) break;
+    if ((spares_metadata && is_metadata(name)) || is_only_evidence(name)) break;
     const u64 page = content.durable_page(drawn);
     const u64 offset = page + prng.below(std::min(kPageBytes, content.size() - page));
     own(inodes_.at(inode)).rot(offset, static_cast<unsigned>(prng.below(8)));
@@ -268,7 +267,7 @@ std::optional<FileLost> Disk::lose_file(Prng& prng) {
   auto drawn = durable_names_.begin();
   std::advance(drawn, static_cast<std::ptrdiff_t>(prng.below(durable_names_.size())));
   const bitcask::FileId file = drawn->first;
-  if (!lose_file(file)) return std::nullopt;
+  if (is_only_evidence(file) || !lose_file(file)) return std::nullopt;
   return FileLost{.file = file};
 }
 

@@ -93,7 +93,10 @@ Breeder::Plan Breeder::plan() {
   const Method& method = methods_[at];
   std::vector<Kept>& kept = kept_[method.protocol ? 1 : 0];
   if (method.name == kBySeed || kept.empty()) {
-    return {{.protocol = method.protocol, .seed = static_cast<u32>(prng_.next())}, at};
+    return {{.protocol = method.protocol,
+             .seed = static_cast<u32>(prng_.next()),
+             .generator = kGeneratorVersion},
+            at};
   }
   const Kept& parent = draw_parent(kept);
   Recipe child = parent.recipe;

@@ -18,8 +18,8 @@
 namespace snowflk::sim::hunt {
 namespace {
 
-WorldOptions drawn_world(u32 seed, bool protocol, const machine::Type& type) {
-  return swarm_options(seed, kGeneratorVersion, protocol ? Mode::protocol : Mode::swarm, type);
+WorldOptions drawn_world(u32 seed, u32 generator, bool protocol, const machine::Type& type) {
+  return swarm_options(seed, generator, protocol ? Mode::protocol : Mode::swarm, type);
 }
 
 void redraw(u32 number, WorldOptions& options) {
@@ -27,8 +27,9 @@ void redraw(u32 number, WorldOptions& options) {
 }
 
 void borrow(u32 number, WorldOptions& options) {
-  swarm::borrow_options(number, {1, 3}, drawn_world(number, options.protocol, *options.type),
-                        options);
+  swarm::borrow_options(
+      number, {1, 3},
+      drawn_world(number, Recipe::kImpliedGenerator, options.protocol, *options.type), options);
 }
 
 /// A cluster with fewer faults gets more done.
@@ -65,7 +66,7 @@ void focus_on_coups(u32 number, WorldOptions& options) {
 void add_focus(u32 number, WorldOptions& options) {
   if (store_of(options) != nullptr) return swarm::focus_on_few_faults(number, options);
   if (options.raft != nullptr) return focus_on_coups(number, options);
-  const auto focuses = swarm::focuses_of(kGeneratorVersion);
+  const auto focuses = swarm::focuses_of(Recipe::kImpliedGenerator);
   if (options.protocol || options.nodes < 3 || options.type->newest_version() > 1) return;
   WorldOptions focused = options;
   focuses[number % focuses.size()].focus(stream_of(number, 0, Stream::hunt), focused);
@@ -113,6 +114,7 @@ std::span<const ChangeRow> change_rows() { return kChangeRows; }
 
 std::string print(const Recipe& recipe) {
   std::string line = fmt::format("{}{}", recipe.protocol ? 'p' : 'w', recipe.seed);
+  if (recipe.generator != Recipe::kImpliedGenerator) line += fmt::format(" g{}", recipe.generator);
   for (const auto& [letter, number] : recipe.changes) line += fmt::format(" {}{}", letter, number);
   if (recipe.end_ms != 0) line += fmt::format(" e{}", recipe.end_ms);
   for (const auto& fork : recipe.forks) {
@@ -128,6 +130,8 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
     rest.remove_prefix(1);
     const char letter = rest.front();
     const u32 number = take_number(rest);
+    if (letter == 'g')
+      recipe.generator = std::clamp(number, Recipe::kImpliedGenerator, kGeneratorVersion);
     if (letter == 'e') recipe.end_ms = number;
     if (letter == 'f') {
       recipe.forks.push_back({number, take_number(rest), std::min(take_number(rest), kNodesMax)});
@@ -146,7 +150,7 @@ bool suits(const Subject& subject, bool protocol) {
 }
 
 WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
-  WorldOptions options = drawn_world(recipe.seed, recipe.protocol, *subject.type);
+  WorldOptions options = drawn_world(recipe.seed, recipe.generator, recipe.protocol, *subject.type);
   if (store_of(subject.raft) != nullptr) options = swarm::drawn_for_store(options, *subject.raft);
   if (recipe.protocol) options = with_protocol_nodes(options, subject.raft);
   // The ranges are those of snowflk 0.2 and later.

@@ -1,5 +1,5 @@
-// A recipe names a world of a hunt: a seed of the newest generator, changes of its options, and
-// forks. It is one short line in a corpus, such as "w4711 r12 d0 e1500 f830.7.2".
+// A recipe names a world of a hunt: a seed and its generator version, changes of its options, and
+// forks. It is one short line in a corpus, such as "w4711 g14 r12 d0 e1500 f830.7.2".
 #pragma once
 
 #include <optional>
@@ -32,8 +32,10 @@ std::span<const ChangeRow> change_rows();
 
 struct Recipe {
   static constexpr std::size_t kPartsMax = 24;  // of changes, and of forks
+  static constexpr u32 kImpliedGenerator = 13;  // of a line that names none
   bool protocol = false;
   u32 seed = 0;
+  u32 generator = kImpliedGenerator;
   std::vector<Change> changes{};
   u32 end_ms = 0;  // The faults stop at this time at the latest; 0: no limit.
   std::vector<scenario::ForkPoint> forks{};

@@ -33,7 +33,7 @@ void carry_head(Archive& archive, Head& head) {
   carry(archive, head.begins_anew);
   if constexpr (Archive::kLoads) {  // Earlier builds wrote no more.
     head.options.repairs = head.options.reserves = head.options.copies_hints = false;
-    head.options.agrees_on_time = false;
+    head.options.agrees_on_time = head.options.records_log_end = false;
     if (archive.ended()) return;
   }
   carry(archive, head.options.repairs);
@@ -66,6 +66,10 @@ void carry_head(Archive& archive, Head& head) {
   for (u32 at = 0; at < bounds && at < kBoundRows.size(); ++at) {
     carry(archive, head.options.bounds.*kBoundRows[at].field.member);
   }
+  if constexpr (Archive::kLoads) {
+    if (archive.ended()) return;
+  }
+  carry(archive, head.options.records_log_end);
 }
 
 // Inputs have no lists of members, so this names them. On loading, `files` stores Booted's files.

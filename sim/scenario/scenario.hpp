@@ -155,6 +155,9 @@ enum class Verb : u8 {
   misdirected_read,
   misdirected_write,
   lose_file,
+  zero_range,
+  stale_range,
+  truncate_file,
   mend,
   lie,
   honest,  // the last

@@ -112,7 +112,7 @@ void Recorder::event(const World& world, const StepRecord& record) {
   if (read != nullptr) add_read(world, record, *read);
   if (reads_ == Reads::by_hand) note_reads_asked(record);
   add_to_node(world, record);
-  add_to_disk(record);
+  add_to_disk(world, record);
   add_to_clock(record);
   if (const auto* request = std::get_if<RequestArrived>(&record.what)) {
     add_request(world, record, *request);
@@ -149,7 +149,7 @@ void Recorder::add_to_node(const World& world, const StepRecord& record) {
   }
 }
 
-void Recorder::add_to_disk(const StepRecord& record) {
+void Recorder::add_to_disk(const World& world, const StepRecord& record) {
   if (const auto* filled = std::get_if<DiskFilled>(&record.what)) {
     add(record, filled->over ? Verb::free : Verb::fill, record.node);
   }
@@ -160,6 +160,14 @@ void Recorder::add_to_disk(const StepRecord& record) {
   }
   if (const auto* blemished = std::get_if<DiskBlemished>(&record.what)) {
     add_blemish(record, *blemished);
+  }
+  if (const auto* range = std::get_if<RangeDamaged>(&record.what)) {
+    constexpr std::array kVerbs{Verb::zero_range, Verb::stale_range, Verb::truncate_file};
+    add_crash(world, record, Verb::power_cut);
+    Step& step = add(record, kVerbs.at(static_cast<std::size_t>(range->fault)), record.node);
+    step.file = bitcask::file_name(range->file);
+    step.byte = range->offset;
+    step.bytes = range->bytes;
   }
   if (const auto* lost = std::get_if<FileLost>(&record.what)) {
     add(record, Verb::lose_file, record.node).file = bitcask::file_name(lost->file);

@@ -69,7 +69,7 @@ class Recorder final : public scenario::Watcher {
   void order_failure(const StepRecord& record, const ReadFinished& read, bool is_short);
   void move_before(std::size_t step, EventId cause);
   void add_to_node(const World& world, const StepRecord& record);
-  void add_to_disk(const StepRecord& record);
+  void add_to_disk(const World& world, const StepRecord& record);
   void add_to_clock(const StepRecord& record);
   void add_crash(const World& world, const StepRecord& record, scenario::Verb verb);
   void add_request(const World& world, const StepRecord& record, const RequestArrived& request);

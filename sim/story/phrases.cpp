@@ -396,6 +396,7 @@ std::string phrase(const Happening& happening) {
           [](const FileLost& e) {
             return fmt::format("loses power, and a file is gone: {}", bitcask::file_name(e.file));
           },
+          [](const RangeDamaged& e) { return "loses power, and " + describe_range(e); },
           [](const NodeWiped&) { return std::string{"is killed, and its directory is emptied"}; },
           [](const NodeTampered& e) { return of_tampering(e); },
           [](const NodeLeftOut& e) { return std::string{phrase_of(e.fault)}; },

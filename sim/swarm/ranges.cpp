@@ -106,7 +106,9 @@ constexpr std::string_view kTied[] = {"garbage_ppm",
                                       "agrees_on_time",
                                       "tick_ns",
                                       "power_trials_ppm",
-                                      "connection_trial"};
+                                      "connection_trial",
+                                      "records_log_end",
+                                      "damaged_range_every_ns"};
 
 /// An option of any type as a number.
 struct Option {

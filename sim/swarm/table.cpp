@@ -66,6 +66,7 @@ constexpr DrawRow kDraws[] = {
     {draw_lost_files,             {1, 4},   bad_disks,      2, kToday,  5},
     {draw_lost_votes,             {1, 4},   bad_disks,      4, kToday,  2},
     {draw_unreadable_metadata,    {1, 2},   any,            5, kToday,  3},
+    {draw_damaged_ranges,         {1, 2},   mixed,         14, kToday,  2},
     // Clocks
     {draw_wrong_clocks,           {1, 2},   any,            1, kToday, 15},
     {draw_drift_changes,          {1, 2},   any,            2, kToday,  2},
@@ -113,6 +114,7 @@ constexpr DrawRow kDraws[] = {
     {draw_varied_settings,        {1, 4},   modern,        13, kToday,  7},
     {draw_storage_features,       {1, 2},   any,            8, kToday, 14},
     {draw_server_storage,         {7, 8},   any,           10, kToday,  2},
+    {draw_log_end_records,        {15, 16}, any,           14, kToday,  1},
     {draw_introductions,          {1, 3},   any,           10, kToday,  3},
     {draw_gathered_requests,      {1, 4},   modern,        12, kToday,  2},
     {draw_plain_raft,             {1, 16},  faulty,         8, kToday, 11},
@@ -166,11 +168,20 @@ constexpr FocusRow kFocuses[] = {
 // clang-format on
 
 /// The stream of each version, from version 1 on.
-constexpr std::array kStreams{
-    Stream::swarm,           Stream::swarm_second, Stream::swarm_third,    Stream::swarm_fourth,
-    Stream::swarm_fifth,     Stream::swarm_sixth,  Stream::swarm_seventh,  Stream::swarm_eighth,
-    Stream::swarm_ninth,     Stream::swarm_tenth,  Stream::swarm_eleventh, Stream::swarm_twelfth,
-    Stream::swarm_thirteenth};
+constexpr std::array kStreams{Stream::swarm,
+                              Stream::swarm_second,
+                              Stream::swarm_third,
+                              Stream::swarm_fourth,
+                              Stream::swarm_fifth,
+                              Stream::swarm_sixth,
+                              Stream::swarm_seventh,
+                              Stream::swarm_eighth,
+                              Stream::swarm_ninth,
+                              Stream::swarm_tenth,
+                              Stream::swarm_eleventh,
+                              Stream::swarm_twelfth,
+                              Stream::swarm_thirteenth,
+                              Stream::swarm_fourteenth};
 static_assert(kStreams.size() == kGeneratorVersion);
 
 /// Orders the rows by `since` and `turn`. It does not compile if a turn is missing or given twice.

@@ -20,6 +20,7 @@ std::string disk_faults_of(const Host& host) {
   add(host.lasting == LastingFault::disk_stalled, "stalled for good");
   add(counters.blemishes != 0, fmt::format("{} blemished", counters.blemishes));
   add(counters.lost_files != 0, fmt::format("{} files lost", counters.lost_files));
+  add(counters.damaged_ranges != 0, fmt::format("{} ranges damaged", counters.damaged_ranges));
   add(counters.rotted != 0, fmt::format("{} bits rotted", counters.rotted));
   add(counters.wipes != 0, fmt::format("wiped {} times", counters.wipes));
   add(counters.lies != 0, fmt::format("{} syncs that lied", counters.lies));

@@ -42,6 +42,7 @@ section Directory core/bitcask/io/disk.hpp
 section Envelope core/bitcask/format/envelope.hpp
 section Metadata core/bitcask/format/meta.hpp
 section Ids core/bitcask/format/directory_ids.hpp
+section 'Log end' core/bitcask/format/log_end.hpp
 section Manifest core/bitcask/format/manifest.hpp
 section Segment core/bitcask/format/segment.hpp
 section Batch core/bitcask/format/batch.hpp

@@ -164,6 +164,13 @@ std::optional<DirectoryIds> decode_ids(Bytes files) {
   return newest;
 }
 
+u64 own_id(const DirectoryIds& ids, const std::vector<NodeId>& founders) {
+  if (!ids.founders.empty()) return ids.founders == founders ? ids.ids.front() : 0;
+  const auto self = std::ranges::find(founders, ids.identity.node);
+  if (self == founders.end() || ids.ids.size() != founders.size()) return 0;
+  return ids.ids[static_cast<std::size_t>(self - founders.begin())];
+}
+
 u64 directory_id(u64 entropy) { return (mix64(entropy) >> 1) | 1; }
 
 // The lowest bit is 0; in all other ids it is 1. The high half identifies the backup.

@@ -102,6 +102,10 @@ void encode_ids(const DirectoryIds& ids, MutableBytes file);
 /// are allowed.
 std::optional<DirectoryIds> decode_ids(Bytes files);
 
+/// The id of the directory that holds `ids`; 0 if they do not fit `founders`, the members that its
+/// manifest names.
+u64 own_id(const DirectoryIds& ids, const std::vector<NodeId>& founders);
+
 /// The id of a new directory. It is not 0, and an i64 holds it.
 u64 directory_id(u64 entropy);
 /// The same for a restored directory. The id contains bits of `backup`, a hash of the log.

@@ -1,6 +1,7 @@
 // The options of a store.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "core/base/bounds.hpp"
@@ -32,6 +33,9 @@ struct StoreOptions {
   BatchId synced = {};            // Store::synced() of an earlier store of this process
   NodeBounds bounds = {};
   bool segment_per_entry = false;  // With this, the log can be cut after any entry.
+  /// The id of the directory, for the records of LOG_END (log_end.hpp). Without one, that file is
+  /// neither read nor written.
+  std::optional<u64> directory{};
 };
 
 }  // namespace snowflk::bitcask

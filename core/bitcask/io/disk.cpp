@@ -13,6 +13,7 @@ constexpr std::string_view kManifestPrefix = "MANIFEST.";
 constexpr std::string_view kManifestNewPrefix = "MANIFEST.new.";
 constexpr std::string_view kIdsPrefix = "ids.";
 constexpr std::string_view kReservePrefix = "RESERVE.";
+constexpr std::string_view kLogEndName = "LOG_END";
 constexpr std::size_t kHexDigits = 16;
 
 /// Files that are numbered in hexadecimal digits.
@@ -53,6 +54,7 @@ std::optional<FileId> file_of(FileKind kind, std::string_view number, int base) 
 }
 
 std::optional<FileId> parse_any_spelling(std::string_view name) {
+  if (name == kLogEndName) return FileId{.kind = FileKind::log_end, .number = 0};
   if (name.starts_with(kMetaPrefix)) {
     return file_of(FileKind::meta, name.substr(kMetaPrefix.size()), 10);
   }
@@ -87,6 +89,7 @@ std::string file_name(FileId file) {
     case FileKind::manifest_new: return std::string(kManifestNewPrefix) + decimal(file.number);
     case FileKind::ids: return std::string(kIdsPrefix) + decimal(file.number);
     case FileKind::reserve: return std::string(kReservePrefix) + decimal(file.number);
+    case FileKind::log_end: return std::string(kLogEndName);
     case FileKind::segment:
     case FileKind::merged:
     case FileKind::hint:

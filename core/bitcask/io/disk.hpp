@@ -12,6 +12,7 @@
 //             | MANIFEST.new.<generation>        not renamed yet; removed at a start
 //             | MANIFEST.0                       the manifest of data that were dropped for room
 //             | ids.0 ids.1                      the ids of the members' directories
+//             | LOG_END                          a batch that is known to be durable
 //             | RESERVE.<bytes>                  so many zeros; empty while the disk is full
 //             | RESERVE.0                        made and removed to see whether there is room
 #pragma once
@@ -39,12 +40,13 @@ enum class FileKind : u8 {
   hint = 6,       // where the values of keys are
   reserve = 7,    // keeps room on the disk
   hint_copy = 8,  // has the number and the bytes of its hint
+  log_end = 9,    // records how far the log is durable
 };
 SNOWFLK_NAMES(FileKind, meta, manifest, segment, manifest_new, ids, merged, hint, reserve,
-              hint_copy);
+              hint_copy, log_end);
 
 /// meta.0 and meta.1; MANIFEST.<generation>; seg-<id:016x>.log; ids.0 and ids.1;
-/// merged-<id:016x>.dat; hint-<id:016x>.idx; keys-<id:016x>.dat; RESERVE.<bytes>.
+/// merged-<id:016x>.dat; hint-<id:016x>.idx; keys-<id:016x>.dat; RESERVE.<bytes>; LOG_END.
 struct FileId {
   static constexpr std::string_view kName = "file";
   FileKind kind = FileKind::meta;

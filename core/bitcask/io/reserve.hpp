@@ -72,8 +72,8 @@ class Reserve {
   std::vector<u64> operations_;  // under way
   std::vector<FileId> stale_;    // other reserves
   Look look_;
-  SNOWFLK_STATE(step_, wanted_, bytes_, tried_, released_, unverified_, retry_at_, waits_for_, operations_,
-                stale_, look_);
+  SNOWFLK_STATE(step_, wanted_, bytes_, tried_, released_, unverified_, retry_at_, waits_for_,
+                operations_, stale_, look_);
 };
 
 }  // namespace snowflk::bitcask

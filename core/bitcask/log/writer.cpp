@@ -80,6 +80,7 @@ void Writer::write_portion(BatchHeader& header, const Gather::Portion& portion, 
   SNOWFLK_ASSERT(position_ + bytes_.size() <= segment_.bytes);
   payloads_at_ = position_ + payload_offset(header);
   flight_.sequence = header.sequence;
+  flight_.offset = position_;
   flight_.first_ticket = gather_.must_write() ? gather_.first_ticket() : 0;
   flight_.first_index = header.first_index;
   flight_.count = header.count;

@@ -26,6 +26,7 @@ struct BatchContext {
 /// The batch in flight.
 struct Flight {
   u64 sequence = 0;  // 0: none
+  u64 offset = 0;    // in the segment
   u64 last_operation = 0;
   u64 first_operation = 0;
   u64 first_ticket = 0;  // 0: no change in it has a ticket
@@ -34,7 +35,7 @@ struct Flight {
   u64 valid_last = 0;  // once it is durable, so are all entries up to this one
   bool witness = false;
   std::vector<DerivedDurable> derived;
-  SNOWFLK_STATE(sequence, last_operation, first_operation, first_ticket, first_index, count,
+  SNOWFLK_STATE(sequence, offset, last_operation, first_operation, first_ticket, first_index, count,
                 valid_last, witness, derived);
 };
 
@@ -57,6 +58,7 @@ class Writer {
   [[nodiscard]] bool flying() const { return flight_.sequence != 0; }
   [[nodiscard]] u64 load_max() const { return load_max_; }
   [[nodiscard]] const SegmentHeader& segment() const { return segment_; }
+  [[nodiscard]] u32 seed() const { return seed_; }
   [[nodiscard]] u64 position() const { return position_; }
   /// Whether no later batch proves yet that the last one became durable.
   [[nodiscard]] bool unwitnessed() const { return sequence_ != 0 && !last_was_witness_; }

@@ -11,8 +11,6 @@
 namespace snowflk::bitcask {
 namespace {
 
-constexpr u64 kManifestBytesMax = 64ULL << 20;
-
 std::string identity_text(const Identity& identity) {
   return "node " + std::to_string(identity.node.value) + " of cluster " +
          std::to_string(identity.cluster.value);
@@ -264,6 +262,17 @@ void Recovery::after_manifest(Output out) {
                                        : "the manifest lists it, but it is missing";
     return refuse(*missing, rules::kSegmentMissing, what, out);
   }
+  read_log_end(out);
+}
+
+void Recovery::read_log_end(Output out) {
+  const auto size = size_of(kLogEndFile);
+  if (!options_.directory || !size) return begin_segments(out);
+  step_ = RecoveryStep::log_end;
+  read(kLogEndFile, 0, std::min(*size, kLogEndBytes), out);
+}
+
+void Recovery::begin_segments(Output out) {
   step_ = RecoveryStep::segments;
   current_ = 0;
   next_segment_file(out);
@@ -287,7 +296,8 @@ std::optional<FileId> Recovery::missing_file() const {
 
 void Recovery::take(Bytes bytes, Output out) {
   const bool whole = step_ == RecoveryStep::meta || step_ == RecoveryStep::manifest ||
-                     step_ == RecoveryStep::tail || (step_ == RecoveryStep::segments && !scanning_);
+                     step_ == RecoveryStep::log_end || step_ == RecoveryStep::tail ||
+                     (step_ == RecoveryStep::segments && !scanning_);
   if (whole) {
     buffer_.insert(buffer_.end(), bytes.begin(), bytes.end());
   } else if (step_ == RecoveryStep::segments) {
@@ -329,6 +339,9 @@ void Recovery::file_ended(Output out) {
       }
       return after_manifest(out);
     }
+    case RecoveryStep::log_end:
+      log_end_ = decode_log_end(buffer_, options_.directory.value_or(0));
+      return begin_segments(out);
     case RecoveryStep::segments:
       if (!scanning_ && !begin_segment(out)) return;
       if (read_.offset < scans_.back().header.bytes && read_end_ < scans_.back().header.bytes) {

@@ -1,7 +1,7 @@
 // Reads a directory with reads of bounded size, and reports what it holds or why it cannot be used.
 //
-// The order is: metadata, the manifest that it names, the segments that the manifest lists, the
-// unwitnessed tail. Recovery only reads; rotation.hpp and writer.hpp write at a start.
+// The order is: metadata, the manifest that it names, LOG_END, the segments that the manifest
+// lists, the unwitnessed tail. Recovery only reads; rotation.hpp and writer.hpp write at a start.
 #pragma once
 
 #include <expected>
@@ -13,6 +13,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
+#include "core/bitcask/format/log_end.hpp"
 #include "core/bitcask/format/manifest.hpp"
 #include "core/bitcask/format/meta.hpp"
 #include "core/bitcask/format/store_options.hpp"
@@ -21,10 +22,13 @@
 
 namespace snowflk::bitcask {
 
+inline constexpr u64 kManifestBytesMax = 64ULL << 20;
+
 enum class RecoveryStep : u8 {
   idle,
   meta,  // metadata files, one after the other
   manifest,
+  log_end,   // before the segments, which grow if a tool reads the directory of a running node
   segments,  // those that the manifest lists
   unlisted,  // all others, which must be empty
   tail,      // the payloads that will be written again
@@ -73,6 +77,8 @@ class Recovery {
   [[nodiscard]] Manifest& manifest() { return manifest_; }
   [[nodiscard]] const Manifest& manifest() const { return manifest_; }
   [[nodiscard]] const LogJudgement& judgement() const { return judgement_; }
+  /// The records of LOG_END that refer to a segment of this log.
+  [[nodiscard]] const LogEndSlots& log_end() const { return log_end_; }
   [[nodiscard]] BuiltLog& log() { return log_; }
   [[nodiscard]] Bytes tail_payload(const TailEntry& entry) const;
   [[nodiscard]] u64 next_segment() const { return next_segment_; }
@@ -111,6 +117,9 @@ class Recovery {
   void read_manifest(Output out);
   [[nodiscard]] std::optional<FileId> missing_file() const;
   void after_manifest(Output out);
+  void read_log_end(Output out);
+  void begin_segments(Output out);
+  BatchId last_known_synced();
   void next_segment_file(Output out);
   bool begin_segment(Output out);
   void next_unlisted(Output out);
@@ -143,6 +152,7 @@ class Recovery {
   unsigned missing_meta_ = 0;
   unsigned faulty_meta_ = 0;
   Manifest manifest_;
+  LogEndSlots log_end_;
   std::vector<SegmentScan> scans_;
   SegmentScanner scanner_;
   std::vector<u64> unlisted_;
@@ -157,8 +167,9 @@ class Recovery {
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), files_, step_, reason_, rot_, disk_failed_, reading_,
                 read_, read_end_, file_ended_, slot_by_slot_, tries_, unreadable_slots_, buffer_,
                 current_, SNOWFLK_NOT_STATE(slots_), meta_, meta_unreadable_, missing_meta_,
-                faulty_meta_, manifest_, SNOWFLK_NOT_STATE(scans_, scanner_), scanning_, unlisted_,
-                SNOWFLK_NOT_STATE(judgement_, log_), next_segment_, useless_, replaced_, stale_);
+                faulty_meta_, manifest_, SNOWFLK_NOT_STATE(log_end_, scans_, scanner_), scanning_,
+                unlisted_, SNOWFLK_NOT_STATE(judgement_, log_), next_segment_, useless_, replaced_,
+                stale_);
 };
 
 }  // namespace snowflk::bitcask

@@ -78,11 +78,21 @@ void Recovery::next_unlisted(Output out) {
   after_segments(out);
 }
 
+// A record proves nothing if its segment has left the log, or was never part of it.
+BatchId Recovery::last_known_synced() {
+  for (std::optional<LogEndRecord>& record : log_end_.slots) {
+    const auto holds_it = [&](const SegmentScan& scan) { return record->is_in(scan.header); };
+    if (record && std::ranges::none_of(scans_, holds_it)) record.reset();
+  }
+  return std::max(options_.synced, log_end_.newest().value_or(LogEndRecord{}).batch);
+}
+
 void Recovery::after_segments(Output out) {
   judgement_ = judge_log(scans_, manifest_.start, manifest_.witnessed);
-  // A batch that this process has synced is never torn. If it is intact, it is rehomed as usual.
-  if (!judgement_.rot && options_.synced > judgement_.witnessed) {
-    LogJudgement stricter = judge_log(scans_, manifest_.start, options_.synced);
+  // A batch that is known to be synced is never torn. If it is intact, it is rehomed as usual.
+  const BatchId synced = last_known_synced();
+  if (!judgement_.rot && synced > judgement_.witnessed) {
+    LogJudgement stricter = judge_log(scans_, manifest_.start, synced);
     if (stricter.rot) judgement_ = std::move(stricter);
   }
   if (judgement_.rot) return refuse(*judgement_.rot, out);

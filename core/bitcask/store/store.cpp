@@ -71,6 +71,7 @@ void Store::on_done(Lane lane, u64 up_to, Output out) {
   derived_durable_.clear();
   if (stopped()) return;
   if (lane == Lane::background) {
+    log_end_.on_done(up_to, out);
     rotation_.on_done(up_to, meta_, out);
     if (rotation_.step() == RotationStep::naming_manifest) meta_.flush(out);
     return;
@@ -88,6 +89,9 @@ void Store::after_meta(Output out) {
     // A second generation fills both slots of a faulty file. It also leaves a lost file so far
     // behind that it proves nothing about a vote if it comes back. The rehome follows in its lane.
     if (recovery_.faulty_meta() != 0) meta_.write_again(out);
+    // Generation 1 beside a blank slot counts as the newest, so zeros could hide a vote in
+    // generation 2. Stores without LOG_END model the releases that had this gap.
+    if (meta_.durable().generation == 1 && options_.directory) meta_.write_again(out);
     write_rehome(out);
   }
   const bool rehomed = state_ == StoreState::opening && writer_.durable_batch() != 0;
@@ -102,6 +106,14 @@ void Store::after_batch(u64 up_to, Output out) {
   derived_durable_.assign(flight.derived.begin(), flight.derived.end());
   cache_.set_durable(durable_index_);
   out.events.emplace_back(BatchDurable{.sequence = flight.sequence, .last = durable_index_});
+  // A sync marker holds no data, so losing it alone must not count as corruption.
+  if (options_.directory && !flight.witness) {
+    log_end_.advance({.directory = *options_.directory,
+                      .batch = {writer_.segment().incarnation, flight.sequence},
+                      .segment = writer_.segment().segment,
+                      .offset = flight.offset,
+                      .seed = writer_.seed()});
+  }
   writer_.land();
   witness_at_.reset();
   if (state_ == StoreState::opening) after_rehome(out);
@@ -130,6 +142,10 @@ void Store::on_refused(Lane lane, u64 sequence, DiskError error, Output out) {
   if (stopped()) return;
   if (lane == Lane::background && rotation_.on_refused(sequence, error, out)) return;
   const std::string why = " (" + std::string(name_of(error)) + ")";
+  if (lane == Lane::background && log_end_.owns(sequence)) {
+    if (error == DiskError::no_space) return log_end_.on_no_space(sequence, out);
+    return fail(file_name(kLogEndFile) + " could not be written or synced" + why, true);
+  }
   if (lane == Lane::log && meta_.owns(sequence)) {
     return fail("the metadata could not be written or synced" + why, true);
   }
@@ -189,6 +205,8 @@ void Store::begin_incarnation(Output out) {
                          .entries = std::move(log.entries),
                          .derived = std::move(log.derived),
                          .unlisted = recovery_.unlisted_of_snapshots()};
+  log_end_.start(has_file(recovery_.files(), kLogEndFile, kLogEndBytes),
+                 recovery_.log_end().older_slot());
   rotation_.start(std::move(recovery_.manifest()), recovery_.next_segment());
   for (const u64 segment : recovery_.useless()) rotation_.doom(segment);
   rotation_.forget_doomed(
@@ -272,6 +290,11 @@ void Store::flush(Instant now, LogIndex commit, Output out) {
   }
   cut(commit, out);
   witness(now, commit, out);
+  log_end_.flush(now, is_quiet(), out);
+}
+
+void Store::close() {
+  if (options_.directory) log_end_.close();
 }
 
 void Store::cut(LogIndex commit, Output out) {
@@ -324,7 +347,8 @@ void Store::witness(Instant now, LogIndex commit, Output out) {
 
 Instant Store::deadline() const {
   if (stopped()) return kNever;
-  const Instant retry = rotation_.deadline();
+  const bool records = state_ == StoreState::ready && !installing_;
+  const Instant retry = std::min(rotation_.deadline(), records ? log_end_.deadline() : kNever);
   return witness_at_ ? std::min(*witness_at_, retry) : retry;
 }
 

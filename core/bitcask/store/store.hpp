@@ -31,6 +31,7 @@
 #include "core/bitcask/io/output.hpp"
 #include "core/bitcask/log/entry_cache.hpp"
 #include "core/bitcask/log/hard_state.hpp"
+#include "core/bitcask/log/log_end_writer.hpp"
 #include "core/bitcask/log/rotation.hpp"
 #include "core/bitcask/log/writer.hpp"
 #include "core/bitcask/recovery/damaged_batch.hpp"
@@ -104,6 +105,10 @@ class Store {
   void flush(Instant now, LogIndex commit, Output out);
   /// The latest time for the next flush(); kNever if it only waits for the disk.
   [[nodiscard]] Instant deadline() const;
+  /// Prepares a shutdown: can_append() turns false, and the end of the log is recorded as soon as
+  /// it is durable. No effect if the store keeps no LOG_END.
+  void close();
+  [[nodiscard]] const LogEndWriter& log_end() const { return log_end_; }
 
   [[nodiscard]] StoreState state() const { return state_; }
   /// Why it refuses or failed, in one sentence: the file, the offset, the finding, the rule.
@@ -324,6 +329,7 @@ class Store {
   MetaWriter meta_;
   Rotation rotation_;
   Writer writer_;
+  LogEndWriter log_end_;
   EntryTable entries_;
   EntryCache cache_;
   u64 ticket_ = 0;
@@ -343,9 +349,10 @@ class Store {
   RecordLocation reported_;  // last, by report_rotten()
   u64 retired_ = 0;          // the last segment that retire() has named
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), state_, disk_failed_, reason_, rot_, recovery_,
-                recovered_, meta_, rotation_, writer_, entries_, cache_, ticket_, durable_index_,
-                witness_at_, derived_durable_, hurries_, starts_, counted_, snapshots_, edited_,
-                installing_, was_merged_, sizes_, surveying_, survey_, reported_, retired_);
+                recovered_, meta_, rotation_, writer_, log_end_, entries_, cache_, ticket_,
+                durable_index_, witness_at_, derived_durable_, hurries_, starts_, counted_,
+                snapshots_, edited_, installing_, was_merged_, sizes_, surveying_, survey_,
+                reported_, retired_);
 };
 
 }  // namespace snowflk::bitcask

@@ -7,6 +7,16 @@
 #include "core/bitcask/store/store.hpp"
 
 namespace snowflk::bitcask {
+namespace {
+
+/// Whether the segment ends at or before `offset`. Recovery checks the size of all other files, but
+/// does not read the header of a segment that has left the log.
+bool segment_ends_by(const Manifest& manifest, u64 segment, u64 offset) {
+  const auto row = std::ranges::find(manifest.segments, segment, &ManifestSegment::segment);
+  return row != manifest.segments.end() && !row->doomed && row->bytes <= offset;
+}
+
+}  // namespace
 
 const Recovered& Store::recovered() const {
   SNOWFLK_ASSERT(state_ == StoreState::ready);
@@ -20,7 +30,7 @@ void Store::forget_recovered() {
 }
 
 bool Store::can_append(u64 bytes) const {
-  if (state_ != StoreState::ready) return false;
+  if (state_ != StoreState::ready || log_end_.is_closing()) return false;
   const Gather& gather = writer_.gather();
   if (gather.derived_load() > options_.batch_bytes_max) return false;
   const u64 load = gather.entry_load() + kEntryRowBytes + align_up(bytes, kPayloadAlign);
@@ -88,6 +98,10 @@ std::expected<RecordView, ReadFault> Store::check_record(const RecordLocation& l
   SNOWFLK_ASSERT(location.length > 0);
   const auto record = decode_record(read, place_mask(location.segment, location.offset));
   if (record) return *record;
+  // A truncated file is corrupt. Retrying, or restarting as after an I/O error, would not help.
+  if (segment_ends_by(counted_, location.segment, location.offset + read.size())) {
+    return std::unexpected(ReadFault::checksum);
+  }
   const bool shorter = record.error() == RecordFault::too_short && read.size() < location.length;
   return std::unexpected(shorter ? ReadFault::too_short : ReadFault::checksum);
 }

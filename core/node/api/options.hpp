@@ -69,6 +69,9 @@ struct Options {
   /// Whether it keeps a copy of each hint (core/bitcask/compaction/hint_copies.hpp). Off in some
   /// simulated worlds.
   bool copies_hints = true;
+  /// Whether it records the durable end of its log (core/bitcask/format/log_end.hpp). Off in
+  /// simulated worlds that model earlier releases.
+  bool records_log_end = true;
   /// Whether a leader stamps entries by the wall clocks of a majority, and not by its own. Off in
   /// some simulated worlds.
   bool agrees_on_time = true;

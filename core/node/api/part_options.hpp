@@ -28,19 +28,21 @@ inline raft::Options raft_options(const Options& options) {
   return raft;
 }
 
-inline bitcask::StoreOptions store_options(const Options& options, u64 entropy) {
-  return bitcask::StoreOptions{.cluster = options.cluster,
-                               .node = options.self,
-                               .members = options.voters,
-                               .segment_bytes = options.segment_bytes,
-                               .batch_bytes_max = options.batch_bytes_max,
-                               .cache_bytes = options.value_cache_bytes / 2,
-                               .entropy = entropy,
-                               .bootstrap = options.bootstrap,
-                               .has_ids = knows_ids(options),
-                               .meta_format = meta_format_of(options.version),
-                               .bounds = options.bounds,
-                               .segment_per_entry = options.compacts_on_request};
+inline bitcask::StoreOptions store_options(const Options& options, u64 entropy, u64 directory) {
+  return bitcask::StoreOptions{
+      .cluster = options.cluster,
+      .node = options.self,
+      .members = options.voters,
+      .segment_bytes = options.segment_bytes,
+      .batch_bytes_max = options.batch_bytes_max,
+      .cache_bytes = options.value_cache_bytes / 2,
+      .entropy = entropy,
+      .bootstrap = options.bootstrap,
+      .has_ids = knows_ids(options),
+      .meta_format = meta_format_of(options.version),
+      .bounds = options.bounds,
+      .segment_per_entry = options.compacts_on_request,
+      .directory = options.records_log_end ? std::optional{directory} : std::nullopt};
 }
 
 inline bitcask::Records::Options records_options(const Options& options) {

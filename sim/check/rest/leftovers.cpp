@@ -85,7 +85,8 @@ void keeps_nothing(RestTrial& trial) {
     world.host(node).disk.list(files);
     const auto others = static_cast<u64>(std::ranges::count_if(files, [](const auto& found) {
       const bitcask::FileKind kind = found.file.kind;
-      return !bitcask::is_numbered(kind) && kind != bitcask::FileKind::reserve;
+      return !bitcask::is_numbered(kind) && kind != bitcask::FileKind::reserve &&
+             found.file != bitcask::kLogEndFile;
     }));
     // The next start makes up for a removal that has failed.
     trial.expect(others <= kFilesMax + trial.disk(node).ordered_errors,

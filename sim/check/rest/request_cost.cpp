@@ -57,8 +57,10 @@ void writes_once(RestTrial& trial, NodeId asked) {
     const u64 taken =
         world.node(node).store().snapshots() - snapshots[world.members().position(node)];
     const u64 allowed = std::clamp(kPerSnapshotMax * taken, kWithSnapshotMax, kWithMergesMax);
-    const bool few = trial.options().compacts ? syncs <= allowed
-                                              : std::max(writes, syncs) <= kOperationsPerWriteMax;
+    const u64 log_end = trial.options().records_log_end ? 1 : 0;
+    const bool few = trial.options().compacts
+                         ? syncs <= allowed + log_end
+                         : std::max(writes, syncs) <= kOperationsPerWriteMax + log_end;
     trial.expect(few, fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
                                   node.value, writes, syncs));
   }

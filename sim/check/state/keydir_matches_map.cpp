@@ -61,7 +61,9 @@ class Comparison {
     const auto record = store.check_record(location, bytes_);
     const bool good = record && as_text(record->key) == key;
     // Rot explains wrong bytes, but no key that a merge has left behind.
-    if (!good && host_.disk.counters().rotted > 0 && !store.was_merged(location)) return;
+    const DiskCounters& counters = host_.disk.counters();
+    if (!good && counters.rotted + counters.damaged_ranges > 0 && !store.was_merged(location))
+      return;
     if (!good) {
       finding_ = wrong(key, "points to byte " + std::to_string(location.offset) + " of " +
                                 bitcask::file_name(read.file) + ", which is not its record");
@@ -114,7 +116,8 @@ Finding deadlines_match_model(const Host& host, const Model& model) {
 }
 
 bool was_blemished(const Host& host) {
-  return host.disk.counters().rotted + host.disk.counters().blemished_reads != 0;
+  const DiskCounters& counters = host.disk.counters();
+  return counters.rotted + counters.damaged_ranges + counters.blemished_reads != 0;
 }
 
 bool has_lost_value(const Host& host, std::string_view key) {

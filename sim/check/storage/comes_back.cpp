@@ -50,15 +50,16 @@ bool has_event(const LoneNode& start) {
   });
 }
 
-/// Empty if the node runs, or has dropped its data for room.
-std::string flaw_of_start(const LoneNode& start) {
+/// Empty if the node runs, or has dropped its data for room. `was_damaged`: the start may already
+/// have removed the damaged file.
+std::string flaw_of_start(const LoneNode& start, bool was_damaged = false) {
   const node::Node& node = start.node();
   const bitcask::Rot* rot = node.store().rot();
   if (!start.halt().empty()) return "it halts: " + start.halt();
   if (rot != nullptr && rot->rule == bitcask::rules::kDropped) return "";
   if (rot != nullptr) return fmt::format("it refuses: {}", node.refusing_reason());
   if (node.raft() == nullptr) return "it does not start";
-  if (has_event<node::SnapshotDamaged>(start) && start.disk().damages().empty()) {
+  if (has_event<node::SnapshotDamaged>(start) && !was_damaged && start.disk().damages().empty()) {
     return "it needs the copy of a hint";
   }
   return node.applied_index() < node.raft()->commit_index() ? "it does not apply its log" : "";
@@ -111,6 +112,16 @@ std::string lost_knowledge(const node::Node& before, const node::Node& after) {
   return fmt::format("{} changes from {} to {}", difference->part, difference->a, difference->b);
 }
 
+Finding unnoticed_damage(const World& world, const Host& host, const std::string& flaw,
+                         const std::string& damage) {
+  if (flaw.empty()) return std::nullopt;
+  return Violation{
+      .property = "damage_is_noticed",
+      .kind = ViolationKind::safety,
+      .sentence = fmt::format("if node {} crashes at {} and starts with damage, {} ({})",
+                              host.id.value, text_of(Instant{world.now().value}), flaw, damage)};
+}
+
 // A file with a twin costs nothing, and the start mends it, so that the twin may be hit next.
 // After any other damage the node may refuse, but must not go on with less than it has promised.
 Finding try_damage(const World& world, const Host& host, u64 draw, const NodePromises& promises) {
@@ -137,12 +148,28 @@ Finding try_damage(const World& world, const Host& host, u64 draw, const NodePro
     flaw = flaw_after_start();
   }
   promises.judged.add_work(start.work());
-  if (flaw.empty()) return std::nullopt;
-  return Violation{
-      .property = "damage_is_noticed",
-      .kind = ViolationKind::safety,
-      .sentence = fmt::format("if node {} crashes at {} and starts with damage, {} ({})",
-                              host.id.value, text_of(Instant{world.now().value}), flaw, damage)};
+  return unnoticed_damage(world, host, flaw, damage);
+}
+
+// The same for a range. Damage to LOG_END or the reserve must not affect the start at all.
+Finding try_damaged_range(const World& world, const Host& host, u64 draw,
+                          const NodePromises& promises) {
+  LoneNode start{host, world.options(), world.now(), draw};
+  Prng prng{draw, 3, 0};
+  Disk& disk = start.disk();
+  disk.crash(CrashKind::machine, Unsynced::drawn);
+  const auto range = disk.draw_range(prng);
+  if (!range || !disk.is_detectable(*range, host.node.whole().directories().own()))
+    return std::nullopt;
+  promises.judged.note("damage_is_noticed");
+  const bool must_start = twin_of(disk, range->file) || range->file == bitcask::kLogEndFile ||
+                          range->file.kind == bitcask::FileKind::reserve;
+  disk.damage_range(*range);
+  start.start();
+  promises.judged.add_work(start.work());
+  std::string flaw = must_start ? flaw_of_start(start, true) : "";
+  if (flaw.empty()) flaw = broken_promise(world, host, start, promises);
+  return unnoticed_damage(world, host, flaw, describe_range(*range));
 }
 
 }  // namespace
@@ -172,6 +199,9 @@ Finding comes_back(const World& world, NodeId id, u64 draw, const NodePromises& 
   if (flaw.empty()) flaw = broken_promise(world, host, start, promises);
   if (flaw.empty() && !works) flaw = lost_knowledge(host.node.whole(), start.node());
   if (flaw.empty()) {
+    if (draw % 3 == 2 && host.node.raft() != nullptr && host.node.options().records_log_end) {
+      return try_damaged_range(world, host, draw, promises);
+    }
     const bool damages = draw % 3 == 1 && host.node.raft() != nullptr;
     return damages ? try_damage(world, host, draw, promises) : std::nullopt;
   }

@@ -20,8 +20,8 @@ Finding patch_restores(const Host& host, const bitcask::DiskOp& op, Judged& judg
     }
     const u64 offset = write->offset + at;
     const auto covers = [&](const DiskDamage& damage) {
-      const bool changed =
-          damage.kind == DamageKind::turned_bit || damage.kind == DamageKind::garbage;
+      const bool changed = damage.kind == DamageKind::turned_bit ||
+                           damage.kind == DamageKind::garbage || damage.kind == DamageKind::range;
       return changed && damage.file == write->file && damage.offset <= offset &&
              offset < damage.offset + damage.bytes;
     };

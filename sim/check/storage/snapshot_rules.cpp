@@ -53,7 +53,10 @@ Finding judge_answer(const StepView& view, Bytes frame) {
   return std::nullopt;
 }
 
-Finding judge_refusal(const StepView& view) {
+}  // namespace
+
+Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
+  if (view.state == nullptr || view.state->raft() != nullptr) return std::nullopt;
   for (const bitcask::DiskRead& read : view.reads) {
     if (read.file.kind == bitcask::FileKind::hint_copy) view.judges("hint_copy_is_used");
   }
@@ -66,16 +69,20 @@ Finding judge_refusal(const StepView& view) {
   if (!begins || std::ranges::count(view.state->files(), copy, &bitcask::FoundFile::file) == 0) {
     return std::nullopt;
   }
+  const auto truncates_copy = [&](const DiskDamage& damage) {
+    return damage.kind == DamageKind::range && damage.file == copy &&
+           has_file(view.state->files(), copy, damage.offset);
+  };
+  if (std::ranges::any_of(disk.damages(), truncates_copy))
+    return std::nullopt;  // Its size shows that.
   return broken_rule(view, "hint_copy_is_used", ViolationKind::liveness,
                      "refuses for a hint whose copy it has not tried");
 }
 
-}  // namespace
-
 Finding SnapshotRules::observe(const StepView& view) {
   if (view.state == nullptr || !view.state->options().compacts) return std::nullopt;
   const node::Node& node = *view.state;
-  if (node.raft() == nullptr) return judge_refusal(view);
+  if (node.raft() == nullptr) return std::nullopt;
   for (const node::Send& send : view.sends) {
     if (Finding finding = judge_answer(view, send.frame)) return finding;
   }

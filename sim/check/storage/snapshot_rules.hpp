@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/base/step_view.hpp"
+#include "sim/disk/disk.hpp"
 
 namespace snowflk::sim {
 
@@ -26,5 +27,8 @@ class SnapshotRules {
 
   std::vector<SinceStart> nodes_;
 };
+
+/// A node reports a damaged hint as corruption only if its copy is of no use either.
+Finding hint_copy_is_used(const StepView& view, const Disk& disk);
 
 }  // namespace snowflk::sim

@@ -47,7 +47,7 @@ void add(const Options& options, std::vector<DrawnFault>& faults) {
 constexpr bool is_counted_by_events(FaultClass kind) {
   using enum FaultClass;
   return kind == process_crash || kind == machine_crash || kind == partition || kind == rot ||
-         kind == bad_sector || kind == lost_file || kind == upgrade;
+         kind == bad_sector || kind == lost_file || kind == upgrade || kind == damaged_range;
 }
 
 }  // namespace
@@ -71,6 +71,7 @@ void count_fault(const Happening& what, FiredFaults& fired) {
             if (e.kind == SectorFaultKind::bad_sector) count(bad_sector);
           },
           [&](const FileLost&) { count(lost_file); }, [&](const NodeUpgraded&) { count(upgrade); },
+          [&](const RangeDamaged&) { count(damaged_range); },
           [&](const NodeLeftOut&) { fired[fired_place("left_out")] += 1; }, [](const auto&) {}},
       what);
 }

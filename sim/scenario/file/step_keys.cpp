@@ -108,7 +108,8 @@ constexpr std::array kBesideVerbs{
     StepKey{"byte", kNumber, &Step::byte,
             "A byte of the file, or of the entry's payload; 0, the first, if left out"},
     StepKey{"bytes", ValueShape{.kind = Kind::integer, .low = 1, .high = INT64_MAX}, &Step::bytes,
-            "The read does not fail, but returns only this many bytes"},
+            "The length of a damaged range, which otherwise extends to the end of the file. A read "
+            "does not fail, but returns only this many bytes"},
     StepKey{"other", kTerm, &Step::other, "The entry whose page is the other page"},
     StepKey{"other_file", kFile, &Step::other_file, "The file that has the other page"},
     StepKey{"other_byte", kNumber, &Step::other_byte,

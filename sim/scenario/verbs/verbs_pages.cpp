@@ -1,4 +1,4 @@
-// Verbs that damage what lies on a disk: a bit, a sector, a page, a file.
+// Verbs that damage what lies on a disk: a bit, a sector, a page, a range, a file.
 //
 // A page is named by the entry of the log that it holds, or by a file and a byte of it.
 #include <array>
@@ -141,6 +141,31 @@ std::string tell_lose_file(const RunState& run, const Step& step) {
   return fmt::format("lost: {} of {}", step.file, print_nodes(run, step));
 }
 
+RangeDamaged range_of(const Step& step) {
+  RangeDamaged range{.file = file_named(step.file), .offset = step.byte, .bytes = step.bytes};
+  if (step.verb == Verb::stale_range) range.fault = RangeFault::stale;
+  if (step.verb == Verb::truncate_file) range.fault = RangeFault::truncated;
+  return range;
+}
+
+bool do_damage_range(RunState& run, const Step& step) {
+  const NodeId node = node_of(run, step);
+  run.controls().crash(node, CrashKind::machine);
+  if (!run.settle()) return false;
+  const RangeDamaged range = range_of(step);
+  const Host& host = run.world.host(node);
+  if (!host.disk.has(range.file)) return no_such_byte(run, step);
+  const bool is_modelled = is_in_fault_model(host, range);
+  if (!run.controls().damage_range(node, range)) return no_such_byte(run, step);
+  if (!is_modelled) run.exceeds_model = true;
+  return true;
+}
+
+std::string tell_damage_range(const RunState& run, const Step& step) {
+  return fmt::format("on the disk of {}, {}", print_nodes(run, step),
+                     describe_range(range_of(step)));
+}
+
 bool do_mend(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) run.controls().lift_faults(node);
   return true;
@@ -201,11 +226,38 @@ constexpr std::array kVerbsOfPages{
             .tell = tell_lose_file,
             .act = do_lose_file},
     VerbRow{
+        .verb = Verb::zero_range,
+        .key =
+            {"zero_range", kNode, &Step::nodes,
+             "Cuts the power of this machine if it runs, and fills a range of a file with zeros"},
+        .needs = {"file"},
+        .may_have = {"byte", "bytes"},
+        .is_fault = always,
+        .tell = tell_damage_range,
+        .act = do_damage_range},
+    VerbRow{.verb = Verb::stale_range,
+            .key = {"stale_range", kNode, &Step::nodes,
+                    "Cuts the power of this machine if it runs, and gives a range of a file the "
+                    "older content of its blocks"},
+            .needs = {"file"},
+            .may_have = {"byte", "bytes"},
+            .is_fault = always,
+            .tell = tell_damage_range,
+            .act = do_damage_range},
+    VerbRow{.verb = Verb::truncate_file,
+            .key = {"truncate_file", kNode, &Step::nodes,
+                    "Cuts the power of this machine if it runs, and cuts a file off at a byte"},
+            .needs = {"file"},
+            .may_have = {"byte"},
+            .is_fault = always,
+            .tell = tell_damage_range,
+            .act = do_damage_range},
+    VerbRow{
         .verb = Verb::mend,
         .key =
             {"mend", kNodes, &Step::nodes,
-             "Undoes what bad, stale and misdirected pages and lost files did to these nodes; rot "
-             "and wipes stay"},
+             "Undoes what bad, stale and misdirected pages and lost files did to these nodes; rot, "
+             "damaged ranges and wipes stay"},
         .story = "disk mended",
         .act = do_mend},
 };

@@ -13,6 +13,7 @@ void draw_lite(u32 generator, WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_lite);
   if (generator >= 9) options.node.minor = kModernMinor;
   if (generator >= 13) options.node.minor = 6;
+  options.node.records_log_end = generator >= 14;
   constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 5, 2};
   options.nodes = kSizes[prng.below(std::size(kSizes))];
   options.chaos = octaves(prng, milliseconds(500), milliseconds(1500));

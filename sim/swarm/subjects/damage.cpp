@@ -30,6 +30,15 @@ void draw_lost_files(Draft& draft) {
   draft.options.faults.wipe_every = draft.maybe(seconds(1), seconds(16));
 }
 
+void draw_damaged_ranges(Draft& draft) {
+  const Duration every = draft.maybe(milliseconds(250), seconds(8));
+  WorldOptions& options = draft.options;
+  if (options.node.records_log_end && options.faults.rot_nodes_max != 0 &&
+      !needs_steady_leader(options)) {
+    options.faults.damaged_range_every = every;
+  }
+}
+
 void draw_lost_votes(Draft& draft) {
   const Duration every = draft.maybe(milliseconds(500), seconds(4));
   if (draft.options.faults.rot_nodes_max != 0) draft.options.faults.lost_vote_every = every;

@@ -83,6 +83,11 @@ void draw_server_storage(Draft& draft) {
   if (draft.toss()) node.compacts = node.repairs = node.reserves = node.copies_hints = true;
 }
 
+void draw_log_end_records(Draft& draft) {
+  NodeTimes& node = draft.options.node;
+  node.records_log_end = draft.toss() && node.minor >= kModernMinor;
+}
+
 void draw_introductions(Draft& draft) { draft.options.node.introductions = draft.toss(); }
 
 void draw_gathered_requests(Draft& draft) { draft.options.node.gathers_requests = draft.toss(); }

@@ -50,6 +50,7 @@ WorldOptions options_like(const node::Options& node, u32 hosts) {
   options.node.repairs = node.repairs;
   options.node.reserves = node.reserves;
   options.node.copies_hints = node.copies_hints;
+  options.node.records_log_end = node.records_log_end;
   options.node.agrees_on_time = node.agrees_on_time;
   options.node.scrub_interval = node.scrub_interval;
   return options;

@@ -54,6 +54,7 @@ bool FaultInjector::begin(const Fault& fault, StepRecord& record) {
     case FaultClass::misdirected_write:
       return blemish(fault, SectorFaultKind::misdirected_write, record);
     case FaultClass::lost_file: return lose_file(fault, record);
+    case FaultClass::damaged_range: return damage_range(fault, record);
     case FaultClass::wipe: return wipe(fault, record);
     case FaultClass::relapse: return relapse(fault, record);
     case FaultClass::upgrade: return upgrade(fault, record);

@@ -10,6 +10,9 @@ namespace snowflk::sim {
 /// Whether the node was idle for so long that it has written a witness, if it ever will.
 bool had_time_for_witness(const Host& host, VirtualTime now);
 
+/// Whether the node must cope with this damage, whatever other faults follow.
+bool is_in_fault_model(const Host& host, const RangeDamaged& range);
+
 /// Lives for one event of the world. Each function returns false if the fault had no effect; the
 /// event is then not recorded.
 class FaultInjector {
@@ -54,6 +57,7 @@ class FaultInjector {
   bool rot(const Fault& fault, StepRecord& record);
   bool blemish(const Fault& fault, SectorFaultKind kind, StepRecord& record);
   bool lose_file(const Fault& fault, StepRecord& record);
+  bool damage_range(const Fault& fault, StepRecord& record);
   bool wipe(const Fault& fault, StepRecord& record);
   void replace_later(const Fault& fault);
   bool replace(const Fault& fault);

@@ -119,6 +119,25 @@ bool FaultInjector::lose_file(const Fault& fault, StepRecord& record) {
   return lost || record.stopped;
 }
 
+bool is_in_fault_model(const Host& host, const RangeDamaged& range) {
+  // One stale copy looks like a crash once a later fault hits the other copy (FORMAT.md). So only
+  // damage_is_noticed, which controls all faults, makes these files stale.
+  if (range.fault == RangeFault::stale && is_metadata(range.file)) return false;
+  return host.disk.is_detectable(range, host.node.whole().directories().own());
+}
+
+bool FaultInjector::damage_range(const Fault& fault, StepRecord& record) {
+  Host& at = hit(fault, record);
+  if (!at.running || !at.has_started) return false;
+  record.what = NodeCrashed{.kind = CrashKind::machine};
+  end_incarnation(at, CrashKind::machine, record);
+  const auto range = at.disk.draw_range(world_.faults().place_stream(fault.kind));
+  if (!range || !is_in_fault_model(at, *range)) return true;
+  if (world_.faults().options().rot_spares_metadata && is_metadata(range->file)) return true;
+  if (at.disk.damage_range(*range)) record.what = *range;
+  return true;
+}
+
 // The supervisor starts the node again, and it finds an empty directory.
 bool FaultInjector::wipe(const Fault& fault, StepRecord& record) {
   Host& at = hit(fault, record);

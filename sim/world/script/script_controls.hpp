@@ -137,6 +137,8 @@ class ScriptControls {
   bool blemish_place(NodeId id, const DiskBlemished& told) { return disk(id).blemish_like(told); }
   /// False: there is no such file. REQUIRES: the node is down.
   bool lose_file(NodeId id, bitcask::FileId file);
+  /// False: there is no such byte. REQUIRES: the node is down.
+  bool damage_range(NodeId id, const RangeDamaged& range) { return disk(id).damage_range(range); }
   /// REQUIRES: the node is down.
   void wipe(NodeId id);
   /// Undoes blemishes and lose_file(); a node that refused its disk for them starts again.

@@ -144,6 +144,7 @@ TEST_CASE("damage to single pages is recorded, and the same reads meet it again"
       Case{R"("bad_sector_every": "700ms", "bad_sector_meta": "100%")", {DamageKind::bad_sector}},
       Case{R"("stale_read_every": "700ms")", {DamageKind::stale_read, DamageKind::stale_once}},
       Case{R"("misdirected_read_every": "700ms")", {DamageKind::misdirected_read}},
+      Case{R"("damaged_range_every": "700ms")", {DamageKind::range}},
       Case{R"("misdirected_write_every": "700ms")", {DamageKind::misdirected_write}}};
   for (const Case& one : cases) {
     const scenario::Scenario scenario = of_faults(one.faults);

@@ -100,11 +100,27 @@ bitcask::MetaChoice DataDirectory::meta() {
   return bitcask::choose_meta(slots);
 }
 
+std::optional<bitcask::Manifest> DataDirectory::manifest(const bitcask::Meta& meta) {
+  const bitcask::FileId named{bitcask::FileKind::manifest, meta.manifest};
+  const u64 size = std::min(size_of(named).value_or(0), bitcask::kManifestBytesMax);
+  const Bytes bytes = read(named, 0, size).value_or(Bytes{});
+  auto found = bitcask::decode_manifest(bytes);
+  if (!found || bitcask::manifest_crc(bytes) != meta.manifest_crc) return std::nullopt;
+  return *std::move(found);
+}
+
+u64 DataDirectory::id() {
+  const auto stored = ids();
+  const auto listed = manifest(meta().meta);
+  return stored && listed ? bitcask::own_id(*stored, listed->members) : 0;
+}
+
 bitcask::Recovery DataDirectory::recover() {
   const bitcask::Identity identity = meta().meta.identity;
   bitcask::StoreOptions options;  // for the node that the directory belongs to
   options.cluster = identity.cluster;
   options.node = identity.node;
+  options.directory = id();
   std::vector<bitcask::FoundFile> found;
   for (const auto& [file, opened] : files_) found.push_back({file, opened.size});
   bitcask::DiskRequests requests;

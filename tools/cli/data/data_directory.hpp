@@ -44,6 +44,10 @@ class DataDirectory {
   bitcask::MetaChoice meta();
   /// Nothing: no file with ids is intact.
   std::optional<bitcask::DirectoryIds> ids();
+  /// The manifest that `meta` names. Nothing: it is damaged or missing.
+  std::optional<bitcask::Manifest> manifest(const bitcask::Meta& meta);
+  /// The id of this directory; 0: it has none.
+  u64 id();
   /// What a start would find.
   bitcask::Recovery recover();
 

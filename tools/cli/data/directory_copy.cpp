@@ -38,21 +38,22 @@ std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
 
 /// Takes `directory` if it succeeds. The error names a file that is damaged or missing.
 std::expected<CopySource, std::string> source_in(DataDirectory& directory) {
+  // This is read first, so that a running node cannot record a batch that the copy will lack.
+  const u64 id = directory.id();
+  const auto recorded = directory.read(bitcask::kLogEndFile, 0, bitcask::kLogEndBytes);
+  const bitcask::LogEndSlots log_end = bitcask::decode_log_end(recorded.value_or(Bytes{}), id);
   const bitcask::MetaChoice choice = directory.meta();
   if (choice.kind != bitcask::MetaChoice::Kind::found) return std::unexpected{"the metadata"};
-  const bitcask::FileId named{bitcask::FileKind::manifest, choice.meta.manifest};
-  const Bytes bytes =
-      directory.read(named, 0, directory.size_of(named).value_or(0)).value_or(Bytes{});
-  auto manifest = bitcask::decode_manifest(bytes);
-  if (!manifest || bitcask::manifest_crc(bytes) != choice.meta.manifest_crc) {
-    return std::unexpected{file_name(named)};
-  }
+  auto manifest = directory.manifest(choice.meta);
+  if (!manifest)
+    return std::unexpected{bitcask::file_name({bitcask::FileKind::manifest, choice.meta.manifest})};
   std::erase_if(manifest->segments, [](const auto& row) { return row.doomed; });
   for (const bitcask::FileId file : listed_files(*manifest, directory)) {
     if (!directory.size_of(file)) return std::unexpected{file_name(file)};
   }
   auto ids = directory.ids();
-  return CopySource{std::move(directory), choice.meta, std::move(*manifest), std::move(ids)};
+  return CopySource{std::move(directory), choice.meta, std::move(*manifest), std::move(ids),
+                    log_end};
 }
 
 /// Tells logs of equal length apart: by the last entry, whose stamp no other cluster has, or else
@@ -77,6 +78,22 @@ u64 hash_of_end(bitcask::Recovery& recovery, DataDirectory& directory) {
   return hash;
 }
 
+/// The last batch with data, for a directory without an id.
+std::optional<bitcask::LogEndRecord> last_batch_of(const bitcask::Recovery& recovery) {
+  const bitcask::LogJudgement& judgement = recovery.judgement();
+  for (auto kept = judgement.kept.rbegin(); kept != judgement.kept.rend(); ++kept) {
+    const bitcask::JudgedPiece& judged = judgement.pieces[*kept];
+    const bitcask::SegmentScan& scan = recovery.scans()[judged.segment];
+    const bitcask::Piece& piece = scan.pieces[judged.piece];
+    if ((piece.header.flags & bitcask::kBatchWitness) != 0) continue;
+    return bitcask::LogEndRecord{.batch = {scan.header.incarnation, judged.sequence},
+                                 .segment = scan.header.segment,
+                                 .offset = piece.offset,
+                                 .seed = bitcask::segment_seed(scan.header)};
+  }
+  return std::nullopt;
+}
+
 class Copier {
  public:
   Copier(CopySource& source, const real::Directory& to, const std::optional<NewOwner>& owner)
@@ -93,7 +110,9 @@ class Copier {
     find_end();
     for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
     write_metadata();
+    write_log_end(source_.log_end, 0);  // verify() fails if the source has lost the end of its log.
     verify(may_mark());
+    write_log_end({{last_batch_}}, 0);
     if (owner_ && !problem_) hand_over();
     // A restore takes its default members from there.
     if (!owner_ && source_.ids && !source_.ids->members.empty()) write_ids(*source_.ids);
@@ -202,6 +221,20 @@ class Copier {
     perform(bitcask::SyncDirectory{});
   }
 
+  /// `directory`: the id that the copy has so far.
+  void write_log_end(const bitcask::LogEndSlots& records, u64 directory) {
+    std::vector<std::byte> bytes(bitcask::kLogEndBytes);
+    MutableBytes rest = bytes;
+    for (std::optional<bitcask::LogEndRecord> record : records.slots) {
+      if (!record) continue;
+      record->directory = directory;
+      bitcask::encode_log_end(*record, rest.first(bitcask::kLogEndSlotBytes));
+      rest = rest.subspan(bitcask::kLogEndSlotBytes);
+    }
+    write_file(bitcask::kLogEndFile, bytes);
+    perform(bitcask::SyncDirectory{});
+  }
+
   /// Whether damaged values may be marked as lost: only in a cluster of one. Otherwise another
   /// member may have the value, and members that are restored one by one could end up different.
   [[nodiscard]] bool may_mark() const {
@@ -254,6 +287,7 @@ class Copier {
       if (!damage.empty()) blame_source(Exit::safety, damage);
     }
     made_.last_index = recovery.log().last_index();
+    last_batch_ = last_batch_of(recovery);
     if (owner_) end_hash_ = hash_of_end(recovery, *copied);
     if (problem_ || snapshot.marked_keys.empty()) return;
     complain(fmt::format(
@@ -267,6 +301,8 @@ class Copier {
     for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
       write_file({bitcask::FileKind::ids, number}, bytes);
     }
+    write_log_end({{last_batch_}},
+                  bitcask::own_id(ids, owner_ ? owner_->members : source_.manifest.members));
     return perform(bitcask::SyncDirectory{});
   }
 
@@ -299,6 +335,7 @@ class Copier {
   const std::optional<NewOwner>& owner_;
   std::map<bitcask::FileId, u64> ends_;  // of segments that may still grow
   CopyMade made_;
+  std::optional<bitcask::LogEndRecord> last_batch_;
   u64 end_hash_ = 0;
   std::optional<FileProblem> problem_;  // the first
 };

@@ -25,6 +25,7 @@ struct CopySource {
   bitcask::Meta meta;
   bitcask::Manifest manifest;
   std::optional<bitcask::DirectoryIds> ids;  // A backup has them only if the members have changed.
+  bitcask::LogEndSlots log_end;
 
   /// As of the last change that the node has applied; ascending.
   [[nodiscard]] std::vector<NodeId> members() const;

@@ -33,6 +33,7 @@ Exit exit_of_recovery(const Recovery& recovery) {
     case RecoveryStep::idle:
     case RecoveryStep::meta:
     case RecoveryStep::manifest:
+    case RecoveryStep::log_end:
     case RecoveryStep::segments:
     case RecoveryStep::unlisted:
     case RecoveryStep::tail:
@@ -58,7 +59,10 @@ Exit run(const InspectArguments& arguments) {
   Recovery recovery = directory->recover();
   const bitcask::Manifest& manifest = recovery.manifest();
   // Recovery may have stopped early. Then only what it has read is judged.
-  const auto judgement = bitcask::judge_log(recovery.scans(), manifest.start, manifest.witnessed);
+  const auto judgement =
+      recovery.judgement().rot
+          ? recovery.judgement()
+          : bitcask::judge_log(recovery.scans(), manifest.start, manifest.witnessed);
   RecordsWanted wanted = arguments.verify ? RecordsWanted::damaged : RecordsWanted::none;
   if (arguments.records) wanted = RecordsWanted::all;
   SnapshotReport snapshot = judge_snapshot(manifest, *directory, wanted);

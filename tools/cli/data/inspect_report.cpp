@@ -75,6 +75,7 @@ std::string_view verdict_of(const Recovery& recovery, const SnapshotReport& snap
     case RecoveryStep::idle:
     case RecoveryStep::meta:
     case RecoveryStep::manifest:
+    case RecoveryStep::log_end:
     case RecoveryStep::segments:
     case RecoveryStep::unlisted:
     case RecoveryStep::tail:
@@ -158,6 +159,9 @@ std::string inspect_as_json(Recovery& recovery, const LogJudgement& judgement,
   json["entries"] = recovery.log().last_index().value;
   json["commit"] = judgement.commit;
   json["witnessed"] = {judgement.witnessed.incarnation.value, judgement.witnessed.sequence};
+  if (const auto end = recovery.log_end().newest()) {
+    json["log_end"] = {end->batch.incarnation.value, end->batch.sequence};
+  }
   json["batches"] = Json::array();
   for (const JudgedPiece& judged : judgement.pieces) {
     const SegmentScan& scan = recovery.scans()[judged.segment];
@@ -177,6 +181,9 @@ std::string inspect_as_text(Recovery& recovery, const LogJudgement& judgement,
   for (const JudgedPiece& judged : judgement.pieces) {
     const SegmentScan& scan = recovery.scans()[judged.segment];
     text += "\n" + piece_as_line(scan, scan.pieces[judged.piece], judged);
+  }
+  if (const auto end = recovery.log_end().newest()) {
+    text += fmt::format("\nlog_end={}/{}", end->batch.incarnation.value, end->batch.sequence);
   }
   text += snapshot_as_lines(recovery.manifest(), snapshot);
   const std::string reason = reason_of(recovery, snapshot);

@@ -1,0 +1,60 @@
+// The durable end of the log, recorded outside the segments.
+//
+// Within a segment, the proof that a batch was synced is the next batch, so one damaged range can
+// erase both. This file names a batch that was synced; a log that ends before it is corrupt. Writes
+// alternate between the slots, so a torn write leaves the previous record.
+//
+//   LOG_END = slot[2]                   8192 bytes
+//   slot    = envelope "FEND" |
+//     16  directory u64      the id of the directory; 0 in a backup without ids
+//     24  incarnation u64
+//     32  sequence u64       of the batch, within the incarnation
+//     40  segment u64        that holds the batch
+//     48  offset u64         of the batch in the segment
+//     56  seed u32           of that segment
+//     60  zeros to 4096
+#pragma once
+
+#include <array>
+#include <optional>
+
+#include "core/bitcask/format/manifest.hpp"
+#include "core/bitcask/format/segment.hpp"
+#include "core/bitcask/io/disk.hpp"
+
+namespace snowflk::bitcask {
+
+inline constexpr FileId kLogEndFile{FileKind::log_end, 0};
+inline constexpr u64 kLogEndSlots = 2;
+inline constexpr u64 kLogEndSlotBytes = kBlockBytes;
+inline constexpr u64 kLogEndBytes = kLogEndSlots * kLogEndSlotBytes;
+
+struct LogEndRecord {
+  u64 directory = 0;
+  BatchId batch{};
+  u64 segment = 0;
+  u64 offset = 0;
+  u32 seed = 0;
+  SNOWFLK_STATE(directory, batch, segment, offset, seed);
+
+  /// Whether the batch was written to exactly this segment. Copies of a directory reuse
+  /// incarnations and segment numbers, but not seeds.
+  [[nodiscard]] bool is_in(const SegmentHeader& header) const;
+};
+
+/// REQUIRES: slot.size() == kLogEndSlotBytes.
+void encode_log_end(const LogEndRecord& record, MutableBytes slot);
+
+/// The records of a file. A slot that proves nothing is empty.
+struct LogEndSlots {
+  std::array<std::optional<LogEndRecord>, kLogEndSlots> slots;
+
+  [[nodiscard]] std::optional<LogEndRecord> newest() const { return slots[1 - older_slot()]; }
+  /// The slot that the next record should overwrite.
+  [[nodiscard]] u64 older_slot() const;
+};
+
+/// Returns the intact records that belong to `directory`. `file` may hold any bytes.
+LogEndSlots decode_log_end(Bytes file, u64 directory);
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,105 @@
+// Contiguous ranges of a file that are zeroed, stale or cut off, as after a lost extent, a file
+// system check or an unfinished copy. Unlike a fault of one page, a range can erase a batch
+// together with the later batches that prove it durable.
+#include <algorithm>
+#include <bit>
+
+#include "sim/disk/disk.hpp"
+
+namespace snowflk::sim {
+
+std::optional<RangeDamaged> Disk::draw_range(Prng& prng) const {
+  // Half of the ranges hit a segment, and half of those the last one that has a batch.
+  std::vector<bitcask::FoundFile> files;
+  list(files);
+  const auto content_of = [&](bitcask::FileId file) -> const Content& {
+    return *inodes_.at(names_.at(file)).content;
+  };
+  const u64 target = prng.below(4);
+  std::erase_if(files, [&](const bitcask::FoundFile& found) {
+    const bool has_batch = found.file.kind == bitcask::FileKind::segment &&
+                           content_of(found.file).last_appended_page();
+    return found.size == 0 || (target < 2 && !has_batch);
+  });
+  if (files.empty()) return std::nullopt;
+  const auto& [file, size] = target == 0 ? files.back() : files[prng.below(files.size())];
+
+  // Files are preallocated, so the range begins in the part that was written.
+  const Content& content = content_of(file);
+  const u64 pages = content.durable_pages();
+  const u64 used = pages == 0 ? size : std::min(size, content.durable_page(pages - 1) + kPageBytes);
+  constexpr u64 kAlignments[] = {1, kSectorBytes, kPageBytes, kPageBytes};
+  constexpr RangeFault kFaults[] = {RangeFault::zeroed, RangeFault::zeroed, RangeFault::stale,
+                                    RangeFault::truncated};
+  const u64 alignment = kAlignments[prng.below(std::size(kAlignments))];
+  RangeDamaged range{.fault = kFaults[prng.below(std::size(kFaults))], .file = file};
+  range.offset = prng.below(used) / alignment * alignment;
+  if (range.fault == RangeFault::truncated || prng.chance({1, 2})) return range;
+  const u64 longest = size >> prng.below(static_cast<u64>(64 - std::countl_zero(size)));
+  range.bytes = bitcask::align_up(1 + prng.below(longest), alignment);
+  return range;
+}
+
+std::optional<bitcask::LogEndRecord> Disk::recorded_log_end(u64 directory) const {
+  if (!durable_names_.contains(bitcask::kLogEndFile)) return std::nullopt;
+  std::vector<std::byte> bytes(bitcask::kLogEndBytes);
+  peek(bitcask::kLogEndFile, 0, bytes);
+  bitcask::LogEndSlots found = bitcask::decode_log_end(bytes, directory);
+  for (std::size_t slot = 0; slot < bitcask::kLogEndSlots; ++slot) {
+    if (is_unsynced(bitcask::kLogEndFile, slot * bitcask::kLogEndSlotBytes))
+      found.slots[slot].reset();
+  }
+  return found.newest();
+}
+
+bool Disk::is_only_evidence(bitcask::FileId file) const {
+  return file == bitcask::kLogEndFile &&
+         std::ranges::any_of(damages(), [](const DiskDamage& damage) {
+           return damage.kind == DamageKind::range &&
+                  damage.file.kind == bitcask::FileKind::segment;
+         });
+}
+
+// This trusts LOG_END to be recent. The checker log_end_recorded verifies that.
+bool Disk::is_detectable(const RangeDamaged& range, u64 directory) const {
+  if (range.file.kind != bitcask::FileKind::segment) return !is_only_evidence(range.file);
+  if (range.fault == RangeFault::truncated) return true;  // The header has the size.
+  const auto end = recorded_log_end(directory);
+  return end && std::pair{range.file.number, range.offset} <= std::pair{end->segment, end->offset};
+}
+
+// A file that is overwritten in place shows its previous version. Any other one shows what its
+// blocks held before it was created: the preceding file of its kind, or zeros.
+std::vector<std::byte> Disk::stale_bytes(bitcask::FileId file) const {
+  const auto name = names_.find(file);
+  const Content& content = *inodes_.at(name->second).content;
+  std::vector<std::byte> bytes(bitcask::align_up(content.size(), kPageBytes));
+  if (name != names_.begin() && std::prev(name)->first.kind == file.kind &&
+      bitcask::is_numbered(file.kind)) {
+    peek(std::prev(name)->first, 0, bytes);
+  }
+  for (std::size_t page = 0; page < content.previous().size() && page * kPageBytes < bytes.size();
+       ++page) {
+    content.previous()[page].read(0, MutableBytes{bytes}.subspan(page * kPageBytes, kPageBytes));
+  }
+  return bytes;
+}
+
+bool Disk::damage_range(const RangeDamaged& range) {
+  Content* const content = find(range.file);
+  if (content == nullptr || range.offset >= content->size()) return false;
+  const u64 rest = content->size() - range.offset;
+  const u64 bytes = range.bytes == 0 ? rest : std::min(range.bytes, rest);
+  switch (range.fault) {
+    case RangeFault::zeroed: content->corrupt(range.offset, std::vector<std::byte>(bytes)); break;
+    case RangeFault::stale:
+      content->corrupt(range.offset, Bytes{stale_bytes(range.file)}.subspan(range.offset, bytes));
+      break;
+    case RangeFault::truncated: content->truncate(range.offset); break;
+  }
+  counters_.damaged_ranges += 1;
+  note_damage(DamageKind::range, range.file, names_.at(range.file), range.offset, bytes);
+  return true;
+}
+
+}  // namespace snowflk::sim

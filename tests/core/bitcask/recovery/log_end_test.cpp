@@ -1,0 +1,186 @@
+// LOG_END: a log that has lost its end is refused, and nothing else is.
+#include "core/bitcask/format/log_end.hpp"
+
+#include "tests/catch.hpp"
+#include "tests/support/store_rig.hpp"
+
+namespace snowflk::bitcask {
+namespace {
+
+class RecordingStore : public testing::StoreRig {
+ public:
+  using Files = std::map<FileId, FileBytes>;
+  static constexpr u64 kDirectory = 41;
+
+  /// Without `directory` it behaves as a release that ignores the file.
+  explicit RecordingStore(const Files& files = {}, std::optional<u64> directory = kDirectory,
+                          u64 entropy = 1)
+      : StoreRig(testing::CrashDisk{files}, options_with(directory, entropy)) {
+    settle();
+    if (is_ready() && store.recovered().term == Term{}) store.set_hard_state(Term{1}, NodeId{1});
+    settle();
+  }
+
+  [[nodiscard]] bool is_ready() const { return store.state() == StoreState::ready; }
+  void wait(Duration time) {
+    now = now + time;
+    settle();
+  }
+  /// Writes one batch for each entry.
+  void write(int entries) {
+    for (int left = entries; left > 0; --left) {
+      append("entry");
+      settle();
+    }
+  }
+  Files write_and_idle(int entries) {
+    write(entries);
+    wait(Store::kWitnessAfter);
+    return disk.files();
+  }
+  LogEndRecord recorded() {
+    return decode_log_end(disk.bytes_of(kLogEndFile), kDirectory).newest().value();
+  }
+  Files without_recorded_batch() {
+    Files files = disk.files();
+    zero_from(files.at({FileKind::segment, recorded().segment}), recorded().offset);
+    return files;
+  }
+  static void zero_from(MutableBytes file, u64 offset) {
+    std::ranges::fill(file.subspan(offset), std::byte{0});
+  }
+
+ private:
+  static StoreOptions options_with(std::optional<u64> directory, u64 entropy) {
+    StoreOptions made = testing::rig_options();
+    made.directory = directory;
+    made.entropy = entropy;
+    return made;
+  }
+};
+
+TEST_CASE("zeros from any sector to the end of an idle log lose no entry in silence") {
+  const int entries = GENERATE(1, 12, 13, 14, 20);  // around the end of the first segment
+  RecordingStore original;
+  const auto intact = original.write_and_idle(entries);
+  const LogEndRecord end = original.recorded();
+  for (u64 offset = 0; offset < testing::kRigSegmentBytes; offset += kUnitBytes) {
+    CAPTURE(entries, offset);
+    auto files = intact;
+    RecordingStore::zero_from(files.at({FileKind::segment, end.segment}), offset);
+    const RecordingStore restarted{files};
+    if (restarted.is_ready()) {
+      CHECK(restarted.store.last_index() == original.store.last_index());
+    } else {
+      CHECK(restarted.store.state() == StoreState::refusing);
+      CHECK(offset < end.offset + kBlockBytes);  // Losing only the sync marker is harmless.
+    }
+  }
+}
+
+TEST_CASE("under load the end of the log is recorded once a second, and no batch waits for that") {
+  RecordingStore rig;
+  const BatchId first = rig.recorded().batch;
+  rig.write(2);
+  CHECK(rig.recorded().batch == first);
+  rig.now = rig.now + LogEndWriter::kInterval;
+  const BatchId synced = rig.store.synced();
+  const u64 ticket = rig.append("in flight while the record is written");
+  rig.flush();
+  REQUIRE(!rig.disk.idle(Lane::background));
+  while (rig.step(Lane::log)) {
+  }
+  CHECK(rig.store.durable_ticket() == ticket);
+  rig.settle();
+  CHECK(rig.recorded().batch == synced);
+}
+
+TEST_CASE("a closing store takes no more entries, and records its last batch at once") {
+  RecordingStore rig;
+  rig.write(2);
+  rig.store.close();
+  CHECK(!rig.store.can_append(1));
+  CHECK(!rig.store.log_end().is_settled());
+  rig.settle();
+  CHECK(rig.store.log_end().is_settled());
+  CHECK(rig.recorded().batch == rig.store.synced());
+}
+
+TEST_CASE("a torn record leaves the previous one in force") {
+  RecordingStore rig;
+  rig.write_and_idle(2);
+  const LogEndRecord previous = rig.recorded();
+  auto files = rig.write_and_idle(2);
+  const u64 newest =
+      1 - decode_log_end(files.at(kLogEndFile), RecordingStore::kDirectory).older_slot();
+  files.at(kLogEndFile).at(newest * kLogEndSlotBytes + 32) ^= std::byte{0x40};
+  CHECK(RecordingStore{files}.is_ready());
+  RecordingStore::zero_from(files.at({FileKind::segment, previous.segment}), previous.offset);
+  CHECK(!RecordingStore{files}.is_ready());
+}
+
+TEST_CASE("a missing, short or garbled LOG_END is written again") {
+  auto files = RecordingStore{}.write_and_idle(3);
+  SECTION("missing") { files.erase(kLogEndFile); }
+  SECTION("another size") { files.at(kLogEndFile).resize(GENERATE(0U, 30U, 4100U, 20'000U)); }
+  SECTION("garbled") { files.at(kLogEndFile).assign(kLogEndBytes, std::byte{0xa5}); }
+  RecordingStore restarted{files};
+  REQUIRE(restarted.is_ready());
+  CHECK(restarted.store.last_index() == LogIndex{3});
+  CHECK(restarted.recorded().batch == restarted.store.synced());
+}
+
+TEST_CASE("the record of another directory, or of a copy that has diverged, proves nothing") {
+  const auto [directory, entropy] = GENERATE(std::pair<u64, u64>{RecordingStore::kDirectory + 1, 1},
+                                             std::pair<u64, u64>{RecordingStore::kDirectory, 2});
+  auto files = RecordingStore{}.write_and_idle(2);
+  files.at(kLogEndFile) = RecordingStore{{}, directory, entropy}.write_and_idle(8).at(kLogEndFile);
+  CHECK(RecordingStore{files}.is_ready());
+}
+
+TEST_CASE("a record that a downgraded node has left behind raises no alarm") {
+  RecordingStore original;
+  auto files = original.write_and_idle(5);
+  if (GENERATE(false, true)) files = original.without_recorded_batch();
+  RecordingStore downgraded{files, std::nullopt};
+  downgraded.store.truncate(LogIndex{2});
+  REQUIRE(downgraded.write_and_idle(1).at(kLogEndFile) == files.at(kLogEndFile));
+  RecordingStore upgraded{downgraded.disk.files()};
+  REQUIRE(upgraded.is_ready());
+  CHECK(upgraded.store.last_index() == LogIndex{2});
+  upgraded.write_and_idle(1);
+  CHECK(!RecordingStore{upgraded.without_recorded_batch()}.is_ready());
+}
+
+TEST_CASE("a record for which the disk has no space is retried, and an I/O error stops the store") {
+  RecordingStore rig;
+  rig.write(1);
+  rig.store.close();
+  rig.flush();
+  if (GENERATE(false, true)) rig.step(Lane::background);  // The sync fails, and not the write.
+  const DiskError error = GENERATE(DiskError::no_space, DiskError::io);
+  rig.store.on_refused(Lane::background, rig.disk.fail_sync(Lane::background), error, rig.output());
+  rig.settle();
+  REQUIRE(rig.is_ready() == (error == DiskError::no_space));
+  if (error == DiskError::io) return;
+  CHECK(rig.store.log_end().is_settled());  // A shutdown need not wait for space.
+  const BatchId synced = rig.store.synced();
+  rig.wait(LogEndWriter::kInterval);
+  rig.disk.cut(0, [](std::size_t) { return false; });
+  CHECK(rig.recorded().batch == synced);
+}
+
+TEST_CASE("zeros in both metadata files do not hide the first vote of a new directory") {
+  auto files = RecordingStore{}.disk.files();
+  const u64 slot = GENERATE(0U, 1U);
+  for (u64 number = 0; number < kMetaFiles; ++number) {
+    RecordingStore::zero_from(MutableBytes{files.at({FileKind::meta, number})}.subspan(
+                                  slot * kMetaSlotBytes, kMetaSlotBytes),
+                              0);
+  }
+  const RecordingStore restarted{files};
+  CHECK((!restarted.is_ready() || restarted.store.recovered().vote == NodeId{1}));
+}
+
+}  // namespace
+}  // namespace snowflk::bitcask
