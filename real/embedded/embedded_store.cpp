@@ -143,6 +143,21 @@ struct Bitcask::State {
     if (!error.empty()) throw real::store_error(error);
   }
 
+  void close() {
+    try {
+      finish();
+      // A program that runs only briefly would otherwise never complete a snapshot.
+      const node::Node& node = driver.node();
+      while ((node.is_snapshotting() || !node.store().can_edit()) && driver.advance()) {
+      }
+      driver.witness_last_batch();
+    } catch (const BitcaskError&) {
+      driver.record_log_end();  // A full disk refuses the last changes, but has the earlier ones.
+      throw;
+    }
+    driver.record_log_end();
+  }
+
   [[nodiscard]] const bitcask::Records& records() const {
     return driver.node().replica().records();
   }
@@ -195,12 +210,7 @@ Bitcask::Bitcask(const std::string& directory, const Options& options)
 Bitcask::~Bitcask() {
   if (!state_ || state_->driver.is_read_only()) return;
   try {
-    state_->finish();
-    // A program that runs only briefly would otherwise never complete a snapshot.
-    const node::Node& node = state_->driver.node();
-    while ((node.is_snapshotting() || !node.store().can_edit()) && state_->driver.advance()) {
-    }
-    state_->driver.witness_last_batch();
+    state_->close();
   } catch (const std::exception&) {
     state_.reset();  // A caller who wants errors calls sync() first.
   }

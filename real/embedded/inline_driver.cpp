@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "real/embedded/log_end_file.hpp"
 #include "real/embedded/store_error.hpp"
 #include "real/os/clock.hpp"
 
@@ -290,6 +291,13 @@ void InlineDriver::witness_last_batch() {
     while (!is_witnessed() && operate(bitcask::Lane::background)) {
     }
   }
+}
+
+void InlineDriver::record_log_end() {
+  const bitcask::LogEndRecord& last = node_.store().log_end().wanted();
+  // After a failed sync, the node takes a batch for durable that is not (see end_batch_sync).
+  if (!halted_.empty() || last.batch.sequence == 0) return;
+  static_cast<void>(real::record_log_end(files_, last));
 }
 
 std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& place) {

@@ -35,8 +35,11 @@ class InlineDriver {
   /// time they would fall ever further behind.
   void tend(Instant begun);
   /// Writes a witness for the last batch, if there is room. Without one, rot in a closed store
-  /// could look like a torn write. This must be the last call.
+  /// could look like a torn write. Only record_log_end() may follow.
   void witness_last_batch();
+  /// Records the last durable batch in LOG_END, if the disk allows. This leaves the log alone, so
+  /// it is safe after a fork(), whichever process continues to write.
+  void record_log_end();
 
   /// The value of that record; borrowed until the next call. Nothing: it is damaged.
   std::optional<Bytes> value_at(const bitcask::RecordLocation& place);

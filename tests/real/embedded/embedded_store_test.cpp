@@ -187,6 +187,29 @@ TEST_CASE("closing a synced store does not harm the child of a fork that went on
   CHECK(content_of(store) == Content{{"child", "2"}, {"parent", "1"}});
 }
 
+TEST_CASE("after a fork, closing a store still protects the last batch of either process") {
+  const bool child_writes = GENERATE(false, true);
+  const std::string last(3000, 'v');
+  const Scratch scratch;
+  std::optional<Bitcask> store{std::in_place, scratch.path(), test::kSmall};
+  store->put("key", child_writes ? "older" : last);
+  store->sync();
+  const pid_t child = ::fork();
+  REQUIRE(child >= 0);
+  if (child == 0) {
+    if (child_writes) {
+      store->put("key", last);
+      store.reset();
+    }
+    ::_exit(0);
+  }
+  REQUIRE(::waitpid(child, nullptr, 0) == child);
+  store.reset();
+  // The zeros also cover the sync marker that may follow.
+  REQUIRE(test::overwrite(scratch.path(), last.substr(1000), std::string(16 << 10, '\0'), 512));
+  CHECK_THROWS_WITH(Bitcask(scratch.path(), test::kSmall), Catch::Contains("damaged"));
+}
+
 TEST_CASE("what was synced survives the end of the process") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";
