@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "core/base/assert.hpp"
+#include "core/bitcask/format/log_end.hpp"
 #include "core/bitcask/io/reserve.hpp"
 #include "real/os/clock.hpp"
 
@@ -38,6 +39,14 @@ bool is_probe(const bitcask::DiskAction& action) {
   return create != nullptr && create->file == bitcask::Reserve::kProbe;
 }
 
+DiskResult result_of(const bitcask::DiskOp& op, const std::optional<Failure>& failure) {
+  if (!failure) return node::DiskDone{.lane = op.lane, .up_to = op.sequence};
+  return FailedOperation{
+      .refused = {.lane = op.lane, .sequence = op.sequence, .error = disk_error_of(*failure)},
+      .failure = *failure,
+      .is_probe = is_probe(op.action)};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<FileDisk>> FileDisk::start(const Directory& directory,
@@ -49,18 +58,19 @@ Result<std::unique_ptr<FileDisk>> FileDisk::start(const Directory& directory,
   try {
     disk->operations_thread_ = std::thread{&FileDisk::run_operations, disk.get()};
     disk->reads_thread_ = std::thread{&FileDisk::run_reads, disk.get()};
+    disk->sync_thread_ = std::thread{&FileDisk::run_delegated_syncs, disk.get()};
   } catch (const std::system_error& error) {
     return std::unexpected{system_failure("start a thread", error.code().value())};
   }
   return disk;
 }
 
-// One descriptor is left for the thread that reads.
+// One descriptor is left for the thread that reads, and one for the thread that syncs LOG_END.
 FileDisk::FileDisk(const Directory& directory, Fd ready, std::size_t open_max)
     : directory_(directory),
       ready_(std::move(ready)),
       operations_open_max_(std::min(FileTable::kOpenMax, open_max / 2)),
-      reading_(directory, open_max - operations_open_max_ - 1) {}
+      reading_(directory, open_max - operations_open_max_ - 2) {}
 
 FileDisk::~FileDisk() {
   {
@@ -69,6 +79,8 @@ FileDisk::~FileDisk() {
   }
   work_.notify_one();
   read_work_.notify_one();
+  sync_work_.notify_one();
+  if (sync_thread_.joinable()) sync_thread_.join();
   if (operations_thread_.joinable()) operations_thread_.join();
   if (reads_thread_.joinable()) reads_thread_.join();
 }
@@ -139,30 +151,52 @@ void FileDisk::run_operations() {
   auto& log = lanes_[at(bitcask::Lane::log)];
   auto& background = lanes_[at(bitcask::Lane::background)];
   for (;;) {
-    work_.wait(lock, [&] { return stopping_ || !log.empty() || !background.empty(); });
+    work_.wait(lock,
+               [&] { return stopping_ || !log.empty() || (!background.empty() && !delegated_); });
     if (stopping_) return;
     auto& lane = log.empty() ? background : log;
     const bitcask::DiskOp op = lane.front();
     lane.erase(lane.begin());
+    if (&lane == &background && delegate_sync(op, files)) continue;
     lock.unlock();
     const Instant begun = monotonic_now();
     const auto why_not = files.perform(op.action);
     const Duration took = monotonic_now() - begun;
     lock.lock();
     if (std::holds_alternative<bitcask::Sync>(op.action)) sync_latency_.add(took);
-    if (why_not) {
-      post(FailedOperation{
-          .refused = {.lane = op.lane, .sequence = op.sequence, .error = disk_error_of(*why_not)},
-          .failure = *why_not,
-          .is_probe = is_probe(op.action)});
-    } else {
-      post(node::DiskDone{.lane = op.lane, .up_to = op.sequence});
-    }
+    post(result_of(op, why_not));
     // The core waits for the sync of a batch, and not for its write.
     const bool sync_follows = &lane == &log && std::holds_alternative<bitcask::Write>(op.action) &&
                               !log.empty() &&
                               std::holds_alternative<bitcask::Sync>(log.front().action);
     if (why_not || !sync_follows) wake_loop(lock);
+  }
+}
+
+/// Returns whether the third thread has taken `op`. REQUIRES: mutex_ is held.
+bool FileDisk::delegate_sync(const bitcask::DiskOp& op, FileTable& files) {
+  const auto* sync = std::get_if<bitcask::Sync>(&op.action);
+  if (sync == nullptr || sync->file != bitcask::kLogEndFile) return false;
+  auto shared = files.share(sync->file);
+  if (!shared) return false;
+  delegated_.emplace(DelegatedSync{op, *std::move(shared)});
+  sync_work_.notify_one();
+  return true;
+}
+
+void FileDisk::run_delegated_syncs() {
+  std::unique_lock lock{mutex_};
+  for (;;) {
+    sync_work_.wait(lock, [&] { return stopping_ || delegated_; });
+    if (stopping_) return;
+    DelegatedSync& sync = *delegated_;
+    lock.unlock();
+    const auto failure = sync.files.perform(sync.op.action);
+    lock.lock();
+    post(result_of(sync.op, failure));
+    delegated_.reset();
+    work_.notify_one();
+    wake_loop(lock);
   }
 }
 

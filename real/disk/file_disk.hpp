@@ -1,5 +1,6 @@
 // The disk of a server. One thread does the operations of all lanes. Reads come from the page cache
-// at once if they can, and otherwise from a second thread.
+// at once if they can, and otherwise from a second thread. A third one syncs LOG_END: that happens
+// every second and after every burst of writes, and the next batch must not wait for it.
 //
 // The loop's thread submits, is woken through `ready_fd()`, and collects. The disk thread reads the
 // bytes of a Write in place: the core keeps them until their DiskDone.
@@ -43,7 +44,7 @@ class FileDisk {
   /// least kOpenMin.
   static Result<std::unique_ptr<FileDisk>> start(const Directory& directory,
                                                  std::size_t open_max = kOpenMax);
-  /// Ends both threads. Operations that are not done by then may or may not happen.
+  /// Ends all threads. Operations that are not done by then may or may not happen.
   ~FileDisk();
   FileDisk(const FileDisk&) = delete;
   FileDisk& operator=(const FileDisk&) = delete;
@@ -65,6 +66,8 @@ class FileDisk {
   FileDisk(const Directory& directory, Fd ready, std::size_t open_max);
 
   void run_operations();
+  bool delegate_sync(const bitcask::DiskOp& op, FileTable& files);
+  void run_delegated_syncs();
   void run_reads();
   void post(DiskResult result);
   void wake_loop(std::unique_lock<std::mutex>& lock);
@@ -74,6 +77,11 @@ class FileDisk {
   template <class T>
   using Queue = std::vector<T>;
 
+  /// The operation in flight on the background lane, while the third thread has it.
+  struct DelegatedSync {
+    bitcask::DiskOp op;
+    FileTable files;
+  };
   struct PendingRead {
     bitcask::DiskRead read;
     std::weak_ptr<Fd> file;  // Reads that wait must not keep files open: there may be thousands.
@@ -94,16 +102,19 @@ class FileDisk {
   std::mutex mutex_;
   std::condition_variable work_;
   std::condition_variable read_work_;
+  std::condition_variable sync_work_;
   // Under mutex_:
   bool stopping_ = false;
   bool has_rung_ = false;  // since the last collect()
   Histogram sync_latency_;
   Queue<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
   Queue<PendingRead> reads_;
+  std::optional<DelegatedSync> delegated_;
   std::vector<DiskResult> results_;
 
   std::thread operations_thread_;
   std::thread reads_thread_;
+  std::thread sync_thread_;
 };
 
 }  // namespace snowflk::real

@@ -94,6 +94,18 @@ void fill_and_stop(LoneNode& server) {
   server.stop();
 }
 
+TEST_CASE("writes are acknowledged while the sync of LOG_END hangs or lacks space") {
+  const int error = GENERATE(-1, ENOSPC);
+  const FailingCalls calls;
+  LoneNode server;
+  server.start({"--bootstrap"}, calls.starter());
+  REQUIRE(server.serves());
+  calls.set({{"fdatasync", error, "LOG_END"}});
+  REQUIRE(server.serves());
+  REQUIRE(server.logs(error == -1 ? "hangs" : "LOG_END"));
+  CHECK(server.serves());
+}
+
 TEST_CASE("a node under load stops at a failed write, names it, and loses nothing") {
   LoneNode server;
   const FailingCalls calls;
