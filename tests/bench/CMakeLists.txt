@@ -30,3 +30,11 @@ target_compile_definitions(snowflk_bench PRIVATE
   SNOWFLK_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
   SNOWFLK_COMMAND="$<TARGET_FILE:snowflk>")
 target_compile_options(snowflk_bench PRIVATE -Wno-mismatched-new-delete)
+
+# The client with which server.sh loads etcd.
+find_library(SNOWFLK_PEER_NGHTTP2 nghttp2)
+if(SNOWFLK_PEER_NGHTTP2)
+  add_executable(etcd_load EXCLUDE_FROM_ALL etcd_load.cc)
+  target_link_libraries(etcd_load PRIVATE
+    snowflk_core_options snowflk_warnings snowflk::dep::fmt ${SNOWFLK_PEER_NGHTTP2})
+endif()

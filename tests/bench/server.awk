@@ -58,7 +58,7 @@ END {
     print_ratio("x_redis", rate, key, "redis" shape)
     print_ratio("cpu_x_redis", cpu, key, "redis" shape)
     if (word[2] == "set") {
-      print_ratio("x_etcd", rate, key, "etcd_3" shape)
+      if ("etcd_3" in seen) print_ratio("x_etcd", rate, key, "etcd_3" shape)
       points[word[1]] = points[word[1]] x_of(median(rate, key)) "," y_of(median(p99, key)) " "
     }
     if (sub(/^snowflk/, "other", word[1]) && (word[1] in seen)) {

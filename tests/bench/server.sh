@@ -8,14 +8,22 @@
 # All servers run on the loopback, with their data in TMPDIR, and take turns for ROUNDS rounds [5].
 # Each figure is a median. Each ratio is the median of the rounds' ratios, with the least and the
 # most. cpu_us is the leader's processor time for a command. Values have 64 bytes. There are one or
-# CLIENTS clients [50]. redis-benchmark uses KEYS keys [100000], and h2load puts one key of etcd by
-# gRPC.
+# CLIENTS clients [50]. Every server first gets KEYS keys [100000], and each command then draws one
+# of them uniformly. ETCD is the etcd program or "none", and ETCD_LOAD is etcd_load.cc, compiled.
 set -euo pipefail
 export LC_ALL=C
 plot=$(realpath "${1:?usage: server.sh PLOT SNOWFLK [OTHER]}")
 here=$(dirname "$(readlink -f "$0")")
 snowflk=$(realpath "${2:?}")
 other=${3:+$(realpath "$3")}
+etcd=${ETCD:-none}
+if [ "$etcd" != none ]; then
+  etcd=$(command -v "$etcd") ||
+    { echo "bench: $ETCD is missing: set ETCD to an etcd program, or to none" >&2; exit 2; }
+  etcd=$(realpath "$etcd")
+  etcd_load=$(realpath "${ETCD_LOAD:?}")
+fi
+unset ETCD_LOAD  # etcd reads variables with this prefix.
 clients=${CLIENTS:-50}
 keys=${KEYS:-100000}
 scratch=$(mktemp -d)
@@ -70,13 +78,13 @@ find_etcd_leader() {
 start_etcd() {
   local id url=http://$host
   for id in 1 2 3; do
-    start etcd --name "e$id" --initial-cluster "e1=$url:6411,e2=$url:6412,e3=$url:6413" \
+    start "$etcd" --name "e$id" --initial-cluster "e1=$url:6411,e2=$url:6412,e3=$url:6413" \
       --{listen,advertise}-client-urls="$url:640$id" \
       --{listen,initial-advertise}-peer-urls="$url:641$id"
   done
   soon find_etcd_leader
-  # This is a PutRequest of 84 bytes in its gRPC frame.
-  printf '\0\0\0\0\x54\x0a\x10key:000000000001\x12\x40%064d' 0 >put
+  load_etcd etcd_3 set 50 16 "$keys" sequential >/dev/null
+  "$etcd" --version | sed -n 's/^etcd Version: /etcd=/p'
 }
 
 # These two take SERVER COMMAND CLIENTS PIPELINE COUNT, and print the rate and the p99 in ms.
@@ -86,15 +94,11 @@ load_redis() {
 }
 load_etcd() {
   # etcd refuses writes once 5,000 wait to be applied.
-  local before rate pipeline=$(($3 * $4 > 4000 ? (4000 + $3 - 1) / $3 : $4))
+  local before pipeline=$(($3 * $4 > 4000 ? (4000 + $3 - 1) / $3 : $4))
   before=$(etcd_metric "${port[$1]}" etcd_mvcc_put_total)
-  rm -f times
-  rate=$(h2load -c "$3" -m "$pipeline" -n "$5" -d put -H content-type:application/grpc \
-    -H te:trailers --log-file times "http://$host:${port[$1]}/etcdserverpb.KV/Put" |
-    awk '/^finished/ { print $4 }')
+  "$etcd_load" "$host" "${port[$1]}" "$3" "$pipeline" "$5" "$keys" "${6:-random}" || exit 2
   (($(etcd_metric "${port[$1]}" etcd_mvcc_put_total) == before + $5)) ||
     { echo "bench: etcd has refused writes" >&2; exit 2; }
-  echo "$rate" "$(sort -n -k 3 times | awk -v at=$(($5 * 99 / 100)) 'NR == at { print $3 / 1e3 }')"
 }
 
 fill() {  # fill SERVER: sets each key that redis-benchmark may draw
@@ -125,7 +129,7 @@ for server in "${servers[@]}"; do
   fill "$server"
   load_redis "$server" set 50 16 400000 >/dev/null
 done
-start_etcd
+[ "$etcd" = none ] || start_etcd
 for shape in 'set 1 1 2000' "set $clients 1 24000" "set $clients 16 768000" \
   'get 1 1 8000' "get $clients 1 40000" "get $clients 16 1200000"; do
   for _ in $(seq "${ROUNDS:-5}"); do

@@ -242,9 +242,9 @@ void bench_forks() {
 }  // namespace
 
 void bench_simulator() {
-  bench_workload();
-  bench_mode("swarm", 150);
+  bench_mode("swarm", 500);
   bench_mode("protocol", 2000);
+  bench_workload();
   std::fflush(stdout);
   bench_forks();
   std::fflush(stdout);

@@ -2,6 +2,7 @@
 // disk. The stores take turns.
 #include "tests/bench/storage.hpp"
 
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -19,7 +20,6 @@
 #include "core/base/prng.hpp"
 #include "core/bitcask/format/batch.hpp"
 #include "core/bitcask/format/record.hpp"
-#include "snowflk/bitcask.hpp"
 #include "tests/bench/bench.hpp"
 
 namespace snowflk::bench {
@@ -33,18 +33,21 @@ constexpr std::size_t kSingles = 300;
 constexpr std::size_t kGets = 200'000;
 constexpr int kStorageRounds = 5;
 
-class OwnStore final : public Store {
- public:
-  explicit OwnStore(const std::string& directory) : store_(directory) {}
-  void put(std::span<const Pair> pairs, bool sync) override {
-    for (const auto& [key, value] : pairs) store_.put(key, value);
-    if (sync) store_.sync();
+/// Our engine, that of another build if tools/bench names its module, and the peers.
+std::vector<StoreKind> compared_stores() {
+  std::vector<StoreKind> kinds{kSnowflkStore};
+  if (const char* const path = std::getenv("SNOWFLK_OTHER_STORE")) {
+    void* const library = ::dlopen(path, RTLD_NOW);
+    const void* const kind = library == nullptr ? nullptr : ::dlsym(library, "kSnowflkStore");
+    if (kind == nullptr) {
+      fmt::print(stderr, "bench: {}\n", ::dlerror());
+      std::exit(2);
+    }
+    kinds.push_back({"other", static_cast<const StoreKind*>(kind)->open});
   }
-  std::size_t get(std::string_view key) override { return store_.get(key)->size(); }
-
- private:
-  Bitcask store_;
-};
+  for (const StoreKind& kind : peer_stores()) kinds.push_back(kind);
+  return kinds;
+}
 
 struct PutLoad {
   std::string_view what;
@@ -132,12 +135,7 @@ void bench_storage() {
   std::string place = (std::filesystem::temp_directory_path() / "snowflk-bench-XXXXXX").string();
   if (::mkdtemp(place.data()) == nullptr) std::exit(2);
   std::vector<Measured> all;
-  all.push_back({.kind = {"snowflk",
-                          [](const std::string& directory) -> std::unique_ptr<Store> {
-                            return std::make_unique<OwnStore>(directory);
-                          }},
-                 .directory = place + "/snowflk"});
-  for (const StoreKind& kind : peer_stores()) {
+  for (const StoreKind& kind : compared_stores()) {
     all.push_back({.kind = kind, .directory = place + "/" + std::string{kind.name}});
   }
   Measured bare{.kind = {"bare_write", nullptr}, .directory = {}};

@@ -28,6 +28,8 @@ struct StoreKind {
   std::unique_ptr<Store> (*open)(const std::string& directory);
 };
 
+extern "C" const StoreKind kSnowflkStore;
+
 /// Those that are installed.
 std::vector<StoreKind> peer_stores();
 
