@@ -176,6 +176,15 @@ snowflk_test(NAME cluster/named_nodes WAITS
 set_tests_properties(cluster/named_nodes PROPERTIES
   TIMEOUT 300 SKIP_RETURN_CODE 77)
 
+if(NOT SNOWFLK_SANITIZE)
+  foreach(type ext4 xfs btrfs tmpfs)
+    snowflk_test(NAME cluster/file_systems/${type} WAITS
+      COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster/file_systems.sh $<TARGET_FILE:snowflk>
+        $<TARGET_FILE:test_real> ${type})
+    set_tests_properties(cluster/file_systems/${type} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
+  endforeach()
+endif()
+
 snowflk_test(NAME cluster/operations WAITS
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster/operations.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(cluster/operations PROPERTIES TIMEOUT 600)

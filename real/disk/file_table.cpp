@@ -1,8 +1,11 @@
 #include "real/disk/file_table.hpp"
 
 #include <fcntl.h>
+#include <linux/fs.h>
+#include <linux/magic.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
+#include <sys/statfs.h>
 
 #include <algorithm>
 #include <array>
@@ -42,11 +45,41 @@ bool write_zeros(int fd, u64 from, u64 end) {
   return true;
 }
 
-bool reserve(int fd, u64 size) {
+bool has_type(const struct statfs& disk, u32 magic) {
+  return static_cast<u32>(disk.f_type) == magic;
+}
+
+/// Whether a second write to a block is known to need no new space.
+bool overwrites_in_place(const struct statfs& disk) {
+  return has_type(disk, EXT4_SUPER_MAGIC) || has_type(disk, XFS_SUPER_MAGIC);
+}
+
+/// Whether the core overwrites files of this kind in normal operation, as it does to store a vote.
+bool is_overwritten(bitcask::FileKind kind) {
+  using enum bitcask::FileKind;
+  return !bitcask::is_numbered(kind) && kind != manifest && kind != manifest_new && kind != reserve;
+}
+
+/// Like chattr +C, for an empty file. If it fails, the file still works while the disk has space.
+void disable_copy_on_write(int fd) {
+  int flags = 0;
+  if (::ioctl(fd, FS_IOC_GETFLAGS, &flags) != 0) return;
+  flags = (flags & ~(FS_COMPR_FL | FS_NOCOMP_FL)) | FS_NOCOW_FL;
+  ::ioctl(fd, FS_IOC_SETFLAGS, &flags);
+}
+
+/// On ext4, an allocation that fails takes all free space for a moment, also from other programs,
+/// so it is better not tried. XFS and btrfs refuse it as a whole. Their counters also omit files
+/// that were just removed, whose space an allocation does get.
+bool cannot_fit(const struct statfs& disk, u64 size) {
+  const bool frees_late = has_type(disk, XFS_SUPER_MAGIC) || has_type(disk, BTRFS_SUPER_MAGIC);
+  const u64 blocks = frees_late ? disk.f_blocks : disk.f_bfree;
+  return disk.f_blocks != 0 && size > blocks * static_cast<u64>(disk.f_frsize);
+}
+
+bool preallocate(int fd, u64 size, const struct statfs& disk) {
   if (size == 0) return true;
-  // An attempt that fails takes all the free space for a moment, also from other programs.
-  struct statvfs disk{};
-  if (::fstatvfs(fd, &disk) == 0 && disk.f_blocks != 0 && size > disk.f_bfree * disk.f_frsize) {
+  if (cannot_fit(disk, size)) {
     errno = ENOSPC;
     return false;
   }
@@ -192,12 +225,24 @@ std::optional<FileTable> FileTable::share(bitcask::FileId file) {
 
 bool FileTable::create(const bitcask::Create& create) {
   forget(create);
+  // An empty reserve records that the disk is full, so a failed attempt to refill it must leave it.
+  const bool refills =
+      create.file.kind == bitcask::FileKind::reserve &&
+      ::faccessat(directory_.fd(), bitcask::file_name(create.file).c_str(), F_OK, 0) == 0;
   OpenFile* const file = take(create.file, O_CREAT | O_TRUNC);
   if (file == nullptr) return false;
-  if (create.file.kind == bitcask::FileKind::segment) file->unwritten_end = create.size;
-  if (reserve(file->fd->get(), create.size)) return true;
+  const int fd = file->fd->get();
+  struct statfs disk{};
+  if (::fstatfs(fd, &disk) != 0) disk = {};
+  if (create.file.kind == bitcask::FileKind::segment && overwrites_in_place(disk)) {
+    file->unwritten_end = create.size;
+  }
+  if (has_type(disk, BTRFS_SUPER_MAGIC) && is_overwritten(create.file.kind))
+    disable_copy_on_write(fd);
+  if (preallocate(fd, create.size, disk)) return true;
   const int error = errno;
-  unlink({.file = create.file});  // A part of a file would only take up space.
+  // A part of a file would only take up space.
+  if (!refills || ::ftruncate(fd, 0) != 0) unlink({.file = create.file});
   errno = error;
   return false;
 }
@@ -210,7 +255,8 @@ bool FileTable::write(const bitcask::Write& write) {
   u64 zeros_end = end;
   file->small_writes = write.bytes.size() <= kSmallWriteBytes ? file->small_writes + 1 : 0;
   // The sync of a block that was only reserved must also store the file's map of blocks, and takes
-  // twice as long. With zeros ahead, many small batches share one such sync.
+  // twice as long. With zeros ahead, many small batches share one such sync. A copy-on-write file
+  // system gets none: they would use up the reservation, which covers only the first write.
   if (end > file->unwritten_from && file->small_writes >= kSmallWritesMin) {
     zeros_end = std::clamp(file->unwritten_end, end, end + kZerosAheadBytes);
   }

@@ -353,4 +353,28 @@ TEST_CASE("files that are not ours are not listed") {
   CHECK(directory->files()->empty());
 }
 
+TEST_CASE("a reserve that cannot be refilled stays as an empty file") {
+  const Place place;
+  const Directory directory = *Directory::open(place.path, false);
+  FileTable files{directory};
+  constexpr FileId kReserve{FileKind::reserve, 1ULL << 60};
+  REQUIRE(files.perform(bitcask::Create{.file = kReserve, .size = kReserve.number}));
+  CHECK(directory.files()->empty());
+  REQUIRE(!files.perform(bitcask::Create{.file = kReserve, .size = 0}));
+  REQUIRE(files.perform(bitcask::Create{.file = kReserve, .size = kReserve.number}));
+  CHECK(bitcask::has_file(*directory.files(), kReserve, 0));
+}
+
+// tests/cluster/file_systems.sh runs this on file systems that cannot hold two such files.
+TEST_CASE("the space of a removed file can be allocated again at once") {
+  const Place place;
+  const Directory directory = *Directory::open(place.path, false);
+  FileTable files{directory};
+  const u64 size = std::min<u64>(std::filesystem::space(place.path).available / 3 * 2, 256 << 20);
+  for (int round = 0; round < 20; ++round) {
+    REQUIRE(!files.perform(bitcask::Create{.file = kSegment, .size = size}));
+    REQUIRE(!files.perform(bitcask::Unlink{.file = kSegment}));
+  }
+}
+
 }  // namespace snowflk::real
