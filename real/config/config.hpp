@@ -166,8 +166,10 @@ std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
                                        std::string_view name);
 /// The same for the file at `path`.
 std::expected<void, Failure> read_config_file(Config& config, const std::string& path);
-/// A whole file that a configuration names, without a byte order mark.
+/// A whole file that a configuration names, with LF line endings and no byte order mark.
 Result<std::string> read_text_file(const std::string& path);
+/// Converts CR and CRLF to LF.
+std::string with_lf_endings(std::string_view text);
 /// Refuses UTF-16. `origin` names the text in a failure.
 Result<std::string_view> without_byte_order_mark(std::string_view text, const std::string& origin);
 

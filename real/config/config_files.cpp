@@ -39,7 +39,15 @@ Result<std::string> read_text_file(const std::string& path) {
   if (!bytes) return lasting_failure(bytes.error().text);
   const auto text = without_byte_order_mark(*bytes, path);
   if (!text) return std::unexpected{text.error()};
-  return std::string{*text};
+  return with_lf_endings(*text);
+}
+
+std::string with_lf_endings(std::string_view text) {
+  std::string converted;
+  for (; !text.empty(); text.remove_prefix(1)) {
+    if (!text.starts_with("\r\n")) converted += text.front() == '\r' ? '\n' : text.front();
+  }
+  return converted;
 }
 
 Result<std::string_view> without_byte_order_mark(std::string_view text, const std::string& origin) {

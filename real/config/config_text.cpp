@@ -1,5 +1,6 @@
 // Reads and shows configuration values as text; each kind of value is handled once.
 #include <arpa/inet.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -27,6 +28,19 @@ std::unexpected<Failure> expected_text(std::string_view what, std::string_view g
   std::string shown{got.substr(0, kShownMax)};
   if (got.size() > kShownMax) shown += "...";
   return std::unexpected{Failure{"expected " + std::string{what} + ", found '" + shown + "'"}};
+}
+
+std::string_view without_padding(std::string_view text) {
+  constexpr std::string_view kBlanks = " \t\r\n";
+  text = text.substr(0, text.find_last_not_of(kBlanks) + 1);
+  return text.substr(std::min(text.find_first_not_of(kBlanks), text.size()));
+}
+
+/// Environment files, secrets and YAML blocks leave a line ending behind a value. The path of an
+/// existing file keeps it, so that a node never abandons a directory with such a name.
+std::string_view without_line_ending(std::string_view text) {
+  const std::string_view line = text.substr(0, text.find_last_not_of("\r\n") + 1);
+  return line == text || ::access(std::string{text}.c_str(), F_OK) == 0 ? text : line;
 }
 
 std::optional<u64> whole_number(std::string_view text) {
@@ -64,7 +78,7 @@ Result<std::vector<Member>> parse_members(std::string_view text) {
   std::vector<Member> members;
   while (!text.empty()) {
     const auto comma = std::min(text.find(','), text.size());
-    auto member = parse_member(text.substr(0, comma));
+    auto member = parse_member(without_padding(text.substr(0, comma)));
     if (!member) return std::unexpected{member.error()};
     members.push_back(std::move(*member));
     text.remove_prefix(std::min(comma + 1, text.size()));
@@ -149,6 +163,8 @@ std::string addresses_of(const Member& member) {
 }
 
 std::expected<void, Failure> set(Config& config, const Key& key, std::string_view text) {
+  const bool is_string = std::holds_alternative<std::string*>(key.slot(config));
+  text = is_string ? without_line_ending(text) : without_padding(text);
   return std::visit(
       Overloaded{
           [&](ClusterId* id) {

@@ -173,17 +173,8 @@ std::optional<Failure> second_document(const std::string& text, std::string_view
       .error();
 }
 
-}  // namespace
-
-std::expected<void, Failure> set_named(Config& config, std::string_view name, std::string_view text,
-                                       const std::string& origin) {
-  const auto key = std::ranges::find(keys(), name, &Key::name);
-  if (key != keys().end()) return set_from(config, *key, text, origin);
-  return std::unexpected{Failure{origin + ": " + unknown_key(std::string{name})}};
-}
-
-std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
-                                       std::string_view name) {
+std::expected<void, Failure> read_document(Config& config, const std::string& text,
+                                           std::string_view name) {
   try {
     if (auto wrong = second_document(text, name)) return std::unexpected{*std::move(wrong)};
     const YAML::Node root = YAML::Load(text);
@@ -196,6 +187,42 @@ std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
   } catch (const YAML::Exception& error) {
     return complain(name, error.mark, error.msg);
   }
+}
+
+/// Names what a copy from a web page has left in `text`. The parser's own message does not.
+std::string paste_hint(const std::string& text) {
+  std::istringstream lines{text};
+  std::string line;
+  for (u64 number = 1; std::getline(lines, line); ++number) {
+    const std::string where = " (line " + std::to_string(number);
+    if (line.starts_with("```")) return where + " is a Markdown fence: remove it)";
+    if (line.find("\xc2\xa0") < line.find('#'))
+      return where + " has a non-breaking space: use a plain one)";
+  }
+  return {};
+}
+
+}  // namespace
+
+std::expected<void, Failure> set_named(Config& config, std::string_view name, std::string_view text,
+                                       const std::string& origin) {
+  const auto key = std::ranges::find(keys(), name, &Key::name);
+  if (key != keys().end()) return set_from(config, *key, text, origin);
+  return std::unexpected{Failure{origin + ": " + unknown_key(std::string{name})}};
+}
+
+std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
+                                       std::string_view name) {
+  // YAML allows CR as a line break, but yaml-cpp does not. It decodes UTF-16 and UTF-32 itself.
+  const bool is_wide = text.contains('\0');
+  if (is_wide && text.contains('\r') && !text.contains('\n')) {
+    return lasting_failure(std::string{name} +
+                           " has CR line endings and is not UTF-8: save it as UTF-8");
+  }
+  const std::string lines = is_wide ? text : with_lf_endings(text);
+  auto read = read_document(config, lines, name);
+  if (!read) read.error().text += paste_hint(lines);
+  return read;
 }
 
 }  // namespace snowflk::real

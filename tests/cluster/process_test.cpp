@@ -105,4 +105,20 @@ TEST_CASE("a node may keep its journal in its directory, from its first start on
   CHECK(testing::snowflk(scratch, "sim replay " + data + "/journal").exit == 0);
 }
 
+TEST_CASE("a node ignores the variables that Kubernetes sets for services") {
+  LoneNode::Words starter{"/usr/bin/env"};
+  for (const std::string service :
+       {"SNOWFLK", "SNOWFLK_TLS", "SNOWFLK_SENTINEL", "SNOWFLK_JOURNAL"}) {
+    for (const char* rest :
+         {"_SERVICE_HOST=127.0.0.1", "_SERVICE_PORT=1", "_SERVICE_PORT_REDIS=1",
+          "_PORT=tcp://127.0.0.1:1", "_PORT_1_TCP=tcp://127.0.0.1:1", "_PORT_1_TCP_PORT=1"}) {
+      starter.push_back(service + rest);
+    }
+  }
+  LoneNode server;
+  server.start({"--bootstrap"}, starter);
+  CHECK(server.serves());
+  CHECK(!server.log().contains("unknown variable"));
+}
+
 }  // namespace snowflk::real::test

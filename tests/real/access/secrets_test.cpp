@@ -107,6 +107,7 @@ TEST_CASE("an appended authority is trusted or refused, and never passed over") 
   };
   CHECK(outcome_of(with_lines("  ", "\n")).empty());
   CHECK(outcome_of(with_lines("\t", "\r\n")).empty());
+  CHECK(outcome_of(with_lines("", "\r")).empty());
   CHECK(outcome_of("\xef\xbb\xbf" + second).empty());
   CHECK(outcome_of(with_lines("# ", "\n")).contains("issuer"));
   for (const std::string& wrong :

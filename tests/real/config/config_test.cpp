@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "tests/catch.hpp"
+#include "tests/real/support.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -251,6 +252,52 @@ TEST_CASE("a missing file, or a directory in its place, is refused") {
   CHECK(read_text_file("/no/such/file").error().text ==
         "cannot open /no/such/file: No such file or directory");
   CHECK(!read_text_file("/tmp"));
+}
+
+TEST_CASE("line endings change neither the values nor the line numbers of a configuration") {
+  const std::string ending = GENERATE("\n", "\r\n", "\r");
+  std::string text = GENERATE("", "\xef\xbb\xbf");
+  for (const char letter : "# A node\n" + std::string{kGood}) {
+    text += letter == '\n' ? ending : std::string{letter};
+  }
+  Config config;
+  Config expected;
+  REQUIRE(read_yaml(config, text, "node.yml"));
+  REQUIRE(read_yaml(expected, kGood, "node.yml"));
+  for (const Key& each : keys()) CHECK(show(config, each) == show(expected, each));
+  CHECK(complaint(text + "wrong: 1").starts_with("node.yml:12:1: unknown key"));
+}
+
+TEST_CASE("a configuration in UTF-16 is read, or refused for its line endings") {
+  const auto utf16 = [](std::string_view text) {
+    std::string wide = "\xff\xfe";
+    for (const char letter : text) wide += {letter, '\0'};
+    return wide;
+  };
+  CHECK(complaint(utf16("node_id: 1\r\nwrong: 1\r\n")).starts_with("node.yml:2:1: unknown key"));
+  CHECK(complaint(utf16("# A node\rnode_id: 1\r")).ends_with("save it as UTF-8"));
+}
+
+TEST_CASE("a line ending is not part of a value, unless a file has that name") {
+  Config config;
+  const auto value_of = [&](std::string_view name, const std::string& text) {
+    REQUIRE(set(config, key(name), text));
+    return show(config, key(name));
+  };
+  CHECK(value_of("node_id", " 2\r") == "2");
+  CHECK(value_of("log_level", "warn\n") == "warn");
+  CHECK(value_of("peers", "1=a:1, 2=b:2,\n3=c:3\n") == "1=a:1,2=b:2,3=c:3");
+  const test::Scratch scratch;
+  const std::string path = scratch.path() + "/data";
+  CHECK(value_of("data_dir", path + "\r") == path);
+  std::filesystem::create_directory(path + "\r");
+  CHECK(value_of("data_dir", path + "\r") == path + "\r");
+}
+
+TEST_CASE("an error names what a copy from a web page has left in the file") {
+  CHECK(complaint("```yaml\nnode_id: 1\n```\n").contains("line 1 is a Markdown fence"));
+  CHECK(
+      complaint("#\u00a0\ncluster_id:\u00a01\nnode_id: 1\n").contains("line 2 has a non-breaking"));
 }
 
 }  // namespace snowflk::real

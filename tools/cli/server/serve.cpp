@@ -61,9 +61,15 @@ struct ServingProcess {
   }
 };
 
+/// Whether Kubernetes sets this variable for a service X: X_SERVICE_HOST, X_SERVICE_PORT,
+/// X_SERVICE_PORT_NAME, X_PORT=tcp://..., X_PORT_6379_TCP, X_PORT_6379_TCP_ADDR and so on.
+bool is_service_variable(std::string_view name, std::string_view value) {
+  return name.ends_with("_SERVICE_HOST") || name.ends_with("_SERVICE_PORT") ||
+         name.contains("_PORT_") || (name.ends_with("_PORT") && value.contains("://"));
+}
+
 /// Refuses a variable that looks like a mistyped key. Other variables with the prefix may belong to
-/// somebody else (Kubernetes sets SNOWFLK_PORT for a service named snowflk), so they only cause a
-/// message.
+/// somebody else, so they only cause a message.
 Judged judge_unknown_variables(const real::Config& config, ServingProcess& process) {
   constexpr std::string_view kPrefix = "SNOWFLK_";
   std::vector<std::string> known;
@@ -72,6 +78,7 @@ Judged judge_unknown_variables(const real::Config& config, ServingProcess& proce
     const std::string_view line = *at;
     const std::string_view name = line.substr(0, line.find('='));
     if (!name.starts_with(kPrefix) || std::ranges::find(known, name) != known.end()) continue;
+    if (is_service_variable(name, line.substr(name.size()))) continue;
     std::vector<std::string_view> words;
     for (const auto& variable : known) {
       words.push_back(std::string_view{variable}.substr(kPrefix.size()));
