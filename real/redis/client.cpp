@@ -6,15 +6,17 @@
 
 namespace snowflk::real {
 
-node::RequestId Client::enter_line(bool muted, Weight weight, Instant now) {
+node::RequestId Client::enter_line(bool muted, Weight weight, u64* reply_size, Instant now) {
   line_.push_back(Place{.answered = false,
                         .muted = muted,
                         .kind = waiting_kind,
                         .weight = weight,
+                        .reply_size = reply_size,
                         .begun = now,
                         .resp = {}});
   weight_.request_bytes += weight.request_bytes;
   weight_.reply_bytes += weight.reply_bytes;
+  weight_.predicted_bytes += weight.predicted_bytes;
   return node::RequestId{first_request_ + unanswered() - 1};
 }
 
@@ -31,7 +33,9 @@ void Client::answer(node::RequestId request, Bytes resp) {
   place.answered = true;
   weight_.request_bytes -= place.weight.request_bytes;
   weight_.reply_bytes -= place.weight.reply_bytes;
+  weight_.predicted_bytes -= place.weight.predicted_bytes;
   learn(place.kind, resp.size());
+  if (place.reply_size != nullptr) *place.reply_size = resp.size();
   if (request.value == first_request_) {
     if (!place.muted) stream.output.append(resp);
     place.muted = true;  // It is sent: move_on() must not send it again.

@@ -25,6 +25,7 @@ inline constexpr std::size_t kRequestKinds = 2;
 struct Weight {
   u64 request_bytes = 0;  // with their estimated work
   u64 reply_bytes = 0;
+  u64 predicted_bytes = 0;  // the part of reply_bytes that is more than a precaution
 };
 
 class Client {
@@ -36,8 +37,8 @@ class Client {
       : session(of_whom), stream(std::move(through)), moved(now) {}
 
   /// Adds a request to the end of the queue and returns the id that the core will use for it.
-  /// `muted`: its reply is dropped.
-  node::RequestId enter_line(bool muted, Weight weight, Instant now);
+  /// `muted`: its reply is dropped. `reply_size`, if not null, receives the size of the reply.
+  node::RequestId enter_line(bool muted, Weight weight, u64* reply_size, Instant now);
   /// When `request` entered the queue. REQUIRES: awaits(request).
   [[nodiscard]] Instant begun(node::RequestId request) const {
     return line_[front_ + (request.value - first_request_)].begun;
@@ -87,12 +88,15 @@ class Client {
   bool awaits_handshake = false;  // It has bytes of a handshake, which wait for their turn.
   bool awaits_verdict = false;    // The password in its held request is being checked.
   std::optional<SharedUser> verdict;  // on that password; null: it is wrong
+  u64 demand = 0;  // the memory that its held request waits for; 0: it waits for none
+  u64 rank = 0;    // While it is crowded out, lower ranks go first.
   Instant stranger_since = kNever;
   Instant stalled = kNever;  // The client has read none of its pending replies since then.
   Instant moved;             // when it last read some of a reply, or its last request began
-  u64 input_counted = 0;     // These three are the client's share of the byte totals in Clients.
+  u64 input_counted = 0;     // These four are the client's share of the byte totals in Clients.
   u64 unsent_counted = 0;
   u64 promised_counted = 0;
+  u64 predicted_counted = 0;
   std::string ending;  // This is the reason given to end(). It is empty until then.
 
  private:
@@ -101,6 +105,7 @@ class Client {
     bool muted = false;
     RequestKind kind = RequestKind::read;
     Weight weight;
+    u64* reply_size = nullptr;
     Instant begun{};
     std::vector<std::byte> resp;
   };

@@ -24,7 +24,8 @@ constexpr std::size_t kReadAheadBytes = 256 << 10;  // from a client whose reque
 constexpr u64 kReplyRoomBytes = 1 << 20;            // replies of one client, present or expected
 constexpr u64 kStrangerReplyBytes = 1 << 10;        // the same before its login
 constexpr int kAcceptsPerTurn = 64;
-constexpr Duration kClientsTurn = milliseconds(5);  // of one settle()
+constexpr Duration kClientsTurn = milliseconds(5);     // of one settle()
+constexpr Duration kClientsRound = milliseconds(100);  // All busy clients share this time.
 constexpr Duration kLookInterval = milliseconds(100);
 constexpr Duration kBacklogPatience = seconds(1);
 
@@ -231,6 +232,7 @@ void Clients::reply(const node::Reply& reply) {
   const auto found = clients_.find(reply.client.value);
   if (found == clients_.end() || !found->second.awaits(reply.request)) return;
   Client& client = found->second;
+  note_reply_size(reply.reply.size());
   if (!may_keep_reply(client, reply.reply.size())) return;
   resp_.clear();
   const bool written = machine::write_resp(reply.reply, client.session.protocol, resp_);
@@ -305,9 +307,11 @@ bool Clients::settle(node::Now now) {
   let_in_crowded_out();
   turn_.swap(touched_);
   touched_.clear();
-  turn_ends_ = monotonic_now() + kClientsTurn;
+  const Instant end = monotonic_now() + kClientsTurn;
   for (auto next = turn_.begin(); next != turn_.end(); ++next) {
-    if (next != turn_.begin() && monotonic_now() >= turn_ends_) {
+    const Instant begun = monotonic_now();
+    turn_ends_ = std::min(end, begun + kClientsRound / std::ssize(turn_));
+    if (next != turn_.begin() && begun >= end) {
       touched_.insert(touched_.begin(), next, turn_.end());  // They come first in the next call.
       break;
     }
@@ -329,6 +333,7 @@ bool Clients::settle(node::Now now) {
   }
   measure_rate(now.monotonic);
   make_room(now.monotonic);
+  let_in_crowded_out();
   return !touched_.empty();
 }
 

@@ -95,13 +95,25 @@ class Clients {
   void fail(Client& client, std::string_view error);
   [[nodiscard]] bool has_room(const Client& client) const;
   [[nodiscard]] bool takes_long_input(const Client& client) const;
-  [[nodiscard]] bool must_wait(Client& client, const kv::CommandSpec& spec);
+  [[nodiscard]] bool must_wait(Client& client, const kv::CommandSpec& spec,
+                               std::span<const Bytes> args);
   [[nodiscard]] static bool is_through(const Client& client);
 
   // ---- The memory of all clients (clients_room.cpp) ----------------------------------------
+  struct Prediction {
+    u64 reply_bytes = 0;
+    u64* last_reply = nullptr;  // in last_replies_, if the prediction comes from there
+  };
+  Prediction predict(std::string_view name, Bytes command);
+  Prediction predict_if_due(std::string_view name, Bytes command);
+  void note_reply_size(u64 bytes);
+  u64 request_bytes(Bytes command, u64& longest_value) const;
+  u64 demand_of(const Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
+  bool waits_for_memory(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
   void measure_rate(Instant now);
   void count(Client& client);
   void count_out(const Client& client);
+  [[nodiscard]] bool is_half_full() const;
   [[nodiscard]] bool is_crowded() const;
   [[nodiscard]] bool is_overfull() const;
   bool may_keep_reply(Client& client, u64 bytes);
@@ -136,10 +148,15 @@ class Clients {
   Counters counters_;
   Instant measured_at_{0};
   u64 measured_commands_ = 0;
-  u64 input_bytes_ = 0;     // of all clients: received and not yet parsed
-  u64 unsent_bytes_ = 0;    // of all clients: replies that they have not read
-  u64 promised_bytes_ = 0;  // of all clients: reserved for replies to come
+  u64 input_bytes_ = 0;      // of all clients: received and not yet parsed
+  u64 unsent_bytes_ = 0;     // of all clients: replies that they have not read
+  u64 promised_bytes_ = 0;   // of all clients: reserved for replies to come
+  u64 predicted_bytes_ = 0;  // of all clients: see Weight
   std::vector<u64> crowded_out_;
+  u64 rank_base_ = 0;       // grows, so that a large request is not overtaken forever
+  u64 submitted_ = 0;       // requests that have gone to the core
+  u64 predicts_until_ = 0;  // Every reply is predicted until submitted_ reaches this.
+  std::map<std::string_view, u64> last_replies_;  // their sizes, by command name
   std::set<u64> polling_;  // the clients whose WAIT is tried again at poll_at_
   Instant poll_at_ = kNever;
   Instant make_room_at_{0};

@@ -9,7 +9,6 @@
 #include "real/redis/member_addresses.hpp"
 #include "real/redis/subscriptions.hpp"
 #include "real/redis/transactions.hpp"
-#include "real/redis/work_estimate.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -41,13 +40,11 @@ bool takes_reply(Session& session) {
 }  // namespace
 
 /// Whether the next request of `client` must wait: for those before it, or for memory.
-bool Clients::must_wait(Client& client, const kv::CommandSpec& spec) {
+bool Clients::must_wait(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args) {
   const bool reads = client.waiting_kind == RequestKind::read;
   if (client.waiting > 0 && !kv::may_follow(client.session.last, reads, spec)) return true;
-  if (((spec.flags & kv::kConnection) != 0 && spec.name != "exec") || !is_crowded()) return false;
-  if (!client.crowded_out) crowded_out_.push_back(client.session.id);
-  client.crowded_out = true;
-  return true;
+  if ((spec.flags & kv::kConnection) != 0 && spec.name != "exec") return false;
+  return is_crowded() && waits_for_memory(client, spec, args);
 }
 
 void Clients::go_on(Client& client, node::Now now) {
@@ -63,6 +60,7 @@ void Clients::go_on(Client& client, node::Now now) {
     }
     take_request(client, args, now);
     if (client.held) return;
+    client.demand = 0;
     client.moved = now.monotonic;
     counters_.commands += 1;
     // A short request for the core costs little more than a look at the clock.
@@ -85,7 +83,7 @@ void Clients::take_request(Client& client, std::span<const Bytes> args, node::No
   if (!spec) return fail(client, spec.error().text);
   if (client.session.transaction.queues(**spec)) return enqueue(client, **spec, args);
   if (const auto error = refuse_for_subscriber(client.session, **spec)) return fail(client, *error);
-  client.held = must_wait(client, **spec);
+  client.held = must_wait(client, **spec, args);
   if (!client.held) carry_out_next(client, **spec, args, now);
 }
 
@@ -190,16 +188,19 @@ void Clients::submit(Client& client, RequestKind kind, Bytes command, bool muted
   if (kind == RequestKind::write) counters_.writes += 1;
   if (config_.close_without_leader) client.session.follows_leader = true;
   if (client.waiting == 0) client.longest_value = 0;
-  const bool has_values = config_.service().type() == nullptr;
-  const u64 bytes =
-      command.size() + (has_values ? estimate_work(command, target_, client.longest_value) : 0);
+  const Prediction predicted = predict_if_due(client.session.last, command);
+  const Weight weight{
+      .request_bytes = request_bytes(command, client.longest_value),
+      .reply_bytes = std::max(client.expected_reply_bytes(kind), predicted.reply_bytes),
+      .predicted_bytes = predicted.reply_bytes};
   client.waiting += 1;
   client.waiting_kind = kind;
-  const auto request = client.enter_line(
-      muted, {.request_bytes = bytes, .reply_bytes = client.expected_reply_bytes(kind)}, now);
-  const u64 promised = bytes + client.expected_reply_bytes(kind);
+  const auto request = client.enter_line(muted, weight, predicted.last_reply, now);
+  const u64 promised = weight.request_bytes + weight.reply_bytes;
   promised_bytes_ += promised;
   client.promised_counted += promised;
+  predicted_bytes_ += weight.predicted_bytes;
+  client.predicted_counted += weight.predicted_bytes;
   const bool more_follow =
       client.stream.input.size() > client.parser.consumed() || client.session.id != turn_.back();
   target_.step(node::ClientRequest{.client = node::ClientId{client.session.id},

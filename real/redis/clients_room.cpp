@@ -1,14 +1,17 @@
 // Bounds the memory of all clients together (client_memory_max).
 //
-// While replies, present or expected, and requests in the core fill half of it, no further request
-// goes to the core, and clients that have read nothing for a second are cut off. That is enough,
-// unless input fills the memory or many replies are much longer than those before them. So when all
+// While replies, present or expected, and requests in the core fill half of it, a request goes to
+// the core only if its client stays within an equal share of another quarter. The others wait, the
+// smallest first, and clients that have read nothing for a second are cut off. That is enough,
+// unless input fills the memory or many replies are much longer than predicted. So when all
 // of it is full, clients without progress for 100 ms are cut off; at twice the bound, all may be.
 // Those that have not logged in go first, and then the largest.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
 #include "real/redis/clients.hpp"
+#include "real/redis/reply_estimate.hpp"
+#include "real/redis/work_estimate.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -17,11 +20,85 @@ constexpr Duration kCrowdedPatience = seconds(1);
 constexpr Duration kFullPatience = milliseconds(100);
 constexpr Duration kMakeRoomInterval = milliseconds(100);
 constexpr u64 kHandshakeBytes = 64 << 10;  // about what OpenSSL holds meanwhile
+constexpr u64 kShareBytesMin = 2 * Client::kExpectedBytesMin;
+constexpr u64 kShareBytesMax = 256 << 10;
+constexpr u64 kPredictedBytesMax = 24 << 20;
+constexpr u64 kRankStep = 64 << 10;
+constexpr u64 kLongReplyBytes = 4 * Client::kExpectedBytesMin;
+constexpr u64 kPredictionInterval = 31;  // a prime, to avoid the period of a pipeline
+constexpr u64 kPredictionsAfterLongReply = 1 << 16;
 
 u64 answers_of(const Client& client) { return client.unsent_counted; }
 u64 all_of(const Client& client) { return client.input_counted + client.unsent_counted; }
 
 }  // namespace
+
+/// If the stored values do not determine a reply, it is taken to be as long as the last one to the
+/// same command.
+Clients::Prediction Clients::predict(std::string_view name, Bytes command) {
+  if (config_.service().type() == nullptr) {
+    if (const auto bytes = estimate_reply(command, target_)) return {.reply_bytes = *bytes};
+  }
+  u64& last = last_replies_[name];
+  return {.reply_bytes = last, .last_reply = &last};
+}
+
+/// A prediction looks up each key. While all replies are short, only a sample pays for that.
+Clients::Prediction Clients::predict_if_due(std::string_view name, Bytes command) {
+  const bool is_sample = submitted_++ % kPredictionInterval == 0;
+  if (!is_sample && submitted_ >= predicts_until_ && !is_crowded()) return {};
+  const Prediction predicted = predict(name, command);
+  note_reply_size(predicted.reply_bytes);
+  if (predicted.last_reply != nullptr && predicted.reply_bytes == 0 && is_crowded()) {
+    *predicted.last_reply =
+        Client::kFirstReadBytes;  // Only one call passes before the first reply.
+  }
+  return predicted;
+}
+
+void Clients::note_reply_size(u64 bytes) {
+  if (bytes >= kLongReplyBytes) predicts_until_ = submitted_ + kPredictionsAfterLongReply;
+}
+
+u64 Clients::request_bytes(Bytes command, u64& longest_value) const {
+  if (config_.service().type() != nullptr) return command.size();
+  return command.size() + estimate_work(command, target_, longest_value);
+}
+
+/// The memory that a request and its reply will need. Never 0.
+u64 Clients::demand_of(const Client& client, const kv::CommandSpec& spec,
+                       std::span<const Bytes> args) {
+  command_.clear();
+  if ((spec.flags & kv::kConnection) != 0) {
+    if (client.session.transaction.has_error) return Client::kExpectedBytesMin;
+    client.session.transaction.encoder.finish(kv::Op::exec, command_);
+  } else if (!config_.service().encode(args, command_)) {
+    return Client::kExpectedBytesMin;
+  }
+  auto [reply_bytes, last_reply] = predict(spec.name, command_);
+  if (last_reply != nullptr) {  // That reply may have been for another client.
+    const auto kind = (spec.flags & kv::kReadOnly) != 0 ? RequestKind::read : RequestKind::write;
+    reply_bytes = std::min(reply_bytes, client.expected_reply_bytes(kind));
+  }
+  u64 longest_value = 0;
+  return request_bytes(command_, longest_value) + std::max(reply_bytes, Client::kExpectedBytesMin);
+}
+
+/// Queues `client`, unless the request keeps it within its share. REQUIRES: is_crowded().
+bool Clients::waits_for_memory(Client& client, const kv::CommandSpec& spec,
+                               std::span<const Bytes> args) {
+  const u64 held = client.unsent() + client.promised_counted;
+  if (client.demand == 0) {
+    client.demand = demand_of(client, spec, args);
+    client.rank = rank_base_ + held + client.demand;
+  }
+  const u64 share = std::clamp<u64>(config_.limits.client_bytes_max / 4 / clients_.size(),
+                                    kShareBytesMin, kShareBytesMax);
+  if (held + client.demand <= share) return false;
+  if (!client.crowded_out) crowded_out_.push_back(client.session.id);
+  client.crowded_out = true;
+  return true;
+}
 
 /// Updates the sums with what `client` uses now.
 void Clients::count(Client& client) {
@@ -39,6 +116,7 @@ void Clients::count(Client& client) {
   move(unsent_bytes_, client.unsent_counted, client.unsent());
   const Weight waiting = client.waiting_weight();
   move(promised_bytes_, client.promised_counted, waiting.request_bytes + waiting.reply_bytes);
+  move(predicted_bytes_, client.predicted_counted, waiting.predicted_bytes);
 }
 
 void Clients::count_out(const Client& client) {
@@ -48,10 +126,16 @@ void Clients::count_out(const Client& client) {
   input_bytes_ -= client.input_counted;
   unsent_bytes_ -= client.unsent_counted;
   promised_bytes_ -= client.promised_counted;
+  predicted_bytes_ -= client.predicted_counted;
 }
 
-bool Clients::is_crowded() const {
+bool Clients::is_half_full() const {
   return unsent_bytes_ + promised_bytes_ >= config_.limits.client_bytes_max / 2;
+}
+
+/// The core answers reads in order, so a small one must not find many long replies ahead of it.
+bool Clients::is_crowded() const {
+  return is_half_full() || predicted_bytes_ >= kPredictedBytesMax;
 }
 
 bool Clients::is_overfull() const {
@@ -73,14 +157,20 @@ void Clients::let_in_crowded_out() {
   // They go before the clients whose replies have just made the room.
   std::erase_if(touched_,
                 [&](u64 id) { return !clients_.contains(id) || clients_.at(id).crowded_out; });
+  std::vector<std::pair<u64, u64>> ranked;
   for (const u64 id : crowded_out_) {
     const auto found = clients_.find(id);
     if (found == clients_.end()) continue;
     found->second.crowded_out = false;
     found->second.touched = true;
+    ranked.emplace_back(found->second.rank, id);
   }
+  std::ranges::sort(ranked);
+  crowded_out_.clear();
+  for (const auto& [rank, id] : ranked) crowded_out_.push_back(id);
   touched_.insert(touched_.begin(), crowded_out_.begin(), crowded_out_.end());
   crowded_out_.clear();
+  rank_base_ += kRankStep;
 }
 
 void Clients::make_room(Instant now) {
@@ -91,7 +181,7 @@ void Clients::make_room(Instant now) {
   if (now >= make_room_at_) {
     make_room_at_ = now + kMakeRoomInterval;
     if (held >= most) end_largest(now, kFullPatience, all_of, most / 4 * 3);
-    if (is_crowded()) end_largest(now, kCrowdedPatience, answers_of, most / 4);
+    if (is_half_full()) end_largest(now, kCrowdedPatience, answers_of, most / 4);
   }
   look_at_ = std::min(look_at_, make_room_at_);
 }

@@ -8,6 +8,7 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -105,6 +106,7 @@ class Listener final : public StepTarget {
     std::string command;
   };
   void step(const node::Input& input) override {
+    if (step_microseconds != 0) ::usleep(step_microseconds);
     std::visit(
         Overloaded{[&](const node::PeerUp& it) {
                      told.push_back("up " + std::to_string(it.peer.value) + " " +
@@ -124,6 +126,12 @@ class Listener final : public StepTarget {
                    [](const auto&) {}},
         input);
   }
+  [[nodiscard]] u64 stored_bytes(Bytes key) const override {
+    const auto found = value_sizes.find(std::string{as_text(key)});
+    return found == value_sizes.end() ? 0 : found->second;
+  }
+  std::map<std::string, u64> value_sizes;
+  useconds_t step_microseconds = 0;
   std::vector<std::string> told;
   std::vector<std::string> frames;
   std::vector<Request> requests;

@@ -11,6 +11,19 @@ using test::Counter;
 using test::Plain;
 using test::turn_until;
 
+/// Ten clients ask for 6 MiB each. Two fill the memory, and keep it until the test answers them.
+struct CrowdedCounter : Counter {
+  std::vector<Plain> large;
+  CrowdedCounter() : Counter{{.client_bytes_max = 16 << 20}} {
+    core.value_sizes = {{"big", 1 << 20}, {"small", 1}};
+    for (int i = 0; i < 10; ++i)
+      large.emplace_back(port()).send("MGET big big big big big big\r\n");
+    REQUIRE(hears(2));
+    idle();
+    REQUIRE(core.requests.size() == 2);
+  }
+};
+
 }  // namespace
 
 TEST_CASE("a pipeline is answered completely, even if its answers exceed the client's limit") {
@@ -337,6 +350,81 @@ TEST_CASE("an empty buffer gives back the memory of a large burst") {
   queue.consume(queue.size());
   queue.shrink_if_empty();
   CHECK(queue.back().capacity() == 0);
+}
+
+TEST_CASE("a small request does not wait for clients that hold much memory") {
+  CrowdedCounter counter;
+  Plain client{counter.port()};
+  const std::string request =
+      GENERATE("GET small", "SET big 1", "EXISTS big", "MGET small absent", "SCAN 0",
+               "MULTI\r\nGET small\r\nEXEC", "SNOWFLK.CALL 1 1 INCR small");
+  INFO(request);
+  client.send(request + "\r\n" + request + "\r\n");
+  for (const std::size_t at : {2U, 3U}) {
+    REQUIRE(counter.hears(at + 1));
+    CHECK(counter.core.requests[at].client.value == 11);
+    counter.answer(at, 1);
+  }
+}
+
+TEST_CASE("large requests wait for memory, and the smallest goes first") {
+  CrowdedCounter counter;
+  Plain client{counter.port()};
+  const std::string request =
+      GENERATE("GET big", "GETSET big 1", "GETRANGE big 0 -1", "MULTI\r\nGET big\r\nEXEC");
+  INFO(request);
+  client.send(request + "\r\n");
+  counter.idle();
+  REQUIRE(counter.core.requests.size() == 2);
+  counter.answer(0, 1);
+  REQUIRE(counter.hears(3));
+  CHECK(counter.core.requests[2].client.value == 11);
+}
+
+TEST_CASE("a command with an unpredictable reply waits for memory if its last reply was long") {
+  CrowdedCounter counter;
+  Plain first{counter.port()};
+  Plain second{counter.port()};
+  first.send("KEYS *\r\n");
+  REQUIRE(counter.hears(3));
+  const bool is_long = GENERATE(false, true);
+  counter.answer_with(2, std::string(is_long ? 300'000 : 1, 'k'));
+  second.send("KEYS *\r\n");
+  counter.idle();
+  CHECK(counter.core.requests.size() == (is_long ? 3U : 4U));
+}
+
+TEST_CASE("few long replies are prepared at once, however much memory is free") {
+  Counter counter;
+  counter.core.value_sizes = {{"big", 1 << 20}};
+  std::vector<Plain> large;
+  for (int i = 0; i < 10; ++i)
+    large.emplace_back(counter.port()).send("MGET big big big big big big\r\n");
+  REQUIRE(counter.hears(4));
+  counter.idle();
+  CHECK(counter.core.requests.size() == 4);
+  counter.answer(0, 1);
+  CHECK(counter.hears(5));
+}
+
+TEST_CASE("the more clients are busy, the shorter are their turns") {
+  constexpr u64 kBusy = 200;
+  Counter counter;
+  std::vector<Plain> busy;
+  for (u64 i = 0; i < kBusy; ++i) busy.emplace_back(counter.port());
+  REQUIRE(
+      turn_until([&] { counter.turn(); }, [&] { return counter.clients->connected() == kBusy; }));
+  counter.core.step_microseconds = 1000;
+  const std::string request = "SET k " + std::string(2000, 'v') + "\r\n";
+  for (Plain& client : busy) client.send(request + request);
+  for (int i = 0; i < 20; ++i) {
+    for (const Ready& each : counter.poller.wait(milliseconds(1))) {
+      counter.clients->on_ready(each, monotonic_now());
+    }
+  }
+  while (counter.core.requests.size() < 20) REQUIRE(counter.clients->settle(now()));
+  std::set<u64> served;
+  for (const auto& each : counter.core.requests) CHECK(served.insert(each.client.value).second);
 }
 
 }  // namespace snowflk::real

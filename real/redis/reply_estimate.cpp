@@ -1,0 +1,40 @@
+#include "real/redis/reply_estimate.hpp"
+
+#include <algorithm>
+
+#include "core/kv/transaction.hpp"
+
+namespace snowflk::real {
+namespace {
+
+constexpr std::size_t kExaminedBytesMax = 64 << 10;
+
+/// The most that `part` returns of each of its values.
+u64 returned_bytes_max(const kv::CommandView& part) {
+  const kv::Op op = part.op();
+  if (op == kv::Op::getrange && (part.operand(0) < 0) == (part.operand(1) < 0)) {
+    return static_cast<u64>(std::max<i64>(part.operand(1) - part.operand(0), 0)) + 1;
+  }
+  const bool returns_values = op == kv::Op::get || op == kv::Op::mget || op == kv::Op::getdel ||
+                              op == kv::Op::getex || op == kv::Op::getrange ||
+                              part.has(kv::kReturnOld);
+  return returns_values ? machine::kValueBytesMax : 0;
+}
+
+}  // namespace
+
+std::optional<u64> estimate_reply(Bytes command, const StepTarget& node) {
+  if (command.size() > kExaminedBytesMax) return std::nullopt;
+  const auto call = machine::decode_session_call(command);
+  const auto view = kv::decode_command(call ? call->command : command);
+  if (!view || view->op() == kv::Op::scan || view->op() == kv::Op::keys) return std::nullopt;
+  u64 bytes = 0;
+  for (const kv::CommandView& part : view->parts()) {
+    const u64 most = returned_bytes_max(part);
+    if (most == 0) continue;
+    part.for_each_seen_key([&](Bytes key) { bytes += std::min(node.stored_bytes(key), most); });
+  }
+  return std::min<u64>(bytes, machine::kReplyBytesMax);
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,14 @@
+// Predicts the size of a reply from the values that the node stores now.
+#pragma once
+
+#include <optional>
+
+#include "real/net/step_target.hpp"
+
+namespace snowflk::real {
+
+/// About how many bytes of values a command of the key-value store returns. Nothing if its keys do
+/// not determine that, as for SCAN, or if the command is too long to examine cheaply.
+std::optional<u64> estimate_reply(Bytes command, const StepTarget& node);
+
+}  // namespace snowflk::real
