@@ -88,6 +88,7 @@ class Links {
   // ---- Reports -------------------------------------------------------------------------------
   /// `describe` makes this node's report, whenever a peer asks for it.
   void answer_with(std::function<Report()> describe) { describe_ = std::move(describe); }
+  void ask_for_report(NodeId peer);
   void ask_for_reports();
   /// The peers whose links are up, listed or not, ascending.
   [[nodiscard]] std::vector<NodeId> connected() const;

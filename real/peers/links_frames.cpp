@@ -93,13 +93,15 @@ void Links::on_report(Link& link, Bytes bytes) {
   wire::encode(sender_, wire::Report{.text = as_bytes(text)}, link.stream.output.back());
 }
 
+void Links::ask_for_report(NodeId peer) {
+  Link* link = find_link(peer);
+  if (link == nullptr || link->owes_report || link->minor < wire::Report::kSince) return;
+  link->owes_report = true;
+  wire::encode(sender_, wire::Report{.asks = true}, link->stream.output.back());
+}
+
 void Links::ask_for_reports() {
-  for (const Peer& peer : peers_) {
-    Link* link = find_link(peer.id);
-    if (link == nullptr || link->owes_report || link->minor < wire::Report::kSince) continue;
-    link->owes_report = true;
-    wire::encode(sender_, wire::Report{.asks = true}, link->stream.output.back());
-  }
+  for (const Peer& peer : peers_) ask_for_report(peer.id);
 }
 
 // ---- Frames out ------------------------------------------------------------------------------

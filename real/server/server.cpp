@@ -231,9 +231,11 @@ void Server::turn() {
   links_->on_time(now_.monotonic);
   clients_->on_time(now_.monotonic);
   now_ = real::now();  // A span must not begin before its request was received.
+  const bool publishes = monitor_ && monitor_->deadline() <= now_.monotonic;
+  if (publishes) read_probe_.poll(node_, *links_, now_.monotonic);
   finish_turn();
   clients_->note_turn(monotonic_now() - begun);
-  if (monitor_ && monitor_->deadline() <= now_.monotonic) monitor_->publish(readings(), node_);
+  if (publishes) monitor_->publish(readings(), node_);
 }
 
 Instant Server::wakes_at() const {

@@ -21,6 +21,7 @@
 #include "real/server/roster.hpp"
 #include "real/server/step_watcher.hpp"
 #include "real/watch/monitor.hpp"
+#include "real/watch/read_probe.hpp"
 
 namespace snowflk::real {
 
@@ -114,6 +115,7 @@ class Server final : private StepTarget, public StatusSource {
   std::unique_ptr<Links> links_;
   std::unique_ptr<Clients> clients_;
   std::unique_ptr<Monitor> monitor_;  // may be null
+  ReadProbe read_probe_;
   std::optional<EffectsDriver> driver_;
   std::vector<DiskResult> disk_results_;
   bool unfinished_ = false;   // the last turn left work

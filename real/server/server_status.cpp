@@ -142,7 +142,8 @@ Readings Server::readings() const {
                 .peer_handshakes_refused = links_->handshakes_refused(),
                 .certificate_ends = secrets_.certificate_ends,
                 .reload_failed = reload_failed_,
-                .is_stopping = stops_ > 0};
+                .is_stopping = stops_ > 0,
+                .is_caught_up = read_probe_.passes()};
   read.protection =
       static_cast<u32>(hash64(as_bytes(protection_of(config_, secrets_.users).lines()), 0));
   for (const Member& member : std::exchange(read.node.members, {})) {

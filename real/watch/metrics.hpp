@@ -22,6 +22,7 @@ struct Readings {
   u32 protection = 0;        // a digest of the users and the modes of TLS
   bool reload_failed = false;
   bool is_stopping = false;
+  bool is_caught_up = false;                     // see read_probe.hpp
   std::vector<std::pair<NodeId, bool>> peers{};  // the other members, and whether each is linked
   SpaceUse space{};
 

@@ -1,0 +1,43 @@
+#include "real/watch/read_probe.hpp"
+
+#include <algorithm>
+
+namespace snowflk::real {
+namespace {
+
+constexpr Duration kProbeTimeoutMin = milliseconds(500);  // A probe takes a few polls.
+
+/// The leader's commit index, if it has reported that after `since`.
+std::optional<LogIndex> leader_commit(const raft::Raft& raft, const Links& links, Instant since) {
+  if (raft.role() == raft::Role::leader) return raft.commit_index();
+  const Link* const link = links.link_to(raft.leader());
+  if (link == nullptr || link->reported == kNever || link->reported <= since) return std::nullopt;
+  if (link->report.text("role") != "leader") return std::nullopt;
+  return LogIndex{link->report.number("commit")};
+}
+
+}  // namespace
+
+void ReadProbe::poll(const node::Node& node, Links& links, Instant now) {
+  const raft::Raft* const raft = node.raft();
+  if (raft == nullptr) {
+    *this = {};
+    return;
+  }
+  started_ = std::min(started_, now);
+  if (!read_index_) read_index_ = leader_commit(*raft, links, started_);
+  const bool is_in_time =
+      now - started_ < std::max(node.options().request_timeout, kProbeTimeoutMin);
+  // A leader's commit index is current only once it includes an entry of its term.
+  const bool is_complete =
+      read_index_ && node.applied_index() >= *read_index_ &&
+      raft->log().contains(node.applied_index(), raft->hard_state().current_term);
+  passes_ = is_in_time && (passes_ || is_complete);
+  if (is_complete) {
+    started_ = now;
+    read_index_.reset();
+  }
+  if (!read_index_) links.ask_for_report(raft->leader());
+}
+
+}  // namespace snowflk::real

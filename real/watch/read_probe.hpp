@@ -1,0 +1,28 @@
+// Measures whether the node could serve a read in time, without giving the core a request.
+//
+// A probe takes the steps of a read: it asks the leader for its commit index, and waits until this
+// node has applied that entry. The node's own commit index would not do, because it never exceeds
+// the entries that have arrived.
+#pragma once
+
+#include <optional>
+
+#include "core/node/node.hpp"
+#include "real/peers/links.hpp"
+
+namespace snowflk::real {
+
+class ReadProbe {
+ public:
+  /// Advances the probe, and starts the next one when it is complete. Call it periodically.
+  void poll(const node::Node& node, Links& links, Instant now);
+  /// Whether the last probe took less than request_timeout, and the current one is not overdue.
+  [[nodiscard]] bool passes() const { return passes_; }
+
+ private:
+  Instant started_ = kNever;
+  std::optional<LogIndex> read_index_;
+  bool passes_ = false;
+};
+
+}  // namespace snowflk::real
