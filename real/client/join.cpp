@@ -7,6 +7,7 @@
 #include "core/raft/messages.hpp"
 #include "core/typed/description.hpp"
 #include "real/client/cluster_view.hpp"
+#include "real/config/join_answer.hpp"
 #include "real/disk/directory.hpp"
 #include "real/os/clock.hpp"
 
@@ -48,31 +49,42 @@ Learned check_own_address(const Config& config) {
       text_of(own)));
 }
 
-Learned take_cluster(Config& config, const ClusterView& view) {
+/// `own`: 0 if it is not known yet.
+Learned check_cluster(ClusterId own, const ClusterView& view) {
   const u64 cluster = view.cluster.number("cluster");
-  if (config.options.cluster.value != 0 && config.options.cluster.value != cluster) {
-    return cannot_join(fmt::format("it belongs to cluster {}, but this node belongs to cluster {}",
-                                   cluster, config.options.cluster.value));
-  }
-  const AnyType* const own_type = config.service().type();
-  if (auto why = typed::program_difference(own_type, view.type, typed::Growth::refused)) {
-    return cannot_join(*std::move(why));
-  }
+  if (own.value == 0 || own.value == cluster) return {};
+  return cannot_join(fmt::format("it belongs to cluster {}, but this node belongs to cluster {}",
+                                 cluster, own.value));
+}
+
+Result<std::vector<Member>> members_in(const ClusterView& view, const Address& asked) {
   if (view.best_informed().text("members").empty()) {
-    return cannot_join("its cluster has not begun, or it reaches no member that runs", false);
+    return std::unexpected{Failure{"its cluster has not begun, or it reaches no member that runs"}};
   }
-  config.options.cluster = {cluster};
-  if (config.founders.empty()) config.founders = view.cluster.ids("founders");
-  config.told.clear();
+  std::vector<Member> members;
   for (const NodeId id : view.members()) {
     Member member = view.addresses_of(id).value_or(Member{.id = id, .address = {}});
     // The node that was asked may only know that it listens at all its addresses.
     if (!member.address.given() && id == view.cluster.id("asked")) {
       const auto wide = parse_addresses(id, view.of(id).text("own_address"));
-      if (wide) member.address = {.host = config.join.host, .port = wide->address.port};
+      if (wide) member.address = {.host = asked.host, .port = wide->address.port};
     }
-    config.told.push_back(std::move(member));
+    members.push_back(std::move(member));
   }
+  return members;
+}
+
+Learned take_cluster(Config& config, const ClusterView& view) {
+  if (auto same = check_cluster(config.options.cluster, view); !same) return same;
+  const AnyType* const own_type = config.service().type();
+  if (auto why = typed::program_difference(own_type, view.type, typed::Growth::refused)) {
+    return cannot_join(*std::move(why));
+  }
+  auto members = members_in(view, config.join);
+  if (!members) return std::unexpected{members.error()};
+  config.options.cluster = {view.cluster.number("cluster")};
+  if (config.founders.empty()) config.founders = view.cluster.ids("founders");
+  config.told = *std::move(members);
   return {};
 }
 
@@ -109,14 +121,23 @@ Learned take_number(Config& config, const ClusterView& view, ClusterContact& con
                                  highest.value, self.value));
 }
 
-/// While a newcomer is down, another one may get its number.
-Learned check_number(const Config& config, const Access& access, u64 directory) {
-  const auto view = ClusterContact{config.join, access}.look();
-  const u64 shown = view ? view->of(config.options.self).number("directory") : 0;
-  if (shown == 0 || shown == directory) return {};
-  return cannot_join(fmt::format(
-      "another node runs with number {}. A newcomer gets a new number with an empty directory",
-      config.options.self.value));
+/// The query does not compare the replicated types, because each link to a peer does.
+JoinQuery make_query(Config config, const Access& access) {
+  config.options.type = nullptr;  // The query may outlive the type.
+  return [config = std::move(config), access]() mutable -> Result<JoinAnswer> {
+    auto view = ClusterContact{config.join, access}.look();
+    if (!view && view.error().lasting) {  // The password or a certificate may have been renewed.
+      if (const auto renewed = prepare_to_join(config))
+        view = ClusterContact{config.join, *renewed}.look();
+    }
+    if (!view) return std::unexpected{view.error()};
+    const Learned same = check_cluster(config.options.cluster, *view);
+    auto members = same ? members_in(*view, config.join) : std::unexpected{same.error()};
+    if (!members)
+      return std::unexpected{Failure{text_of(config.join) + ": " + members.error().text}};
+    return JoinAnswer{.members = *std::move(members),
+                      .directory = view->of(config.options.self).number("directory")};
+  };
 }
 
 Learned ask_cluster(Config& config, const Access& access, bool is_new) {
@@ -133,15 +154,16 @@ Learned ask_cluster(Config& config, const Access& access, bool is_new) {
   return learned;
 }
 
-Learned ask_for_new_directory(Config& config, const Access& access) {
+/// For a node that cannot start without an answer.
+Learned ask_with_retries(Config& config, const Access& access, bool is_new) {
   const Instant end = monotonic_now() + kJoinPatience;
-  for (;;) {
-    Learned learned = ask_cluster(config, access, true);
+  for (Duration backoff = milliseconds(25);; backoff = std::min(backoff * 2, milliseconds(400))) {
+    Learned learned = ask_cluster(config, access, is_new);
     if (learned) return learned;
     if (learned.error().lasting || monotonic_now() >= end) {
       return cannot_join("cannot join " + learned.error().text, learned.error().lasting);
     }
-    sleep_for(milliseconds(100));
+    sleep_for(backoff);
   }
 }
 
@@ -191,13 +213,16 @@ std::expected<void, Failure> learn_of_cluster(Config& config, std::string& warni
   const auto access = prepare_to_join(config);
   if (!access) return std::unexpected{access.error()};
   if (!ids) config.options.bootstrap = true;
-  if (!ids && config.founders.empty()) return ask_for_new_directory(config, *access);
-  if (ids && !ids->begun && !ids->founders.empty()) {
-    if (auto is_free = check_number(config, *access, ids->ids.front()); !is_free) return is_free;
+  if (config.founders.empty()) {
+    if (auto learned = ask_with_retries(config, *access, !ids); !learned) return learned;
+  } else if (const Learned learned = ask_cluster(config, *access, false); !learned) {
+    warning = learned.error().text + ". The node starts with what it knows";
   }
-  Learned learned = ask_cluster(config, *access, false);
-  if (learned || config.founders.empty()) return learned;
-  warning = learned.error().text + ". The node starts with what it knows";
+  config.join_query = make_query(config, *access);
+  if (warning.empty() && ids && !ids->begun && !ids->founders.empty()) {
+    const auto answer = config.join_query();
+    if (answer) return answer->check_number(config.options.self, ids->ids.front());
+  }
   return {};
 }
 

@@ -11,7 +11,7 @@ namespace snowflk::real {
 
 /// Completes `config` from the data directory, and from the node at `config.join` if the directory
 /// does not know the members. It changes nothing on the disk. Sets `warning` if the node starts
-/// although it could not ask.
+/// although it could not ask. The server then retries with `config.join_query`.
 std::expected<void, Failure> learn_of_cluster(Config& config, std::string& warning);
 
 /// The part of that which needs no other node: checks the node's address, takes its number from its

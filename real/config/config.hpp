@@ -5,6 +5,7 @@
 // together. The options of the core (node::Options) are a part of it.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -89,6 +90,10 @@ struct TlsFiles {
   std::string ca{};
 };
 
+struct JoinAnswer;
+/// Asks the node at `join`, and blocks meanwhile. It borrows nothing, so any thread may call it.
+using JoinQuery = std::function<Result<JoinAnswer>()>;
+
 struct Config {
   /// What the node replicates.
   [[nodiscard]] const kv::Service& service() const { return kv::service_of(options.type); }
@@ -100,6 +105,7 @@ struct Config {
   /// The members at index 0, if the directory or the node at `join` has told them.
   std::vector<NodeId> founders;
   std::vector<Member> told;  // the present members, as the node at `join` has told them
+  JoinQuery join_query;      // null: the node does not need the one at `join`
   Address listen_clients{.host = "127.0.0.1", .port = 6379};  // not given: no port for clients
   Address listen_peers;    // not given: this node's own address in `peers`
   Address listen_metrics;  // not given: no port for metrics

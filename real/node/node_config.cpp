@@ -105,8 +105,8 @@ real::Config real::read_node_config(const NodeConfig& given, const kv::Service& 
   }
   require(config.journal.empty(), "journal: only the command serve keeps one, not a Node");
   // The program may change its working directory while the node runs.
-  for (std::string* path :
-       {&config.data_dir, &config.users_file, &config.tls.cert, &config.tls.key, &config.tls.ca}) {
+  for (std::string* path : {&config.data_dir, &config.users_file, &config.join_password_file,
+                            &config.tls.cert, &config.tls.key, &config.tls.ca}) {
     if (!path->empty()) *path = std::filesystem::absolute(*path);
   }
   return config;

@@ -1,6 +1,7 @@
 #include "real/server/roster.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/node/membership/member_directories.hpp"
 #include "core/node/membership/versions.hpp"
@@ -27,8 +28,8 @@ void complete(Member& member, std::span<const Member> source) {
 
 bool Roster::follow(const node::Node& node) {
   const Dialling dialling = dialling_of(node);
-  if (node.phase() == phase_ && dialling == dialling_ && node.members() == configuration_ &&
-      node.directories().table() == table_) {
+  if (!std::exchange(has_new_told_, false) && node.phase() == phase_ && dialling == dialling_ &&
+      node.members() == configuration_ && node.directories().table() == table_) {
     return false;
   }
   phase_ = node.phase();
@@ -44,6 +45,23 @@ bool Roster::follow(const node::Node& node) {
   return true;
 }
 
+void Roster::set_told(std::vector<Member> told) {
+  if (told == told_) return;
+  told_ = std::move(told);
+  has_new_told_ = true;
+  // A remembered address must not hide a newer one.
+  for (Member& member : listed_) {
+    const auto found = std::ranges::find(told_, member.id, &Member::id);
+    if (found != told_.end() && found->address.given()) member = *found;
+  }
+}
+
+bool Roster::lacks_address() const {
+  return std::ranges::any_of(members_, [&](const Member& member) {
+    return member.id != config_.options.self && !member.address.given();
+  });
+}
+
 /// The log does not tell them while it cannot be read, nor while a newcomer replays it.
 std::vector<NodeId> Roster::present_ids(const node::Node& node) const {
   const raft::Raft* raft = node.raft();
@@ -52,7 +70,7 @@ std::vector<NodeId> Roster::present_ids(const node::Node& node) const {
   }
   std::vector<NodeId> ids;
   if (!node.directories().begun()) {
-    for (const Member& member : config_.told.empty() ? config_.peers : config_.told) {
+    for (const Member& member : told_.empty() ? config_.peers : told_) {
       ids.push_back(member.id);
     }
     if (!ids.empty()) return ids;
@@ -73,7 +91,7 @@ std::vector<Member> Roster::with_addresses(std::vector<NodeId> ids) const {
       complete(member, std::span{&*logged, 1});
     } else {
       complete(member, listed_);  // It may be on its way out.
-      complete(member, config_.told);
+      complete(member, told_);
     }
   }
   return members;

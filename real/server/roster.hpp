@@ -17,10 +17,14 @@ namespace snowflk::real {
 class Roster {
  public:
   /// `config` outlives the value.
-  explicit Roster(const Config& config) : config_(config) {}
+  explicit Roster(const Config& config) : config_(config), told_(config.told) {}
 
   /// Takes what `node` knows now. Returns whether anything may have changed.
   bool follow(const node::Node& node);
+  /// Takes a newer answer of the node at `join`, for the next follow().
+  void set_told(std::vector<Member> told);
+  /// Whether the address of another member is unknown.
+  [[nodiscard]] bool lacks_address() const;
 
   /// Ascending. The address of one may be unknown.
   [[nodiscard]] std::span<const Member> members() const { return members_; }
@@ -33,6 +37,8 @@ class Roster {
   [[nodiscard]] std::vector<Member> with_addresses(std::vector<NodeId> ids) const;
 
   const Config& config_;
+  std::vector<Member> told_;
+  bool has_new_told_ = false;
   // These four are as follow() has last seen them.
   raft::Configuration configuration_;
   node::DirectoryTable table_;

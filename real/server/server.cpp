@@ -224,6 +224,7 @@ void Server::turn() {
   const Instant begun = now_.monotonic;
   if (look_at_ <= now_.monotonic) {
     look_at_directory();
+    retry_join();
     give_memory_back();
   }
   for (const auto& each : ready) dispatch(each);
@@ -390,6 +391,21 @@ void Server::look_at_directory() {
   look_at_ = now_.monotonic + kDirectoryLookInterval;
   if (!directory_->lacks_metadata()) return;
   halt_for_disk("the directory " + config_.data_dir + " was removed or emptied");
+}
+
+/// The node at `join` may have been down at the start, and the members may have changed since.
+void Server::retry_join() {
+  if (driver_->halted || node_.phase() == node::Phase::booting) return;
+  const node::MemberDirectories& directories = node_.directories();
+  const bool is_needed = !directories.begun() || roster_.lacks_address();
+  auto answer = join_retry_.poll(is_needed && !directories.is_removed(), now_.monotonic);
+  if (!answer) return;
+  const auto is_free = answer->check_number(config_.options.self, directories.own());
+  if (!is_free && !directories.begun()) {
+    driver_->halted = node::Halt{.kind = node::HaltKind::refused, .reason = is_free.error().text};
+    return;
+  }
+  roster_.set_told(std::move(answer->members));
 }
 
 /// The allocator keeps what a flush or an expiry has freed, unless it is told otherwise.

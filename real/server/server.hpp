@@ -17,6 +17,7 @@
 #include "real/os/refusals.hpp"
 #include "real/server/descriptors.hpp"
 #include "real/server/effects_driver.hpp"
+#include "real/server/join_retry.hpp"
 #include "real/server/resident.hpp"
 #include "real/server/roster.hpp"
 #include "real/server/step_watcher.hpp"
@@ -93,6 +94,7 @@ class Server final : private StepTarget, public StatusSource {
   void on_read(const ReadResult& read);
   void step_after_failure(const node::Input& input, const Failure& failure, bool is_usual);
   void look_at_directory();
+  void retry_join();
   void give_memory_back();
   void halt_for_disk(std::string reason);
   void finish_turn();
@@ -107,6 +109,7 @@ class Server final : private StepTarget, public StatusSource {
   node::Node node_;
   node::Effects effects_;
   Roster roster_{config_};
+  JoinRetry join_retry_{config_.join_query};
   std::optional<Directory> directory_;
   BootFiles boot_files_;  // until the node has taken them
   std::unique_ptr<StepWatcher> watcher_;

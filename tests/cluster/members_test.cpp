@@ -248,4 +248,43 @@ TEST_CASE("a call in a session runs once under two leaders, which read by their 
   CHECK(ask(cluster.node(2), {"GET", "n"}) == "1");
 }
 
+TEST_CASE("a joining node that restarts while its target is down asks again") {
+  GrowingCluster cluster;
+  cluster.join(2, 1);
+  cluster.kill(2);
+  const bool loses_number = GENERATE(false, true);
+  if (loses_number) {
+    cluster.start(3, {"--join", cluster.at(1), "--node-id", "2"});
+    REQUIRE(cluster.ends_with_line(1, "member add 2", "voters: 1,2"));
+  }
+  cluster.kill(1);
+  cluster.join(2, 1);
+  const auto logs = [&](std::string_view text) {
+    return wait_until(kEnough,
+                      [&] { return testing::read_whole(cluster.node(2).log).contains(text); });
+  };
+  REQUIRE(logs("will retry"));
+  cluster.found();
+  if (loses_number) {
+    CHECK(logs("snowflk: another node runs with number 2"));
+  } else {
+    REQUIRE(tells(cluster.node(2), "raft_peers_up:1"));
+    CHECK(cluster.ends_with_line(1, "member add 2", "voters: 1,2"));
+  }
+}
+
+TEST_CASE("a joining node connects to members that are added or moved while it waits") {
+  GrowingCluster cluster;
+  cluster.join(2, 1);
+  cluster.join(3, 1);
+  REQUIRE(cluster.ends_with_line(1, "member add 2 --learner", "voters: 1; learners: 2"));
+  REQUIRE(tells(cluster.node(3), "raft_peers_up:2"));
+  cluster.kill(2);
+  REQUIRE(tells(cluster.node(3), "raft_peers_up:1"));
+  cluster.node(2).peer_port = cluster.node(5).peer_port;
+  REQUIRE(cluster.ends_with_line(1, "member address 2 " + cluster.peer_at(2), "voters: 1"));
+  cluster.start(2, {});
+  CHECK(tells(cluster.node(3), "raft_peers_up:2"));
+}
+
 }  // namespace snowflk::real::test

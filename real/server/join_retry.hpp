@@ -1,0 +1,32 @@
+// Repeats the query to the node at `join`, with exponential backoff.
+//
+// Each attempt runs in a detached thread, so that neither the loop nor a shutdown waits for it.
+#pragma once
+
+#include <future>
+#include <optional>
+#include <string>
+
+#include "real/config/join_answer.hpp"
+
+namespace snowflk::real {
+
+class JoinRetry {
+ public:
+  /// Without a query it does nothing.
+  explicit JoinRetry(JoinQuery query) : query_(std::move(query)) {}
+
+  /// Returns an answer that has arrived, or starts an attempt if one `is_needed` and due.
+  std::optional<JoinAnswer> poll(bool is_needed, Instant now);
+
+ private:
+  void log_failure(const Failure& failure);
+
+  JoinQuery query_;
+  std::future<Result<JoinAnswer>> attempt_;
+  Duration backoff_{0};
+  Instant retry_at_{0};
+  std::string failure_;  // as it was logged last
+};
+
+}  // namespace snowflk::real
