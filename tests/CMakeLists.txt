@@ -276,7 +276,18 @@ if(NOT SNOWFLK_SANITIZE)
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_type.sh ${PROJECT_BINARY_DIR})
   set_tests_properties(examples/your_type PROPERTIES TIMEOUT 300)
 endif()
-# The same for docs/test/YOUR_RAFT.md, and a Raft that others wrote.
+# A false assertion of each test framework fails its test, in each callback.
+if(NOT SNOWFLK_SANITIZE)
+  add_library(assertion_callbacks OBJECT examples/assertion_callbacks.cc)
+  target_link_libraries(assertion_callbacks PRIVATE
+    snowflk::snowflk snowflk::dep::rapidcheck snowflk_core_options snowflk_warnings)
+  foreach(framework catch2 catch2_3 googletest rapidcheck)
+    snowflk_test(NAME examples/assertions/${framework} COMMAND ${scripts}/assertions.sh
+      ${PROJECT_BINARY_DIR} $<TARGET_OBJECTS:assertion_callbacks> ${framework})
+    set_tests_properties(examples/assertions/${framework} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+  endforeach()
+endif()
+# What docs/test/YOUR_RAFT.md tells to type, and a Raft that others wrote.
 if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME examples/your_raft
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_raft.sh ${PROJECT_BINARY_DIR})

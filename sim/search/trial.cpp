@@ -61,7 +61,9 @@ Trial trial_of(const SeedResult& result) {
   Trial trial;
   if (result.status == RunStatus::assertion) {
     // The place of an assertion changes with the code, so the expression alone is the property.
-    const std::string expression = result.text.substr(0, result.text.rfind(" ("));
+    // Further lines have values, which change as a run shrinks.
+    const std::string first_line = result.text.substr(0, result.text.find('\n'));
+    const std::string expression = first_line.substr(0, first_line.rfind(" ("));
     trial.failure = {.property = "assertion: " + expression, .sentence = result.text};
   } else {
     trial.failure = {.property = "crash: " + result.text, .sentence = result.text};

@@ -22,6 +22,7 @@
 #include "core/base/assert.hpp"
 #include "sim/base/user/step_marks.hpp"
 #include "sim/workers/child_process.hpp"
+#include "snowflk/frameworks/hooks.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -120,7 +121,9 @@ void do_work(const std::function<std::string(u64)>& work, u64 seed) {
   } catch (const std::exception& error) {
     send_result(RunStatus::assertion, std::string{"no exception is thrown ("} + error.what() + ")");
   } catch (...) {
-    send_result(RunStatus::assertion, "no exception is thrown (it is no std::exception)");
+    const auto message = snowflk::detail::exception_translator()();
+    send_result(RunStatus::assertion,
+                message ? "an assertion fails at " + *message : kUnknownException);
   }
   ::_exit(7);
 }

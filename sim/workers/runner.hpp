@@ -18,6 +18,9 @@ SNOWFLK_ENUM(RunStatus,
              crashed     // `text` is the signal or the exit status that ended the process
 );
 
+/// The `text` of a run that an exception of an unknown type has ended.
+inline constexpr const char* kUnknownException = "no exception is thrown (it is no std::exception)";
+
 struct SeedResult {
   u64 seed = 0;
   RunStatus status = RunStatus::finished;

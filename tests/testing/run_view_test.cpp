@@ -4,6 +4,8 @@
 #include "snowflk/rapidcheck.hpp"
 #include "tests/catch.hpp"
 #include "tests/testing/types.hpp"
+#include "tools/cli/base/files.hpp"
+#include "tools/cli/base/scratch_directory.hpp"
 
 namespace snowflk::testing {
 namespace {
@@ -44,10 +46,13 @@ TEST_CASE("only the property judges a watched run") {
 }
 
 TEST_CASE("a generated world in which a property fails shrinks to one without faults") {
-  const auto nobody_leads = [](const SimWorld& world) {
-    always<SoundDepot>(world, [](const RunView& run) {
+  tools::ScratchDirectory scratch;
+  REQUIRE(scratch.make());
+  const auto nobody_leads = [&](const SimWorld& world) {
+    const auto property = [](const RunView& run) {
       for (const auto& node : run.nodes) RC_ASSERT_FALSE(node.leads());
-    });
+    };
+    always<SoundDepot>(world, property, {.failures = scratch.file("")});
   };
   rc::detail::TestParams parameters;
   parameters.seed = 1;
@@ -59,6 +64,14 @@ TEST_CASE("a generated world in which a property fails shrinks to one without fa
   const std::string& world = failure.counterExample.at(0).second;
   CHECK_THAT(world, Catch::Contains(R"("operations": 1,)"));
   CHECK_THAT(world, !Catch::Contains("_every") && !Catch::Contains("loss"));
+
+  const std::size_t path = failure.description.rfind(scratch.file(""));
+  REQUIRE(path != std::string::npos);
+  const std::string rest = failure.description.substr(path);
+  const auto saved = tools::read_file(rest.substr(0, rest.rfind(".json")) + ".json");
+  REQUIRE(saved.has_value());
+  CHECK_THAT(*saved, Catch::Contains("story"));
+  CHECK_THAT(world, Catch::Contains(*saved));
 }
 
 }  // namespace

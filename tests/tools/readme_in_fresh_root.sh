@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the README's first two commands on the last commit, in a new root of this machine's release.
-# No test may be skipped there but that of TLC.
+# No test may be skipped there but those that need TLC or conda-forge.
 #
 # usage: readme_in_fresh_root.sh
 #
@@ -24,5 +24,6 @@ mapfile -t commands < <(grep -m 2 -oP '^    \Ktools/.*' "$top/README.md")
 for command in "${commands[@]}"; do
   time show "cd snowflk; $command" | tee "$work/printed"
 done
-diff <(grep -oP '\S+(?= \(Skipped\))' "$work/printed") <(echo tools/tlc)
+diff <(grep -oP '\S+(?= \(Skipped\))' "$work/printed" | sort) \
+  <(printf '%s\n' examples/assertions/catch2_3 tools/tlc)
 tail -n 1 "$work/printed"

@@ -130,9 +130,11 @@ std::vector<Finding> check_arrows(const Source& source) {
     const bool standard =
         system.find_first_of("./") == std::string_view::npos ||
         std::ranges::find(kCoreHeadersWithDot, system) != kCoreHeadersWithDot.end();
-    // No file of the library includes this header. It is for users who have RapidCheck.
+    // The library includes no test framework. These headers are for users who have one.
     const bool adapts =
-        source.path == "core/public/snowflk/rapidcheck.hpp" && system == "rapidcheck.h";
+        (source.path == "core/public/snowflk/rapidcheck.hpp" && system == "rapidcheck.h") ||
+        (lies_in(source.path, "core/public/snowflk/frameworks") &&
+         !source.path.ends_with("/hooks.hpp"));
     if (lies_in(source.path, "core") && !standard && !adapts) {
       findings.push_back(
           {source.path, number,

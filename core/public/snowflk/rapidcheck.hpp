@@ -10,10 +10,10 @@
 
 #include <rapidcheck.h>
 
-#include <sstream>
-#include <stdexcept>
+#include <source_location>
 #include <type_traits>
 
+#include "snowflk/frameworks/rapidcheck.hpp"
 #include "snowflk/testing.hpp"
 
 namespace snowflk {
@@ -34,28 +34,26 @@ inline rc::Gen<SimWorld> worlds() {
 }
 
 /// Fails the running case unless `property` holds after each event of `world`, as watch() runs it.
-/// The property may use RC_ASSERT and RC_FAIL. `State`: what the nodes replicate, if that is not
-/// the key-value store; or a Raft of yours.
+/// `State`: what the nodes replicate, if that is not the key-value store; or a Raft of yours.
+///
+/// The property runs in a child process, on copies of the variables that it captures. A failure is
+/// saved in `options.failures`, or else in snowflk-failures/FILE-LINE, and a command that shows it
+/// is printed to standard error. When RapidCheck has finished, the files hold the shrunk world.
 template <class State = void>
-void always(const SimWorld& world, const SimProperty& property, const SimOptions& options = {}) {
-  const auto asserting = [&](const RunView& run) {
-    try {
-      property(run);
-    } catch (const rc::detail::CaseResult& failed) {
-      throw std::runtime_error{failed.description};
-    }
-  };
+void always(const SimWorld& world, const SimProperty& property, SimOptions options = {},
+            std::source_location caller = std::source_location::current()) {
+  if (options.failures.empty()) {
+    options.failures = detail::counterexample_directory(caller.file_name(), caller.line());
+  }
   SimResult result;
   if constexpr (std::is_void_v<State>) {
-    result = watch(nullptr, world, asserting, options);
+    result = watch(nullptr, world, property, options);
   } else {
-    result = watch<State>(world, asserting, options);
+    result = watch<State>(world, property, options);
   }
   if (result) return;
-  result.scenario.clear();  // RapidCheck prints the world.
-  std::ostringstream text;
-  text << result;
-  RC_FAIL(text.str());
+  const std::string message = detail::report_counterexample(result, std::is_void_v<State>);
+  RC_FAIL(message);
 }
 
 }  // namespace snowflk

@@ -34,6 +34,7 @@
 
 #include "snowflk/any_machine.hpp"
 #include "snowflk/codec.hpp"
+#include "snowflk/frameworks/hooks.hpp"
 #include "snowflk/random.hpp"
 #include "snowflk/shape.hpp"
 #include "snowflk/text.hpp"
@@ -113,7 +114,7 @@ std::optional<std::string> text_thrown_by(const Call& call) {
   } catch (const char* text) {
     return text;
   } catch (...) {
-    return "it throws something that is no std::exception";
+    return exception_translator()().value_or("it throws something that is no std::exception");
   }
 }
 

@@ -8,6 +8,11 @@
 // and what your code changes in memory there is lost. These functions set no signal handler in the
 // calling process, and print nothing.
 //
+// Every callback may use the assertions of Catch2, GoogleTest and RapidCheck. Include the framework
+// before this header: then the first failure ends its world, is shrunk, and fails the test. If a
+// program links Catch2 or GoogleTest and none of its files has that order, each world that neither
+// crashed nor hung runs again in the calling process, so that no failure is lost.
+//
 // A child process has only the thread that started it. So call them while no snowflk::Node runs,
 // and while no other thread holds a lock that your type needs.
 #pragma once
@@ -22,6 +27,18 @@
 
 #include "snowflk/replicated.hpp"
 #include "snowflk/store_node.hpp"
+
+#ifdef CATCH_TEST_MACROS_HPP_INCLUDED
+#include "snowflk/frameworks/catch2_v3.hpp"
+#elif defined(CATCH_VERSION_MAJOR) && CATCH_VERSION_MAJOR == 2 && CATCH_VERSION_MINOR == 13
+#include "snowflk/frameworks/catch2_v2.hpp"
+#endif
+#ifdef GTEST_TEST
+#include "snowflk/frameworks/googletest.hpp"
+#endif
+#ifdef RC_ASSERT
+#include "snowflk/frameworks/rapidcheck.hpp"
+#endif
 
 namespace snowflk {
 
@@ -130,7 +147,8 @@ struct RunView {
   std::span<const Node> nodes;      // by id - 1
 };
 
-/// Is called after each event of a run, in a child process. It throws if it does not hold.
+/// Is called after each event of a run, in a child process. It throws or fails an assertion if it
+/// does not hold.
 using SimProperty = std::function<void(const RunView&)>;
 
 // The functions for a type that is known only at run time. The templates below call them.
@@ -147,6 +165,11 @@ template <class State>
 }
 
 namespace detail {
+// For always() of rapidcheck.hpp.
+std::string counterexample_directory(const char* file, std::uint32_t line);
+/// Prints the commands that show a saved failure, and returns the failure's message.
+std::string report_counterexample(SimResult result, bool of_key_value_store);
+
 template <class Older, class Newer>
 constexpr bool comes_before() {
   if constexpr (HasPrevious<Newer>) {

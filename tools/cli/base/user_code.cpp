@@ -148,6 +148,11 @@ std::string_view user_name() {
   return tested_raft() != nullptr ? std::string_view{tested_raft()->name} : served().name();
 }
 
+std::string running_callback() {
+  const typed::Call* const call = the_served().running.call;
+  return call != nullptr ? "the command: " + phrase(*call) : running_place();
+}
+
 const std::vector<std::string>& node_words() { return the_served().node_words; }
 
 TestedRaft::TestedRaft(const AnyProtocol& raft, std::vector<std::string> words) {

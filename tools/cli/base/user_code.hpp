@@ -38,6 +38,9 @@ const std::vector<std::string>& node_words();
 /// The name of that Raft, or else of what the program replicates.
 std::string_view user_name();
 
+/// The user's code that is running: "the command: add 5", "check(), after entry 5". Empty: unknown.
+std::string running_callback();
+
 /// It handles signals as a ServedType does.
 class TestedRaft {
  public:

@@ -14,6 +14,7 @@
 #include "sim/workers/runner.hpp"
 #include "tools/cli/base/output.hpp"
 #include "tools/cli/base/user_code.hpp"
+#include "tools/cli/testing/frameworks.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -46,6 +47,7 @@ SimResult result_of(std::string verdict, std::string sentence) {
 SimResult apart(const TestCall& call, const std::function<SimResult()>& work) {
   const auto in_child = [&](u64) {
     forget_the_caller();
+    intercept_assertions();
     std::optional<ServedType> served;
     if (call.type != nullptr) served.emplace(*call.type);
     std::optional<TestedRaft> tested;

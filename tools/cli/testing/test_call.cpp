@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/typed/typed_service.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "tools/cli/base/scratch_directory.hpp"
 #include "tools/cli/base/user_code.hpp"
@@ -39,15 +40,22 @@ JudgeOptions only_seed(u64 seed, bool twice) {
 /// Runs the seeds until one fails, and returns that run.
 std::optional<Finished> first_of(const TestCall& call, const Loaded& loaded,
                                  const JudgeOptions& options, JudgeSummary& summary) {
+  const SimProperty* property = call.property;
   const auto run_seed = [&](u64 seed, const sim::scenario::RunManner& manner) {
-    return call.property == nullptr ? run_timed(loaded, seed, nullptr, manner)
-                                    : run_watched(loaded, seed, *call.property);
+    return property == nullptr ? run_timed(loaded, seed, nullptr, manner)
+                               : run_watched(loaded, seed, *property);
   };
   std::optional<Finished> failed;
-  summary = judge_seeds(run_seed, options, [&](const Finished& run) {
+  const auto keep_failure = [&](const Finished& run) {
     if (exit_of(run) != Exit::pass) failed = run;
     return !failed;
-  });
+  };
+  summary = judge_seeds(run_seed, options, keep_failure);
+  if (!failed) return failed;
+  if (const SimProperty equivalent = throwing_equivalent(failed->crash)) {
+    property = &equivalent;
+    static_cast<void>(judge_seeds(run_seed, options, keep_failure));
+  }
   return failed;
 }
 
@@ -158,6 +166,35 @@ SimResult explained(const TestCall& call, SimResult found, bool shrinks) {
   if (!has_room) found.remark = "no temporary directory can be made, to shrink it and for its page";
   if (run && has_room) found.page = page_of_finished(failed->loaded, *run, "page").value_or("");
   return found;
+}
+
+bool repeat_in_caller(const TestCall& call, const SimResult& found) {
+  const SimResult source = apart(call, [&] {
+    SimResult result;
+    if (const auto run = loaded_for(call)) result.scenario = text_with_seed(*run);
+    return result;
+  });
+  const auto service = call.type == nullptr ? nullptr : typed::make_service(*call.type);
+  auto scenario =
+      sim::scenario::parse(source.scenario, service ? *service : kv::key_value_type(), call.raft);
+  if (!scenario) return false;
+  scenario->checked = call.property == nullptr;
+  // Catch2's REQUIRE throws an unknown type.
+  const bool threw = found.sentence == sim::kUnknownException;
+  const bool repeats_failure = !found && (found.verdict != "assertion" || threw);
+  const u64 first = call.seeds ? call.seeds->first : scenario->seed;
+  try {
+    for (u64 seed = first; seed < first + found.worlds + (repeats_failure ? 1 : 0); ++seed) {
+      if (call.property != nullptr) {
+        repeat_watched(*scenario, seed, *call.property);
+      } else {
+        static_cast<void>(sim::scenario::run(*scenario, seed, nullptr));
+      }
+    }
+  } catch (...) {
+    if (!threw) throw;
+  }
+  return true;
 }
 
 }  // namespace snowflk::tools

@@ -26,6 +26,11 @@ SimResult first_failure(const TestCall& call);
 /// small as possible. REQUIRES: first_failure() has returned `found`, and a world has failed.
 SimResult explained(const TestCall& call, SimResult found, bool shrinks);
 
+/// Runs the worlds of `found` again in this process, so that a test framework sees their
+/// assertions. It skips one that crashed or hung. Returns false if the scenario cannot be loaded
+/// again. REQUIRES: first_failure() has returned `found`.
+[[nodiscard]] bool repeat_in_caller(const TestCall& call, const SimResult& found);
+
 /// Whether a call of the user's code did not return. Then each run takes seconds.
 bool is_endless(const SimResult& found);
 

@@ -15,6 +15,7 @@
 #include "sim/swarm/chosen_world.hpp"
 #include "tools/cli/base/files.hpp"
 #include "tools/cli/testing/apart.hpp"
+#include "tools/cli/testing/frameworks.hpp"
 #include "tools/cli/testing/test_call.hpp"
 
 namespace snowflk::tools {
@@ -76,11 +77,9 @@ bool is_judged(const SimResult& result) {
   return result.verdict != "mistake" && result.verdict != "environment";
 }
 
-SimResult carry_out(const TestCall& call) {
-  if (auto mistake = mistake_in(call)) return result_of("mistake", *std::move(mistake));
+/// Shrinks a failure, and writes its files.
+SimResult with_counterexample(const TestCall& call, SimResult found) {
   const SimOptions& options = call.options;
-  SimResult found = apart(call, [&] { return first_failure(call); });
-  if (found || !is_judged(found)) return found;
   const auto explain = [&](bool shrinks) {
     return apart(call, [&] { return explained(call, found, shrinks); });
   };
@@ -97,6 +96,19 @@ SimResult carry_out(const TestCall& call) {
   }
   if (result.page.empty() && result.remark.empty()) result.remark = "its page could not be made";
   write_failure(options.failures, result);
+  return result;
+}
+
+SimResult carry_out(const TestCall& call) {
+  if (auto mistake = mistake_in(call)) return result_of("mistake", *std::move(mistake));
+  const SimResult found = apart(call, [&] { return first_failure(call); });
+  SimResult result = found || !is_judged(found) ? found : with_counterexample(call, found);
+  report_assertion(result);
+  // This comes last, because it changes what the callbacks have captured.
+  if (is_judged(found) && has_framework_without_adapter() && !repeat_in_caller(call, found) &&
+      found) {
+    return result_of("environment", "the scenario cannot be loaded again, to check its assertions");
+  }
   return result;
 }
 

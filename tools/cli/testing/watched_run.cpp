@@ -1,6 +1,7 @@
 #include "tools/cli/testing/watched_run.hpp"
 
 #include <array>
+#include <stdexcept>
 
 #include <fmt/format.h>
 
@@ -10,6 +11,8 @@
 
 namespace snowflk::tools {
 namespace {
+
+constexpr std::string_view kPropertyAtEvent = "your property, after event ";
 
 class HostLog final : public RunView::Log {
  public:
@@ -85,7 +88,7 @@ class PropertyWatcher final : public sim::scenario::Watcher {
 
  private:
   [[nodiscard]] std::optional<std::string> thrown_at(const RunView& view) const {
-    const sim::UserHook hook{"your property"};
+    const sim::UserHook hook{fmt::format("{}{}", kPropertyAtEvent, view.event)};
     return detail::text_thrown_by([&] { (*property_)(view); });
   }
 
@@ -102,6 +105,21 @@ Finished run_watched(const Loaded& loaded, u64 seed, const SimProperty& property
   Finished run = run_timed(loaded, seed, &watcher);
   if (watcher.violation()) run.result.violation = watcher.violation();
   return run;
+}
+
+void repeat_watched(const sim::scenario::Scenario& scenario, u64 seed,
+                    const SimProperty& property) {
+  PropertyWatcher watcher{property};
+  static_cast<void>(sim::scenario::run(scenario, seed, &watcher));
+}
+
+SimProperty throwing_equivalent(const std::string& crash) {
+  const std::size_t at = crash.rfind(fmt::format("\nin {}", kPropertyAtEvent));
+  if (at == std::string::npos) return {};
+  const u64 event = std::stoull(crash.substr(crash.rfind(' ')));
+  return [event, error = std::runtime_error{crash.substr(0, at)}](const RunView& run) {
+    if (run.event == event) throw std::runtime_error{error};
+  };
 }
 
 }  // namespace snowflk::tools

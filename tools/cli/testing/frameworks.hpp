@@ -1,0 +1,19 @@
+// Forwards failed assertions of test frameworks from a child process to the caller. This is the
+// library's side of snowflk/frameworks/hooks.hpp.
+#pragma once
+
+#include "snowflk/testing.hpp"
+
+namespace snowflk::tools {
+
+/// In a child process: from now on, a failed assertion ends the run.
+void intercept_assertions();
+
+/// In the caller: if `result` is a failed assertion, fails the framework's current test. A test
+/// that fails at the same line again, as it does while RapidCheck shrinks, gets no second report.
+void report_assertion(const SimResult& result);
+
+/// Whether the program links a framework that has no adapter, so that a child loses its failures.
+bool has_framework_without_adapter();
+
+}  // namespace snowflk::tools
