@@ -127,6 +127,7 @@ class KeyValue final : public machine::Machine {
     watches_.set_bound(bounds.changed_keys_max);
     bulk_keys_ = bounds.bulk_keys;
   }
+  void set_secret(u64 secret) override { watches_.set_secret(secret); }
   void begin_version(u16 version) override {
     if (version >= WatchTable::kExactSince) watches_.become_exact();
   }

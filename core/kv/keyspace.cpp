@@ -13,6 +13,7 @@ WallTime StoredKeys::deadline_of(Bytes key) const {
 void StoredKeys::put(const CommandRecord& record) {
   SNOWFLK_ASSERT(change_ != nullptr);
   SNOWFLK_ASSERT(record.value.size() <= machine::kValueBytesMax);
+  watches_->prefetch(record.key);
   change_->put(record.offset, record.length, record.key, record.value);
   set_deadline(record.key, kNoDeadline);
 }

@@ -1,12 +1,14 @@
 // The ops that list keys. They never go through the log.
 //
-// A scan walks the hashes of the keys upwards, a slice at a time. The salt of the hash is the id of
-// the cluster, so a cursor holds on every member, after a restart, and however the tables split.
+// A scan walks the positions of the keys upwards, a range at a time (key_order.hpp). Their salt is
+// the cluster id, so a cursor is valid on every member, after a restart, and however tables split.
 //
-//   cursor = 20 bits of the salt's hash | the first 32 bits of the next hash
+//   cursor = 20 bits of the salt's hash | the first 32 bits of the next position
+//          | 2^52 + the next position      within colliding keys that are too many for one call
 //
-// It has fewer than 53 bits, because some clients keep it in a double.
+// It has at most 53 bits, because some clients keep it in a double.
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,8 +19,13 @@
 namespace snowflk::kv {
 namespace {
 
-constexpr unsigned kCursorBits = 32;
-constexpr u64 kScanEnd = u64{1} << kCursorBits;
+using bitcask::kCoarseBits;
+using bitcask::KeyRange;
+using bitcask::kFineBits;
+using bitcask::kFineMask;
+using bitcask::kKeyPositionBits;
+
+constexpr u64 kScanEnd = u64{1} << kKeyPositionBits;
 constexpr u64 kScanCountMax = 10'000;
 constexpr u64 kKeysMax = 100'000;
 constexpr u64 kWorkOfKey = 64;  // See machine::Query::spend().
@@ -64,33 +71,104 @@ class Listing {
   u64 bytes_ = 64;  // for the heads of the reply, and a cursor
 };
 
+u64 cursor_mark(const bitcask::Keydir& keys) { return keys.hash_of({}) >> 44 | 1; }
+
+u64 encode_cursor(u64 position, const bitcask::Keydir& keys) {
+  if (position == kScanEnd) return 0;
+  if ((position & kFineMask) != 0) return kScanEnd + position;
+  return cursor_mark(keys) << kCoarseBits | position >> kFineBits;
+}
+
+std::optional<u64> decode_cursor(u64 cursor, const bitcask::Keydir& keys) {
+  const u64 position = (cursor < kScanEnd ? cursor << kFineBits : cursor) % kScanEnd;
+  if (cursor != 0 && cursor != encode_cursor(position, keys)) return std::nullopt;
+  return position;
+}
+
+/// The keys that one SCAN examines: from the cursor to the end of a range around it.
+class ScanWindow {
+ public:
+  ScanWindow(const machine::Query& state, u64 position, u64 count)
+      : state_(state),
+        keys_(state.records().keydir()),
+        position_(position),
+        keys_max_(2 * count + 16) {
+    while (bits_ < kCoarseBits && keys_.size() >> bits_ > count) bits_ += 1;
+    if ((position & kFineMask) != 0) bits_ = kCoarseBits + 1;
+    collect();
+  }
+
+  void offer_to(Listing& listing) const {
+    for (const Candidate& candidate : candidates_) listing.offer(candidate.key);
+  }
+  [[nodiscard]] u64 end() const { return range().end(); }
+  /// Whether colliding keys make it much larger than COUNT.
+  [[nodiscard]] bool exceeds_count() const { return candidates_.size() > keys_max_; }
+  /// Narrows the range until it has fewer keys. Returns false if that is impossible.
+  bool shrink() {
+    const std::size_t before = candidates_.size();
+    while (candidates_.size() == before && bits_ < kKeyPositionBits) {
+      halve();
+      if (bits_ == kCoarseBits + 1) collect();  // This needs the exact positions.
+    }
+    return candidates_.size() < before;
+  }
+
+ private:
+  struct Candidate {
+    Bytes key;
+    u64 position = 0;
+  };
+
+  [[nodiscard]] KeyRange range() const { return KeyRange::around(position_, bits_); }
+  void halve() {
+    bits_ += 1;
+    std::erase_if(candidates_, [&](const Candidate& it) { return it.position >= end(); });
+  }
+  /// Release 0.3 rejects cursors beyond the coarse bits, so those are a last resort.
+  void collect() {
+    while (bits_ < kKeyPositionBits &&
+           keys_.is_crowded(range(), bits_ == kCoarseBits ? kKeysMax : keys_max_,
+                            2 * machine::kReplyBytesMax)) {
+      bits_ += 1;
+    }
+    state_.spend(keys_.size() / keys_.tables() * kWorkOfKey);  // a whole table
+    candidates_.clear();
+    keys_.for_each_in_range(range(), [&](Bytes key, u64 position) {
+      if (position >= position_) candidates_.push_back({.key = key, .position = position});
+    });
+    while (exceeds_count() && bits_ != kCoarseBits && bits_ < kKeyPositionBits) halve();
+  }
+
+  const machine::Query& state_;
+  const bitcask::Keydir& keys_;
+  u64 position_;
+  u64 keys_max_;
+  unsigned bits_ = 0;
+  std::vector<Candidate> candidates_;
+};
+
 }  // namespace
 
 void run_scan(const Call& call) {
   const bitcask::Keydir& keys = call.state.records().keydir();
-  const u64 mark = (keys.hash_of({}) >> 44 | 1) << kCursorBits;
-  const auto cursor = static_cast<u64>(call.command.operand(0));
-  const u64 position = cursor % kScanEnd;
-  if (cursor != 0 && cursor - position != mark) return call.fail(kInvalidCursorText);
+  const auto position = decode_cursor(static_cast<u64>(call.command.operand(0)), keys);
+  if (!position) return call.fail(kInvalidCursorText);
   const u64 count = std::min(static_cast<u64>(call.command.operand(1)), kScanCountMax);
-  unsigned bits = 0;
-  while (bits < kCursorBits && keys.size() >> bits > count) bits += 1;
-  for (;; ++bits) {
-    const u64 prefix = position >> (kCursorBits - bits);
+  ScanWindow window{call.state, *position, count};
+  while (true) {
     Listing listing{call};
-    call.state.spend(keys.size() / std::max<u64>(keys.tables(), 1) * kWorkOfKey);  // a whole table
-    keys.for_each_with_prefix(bits, prefix, [&](Bytes key, u64) {
-      if (keys.hash_of(key) >> kCursorBits >= position) listing.offer(key);
-    });
+    window.offer_to(listing);
     if (listing.is_too_much()) {
-      if (listing.is_too_slow() || bits == kCursorBits) return listing.refuse();
+      if (listing.is_too_slow() && !window.exceeds_count()) return listing.refuse();
+      if (!window.shrink()) return listing.refuse();
       continue;
     }
-    const u64 next = (prefix + 1) << (kCursorBits - bits);
-    SNOWFLK_ASSERT(next > position);  // So every scan ends.
+    const u64 next = window.end();
+    SNOWFLK_ASSERT(next > *position);  // So every scan ends.
     SNOWFLK_ASSERT(next <= kScanEnd);
     call.reply.array(2);
-    call.reply.bulk(as_bytes(std::to_string(next == kScanEnd ? 0 : mark + next)));
+    call.reply.bulk(as_bytes(std::to_string(encode_cursor(next, keys))));
     return listing.write();
   }
 }
@@ -110,11 +188,12 @@ void run_randomkey(const Call& call) {
   const bitcask::Records& records = call.state.records();
   const u64 drawn = mix64(call.state.nonce() ^ mix64(call.state.index().value));
   std::vector<Bytes> found;
-  for (u64 table = drawn >> 32; found.empty(); ++table) {
-    records.keydir().for_each_in(table % records.keydir().tables(), [&](Bytes key, u64) {
-      call.state.spend(kWorkOfKey + key.size());
-      if (!records.deadlines().has_expired(key)) found.push_back(key);
-    });
+  for (u64 table = drawn >> 32; found.empty();) {
+    table =
+        records.keydir().for_each_in(table % records.keydir().tables_end(), [&](Bytes key, u64) {
+          call.state.spend(kWorkOfKey + key.size());
+          if (!records.deadlines().has_expired(key)) found.push_back(key);
+        });
   }
   call.reply.bulk(found[drawn % found.size()]);
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/base/types.hpp"
+#include "core/bitcask/keys/prefetch.hpp"
 
 namespace snowflk::kv {
 
@@ -19,6 +20,10 @@ class SparseSlots {
   [[nodiscard]] u64 operator[](std::size_t slot) const {
     const std::size_t number = numbers_[slot / kBlockSlots];
     return number == 0 ? 0 : blocks_[number - 1][slot % kBlockSlots];
+  }
+  void prefetch(std::size_t slot) const {
+    const std::size_t number = numbers_[slot / kBlockSlots];
+    if (number != 0) bitcask::prefetch_line(&blocks_[number - 1][slot % kBlockSlots]);
   }
   /// The reference is valid until the next call.
   u64& operator[](std::size_t slot) {

@@ -36,6 +36,13 @@ void WatchTable::become_exact() {
   slots_.for_each([&](std::size_t, u64 mark) { horizon_ = std::max(horizon_, {mark / 2}); });
 }
 
+void WatchTable::prefetch(Bytes key) const {
+  if (!has_begun()) return;
+  const u64 hash = hash64(key, 0);
+  slots_.prefetch(hash % kSlots);
+  keys_.prefetch(hash);
+}
+
 void WatchTable::note(const ChangedKeys::Row& change) {
   if (std::exchange(slots_[change.hash % kSlots], change.mark) == 0) used_slots_ += 1;
   if (!is_exact_) return;
@@ -68,7 +75,7 @@ u64 WatchTable::saved_bytes() const {
 bool WatchTable::load(Bytes saved) {
   slots_ = SparseSlots{};
   used_slots_ = 0;
-  keys_ = {};
+  keys_.clear();
   horizon_ = {};
   if (saved.empty()) return true;
   is_exact_ = as_text(saved).starts_with(kExactMagic);

@@ -47,8 +47,12 @@ class WatchTable {
     if (!has_begun()) slots_ = SparseSlots{kSlots};
   }
   void set_bound(u64 keys) { keys_max_ = keys; }
+  /// REQUIRES: !has_begun().
+  void set_secret(u64 secret) { keys_ = ChangedKeys{secret}; }
   /// From now on, it tells keys apart.
   void become_exact();
+  /// Prefetches what touch() will need.
+  void prefetch(Bytes key) const;
   void touch(Bytes key, LogIndex index, Changed how = Changed::yes) {
     if (has_begun()) note({hash64(key, 0), index.value * 2 + (how == Changed::maybe ? 1 : 0)});
   }
@@ -66,7 +70,7 @@ class WatchTable {
   SparseSlots slots_;
   u64 used_slots_ = 0;
   bool is_exact_ = false;
-  ChangedKeys keys_;
+  ChangedKeys keys_{0};
   LogIndex horizon_;  // keys_ has all changes after this entry.
   u64 keys_max_ = kShippedBounds.changed_keys_max;
 };

@@ -233,6 +233,8 @@ class Machine {
   [[nodiscard]] virtual std::unique_ptr<Machine> clone() const = 0;
   /// Replaces the shipped bounds in a new machine. All replicas must have the same ones.
   virtual void set_bounds(const NodeBounds& /*bounds*/) {}
+  /// Keys the hash tables of a new machine. Each replica has its own, so it may affect only speed.
+  virtual void set_secret(u64 /*secret*/) {}
   /// The cluster uses `version` from this entry on. A rule of apply() may change only here.
   virtual void begin_version(u16 /*version*/) {}
   /// The version of its type that it has (core/typed/versioned.hpp).

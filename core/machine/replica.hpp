@@ -18,7 +18,9 @@ namespace snowflk::machine {
 class Replica {
  public:
   Replica(const Type& type, const bitcask::Records::Options& options)
-      : records_(options), machine_(type.make()) {}
+      : records_(options), machine_(type.make()) {
+    machine_->set_secret(options.secret);
+  }
 
   /// As Machine::judge(), and it also knows node_command.hpp.
   [[nodiscard]] CommandInfo judge(Bytes command, u16 version) const;

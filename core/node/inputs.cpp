@@ -38,6 +38,7 @@ void Parts::on(const Context& context, const Booted& input) {
   random_ = Prng(input.entropy, options_.self.value, 1);
   membership_.open(options_, input);
   store_ = bitcask::Store(store_options(options_, input.entropy, membership_.directories().own()));
+  applier_ = Applier(*options_.type, records_options(options_, input.entropy), options_.version);
   listing_.open(input.files);
   disk_.open(context, input.files);
   store_.open(input.files, context.out());

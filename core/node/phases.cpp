@@ -27,7 +27,7 @@ raft::Log log_of(const bitcask::Recovered& recovered, const std::vector<raft::Te
 Parts::Parts(const Options& options)
     : options_(options),
       store_(store_options(options, 0, 0)),
-      applier_(*options.type, records_options(options), options.version),
+      applier_(*options.type, records_options(options, 0), options.version),
       outbox_(options),
       membership_(options),
       auditor_(options),
@@ -50,7 +50,7 @@ void Parts::reopen(const Context& context) {
   anew.first_number = store_.next_number();
   anew.synced = store_.synced();
   store_ = bitcask::Store(anew);
-  applier_ = Applier(*options_.type, records_options(options_), options_.version);
+  applier_ = Applier(*options_.type, records_options(options_, anew.entropy), options_.version);
   cancel_background_work();
   membership_.versions().truncated(LogIndex{1});
   disk_.size_segments(context);
@@ -186,7 +186,7 @@ void Parts::refuse(const Context& context) {
 void Parts::give_up_directory(const Context& context, NodeId told_by) {
   SNOWFLK_ASSERT(phase_ == Phase::running);
   context.emit(OlderCopy{.told_by = told_by});
-  membership_.directories().give_up(random_.next());
+  membership_.directories().give_up(public_entropy(options_, random_.next()));
   phase_ = Phase::booting;
   reopens_ = true;
   leave_raft(context);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/bitcask/keys/keydir.hpp"
+#include "real/os/clock.hpp"
 
 namespace snowflk::real {
 
@@ -43,7 +44,8 @@ class Gathered {
   std::size_t bytes_ = 0;  // of keys and values
   std::vector<std::byte> command_;
   std::vector<Place> places_;
-  bitcask::Keydir index_;  // into places_. Only a caller who reads pays for it.
+  // Into places_. Only a caller who reads pays for it.
+  bitcask::Keydir index_{0, kShippedBounds.table_keys_max, entropy()};
   std::size_t indexed_ = 0;
 };
 

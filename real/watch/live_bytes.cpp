@@ -26,8 +26,8 @@ void LiveBytes::walk(const node::Node& node) {
     live_[location.segment] += location.length;
   };
   const Instant end = monotonic_now() + kStep;
-  while (table_ < records.keydir().tables()) {
-    records.keydir().for_each_in(table_++, count);
+  while (table_ < records.keydir().tables_end()) {
+    table_ = records.keydir().for_each_in(table_, count);
     if (monotonic_now() >= end) return;
   }
   finish(manifest);

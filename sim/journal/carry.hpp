@@ -73,8 +73,6 @@ class Loader {
   [[nodiscard]] T made() const {
     if constexpr (std::is_same_v<T, raft::Raft>) {
       return raft::Raft{node::raft_options(options_), {}, raft::Log{}, {}, Prng{1, 1, 1}, {}};
-    } else if constexpr (std::is_same_v<T, bitcask::KeydirTable>) {
-      return bitcask::KeydirTable{0};
     } else {
       return T{};
     }

@@ -55,24 +55,24 @@ void HintFile::create(const Content& content, Store& store, Output out) {
 bool HintFile::has_tables(const Content& content) const {
   if (ended_) return false;
   const Keydir* deadlines = deadlines_of(content);
-  return table_ < content.keys.tables() ||
-         (deadlines != nullptr && deadline_table_ < deadlines->tables());
+  return table_ < content.keys.tables_end() ||
+         (deadlines != nullptr && deadline_table_ < deadlines->tables_end());
 }
 
 void HintFile::add_table(const Content& content, u16 format) {
-  if (table_ == content.keys.tables()) {
-    return content.deadlines->for_each_in(deadline_table_++, [&](Bytes key, u64 deadline) {
+  if (table_ == content.keys.tables_end()) {
+    deadline_table_ = content.deadlines->for_each_in(deadline_table_, [&](Bytes key, u64 deadline) {
       encoder_.row(key, deadline, portion_, ChunkKind::deadlines);
       rows_ += 1;
     });
+    return;
   }
-  content.keys.for_each_in(table_, [&](Bytes key, u64 place) {
+  table_ = content.keys.for_each_in(table_, [&](Bytes key, u64 place) {
     if (content.changed != nullptr && content.changed->find(key)) return;
     const bool as_it_is = format >= kSizedFormat || !Records::is_placed(place);
     encoder_.row(key, as_it_is ? place : without_small_length(place), portion_);
     rows_ += 1;
   });
-  table_ += 1;
 }
 
 bool HintFile::go_on(Instant now, const Content& content, Store& store, Output out) {

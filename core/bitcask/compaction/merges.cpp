@@ -65,7 +65,7 @@ FileUse* Merges::use_of(u64 number) {
 }
 
 void Merges::measure(const Keydir& keys) {
-  keys.for_each_in(table_, [&](Bytes key, u64 slot) {
+  table_ = keys.for_each_in(table_, [&](Bytes key, u64 slot) {
     if (!Records::is_placed(slot)) return;
     const auto location = RecordLocation::unpack(slot);
     FileUse* const use = use_of(location.segment);
@@ -75,7 +75,6 @@ void Merges::measure(const Keydir& keys) {
     use->hinted += 2 * (kHintRowBytes + key.size());
     use->unsized = use->unsized || !location.is_sized();
   });
-  table_ += 1;
 }
 
 void Merges::measure_again() {
@@ -95,7 +94,7 @@ void Merges::choose(const NodeBounds& bounds) {
 }
 
 void Merges::mark(const Keydir& keys, u64 records_max) {
-  keys.for_each_in(table_, [&](Bytes, u64 slot) {
+  table_ = keys.for_each_in(table_, [&](Bytes, u64 slot) {
     if (!Records::is_placed(slot) || moves_.size() >= records_max) return;
     const auto location = RecordLocation::unpack(slot);
     const FileUse* const use = use_of(location.segment);
@@ -104,7 +103,6 @@ void Merges::mark(const Keydir& keys, u64 records_max) {
     std::ranges::push_heap(moves_, {}, &Move::from);
   });
   next_ = moves_.size();
-  table_ += 1;
 }
 
 /// A piece of a heapsort: the first next_ moves are the heap. Returns whether all are sorted.
@@ -119,16 +117,16 @@ bool Merges::sort(u64 moves_max) {
 bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
   const Keydir& keys = records.keydir();
   const NodeBounds& bounds = store.bounds();
-  const std::size_t end = std::min<u64>(keys.tables(), table_ + bounds.tables_per_step_max);
+  const std::size_t end = std::min<u64>(keys.tables_end(), table_ + bounds.tables_per_step_max);
   switch (step_) {
     case MergeStep::idle: return false;
     case MergeStep::measuring:
       while (table_ < end) measure(keys);
-      if (table_ == keys.tables()) choose(bounds);
+      if (table_ == keys.tables_end()) choose(bounds);
       return true;
     case MergeStep::marking:
       while (table_ < end) mark(keys, bounds.merge_records_max);
-      if (table_ < keys.tables()) return true;
+      if (table_ < keys.tables_end()) return true;
       // A table that splits from now on has been visited. More marks would break the heap.
       step_ = MergeStep::sorting;
       [[fallthrough]];
@@ -145,7 +143,7 @@ bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
     case MergeStep::checking: return false;
     case MergeStep::naming:
       while (table_ < end) name(keys);
-      if (table_ == keys.tables()) step_ = MergeStep::moving;
+      if (table_ == keys.tables_end()) step_ = MergeStep::moving;
       return true;
     case MergeStep::moving: return move(records, bounds);
   }
@@ -345,12 +343,11 @@ void Merges::start_moving() {
 
 /// The key in a damaged record may be damaged too, so it is looked up in the keydir.
 void Merges::name(const Keydir& keys) {
-  keys.for_each_in(table_, [&](Bytes key, u64 slot) {
+  table_ = keys.for_each_in(table_, [&](Bytes key, u64 slot) {
     const auto move = std::ranges::lower_bound(moves_, slot, {}, &Move::from);
     if (move == moves_.end() || move->from != slot) return;
     if (move->to == kDamageMark.pack()) keep_key(*move, key);
   });
-  table_ += 1;
 }
 
 bool Merges::move(Records& records, const NodeBounds& bounds) {

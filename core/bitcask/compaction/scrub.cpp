@@ -29,9 +29,10 @@ void Scrub::go_on(Instant now, Duration interval, const Keydir& keys, const Stor
     const auto place = RecordLocation::unpack(places_.back());
     length = place.length;
     reader_.begin(data_file(place.segment), place.offset, length, out);
-  } else if (table_ < keys.tables()) {
+  } else if (table_ < keys.tables_end()) {
     if (table_ == 0) hints_ = store.counted().hints;
-    keys.for_each_in(table_++, [&](Bytes, u64 slot) {
+    visited_ = table_;
+    table_ = keys.for_each_in(table_, [&](Bytes, u64 slot) {
       const bool has_record = Records::is_placed(slot) && slot != kDamageMark.pack();
       if (has_record) places_.push_back(slot);
     });
@@ -71,7 +72,7 @@ Scrub::Finding Scrub::check_record(const Keydir& keys, const Store& store) {
   if (!record && record.error() == ReadFault::checksum) {
     if (++wrong_ < kReadAttemptsMax) return Finding::none;
     bool live = false;
-    keys.for_each_in(table_ - 1, [&](Bytes, u64 slot) { live = live || slot == place; });
+    keys.for_each_in(visited_, [&](Bytes, u64 slot) { live = live || slot == place; });
     if (live) return Finding::record;
   }
   places_.pop_back();

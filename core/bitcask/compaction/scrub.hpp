@@ -38,12 +38,14 @@ class Scrub {
   u64 passes_ = 0;
   RangeReader reader_;
   std::size_t table_ = 0;            // the next one of the keydir
-  std::vector<u64> places_;          // of the table before it; the last one is next
+  std::size_t visited_ = 0;          // the table before it; the numbers may have gaps
+  std::vector<u64> places_;          // of that table; the last one is next
   u32 wrong_ = 0;                    // how often that place was read with wrong bytes
   std::vector<ManifestFile> hints_;  // the last one is next
   u64 hint_at_ = 0;
   HintDecoder decoder_;
-  SNOWFLK_STATE(next_at_, passes_, reader_, table_, places_, wrong_, hints_, hint_at_, decoder_);
+  SNOWFLK_STATE(next_at_, passes_, reader_, table_, visited_, places_, wrong_, hints_, hint_at_,
+                decoder_);
 };
 
 }  // namespace snowflk::bitcask

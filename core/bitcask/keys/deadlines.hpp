@@ -17,7 +17,7 @@ inline constexpr WallTime kLastDeadline{INT64_MAX};
 /// A copyable value.
 class Deadlines {
  public:
-  Deadlines(u64 salt, u64 table_keys_max) : keys_(salt, table_keys_max) {}
+  Deadlines(u64 salt, u64 table_keys_max, u64 secret) : keys_(salt, table_keys_max, secret) {}
 
   [[nodiscard]] WallTime of(Bytes key) const {
     return keys_.size() == 0 ? kNoDeadline

@@ -1,7 +1,8 @@
-// The keydir: finds a key's table, and splits tables that are large.
+// The keydir: finds a key's table, splits full tables, and joins sparse ones.
 #include "core/bitcask/keys/keydir.hpp"
 
-#include <numeric>
+#include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -9,85 +10,198 @@
 namespace snowflk::bitcask {
 namespace {
 
-// The low half of the hash places a key in its table, the high half chooses the table.
-constexpr unsigned kDepthMax = 32;
+/// A directory row that spans more than one table.
+constexpr u32 kSeveralTables = UINT32_MAX;
 
 }  // namespace
 
-Keydir::Keydir(u64 salt, u64 table_keys_max)
-    : salt_(salt), table_keys_max_(table_keys_max), directory_{0}, tables_{KeydirTable{0, salt}} {}
+Keydir::Keydir(u64 salt, u64 table_keys_max, u64 secret)
+    : salt_(salt),
+      secret_(secret),
+      table_keys_max_(table_keys_max),
+      ranges_(1),
+      tables_{Table{.keys = KeydirTable{salt, secret}}} {}
 
-u32 Keydir::table_of(u64 hash) const {
-  if (depth_ == 0) return 0;
-  return directory_[hash >> (64 - depth_)];
+// ---- Lookup ------------------------------------------------------------------------------------
+
+u32 Keydir::row_of(u64 hash) const { return depth_ == 0 ? 0 : directory_[hash >> (64 - depth_)]; }
+
+u32 Keydir::table_of(u64 hash, Bytes key) const {
+  const u32 table = row_of(hash);
+  return table != kSeveralTables ? table : search_table(hash, key);
+}
+
+[[gnu::noinline]] u32 Keydir::search_table(u64 hash, Bytes key) const {
+  const u64 coarse = coarse_position(hash);
+  const Range& last = ranges_[range_before(coarse + kFineMask + 1)];
+  if (last.begin < coarse) return last.table;
+  return ranges_[range_at(exact_position(hash, key, salt_), as_text(key))].table;
+}
+
+std::size_t Keydir::range_at(u64 position, std::string_view key) const {
+  const auto next = std::ranges::partition_point(ranges_, [&](const Range& range) {
+    return range.begin != position ? range.begin < position : tables_[range.table].from.key <= key;
+  });
+  return static_cast<std::size_t>(next - ranges_.begin()) - 1;
+}
+
+std::size_t Keydir::range_before(u64 position) const {
+  const auto next = std::ranges::lower_bound(ranges_, position, {}, &Range::begin);
+  return static_cast<std::size_t>(next - ranges_.begin()) - 1;
+}
+
+std::span<const Keydir::Range> Keydir::ranges_of(KeyRange range) const {
+  return std::span{ranges_}
+      .first(range_before(range.end()) + 1)
+      .subspan(range_at(range.begin(), {}));
+}
+
+const Keydir::Table* Keydir::first_table_from(std::size_t number) const {
+  const auto found = std::ranges::lower_bound(tables_, number, {}, &Table::number);
+  return found == tables_.end() ? nullptr : &*found;
+}
+
+std::size_t Keydir::next_table(std::size_t number) const {
+  const Table* next = first_table_from(number + 1);
+  return next == nullptr ? tables_end() : next->number;
+}
+
+bool Keydir::is_crowded(KeyRange range, u64 keys_max, u64 bytes_max) const {
+  const std::span<const Range> ranges = ranges_of(range);
+  u64 keys = 0;
+  u64 bytes = 0;
+  for (std::size_t at = 1; at + 1 < ranges.size(); ++at) {
+    keys += tables_[ranges[at].table].keys.size();
+    bytes += tables_[ranges[at].table].keys.live_bytes();
+    if (keys > keys_max || bytes > bytes_max) return true;
+  }
+  return false;
+}
+
+void Keydir::prefetch_slot(u64 hash) const {
+  const u32 table = row_of(hash);
+  if (table != kSeveralTables) tables_[table].keys.prefetch_slot(hash);
+}
+
+void Keydir::prefetch_entry(u64 hash) const {
+  const u32 table = row_of(hash);
+  if (table != kSeveralTables) tables_[table].keys.prefetch_entry(hash);
 }
 
 std::optional<u64> Keydir::find(u64 hash, Bytes key) const {
-  return tables_[table_of(hash)].find(hash, key);
+  return tables_[table_of(hash, key)].keys.find(hash, key);
 }
 
-std::optional<u64> Keydir::put(u64 hash, Bytes key, u64 value) {
-  const u32 table = table_of(hash);
-  const auto before = tables_[table].put(hash, key, value);
+// ---- Updates -----------------------------------------------------------------------------------
+
+// The common path is flattened, and the rare ones are kept out of line.
+[[gnu::flatten]] std::optional<u64> Keydir::put(u64 hash, Bytes key, u64 value) {
+  const u32 table = table_of(hash, key);
+  const auto before = tables_[table].keys.put(hash, key, value);
   if (before) return before;
   size_ += 1;
   key_bytes_ += KeydirTable::stored_bytes(key);
-  if (tables_[table].large(table_keys_max_) && tables_[table].depth() < kDepthMax) split(table);
+  if (tables_[table].keys.is_full(table_keys_max_)) split(table);
   return std::nullopt;
 }
 
 bool Keydir::replace(Bytes key, u64 expected, u64 value) {
   const u64 hash = hash_of(key);
-  return tables_[table_of(hash)].replace(hash, key, expected, value);
+  return tables_[table_of(hash, key)].keys.replace(hash, key, expected, value);
 }
 
 std::optional<u64> Keydir::erase(Bytes key) {
   const u64 hash = hash_of(key);
-  const auto before = tables_[table_of(hash)].erase(hash, key);
+  const auto before = tables_[table_of(hash, key)].keys.erase(hash, key);
   if (!before) return std::nullopt;
   size_ -= 1;
   key_bytes_ -= KeydirTable::stored_bytes(key);
   return before;
 }
 
-void Keydir::clear() { *this = Keydir{salt_, table_keys_max_}; }
+void Keydir::clear() { *this = Keydir{salt_, table_keys_max_, secret_}; }
 
 void Keydir::erase_all() {
-  for (KeydirTable& table : tables_) table = KeydirTable{table.depth(), salt_};
+  for (Table& table : tables_) table.keys = KeydirTable{salt_, secret_};
   size_ = key_bytes_ = 0;
 }
 
 void Keydir::reserve(u64 keys, u64 key_bytes) {
   SNOWFLK_ASSERT(size_ == 0);
-  depth_ = 0;
-  while (!KeydirTable::holds(keys >> depth_, key_bytes, table_keys_max_)) depth_ += 1;
-  tables_.assign(std::size_t{1} << depth_, KeydirTable{depth_, salt_});
-  for (KeydirTable& table : tables_) table.reserve(keys >> depth_, key_bytes);
-  directory_.resize(tables_.size());
-  std::iota(directory_.begin(), directory_.end(), 0U);
+  unsigned bits = 0;
+  while (!KeydirTable::holds(keys >> bits, key_bytes, table_keys_max_)) bits += 1;
+  tables_.resize(std::size_t{1} << bits);
+  ranges_.resize(tables_.size());
+  for (u32 at = 0; at < tables_.size(); ++at) {
+    const u64 begin = KeyRange{.bits = bits, .prefix = at}.begin();
+    ranges_[at] = {.begin = begin, .table = at};
+    tables_[at] = {.keys = KeydirTable{salt_, secret_}, .from = {.position = begin}, .number = at};
+    tables_[at].keys.reserve(keys >> bits, key_bytes);
+  }
+  rebuild_directory();
 }
 
-void Keydir::split(u32 table) {
-  const u32 upper = static_cast<u32>(tables_.size());
-  tables_.push_back(tables_[table].split());
-  const unsigned depth = tables_[table].depth();
+// ---- Splitting and joining ---------------------------------------------------------------------
 
-  if (depth > depth_) {
-    std::vector<u32> doubled(directory_.size() * 2);
-    for (std::size_t row = 0; row < doubled.size(); ++row) doubled[row] = directory_[row / 2];
-    directory_ = std::move(doubled);
-    depth_ = depth;
-  }
-  for (std::size_t row = 0; row < directory_.size(); ++row) {
-    const bool high = ((row >> (depth_ - depth)) & 1) != 0;
-    if (directory_[row] == table && high) directory_[row] = upper;
-  }
+[[gnu::noinline]] void Keydir::split(u32 table) {
+  const u32 upper = static_cast<u32>(tables_.size());
+  auto [bound, keys] = tables_[table].keys.split(table_keys_max_);
+  const std::size_t range = range_at(bound.position, bound.key) + 1;
+  ranges_.insert(ranges_.begin() + static_cast<std::ptrdiff_t>(range),
+                 {.begin = bound.position, .table = upper});
+  tables_.push_back({.keys = std::move(keys), .from = std::move(bound), .number = tables_end()});
+  2 * tables_.size() > directory_.size() ? rebuild_directory() : fill_rows(range);
+
+  // Chosen keys can fill one range after another and leave the earlier ones empty. So the number of
+  // tables grows only while they are a quarter full on average.
+  const u64 tables_max = 4 + 4 * size_ / table_keys_max_ +
+                         4 * (size_ * sizeof(u64) + key_bytes_) / KeydirTable::kArenaMax;
+  // Skewed keys also leave the tables of reserve() unused.
+  const bool is_skewed = row_of(ranges_[range].begin << (64 - kKeyPositionBits)) == kSeveralTables;
+  if (is_skewed || tables_.size() > tables_max) join_sparse_pair();
+  SNOWFLK_ASSERT(tables_.size() <= std::max<u64>(upper, tables_max));
+  SNOWFLK_ASSERT(directory_.size() <= 4 * tables_.size());
+}
+
+void Keydir::join_sparse_pair() {
+  const auto low = std::ranges::adjacent_find(ranges_, [&](const Range& a, const Range& b) {
+    return tables_[a.table].keys.can_join(tables_[b.table].keys, table_keys_max_);
+  });
+  if (low == ranges_.end()) return;
+  // The later table stays, so that a traversal in progress misses no key.
+  const u32 kept = std::max(low[0].table, low[1].table);
+  const u32 removed = low[0].table + low[1].table - kept;
+  tables_[kept].keys.join(tables_[removed].keys);
+  tables_[kept].from = tables_[low->table].from;
+  low->table = kept;
+  ranges_.erase(low + 1);
+  tables_.erase(tables_.begin() + static_cast<std::ptrdiff_t>(removed));
+  for (Range& range : ranges_) range.table -= range.table > removed ? 1 : 0;
+  rebuild_directory();
+}
+
+void Keydir::rebuild_directory() {
+  directory_.assign(std::bit_ceil(2 * tables_.size()), kSeveralTables);
+  depth_ = static_cast<unsigned>(std::countr_zero(directory_.size()));
+  for (std::size_t range = 0; range < ranges_.size(); ++range) fill_rows(range);
+}
+
+/// Updates the row in which this range begins, and the rows that it covers.
+void Keydir::fill_rows(std::size_t range) {
+  const unsigned shift = kKeyPositionBits - depth_;
+  const u32 table = ranges_[range].table;
+  const KeyBound& from = tables_[table].from;
+  const u64 end =
+      range + 1 < ranges_.size() ? ranges_[range + 1].begin >> shift : directory_.size();
+  u64 row = from.position >> shift;
+  if (row << shift != from.position || !from.key.empty()) directory_[row++] = kSeveralTables;
+  for (; row < end; ++row) directory_[row] = table;
 }
 
 u64 Keydir::memory() const {
   u64 bytes = sizeof(Keydir) + directory_.capacity() * sizeof(u32);
-  bytes += (tables_.capacity() - tables_.size()) * sizeof(KeydirTable);
-  for (const KeydirTable& table : tables_) bytes += table.memory();
+  bytes += ranges_.capacity() * sizeof(Range) + tables_.capacity() * sizeof(Table);
+  for (const Table& table : tables_) bytes += table.keys.heap_bytes() + table.from.key.size();
   return bytes;
 }
 

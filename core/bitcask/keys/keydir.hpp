@@ -1,11 +1,14 @@
 // The directory of keys. It maps a key to 64 bits, whose meaning is the state machine's: a packed
 // RecordLocation or a handle of its own.
 //
-// It consists of many small open-addressing tables; a key's hash chooses its table. A table splits
-// in two when it is large. So a call touches only one small table, however many keys there are.
+// It consists of many small open-addressing tables, each for one range of the order in
+// key_order.hpp. A full table splits in two, even if all its keys have the same hash. So a call
+// touches only small tables, however many keys there are and whoever chose them.
 #pragma once
 
 #include <optional>
+#include <span>
+#include <string_view>
 #include <vector>
 
 #include "core/base/bounds.hpp"
@@ -19,8 +22,8 @@ namespace snowflk::bitcask {
 /// A copyable value. Equal sequences of calls give equal directories, in equal order.
 class Keydir {
  public:
-  /// `salt` keys the hash, so that clients cannot choose keys that collide.
-  explicit Keydir(u64 salt = 0, u64 table_keys_max = kShippedBounds.table_keys_max);
+  /// `salt` determines the positions of keys. `secret` keys the SlotHash, and affects only speed.
+  explicit Keydir(u64 salt = 0, u64 table_keys_max = kShippedBounds.table_keys_max, u64 secret = 0);
 
   [[nodiscard]] std::optional<u64> find(Bytes key) const { return find(hash_of(key), key); }
   /// Returns the previous value. REQUIRES: key.size() <= kKeyBytesMax.
@@ -40,29 +43,36 @@ class Keydir {
   std::optional<u64> put(u64 hash, Bytes key, u64 value);
   [[nodiscard]] std::optional<u64> find(u64 hash, Bytes key) const;
   /// See KeydirTable.
-  void prefetch_slot(u64 hash) const { tables_[table_of(hash)].prefetch_slot(hash); }
-  void prefetch_entry(u64 hash) const { tables_[table_of(hash)].prefetch_entry(hash); }
+  void prefetch_slot(u64 hash) const;
+  void prefetch_entry(u64 hash) const;
 
-  /// The keys lie in so many tables, which can be visited one at a time. A key may meanwhile move
-  /// to a later table, and never to an earlier one.
   [[nodiscard]] std::size_t tables() const { return tables_.size(); }
+  /// The tables can be traversed one at a time, from number 0 up to tables_end(); the numbers may
+  /// have gaps. A key may meanwhile move to a later table, but never to an earlier one.
+  [[nodiscard]] std::size_t tables_end() const { return tables_.back().number + 1; }
+  [[nodiscard]] std::size_t next_table(std::size_t number) const;
+  /// Visits the keys of one table, if it still exists. Returns next_table(number).
   template <class Visit>
-  void for_each_in(std::size_t table, Visit&& visit) const {
-    tables_[table].for_each(visit);
+  std::size_t for_each_in(std::size_t number, Visit&& visit) const {
+    const Table* table = first_table_from(number);
+    if (table != nullptr && table->number == number) table->keys.for_each(visit);
+    return next_table(number);
   }
-  /// Visits the keys whose hashes begin with the `bits` bits of `prefix`. Directories with the same
-  /// salt and the same keys visit the same ones. REQUIRES: bits < 64, prefix < 2^bits.
+  /// Calls visit(Bytes key, u64 position) for the keys of `range`. The position is coarse if the
+  /// range is. Directories with the same salt and the same keys visit the same ones.
   template <class Visit>
-  void for_each_with_prefix(unsigned bits, u64 prefix, Visit&& visit) const {
-    const u64 first = bits < depth_ ? prefix << (depth_ - bits) : prefix >> (bits - depth_);
-    const u64 rows = bits < depth_ ? u64{1} << (depth_ - bits) : 1;
-    for (u64 row = first; row < first + rows; ++row) {
-      if (row > first && directory_[row] == directory_[row - 1]) continue;
-      tables_[directory_[row]].for_each([&](Bytes key, u64 value) {
-        if (bits == 0 || hash_of(key) >> (64 - bits) == prefix) visit(key, value);
+  void for_each_in_range(KeyRange range, Visit&& visit) const {
+    for (const Range& part : ranges_of(range)) {
+      tables_[part.table].keys.for_each([&](Bytes key, u64) {
+        const u64 hash = hash_of(key);
+        const u64 position =
+            range.bits > kCoarseBits ? exact_position(hash, key, salt_) : coarse_position(hash);
+        if (KeyRange::around(position, range.bits).prefix == range.prefix) visit(key, position);
       });
     }
   }
+  /// Whether `range` exceeds either limit, not counting its first and last table. Reads no key.
+  [[nodiscard]] bool is_crowded(KeyRange range, u64 keys_max, u64 bytes_max) const;
   /// An upper bound on the bytes of all keys.
   [[nodiscard]] u64 key_bytes_bound() const { return key_bytes_; }
 
@@ -74,22 +84,47 @@ class Keydir {
   /// far. `key` is borrowed for the call; the directory must not change meanwhile.
   template <class Visit>
   void for_each(Visit&& visit) const {
-    for (const KeydirTable& table : tables_) table.for_each(visit);
+    for (const Table& table : tables_) table.keys.for_each(visit);
   }
 
  private:
-  [[nodiscard]] u32 table_of(u64 hash) const;
+  struct Table {
+    KeydirTable keys{0, 0};
+    KeyBound from{};
+    std::size_t number = 0;
+    SNOWFLK_STATE(keys, from, number);
+  };
+  struct Range {
+    u64 begin = 0;  // Table::from.position
+    u32 table = 0;  // into tables_
+    SNOWFLK_STATE(begin, table);
+  };
+
+  [[nodiscard]] u32 row_of(u64 hash) const;
+  [[nodiscard]] u32 table_of(u64 hash, Bytes key) const;
+  [[nodiscard]] u32 search_table(u64 hash, Bytes key) const;
+  /// The index of the range that contains this point.
+  [[nodiscard]] std::size_t range_at(u64 position, std::string_view key) const;
+  /// The index of the last range that begins before `position`. REQUIRES: position > 0.
+  [[nodiscard]] std::size_t range_before(u64 position) const;
+  [[nodiscard]] std::span<const Range> ranges_of(KeyRange range) const;
+  [[nodiscard]] const Table* first_table_from(std::size_t number) const;
   void split(u32 table);
+  void join_sparse_pair();
+  void rebuild_directory();
+  void fill_rows(std::size_t range);
 
   u64 salt_ = 0;
+  u64 secret_ = 0;
   u64 table_keys_max_ = 0;
   u64 size_ = 0;
   u64 key_bytes_ = 0;
-  unsigned depth_ = 0;          // directory_ has 2^depth_ rows, by the top bits of the hash
-  std::vector<u32> directory_;  // into tables_; a table of smaller depth has several rows
-  std::vector<KeydirTable> tables_;
-  SNOWFLK_STATE(salt_, SNOWFLK_NOT_STATE(table_keys_max_), size_, key_bytes_, depth_, directory_,
-                tables_);
+  unsigned depth_ = 0;          // directory_ has 2^depth_ rows, or none if this is 0
+  std::vector<u32> directory_;  // into tables_, by the top bits of the hash; avoids most searches
+  std::vector<Range> ranges_;   // in key order
+  std::vector<Table> tables_;   // by number
+  SNOWFLK_STATE(salt_, secret_, SNOWFLK_NOT_STATE(table_keys_max_), size_, key_bytes_, depth_,
+                directory_, ranges_, tables_);
 };
 
 }  // namespace snowflk::bitcask

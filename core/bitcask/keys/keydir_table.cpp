@@ -2,9 +2,10 @@
 #include "core/bitcask/keys/keydir_table.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <utility>
 
-#include <bit>
 #include "core/base/assert.hpp"
 #include "core/base/hash.hpp"
 #include "core/bitcask/keys/prefetch.hpp"
@@ -24,6 +25,8 @@ constexpr u64 place_in(u32 slot) { return slot & kPlaceMask; }
 constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
 /// The hash does not give each table the same number of keys.
 constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
+/// For a load of at most 2/3.
+constexpr u64 slots_for(u64 keys) { return std::bit_ceil(std::max(kSlotsMin, keys + keys / 2)); }
 
 /// memcmp would also load the bytes after a short key, which were not prefetched.
 bool is_same_key(Bytes a, Bytes b) {
@@ -38,22 +41,24 @@ bool is_same_key(Bytes a, Bytes b) {
 
 u64 KeydirTable::probe(u64 hash, Bytes key) const {
   SNOWFLK_ASSERT(size_ < slots_.size());
-  u64 at = wrapped(hash);
+  const u64 home = slot_hash_.of(hash, key);
+  u64 at = wrapped(home);
   for (; slots_[at] != kNoEntry; at = wrapped(at + 1)) {
-    if (tag_of(slots_[at]) != tag_of(hash)) continue;
+    if (tag_of(slots_[at]) != tag_of(home)) continue;
     if (is_same_key(entry_at(place_in(slots_[at])).key, key)) break;
   }
   return at;
 }
 
 void KeydirTable::prefetch_slot(u64 hash) const {
-  if (!slots_.empty()) prefetch_line(&slots_[wrapped(hash)]);
+  if (!slots_.empty() && !is_hardened()) prefetch_line(&slots_[wrapped(slot_hash_.of(hash))]);
 }
 
 void KeydirTable::prefetch_entry(u64 hash) const {
-  if (slots_.empty()) return;
-  u64 at = wrapped(hash);
-  while (slots_[at] != kNoEntry && tag_of(slots_[at]) != tag_of(hash)) at = wrapped(at + 1);
+  if (slots_.empty() || is_hardened()) return;
+  const u64 home = slot_hash_.of(hash);
+  u64 at = wrapped(home);
+  while (slots_[at] != kNoEntry && tag_of(slots_[at]) != tag_of(home)) at = wrapped(at + 1);
   const u64 place = slots_[at] == kNoEntry ? used_ : place_in(slots_[at]);
   prefetch_line(arena_.data() + place);
   prefetch_line(arena_.data() + std::min<u64>(place + 32, arena_.size()));
@@ -87,9 +92,7 @@ void KeydirTable::add(u64 hash, Bytes key, u64 value) {
   SNOWFLK_ASSERT(used_ < kPlaceMask);
   const u64 most = kEntryHeadBytesMax + key.size();
   if (used_ + most > arena_.size()) grow_arena(most);
-  u64 at = wrapped(hash);
-  while (slots_[at] != kNoEntry) at = wrapped(at + 1);
-  slots_[at] = tag_of(hash) | static_cast<u32>(used_);
+  while (!link(hash, key, used_)) harden();
   size_ += 1;
 
   std::byte* end = arena_.data() + used_;
@@ -99,6 +102,30 @@ void KeydirTable::add(u64 hash, Bytes key, u64 value) {
   for (; number >= 0x80; number >>= 7) *end++ = static_cast<std::byte>(number | 0x80);
   *end++ = static_cast<std::byte>(number);
   used_ = static_cast<u64>(std::copy_n(key.data(), key.size(), end) - arena_.data());
+}
+
+/// Gives a slot to the entry at `place`. Returns false if the table must be hardened first.
+bool KeydirTable::link(u64 hash, Bytes key, u64 place) {
+  const u64 home = slot_hash_.of(hash, key);
+  u64 at = wrapped(home);
+  for (; slots_[at] != kNoEntry; at = wrapped(at + 1)) {
+    if (tag_of(slots_[at]) != tag_of(home) || is_hardened()) continue;
+    if (hash64(entry_at(place_in(slots_[at])).key, salt_) == hash) return false;
+  }
+  if (wrapped(at - home) > kProbesMax && !is_hardened()) return false;
+  slots_[at] = tag_of(home) | static_cast<u32>(place);
+  return true;
+}
+
+/// Leaves the arena as it is, so that only the slots depend on the secret.
+[[gnu::noinline]] void KeydirTable::harden() {
+  slot_hash_.harden();
+  for (const u32 slot : std::exchange(slots_, std::vector<u32>(slots_.size(), kNoEntry))) {
+    if (slot == kNoEntry) continue;
+    const Bytes key = entry_at(place_in(slot)).key;
+    const bool linked = link(hash64(key, salt_), key, place_in(slot));
+    SNOWFLK_ASSERT(linked);
+  }
 }
 
 std::optional<u64> KeydirTable::erase(u64 hash, Bytes key) {
@@ -111,7 +138,8 @@ std::optional<u64> KeydirTable::erase(u64 hash, Bytes key) {
   size_ -= 1;
   // The slots after the hole move back into it, unless that would put them before their home slot.
   for (u64 at = wrapped(hole + 1); slots_[at] != kNoEntry; at = wrapped(at + 1)) {
-    const u64 home = hash64(entry_at(place_in(slots_[at])).key, salt_);
+    const Bytes moved = entry_at(place_in(slots_[at])).key;
+    const u64 home = slot_hash_.of(hash64(moved, salt_), moved);
     if (wrapped(at - home) < wrapped(at - hole)) continue;
     slots_[hole] = slots_[at];
     hole = at;
@@ -125,7 +153,7 @@ std::optional<u64> KeydirTable::erase(u64 hash, Bytes key) {
 }
 
 KeydirTable KeydirTable::empty_with(u64 slots, u64 arena_bytes) const {
-  KeydirTable table{depth_, salt_};
+  KeydirTable table{salt_, slot_hash_.secret()};
   table.slots_.assign(slots, kNoEntry);
   table.arena_.resize(arena_bytes);
   return table;
@@ -140,7 +168,7 @@ void KeydirTable::reserve(u64 keys, u64 key_bytes) {
                      with_margin(keys) * (sizeof(u64) + key_bytes));
 }
 
-void KeydirTable::grow_arena(u64 entry_bytes) {
+[[gnu::noinline]] void KeydirTable::grow_arena(u64 entry_bytes) {
   const u64 bytes = grown(used_ + entry_bytes);
   arena_.reserve(bytes);  // Otherwise it would double.
   arena_.resize(bytes);
@@ -155,28 +183,43 @@ void KeydirTable::make_room(u64 entry_bytes) {
   rebuild(slots, entry_bytes);
 }
 
-void KeydirTable::rebuild(u64 slots, u64 spare_bytes) {
-  KeydirTable anew = empty_with(slots, grown(used_ - dead_bytes_ + spare_bytes));
+[[gnu::noinline, gnu::flatten]] void KeydirTable::rebuild(u64 slots, u64 spare_bytes) {
+  KeydirTable anew = empty_with(slots, grown(live_bytes() + spare_bytes));
   for_each([&](Bytes key, u64 value) { anew.add(hash64(key, salt_), key, value); });
   SNOWFLK_ASSERT(anew.size_ == size_);
   *this = std::move(anew);
 }
 
-KeydirTable KeydirTable::split() {
-  depth_ += 1;
-  KeydirTable low = empty_with(slots_.size(), grown((used_ - dead_bytes_) / 2));
-  KeydirTable high = low;
+[[gnu::flatten]] std::pair<KeyBound, KeydirTable> KeydirTable::split(u64 keys_max) {
+  std::vector<SplitEntry> entries;
+  entries.reserve(size_);
   for_each([&](Bytes key, u64 value) {
     const u64 hash = hash64(key, salt_);
-    ((hash >> (64 - depth_) & 1U) != 0 ? high : low).add(hash, key, value);
+    entries.push_back(
+        {.key = key, .value = value, .hash = hash, .position = coarse_position(hash)});
   });
-  SNOWFLK_ASSERT(low.size_ + high.size_ == size_);
-  *this = std::move(low);
-  return high;
+  KeyBound bound = choose_split(entries, live_bytes() >= kArenaMax, salt_);
+  const auto side_of = [&](const SplitEntry& entry) { return entry.is_below(bound) ? 0U : 1U; };
+  std::array<u64, 2> keys{};
+  std::array<u64, 2> bytes{};
+  for (const SplitEntry& entry : entries) {
+    keys[side_of(entry)] += 1;
+    bytes[side_of(entry)] += sizeof(u64) + stored_bytes(entry.key);
+  }
+  SNOWFLK_ASSERT(keys[0] < keys_max && keys[1] < keys_max);
+  std::array halves{empty_with(slots_for(keys[0]), grown(bytes[0])),
+                    empty_with(slots_for(keys[1]), grown(bytes[1]))};
+  for (const SplitEntry& entry : entries)
+    halves[side_of(entry)].add(entry.hash, entry.key, entry.value);
+  *this = std::move(halves[0]);
+  return {std::move(bound), std::move(halves[1])};
 }
 
-u64 KeydirTable::memory() const {
-  return sizeof(KeydirTable) + slots_.capacity() * sizeof(u32) + arena_.capacity();
+void KeydirTable::join(const KeydirTable& other) {
+  rebuild(slots_for(size_ + other.size_), other.live_bytes());
+  other.for_each([&](Bytes key, u64 value) { add(hash64(key, salt_), key, value); });
 }
+
+u64 KeydirTable::heap_bytes() const { return slots_.capacity() * sizeof(u32) + arena_.capacity(); }
 
 }  // namespace snowflk::bitcask

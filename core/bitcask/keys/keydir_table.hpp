@@ -4,16 +4,20 @@
 //
 //   entry = value u64 | varint (2 x the key's length, + 1 once it is erased) | key
 //
-// A slot has 4 bytes: the place of an entry, and 8 bits of its hash. Slots are so small that they
-// can double when three quarters are used. Probing is linear, and erasing shifts later slots back.
+// A slot has 4 bytes: the place of an entry, and 8 bits of its SlotHash. Slots are so small that
+// they can double when three quarters are used. Probing is linear, and erasing shifts later slots
+// back.
 #pragma once
 
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/io/layout.hpp"
+#include "core/bitcask/keys/key_order.hpp"
+#include "core/bitcask/keys/slot_hash.hpp"
 
 namespace snowflk::bitcask {
 
@@ -22,15 +26,23 @@ inline constexpr u64 kKeyBytesMax = 1ULL << 20;
 /// In all calls, `hash` is hash64(key, salt).
 class KeydirTable {
  public:
-  /// `depth`: the number of top bits of the hash that all keys of this table share.
-  explicit KeydirTable(unsigned depth, u64 salt = 0) : depth_(depth), salt_(salt) {}
+  static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // A slot can address four times as much.
+
+  KeydirTable(u64 salt, u64 secret) : salt_(salt), slot_hash_(secret) {}
 
   [[nodiscard]] std::optional<u64> find(u64 hash, Bytes key) const;
   std::optional<u64> put(u64 hash, Bytes key, u64 value);
   bool replace(u64 hash, Bytes key, u64 expected, u64 value);
   std::optional<u64> erase(u64 hash, Bytes key);
-  /// Gives away the keys whose next bit of the hash is set.
-  KeydirTable split();
+  /// Moves the keys from a bound upwards into a new table. REQUIRES: is_full(keys_max).
+  std::pair<KeyBound, KeydirTable> split(u64 keys_max);
+  /// Whether both tables together are less than half full.
+  [[nodiscard]] bool can_join(const KeydirTable& other, u64 keys_max) const {
+    return 2 * (size_ + other.size_) < keys_max &&
+           2 * (live_bytes() + other.live_bytes()) < kArenaMax;
+  }
+  /// Adds the keys of `other`.
+  void join(const KeydirTable& other);
   /// Whether a table has room for about so many keys of this mean size.
   static bool holds(u64 keys, u64 key_bytes, u64 keys_max);
   /// Makes that room. REQUIRES: size() is 0.
@@ -39,11 +51,13 @@ class KeydirTable {
   void prefetch_slot(u64 hash) const;
   void prefetch_entry(u64 hash) const;
 
-  [[nodiscard]] unsigned depth() const { return depth_; }
   [[nodiscard]] u64 size() const { return size_; }
-  /// Whether it should be split.
-  [[nodiscard]] bool large(u64 keys_max) const { return size_ >= keys_max || used_ >= kArenaMax; }
-  [[nodiscard]] u64 memory() const;
+  [[nodiscard]] u64 live_bytes() const { return used_ - dead_bytes_; }
+  [[nodiscard]] bool is_full(u64 keys_max) const {
+    return size_ >= keys_max || live_bytes() >= kArenaMax;
+  }
+  [[nodiscard]] bool is_hardened() const { return slot_hash_.is_hardened(); }
+  [[nodiscard]] u64 heap_bytes() const;
   /// What a key takes in its entry, with the varint.
   static u64 stored_bytes(Bytes key) {
     u64 bytes = key.size() + 1;
@@ -62,8 +76,6 @@ class KeydirTable {
   }
 
  private:
-  static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // A slot can name four times as much.
-
   struct Entry {
     Bytes key;
     u64 bytes = 0;
@@ -87,19 +99,21 @@ class KeydirTable {
   /// The slot of `key`, or the empty slot where it would go. REQUIRES: slots_ is not empty.
   [[nodiscard]] u64 probe(u64 hash, Bytes key) const;
   void add(u64 hash, Bytes key, u64 value);
+  [[nodiscard]] bool link(u64 hash, Bytes key, u64 place);
+  void harden();
   void make_room(u64 entry_bytes);
   void rebuild(u64 slots, u64 spare_bytes);
   void grow_arena(u64 entry_bytes);
   [[nodiscard]] KeydirTable empty_with(u64 slots, u64 arena_bytes) const;
 
-  unsigned depth_ = 0;
   u64 salt_ = 0;
+  SlotHash slot_hash_;
   u64 size_ = 0;
   u64 used_ = 0;            // of the arena
   u64 dead_bytes_ = 0;      // of those: erased entries
   std::vector<u32> slots_;  // none, or a power of two
   std::vector<std::byte> arena_;
-  SNOWFLK_STATE(depth_, salt_, size_, used_, dead_bytes_, slots_, arena_);
+  SNOWFLK_STATE(salt_, slot_hash_, size_, used_, dead_bytes_, slots_, arena_);
 };
 
 }  // namespace snowflk::bitcask

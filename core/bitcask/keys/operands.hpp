@@ -1,9 +1,10 @@
 // The values that one command needs and that had to be read from files.
 //
 // The machine says which values are missing. The node reads and checks them and puts them here;
-// then the command can run. The memory is reused, never freed.
+// then the command can run.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -30,19 +31,15 @@ class Operands {
 
  private:
   struct Held {
-    u64 location = 0;  // packed
     u64 from = 0;
     u64 size = 0;
-    SNOWFLK_STATE(location, from, size);
+    SNOWFLK_STATE(from, size);
   };
-  [[nodiscard]] std::size_t slot_of(u64 location) const;
-  void grow();
 
-  std::vector<Held> held_;
+  std::map<u64, Held> held_;  // by packed location; a tree, because clients choose the locations
   std::vector<std::byte> bytes_;
-  std::vector<u32> table_;  // open addressing; a place in held_ plus 1; 0: empty
   std::vector<RecordLocation> damaged_;
-  SNOWFLK_STATE(held_, bytes_, table_, damaged_);
+  SNOWFLK_STATE(held_, bytes_, damaged_);
 };
 
 }  // namespace snowflk::bitcask

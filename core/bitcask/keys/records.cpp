@@ -86,7 +86,11 @@ bool Records::count_dead(std::optional<u64> slot) {
 }
 
 void Records::put(Bytes key, Bytes value, RecordLocation location) {
-  put_unread(key, location);
+  // Overlap the cache misses of the three tables.
+  cache_.prefetch_slot(location.pack());
+  const u64 hash = prefetch_slots(key);
+  prefetch_entries(hash);
+  put_slot(hash, key, location.pack());
   cache_.put(location, value);
 }
 
@@ -156,7 +160,7 @@ u64 Records::reap(std::size_t table) {
 }
 
 // Each key passes three stages: its slots are prefetched, then its entries, and then it is put.
-void BulkPuts::put(u32 offset, u32 length, Bytes key) {
+[[gnu::flatten]] void BulkPuts::put(u32 offset, u32 length, Bytes key) {
   if (taken_ - done_ == kUnderWayMax) put_oldest();
   row(taken_++) = {.key = key,
                    .hash = records_.prefetch_slots(key),

@@ -46,15 +46,16 @@ class Records {
     u64 cache_bytes = 64ULL << 20;  // for values; 0: every value is read from its file
     u64 salt = 0;                   // keys the hash of the keydir; changes no answer and no digest
     u64 table_keys_max = kShippedBounds.table_keys_max;
+    u64 secret = 0;  // keys the SlotHash of every table
   };
   explicit Records(const Options& options)
-      : keydir_(options.salt, options.table_keys_max),
-        cache_(options.cache_bytes),
-        changes_(options.salt, options.table_keys_max),
-        frozen_(options.salt, options.table_keys_max),
-        deadlines_(options.salt, options.table_keys_max),
-        changed_deadlines_(options.salt, options.table_keys_max),
-        frozen_deadlines_(options.salt, options.table_keys_max) {}
+      : keydir_(options.salt, options.table_keys_max, options.secret),
+        cache_(options.cache_bytes, options.secret),
+        changes_(options.salt, options.table_keys_max, options.secret),
+        frozen_(options.salt, options.table_keys_max, options.secret),
+        deadlines_(options.salt, options.table_keys_max, options.secret),
+        changed_deadlines_(options.salt, options.table_keys_max, options.secret),
+        frozen_deadlines_(options.salt, options.table_keys_max, options.secret) {}
 
   /// An expired key is absent, here and in size() and for_each().
   [[nodiscard]] Found find(Bytes key) const;

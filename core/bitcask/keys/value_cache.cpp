@@ -70,12 +70,6 @@ void ValueCache::evict_oldest() {
 
 // ---- The table -----------------------------------------------------------------------------
 
-namespace {
-
-u32 hash_of(u64 location) { return static_cast<u32>(mix64(location)); }
-
-}  // namespace
-
 /// The slot that holds `location`, or the empty slot where it belongs.
 u64 ValueCache::slot_of(u64 location) const {
   SNOWFLK_ASSERT(count_ < table_.size());
@@ -108,11 +102,20 @@ void ValueCache::prefetch(std::span<const u64> locations) const {
 }
 
 void ValueCache::insert(u64 location, u64 place) {
-  if (4 * (count_ + 1) > 3 * table_.size()) grow_table();
+  if (4 * (count_ + 1) > 3 * table_.size()) rebuild_table(std::max<u64>(16, 2 * table_.size()));
   const u64 slot = slot_of(location);
   SNOWFLK_ASSERT(table_[slot].place == 0);
   table_[slot] = Slot{.place = static_cast<u32>(place / 8 + 1), .hash = hash_of(location)};
   count_ += 1;
+  if (((slot - table_[slot].hash) & (table_.size() - 1)) > kProbesMax && !is_hardened()) harden();
+}
+
+void ValueCache::harden() {
+  slot_hash_.harden();
+  for (Slot& slot : table_) {
+    if (slot.place != 0) slot.hash = hash_of(word_at(u64{slot.place - 1} * 8));
+  }
+  rebuild_table(table_.size());
 }
 
 /// Removes `location`, and moves later entries of the same probe sequence back into the gap.
@@ -131,10 +134,10 @@ void ValueCache::forget(u64 location) {
   count_ -= 1;
 }
 
-void ValueCache::grow_table() {
+void ValueCache::rebuild_table(u64 slots) {
   std::vector<Slot> old;
   old.swap(table_);
-  table_.assign(std::max<u64>(16, 2 * old.size()), Slot{});
+  table_.assign(slots, Slot{});
   const u64 mask = table_.size() - 1;
   for (const Slot& slot : old) {
     if (slot.place == 0) continue;

@@ -10,6 +10,7 @@
 #include "core/base/state.hpp"
 #include "core/base/types.hpp"
 #include "core/bitcask/format/record.hpp"
+#include "core/bitcask/keys/slot_hash.hpp"
 
 namespace snowflk::bitcask {
 
@@ -17,7 +18,7 @@ namespace snowflk::bitcask {
 /// seldom larger.
 class ValueCache {
  public:
-  explicit ValueCache(u64 bytes_max) : bytes_max_(bytes_max) {}
+  explicit ValueCache(u64 bytes_max, u64 secret = 0) : slot_hash_(secret), bytes_max_(bytes_max) {}
 
   /// Borrowed until the next put().
   [[nodiscard]] std::optional<Bytes> find(RecordLocation location) const;
@@ -30,6 +31,7 @@ class ValueCache {
 
   [[nodiscard]] u64 size() const { return count_; }
   [[nodiscard]] u64 bytes_max() const { return bytes_max_; }
+  [[nodiscard]] bool is_hardened() const { return slot_hash_.is_hardened(); }
 
  private:
   // An entry in the ring: location u64, size u64, the value, padded to 8. A slot of the table holds
@@ -45,13 +47,18 @@ class ValueCache {
 
   [[nodiscard]] u64 word_at(u64 place) const;
   void set_word(u64 place, u64 word);
+  [[nodiscard]] u32 hash_of(u64 location) const {
+    return static_cast<u32>(slot_hash_.of(location));
+  }
   [[nodiscard]] u64 slot_of(u64 location) const;
   void insert(u64 location, u64 place);
   void forget(u64 location);
   void make_room(u64 need);
   void evict_oldest();
-  void grow_table();
+  void harden();
+  void rebuild_table(u64 slots);
 
+  SlotHash slot_hash_;  // Clients choose locations through the sizes of their values.
   u64 bytes_max_ = 0;
   u64 count_ = 0;
   u64 tail_ = 0;          // the oldest entry
@@ -60,7 +67,7 @@ class ValueCache {
   bool wrapped_ = false;  // the entries are [tail_, end_) and [0, head_)
   std::vector<std::byte> bytes_;
   std::vector<Slot> table_;  // open addressing, at most three quarters full
-  SNOWFLK_STATE(bytes_max_, count_, tail_, head_, end_, wrapped_, bytes_, table_);
+  SNOWFLK_STATE(slot_hash_, bytes_max_, count_, tail_, head_, end_, wrapped_, bytes_, table_);
 };
 
 }  // namespace snowflk::bitcask

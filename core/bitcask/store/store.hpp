@@ -171,6 +171,7 @@ class Store {
   /// How many segments the log takes, besides the one that is written.
   [[nodiscard]] std::size_t sealed_segments() const { return starts_.size() - 1; }
   [[nodiscard]] const NodeBounds& bounds() const { return options_.bounds; }
+  [[nodiscard]] u64 entropy() const { return options_.entropy; }
   /// The usual size of a new segment.
   [[nodiscard]] u64 segment_bytes() const { return std::min(options_.segment_bytes, sizes_.most); }
   /// So many bytes of a snapshot or a merge are handled at once: 256 KiB with segments of 64 MiB.

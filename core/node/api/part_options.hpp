@@ -1,6 +1,7 @@
 // What a node tells its Raft and its store of its own options.
 #pragma once
 
+#include "core/base/siphash.hpp"
 #include "core/bitcask/format/store_options.hpp"
 #include "core/bitcask/keys/records.hpp"
 #include "core/node/api/options.hpp"
@@ -45,10 +46,18 @@ inline bitcask::StoreOptions store_options(const Options& options, u64 entropy, 
       .directory = options.records_log_end ? std::optional{directory} : std::nullopt};
 }
 
-inline bitcask::Records::Options records_options(const Options& options) {
+/// Entropy for a directory id. Clients can read the id, so it must not reveal the secret of the
+/// hash tables. Nodes that model earlier releases keep their ids, which journals and saved runs
+/// contain.
+inline u64 public_entropy(const Options& options, u64 entropy) {
+  return options.records_log_end ? siphash13({}, entropy, 2) : entropy;
+}
+
+inline bitcask::Records::Options records_options(const Options& options, u64 entropy) {
   return {.cache_bytes = options.value_cache_bytes / 2,
           .salt = options.cluster.value,
-          .table_keys_max = options.bounds.table_keys_max};
+          .table_keys_max = options.bounds.table_keys_max,
+          .secret = entropy};
 }
 
 }  // namespace snowflk::node

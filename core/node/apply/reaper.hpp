@@ -11,7 +11,8 @@ class Reaper {
  public:
   void go_on(Instant now, bitcask::Records& records, const NodeBounds& bounds) {
     if (now < deadline(records)) return;
-    table_ = (table_ + 1) % records.deadlines().keys().tables();
+    const bitcask::Keydir& keys = records.deadlines().keys();
+    table_ = keys.next_table(table_) % keys.tables_end();
     reaped_ += records.reap(table_);
     next_at_ = now + milliseconds(static_cast<i64>(bounds.reap_pause_ms));
   }

@@ -18,7 +18,7 @@ void Auditor::go_on(const Context& context, Membership& membership) {
   };
   const LogIndex last = context.raft->log().last_index();
   if (const auto question = comparison_.lead(context.now, leads ? context.term() : Term{}, last,
-                                             context.records().size())) {
+                                             context.records().keydir())) {
     for (const NodeId peer : context.members.ids()) {
       if (!takes_part(peer)) continue;
       comparison_.asks(peer);

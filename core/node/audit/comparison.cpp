@@ -88,7 +88,7 @@ Duration Comparison::pause(i64 timeouts) const {
 // ---- The leader --------------------------------------------------------------------------------
 
 std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex last_index,
-                                              u64 keys) {
+                                              const bitcask::Keydir& keys) {
   if (term != term_) {
     term_ = term;
     round_ = {};
@@ -97,7 +97,12 @@ std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex l
   }
   if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
   round_ = last_index;
-  slice_ = Slice::around(is_disputed() ? dispute_.position() : cursor_, keys, slice_keys_).code;
+  Slice slice = Slice::around(is_disputed() ? dispute_.position() : cursor_, keys, slice_keys_);
+  // A routine round skips what would stall all members. A sweep must cover every key.
+  while (!is_disputed() && suspects_ == 0 && slice.is_oversized(keys)) {
+    slice = Slice::around(static_cast<u32>(slice.end()), keys, slice_keys_);
+  }
+  slice_ = slice.code;
   // The entry may not be committed before a follower has got a snapshot, which a dispute holds up.
   due_at_ = now + pause(kRoundLength);
   awaited_ = 0;

@@ -62,7 +62,8 @@ class Comparison {
 
   /// To be called in each step. `term`: in which this node leads; 0: it does not. Returns the
   /// question of a round that begins; the caller then names whom it asks, this node too.
-  std::optional<wire::Compare> lead(Instant now, Term term, LogIndex last_index, u64 keys);
+  std::optional<wire::Compare> lead(Instant now, Term term, LogIndex last_index,
+                                    const bitcask::Keydir& keys);
   void asks(NodeId member) { awaited_ |= bit_of(member); }
   void on_reply(Instant now, NodeId from, const wire::CompareReply& reply);
   /// The table of a round that has ended. Borrowed until the next call.

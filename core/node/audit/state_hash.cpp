@@ -9,7 +9,10 @@
 namespace snowflk::node {
 namespace {
 
-constexpr unsigned kPositionBits = 32;
+constexpr unsigned kPositionBits = bitcask::kCoarseBits;
+constexpr u64 kSliceKeyBytesMax = 32U << 20;
+constexpr u64 kSliceKeysMax = 65536;
+constexpr u64 kCrowdedSlice = 8;  // times the wanted number of keys
 
 }  // namespace
 
@@ -18,6 +21,23 @@ Slice Slice::around(u64 position, u64 keys, u64 wanted) {
   unsigned bits = 0;
   while (keys >> bits > wanted) bits += 1;
   return {position << kPositionBits | bits};
+}
+
+Slice Slice::around(u64 position, const bitcask::Keydir& keys, u64 wanted) {
+  Slice slice = around(position, keys.size(), wanted);
+  while (slice.bits() < kPositionBits &&
+         keys.is_crowded(slice.range(), kCrowdedSlice * wanted, kSliceKeyBytesMax)) {
+    slice.code += 1;
+  }
+  return slice;
+}
+
+bool Slice::is_oversized(const bitcask::Keydir& keys) const {
+  return keys.is_crowded(range(), kSliceKeysMax, kSliceKeyBytesMax);
+}
+
+bitcask::KeyRange Slice::range() const {
+  return bitcask::KeyRange::around(begin() << bitcask::kFineBits, bits());
 }
 
 Slice Slice::with_middle(u32 middle) {
@@ -60,8 +80,7 @@ void StateHash::begin(const machine::Replica& replica, Slice slice, const bitcas
   failed_ = false;
   unread_.clear();
   reader_ = {};
-  const u64 prefix = slice.begin() >> (kPositionBits - slice.bits());
-  records.keydir().for_each_with_prefix(slice.bits(), prefix, [&](Bytes key, u64) {
+  records.keydir().for_each_in_range(slice.range(), [&](Bytes key, u64) {
     const bitcask::Found found = records.find(key);
     if (found.where == bitcask::Found::Where::absent) return;  // Others may have reaped it.
     const WallTime deadline = records.deadlines().of(key);

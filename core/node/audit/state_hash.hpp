@@ -23,11 +23,16 @@ struct Slice {
 
   /// The slice around `position` that has about `wanted` of so many keys.
   static Slice around(u64 position, u64 keys, u64 wanted = kShippedBounds.slice_keys);
+  /// The same, but narrower if chosen keys crowd that slice.
+  static Slice around(u64 position, const bitcask::Keydir& keys, u64 wanted);
   /// The inverse of middle().
   static Slice with_middle(u32 middle);
   [[nodiscard]] unsigned bits() const;
   [[nodiscard]] u64 begin() const;
   [[nodiscard]] u64 end() const;
+  [[nodiscard]] bitcask::KeyRange range() const;
+  /// Whether hashing it would stall a node. Only colliding keys make a slice of around() so large.
+  [[nodiscard]] bool is_oversized(const bitcask::Keydir& keys) const;
   /// This position tells where the slice is, and how large. It is never 0.
   [[nodiscard]] u32 middle() const;
   [[nodiscard]] bool has(u64 position) const { return begin() <= position && position < end(); }

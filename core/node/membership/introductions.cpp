@@ -1,4 +1,5 @@
 // The members tell each other which directories they know.
+#include "core/node/api/part_options.hpp"
 #include "core/node/membership/membership.hpp"
 
 #include <algorithm>
@@ -17,7 +18,7 @@ Membership::Membership(const Options& options)
 void Membership::open(const Options& options, const Booted& input) {
   if (!knows_ids(options)) return directories_.know_none();
   ids_writer_.open(input.files, input.ids);
-  directories_.open(bitcask::decode_ids(input.ids), input.entropy);
+  directories_.open(bitcask::decode_ids(input.ids), public_entropy(options, input.entropy));
   if (options.trusts_state) directories_.set_doubt(0);
 }
 

@@ -40,8 +40,8 @@ void BlockRepair::give_up() {
 void BlockRepair::find_key(const bitcask::Keydir& keys) {
   SNOWFLK_ASSERT(step_ == Step::finding_key);
   SNOWFLK_ASSERT(place_.has_value());
-  if (table_ == keys.tables()) return give_up();
-  keys.for_each_in(table_++, [&](Bytes key, u64 slot) {
+  if (table_ == keys.tables_end()) return give_up();
+  table_ = keys.for_each_in(table_, [&](Bytes key, u64 slot) {
     if (!bitcask::Records::is_placed(slot)) return;
     if (!bitcask::RecordLocation::unpack(slot).begins_with(*place_)) return;
     key_.assign(key.begin(), key.end());

@@ -50,6 +50,10 @@ std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, T
   if (part.number != next_part_) return {};
   if (part.done || part.piece) return take_state(part, options, store);
   next_part_ += 1;
+  for (bitcask::Keydir* rows : {&keys_, &deadlines_}) {
+    if (rows->size() == 0)
+      *rows = bitcask::Keydir{0, kShippedBounds.table_keys_max, store.entropy()};
+  }
   part_.assign(part.data.begin(), part.data.end());
   taken_ = 0;
   return {};
@@ -66,7 +70,7 @@ std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part
   if (pieces_.add(part)) {
     next_part_ += 1;
     if (!part.done) return {};
-    refusal = why_refused(pieces_.bytes(), received_.index, options);
+    refusal = why_refused(pieces_.bytes(), received_.index, options, store.entropy());
     if (!refusal) step_ = Step::finishing;
   }
   if (step_ == Step::finishing) {

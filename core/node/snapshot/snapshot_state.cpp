@@ -80,10 +80,13 @@ machine::Loaded load_machine(const SnapshotState& state, u16 first_version,
   return is_whole ? machine.load(state.machine) : machine.load_by_place(state.machine);
 }
 
-std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options) {
+std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options,
+                                       u64 secret) {
   const auto state = trace::decode<SnapshotState>(encoded);
   if (!state || state->index != index) return std::nullopt;
-  const machine::Loaded loaded = load_machine(*state, options.first_version, *options.type->make());
+  const auto made = options.type->make();
+  made->set_secret(secret);
+  const machine::Loaded loaded = load_machine(*state, options.first_version, *made);
   return loaded ? std::nullopt : std::optional{loaded.error()};
 }
 

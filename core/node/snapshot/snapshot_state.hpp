@@ -70,7 +70,8 @@ machine::Loaded load_machine(const SnapshotState& state, u16 first_version,
                              machine::Machine& machine);
 /// Why the machine of this program would refuse the encoded state of the snapshot up to `index`.
 /// Damage is no reason: a start finds that.
-std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options);
+std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options,
+                                       u64 secret);
 
 /// The terms of the entries up to `upto`. REQUIRES: upto <= log.last_index().
 std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto);

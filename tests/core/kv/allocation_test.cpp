@@ -16,7 +16,9 @@ namespace {
 /// Takes a request through all parts of the core that handle it. All buffers are reused.
 class Path {
  public:
-  Path() : replica_(key_value_type(), {.cache_bytes = 4096, .salt = 0}) {}
+  Path() : replica_(key_value_type(), {.cache_bytes = 4096, .salt = 0}) {
+    replica_.machine().begin_version(wire::kFrameMinor);
+  }
 
   void request(std::string_view text) {
     const Bytes unread = as_bytes(text);
@@ -89,6 +91,7 @@ void work(Path& path, int rounds) {
 
 TEST_CASE("a warm command allocates nothing, from socket to answer") {
   Path path;
+  if (GENERATE(false, true)) path.request("SNOWFLK.WATCH key\r\n");
   work(path, 2000);  // The cache has wrapped around, and every buffer has grown.
   const u64 before = testing::allocations();
   work(path, 2000);

@@ -2,7 +2,9 @@
 #include <set>
 
 #include "core/kv/float_sum.hpp"
+#include "sim/clients/colliding_keys.hpp"
 #include "tests/core/kv/replica.hpp"
+#include "tests/support/chosen_keys.hpp"
 
 namespace snowflk::kv::keyspace_test {
 namespace {
@@ -245,6 +247,55 @@ TEST_CASE("a scan has each lasting key once, while the store grows and shrinks")
   CHECK(round > 8);
   CHECK(seen.size() == 100);
   CHECK(std::set(seen.begin(), seen.end()).size() == 100);
+}
+
+struct WholeScan {
+  std::multiset<std::string> keys;
+  std::size_t largest_reply = 0;  // in keys
+  u64 largest_cursor = 0;
+};
+
+/// Scans `keys`, alternating between two replicas that got them in opposite orders.
+WholeScan scan_all(const std::multiset<std::string>& keys, const std::string& options) {
+  std::array<Store, 2> stores{Store{}, Store{}};
+  for (const std::string& key : keys) stores[0]("SET " + key + " 1");
+  for (auto key = keys.rbegin(); key != keys.rend(); ++key) stores[1]("SET " + *key + " 1");
+  WholeScan scan;
+  u64 cursor = 0;
+  for (std::size_t call = 0; call == 0 || cursor != 0; ++call) {
+    const std::string reply = stores[call % 2]("SCAN " + std::to_string(cursor) + " " + options);
+    const auto words = split(reply, ' ');
+    REQUIRE(words[0] != "ERR");
+    cursor = std::stoull(reply);
+    for (const std::string_view key : std::span{words}.subspan(1)) scan.keys.emplace(key);
+    scan.largest_reply = std::max(scan.largest_reply, words.size() - 1);
+    scan.largest_cursor = std::max(scan.largest_cursor, cursor);
+  }
+  return scan;
+}
+
+TEST_CASE("a scan of keys with nearly equal hashes respects COUNT") {
+  std::multiset<std::string> keys;
+  for (u64 i = 0; i < 1000; ++i) keys.insert(testing::key_with_hash((i + 123'456) << 32));
+  std::erase_if(keys, [](const std::string& key) { return key.contains(' '); });
+  const WholeScan scan = scan_all(keys, "COUNT 10");
+  CHECK((scan.keys == keys));
+  CHECK(scan.largest_reply <= 36);
+}
+
+TEST_CASE("a scan pages through colliding keys only if one reply cannot hold them") {
+  const std::size_t padding = GENERATE(0U, 60'000U);
+  std::multiset<std::string> keys{"a", "b", "c"};
+  for (u64 i = 0; i < 130; ++i) keys.insert(sim::colliding_key(i, 130) + std::string(padding, 'k'));
+  const WholeScan scan = scan_all(keys, "COUNT 10");
+  CHECK((scan.keys == keys));
+  CHECK(scan.largest_cursor >> 52 == (padding == 0 ? 0 : 1));  // Release 0.3 accepts only 0.
+}
+
+TEST_CASE("colliding keys do not make a pattern too slow for a small COUNT") {
+  std::multiset<std::string> keys;
+  for (u64 i = 0; i < 100; ++i) keys.insert(sim::colliding_key(i, 100) + std::string(1000, 'k'));
+  CHECK(scan_all(keys, "COUNT 1 MATCH *" + std::string(300, 'k') + "x").keys.empty());
 }
 
 TEST_CASE("long keys and slow patterns bound a listing") {

@@ -27,7 +27,7 @@ struct OwnerRig {
   Phase phase = Phase::running;
   testing::StoreRig disk;
   std::optional<raft::Raft> raft;
-  machine::Replica replica{*options.type, records_options(options)};
+  machine::Replica replica{*options.type, records_options(options, 0)};
   Outbox outbox{options};
   Effects effects;
   Membership membership{options};

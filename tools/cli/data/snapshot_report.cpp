@@ -8,6 +8,7 @@
 #include "core/bitcask/keys/keydir.hpp"
 #include "core/bitcask/keys/records.hpp"
 #include "core/trace/text.hpp"
+#include "real/os/clock.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -130,7 +131,7 @@ class SnapshotJudge {
 
   DataDirectory& directory_;
   RecordsWanted wanted_;
-  bitcask::Keydir keys_;
+  bitcask::Keydir keys_{0, kShippedBounds.table_keys_max, real::entropy()};
   std::map<u64, std::vector<Live>> live_;  // by the number of their file
   SnapshotReport report_;
 };

@@ -5,6 +5,7 @@
 #include "core/node/membership/member_directories.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
+#include "tests/support/chosen_keys.hpp"
 
 namespace snowflk::test {
 namespace {
@@ -246,6 +247,33 @@ TEST_CASE("a sweep passes each position once, wherever it begins and as slices s
   }
   CHECK(rounds == 1 + 6);
   CHECK(sweep.position() == 0xC000'0000);
+}
+
+TEST_CASE("chosen keys do not enlarge the slice of a routine comparison") {
+  const auto keys_of_first_round = [](const bitcask::Keydir& keys, u32 doubt) {
+    node::Options options;
+    options.self = NodeId{1};
+    options.voters = {NodeId{1}, NodeId{2}, NodeId{3}};
+    node::Comparison comparison{options};
+    comparison.resume(doubt);
+    comparison.lead(Instant{0}, Term{1}, LogIndex{1}, keys);
+    const auto question = comparison.lead(Instant{0} + kRound, Term{1}, LogIndex{1}, keys);
+    REQUIRE(question.has_value());
+    u64 count = 0;
+    keys.for_each_in_range(node::Slice{question->slice}.range(), [&](Bytes, u64) { ++count; });
+    return count;
+  };
+  bitcask::Keydir keys;
+  SECTION("a slice with nearly equal hashes is narrowed") {
+    for (u64 i = 0; i < 40'000; ++i) keys.put(as_bytes(testing::key_with_hash(i << 32)), i);
+    CHECK(keys_of_first_round(keys, 0) > 0);
+    CHECK(keys_of_first_round(keys, 0) < 3 * kShippedBounds.table_keys_max);
+  }
+  SECTION("an oversized position is skipped, except after a divergence") {
+    for (u64 i = 0; i < 75'000; ++i) keys.put(as_bytes(testing::key_with_hash(i)), i);
+    CHECK(keys_of_first_round(keys, 0) == 0);
+    CHECK(keys_of_first_round(keys, 1) == 75'000);
+  }
 }
 
 TEST_CASE("replies that differed before minor 5 are no difference of states") {

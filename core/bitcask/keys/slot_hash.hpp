@@ -1,0 +1,47 @@
+// Chooses the slot of an entry in a hash table that clients can fill.
+//
+// It is keyed by a secret of the node, so no reply, file or iteration order may depend on it. A
+// table starts with a fast mixer, and switches to SipHash-1-3 if it sees signs of hash flooding.
+#pragma once
+
+#include <array>
+
+#include "core/base/hash.hpp"
+#include "core/base/siphash.hpp"
+#include "core/base/state.hpp"
+#include "core/bitcask/io/layout.hpp"
+
+namespace snowflk::bitcask {
+
+/// With linear probing at a load of 3/4, random entries practically never need more probes.
+inline constexpr u64 kProbesMax = 512;
+
+/// A copyable value.
+class SlotHash {
+ public:
+  explicit SlotHash(u64 secret) : secret_(secret), mask_(siphash13({}, secret, 1)) {}
+
+  [[nodiscard]] u64 of(u64 word) const {
+    if (!is_hardened_) return mix64(word ^ mask_);
+    std::array<std::byte, sizeof word> bytes{};
+    store_le(bytes.data(), word);
+    return siphash13(bytes, secret_, 0);
+  }
+  /// `hash` is a hash64() of `key`. Keys for which it is equal collide until harden().
+  [[nodiscard]] u64 of(u64 hash, Bytes key) const {
+    return is_hardened_ ? siphash13(key, secret_, 0) : of(hash);
+  }
+
+  /// Switches to SipHash. The caller must rehash its entries.
+  void harden() { is_hardened_ = true; }
+  [[nodiscard]] bool is_hardened() const { return is_hardened_; }
+  [[nodiscard]] u64 secret() const { return secret_; }
+
+ private:
+  u64 secret_ = 0;
+  u64 mask_ = 0;  // Whoever breaks the mixer learns only this, and not the key of SipHash.
+  bool is_hardened_ = false;
+  SNOWFLK_STATE(secret_, mask_, is_hardened_);
+};
+
+}  // namespace snowflk::bitcask

@@ -1,0 +1,75 @@
+#include "core/kv/changed_keys.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "core/bitcask/keys/prefetch.hpp"
+
+namespace snowflk::kv {
+namespace {
+
+/// The mean length is below 1, so a longer chain is a sign of hash flooding.
+constexpr u32 kChainLengthMax = 16;
+constexpr u32 kPrefetchDistance = 8;  // in entries
+
+}  // namespace
+
+u64 ChangedKeys::mark_of(u64 hash) const {
+  if (size_ == 0) return 0;
+  for (u32 at = chains_[chain_of(hash)]; at >= oldest_; at = entries_[at].older) {
+    if (entries_[at].row.hash == hash) return entries_[at].row.mark;
+  }
+  return 0;
+}
+
+void ChangedKeys::prefetch(u64 hash) const {
+  if (size_ != 0) bitcask::prefetch_line(&chains_[chain_of(hash)]);
+}
+
+void ChangedKeys::put(const Row& row) {
+  if (end_ >= entries_.size()) compact();
+  for (const u32 at : {oldest_, end_}) {
+    bitcask::prefetch_line(&entries_[(at + kPrefetchDistance) & (entries_.size() - 1)]);
+  }
+  u32& newest = chains_[chain_of(row.hash)];
+  u32 length = 0;
+  for (u32* link = &newest; *link >= oldest_; link = &entries_[*link].older, ++length) {
+    Entry& entry = entries_[*link];
+    if (entry.row.hash != row.hash) continue;
+    entry.is_superseded = true;
+    *link = entry.older;
+    size_ -= 1;
+    break;
+  }
+  entries_[end_] = {.row = row, .older = newest};
+  newest = end_++;
+  size_ += 1;
+  if (length > kChainLengthMax && !is_hardened()) {
+    slot_hash_.harden();
+    compact();
+  }
+}
+
+ChangedKeys::Row ChangedKeys::take_oldest() {
+  SNOWFLK_ASSERT(size_ > 0);
+  while (entries_[oldest_].is_superseded) oldest_ += 1;
+  size_ -= 1;
+  return entries_[oldest_++].row;
+}
+
+/// Moves the live entries to the front, and leaves space for three times as many.
+void ChangedKeys::compact() {
+  entries_.resize(std::max(entries_.size(), std::bit_ceil(4 * std::max<std::size_t>(size_, 2))));
+  chains_.assign(entries_.size(), 0);
+  u32 end = 1;
+  for_each([&](Row row) {
+    entries_[end] = {.row = row, .older = std::exchange(chains_[chain_of(row.hash)], end)};
+    end += 1;
+  });
+  oldest_ = 1;
+  end_ = end;
+}
+
+}  // namespace snowflk::kv
