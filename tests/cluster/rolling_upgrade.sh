@@ -2,7 +2,8 @@
 # Upgrades three voters and a learner from one version to another while clients write and nodes
 # merge: node by node, with one step back before the last node. Whatever was acknowledged must still
 # be there with its deadline, a session must count each call once, and each voter must give files
-# back in each mix of versions.
+# back in each mix of versions. In each mix, the nodes must also agree on SCAN cursors and on their
+# states, which include keys with equal hashes.
 #
 # usage: rolling_upgrade.sh OLD NEW
 #   OLD   the earlier version's snowflk
@@ -10,6 +11,7 @@
 #
 # Exit: 0 it works, 1 it does not.
 set -u
+export LC_ALL=C  # Some keys are not UTF-8.
 [ $# = 2 ] || { echo "usage: rolling_upgrade.sh OLD NEW" >&2; exit 1; }
 old=$(readlink -f "$1")
 new=$(readlink -f "$2")
@@ -68,6 +70,40 @@ all_merge() {
   done
 }
 
+# Prints keys with one hash (sim/clients/colliding_keys.hpp). They are just enough to split a table:
+# each further key would double the directory of release 0.3.
+colliding_keys() {
+  local number bit key parts=(kkkkkkkkkkkckkkk $'kkkkkkk\xebkkkskkkk')
+  for ((number = 0; number < 3073; number++)); do
+    key=
+    for bit in {0..11}; do key+=${parts[number >> bit & 1]}; done
+    echo "$key"
+  done
+}
+
+# Sends each cursor to the next node.
+scan_is_complete() {
+  local cursor=0 calls=0
+  : >"$work/scanned"
+  while [ "$calls" = 0 ] || [ "$cursor" != 0 ]; do
+    calls=$((calls + 1))
+    ask $((calls % 4 + 1)) SCAN "$cursor" MATCH 'k*' COUNT 200 >"$work/page"
+    { read -r cursor && sed '/^$/d'; } <"$work/page" >>"$work/scanned"
+    [[ $cursor =~ ^[0-9]+$ ]] || fail "SCAN answers: $cursor"
+  done
+  sort "$work/scanned" | cmp - "$work/keys" || fail "SCAN does not list each key once"
+}
+
+states_agree() {
+  local node before
+  before=$(field raft_commit_index 1)
+  for node in 1 2 3 4; do
+    wait_for 60 exceeds "$before" raft_compared_index "$node" ||
+      fail "no comparison confirms the state of node $node"
+  done
+  ! grep -E 'states? .*differ' "$work"/*.log || fail "the states of the nodes have differed"
+}
+
 change() {  # change NODE SNOWFLK: stop it, and start this version
   kill "${nodes[$1]}"
   wait "${nodes[$1]}" || fail "node $1 did not stop cleanly"
@@ -75,6 +111,8 @@ change() {  # change NODE SNOWFLK: stop it, and start this version
   wait_for 20 says PONG "$1" PING || fail "node $1 does not come up"
   wait_for 20 says raft_peers_up:3 "$1" INFO raft || fail "node $1 does not find the others"
   all_merge
+  scan_is_complete
+  states_agree
   echo "node $1 runs $("$2" version): $(sort -u "$work"/written.* | wc -l) writes acknowledged"
 }
 
@@ -135,6 +173,9 @@ count_fast() {
 echo "old and new" >"$work/running"
 for i in 1 2 3; do start "$i" "$old"; done
 wait_for 20 says OK 1 SET first 1 || fail "the old cluster does not begin"
+{ colliding_keys && seq -f 'key%g' 500; } | sort >"$work/keys"
+[ "$(echo "MSET $(sed 's/$/ 1/' "$work/keys" | paste -sd ' ')" | ask 1)" = OK ] ||
+  fail "the old cluster does not store the colliding keys"
 start 4 "$old"
 wait_for 20 "$old" member add 4 --learner --at "127.0.0.1:$(port 1)" || fail "no learner is added"
 count_once &
