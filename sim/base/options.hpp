@@ -191,6 +191,7 @@ struct WorkloadOptions {
   u32 exec_ro_ppm = 0;       // since version 13
   u32 edge_ppm = 0;
   u32 favourites = 0;
+  u32 colliding_keys = 0;  // since version 14
   static constexpr auto fields() {
     return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
@@ -226,7 +227,9 @@ struct WorkloadOptions {
               "Clients then also read in sessions, and close them"},
         Field{"favourites", &WorkloadOptions::favourites,
               "A number that picks four commands, which make up half of `any` and `keyspace`; 0: "
-              "none"});
+              "none"},
+        Field{"colliding_keys", &WorkloadOptions::colliding_keys,
+              "How many of the keys, at most, are chosen to have the same hash"});
   }
 };
 

@@ -5,6 +5,7 @@
 
 #include "core/kv/service.hpp"
 #include "sim/base/user/user_hook.hpp"
+#include "sim/clients/colliding_keys.hpp"
 #include "sim/clients/random_call.hpp"
 #include "sim/swarm/octaves.hpp"
 #include "snowflk/any_machine.hpp"
@@ -86,6 +87,10 @@ Workload::Workload(const WorkloadOptions& options, const AnyType* type, Commands
       counter_keys_(options.keys / 4) {
   for (std::size_t i = 0; i < string_keys_; ++i) keys_.push_back("k" + std::to_string(i));
   for (std::size_t i = 0; i < counter_keys_; ++i) keys_.push_back("n" + std::to_string(i));
+  // The collisions are specific to our hash, so a user's system keeps printable keys.
+  const u32 colliding =
+      commands == Commands::all ? std::min(options.colliding_keys, options.keys) : 0;
+  for (u32 i = 0; i < colliding; ++i) keys_[i] = colliding_key(i, colliding);
   if (options.any_ppm != 0) std::ranges::copy(odd_keys(), std::back_inserter(keys_));
   last_values_.resize(keys_.size());
 }

@@ -391,6 +391,8 @@ bool reply_fits(std::string_view expected, std::string_view recorded) {
   }
 }
 
-u64 watch_slot_of(std::string_view key) { return hash64(as_bytes(key), 0) % 16384; }
+u64 watch_hash_of(std::string_view key) { return hash64(as_bytes(key), 0); }
+
+u64 watch_slot_of(std::string_view key) { return watch_hash_of(key) % 16384; }
 
 }  // namespace snowflk::sim

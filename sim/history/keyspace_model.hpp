@@ -25,6 +25,8 @@ void run_on_keyspace(const Command& command, ModelKeyspace& keys, std::string& o
 /// Whether `recorded` is the reply `expected`, with any number from 0 on for each question mark.
 bool reply_fits(std::string_view expected, std::string_view recorded);
 
+/// WATCH does not distinguish keys for which this is equal.
+u64 watch_hash_of(std::string_view key);
 /// The slot of `key` in the table of WATCH, as docs/build-on/FORMAT.md has it.
 u64 watch_slot_of(std::string_view key);
 

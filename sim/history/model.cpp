@@ -259,7 +259,7 @@ bool Model::has_changed(std::string_view key, u64 index) const {
   const auto is_later = [&](const auto& write) { return write.second > index; };
   const auto slot = slots_->find(watch_slot_of(key));
   if (slot == slots_->end() || !is_later(*slot)) return false;
-  const auto own = written_in_.find(key);
+  const auto own = written_in_.find(watch_hash_of(key));
   if (index < inexact_until_ || (own != written_in_.end() && is_later(*own))) return true;
   return static_cast<u64>(std::ranges::count_if(written_in_, is_later)) > exact_keys_;
 }
@@ -291,7 +291,7 @@ void Model::drop(const std::string& key) {
 void Model::touch(std::string_view key) {
   if (!slots_ || !index_) return;
   (*slots_)[watch_slot_of(key)] = *index_;
-  written_in_.insert_or_assign(std::string{key}, *index_);
+  written_in_.insert_or_assign(watch_hash_of(key), *index_);
   if (exact_keys_ == 0) inexact_until_ = *index_;
 }
 

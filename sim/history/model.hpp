@@ -340,7 +340,7 @@ class Model final : public ModelKeyspace {
   Map map_;
   std::map<std::string, i64, std::less<>> deadlines_;
   std::optional<std::map<u64, u64>> slots_;  // from the first WATCH of the log on
-  std::map<std::string, u64, std::less<>> written_in_;
+  std::map<u64, u64> written_in_;            // by watch_hash_of()
   u64 exact_keys_ = 0;
   u64 inexact_until_ = 0;  // the last write before tell_apart()
   std::optional<i64> time_;

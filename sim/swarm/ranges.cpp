@@ -107,6 +107,7 @@ constexpr std::string_view kTied[] = {"garbage_ppm",
                                       "tick_ns",
                                       "power_trials_ppm",
                                       "connection_trial",
+                                      "colliding_keys",
                                       "records_log_end",
                                       "damaged_range_every_ns"};
 

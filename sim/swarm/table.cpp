@@ -92,6 +92,7 @@ constexpr DrawRow kDraws[] = {
     // Clients
     {draw_workload,               kAll,     any,            1, kToday, 13},
     {draw_more_keys,              {1, 2},   any,           10, kToday,  5},
+    {draw_colliding_keys,         {1, 8},   modern,        14, kToday,  3},
     {draw_empty_values,           {1, 2},   any,            3, kToday,  2},
     {draw_long_values,            {1, 16},  wide_links,     8, kToday,  7},
     {draw_long_logs,              {1, 64},  wide_links,     8, kToday,  8},

@@ -73,6 +73,12 @@ void draw_all_commands(Draft& draft) {
 }
 
 /// Clients use deadlines, transactions and scans.
+void draw_colliding_keys(Draft& draft) {
+  WorkloadOptions& workload = draft.options.workload;
+  if (!draft.toss() || draft.options.type != &kv::key_value_type()) return;
+  workload.colliding_keys = std::min(workload.keys, static_cast<u32>(octaves(draft.prng, 4, 256)));
+}
+
 void draw_keyspace_commands(Draft& draft) {
   WorldOptions& options = draft.options;
   WorkloadOptions& workload = options.workload;

@@ -93,6 +93,7 @@ void draw_empty_values(Draft& draft);
 void draw_long_values(Draft& draft);
 void draw_long_logs(Draft& draft);
 void draw_all_commands(Draft& draft);
+void draw_colliding_keys(Draft& draft);
 void draw_keyspace_commands(Draft& draft);
 void draw_reading_transactions(Draft& draft);
 void draw_pipelines(Draft& draft);

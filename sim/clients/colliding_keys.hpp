@@ -1,0 +1,20 @@
+// Keys that a hostile client would choose: they have the same hash64() under every salt.
+#pragma once
+
+#include <string>
+
+#include "core/base/types.hpp"
+
+namespace snowflk::sim {
+
+/// The key `number` of a set of `count` colliding keys. Each bit of `number` takes two words: the
+/// top bit of the first passes through the multiplication, and bit 28 of the second cancels it.
+inline std::string colliding_key(u64 number, u64 count) {
+  std::string key;
+  for (u64 bit = 1; bit < count || key.empty(); bit *= 2) {
+    key += (number & bit) == 0 ? "kkkkkkkkkkkckkkk" : "kkkkkkk\xebkkkskkkk";
+  }
+  return key;
+}
+
+}  // namespace snowflk::sim
