@@ -153,8 +153,9 @@ int main(int argc, char** argv) {  // NOLINT(bugprone-exception-escape)
   std::vector<double> latencies_ms;
   std::deque<Client> clients;
   std::vector<pollfd> sockets(positive(argv[3]));
-  for (pollfd& each : sockets)
+  for (pollfd& each : sockets) {
     each = {clients.emplace_back(server, latencies_ms).socket(), POLLIN, 0};
+  }
 
   std::mt19937_64 random{std::random_device{}()};
   std::size_t sent = 0;

@@ -141,7 +141,9 @@ void bench_storage() {
   Measured bare{.kind = {"bare_write", nullptr}, .directory = {}};
   for (Measured& each : all) each.store = each.kind.open(each.directory);
   Prng random{1, 0, 0};
-  for (int round = 0; round < kStorageRounds; ++round) {
+  const char* const wanted = std::getenv("ROUNDS");
+  const int rounds = wanted == nullptr ? kStorageRounds : std::max(std::atoi(wanted), 1);
+  for (int round = 0; round < rounds; ++round) {
     std::vector<Pair> pairs;
     std::vector<std::string> asked;
     const std::string value(100, static_cast<char>('a' + round));
@@ -160,6 +162,7 @@ void bench_storage() {
   for (const std::string_view what : kGetLoads) rates.push_back(print_rates(what, all));
   const char* const plot = SNOWFLK_SOURCE_DIR "/build/storage.svg";
   if (std::ofstream{plot} << plot_of(rates)) fmt::print("  plot: {}\n", plot);
+  std::fflush(stdout);
   all.clear();
   bench_storage_scale(place);
   std::filesystem::remove_all(place);
