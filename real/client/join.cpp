@@ -127,14 +127,16 @@ JoinQuery make_query(Config config, const Access& access) {
   return [config = std::move(config), access]() mutable -> Result<JoinAnswer> {
     auto view = ClusterContact{config.join, access}.look();
     if (!view && view.error().lasting) {  // The password or a certificate may have been renewed.
-      if (const auto renewed = prepare_to_join(config))
+      if (const auto renewed = prepare_to_join(config)) {
         view = ClusterContact{config.join, *renewed}.look();
+      }
     }
     if (!view) return std::unexpected{view.error()};
     const Learned same = check_cluster(config.options.cluster, *view);
     auto members = same ? members_in(*view, config.join) : std::unexpected{same.error()};
-    if (!members)
+    if (!members) {
       return std::unexpected{Failure{text_of(config.join) + ": " + members.error().text}};
+    }
     return JoinAnswer{.members = *std::move(members),
                       .directory = view->of(config.options.self).number("directory")};
   };

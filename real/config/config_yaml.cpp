@@ -196,8 +196,9 @@ std::string paste_hint(const std::string& text) {
   for (u64 number = 1; std::getline(lines, line); ++number) {
     const std::string where = " (line " + std::to_string(number);
     if (line.starts_with("```")) return where + " is a Markdown fence: remove it)";
-    if (line.find("\xc2\xa0") < line.find('#'))
+    if (line.find("\xc2\xa0") < line.find('#')) {
       return where + " has a non-breaking space: use a plain one)";
+    }
   }
   return {};
 }

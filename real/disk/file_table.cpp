@@ -237,8 +237,9 @@ bool FileTable::create(const bitcask::Create& create) {
   if (create.file.kind == bitcask::FileKind::segment && overwrites_in_place(disk)) {
     file->unwritten_end = create.size;
   }
-  if (has_type(disk, BTRFS_SUPER_MAGIC) && is_overwritten(create.file.kind))
+  if (has_type(disk, BTRFS_SUPER_MAGIC) && is_overwritten(create.file.kind)) {
     disable_copy_on_write(fd);
+  }
   if (preallocate(fd, create.size, disk)) return true;
   const int error = errno;
   // A part of a file would only take up space.

@@ -14,8 +14,9 @@ std::optional<Failure> record_log_end(FileTable& files, const bitcask::LogEndRec
   for (auto& slot : found.slots) {
     if (slot && slot->batch.incarnation != record.batch.incarnation) slot.reset();
   }
-  if (const auto newest = found.newest(); newest && newest->batch > record.batch)
+  if (const auto newest = found.newest(); newest && newest->batch > record.batch) {
     return std::nullopt;
+  }
 
   bytes.resize(bitcask::kLogEndSlotBytes);
   bitcask::encode_log_end(record, bytes);

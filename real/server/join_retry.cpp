@@ -16,8 +16,9 @@ constexpr Duration kJoinBackoffMax = seconds(4);
 
 std::optional<JoinAnswer> JoinRetry::poll(bool is_needed, Instant now) {
   if (attempt_.valid()) {
-    if (attempt_.wait_for(std::chrono::seconds{0}) != std::future_status::ready)
+    if (attempt_.wait_for(std::chrono::seconds{0}) != std::future_status::ready) {
       return std::nullopt;
+    }
     Result<JoinAnswer> answer = attempt_.get();
     if (answer) {
       failure_.clear();

@@ -46,8 +46,9 @@ std::optional<bitcask::LogEndRecord> Disk::recorded_log_end(u64 directory) const
   peek(bitcask::kLogEndFile, 0, bytes);
   bitcask::LogEndSlots found = bitcask::decode_log_end(bytes, directory);
   for (std::size_t slot = 0; slot < bitcask::kLogEndSlots; ++slot) {
-    if (is_unsynced(bitcask::kLogEndFile, slot * bitcask::kLogEndSlotBytes))
+    if (is_unsynced(bitcask::kLogEndFile, slot * bitcask::kLogEndSlotBytes)) {
       found.slots[slot].reset();
+    }
   }
   return found.newest();
 }

@@ -130,8 +130,9 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
     rest.remove_prefix(1);
     const char letter = rest.front();
     const u32 number = take_number(rest);
-    if (letter == 'g')
+    if (letter == 'g') {
       recipe.generator = std::clamp(number, Recipe::kImpliedGenerator, kGeneratorVersion);
+    }
     if (letter == 'e') recipe.end_ms = number;
     if (letter == 'f') {
       recipe.forks.push_back({number, take_number(rest), std::min(take_number(rest), kNodesMax)});

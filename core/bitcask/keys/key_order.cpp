@@ -30,8 +30,9 @@ u64 roundest_between(u64 low, u64 high) { return high & ~(std::bit_floor(low ^ h
   // The next bit of the hash divides ordinary keys evenly, so they need no sorting.
   const u64 middle = roundest_between(lowest, highest);
   u64 below = 0;
-  for (const SplitEntry& entry : entries)
+  for (const SplitEntry& entry : entries) {
     below += weight(entry) * (entry.position < middle ? 1 : 0);
+  }
   if (4 * std::min(below, total - below) >= total) return {.position = middle};
 
   for (SplitEntry& entry : entries) entry.position = exact_position(entry.hash, entry.key, salt);

@@ -209,8 +209,9 @@ void KeydirTable::make_room(u64 entry_bytes) {
   SNOWFLK_ASSERT(keys[0] < keys_max && keys[1] < keys_max);
   std::array halves{empty_with(slots_for(keys[0]), grown(bytes[0])),
                     empty_with(slots_for(keys[1]), grown(bytes[1]))};
-  for (const SplitEntry& entry : entries)
+  for (const SplitEntry& entry : entries) {
     halves[side_of(entry)].add(entry.hash, entry.key, entry.value);
+  }
   *this = std::move(halves[0]);
   return {std::move(bound), std::move(halves[1])};
 }

@@ -51,8 +51,9 @@ std::optional<std::string> SnapshotReceiver::take(NodeId from, LogIndex index, T
   if (part.done || part.piece) return take_state(part, options, store);
   next_part_ += 1;
   for (bitcask::Keydir* rows : {&keys_, &deadlines_}) {
-    if (rows->size() == 0)
+    if (rows->size() == 0) {
       *rows = bitcask::Keydir{0, kShippedBounds.table_keys_max, store.entropy()};
+    }
   }
   part_.assign(part.data.begin(), part.data.end());
   taken_ = 0;

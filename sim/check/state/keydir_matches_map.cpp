@@ -62,8 +62,9 @@ class Comparison {
     const bool good = record && as_text(record->key) == key;
     // Rot explains wrong bytes, but no key that a merge has left behind.
     const DiskCounters& counters = host_.disk.counters();
-    if (!good && counters.rotted + counters.damaged_ranges > 0 && !store.was_merged(location))
+    if (!good && counters.rotted + counters.damaged_ranges > 0 && !store.was_merged(location)) {
       return;
+    }
     if (!good) {
       finding_ = wrong(key, "points to byte " + std::to_string(location.offset) + " of " +
                                 bitcask::file_name(read.file) + ", which is not its record");

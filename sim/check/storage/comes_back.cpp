@@ -159,8 +159,9 @@ Finding try_damaged_range(const World& world, const Host& host, u64 draw,
   Disk& disk = start.disk();
   disk.crash(CrashKind::machine, Unsynced::drawn);
   const auto range = disk.draw_range(prng);
-  if (!range || !disk.is_detectable(*range, host.node.whole().directories().own()))
+  if (!range || !disk.is_detectable(*range, host.node.whole().directories().own())) {
     return std::nullopt;
+  }
   promises.judged.note("damage_is_noticed");
   const bool must_start = twin_of(disk, range->file) || range->file == bitcask::kLogEndFile ||
                           range->file.kind == bitcask::FileKind::reserve;

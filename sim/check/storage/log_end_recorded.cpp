@@ -20,8 +20,9 @@ std::optional<Excuse> reason_to_lack_record(const Disk& disk) {
   std::byte last{};
   const bool is_allocated =
       disk.peek(bitcask::kLogEndFile, bitcask::kLogEndBytes - 1, {&last, 1}) != 0;
-  if (counters.ordered_errors != 0 || (!is_allocated && counters.no_space != 0))
+  if (counters.ordered_errors != 0 || (!is_allocated && counters.no_space != 0)) {
     return Excuse::disk_errors;
+  }
   return std::nullopt;
 }
 
@@ -67,8 +68,9 @@ Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
     view.judges("log_end_recorded");
     return std::nullopt;
   }
-  if (const auto why = reason_to_lack_record(host.disk))
+  if (const auto why = reason_to_lack_record(host.disk)) {
     return view.excuse("log_end_recorded", *why);
+  }
   return Violation{.property = "log_end_recorded",
                    .kind = ViolationKind::safety,
                    .sentence = fmt::format(

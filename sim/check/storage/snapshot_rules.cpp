@@ -73,8 +73,9 @@ Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
     return damage.kind == DamageKind::range && damage.file == copy &&
            has_file(view.state->files(), copy, damage.offset);
   };
-  if (std::ranges::any_of(disk.damages(), truncates_copy))
+  if (std::ranges::any_of(disk.damages(), truncates_copy)) {
     return std::nullopt;  // Its size shows that.
+  }
   return broken_rule(view, "hint_copy_is_used", ViolationKind::liveness,
                      "refuses for a hint whose copy it has not tried");
 }

@@ -56,8 +56,9 @@ void renew_whole_node(Host& at, const Surroundings& world) {
   options.trusts_state = std::exchange(at.trusted, false);
   options.version = minor_of(world.options.node.minor, at.next_version);
   if (options.version < raft::kWholeRaftSince) options.joins = false;
-  if (!has_ids(options.version))
+  if (!has_ids(options.version)) {
     options.repairs = options.reserves = options.records_log_end = false;
+  }
   if (at.knows_members() && world.faults.misleads(at.id)) at.misled = at.comes_back = true;
   if (at.misled) mislead(options);
   for (u32 turn = at.starts / 2;

@@ -16,8 +16,9 @@ struct CrowdedCounter : Counter {
   std::vector<Plain> large;
   CrowdedCounter() : Counter{{.client_bytes_max = 16 << 20}} {
     core.value_sizes = {{"big", 1 << 20}, {"small", 1}};
-    for (int i = 0; i < 10; ++i)
+    for (int i = 0; i < 10; ++i) {
       large.emplace_back(port()).send("MGET big big big big big big\r\n");
+    }
     REQUIRE(hears(2));
     idle();
     REQUIRE(core.requests.size() == 2);
@@ -398,8 +399,9 @@ TEST_CASE("few long replies are prepared at once, however much memory is free") 
   Counter counter;
   counter.core.value_sizes = {{"big", 1 << 20}};
   std::vector<Plain> large;
-  for (int i = 0; i < 10; ++i)
+  for (int i = 0; i < 10; ++i) {
     large.emplace_back(counter.port()).send("MGET big big big big big big\r\n");
+  }
   REQUIRE(counter.hears(4));
   counter.idle();
   CHECK(counter.core.requests.size() == 4);

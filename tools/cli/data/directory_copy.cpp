@@ -45,8 +45,9 @@ std::expected<CopySource, std::string> source_in(DataDirectory& directory) {
   const bitcask::MetaChoice choice = directory.meta();
   if (choice.kind != bitcask::MetaChoice::Kind::found) return std::unexpected{"the metadata"};
   auto manifest = directory.manifest(choice.meta);
-  if (!manifest)
+  if (!manifest) {
     return std::unexpected{bitcask::file_name({bitcask::FileKind::manifest, choice.meta.manifest})};
+  }
   std::erase_if(manifest->segments, [](const auto& row) { return row.doomed; });
   for (const bitcask::FileId file : listed_files(*manifest, directory)) {
     if (!directory.size_of(file)) return std::unexpected{file_name(file)};

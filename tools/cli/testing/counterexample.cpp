@@ -17,8 +17,9 @@ std::string counterexample_directory(const char* file, std::uint32_t line) {
 
 std::string report_counterexample(SimResult result, bool of_key_value_store) {
   std::string commands;
-  if (!result.page_file.empty())
+  if (!result.page_file.empty()) {
     commands += fmt::format("  xdg-open {}\n", tools::shell_word(result.page_file));
+  }
   if (of_key_value_store && !result.scenario_file.empty()) {
     commands += fmt::format("  snowflk sim run {}\n", tools::shell_word(result.scenario_file));
   }

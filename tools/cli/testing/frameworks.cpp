@@ -85,8 +85,9 @@ bool catch2_has_benchmarks() { return &tools::catch2_benchmark_symbol != nullptr
 void fail_run(std::string_view framework, const char* file, int line, const std::string& message) {
   std::string text = fmt::format("{}{}:{}\n{}", tools::assertion_prefix(framework),
                                  file != nullptr ? file : "unknown file", line, message);
-  if (const std::string callback = tools::running_callback(); !callback.empty())
+  if (const std::string callback = tools::running_callback(); !callback.empty()) {
     text += "\nin " + callback;
+  }
   sim::end_run_of_worker(text);
   std::abort();
 }

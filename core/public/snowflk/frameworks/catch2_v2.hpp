@@ -27,8 +27,9 @@ class Catch2Capture final : public Catch::IResultCapture {
 
   void handleExpr(const Info& info, const Catch::ITransientExpression& expression,
                   Reaction&) override {
-    if (expression.getResult() != Catch::isFalseTest(info.resultDisposition))
+    if (expression.getResult() != Catch::isFalseTest(info.resultDisposition)) {
       return assertionPassed();
+    }
     Catch::ReusableStringStream expansion;
     expression.streamReconstructedExpression(expansion.get());
     handle(info, Outcome::ExpressionFailed, expansion.str());

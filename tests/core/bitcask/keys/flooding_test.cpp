@@ -125,8 +125,9 @@ TEST_CASE("with chosen keys a keydir equals a map, and its order does not depend
 TEST_CASE("a table switches to SipHash for equal hashes or long probes, and only then") {
   const auto hardens = [](u64 secret, auto key_of) {
     KeydirTable table{0, secret};
-    for (u64 i = 0; i < 3000; ++i)
+    for (u64 i = 0; i < 3000; ++i) {
       table.put(hash64(as_bytes(key_of(i)), 0), as_bytes(key_of(i)), i);
+    }
     u64 found = 0;
     table.for_each(
         [&](Bytes key, u64) { found += table.find(hash64(key, 0), key) == found ? 1U : 0U; });
