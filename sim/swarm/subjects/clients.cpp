@@ -77,6 +77,7 @@ void draw_colliding_keys(Draft& draft) {
   WorkloadOptions& workload = draft.options.workload;
   if (!draft.toss() || draft.options.type != &kv::key_value_type()) return;
   workload.colliding_keys = std::min(workload.keys, static_cast<u32>(octaves(draft.prng, 4, 256)));
+  draft.options.node.table_keys_max = octaves(draft.prng, 4, 16);  // so that their tables split
 }
 
 void draw_keyspace_commands(Draft& draft) {
