@@ -139,6 +139,7 @@ struct Bitcask::State {
   void finish() {
     submit();
     wait_for(asked);
+    driver.record_log_end(real::LogEndWrite::cached);  // The next call may be hours away.
     const std::string error = driver.take_error();
     if (!error.empty()) throw real::store_error(error);
   }
@@ -152,10 +153,11 @@ struct Bitcask::State {
       }
       driver.witness_last_batch();
     } catch (const BitcaskError&) {
-      driver.record_log_end();  // A full disk refuses the last changes, but has the earlier ones.
+      // A full disk refuses the last changes, but has the earlier ones.
+      driver.record_log_end(real::LogEndWrite::durable);
       throw;
     }
-    driver.record_log_end();
+    driver.record_log_end(real::LogEndWrite::durable);
   }
 
   [[nodiscard]] const bitcask::Records& records() const {

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 
-#include "real/embedded/log_end_file.hpp"
 #include "real/embedded/store_error.hpp"
 #include "real/os/clock.hpp"
 
@@ -63,6 +62,10 @@ InlineDriver::InlineDriver(const node::Options& options, Directory directory, co
     return raft != nullptr && raft->role() == raft::Role::leader &&
            node_.applied_index() == raft->log().last_index();
   });
+  // A new directory gets its LOG_END before the first write.
+  while (!has_file(node_.files(), bitcask::kLogEndFile, bitcask::kLogEndBytes) &&
+         operate(bitcask::Lane::background)) {
+  }
 }
 
 node::Now InlineDriver::node_time() const {
@@ -293,11 +296,12 @@ void InlineDriver::witness_last_batch() {
   }
 }
 
-void InlineDriver::record_log_end() {
+void InlineDriver::record_log_end(LogEndWrite how) {
   const bitcask::LogEndRecord& last = node_.store().log_end().wanted();
   // After a failed sync, the node takes a batch for durable that is not (see end_batch_sync).
-  if (!halted_.empty() || last.batch.sequence == 0) return;
-  static_cast<void>(real::record_log_end(files_, last));
+  if (!halted_.empty() || last.batch.sequence == 0 || is_read_only()) return;
+  if (std::exchange(recorded_, last.batch) == last.batch && how == LogEndWrite::cached) return;
+  static_cast<void>(real::record_log_end(files_, last, how));
 }
 
 std::optional<Bytes> InlineDriver::value_at(const bitcask::RecordLocation& place) {

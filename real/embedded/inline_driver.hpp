@@ -13,6 +13,7 @@
 #include "real/disk/file_table.hpp"
 #include "real/disk/mapped_files.hpp"
 #include "real/embedded/errand.hpp"
+#include "real/embedded/log_end_file.hpp"
 #include "real/embedded/overlay.hpp"
 
 namespace snowflk::real {
@@ -39,7 +40,7 @@ class InlineDriver {
   void witness_last_batch();
   /// Records the last durable batch in LOG_END, if the disk allows. This leaves the log alone, so
   /// it is safe after a fork(), whichever process continues to write.
-  void record_log_end();
+  void record_log_end(LogEndWrite how);
 
   /// The value of that record; borrowed until the next call. Nothing: it is damaged.
   std::optional<Bytes> value_at(const bitcask::RecordLocation& place);
@@ -94,8 +95,9 @@ class InlineDriver {
   u64 answered_ = 0;
   u64 refusals_ = 0;
   std::string last_refusal_;
-  u64 forks_ = 0;     // fork_count() at the last step
-  Duration skipped_;  // The node's clock is so far ahead.
+  u64 forks_ = 0;              // fork_count() at the last step
+  Duration skipped_;           // The node's clock is so far ahead.
+  bitcask::BatchId recorded_;  // by record_log_end()
   // These come last, so that they end while the directory is still locked.
   std::optional<Away> batch_sync_;
   std::optional<Away> background_;

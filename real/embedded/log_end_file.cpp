@@ -4,7 +4,8 @@
 
 namespace snowflk::real {
 
-std::optional<Failure> record_log_end(FileTable& files, const bitcask::LogEndRecord& record) {
+std::optional<Failure> record_log_end(FileTable& files, const bitcask::LogEndRecord& record,
+                                      LogEndWrite how) {
   using bitcask::kLogEndFile;
   std::vector<std::byte> bytes(bitcask::kLogEndBytes);
   const auto file = files.open(kLogEndFile);
@@ -20,10 +21,11 @@ std::optional<Failure> record_log_end(FileTable& files, const bitcask::LogEndRec
 
   bytes.resize(bitcask::kLogEndSlotBytes);
   bitcask::encode_log_end(record, bytes);
+  const bitcask::Write write{
+      .file = kLogEndFile, .offset = found.older_slot() * bytes.size(), .bytes = bytes};
+  if (how == LogEndWrite::cached) return exists ? files.perform(write) : std::nullopt;
   const bitcask::DiskAction actions[] = {
-      bitcask::Create{.file = kLogEndFile, .size = bitcask::kLogEndBytes},
-      bitcask::Write{
-          .file = kLogEndFile, .offset = found.older_slot() * bytes.size(), .bytes = bytes},
+      bitcask::Create{.file = kLogEndFile, .size = bitcask::kLogEndBytes}, write,
       bitcask::Sync{.file = kLogEndFile}, bitcask::SyncDirectory{}};
   for (const bitcask::DiskAction& action : std::span{actions}.subspan(exists ? 1 : 0)) {
     if (auto failure = files.perform(action)) return failure;

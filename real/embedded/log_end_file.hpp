@@ -1,5 +1,5 @@
-// Updates LOG_END when an embedded store closes. The node is not stepped for that: after a fork(),
-// another process may have advanced the log and this file.
+// Updates LOG_END for the embedded store without stepping its node. No timer wakes that node
+// between calls, and after a fork() another process may have advanced the log and this file.
 #pragma once
 
 #include <optional>
@@ -9,8 +9,14 @@
 
 namespace snowflk::real {
 
-/// Makes `record` durable, unless the file already names a later batch of the same incarnation. The
-/// caller holds the directory's lock. REQUIRES: the batch is durable.
-std::optional<Failure> record_log_end(FileTable& files, const bitcask::LogEndRecord& record);
+enum class LogEndWrite : u8 {
+  cached,  // into the page cache, and only if the file exists: it survives a crash of the process
+  durable,
+};
+
+/// Writes `record`, unless the file already names a later batch of the same incarnation. The caller
+/// holds the directory's lock. REQUIRES: the batch is durable.
+std::optional<Failure> record_log_end(FileTable& files, const bitcask::LogEndRecord& record,
+                                      LogEndWrite how);
 
 }  // namespace snowflk::real

@@ -210,6 +210,21 @@ TEST_CASE("after a fork, closing a store still protects the last batch of either
   CHECK_THROWS_WITH(Bitcask(scratch.path(), test::kSmall), Catch::Contains("damaged"));
 }
 
+TEST_CASE("zeros in the last synced batch are damage, also if the store was never closed") {
+  const int earlier_syncs = GENERATE(0, 3);
+  const std::string last(3000, 'v');
+  const Scratch scratch;
+  const Scratch crashed;
+  Bitcask store{scratch.path(), test::kSmall};
+  for (int left = earlier_syncs; left >= 0; --left) {
+    store.put("key", left == 0 ? last : "older");
+    store.sync();
+  }
+  std::filesystem::copy(scratch.path(), crashed.path());
+  REQUIRE(test::overwrite(crashed.path(), last.substr(1000), std::string(16 << 10, '\0'), 512));
+  CHECK_THROWS_WITH(Bitcask(crashed.path(), test::kSmall), Catch::Contains("damaged"));
+}
+
 TEST_CASE("what was synced survives the end of the process") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";
