@@ -258,8 +258,11 @@ void Recovery::after_manifest(Output out) {
     row.bytes = size_of({FileKind::segment, row.segment}).value_or(0);
   }
   if (const auto missing = missing_file()) {
-    const char* what = found(*missing) ? "the manifest lists it with another size"
-                                       : "the manifest lists it, but it is missing";
+    const auto& listed = missing->kind == FileKind::merged ? manifest_.merged : manifest_.hints;
+    const u64 bytes = std::ranges::find(listed, missing->number, &ManifestFile::number)->bytes;
+    const std::string what = found(*missing) ? "the manifest lists it with another size, " +
+                                                   std::to_string(bytes) + " bytes"
+                                             : "the manifest lists it, but it is missing";
     return refuse(*missing, rules::kSegmentMissing, what, out);
   }
   read_log_end(out);
