@@ -3,26 +3,31 @@
 // together with the later batches that prove it durable.
 #include <algorithm>
 #include <bit>
+#include <functional>
 
 #include "sim/disk/disk.hpp"
 
 namespace snowflk::sim {
 
 std::optional<RangeDamaged> Disk::draw_range(Prng& prng) const {
-  // Half of the ranges hit a segment, and half of those the last one that has a batch.
-  std::vector<bitcask::FoundFile> files;
-  list(files);
+  // The files that every start reads get most of the ranges.
+  enum class Target : u8 { last_segment, segment, hint, any };
+  const auto target = static_cast<Target>(prng.below(4));
   const auto content_of = [&](bitcask::FileId file) -> const Content& {
     return *inodes_.at(names_.at(file)).content;
   };
-  const u64 target = prng.below(4);
-  std::erase_if(files, [&](const bitcask::FoundFile& found) {
-    const bool has_batch = found.file.kind == bitcask::FileKind::segment &&
-                           content_of(found.file).last_appended_page();
-    return found.size == 0 || (target < 2 && !has_batch);
-  });
+  const auto is_targeted = [&](const bitcask::FoundFile& found) {
+    if (target == Target::hint) return found.file.kind == bitcask::FileKind::hint;
+    return target != Target::any && found.file.kind == bitcask::FileKind::segment &&
+           content_of(found.file).last_appended_page().has_value();
+  };
+  std::vector<bitcask::FoundFile> files;
+  list(files);
+  std::erase_if(files, [](const bitcask::FoundFile& found) { return found.size == 0; });
   if (files.empty()) return std::nullopt;
-  const auto& [file, size] = target == 0 ? files.back() : files[prng.below(files.size())];
+  if (std::ranges::any_of(files, is_targeted)) std::erase_if(files, std::not_fn(is_targeted));
+  const auto& [file, size] =
+      target == Target::last_segment ? files.back() : files[prng.below(files.size())];
 
   // Files are preallocated, so the range begins in the part that was written.
   const Content& content = content_of(file);

@@ -93,10 +93,10 @@ Breeder::Plan Breeder::plan() {
   const Method& method = methods_[at];
   std::vector<Kept>& kept = kept_[method.protocol ? 1 : 0];
   if (method.name == kBySeed || kept.empty()) {
-    return {{.protocol = method.protocol,
-             .seed = static_cast<u32>(prng_.next()),
-             .generator = kGeneratorVersion},
-            at};
+    Recipe fresh{.protocol = method.protocol, .seed = static_cast<u32>(prng_.next())};
+    // Later generators add only faults of the storage engine, which protocol nodes do not have.
+    if (!method.protocol) fresh.generator = kGeneratorVersion;
+    return {fresh, at};
   }
   const Kept& parent = draw_parent(kept);
   Recipe child = parent.recipe;

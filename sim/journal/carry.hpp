@@ -209,9 +209,10 @@ void carry_members(Archive& archive, T& value) {
                                                          const Member& member) {
         // `value` is not const, and neither are its members.
         if constexpr (kIsState) carry(archive, const_cast<Member&>(member));
-        // Of the options, only this one is not known before the node starts.
+        // Of the options, only these are not known before the node starts.
         if constexpr (std::is_same_v<Member, bitcask::StoreOptions>) {
           carry(archive, const_cast<u64&>(member.entropy));
+          carry(archive, const_cast<std::optional<u64>&>(member.directory));
         }
       };
       (each(std::bool_constant<kList[kAt].is_state>{}, members), ...);

@@ -150,7 +150,7 @@ RangeDamaged range_of(const Step& step) {
 
 bool do_damage_range(RunState& run, const Step& step) {
   const NodeId node = node_of(run, step);
-  run.controls().crash(node, CrashKind::machine);
+  if (run.world.is_up(node)) run.controls().crash(node, CrashKind::machine);
   if (!run.settle()) return false;
   const RangeDamaged range = range_of(step);
   const Host& host = run.world.host(node);

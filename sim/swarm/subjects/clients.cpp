@@ -72,7 +72,6 @@ void draw_all_commands(Draft& draft) {
   draft.options.workload.any_ppm = draft.maybe(20'000, 1'000'000);
 }
 
-/// Clients use deadlines, transactions and scans.
 void draw_colliding_keys(Draft& draft) {
   WorkloadOptions& workload = draft.options.workload;
   if (!draft.toss() || draft.options.type != &kv::key_value_type()) return;
@@ -80,6 +79,7 @@ void draw_colliding_keys(Draft& draft) {
   draft.options.node.table_keys_max = octaves(draft.prng, 4, 16);  // so that their tables split
 }
 
+/// Clients use deadlines, transactions and scans.
 void draw_keyspace_commands(Draft& draft) {
   WorldOptions& options = draft.options;
   WorkloadOptions& workload = options.workload;

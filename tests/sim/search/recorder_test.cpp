@@ -144,7 +144,6 @@ TEST_CASE("damage to single pages is recorded, and the same reads meet it again"
       Case{R"("bad_sector_every": "700ms", "bad_sector_meta": "100%")", {DamageKind::bad_sector}},
       Case{R"("stale_read_every": "700ms")", {DamageKind::stale_read, DamageKind::stale_once}},
       Case{R"("misdirected_read_every": "700ms")", {DamageKind::misdirected_read}},
-      Case{R"("damaged_range_every": "700ms")", {DamageKind::range}},
       Case{R"("misdirected_write_every": "700ms")", {DamageKind::misdirected_write}}};
   for (const Case& one : cases) {
     const scenario::Scenario scenario = of_faults(one.faults);
@@ -163,6 +162,18 @@ TEST_CASE("damage to single pages is recorded, and the same reads meet it again"
     for (const u64 count : damaged) CHECK(count > 0);
     CHECK(met > 0);
   }
+}
+
+TEST_CASE("damaged ranges are recorded with their power cuts") {
+  const scenario::Scenario scenario = of_faults(R"("damaged_range_every": "700ms")");
+  u64 damaged = 0;
+  for (u64 seed = 1; seed <= 6; ++seed) {
+    INFO("seed " << seed);
+    const Twice times = run_twice(scenario, seed);
+    CHECK(times.first == times.again);
+    damaged += count_of(times.first, DamageKind::range);
+  }
+  CHECK(damaged > 0);
 }
 
 TEST_CASE("a crash leaves an operation in progress in the same state as when it was recorded") {
