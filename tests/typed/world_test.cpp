@@ -99,8 +99,9 @@ struct Queue {
 class SmallBounds final : public scenario::Watcher {
  public:
   /// The property that is violated first if the nodes run `minor`; empty: none is.
-  std::string violation_in(u32 minor) {
-    const scenario::Scenario random = worlds_of<Queue>();
+  std::string violation_in(u32 minor, u32 generator = kGeneratorVersion) {
+    scenario::Scenario random = worlds_of<Queue>();
+    random.generator = generator;
     for (u64 seed = 1, worlds = 0; worlds < 6 || (worlds < 40 && pieces == 0); ++seed) {
       WorldOptions options = scenario::run_options(random, seed);
       if (options.node.state_bytes_max > 1'000 || options.node.state_bytes_max < 16) continue;
@@ -128,7 +129,9 @@ TEST_CASE("replicas agree at a small bound, and their states travel in pieces") 
 }
 
 TEST_CASE("the simulator finds that replicas of minor 4 differ at the bound") {
-  const std::string said = SmallBounds{}.violation_in(4);
+  CHECK_FALSE(SmallBounds{}.violation_in(4).empty());
+  // Which checker notices first depends on the world, so the generator is fixed.
+  const std::string said = SmallBounds{}.violation_in(4, 13);
   INFO(said);
   CHECK((said.starts_with("equal_states: ") || said.starts_with("state_digest: ")));
 }

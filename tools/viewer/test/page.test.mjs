@@ -17,6 +17,7 @@ before(async () => {
   const file = scenario({
     story: 'A cluster with faults.',
     swarm: true,
+    generator: 13,
     workload: { operations: 60 },
   });
   snowflk('sim', 'run', file, '--seed', '7', '--page', 'run.html');
