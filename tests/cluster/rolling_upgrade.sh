@@ -7,7 +7,7 @@
 #
 # usage: rolling_upgrade.sh OLD NEW
 #   OLD   the earlier version's snowflk
-#   NEW   this version's, with a newer minor version of the wire format
+#   NEW   this version's, with the same or the next minor version of the wire format
 #
 # Exit: 0 it works, 1 it does not.
 set -u
@@ -200,8 +200,10 @@ for i in 1 2 3; do
   ! exceeds "$old_minor" raft_version "$i" || fail "node $i uses the new version too early"
 done
 change 3 "$new"
+new_minor=$(sed -n 's/.*kFrameMinor = \([0-9]*\);/\1/p' "$(dirname "$0")/../../core/wire/frame.hpp")
 for i in 1 2 3; do
-  wait_for 20 exceeds "$old_minor" raft_version "$i" || fail "node $i does not use the new version"
+  wait_for 20 exceeds $((${new_minor:?} - 1)) raft_version "$i" ||
+    fail "node $i does not use the new version"
 done
 echo "the cluster has gone from minor version $old_minor to $(field raft_version 1)"
 all_merge
