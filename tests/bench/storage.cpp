@@ -37,6 +37,7 @@ constexpr int kStorageRounds = 5;
 std::vector<StoreKind> compared_stores() {
   std::vector<StoreKind> kinds{kSnowflkStore};
   if (const char* const path = std::getenv("SNOWFLK_OTHER_STORE")) {
+    // NOLINTNEXTLINE(clang-analyzer-optin.taint.GenericTaint): the caller chooses the module.
     void* const library = ::dlopen(path, RTLD_NOW);
     const void* const kind = library == nullptr ? nullptr : ::dlsym(library, "kSnowflkStore");
     if (kind == nullptr) {

@@ -54,7 +54,9 @@ fill() {
   local bytes
   for bytes in 16777216 1048576 65536 4096 4096; do
     sync -f "$disk"
-    while fallocate -o "$(stat -c %s "$disk/filler")" -l $bytes "$disk/filler" 2>/dev/null; do :; done
+    while fallocate -o "$(stat -c %s "$disk/filler")" -l $bytes "$disk/filler" 2>/dev/null; do
+      :
+    done
   done
 }
 write_keys() {  # write_keys PREFIX COUNT BYTES: prints how many were acknowledged
