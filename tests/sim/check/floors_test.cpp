@@ -7,24 +7,28 @@ namespace snowflk::sim {
 namespace {
 
 TEST_CASE("each property judges at least its floor of the worlds that have its feature") {
-  constexpr u64 kWorlds = 100;  // for each property
   scenario::Scenario swarm;
   swarm.swarm = true;
   swarm.generator = kGeneratorVersion;
   OutcomeCounts counts;
+  // With a low floor, a hundred worlds have so few cases that chance would decide.
+  std::array<u64, kJudgedNames.size()> sample{};
+  for (std::size_t at = 0; at < sample.size(); ++at) {
+    sample[at] = counts.row(at).floor_percent < 10 ? 200 : 100;
+  }
   std::array<u64, kJudgedNames.size()> worlds{};
   for (u64 seed = 1; seed <= 20'000; ++seed) {
     const WorldOptions options = scenario::run_options(swarm, seed);
     const Outcomes unrun = outcomes_of({}, options, "");
     bool is_needed = false;
     for (std::size_t at = 0; at < worlds.size(); ++at) {
-      if (unrun[at] != "no_feature" && worlds[at]++ < kWorlds) is_needed = true;
+      if (unrun[at] != "no_feature" && worlds[at]++ < sample[at]) is_needed = true;
     }
     if (!is_needed) continue;
     Outcomes outcomes = outcomes_of(scenario::run(swarm, seed, nullptr).judged, options, "");
     for (std::size_t at = 0; at < worlds.size(); ++at) {
       // Worlds that were chosen for another feature would be no fair sample.
-      if (worlds[at] > kWorlds || unrun[at] == "no_feature") outcomes[at] = "no_feature";
+      if (worlds[at] > sample[at] || unrun[at] == "no_feature") outcomes[at] = "no_feature";
     }
     counts.add(outcomes);
   }
