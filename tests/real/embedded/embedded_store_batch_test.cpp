@@ -131,12 +131,17 @@ TEST_CASE("a batch that a power cut has torn is absent") {
   batch.erase("old");
   batch.put("a", "2");
   batch.put("b", std::string(5000, 'v'));
+  const std::string earlier_end = scratch.path() + "/earlier_end";
+  std::filesystem::copy(path + "/LOG_END", earlier_end);
   store.write(batch);
   std::filesystem::copy(path, cut);
   const Content whole{{"a", "2"}, {"b", std::string(5000, 'v')}};
   CHECK(Bitcask(cut, test::kReading).get("b") == whole.at("b"));
   // One unit in the middle of the last value never reached the disk.
   REQUIRE(test::overwrite(cut, std::string(2000, 'v'), std::string(512, '\0'), 512));
+  // Once LOG_END has the batch, this is corruption. A power cut leaves the earlier record.
+  CHECK_THROWS_WITH(Bitcask(cut, test::kReading), Catch::Contains("is damaged"));
+  std::filesystem::rename(earlier_end, cut + "/LOG_END");
   Bitcask after{cut, test::kSmall};
   CHECK(content_of(after) == Content{{"old", "1"}});
   CHECK(content_of(store) == whole);
