@@ -10,6 +10,8 @@
 # most. cpu_us is the leader's processor time for a command. Values have 64 bytes. There are one or
 # CLIENTS clients [50]. Every server first gets KEYS keys [100000], and each command then draws one
 # of them uniformly. ETCD is the etcd program or "none", and ETCD_LOAD is etcd_load.cc, compiled.
+# LOADS replaces the six loads, as in "set 50 1 24000,get 1 1 8000": each has a command, the
+# clients, the pipeline depth and the number of commands.
 set -euo pipefail
 export LC_ALL=C
 plot=$(realpath "${1:?usage: server.sh PLOT SNOWFLK [OTHER]}")
@@ -130,11 +132,18 @@ for server in "${servers[@]}"; do
   load_redis "$server" set 50 16 400000 >/dev/null
 done
 [ "$etcd" = none ] || start_etcd
-for shape in 'set 1 1 2000' "set $clients 1 24000" "set $clients 16 768000" \
-  'get 1 1 8000' "get $clients 1 40000" "get $clients 16 1200000"; do
-  for _ in $(seq "${ROUNDS:-5}"); do
+loads="set 1 1 2000,set $clients 1 24000,set $clients 16 768000"
+loads+=",get 1 1 8000,get $clients 1 40000,get $clients 16 1200000"
+IFS=, read -ra shapes <<<"${LOADS:-$loads}"
+for shape in "${shapes[@]}"; do
+  for round in $(seq "${ROUNDS:-5}"); do
+    order=("${servers[@]}")
+    # A server's background work can slow down the next one, so the two builds trade places.
+    if [ -n "$other" ] && ((round % 2 == 0)); then
+      order=(redis other_1 snowflk_1 other_3 snowflk_3 "${servers[@]:5}")
+    fi
     # shellcheck disable=SC2086  # four words
-    for server in "${servers[@]}"; do measure "$server" $shape; done
+    for server in "${order[@]}"; do measure "$server" $shape; done
   done
 done >figures
 awk -v plot="$plot" -v clients="$clients" -f "$here/server.awk" figures
