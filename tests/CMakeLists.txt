@@ -60,8 +60,8 @@ endif()
 
 # snowflk_tests(DIRECTORY [WAITS] [LINK target...] [TIMEOUT seconds] [EXCLUDE regex])
 #
-# Makes the program test_<directory with _> from all *.cpp under DIRECTORY, linked with LINK. Makes
-# nothing if the directory has no sources, or if one of the targets does not exist.
+# Makes the program test_<directory with _> from all *.cpp under DIRECTORY, linked with LINK. The
+# configuration fails if the directory has no sources, or if one of the targets does not exist.
 function(snowflk_tests directory)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "TIMEOUT;EXCLUDE" "LINK")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${directory}/*.cpp)
@@ -69,11 +69,11 @@ function(snowflk_tests directory)
     list(FILTER sources EXCLUDE REGEX "${arg_EXCLUDE}")
   endif()
   if(NOT sources)
-    return()
+    message(FATAL_ERROR "tests/${directory} has no sources")
   endif()
   foreach(target IN LISTS arg_LINK)
     if(NOT TARGET ${target})
-      return()
+      message(FATAL_ERROR "tests/${directory} links ${target}, which is not a target")
     endif()
   endforeach()
 
@@ -143,9 +143,7 @@ if(SNOWFLK_SANITIZE)
 endif()
 snowflk_tests(tools LINK snowflk_program snowflk_tidy_rules
   snowflk_plant_rules snowflk_test_property TIMEOUT 900 ${not_sanitized})
-if(TARGET test_tools)
-  add_dependencies(test_tools snowflk counter my_raft)
-endif()
+add_dependencies(test_tools snowflk counter my_raft)
 # These run one after another, and under the thread sanitizer as well. For faults in memory, bytes
 # that no client sends matter most. A sanitizer replaces system calls itself, and takes memory and
 # descriptors, so two tests run without one only.
@@ -157,18 +155,16 @@ if(SNOWFLK_SANITIZE)
   endif()
 endif()
 snowflk_tests(cluster WAITS LINK snowflk_local_cluster EXCLUDE ${left_out})
-if(TARGET test_cluster)
-  add_executable(till cluster/till.cc)
-  target_link_libraries(till PRIVATE snowflk::snowflk snowflk_core_options snowflk_warnings)
-  set_target_properties(till PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-  add_dependencies(test_cluster snowflk counter locks profiles till)
-  snowflk_test(NAME typed/upgrades/long LONG modes
-    COMMAND till sim swarm --seeds 1..2000 --jobs 2)
-  if(NOT SNOWFLK_SANITIZE)
-    add_library(failing_calls MODULE cluster/failing_calls.cc)
-    target_link_libraries(failing_calls PRIVATE snowflk_core_options snowflk_warnings)
-    add_dependencies(test_cluster failing_calls)
-  endif()
+add_executable(till cluster/till.cc)
+target_link_libraries(till PRIVATE snowflk::snowflk snowflk_core_options snowflk_warnings)
+set_target_properties(till PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+add_dependencies(test_cluster snowflk counter locks profiles till)
+snowflk_test(NAME typed/upgrades/long LONG modes
+  COMMAND till sim swarm --seeds 1..2000 --jobs 2)
+if(NOT SNOWFLK_SANITIZE)
+  add_library(failing_calls MODULE cluster/failing_calls.cc)
+  target_link_libraries(failing_calls PRIVATE snowflk_core_options snowflk_warnings)
+  add_dependencies(test_cluster failing_calls)
 endif()
 
 snowflk_test(NAME cluster/named_nodes WAITS
@@ -337,6 +333,9 @@ else()
   set(lite_seeds 1..2000)
 endif()
 file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/scenarios/*.json)
+if(NOT scenarios)
+  message(FATAL_ERROR "scenarios/ has no scenario files")
+endif()
 foreach(scenario IN LISTS scenarios)
   file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR} ${scenario})
   string(REGEX REPLACE "\\.json$" "" name ${name})
@@ -344,26 +343,24 @@ foreach(scenario IN LISTS scenarios)
   snowflk_test(NAME ${name}/long LONG scenarios
     COMMAND snowflk sim run ${scenario} --seeds 1..1000)
 endforeach()
-if(scenarios)
-  snowflk_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
-  # Each class of faults has hit each phase of the protocol that it can hit. The rarest pairs come
-  # about once in 15,000 seeds.
-  snowflk_test(NAME swarm/ledger/long LONG swarm COMMAND snowflk sim swarm --seeds 1..50000
-    --jobs 2 --ledger ${PROJECT_BINARY_DIR}/ledger.json)
-  set_tests_properties(swarm/ledger/long PROPERTIES FAIL_REGULAR_EXPRESSION "never hit: ")
-  snowflk_test(NAME swarm/lite COMMAND snowflk sim swarm --mode lite --seeds ${lite_seeds} --jobs 2)
-  snowflk_test(NAME swarm/lite/long LONG modes
-    COMMAND snowflk sim swarm --mode lite --seeds 1..100000 --jobs 2)
-  snowflk_test(NAME swarm/protocol
-    COMMAND snowflk sim swarm --mode protocol --seeds ${lite_seeds} --jobs 2)
-  snowflk_test(NAME swarm/protocol/long LONG modes
-    COMMAND snowflk sim swarm --mode protocol --seeds 1..300000 --jobs 2)
-  snowflk_test(NAME swarm/beyond
-    COMMAND snowflk sim swarm --mode beyond --seeds ${swarm_seeds} --jobs 2)
-  snowflk_test(NAME swarm/beyond/long LONG beyond
-    COMMAND snowflk sim swarm --mode beyond --seeds 501..20000 --jobs 2)
-  set_tests_properties(swarm swarm/lite swarm/protocol swarm/beyond PROPERTIES PROCESSORS 2)
-endif()
+snowflk_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
+# Each class of faults has hit each phase of the protocol that it can hit. The rarest pairs come
+# about once in 15,000 seeds.
+snowflk_test(NAME swarm/ledger/long LONG swarm COMMAND snowflk sim swarm --seeds 1..50000
+  --jobs 2 --ledger ${PROJECT_BINARY_DIR}/ledger.json)
+set_tests_properties(swarm/ledger/long PROPERTIES FAIL_REGULAR_EXPRESSION "never hit: ")
+snowflk_test(NAME swarm/lite COMMAND snowflk sim swarm --mode lite --seeds ${lite_seeds} --jobs 2)
+snowflk_test(NAME swarm/lite/long LONG modes
+  COMMAND snowflk sim swarm --mode lite --seeds 1..100000 --jobs 2)
+snowflk_test(NAME swarm/protocol
+  COMMAND snowflk sim swarm --mode protocol --seeds ${lite_seeds} --jobs 2)
+snowflk_test(NAME swarm/protocol/long LONG modes
+  COMMAND snowflk sim swarm --mode protocol --seeds 1..300000 --jobs 2)
+snowflk_test(NAME swarm/beyond
+  COMMAND snowflk sim swarm --mode beyond --seeds ${swarm_seeds} --jobs 2)
+snowflk_test(NAME swarm/beyond/long LONG beyond
+  COMMAND snowflk sim swarm --mode beyond --seeds 501..20000 --jobs 2)
+set_tests_properties(swarm swarm/lite swarm/protocol swarm/beyond PROPERTIES PROCESSORS 2)
 # With the bounds of docs/test/EXPLORE.md.
 snowflk_test(NAME explore/exhaustive/long LONG searches
   COMMAND snowflk sim explore --exhaustive --nodes 3 --terms 2 --entries 2 --crashes 1 --drops 2
@@ -379,21 +376,19 @@ snowflk_test(NAME explore/crash_points/long LONG crashes
   COMMAND snowflk sim explore --crash-points --seed 1 --budget-runs 2000 --jobs 2 --save none)
 set_tests_properties(explore/crash_points/long PROPERTIES
   PASS_REGULAR_EXPRESSION " violations=0")  # it may end before all points were tried
-if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/golden/digests.txt)
-  set(part --newest)
-  if(SNOWFLK_SANITIZE)
-    set(part --quick)
-  endif()
-  snowflk_test(NAME digests
-    COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> ${part})
-  set_tests_properties(digests PROPERTIES COST 500)  # It is long, so it starts early.
-  snowflk_test(NAME digests/long LONG scenarios
-    COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk>)
+set(part --newest)
+if(SNOWFLK_SANITIZE)
+  set(part --quick)
 endif()
+snowflk_test(NAME digests
+  COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk> ${part})
+set_tests_properties(digests PROPERTIES COST 500)  # It is long, so it starts early.
+snowflk_test(NAME digests/long LONG scenarios
+  COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk>)
 
 # Runs that depend on uninitialised memory or on addresses must be found and named. An additional
 # draw must change nothing else. The searches must find the mutants.
-if(TARGET test_tools AND NOT SNOWFLK_SANITIZE)
+if(NOT SNOWFLK_SANITIZE)
   include(mutants/programs.cmake)
   foreach(program snowflk stock test_core_bitcask test_core_kv test_core_machine test_core_node
       test_core_raft test_core_typed test_core_wire test_sim test_typed)
