@@ -8,24 +8,34 @@ include_guard(GLOBAL)
 option(SNOWFLK_JOIN "Compile many sources as one" ON)
 set(SNOWFLK_JOIN_MAX 1000 CACHE STRING "The most sources in a unit; fewer rebuild faster")
 
-# snowflk_take(TO FROM regex...): moves a source from the list FROM to the new list TO if its path,
-# from the current folder, begins with a match.
+# snowflk_take(TO FROM [path...]): moves sources from the list FROM to the new list TO. A path is a
+# folder or a file, relative to the current folder, and must exist. Without one, all sources move.
 function(snowflk_take to from)
-  list(JOIN ARGN "|" matching)
+  set(paths ${PROJECT_SOURCE_DIR})
+  if(ARGN)
+    set(paths ${ARGN})
+  endif()
   set(${to})
-  foreach(source IN LISTS ${from})
-    cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
-    if(name MATCHES "^(${matching}).*cpp$")
-      list(APPEND ${to} ${source})
-      list(REMOVE_ITEM ${from} ${source})
+  foreach(path IN LISTS paths)
+    cmake_path(ABSOLUTE_PATH path NORMALIZE)
+    if(NOT EXISTS ${path})
+      message(FATAL_ERROR "${path} does not exist")
     endif()
+    foreach(source IN LISTS ${from})
+      cmake_path(IS_PREFIX path ${source} is_inside)
+      cmake_path(GET source EXTENSION LAST_ONLY extension)
+      if(is_inside AND extension STREQUAL ".cpp")
+        list(APPEND ${to} ${source})
+        list(REMOVE_ITEM ${from} ${source})
+      endif()
+    endforeach()
   endforeach()
   return(PROPAGATE ${to} ${from})
 endfunction()
 
-# snowflk_join(TARGET UNIT [COLD] [regex...] [EXCEPT regex...])
+# snowflk_join(TARGET UNIT [COLD] [path...] [EXCEPT path...])
 #
-# Joins the sources of TARGET that match, or all, unless an earlier call has taken them.
+# Joins the sources of TARGET in these paths, or all, unless an earlier call has taken them.
 # cold.cmake explains COLD.
 function(snowflk_join target unit)
   cmake_parse_arguments(PARSE_ARGV 2 arg COLD "" EXCEPT)

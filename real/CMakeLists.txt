@@ -16,6 +16,7 @@ file(GLOB cluster_sources CONFIGURE_DEPENDS client/*.cpp node/*.cpp os/process.c
 file(GLOB_RECURSE real_sources CONFIGURE_DEPENDS *.cpp)
 list(REMOVE_ITEM real_sources ${embedded_sources})  # embedded/CMakeLists.txt
 list(REMOVE_ITEM real_sources ${cluster_sources})
+snowflk_take(admin_sources real_sources admin)
 add_library(snowflk_real STATIC ${real_sources})
 target_link_libraries(snowflk_real
   PUBLIC snowflk_core
@@ -24,7 +25,7 @@ target_link_libraries(snowflk_real
 target_compile_definitions(snowflk_real PRIVATE SNOWFLK_VERSION="${PROJECT_VERSION}")
 target_link_libraries(snowflk_real PRIVATE snowflk_embedded)
 snowflk_distrust_string_warnings(snowflk_real)
-snowflk_join(snowflk_real server EXCEPT config/ os/log)
+snowflk_join(snowflk_real server EXCEPT config os/log_writer.cpp os/log.cpp)
 snowflk_join(snowflk_real settings COLD)
 
 # Clients, a node in a user's process, and a cluster of processes on this machine.
@@ -33,4 +34,11 @@ target_link_libraries(snowflk_local_cluster PUBLIC snowflk_real
   PRIVATE snowflk_warnings snowflk::dep::fmt Threads::Threads)
 snowflk_distrust_string_warnings(snowflk_local_cluster)
 # g++ refuses a member of an anonymous type in an included source.
-snowflk_join(snowflk_local_cluster clients EXCEPT client/typed_client)
+snowflk_join(snowflk_local_cluster clients EXCEPT client/typed_client.cpp)
+
+# Backup, restore and inspection of data directories.
+add_library(snowflk_admin STATIC EXCLUDE_FROM_ALL ${admin_sources})
+target_link_libraries(snowflk_admin PUBLIC snowflk_real
+  PRIVATE snowflk_warnings snowflk::dep::fmt snowflk::dep::json)
+snowflk_distrust_string_warnings(snowflk_admin)
+snowflk_join(snowflk_admin admin COLD)

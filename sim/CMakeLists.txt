@@ -3,8 +3,9 @@ include(${PROJECT_SOURCE_DIR}/cmake/deps.cmake)
 snowflk_need_fmt()
 snowflk_need_json()
 file(GLOB_RECURSE sim_sources CONFIGURE_DEPENDS *.cpp)
+snowflk_take(host_sources sim_sources host)  # host/CMakeLists.txt builds these.
 if(CMAKE_CXX_COMPILER_TARGET MATCHES "^wasm")  # It has no processes.
-  list(FILTER sim_sources EXCLUDE REGEX "/sim/workers/")
+  snowflk_take(worker_sources sim_sources workers)
 endif()
 
 # The thread sanitizer is for the server, and the simulator has one thread. So it gets exactly the
@@ -21,9 +22,11 @@ elseif(SNOWFLK_SANITIZE)  # These builds run few seeds.
 endif()
 
 # snowflk_sim_run has what `sim run` needs. That is all but the searches, and what reads past runs.
-snowflk_take(other_sources sim_sources hunt/ play/ search/ timeline/ "chain/(compare|read)"
-  "history/(edn|first_values|history_(edn|events|json|lines))" page/history_ swarm/chosen_world
-  "scenario/file/(key_tables|schema)" check/property_table)
+snowflk_take(other_sources sim_sources hunt play search timeline
+  chain/compare.cpp chain/read_line.cpp check/property_table.cpp history/edn.cpp
+  history/first_values.cpp history/history_edn.cpp history/history_events.cpp
+  history/history_json.cpp history/history_lines.cpp page/history_labels.cpp page/history_page.cpp
+  scenario/file/key_tables.cpp scenario/file/schema.cpp swarm/chosen_world.cpp)
 add_library(snowflk_sim_run OBJECT ${sim_sources})
 add_library(snowflk_sim STATIC $<TARGET_OBJECTS:snowflk_sim_run> ${other_sources})
 foreach(target snowflk_sim snowflk_sim_run)
@@ -34,10 +37,10 @@ endforeach()
 add_library(snowflk::sim ALIAS snowflk_sim)
 
 # world.cpp is compiled alone, because tests link their own versions of it (snowflk_planted).
-set(cold chain/ page/ story/ swarm/ trace_file/ "scenario/(file|syntax|verbs)/")
-snowflk_join(snowflk_sim_run checks check/ history/ scenario/ EXCEPT ${cold})
-snowflk_join(snowflk_sim_run world EXCEPT ${cold} "world/world[.]")
+set(cold chain page story swarm trace_file scenario/file scenario/syntax scenario/verbs)
+snowflk_join(snowflk_sim_run checks check history scenario EXCEPT ${cold})
+snowflk_join(snowflk_sim_run world EXCEPT ${cold} world/world.cpp)
 snowflk_join(snowflk_sim_run texts COLD ${cold})
-snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search/ history/)
-snowflk_join(snowflk_sim hunt ${cold_with_sanitizers} hunt/)
+snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search history)
+snowflk_join(snowflk_sim hunt ${cold_with_sanitizers} hunt)
 snowflk_join(snowflk_sim readers COLD)

@@ -58,15 +58,16 @@ if(SNOWFLK_SANITIZE)
   set(test_seconds_max 900)
 endif()
 
-# snowflk_tests(DIRECTORY [WAITS] [LINK target...] [TIMEOUT seconds] [EXCLUDE regex])
+# snowflk_tests(DIRECTORY [WAITS] [LINK target...] [TIMEOUT seconds] [EXCLUDE file...])
 #
 # Makes the program test_<directory with _> from all *.cpp under DIRECTORY, linked with LINK. The
 # configuration fails if the directory has no sources, or if one of the targets does not exist.
 function(snowflk_tests directory)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "TIMEOUT;EXCLUDE" "LINK")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "TIMEOUT" "LINK;EXCLUDE")
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${directory}/*.cpp)
   if(arg_EXCLUDE)
-    list(FILTER sources EXCLUDE REGEX "${arg_EXCLUDE}")
+    list(TRANSFORM arg_EXCLUDE PREPEND ${directory}/)
+    snowflk_take(excluded sources ${arg_EXCLUDE})
   endif()
   if(NOT sources)
     message(FATAL_ERROR "tests/${directory} has no sources")
@@ -127,7 +128,7 @@ endforeach()
 snowflk_tests(core/raft LINK snowflk_test_raft snowflk_test_property)
 # With sanitizers, the entry swarm runs the same code, and these counts are the same in every build.
 if(SNOWFLK_SANITIZE)
-  set(repeated EXCLUDE "fault_rates_test|floors_test")
+  set(repeated EXCLUDE check/floors_test.cpp world/plan/fault_rates_test.cpp)
 endif()
 snowflk_tests(sim LINK snowflk_sim snowflk_test_property ${repeated})
 snowflk_tests(typed LINK snowflk_sim)
@@ -139,7 +140,10 @@ snowflk_tests(real LINK snowflk_real)
 # The others start the command hundreds of times, which takes minutes with sanitizers. Shorter tests
 # cover the same code.
 if(SNOWFLK_SANITIZE)
-  set(not_sanitized EXCLUDE "planted|campaign_ledger_test|campaign_test|explore_runs_test|interrupt_test")
+  set(not_sanitized EXCLUDE
+    base/interrupt_test.cpp campaign/campaign_ledger_test.cpp campaign/campaign_test.cpp
+    explore/explore_runs_test.cpp hunt/planted_hunt_test.cpp mutants/planted_mutant_test.cpp
+    mutants/planted_shrink_test.cpp mutants/planted_test.cpp)
 endif()
 snowflk_tests(tools LINK snowflk_program snowflk_tidy_rules
   snowflk_plant_rules snowflk_test_property TIMEOUT 900 ${not_sanitized})
@@ -148,10 +152,11 @@ add_dependencies(test_tools snowflk counter my_raft)
 # that no client sends matter most. A sanitizer replaces system calls itself, and takes memory and
 # descriptors, so two tests run without one only.
 if(SNOWFLK_SANITIZE)
-  set(left_out "failing_calls_test|soak_test")
+  set(left_out failing_calls_test.cpp soak_test.cpp)
   if(SNOWFLK_SANITIZE MATCHES "address")
-    string(APPEND left_out
-      "|faults_test|lost_disk_test|stock_tools_test|kept_data_test|typed_test|journal_test")
+    list(APPEND left_out
+      faults_test.cpp journal_test.cpp kept_data_test.cpp lost_disk_test.cpp stock_tools_test.cpp
+      typed_test.cpp)
   endif()
 endif()
 snowflk_tests(cluster WAITS LINK snowflk_local_cluster EXCLUDE ${left_out})
@@ -308,10 +313,10 @@ if(NOT SNOWFLK_SANITIZE)
 endif()
 
 # The gates get the corpora as input; in the preset `fuzz` also what libFuzzer derives from them.
-snowflk_tests(fuzz LINK snowflk_program EXCLUDE fuzz_main)
+snowflk_tests(fuzz LINK snowflk_program EXCLUDE fuzz_main.cpp)
 if(SNOWFLK_FUZZ)
   file(GLOB fuzz_sources CONFIGURE_DEPENDS fuzz/*.cpp)
-  list(FILTER fuzz_sources EXCLUDE REGEX _test.cpp$)
+  snowflk_take(fuzz_tests fuzz_sources fuzz/corpus_test.cpp)
   add_executable(snowflk_fuzz ${fuzz_sources})
   target_link_libraries(snowflk_fuzz PRIVATE
     snowflk_program snowflk_core_options snowflk_warnings)

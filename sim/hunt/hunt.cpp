@@ -2,9 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/journal/carry.hpp"
-#include "sim/workers/runner.hpp"
-
 namespace snowflk::sim::hunt {
 namespace {
 
@@ -43,37 +40,10 @@ u64 merge_states(const Report& report, const HuntOptions& options, Reached& reac
 
 }  // namespace
 
-bool Crew::run(std::span<const Recipe> recipes, Reached& reached,
-               const std::function<bool(std::size_t, Report&)>& take) const {
-  const auto work = [&](u64 at) {
-    before_run();
-    Report report = scout(subject, recipes[at], reached, with_digests);
-    std::vector<std::byte> bytes;
-    journal::Saver saver{bytes};
-    carry(saver, report);
-    return std::string{as_text(bytes)};
-  };
-  const auto emit = [&](const SeedResult& result) {
-    Report report;
-    if (result.status == RunStatus::finished) {
-      const node::Options none;
-      journal::Loader loader{as_bytes(result.text), none};
-      carry(loader, report);
-    } else {
-      report.violation = {.property = "assertion", .sentence = result.text, .rule = result.text};
-    }
-    return take(result.seed, report);
-  };
-  if (recipes.empty()) return true;
-  return run_seeds({0, recipes.size() - 1}, static_cast<u32>(std::min<u64>(jobs, recipes.size())),
-                   work, emit, goes_on);
-}
-
-bool hunt(const Crew& crew, const HuntOptions& options, Tally& tally) {
+void hunt(const Crew& crew, const HuntOptions& options, Tally& tally) {
   Breeder breeder{crew.subject, options.seed, options.without};
   Reached reached;
-  const auto wants_more = [&] { return options.keeps_going || tally.failures.empty(); };
-  while (tally.runs < options.runs_max && wants_more() && crew.goes_on()) {
+  for (bool more = true; more && tally.runs < options.runs_max;) {
     // The first runs find so much that their rounds are short.
     const u64 size = std::min({16 + tally.runs, kRunsPerRound, options.runs_max - tally.runs});
     std::vector<Breeder::Plan> plans;
@@ -91,18 +61,17 @@ bool hunt(const Crew& crew, const HuntOptions& options, Tally& tally) {
       tally.digest = mix64(tally.digest + report.digest);
       if (report.violation) {
         add_failure(recipes[at], *report.violation, tally);
-        return wants_more();
+        return options.keeps_going;
       }
       const u64 states = merge_states(report, options, reached, tally);
       if (states != 0) tally.kept.push_back(recipes[at]);
       breeder.learn(plans[at], report, states);
       return true;
     };
-    if (!crew.run(recipes, known, take)) return false;
+    more = crew.run(recipes, known, take);
     breeder.end_round();
   }
   tally.methods = breeder.methods();
-  return true;
 }
 
 }  // namespace snowflk::sim::hunt

@@ -10,18 +10,14 @@
 
 namespace snowflk::sim::hunt {
 
-/// Runs worlds in worker processes.
+/// Runs the worlds of a hunt. sim/host provides one that uses worker processes.
 struct Crew {
-  Subject subject;
-  u32 jobs = 1;
-  bool with_digests = false;
-  std::function<bool()> goes_on = [] { return true; };  // asked a few times a second
-  std::function<void()> before_run = [] {};             // in the worker
+  using Take = std::function<bool(std::size_t index, Report& report)>;
 
-  /// Calls take(place, report) in order, until it returns false. An assertion or a crash is the
-  /// violation "assertion". False: no process could be started.
-  [[nodiscard]] bool run(std::span<const Recipe> recipes, Reached& reached,
-                         const std::function<bool(std::size_t, Report&)>& take) const;
+  Subject subject;
+  /// Calls `take` for each recipe in order, until it returns false. An assertion or a crash is the
+  /// violation "assertion". Returns false if the search must stop.
+  std::function<bool(std::span<const Recipe> recipes, Reached& reached, const Take& take)> run;
 };
 
 struct HuntOptions {
@@ -52,7 +48,7 @@ struct Tally {
   [[nodiscard]] u64 all_states() const { return states[0] + states[1] + states[2] + states[3]; }
 };
 
-/// Keeps `tally` up to date while it runs. False: no process could be started.
-bool hunt(const Crew& crew, const HuntOptions& options, Tally& tally);
+/// Keeps `tally` up to date while it runs.
+void hunt(const Crew& crew, const HuntOptions& options, Tally& tally);
 
 }  // namespace snowflk::sim::hunt

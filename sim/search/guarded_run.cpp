@@ -1,30 +1,11 @@
 #include "sim/search/guarded_run.hpp"
 
-#include <sys/mman.h>
-
 #include <exception>
 
-#include "sim/workers/runner.hpp"
+#include "sim/workers/isolated.hpp"
 
 namespace snowflk::sim::search {
 namespace {
-
-/// A counter that a child process of ours increases and that outlives the child.
-class SharedCount {
- public:
-  SharedCount()
-      : page_(::mmap(nullptr, sizeof(u64), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1,
-                     0)) {
-    SNOWFLK_ASSERT(page_ != MAP_FAILED);
-  }
-  ~SharedCount() { ::munmap(page_, sizeof(u64)); }
-  SharedCount(const SharedCount&) = delete;
-  SharedCount& operator=(const SharedCount&) = delete;
-  u64& value() { return *static_cast<u64*>(page_); }
-
- private:
-  void* page_;
-};
 
 /// Passes all events on to a recorder, if there is one.
 class Recorded final : public UntilStopped {
@@ -51,7 +32,7 @@ void run_tapped(scenario::RunState& run, const InputTap& tap) {
 
 /// The number of the input, from 1, in or after which the process dies; UINT64_MAX: it survives.
 u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options, Effort& effort) {
-  SharedCount count;
+  SharedValue<u64> count;
   const auto work = [&](u64) {
     scenario::RunState run{scenario, options, nullptr};
     run_tapped(run, [&](const auto&...) { count.value() += 1; });

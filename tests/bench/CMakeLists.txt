@@ -1,7 +1,7 @@
 # The benches. Only tools/bench builds and runs them.
 include(${PROJECT_SOURCE_DIR}/cmake/deps.cmake)
 snowflk_want_msgpack()
-if(NOT TARGET snowflk_sim OR NOT TARGET snowflk_real OR NOT TARGET snowflk OR NOT TARGET snowflk::dep::msgpack)
+if(NOT TARGET snowflk::dep::msgpack)
   return()
 endif()
 

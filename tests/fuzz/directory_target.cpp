@@ -10,9 +10,9 @@
 #include "core/bitcask/format/manifest.hpp"
 #include "core/bitcask/format/meta.hpp"
 #include "core/bitcask/recovery/recovery.hpp"
+#include "real/admin/inspect_report.hpp"
 #include "tests/fuzz/targets.hpp"
 #include "tests/support/store_rig.hpp"
-#include "tools/cli/data/inspect_report.hpp"
 
 namespace snowflk::bitcask {
 namespace {
@@ -334,8 +334,8 @@ void look_into(const Files& files) {
   const bool done = recovery.step() == RecoveryStep::done;
   SNOWFLK_ASSERT(done == recovery.reason().empty());
   const LogJudgement judgement = judge_log(recovery.scans());
-  SNOWFLK_ASSERT(tools::inspect_as_json(recovery, judgement).starts_with("{\"verdict\":\""));
-  SNOWFLK_ASSERT(tools::inspect_as_text(recovery, judgement).starts_with("node="));
+  SNOWFLK_ASSERT(real::inspect_as_json(recovery, judgement).starts_with("{\"verdict\":\""));
+  SNOWFLK_ASSERT(real::inspect_as_text(recovery, judgement).starts_with("node="));
 }
 
 void start_on(const Files& files, bool reaches_limit) {

@@ -5,12 +5,12 @@
 #include "real/config/config.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
+#include "sim/host/campaign/campaign_merge.hpp"
+#include "sim/host/campaign/campaign_results.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/trace_file/trace_file.hpp"
 #include "tests/fuzz/targets.hpp"
-#include "tools/cli/campaign/campaign_merge.hpp"
-#include "tools/cli/campaign/campaign_results.hpp"
 
 namespace snowflk::fuzz {
 namespace {

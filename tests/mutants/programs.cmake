@@ -45,9 +45,11 @@ function(snowflk_mutate program)
 endfunction()
 
 # The command with a core that tells `sim hunt` its edges and comparisons (tools/corpus).
-file(GLOB_RECURSE traced_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/core/*.cpp)
-list(FILTER traced_sources INCLUDE REGEX "/core/(raft|bitcask|machine|kv|node)/")
-list(FILTER traced_sources EXCLUDE REGEX "/bitcask/testing/|/invariants[.]cpp")
+file(GLOB_RECURSE core_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/core/*.cpp)
+snowflk_take(untraced core_sources ../core/bitcask/testing
+  ../core/raft/invariants.cpp)
+snowflk_take(traced_sources core_sources
+  ../core/raft ../core/bitcask ../core/machine ../core/kv ../core/node)
 add_library(snowflk_core_traced OBJECT EXCLUDE_FROM_ALL ${traced_sources})
 target_link_libraries(snowflk_core_traced PRIVATE snowflk_core_options)
 target_compile_options(snowflk_core_traced PRIVATE

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <stdexcept>
 
+#include "sim/host/base/scratch_directory.hpp"
 #include "snowflk/testing.hpp"
 #include "tests/catch.hpp"
-#include "tools/cli/base/scratch_directory.hpp"
 
 namespace snowflk::testing {
 namespace {

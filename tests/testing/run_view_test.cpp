@@ -1,11 +1,11 @@
 // A user's property sees the nodes of a run, and a world in which it fails shrinks.
 #include <sstream>
 
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/scratch_directory.hpp"
 #include "snowflk/rapidcheck.hpp"
 #include "tests/catch.hpp"
 #include "tests/testing/types.hpp"
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/scratch_directory.hpp"
 
 namespace snowflk::testing {
 namespace {

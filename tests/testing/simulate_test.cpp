@@ -4,12 +4,12 @@
 #include <filesystem>
 #include <sstream>
 
+#include "sim/host/base/scratch_directory.hpp"
+#include "sim/host/testing/apart.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "snowflk/map.hpp"
 #include "tests/catch.hpp"
 #include "tests/testing/types.hpp"
-#include "tools/cli/base/scratch_directory.hpp"
-#include "tools/cli/testing/apart.hpp"
 
 namespace snowflk::testing {
 namespace {

@@ -26,6 +26,7 @@ TEST_CASE("an include that the order of folders forbids is found, with its line"
 
 TEST_CASE("a topic can have layers of its own") {
   CHECK(arrows_found("sim/world/links/a.hpp", "#include \"sim/world/world.hpp\"\n") == 1);
+  CHECK(arrows_found("sim/play/a.hpp", "#include \"sim/host/base/files.hpp\"\n") == 1);
   CHECK(arrows_found("sim/world/nodes/a.hpp", "#include \"sim/world/links/links.hpp\"\n") == 0);
 }
 
@@ -85,6 +86,8 @@ TEST_CASE("each banned word is found in its folder and not outside it") {
   CHECK(words_found("sim/a.cpp", "std::unordered_map<int, int> m;\n") == 1);
   CHECK(words_found("real/a.cpp", "std::unordered_map<int, int> m;\n") == 0);
   CHECK(words_found("core/kv/a.cpp", "std::function<void()> f;\n") == 1);
+  CHECK(words_found("sim/a.cpp", "std::chrono::seconds s;\n") == 1);
+  CHECK(words_found("sim/host/a.cpp", "std::chrono::seconds s;\n") == 0);
   CHECK(words_found("sim/a.cpp", "std::function<void()> f;\n") == 0);
   CHECK(words_found("core/kv/a.cpp", "double d;\n") == 1);
   CHECK(words_found("core/kv/a.cpp", "auto* p = new int;\n") == 1);

@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/help.hpp"
+#include "tools/cli/base/help.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -143,11 +143,9 @@ void add_completion(CLI::App& root, Action& action) {
       fmt::format("Print a shell's completion script: source <({} completion)", program_name()));
   const auto shell = std::make_shared<std::string>("bash");
   command->add_option("SHELL", *shell, "bash, zsh or fish")->capture_default_str();
-  command->callback([&root, &action, shell] {
-    action = [&root, shell] {
-      complete_help(root);
-      return print_completion(root, *shell);
-    };
+  set_action(*command, action, [&root, shell](const Target& target) {
+    complete_help(target, root);
+    return print_completion(root, *shell);
   });
 }
 

@@ -8,9 +8,9 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/help.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "tools/cli/base/help.hpp"
 #include "tools/cli/help_topics.hpp"
 #include "tools/cli/man_page.hpp"
 
@@ -109,12 +109,10 @@ void add_help(CLI::App& root, Action& action) {
   man->option_text("DIR")->excludes(named);
   const CLI::Option* markdown =
       help.add_flag("--markdown")->description("Print scenario or checks as tables of Markdown");
-  help.callback([&root, &action, words, man, markdown] {
-    action = [&root, words, man, markdown] {
-      complete_help(root);
-      return man->empty() ? print_help_of(root, *words, !markdown->empty())
-                          : write_man_pages(root, man->results().front());
-    };
+  set_action(help, action, [&root, words, man, markdown](const Target& target) {
+    complete_help(target, root);
+    return man->empty() ? print_help_of(root, *words, !markdown->empty())
+                        : write_man_pages(root, man->results().front());
   });
 }
 

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "tools/cli/base/build_id.hpp"
+#include "sim/host/base/build_id.hpp"
 
 namespace snowflk::tools {
 namespace {

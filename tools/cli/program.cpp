@@ -2,9 +2,9 @@
 
 #include "core/typed/typed_service.hpp"
 #include "sim/base/protocol_options.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/user_code.hpp"
 #include "snowflk/protocol.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/user_code.hpp"
 
 namespace snowflk::tools {
 
@@ -55,15 +55,15 @@ int run_program(const AnyType& type, int argc, char** argv) {
   if (argc > 0) tools::set_program_name(argv[0]);
   if (const auto wrong = typed::invalid(type)) return static_cast<int>(tools::refuse(*wrong));
   // One process may run the programs of several types, one after the other.
-  const tools::ServedType served{type};
-  return tools::run_command(tools::all_commands(), argc, argv);
+  const tools::UserCode code{&type, nullptr};
+  return tools::run_command(code.target(), tools::all_commands(), argc, argv);
 }
 
 int run_program(const AnyProtocol& raft, int argc, char** argv) {
   if (argc > 0) tools::set_program_name(argv[0]);
   if (const auto wrong = sim::invalid(raft)) return static_cast<int>(tools::refuse(*wrong));
-  const tools::TestedRaft tested{raft};
-  return tools::run_command(tools::all_commands(), argc, argv);
+  const tools::UserCode code{nullptr, &raft};
+  return tools::run_command(code.target(), tools::all_commands(), argc, argv);
 }
 
 }  // namespace snowflk

@@ -1,7 +1,7 @@
 // The whole command, for any program: `snowflk`, and those that replicate a user's type.
 #pragma once
 
-#include "tools/cli/command_line.hpp"
+#include "tools/cli/base/command_line.hpp"
 
 namespace snowflk::tools {
 

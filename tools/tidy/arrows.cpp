@@ -26,6 +26,7 @@ const std::array kArrows{
           {"core/base", "core/trace", "core/raft", "core/bitcask", "core/wire", "core/machine"}},
     Arrow{"core/typed", {"core/base", "core/bitcask", "core/machine", "core/kv", "snowflk"}},
     Arrow{"snowflk", {}},  // what users include lies in core/public
+    Arrow{"sim/host", {"core", "snowflk", "sim", "real/node/running_nodes.hpp"}},
     Arrow{"sim", {"core", "snowflk"}},
     Arrow{"real", {"core", "snowflk"}},
     Arrow{"tools", {"core", "snowflk", "sim", "real"}},
@@ -47,17 +48,19 @@ const std::array kLayers{
             "requests", "repair"}},
     Layers{"real",
            {"os", "config", "access", "net", "http", "disk", "peers", "redis", "watch", "server",
-            "embedded", "client", "node"}},
-    Layers{"sim",
-           {"base",     "workers", "swarm",    "network", "disk",     "history", "clients",
-            "state",    "journal", "protocol", "world",   "check",    "story",   "trace_file",
-            "scenario", "chain",   "search",   "hunt",    "timeline", "page",    "play"}},
+            "embedded", "client", "node", "admin"}},
+    Layers{"sim", {"base",     "workers",    "swarm",    "network",  "disk",   "history",
+                   "clients",  "state",      "journal",  "protocol", "world",  "check",
+                   "story",    "trace_file", "scenario", "chain",    "search", "hunt",
+                   "timeline", "page",       "play",     "host"}},
+    Layers{"sim/host",
+           {"base", "run", "search", "node", "campaign", "shrink", "explore", "hunt", "testing"}},
     Layers{"sim/world", {"links", "plan", "nodes"}},
     Layers{"sim/check", {"spec", "raft", "node", "clients", "state", "storage", "convergence"}},
     Layers{"sim/scenario", {"syntax"}},
     Layers{"tools/cli",
            {"base", "run", "node", "gallery", "campaign", "explore", "replay", "shrink", "hunt",
-            "testing", "tlc", "data", "server", "demo"}},
+            "check", "tlc", "data", "server", "demo"}},
 };
 
 /// The only headers with a dot in their names that core may include. They are for the processor's

@@ -130,7 +130,8 @@ std::vector<Finding> check_words(const Source& source) {
   const bool core = source.path.starts_with("core/") && !source.path.starts_with("core/public/");
   const auto holds = [&](std::string_view folder) { return source.path.starts_with(folder); };
   search_file_scope(source, code, findings);
-  if (core || source.path.starts_with("sim/")) search(source, code, kCoreAndSim, findings);
+  const bool simulator = holds("sim/") && !holds("sim/host/");
+  if (core || simulator) search(source, code, kCoreAndSim, findings);
   if (core) search(source, code, kCore, findings);
   if (core && std::ranges::none_of(kMachines, holds)) {
     search(source, code, kCoreWithoutMachines, findings);

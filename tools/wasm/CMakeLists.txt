@@ -23,7 +23,7 @@ file(GLOB play_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/sim/play/*.cpp)
 set(example ${PROJECT_SOURCE_DIR}/examples/my_raft.cpp)
 set_source_files_properties(${example} PROPERTIES COMPILE_DEFINITIONS main=main_of_example)
 add_executable(snowflk_wasm ${CMAKE_CURRENT_SOURCE_DIR}/exports.cpp ${play_sources} ${example})
-snowflk_join(snowflk_wasm play COLD EXCEPT ".*examples/")
+snowflk_join(snowflk_wasm play COLD EXCEPT ${example})
 target_link_libraries(snowflk_wasm PRIVATE snowflk_sim_run snowflk_image snowflk_warnings)
 # A stack that comes first ends the instance when it overflows.
 target_link_options(snowflk_wasm PRIVATE -mexec-model=reactor

@@ -1,4 +1,4 @@
-#include "tools/cli/base/stop_signals.hpp"
+#include "sim/host/base/stop_signals.hpp"
 
 #include <sys/wait.h>
 #include <unistd.h>

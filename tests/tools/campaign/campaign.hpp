@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/host/campaign/campaign_merge.hpp"
 #include "tests/tools/command.hpp"
-#include "tools/cli/campaign/campaign_merge.hpp"
 
 namespace snowflk::testing {
 

@@ -10,11 +10,11 @@
 #include <thread>
 
 #include "core/base/prng.hpp"
+#include "sim/host/campaign/campaign_report.hpp"
+#include "sim/host/campaign/campaign_results.hpp"
+#include "sim/host/campaign/campaign_summary.hpp"
 #include "tests/tools/campaign/campaign.hpp"
 #include "tests/tools/started.hpp"
-#include "tools/cli/campaign/campaign_report.hpp"
-#include "tools/cli/campaign/campaign_results.hpp"
-#include "tools/cli/campaign/campaign_summary.hpp"
 
 namespace snowflk::tools {
 namespace {

@@ -1,9 +1,9 @@
 // Merging what shards found: the order, the steps and duplicates do not matter.
 #include <algorithm>
 
+#include "sim/host/campaign/campaign_report.hpp"
+#include "sim/host/campaign/campaign_summary.hpp"
 #include "tests/tools/campaign/campaign.hpp"
-#include "tools/cli/campaign/campaign_report.hpp"
-#include "tools/cli/campaign/campaign_summary.hpp"
 
 namespace snowflk::tools {
 namespace {

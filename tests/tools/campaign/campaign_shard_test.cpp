@@ -1,11 +1,11 @@
 // How a process learns which shard it runs, and which seeds a shard has.
-#include "tools/cli/campaign/campaign_shard.hpp"
+#include "sim/host/search/shard.hpp"
 
 #include <map>
 
+#include "sim/host/search/driver.hpp"
+#include "sim/host/search/progress.hpp"
 #include "tests/catch.hpp"
-#include "tools/cli/base/progress.hpp"
-#include "tools/cli/run/judge_seeds.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -145,7 +145,7 @@ TEST_CASE("exactly the given share of a million seeds in a row is run twice, eve
 }
 
 TEST_CASE("a run that differs the second time is reported with its seed and both digests") {
-  const JudgeOptions options{.seeds = {.first = 1, .last = 40}, .budget = {}, .stop_asked = {}};
+  SearchDriver driver{kLibraryPolicy};
   u64 calls = 0;  // of the worker process: it has a copy
   const auto run_seed = [&](u64 seed, const sim::scenario::RunManner&) {
     Finished run;
@@ -156,22 +156,22 @@ TEST_CASE("a run that differs the second time is reported with its seed and both
   };
   std::vector<u64> twice;
   std::vector<std::string> found_in;
-  const auto summary = judge_seeds(run_seed, options, [&](Finished& run) {
+  driver.run_seeds({1, 40}, kTwicePpm, run_seed, [&](Finished& run) {
     if (run.twice) twice.push_back(run.result.seed);
     if (exit_of(run) != Exit::pass) found_in.push_back(sentence_of(run));
     return true;
   });
   CHECK(twice == std::vector<u64>{19, 39});
-  CHECK(summary.twice == 2);
-  CHECK(summary.failed == 1);
-  CHECK(summary.first_failure == Exit::nondeterminism);
+  CHECK(driver.summary().twice == 2);
+  CHECK(driver.summary().failed == 1);
+  CHECK(driver.summary().first_failure == Exit::nondeterminism);
   CHECK(found_in == std::vector<std::string>{
                         "seed 39, run twice, gave two digests: 00000000000000270000000000000001 "
                         "and 00000000000000270000000000000002"});
 }
 
 TEST_CASE("a run that differs after its world was copied is reported with its seed") {
-  const JudgeOptions options{.seeds = {.first = 19, .last = 19}, .budget = {}, .stop_asked = {}};
+  SearchDriver driver{kLibraryPolicy};
   const auto run_seed = [&](u64 seed, const sim::scenario::RunManner& manner) {
     Finished run;
     run.result.seed = seed;
@@ -180,11 +180,11 @@ TEST_CASE("a run that differs after its world was copied is reported with its se
     return run;
   };
   std::string found;
-  const auto summary = judge_seeds(run_seed, options, [&](Finished& run) {
+  driver.run_seeds({19, 19}, kTwicePpm, run_seed, [&](Finished& run) {
     found = sentence_of(run);
     return true;
   });
-  CHECK(summary.first_failure == Exit::nondeterminism);
+  CHECK(driver.summary().first_failure == Exit::nondeterminism);
   CHECK(found ==
         "seed 19, run twice, had the same events but ended in two different states: the second run "
         "sometimes continued from a copy of its world");

@@ -1,11 +1,11 @@
 // A failure of a hunt must replay from its file alone.
 #include "sim/hunt/recipe.hpp"
 
+#include "sim/host/hunt/corpus_files.hpp"
 #include "sim/hunt/scout.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/trace_file/trace_file.hpp"
 #include "tests/catch.hpp"
-#include "tools/cli/hunt/corpus_files.hpp"
 
 namespace snowflk::sim::hunt {
 namespace {

@@ -1,8 +1,8 @@
 // A worker process sends the whole result of a run.
-#include "tools/cli/run/pack_run.hpp"
+#include "sim/host/run/pack.hpp"
 
+#include "sim/host/search/driver.hpp"
 #include "tests/catch.hpp"
-#include "tools/cli/run/judge_seeds.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -27,7 +27,7 @@ Finished failed_run() {
 
 TEST_CASE("a run that is packed and unpacked has every member again") {
   const Finished run = failed_run();
-  const Finished again = unpack(pack(run));
+  const Finished again = unpack<Finished>(pack(run));
   CHECK(again.result.seed == 7);
   REQUIRE(again.result.violation);
   CHECK(again.result.violation->property == "refusals");
@@ -47,14 +47,14 @@ TEST_CASE("a run that is packed and unpacked has every member again") {
 }
 
 TEST_CASE("the rule that a failure broke reaches the process that judges the seeds") {
-  JudgeOptions options;
-  options.twice_ppm = 0;
+  SearchDriver driver{kLibraryPolicy};
   std::string rule;
-  judge_seeds([](u64, const sim::scenario::RunManner&) { return failed_run(); }, options,
-              [&](Finished& run) {
-                rule = run.result.violation->rule;
-                return true;
-              });
+  driver.run_seeds(
+      {1, 1}, 0, [](u64, const sim::scenario::RunManner&) { return failed_run(); },
+      [&](Finished& run) {
+        rule = run.result.violation->rule;
+        return true;
+      });
   CHECK(rule == "read-back-differs");
 }
 

@@ -1,5 +1,5 @@
 // The subcommands of `snowflk`. A new one needs a file of its own, its declaration below, and a row
-// in tools/cli/program.cpp. Its examples and exit codes stand in tools/cli/help_table.cpp.
+// in tools/cli/program.cpp. Its examples and exit codes stand in tools/cli/base/help_table.cpp.
 //
 // Each function adds its subcommand to `parent`. If the command line chooses the subcommand,
 // `action` is set to what runs it. Options are checked before anything runs, so an action never
@@ -7,9 +7,10 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 
-#include "tools/cli/base/exit_codes.hpp"
+#include "sim/host/base/target.hpp"
 
 namespace CLI {
 class App;
@@ -17,7 +18,6 @@ class App;
 
 namespace snowflk::tools {
 
-using Action = std::function<Exit()>;
 using AddCommand = void(CLI::App& parent, Action& action);
 
 AddCommand add_sim_run, add_sim_swarm, add_sim_hunt, add_sim_campaign, add_sim_replay,
@@ -27,13 +27,28 @@ AddCommand add_config, add_password, add_certs;
 AddCommand add_serve, add_demo, add_status, add_member, add_merge_files, add_inspect, add_backup,
     add_restore, add_completion, add_version, add_help;
 
+/// Sets `chosen` to `action` if the command line selects `command`.
+void set_action(CLI::App& command, Action& chosen, Action action);
+
+/// The same for a function of the parsed arguments, with or without the target.
+template <class Arguments>
+void set_action(CLI::App& command, Action& chosen, std::shared_ptr<Arguments> arguments,
+                Exit (*run)(const Target&, const Arguments&)) {
+  set_action(command, chosen, [=](const Target& target) { return run(target, *arguments); });
+}
+template <class Arguments>
+void set_action(CLI::App& command, Action& chosen, std::shared_ptr<Arguments> arguments,
+                Exit (*run)(const Arguments&)) {
+  set_action(command, chosen, [=](const Target&) { return run(*arguments); });
+}
+
 /// Runs the action of a command, with something around it.
-using Wrapper = std::function<Exit(const Action&)>;
+using Wrapper = std::function<Exit(const Target&, const Action&)>;
 /// Adds options that several commands share. The result does what they ask for.
 using AddOptions = Wrapper(CLI::App& command);
 AddOptions add_node_options;
 
 /// "snowflk 0.2.0+0123456789ab": which build this is.
-std::string version_line();
+std::string version_line(const Target& target);
 
 }  // namespace snowflk::tools

@@ -1,12 +1,34 @@
 #include "tools/cli/base/jobs_option.hpp"
 
+#include <sched.h>
+
 #include <algorithm>
+#include <fstream>
 
 #include <CLI/CLI.hpp>
 
-#include "tools/cli/base/cores.hpp"
-
 namespace snowflk::tools {
+namespace {
+
+/// The limit of cgroup v2 in cores, rounded up; 0 if there is none.
+u32 cores_of_cgroup() {
+  std::ifstream file{"/sys/fs/cgroup/cpu.max"};
+  u64 quota = 0;
+  u64 period = 0;
+  if (!(file >> quota >> period) || period == 0) return 0;  // "max 100000": no limit
+  return static_cast<u32>(std::min<u64>((quota + period - 1) / period, 1024));
+}
+
+}  // namespace
+
+u32 usable_cores() {
+  cpu_set_t set;
+  CPU_ZERO(&set);
+  const bool known = ::sched_getaffinity(0, sizeof set, &set) == 0;
+  const u32 allowed = known ? static_cast<u32>(CPU_COUNT(&set)) : 1;
+  const u32 granted = cores_of_cgroup();
+  return std::max(1U, granted == 0 ? allowed : std::min(allowed, granted));
+}
 
 void add_jobs_option(CLI::App& command, u32& jobs, const std::string& help, u32 most) {
   command.add_option("--jobs", jobs, help)

@@ -11,4 +11,8 @@ namespace snowflk::tools {
 /// It takes 1 to `most`, or "all" for the cores that this process may use.
 void add_jobs_option(CLI::App& command, u32& jobs, const std::string& help, u32 most = 1024);
 
+/// The cores that this process may run on, or fewer if a control group limits its CPU time, as a
+/// container's does. At least 1.
+u32 usable_cores();
+
 }  // namespace snowflk::tools

@@ -10,17 +10,16 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/program_id.hpp"
+#include "sim/host/campaign/campaign_report.hpp"
+#include "sim/host/campaign/campaign_results.hpp"
+#include "sim/host/campaign/campaign_run.hpp"
+#include "sim/host/campaign/campaign_summary.hpp"
+#include "sim/host/run/scope.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/cores.hpp"
 #include "tools/cli/base/jobs_option.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/program_id.hpp"
-#include "tools/cli/campaign/campaign_report.hpp"
-#include "tools/cli/campaign/campaign_results.hpp"
-#include "tools/cli/campaign/campaign_run.hpp"
-#include "tools/cli/campaign/campaign_summary.hpp"
 #include "tools/cli/run/run_many.hpp"
-#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -86,7 +85,7 @@ OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& l
   if (!twice) return std::unexpected(twice.error());
   ShardIdentity identity{
       .campaign = arguments.name,
-      .build = program_id(),
+      .build = program_id(loaded.target),
       .generator = loaded.scenario.generator,
       .scenario = loaded.name,
       .mode = loaded.scenario.swarm ? std::string{name_of(loaded.scenario.mode)} : "scenario",
@@ -105,11 +104,10 @@ OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& l
 }
 
 OrExit<ShardOptions> options_of(const RunArguments& arguments) {
-  const auto budget = budget_of(arguments.budget);
+  const auto budget = parse_budget(arguments.budget);
   if (!budget) return std::unexpected(budget.error());
   ShardOptions options{.out = arguments.out,
-                       .jobs = arguments.jobs == 0 ? usable_cores() : arguments.jobs,
-                       .budget = *budget,
+                       .limits = {arguments.jobs == 0 ? usable_cores() : arguments.jobs, *budget},
                        .failures_max = {},
                        .json = arguments.json};
   if (options.out.empty()) options.out = environment_or("TEST_UNDECLARED_OUTPUTS_DIR", "campaigns");
@@ -128,10 +126,11 @@ bool tell_bazel() {
   return false;
 }
 
-Exit run(const RunArguments& arguments) {
-  const auto loaded = with_scope(
-      arguments.scenario.empty() ? swarm_of(arguments.swarm) : load_scenario(arguments.scenario),
-      arguments.scope);
+Exit run(const Target& target, const RunArguments& arguments) {
+  const auto loaded =
+      with_scope(arguments.scenario.empty() ? swarm_of(target, arguments.swarm)
+                                            : load_scenario(target, arguments.scenario),
+                 arguments.scope);
   if (!loaded) return loaded.error();
   const auto identity = identity_of(arguments, *loaded);
   if (!identity) return identity.error();
@@ -189,7 +188,7 @@ void add_run(CLI::App& campaign, Action& action) {
   command->add_flag("--json", to.json, "Print JSON objects instead of text");
   command->add_flag("--print-directory", to.print_directory,
                     "Print the directory of this campaign's results, and run nothing");
-  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 struct MergeArguments {
@@ -243,7 +242,7 @@ void add_merge(CLI::App& campaign, Action& action) {
   command->add_option("DIR", arguments->from, "Directories with results, and merged files")
       ->required();
   command->add_option("--into", arguments->into, "The file to write [merged.ndjson]");
-  command->callback([arguments, &action] { action = [arguments] { return merge(*arguments); }; });
+  set_action(*command, action, arguments, merge);
 }
 
 void add_report(CLI::App& campaign, Action& action) {
@@ -253,7 +252,7 @@ void add_report(CLI::App& campaign, Action& action) {
       ->required();
   command->add_option("--into", arguments->into,
                       "The page to write [report.html in the first DIR]");
-  command->callback([arguments, &action] { action = [arguments] { return report(*arguments); }; });
+  set_action(*command, action, arguments, report);
 }
 
 }  // namespace

@@ -11,9 +11,9 @@
 #include <fmt/format.h>
 
 #include "core/bitcask/format/directory_ids.hpp"
+#include "real/admin/directory_copy.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/data/directory_copy.hpp"
+#include "tools/cli/data/messages.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -34,14 +34,14 @@ std::string numbers_of(const std::vector<NodeId>& ids) {
   return text;
 }
 
-bool members_have_changed(const CopySource& source) {
+bool members_have_changed(const real::CopySource& source) {
   return source.ids && !source.ids->members.empty();
 }
 
-std::expected<NewOwner, std::string> owner_of(const CopyArguments& arguments,
-                                              const CopySource& source) {
+std::expected<real::NewOwner, std::string> owner_of(const CopyArguments& arguments,
+                                                    const real::CopySource& source) {
   const bitcask::Manifest& old = source.manifest;
-  NewOwner owner{.identity = old.identity, .members = {}};
+  real::NewOwner owner{.identity = old.identity, .members = {}};
   if (arguments.cluster != 0) owner.identity.cluster = {arguments.cluster};
   if (arguments.node != 0) owner.identity.node = {arguments.node};
   for (const u32 member : arguments.members) owner.members.push_back({member});
@@ -77,7 +77,7 @@ bool is_in_use(const std::string& directory) {
 
 /// A directory does not show whether its node is behind the cluster. So this warns unless the node
 /// may be the leader: it runs, and has voted for itself.
-void warn_unless_it_may_lead(const CopySource& source, LogIndex last) {
+void warn_unless_it_may_lead(const real::CopySource& source, LogIndex last) {
   const NodeId node = source.meta.identity.node;
   if (source.members() == std::vector{node}) return;
   const bool runs = is_in_use(source.directory.path());
@@ -88,10 +88,10 @@ void warn_unless_it_may_lead(const CopySource& source, LogIndex last) {
       node.value, runs ? "is a follower" : "does not run", last.value));
 }
 
-Exit run(const CopyArguments& arguments) {
-  auto source = CopySource::open(arguments.from);
+Exit run(const Target& target, const CopyArguments& arguments) {
+  auto source = real::CopySource::open(arguments.from, target.user_type());
   if (!source) return refuse(source.error());
-  std::optional<NewOwner> owner;
+  std::optional<real::NewOwner> owner;
   if (arguments.restores) {
     const auto wanted = owner_of(arguments, *source);
     if (!wanted) return refuse(wanted.error());
@@ -99,6 +99,11 @@ Exit run(const CopyArguments& arguments) {
   }
   const auto made = copy_directory(*source, arguments.to, owner);
   if (!made) return refuse(made.error());
+  if (made->damaged_values != 0) {
+    complain(fmt::format(
+        "{}: values that are marked as damaged: {}; the command inspect lists their keys",
+        arguments.to, made->damaged_values));
+  }
   if (!owner) warn_unless_it_may_lead(*source, made->last_index);
   warn_of_state(source->ids);
   const bitcask::Identity whose = owner ? owner->identity : source->meta.identity;
@@ -131,7 +136,7 @@ void finish_copy_command(CLI::App& command, const std::shared_ptr<CopyArguments>
   command.add_option("TO", arguments->to, "A new or empty directory")->required();
   command.add_flag("--json", arguments->json, "Print one JSON object instead of text");
   command.footer(footer);
-  command.callback([&action, arguments] { action = [arguments] { return run(*arguments); }; });
+  set_action(command, action, arguments, run);
 }
 
 }  // namespace

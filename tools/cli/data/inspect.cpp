@@ -8,10 +8,10 @@
 #include <CLI/CLI.hpp>
 
 #include "core/bitcask/format/directory_ids.hpp"
+#include "real/admin/inspect_report.hpp"
 #include "real/disk/file_table.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/data/inspect_report.hpp"
+#include "tools/cli/data/messages.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -43,7 +43,7 @@ Exit exit_of_recovery(const Recovery& recovery) {
 }
 
 /// Says what keeps a node out of its cluster, even if all data are intact.
-void warn_of_membership(DataDirectory& directory, const bitcask::Meta& meta) {
+void warn_of_membership(real::DataDirectory& directory, const bitcask::Meta& meta) {
   std::error_code error;
   if (std::filesystem::exists(directory.path() + "/" + real::kBackupMark, error)) {
     return complain("this is a backup: use the command restore to make a data directory from it");
@@ -53,8 +53,8 @@ void warn_of_membership(DataDirectory& directory, const bitcask::Meta& meta) {
   complain("no file ids.* is intact: the other members will not recognise this directory");
 }
 
-Exit run(const InspectArguments& arguments) {
-  auto directory = DataDirectory::open(arguments.directory);
+Exit run(const Target& target, const InspectArguments& arguments) {
+  auto directory = real::DataDirectory::open(arguments.directory, target.user_type());
   if (!directory) return refuse(directory.error());
   Recovery recovery = directory->recover();
   const bitcask::Manifest& manifest = recovery.manifest();
@@ -63,9 +63,10 @@ Exit run(const InspectArguments& arguments) {
       recovery.judgement().rot
           ? recovery.judgement()
           : bitcask::judge_log(recovery.scans(), manifest.start, manifest.witnessed);
-  RecordsWanted wanted = arguments.verify ? RecordsWanted::damaged : RecordsWanted::none;
-  if (arguments.records) wanted = RecordsWanted::all;
-  SnapshotReport snapshot = judge_snapshot(manifest, *directory, wanted);
+  real::RecordsWanted wanted =
+      arguments.verify ? real::RecordsWanted::damaged : real::RecordsWanted::none;
+  if (arguments.records) wanted = real::RecordsWanted::all;
+  real::SnapshotReport snapshot = judge_snapshot(manifest, *directory, wanted);
   const auto ids = directory->ids();
   snapshot.is_outvoted = ids && ids->differs;
   warn_of_state(ids);
@@ -91,7 +92,7 @@ void add_inspect(CLI::App& root, Action& action) {
   command->add_flag("--records", arguments->records,
                     "As --verify, and list each record with its key");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
-  command->callback([&action, arguments] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

@@ -11,8 +11,8 @@
 #include "real/os/clock.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/viewer_page.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/viewer_page.hpp"
 #include "tools/cli/demo/node_call.hpp"
 
 namespace snowflk::tools {

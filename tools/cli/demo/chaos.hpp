@@ -12,7 +12,7 @@
 
 #include "core/base/prng.hpp"
 #include "sim/base/history.hpp"
-#include "tools/cli/base/exit_codes.hpp"
+#include "sim/host/base/exit_codes.hpp"
 #include "tools/cli/demo/order_queue.hpp"
 #include "tools/cli/demo/recording.hpp"
 

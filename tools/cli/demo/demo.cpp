@@ -19,13 +19,12 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "sim/story/phrases.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/demo/chaos.hpp"
 #include "tools/cli/demo/live_page.hpp"
 #include "tools/cli/demo/node_actions.hpp"
-#include "tools/cli/run/load_scenario.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -57,6 +56,7 @@ struct DemoGround {
   LocalCluster& cluster;
   Recording& recording;
   OrderQueue& orders;
+  const Target& target;
 };
 
 /// The demo from the start of its nodes to the command `quit`.
@@ -66,7 +66,7 @@ class Demo {
       : ground_(ground),
         cluster_(ground.cluster),
         teller_(options.as_json),
-        witness_(ground.recording, served().type() == nullptr,
+        witness_(ground.recording, ground.target.provides(Needs::store),
                  [this](const Recovered& recovered) { teller_.recovered(recovered); }),
         actions_(cluster_, ground.recording, witness_, teller_, ground.program, ground.directory),
         page_(ground.recording, witness_, ground.orders) {}
@@ -274,7 +274,7 @@ Exit lacks(const real::Failure& failure) {
   return Exit::environment;
 }
 
-Exit demo(const DemoOptions& options) {
+Exit demo(const Target& target, const DemoOptions& options) {
   const auto lasts = parse_duration(options.lasts, seconds(86'400));
   if (!lasts || *lasts < seconds(1)) {
     return refuse("--for: expected a time with its unit, from 1s to 24h, found " +
@@ -311,7 +311,8 @@ Exit demo(const DemoOptions& options) {
                                .signals = signals->get(),
                                .cluster = *cluster,
                                .recording = **recording,
-                               .orders = orders},
+                               .orders = orders,
+                               .target = target},
                               options, *seed, *lasts);
   // If the demo failed, the logs say why.
   if (verdict != Exit::pass) complain("its data and logs stay in " + place->path);
@@ -348,7 +349,7 @@ void add_demo(CLI::App& root, Action& action) {
   command.add_option("--for", options->lasts, "With --chaos: how long the faults go on [30s]")
       ->needs(chaos);
   command.add_flag("--json", options->as_json, "Print JSON objects, one per line, instead of text");
-  command.callback([options, &action] { action = [options] { return demo(*options); }; });
+  set_action(command, action, options, demo);
 }
 
 }  // namespace snowflk::tools

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "tools/cli/data/data_directory.hpp"
+#include "real/admin/data_directory.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -50,8 +50,8 @@ std::optional<FlippedByte> choose_byte(const bitcask::Recovery& recovery) {
 }  // namespace
 
 real::Result<FlippedByte> flip_byte_of_log(const std::string& directory) {
-  auto opened = DataDirectory::open(directory);
-  if (!opened) return std::unexpected{real::Failure{opened.error().sentence}};
+  auto opened = real::DataDirectory::open(directory);
+  if (!opened) return std::unexpected{real::Failure{opened.error().message}};
   const bitcask::Recovery recovery = opened->recover();
   if (recovery.step() != bitcask::RecoveryStep::done) {
     return std::unexpected{real::Failure{"its log is damaged already; restart it"}};

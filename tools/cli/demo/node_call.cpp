@@ -4,7 +4,7 @@
 
 #include "core/machine/reply.hpp"
 #include "sim/base/text/command_text.hpp"
-#include "tools/cli/run/run_report.hpp"
+#include "sim/host/run/run_report.hpp"
 
 namespace snowflk::tools {
 

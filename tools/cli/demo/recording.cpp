@@ -9,8 +9,8 @@
 
 #include "core/trace/json.hpp"
 #include "real/os/clock.hpp"
-#include "tools/cli/base/build_id.hpp"
-#include "tools/cli/base/output.hpp"
+#include "sim/host/base/build_id.hpp"
+#include "sim/host/base/output.hpp"
 #include "tools/cli/demo/node_call.hpp"
 
 namespace snowflk::tools {

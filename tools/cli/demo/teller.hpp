@@ -8,7 +8,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "real/client/local_cluster.hpp"
-#include "tools/cli/base/output.hpp"
+#include "sim/host/base/output.hpp"
 #include "tools/cli/demo/witness.hpp"
 
 namespace snowflk::tools {

@@ -3,9 +3,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/host/explore/strategies.hpp"
 #include "tools/cli/base/jobs_option.hpp"
-#include "tools/cli/explore/explore_crash_points.hpp"
-#include "tools/cli/explore/explore_forks.hpp"
 
 namespace snowflk::tools {
 namespace {

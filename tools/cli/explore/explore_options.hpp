@@ -4,12 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "sim/search/crash_points.hpp"
-#include "sim/search/forks.hpp"
-#include "tools/cli/explore/explore_exhaustive.hpp"
-#include "tools/cli/explore/explore_priorities.hpp"
-#include "tools/cli/explore/explore_runs.hpp"
-#include "tools/cli/explore/explore_search.hpp"
+#include "sim/host/explore/explore_exhaustive.hpp"
+#include "sim/host/explore/explore_search.hpp"
+#include "sim/host/explore/strategies.hpp"
 
 namespace CLI {
 class App;

@@ -4,12 +4,10 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/host/base/output.hpp"
+#include "sim/host/explore/strategies.hpp"
 #include "snowflk/protocol.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/user_code.hpp"
-#include "tools/cli/explore/explore_crash_points.hpp"
-#include "tools/cli/explore/explore_forks.hpp"
 #include "tools/cli/explore/explore_options.hpp"
 
 namespace snowflk::tools {
@@ -27,21 +25,21 @@ std::unique_ptr<Strategy> strategy_of(const ExploreOptions& options) {
   return explore_by_crash_points(options.crash_points);
 }
 
-Exit run(ExploreOptions options) {
+Exit run(const Target& target, ExploreOptions options) {
   if (options.strategy == 0) {
     return refuse(
         "choose how to explore: --exhaustive, --priorities, --crash-points or --forks (see "
         "--help)");
   }
   if (const std::string why = misplaced_option(options); !why.empty()) return refuse(why);
-  if (tested_raft() != nullptr && options.strategy == kExhaustive) {
-    return refuse("--exhaustive: this search cannot see the states of " + tested_raft()->name);
+  if (!target.provides(Needs::our_raft) && options.strategy == kExhaustive) {
+    return refuse("--exhaustive: this search cannot see the states of " + target.protocol->name);
   }
   if (options.search.save.empty()) options.search.save = default_save(options);
   if (options.strategy == kExhaustive) {
-    return explore_exhaustive(options.exhaustive, options.search);
+    return explore_exhaustive(target, options.exhaustive, options.search);
   }
-  return explore_runs(*strategy_of(options), options.runs, options.search);
+  return explore_runs(target, *strategy_of(options), options.runs, options.search);
 }
 
 }  // namespace
@@ -51,7 +49,7 @@ void add_sim_explore(CLI::App& sim, Action& action) {
       sim.add_subcommand("explore", "Search for rare failures; see docs/test/EXPLORE.md");
   const auto options = std::make_shared<ExploreOptions>();
   add_explore_options(*command, *options);
-  command->callback([options, &action] { action = [options] { return run(*options); }; });
+  set_action(*command, action, [options](const Target& target) { return run(target, *options); });
 }
 
 }  // namespace snowflk::tools

@@ -7,8 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "tools/cli/base/user_code.hpp"
-#include "tools/cli/run/bundled_scenarios.hpp"
+#include "sim/host/run/bundled_scenarios.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -49,22 +48,23 @@ std::string as_title(std::string_view name) {
 
 }  // namespace
 
-Catalogue bundled_catalogue() {
-  const auto lesson_of = [](const BundledScenario& scenario) {
-    return std::ranges::find(kCourse, scenario.name, &Lesson::name);
+Catalogue bundled_catalogue(const Target& target) {
+  const auto lesson_of = [](const EmbeddedFile& scenario) {
+    return std::ranges::find(kCourse, scenario.stem(), &Lesson::name);
   };
-  std::multimap<decltype(lesson_of({})), BundledScenario> in_order;
-  for (const BundledScenario& each : bundled_scenarios()) in_order.emplace(lesson_of(each), each);
+  std::multimap<decltype(lesson_of({})), EmbeddedFile> in_order;
+  for (const EmbeddedFile& each : bundled_scenarios()) in_order.emplace(lesson_of(each), each);
 
   Catalogue all;
   for (const auto& [place, each] : in_order) {
-    if (!can_run(each)) {
-      all.left_out.push_back(each.name);
+    if (!can_run(target, each)) {
+      all.left_out.push_back(each.stem());
       continue;
     }
-    Listed listed{.loaded = load_text(std::string{each.name}, std::string{each.text}).value(),
-                  .topic = std::string{each.topic},
-                  .title = as_title(each.name)};
+    Listed listed{
+        .loaded = load_text(target, std::string{each.stem()}, std::string{each.text}).value(),
+        .topic = std::string{each.folder()},
+        .title = as_title(each.stem())};
     if (const Lesson* lesson = lesson_of(each); lesson != std::end(kCourse)) {
       listed.title = lesson->title;
       listed.lesson = static_cast<u32>(all.listed.size() + 1);
@@ -75,10 +75,10 @@ Catalogue bundled_catalogue() {
   return all;
 }
 
-OrExit<Catalogue> catalogue_of(const std::vector<std::string>& files) {
+OrExit<Catalogue> catalogue_of(const Target& target, const std::vector<std::string>& files) {
   Catalogue all;
   for (const std::string& file : files) {
-    auto loaded = load_scenario(file);
+    auto loaded = load_scenario(target, file);
     if (!loaded) return std::unexpected(loaded.error());
     const std::filesystem::path path{file};
     all.listed.push_back({.loaded = *std::move(loaded),
@@ -94,12 +94,12 @@ std::string heading_of(const Listed& listed) {
                                                                   : as_title(listed.topic);
 }
 
-std::string left_out_sentence(const Catalogue& catalogue) {
+std::string left_out_sentence(const Target& target, const Catalogue& catalogue) {
   if (catalogue.left_out.empty()) return {};
   return fmt::format(
       "{} scenarios are left out, because they need the key-value store, and this program "
       "replicates {}: {}.",
-      catalogue.left_out.size(), served().name(), fmt::join(catalogue.left_out, ", "));
+      catalogue.left_out.size(), target.name(), fmt::join(catalogue.left_out, ", "));
 }
 
 }  // namespace snowflk::tools

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/host/run/load_scenario.hpp"
 #include "tools/cli/gallery/thumbnail.hpp"
-#include "tools/cli/run/load_scenario.hpp"
 
 namespace snowflk::tools {
 
@@ -25,13 +25,13 @@ struct Catalogue {
   std::vector<std::string_view> left_out;
 };
 
-Catalogue bundled_catalogue();
+Catalogue bundled_catalogue(const Target& target);
 /// The scenarios that a user has named. None of them is a lesson.
-OrExit<Catalogue> catalogue_of(const std::vector<std::string>& files);
+OrExit<Catalogue> catalogue_of(const Target& target, const std::vector<std::string>& files);
 
 /// The heading of the scenario's group: "The course", "Replication".
 std::string heading_of(const Listed& listed);
 /// Says which scenarios are left out, and why. Empty if none is.
-std::string left_out_sentence(const Catalogue& catalogue);
+std::string left_out_sentence(const Target& target, const Catalogue& catalogue);
 
 }  // namespace snowflk::tools

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "tools/cli/base/html.hpp"
-#include "tools/cli/base/output.hpp"
+#include "sim/host/base/html.hpp"
+#include "sim/host/base/output.hpp"
 #include "tools/cli/gallery/playground_file.hpp"
 
 namespace snowflk::tools {

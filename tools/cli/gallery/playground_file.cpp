@@ -4,20 +4,17 @@
 
 #include <fmt/format.h>
 
-#include "core/kv/service.hpp"
-#include "tools/cli/base/build_id.hpp"
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/user_code.hpp"
-#include "tools/cli/base/viewer_page.hpp"
+#include "sim/host/base/build_id.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/viewer_page.hpp"
 
 namespace snowflk::tools {
 
-std::expected<std::string, std::string> read_playground() {
-  if (&served() != &kv::key_value_type()) {
-    return std::unexpected{
-        fmt::format("the playground runs the key-value store, and this program replicates {}",
-                    served().name())};
+std::expected<std::string, std::string> read_playground(const Target& target) {
+  if (!target.provides(Needs::store)) {
+    return std::unexpected{fmt::format(
+        "the playground runs the key-value store, and this program replicates {}", target.name())};
   }
   std::error_code unknown;
   const auto program = std::filesystem::read_symlink("/proc/self/exe", unknown);

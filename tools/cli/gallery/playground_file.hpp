@@ -5,11 +5,13 @@
 #include <string>
 #include <string_view>
 
+#include "sim/host/base/target.hpp"
+
 namespace snowflk::tools {
 
 inline constexpr std::string_view kPlaygroundFile = "playground.html";
 
 /// Its HTML, or a sentence that says how to get it. Warns if it is of another build.
-std::expected<std::string, std::string> read_playground();
+std::expected<std::string, std::string> read_playground(const Target& target);
 
 }  // namespace snowflk::tools

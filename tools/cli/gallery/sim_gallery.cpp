@@ -11,15 +11,14 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/run/run_files.hpp"
 #include "sim/story/phrases.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/gallery/gallery_index.hpp"
 #include "tools/cli/gallery/playground_file.hpp"
 #include "tools/cli/gallery/store_lessons.hpp"
-#include "tools/cli/run/lesson_page.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -75,7 +74,7 @@ std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at,
 Exit write_gallery_page(const Loaded& loaded, const std::filesystem::path& directory,
                         std::string lesson, GalleryPage& page) {
   RunFiles files;
-  files.push_back(lesson_page_file((directory / page.file).string(), std::move(lesson)));
+  files.push_back(page_file((directory / page.file).string(), nullptr, std::move(lesson)));
   std::optional<Thumbnail> thumbnail;
   if (page.listed->lesson != 0) thumbnail.emplace(loaded.scenario, page.listed->motif);
   Finished done;
@@ -87,19 +86,20 @@ Exit write_gallery_page(const Loaded& loaded, const std::filesystem::path& direc
   return Exit::pass;
 }
 
-Exit run(const GalleryArguments& arguments) {
-  OrExit<Catalogue> catalogue =
-      arguments.scenarios.empty() ? bundled_catalogue() : catalogue_of(arguments.scenarios);
+Exit run(const Target& target, const GalleryArguments& arguments) {
+  OrExit<Catalogue> catalogue = arguments.scenarios.empty()
+                                    ? bundled_catalogue(target)
+                                    : catalogue_of(target, arguments.scenarios);
   if (!catalogue) return catalogue.error();
-  std::string left_out = left_out_sentence(*catalogue);
+  std::string left_out = left_out_sentence(target, *catalogue);
   StoreLessons stores;
-  if (arguments.scenarios.empty() && served().type() == nullptr && !stores.add_to(*catalogue)) {
+  if (arguments.scenarios.empty() && target.user_type() == nullptr && !stores.add_to(*catalogue)) {
     left_out = "The lessons on other protocols are left out, because they need python3.";
   }
   const std::filesystem::path directory{arguments.directory};
   std::error_code created;  // if it fails, writing a page says why
   std::filesystem::create_directories(directory, created);
-  const auto playground = read_playground();
+  const auto playground = read_playground(target);
   if (playground) {
     if (const auto problem = write_file(directory / kPlaygroundFile, *playground)) {
       return refuse(*problem);
@@ -135,7 +135,7 @@ void add_sim_gallery(CLI::App& sim, Action& action) {
   command->add_option("DIR", arguments->directory, "The directory for the pages")->required();
   command->add_option("SCENARIO", arguments->scenarios,
                       "Show only these scenario files, or bundled scenarios");
-  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

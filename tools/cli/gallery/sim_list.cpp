@@ -8,9 +8,9 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/host/base/output.hpp"
 #include "sim/story/phrases.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/gallery/catalogue.hpp"
 
 namespace snowflk::tools {
@@ -24,7 +24,7 @@ std::string story_within(const std::string& story, std::size_t columns) {
   return story.substr(0, story.rfind(' ', columns - 4)) + " ...";
 }
 
-void print_list(const Catalogue& catalogue, Output& out) {
+void print_list(const Target& target, const Catalogue& catalogue, Output& out) {
   constexpr std::size_t kColumns = 100;
   std::map<std::string, std::size_t> widths;  // of the names under each heading
   for (const Listed& listed : catalogue.listed) {
@@ -42,11 +42,12 @@ void print_list(const Catalogue& catalogue, Output& out) {
     out.line(name + story_within(listed.loaded.scenario.story, kColumns - name.size()));
   }
   out.line("");
-  if (!catalogue.left_out.empty()) out.line(sim::story::wrapped(left_out_sentence(catalogue)));
+  if (!catalogue.left_out.empty())
+    out.line(sim::story::wrapped(left_out_sentence(target, catalogue)));
   out.line(fmt::format("To run one: {} sim run NAME", program_name()));
 }
 
-void print_list_as_json(const Catalogue& catalogue, Output& out) {
+void print_list_as_json(const Target& target, const Catalogue& catalogue, Output& out) {
   for (const Listed& listed : catalogue.listed) {
     std::string line;
     trace::JsonWriter{line}
@@ -59,7 +60,7 @@ void print_list_as_json(const Catalogue& catalogue, Output& out) {
         .end_object();
     out.line(line);
   }
-  if (!catalogue.left_out.empty()) complain(left_out_sentence(catalogue));
+  if (!catalogue.left_out.empty()) complain(left_out_sentence(target, catalogue));
 }
 
 }  // namespace
@@ -68,12 +69,10 @@ void add_sim_list(CLI::App& sim, Action& action) {
   auto* command = sim.add_subcommand("list", "List the scenarios that come with the program");
   const auto json = std::make_shared<bool>(false);
   command->add_flag("--json", *json, "Print one JSON object for each scenario");
-  command->callback([json, &action] {
-    action = [json] {
-      Output out;
-      (*json ? print_list_as_json : print_list)(bundled_catalogue(), out);
-      return out.finish(Exit::pass);
-    };
+  set_action(*command, action, [json](const Target& target) {
+    Output out;
+    (*json ? print_list_as_json : print_list)(target, bundled_catalogue(target), out);
+    return out.finish(Exit::pass);
   });
 }
 

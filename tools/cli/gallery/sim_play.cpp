@@ -5,14 +5,14 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/viewer_page.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/base/overwriting.hpp"
-#include "tools/cli/base/viewer_page.hpp"
 #include "tools/cli/gallery/playground_file.hpp"
-#include "tools/cli/run/load_scenario.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -23,9 +23,9 @@ struct PlayArguments {
   std::string page{kPlaygroundFile};
 };
 
-OrExit<std::string> text_to_play(const PlayArguments& arguments) {
+OrExit<std::string> text_to_play(const Target& target, const PlayArguments& arguments) {
   if (arguments.scenario.empty()) return std::string{};
-  const auto loaded = load_scenario(arguments.scenario);
+  const auto loaded = load_scenario(target, arguments.scenario);
   if (!loaded) return std::unexpected{loaded.error()};
   if (arguments.seed.empty()) return loaded->text;
   const auto seed = parse_seed(arguments.seed);
@@ -34,24 +34,18 @@ OrExit<std::string> text_to_play(const PlayArguments& arguments) {
         refuse("--seed: " + (seed ? "the seed of a file has at most 63 bits" : seed.error()))};
   }
   sim::scenario::Value file = loaded->scenario.file;
-  const auto at =
-      static_cast<std::size_t>(std::ranges::find(file.keys, "seed") - file.keys.begin());
-  if (at == file.keys.size()) {
-    file.keys.emplace_back("seed");
-    file.items.emplace_back().kind = sim::scenario::ValueKind::integer;
-  }
-  file.items[at].integer = static_cast<i64>(*seed);
+  set_number(file, "seed", *seed);
   return sim::scenario::json_of(file);
 }
 
-Exit run(const PlayArguments& arguments) {
+Exit run(const Target& target, const PlayArguments& arguments) {
   if (arguments.page == "-") return refuse("--page: expected a file, found -");
   if (const auto why = overwriting({{"--page", arguments.page}}, arguments.scenario)) {
     return refuse(*why);
   }
-  const auto text = text_to_play(arguments);
+  const auto text = text_to_play(target, arguments);
   if (!text) return text.error();
-  const auto page = read_playground();
+  const auto page = read_playground(target);
   if (!page) return refuse(FileProblem{Exit::environment, page.error()});
   if (const auto problem =
           write_file(arguments.page, text->empty() ? *page : page_with(*text, *page))) {
@@ -73,7 +67,7 @@ void add_sim_play(CLI::App& sim, Action& action) {
   command->add_option("--seed", arguments->seed, "The seed of that run [the seed of the scenario]")
       ->needs(scenario);
   command->add_option("--page", arguments->page, "Write it to this file [playground.html]");
-  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

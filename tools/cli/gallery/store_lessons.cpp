@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/node/with_program.hpp"
 #include "tools/cli/node/project_files.hpp"
-#include "tools/cli/run/node_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -54,11 +54,13 @@ bool StoreLessons::add_to(Catalogue& catalogue) {
 Exit StoreLessons::with(const Listed& lesson, const std::function<Exit(const Loaded&)>& use) const {
   const std::string file = lesson.store + ".json";
   const std::string_view text =
-      std::ranges::find(project_files(), "store/solved/" + file, &ProjectFile::path)->text;
+      std::ranges::find(project_files(), "store/solved/" + file, &EmbeddedFile::path)->text;
   ProgramOptions options;
   options.command = "python3 " + lesson.store + ".py";
   options.directory = programs_.file("");
-  return run_with_program(options, [&] { return use(load_text(file, std::string{text}).value()); });
+  return run_with_program({}, options, [&](const Target& target) {
+    return use(load_text(target, file, std::string{text}).value());
+  });
 }
 
 }  // namespace snowflk::tools

@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "tools/cli/base/scratch_directory.hpp"
+#include "sim/host/base/scratch_directory.hpp"
 #include "tools/cli/gallery/catalogue.hpp"
 
 namespace snowflk::tools {

@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "sim/host/base/html.hpp"
 #include "sim/story/actor.hpp"
-#include "tools/cli/base/html.hpp"
 
 namespace snowflk::tools {
 namespace {

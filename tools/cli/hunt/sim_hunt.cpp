@@ -1,24 +1,17 @@
 // `snowflk sim hunt`: searches for a failure, and learns which worlds reach new states.
-#include <unistd.h>
 
-#include <filesystem>
 #include <memory>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "sim/hunt/distil.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/hunt/corpus_files.hpp"
+#include "sim/host/hunt/hunt_report.hpp"
+#include "sim/host/search/shard.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/status_line.hpp"
-#include "tools/cli/base/stop_signals.hpp"
-#include "tools/cli/base/user_code.hpp"
-#include "tools/cli/campaign/campaign_shard.hpp"
-#include "tools/cli/hunt/corpus_files.hpp"
-#include "tools/cli/hunt/hunt_report.hpp"
 #include "tools/cli/run/run_many.hpp"
-#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -45,21 +38,12 @@ std::vector<std::string> parts_of_hunt() {
   return parts;
 }
 
-/// A long hunt must not learn at its end that it cannot write. Prints the problem.
-bool can_write_in(const std::string& directory) {
-  std::error_code error;
-  std::filesystem::create_directories(directory, error);
-  if (!error && ::access(directory.c_str(), W_OK) != 0) error = {errno, std::generic_category()};
-  if (error) complain(fmt::format("{}: {}", directory, error.message()));
-  return !error;
-}
-
 /// Removes the worlds that `known` has, and adds the others to it.
 void keep_unknown(Corpus& worlds, std::set<std::string>& known) {
   std::erase_if(worlds, [&](const auto& recipe) { return !known.insert(print(recipe)).second; });
 }
 
-OrExit<sim::hunt::HuntOptions> hunt_options(const HuntArguments& arguments,
+OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArguments& arguments,
                                             const sim::hunt::Subject& subject) {
   const auto seed = parse_seed(arguments.seed);
   if (!seed) return std::unexpected(refuse("--seed: " + seed.error()));
@@ -77,7 +61,7 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const HuntArguments& arguments,
   if (!has(true) && !has(false)) {
     return std::unexpected(refuse("--without: no kind of nodes is left"));
   }
-  if (const std::string why = misplaced_scope(subject.scope, !has(false)); !why.empty()) {
+  if (const std::string why = target.scope_error(subject.scope, !has(false)); !why.empty()) {
     return std::unexpected(refuse(why));
   }
   std::optional<FileProblem> problem;
@@ -92,93 +76,25 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const HuntArguments& arguments,
   return options;
 }
 
-Exit distil_into(const std::string& file, sim::hunt::Crew crew, const Corpus& worlds) {
-  if (worlds.empty()) {
-    return refuse("--distil: there is no world for these nodes; run a hunt with --corpus first");
-  }
-  if (!can_write_in(std::filesystem::absolute(file).parent_path())) return Exit::environment;
-  Corpus replaced;
-  if (std::error_code error; std::filesystem::is_regular_file(file, error) &&
-                             parse_corpus(file, read_file(file).value_or("unreadable"), replaced)) {
-    return refuse(fmt::format("--distil: {} is no corpus, so it is not overwritten", file));
-  }
-  StatusLine status;
-  crew.goes_on = [&] {
-    status.show([&] {
-      return fmt::format("running {} worlds, {}s", worlds.size(), status.elapsed().count() / 1000);
-    });
-    return !StopSignals::asked();
-  };
-  const auto made = distil(crew, worlds);
-  status.clear();
-  if (!made) {
-    complain("not all worlds were run, so no corpus was written");
-    return StopSignals::asked() ? Exit::unfinished : Exit::environment;
-  }
-  std::string line = fmt::format("worlds={}/{}", made->corpus.size(), worlds.size());
-  for (std::size_t at = 0; at < made->of.size(); ++at) {
-    line +=
-        fmt::format(" {}={}/{}", name_of(sim::hunt::kSignals[at]), made->states[at], made->of[at]);
-  }
-  if (const auto problem = write_file(file, corpus_text(made->corpus) + "# " + line + '\n')) {
-    return refuse(*problem);
-  }
-  Output out;
-  out.line(line);
-  if (made->failures.empty()) return out.finish(Exit::pass);
-  complain(fmt::format("{} of the worlds failed; a hunt with this --corpus shows how",
-                       made->failures.size()));
-  return out.finish(exit_of_violation(made->failures.front()));
-}
-
-bool hunt_in_view(sim::hunt::Crew crew, const sim::hunt::HuntOptions& options,
-                  std::chrono::nanoseconds budget, sim::hunt::Tally& tally) {
-  const bool is_timed = options.runs_max == UINT64_MAX;
-  StatusLine status;
-  std::size_t announced = 0;
-  crew.goes_on = [&] {
-    // The files come at the end, which may be hours away.
-    for (; options.keeps_going && announced < tally.failures.size(); ++announced) {
-      const sim::hunt::FailureGroup& group = tally.failures[announced];
-      status.clear();
-      complain(fmt::format("run {} breaks {}; its line for a corpus is: {}", group.run,
-                           group.violation.property, print(group.first)));
-    }
-    status.show([&] {
-      const auto left = std::chrono::ceil<std::chrono::seconds>(budget - status.elapsed());
-      return fmt::format(
-          "{} runs, {} states, {} found, {} left", tally.runs, tally.all_states(),
-          tally.failures.size(),
-          is_timed ? time_text(left) : fmt::format("{} runs", options.runs_max - tally.runs));
-    });
-    return !StopSignals::asked() && (!is_timed || status.elapsed() < budget);
-  };
-  return hunt(crew, options, tally);
-}
-
-Exit run(const HuntArguments& arguments) {
-  const sim::hunt::Crew crew{.subject = {&served(), tested_raft(), arguments.scope},
-                             .jobs = arguments.jobs,
-                             .with_digests = !arguments.runs.empty(),
-                             .before_run = time_user_code};
-  const auto budget = budget_of(arguments.budget);
+Exit run(const Target& target, const HuntArguments& arguments) {
+  const sim::hunt::Subject subject{target.service, target.protocol, arguments.scope};
+  const auto budget = parse_budget(arguments.budget);
   if (!budget) return budget.error();
   if (!*budget || (*budget)->count() == 0) {
     return refuse("--budget: expected a duration above 0, such as 10m");
   }
-  auto options = hunt_options(arguments, crew.subject);
+  auto options = hunt_options(target, arguments, subject);
   if (!options) return options.error();
   std::set<std::string> known;
   keep_unknown(options->corpus, known);
-  const StopSignals signals;
-  if (!arguments.distil.empty()) return distil_into(arguments.distil, crew, options->corpus);
+  if (!arguments.distil.empty()) {
+    return distil_into(arguments.distil, subject, options->corpus, arguments.jobs);
+  }
   if (arguments.failures != "none" && !can_write_in(arguments.failures)) return Exit::environment;
   if (!arguments.corpus.empty() && !can_write_in(arguments.corpus)) return Exit::environment;
-  sim::hunt::Tally tally;
-  if (!hunt_in_view(crew, *options, **budget, tally)) {
-    complain("no process could be started for the hunt");
-    return Exit::environment;
-  }
+  SearchDriver driver{kHuntPolicy, {arguments.jobs, arguments.runs.empty() ? *budget : Budget{}}};
+  const sim::hunt::Tally tally = run_hunt(driver, subject, *options);
+  if (driver.failed_to_start()) return Exit::environment;
   Corpus found = tally.kept;
   keep_unknown(found, known);
   const auto problem =
@@ -190,7 +106,7 @@ Exit run(const HuntArguments& arguments) {
                                            "first; give it longer, or use --without corpus",
                                            options->corpus.size()));
   }
-  const Exit exit = report_hunt(crew, tally, arguments);
+  const Exit exit = report_hunt(target, subject, driver, tally, arguments);
   return problem && exit == Exit::pass ? Exit::environment : exit;
 }
 
@@ -235,7 +151,7 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
     command->get_option(name)->check(
         [](const std::string& text) { return text.empty() ? "the value is empty" : ""; });
   }
-  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

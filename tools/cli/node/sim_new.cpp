@@ -6,11 +6,11 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/run/run_report.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/node/project_files.hpp"
-#include "tools/cli/run/run_report.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -77,8 +77,7 @@ void add_sim_new(CLI::App& sim, Action& action) {
   command->add_flag(
       "--solved", arguments->solved,
       "For python: write a whole Raft or three stores, with mistakes that can be switched on");
-  command->callback(
-      [arguments, &action] { action = [arguments] { return write_project(*arguments); }; });
+  set_action(*command, action, arguments, write_project);
 }
 
 }  // namespace snowflk::tools

@@ -11,9 +11,8 @@
 #include <fmt/format.h>
 
 #include "real/os/process.hpp"
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/user_code.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -52,8 +51,9 @@ OrExit<int> run_program(const std::vector<std::string>& words, const std::string
   return end->exit_code;
 }
 
-void add_node_and_seed(std::vector<std::string>& words, const std::string& seed) {
-  words.insert(words.end(), node_words().begin(), node_words().end());
+void add_node_and_seed(const Target& target, std::vector<std::string>& words,
+                       const std::string& seed) {
+  words.insert(words.end(), target.node_arguments.begin(), target.node_arguments.end());
   if (seed.empty()) return;
   words.emplace_back("--seed");
   words.push_back(seed);
@@ -94,7 +94,7 @@ OrExit<std::string> Side::chain(const std::string& file, const std::string& seed
     words.emplace_back("--window");
     words.push_back(window);
   }
-  add_node_and_seed(words, seed);
+  add_node_and_seed(*target_, words, seed);
   const std::string out = scratch_->file(name_ + ".out");
   const auto exit = run_program(words, out, stirred_, goes_on_);
   const bool stopped = !exit && exit.error() == Exit::unfinished;
@@ -115,7 +115,7 @@ OrExit<std::string> Side::state(const std::string& file, const std::string& seed
   const std::string out = scratch_->file(name_ + ".state");
   std::vector<std::string> words{binary_,  "sim", "replay", file, "--at", std::to_string(event),
                                  "--state"};
-  add_node_and_seed(words, seed);
+  add_node_and_seed(*target_, words, seed);
   const auto exit = run_program(words, out, stirred_, goes_on_);
   if (!exit) return std::unexpected(exit.error());
   auto text = read_file(out);

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "sim/chain/compare.hpp"
-#include "tools/cli/base/scratch_directory.hpp"
-#include "tools/cli/run/load_scenario.hpp"
+#include "sim/host/base/scratch_directory.hpp"
+#include "sim/host/run/load_scenario.hpp"
 
 namespace snowflk::tools {
 
@@ -27,9 +27,10 @@ class Side {
   /// `name` begins the names of its files. `binary` is a build of snowflk. `stirred` fills memory
   /// that nobody has written with other bytes, so that a read of it shows. `goes_on` is asked a few
   /// times a second; once it returns false, the run is given up, with Exit::unfinished.
-  Side(std::string name, std::string binary, bool stirred, const ScratchDirectory& scratch,
-       std::function<bool()> goes_on)
-      : name_(std::move(name)),
+  Side(const Target& target, std::string name, std::string binary, bool stirred,
+       const ScratchDirectory& scratch, std::function<bool()> goes_on)
+      : target_(&target),
+        name_(std::move(name)),
         binary_(std::move(binary)),
         stirred_(stirred),
         scratch_(&scratch),
@@ -47,6 +48,7 @@ class Side {
   /// The build's name in messages.
   [[nodiscard]] std::string build() const;
 
+  const Target* target_;
   std::string name_;
   std::string binary_;
   bool stirred_;

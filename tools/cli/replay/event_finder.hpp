@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/host/base/output.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "tools/cli/base/output.hpp"
 
 namespace snowflk::tools {
 

@@ -1,33 +1,26 @@
 #include "tools/cli/replay/replay_at.hpp"
 
-#include <charconv>
 #include <chrono>
 #include <cstdio>
 
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/host/base/fatal_call.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/parse.hpp"
+#include "sim/host/explore/worker_threads.hpp"
+#include "sim/host/run/run_report.hpp"
+#include "sim/host/run/run_seed.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/timeline/scene.hpp"
 #include "sim/timeline/timeline.hpp"
 #include "sim/world/state.hpp"
-#include "tools/cli/base/fatal_call.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/run/judge_seeds.hpp"
-#include "tools/cli/run/run_report.hpp"
-#include "tools/cli/run/worker_threads.hpp"
 
 namespace snowflk::tools {
 namespace {
 
 using sim::timeline::Timeline;
-
-std::optional<u64> number_of(std::string_view text) {
-  u64 number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 /// The event that `word` names: its number, a time, or a number of steps from `here`. The error is
 /// a sentence.
@@ -38,12 +31,12 @@ std::expected<u64, std::string> place_of(std::string_view word, u64 here,
                                        word.substr(0, 40), timeline.events()));
   };
   if (word.starts_with('+') || word.starts_with('-')) {
-    const auto by = number_of(word.substr(1));
+    const auto by = parse_number(word.substr(1));
     if (by) {
       if (word[0] == '-') return *by < here ? here - *by : 1;
       return *by < timeline.events() - here ? here + *by : timeline.events();
     }
-  } else if (const auto event = number_of(word)) {
+  } else if (const auto event = parse_number(word)) {
     if (*event < 1 || *event > timeline.events()) return beyond();
     return *event;
   } else if (const auto at = sim::scenario::parse_duration(word)) {
@@ -95,7 +88,7 @@ class Walk {
       return false;
     }
     here_ = *event;
-    const bool by_time = sim::scenario::parse_duration(word) && !number_of(word);
+    const bool by_time = sim::scenario::parse_duration(word) && !parse_number(word);
     if (by_time && here_ == timeline_->events()) {
       complain(fmt::format("{} is the last event: the run has none after it", here_));
     }

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/host/base/output.hpp"
+#include "sim/host/run/failed_run.hpp"
 #include "sim/timeline/timeline.hpp"
 #include "sim/trace_file/trace_file.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/run/failed_run.hpp"
 
 namespace snowflk::tools {
 

@@ -4,15 +4,13 @@
 
 #include <fmt/format.h>
 
-#include "core/kv/service.hpp"
 #include "core/trace/json.hpp"
+#include "sim/host/base/build_id.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/run/run_files.hpp"
 #include "sim/journal/journal.hpp"
-#include "tools/cli/base/build_id.hpp"
-#include "tools/cli/base/files.hpp"
 #include "tools/cli/base/overwriting.hpp"
-#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/replay/event_finder.hpp"
-#include "tools/cli/run/run_files.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -22,15 +20,15 @@ struct Opened {
   bool is_whole = true;
 };
 
-std::expected<Opened, std::string> open_journal(const std::string& file) {
+std::expected<Opened, std::string> open_journal(const Target& target, const std::string& file) {
   auto text = read_file(file);
   if (!text) return std::unexpected{text.error().sentence};
-  const auto recording = sim::journal::Recording::read(std::move(*text), served());
+  const auto recording = sim::journal::Recording::read(std::move(*text), *target.service);
   if (!recording) return std::unexpected{file + ": " + recording.error()};
   const sim::journal::Head& head = (*recording)->head();
-  if (head.type != served().description()) {
+  if (head.type != target.service->description()) {
     return std::unexpected{file + ": it was written by a node that replicated another type" +
-                           (head.type.contains(" version ") || served().newest_version() > 1
+                           (head.type.contains(" version ") || target.service->newest_version() > 1
                                 ? ", or had other versions of it"
                                 : "")};
   }
@@ -94,13 +92,13 @@ Exit verdict(const JournalReplay& wanted, const Finished& run, bool is_whole, Ou
   return out.finish(is_whole ? Exit::pass : Exit::unfinished);
 }
 
-Exit write_page(const JournalReplay& wanted, Opened& opened) {
+Exit write_page(const Target& target, const JournalReplay& wanted, Opened& opened) {
   if (const auto lost = overwriting({{"--page", wanted.page}}, wanted.file)) return refuse(*lost);
   if (opened.world.replay().numbers().size() > UINT8_MAX) {
     return refuse("--page: a page shows at most 255 nodes, and this journal names more");
   }
   const auto loaded =
-      load_text(wanted.file,
+      load_text(target, wanted.file,
                 fmt::format(R"({{"story": "What a server did, from its journal.", "nodes": {}}})",
                             opened.world.size()));
   if (!loaded) return loaded.error();
@@ -123,10 +121,10 @@ bool is_journal(const std::string& file) {
   return in && mark == sim::journal::kMark;
 }
 
-Exit replay_journal(const JournalReplay& wanted) {
-  auto opened = open_journal(wanted.file);
+Exit replay_journal(const Target& target, const JournalReplay& wanted) {
+  auto opened = open_journal(target, wanted.file);
   if (!opened) return refuse(opened.error());
-  if (!wanted.page.empty()) return write_page(wanted, *opened);
+  if (!wanted.page.empty()) return write_page(target, wanted, *opened);
   Output out;
   if (!wanted.find.empty()) {
     EventFinder finder{wanted.find, out};

@@ -18,6 +18,6 @@ struct JournalReplay {
 bool is_journal(const std::string& file);
 
 /// Gives the node its inputs again, and compares what comes of them.
-Exit replay_journal(const JournalReplay& wanted);
+Exit replay_journal(const Target& target, const JournalReplay& wanted);
 
 }  // namespace snowflk::tools

@@ -8,14 +8,13 @@
 
 #include "core/base/quantity.hpp"
 #include "core/trace/json.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/status_line.hpp"
+#include "sim/host/base/stop_signals.hpp"
+#include "sim/host/run/failed_run.hpp"
 #include "sim/world/state.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/status_line.hpp"
-#include "tools/cli/base/stop_signals.hpp"
-#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/replay/bisect_side.hpp"
-#include "tools/cli/run/failed_run.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -48,10 +47,11 @@ struct Finding {
 
 class Bisection {
  public:
-  Bisection(const BisectArguments& arguments, const ScratchDirectory& scratch)
-      : arguments_(&arguments),
-        a_("a", Side::kThisBuild, false, scratch, [this] { return goes_on(); }),
-        b_("b", arguments.with.empty() ? Side::kThisBuild : arguments.with, true, scratch,
+  Bisection(const Target& target, const BisectArguments& arguments, const ScratchDirectory& scratch)
+      : target_(&target),
+        arguments_(&arguments),
+        a_(target, "a", Side::kThisBuild, false, scratch, [this] { return goes_on(); }),
+        b_(target, "b", arguments.with.empty() ? Side::kThisBuild : arguments.with, true, scratch,
            [this] { return goes_on(); }) {}
 
   OrExit<Finding> find() {
@@ -93,7 +93,7 @@ class Bisection {
   OrExit<Finding> in_two_runs() {
     file_a_ = file_b_ = arguments_->a;
     // Checks the file first, so that a mistake is reported once and not by both processes.
-    const auto named = load_failed_run(file_a_, arguments_->seed);
+    const auto named = load_failed_run(*target_, file_a_, arguments_->seed);
     if (!named) return std::unexpected(named.error());
     Finding finding;
     for (int pair = 0; pair < kPairsMax && !finding.parting; ++pair) {
@@ -253,6 +253,7 @@ class Bisection {
     return recording.ending ? recording.ending->events : 0;
   }
 
+  const Target* target_;
   const BisectArguments* arguments_;
   Side a_;
   Side b_;
@@ -285,10 +286,10 @@ std::string as_json(const Finding& finding) {
   return out;
 }
 
-void tell(const Finding& finding, Output& out) {
+void tell(const Target& target, const Finding& finding, Output& out) {
   if (!finding.parting) {
     if (!finding.note.empty()) out.line(finding.note);
-    if (tested_raft() != nullptr) {
+    if (!target.provides(Needs::our_raft)) {
       out.line(
           "each run had a new process, so rand() or a global variable may show only with sim swarm "
           "--twice 100%");
@@ -311,11 +312,11 @@ void tell(const Finding& finding, Output& out) {
   }
 }
 
-Exit run(const BisectArguments& arguments) {
+Exit run(const Target& target, const BisectArguments& arguments) {
   const StopSignals signals;
   ScratchDirectory scratch;
   if (!scratch.make()) return Exit::environment;
-  const auto finding = Bisection{arguments, scratch}.find();
+  const auto finding = Bisection{target, arguments, scratch}.find();
   if (!finding) {
     if (finding.error() == Exit::unfinished) complain("stopped: by a signal, without a difference");
     return finding.error();
@@ -324,7 +325,7 @@ Exit run(const BisectArguments& arguments) {
   if (arguments.json) {
     out.line(as_json(*finding));
   } else {
-    tell(*finding, out);
+    tell(target, *finding, out);
   }
   return out.finish(finding->parting ? Exit::nondeterminism : Exit::pass);
 }
@@ -345,7 +346,7 @@ void add_sim_bisect(CLI::App& sim, Action& action) {
   command->add_option("--with", arguments->with, "Another build of snowflk for the second run")
       ->check(CLI::ExistingFile);
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
-  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

@@ -8,31 +8,24 @@
 
 #include "sim/base/random.hpp"
 #include "sim/chain/compare.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/parse.hpp"
+#include "sim/host/base/program_id.hpp"
+#include "sim/host/run/bundled_scenarios.hpp"
+#include "sim/host/run/run_files.hpp"
+#include "sim/host/run/run_seed.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/base/overwriting.hpp"
-#include "tools/cli/base/program_id.hpp"
 #include "tools/cli/replay/event_finder.hpp"
 #include "tools/cli/replay/replay_at.hpp"
 #include "tools/cli/replay/replay_journal.hpp"
-#include "tools/cli/run/bundled_scenarios.hpp"
-#include "tools/cli/run/judge_seeds.hpp"
-#include "tools/cli/run/run_files.hpp"
 
 namespace snowflk::tools {
 namespace {
 
 using sim::trace_file::Ending;
 using RunIdentity = sim::trace_file::Identity;
-
-/// Takes the first line off `rest`. The line is returned without its end.
-std::string_view take_line(std::string_view& rest) {
-  const auto end = rest.find('\n');
-  const std::string_view line = rest.substr(0, end);
-  rest = end == std::string_view::npos ? std::string_view{} : rest.substr(end + 1);
-  return line;
-}
 
 /// Compares the events of a run with the lines of a trace.
 class Comparer final : public sim::scenario::Watcher {
@@ -70,9 +63,10 @@ class Comparer final : public sim::scenario::Watcher {
   std::string difference_;
 };
 
-std::string note_on_identity(const RunIdentity& identity) {
-  if (identity.build == program_id()) return {};
-  return fmt::format("recorded by build {}, replayed by build {}", identity.build, program_id());
+std::string note_on_identity(const Target& target, const RunIdentity& identity) {
+  if (identity.build == program_id(target)) return {};
+  return fmt::format("recorded by build {}, replayed by build {}", identity.build,
+                     program_id(target));
 }
 
 /// Compares the first line with the one that this build writes for the same run. Returns why they
@@ -84,7 +78,7 @@ std::optional<std::string> wrong_header(const Loaded& loaded, const RunIdentity&
                                  sim::scenario::run_options(loaded.scenario, identity.seed));
   expected.pop_back();
   if (line == expected) return std::nullopt;
-  if (identity.build != program_id()) {  // which may have had fewer options
+  if (identity.build != program_id(loaded.target)) {  // which may have had fewer options
     return not_comparable(*sim::chain::read_recording(line), *sim::chain::read_recording(expected));
   }
   std::size_t at = 0;
@@ -96,14 +90,16 @@ std::optional<std::string> wrong_header(const Loaded& loaded, const RunIdentity&
 }
 
 /// Whether the run ended as recorded. Another build may describe a failure in other words.
-bool ended_alike(const RunIdentity& identity, Ending recorded, const Finished& run) {
+bool ended_alike(const Target& target, const RunIdentity& identity, Ending recorded,
+                 const Finished& run) {
   const Ending ending = ending_of(run);
-  if (identity.build != program_id()) recorded.sentence = ending.sentence;
+  if (identity.build != program_id(target)) recorded.sentence = ending.sentence;
   return recorded == ending;
 }
 
-Exit diverged(const RunIdentity& identity, const std::string& why, Output& out) {
-  if (const std::string note = note_on_identity(identity); !note.empty()) out.line(note);
+Exit diverged(const Target& target, const RunIdentity& identity, const std::string& why,
+              Output& out) {
+  if (const std::string note = note_on_identity(target, identity); !note.empty()) out.line(note);
   out.line(why);
   out.line(fmt::format("verdict=diverged seed={}", identity.seed));
   return out.finish(Exit::diverged);
@@ -126,34 +122,36 @@ Exit replay_trace(const Loaded& loaded, const RunIdentity& identity, std::string
   Output out;
   Comparer comparer{events};
   const Finished run = run_shown(loaded, identity.seed, &comparer);
-  if (!comparer.difference().empty()) return diverged(identity, comparer.difference(), out);
+  if (!comparer.difference().empty())
+    return diverged(loaded.target, identity, comparer.difference(), out);
   std::string_view rest = comparer.rest();
   const std::string_view last = take_line(rest);
   const auto ending = sim::trace_file::parse_ending(last);
   if (!ending && !last.empty()) {
-    return diverged(identity,
+    return diverged(loaded.target, identity,
                     fmt::format("the run ended, but the next recorded event is {}",
                                 sim::trace_file::describe_event(last)),
                     out);
   }
-  if (ending && !ended_alike(identity, *ending, run)) {
+  if (ending && !ended_alike(loaded.target, identity, *ending, run)) {
     return diverged(
-        identity,
+        loaded.target, identity,
         fmt::format("all events are equal, but the recorded ending is verdict={} digest={}",
                     ending->verdict, ending->digest),
         out);
   }
   if (!ending) complain("the trace has no ending; all its events are equal");
-  if (const std::string note = note_on_identity(identity); !note.empty()) complain(note);
+  if (const std::string note = note_on_identity(loaded.target, identity); !note.empty())
+    complain(note);
   return print_result(loaded, run, json, out);
 }
 
 /// Repeats the run of a chain file and compares the digests, because it has no events.
-Exit replay_chain(const std::string& file, std::string_view text, bool json) {
+Exit replay_chain(const Target& target, const std::string& file, std::string_view text, bool json) {
   const auto recorded = sim::chain::read_recording(text);
   if (!recorded) return refuse(fmt::format("{}: {}", file, recorded.error()));
   const RunIdentity& identity = recorded->identity;
-  const auto loaded = load_recorded(file, identity);
+  const auto loaded = load_recorded(target, file, identity);
   if (!loaded) return loaded.error();
   std::string again = std::string{recorded->header} + "\n";
   sim::chain::Writer writer{again};
@@ -161,32 +159,32 @@ Exit replay_chain(const std::string& file, std::string_view text, bool json) {
   Output out;
   const auto parting =
       parting_of(*recorded, *sim::chain::read_recording(again),
-                 identity.build == program_id() ? sim::chain::Compared::effects_and_state
-                                                : sim::chain::Compared::effects);
+                 identity.build == program_id(target) ? sim::chain::Compared::effects_and_state
+                                                      : sim::chain::Compared::effects);
   if (parting) {
-    return diverged(identity,
+    return diverged(target, identity,
                     fmt::format("equal before event {}, not after event {}: {} sim bisect names "
                                 "the event",
                                 parting->window.first, parting->window.last, program_name()),
                     out);
   }
-  if (recorded->ending && !ended_alike(identity, *recorded->ending, run)) {
-    return diverged(identity,
+  if (recorded->ending && !ended_alike(target, identity, *recorded->ending, run)) {
+    return diverged(target, identity,
                     fmt::format("all digests are equal, but the recorded ending is verdict={}",
                                 recorded->ending->verdict),
                     out);
   }
-  if (const std::string note = note_on_identity(identity); !note.empty()) complain(note);
+  if (const std::string note = note_on_identity(target, identity); !note.empty()) complain(note);
   return print_result(*loaded, run, json, out);
 }
 
-Exit replay(const std::string& file, bool json) {
-  const auto text = read_file_or_bundled(file);
+Exit replay(const Target& target, const std::string& file, bool json) {
+  const auto text = read_file_or_bundled(target, file);
   if (!text) return refuse(text.error());
   std::string_view rest = *text;
   const std::string_view header = take_line(rest);
   if (sim::trace_file::parse_header(header, sim::chain::kSchema)) {
-    return replay_chain(file, *text, json);
+    return replay_chain(target, file, *text, json);
   }
   const auto identity = sim::trace_file::parse_header(header);
   if (!identity) {
@@ -195,18 +193,19 @@ Exit replay(const std::string& file, bool json) {
                     "--walk or --chain, or sim run",
                     file, identity.error()));
   }
-  const auto loaded = load_recorded(file, *identity);
+  const auto loaded = load_recorded(target, file, *identity);
   if (!loaded) return loaded.error();
   if (const auto why = wrong_header(*loaded, *identity, header)) {
-    if (identity->build == program_id()) return refuse(fmt::format("{}: {}", file, *why));
+    if (identity->build == program_id(target)) return refuse(fmt::format("{}: {}", file, *why));
     Output out;
-    return diverged(*identity, *why, out);
+    return diverged(target, *identity, *why, out);
   }
   return replay_trace(*loaded, *identity, rest, json);
 }
 
-Exit find(const std::string& file, const std::string& seed, const std::string& query) {
-  const auto run = load_failed_run(file, seed);
+Exit find(const Target& target, const std::string& file, const std::string& seed,
+          const std::string& query) {
+  const auto run = load_failed_run(target, file, seed);
   if (!run) return run.error();
   Output out;
   EventFinder finder{query, out};
@@ -216,8 +215,9 @@ Exit find(const std::string& file, const std::string& seed, const std::string& q
   return out.finish(Exit::pass);
 }
 
-Exit show(const std::string& file, const std::string& seed, const ReplayAt& at) {
-  const auto run = load_failed_run(file, seed);
+Exit show(const Target& target, const std::string& file, const std::string& seed,
+          const ReplayAt& at) {
+  const auto run = load_failed_run(target, file, seed);
   return run ? replay_at(*run, at) : run.error();
 }
 
@@ -232,14 +232,14 @@ std::expected<sim::chain::Window, std::string> parse_window(std::string_view tex
 }
 
 /// Warns if `file` is a recording whose run ended otherwise than `run`.
-void warn_of_another_run(const std::string& file, const Finished& run) {
+void warn_of_another_run(const Target& target, const std::string& file, const Finished& run) {
   const auto text = read_file(file);
   if (!text || text->size() < 2) return;
   std::string_view rest = *text;
   const auto identity = sim::trace_file::parse_header(take_line(rest));
   rest = std::string_view{*text}.substr(text->rfind('\n', text->size() - 2) + 1);
   const auto ending = sim::trace_file::parse_ending(take_line(rest));
-  if (!identity || !ending || ended_alike(*identity, *ending, run)) return;
+  if (!identity || !ending || ended_alike(target, *identity, *ending, run)) return;
   complain(
       fmt::format("{}: the output shows a new run of its scenario and seed, which differs from the "
                   "recording of build {} (verdict={})",
@@ -254,7 +254,8 @@ struct Written {
 };
 
 /// Writes them, and prints how the run ended.
-Exit write_files(const std::string& file, const std::string& seed, const Written& written) {
+Exit write_files(const Target& target, const std::string& file, const std::string& seed,
+                 const Written& written) {
   std::optional<sim::chain::Window> events;
   if (!written.window.empty()) {
     const auto parsed = parse_window(written.window);
@@ -265,14 +266,14 @@ Exit write_files(const std::string& file, const std::string& seed, const Written
   if (!written.chain.empty()) outputs.push_back({"--chain", written.chain});
   if (!written.page.empty()) outputs.push_back({"--page", written.page});
   if (const auto lost = overwriting(outputs, file)) return refuse(*lost);
-  const auto named = load_failed_run(file, seed);
+  const auto named = load_failed_run(target, file, seed);
   if (!named) return named.error();
   RunFiles files;
   if (!written.chain.empty()) files.push_back(chain_file(written.chain, events));
   if (!written.page.empty()) files.push_back(page_file(written.page));
   Finished run;
   if (!run_into_files(named->loaded, named->seed, files, nullptr, run)) return Exit::environment;
-  warn_of_another_run(file, run);
+  warn_of_another_run(target, file, run);
 
   Output out;
   return print_result(named->loaded, run, false, out);
@@ -319,26 +320,26 @@ void add_sim_replay(CLI::App& sim, Action& action) {
                       "Print the events whose line has all these words: \"n2 request_vote\"");
   command->add_flag("--json", arguments->at.json, "Print one JSON object instead of text")
       ->excludes(state);
-  command->callback([arguments, &action] {
-    action = [arguments] {
-      const ReplayAt& at = arguments->at;
-      if (is_journal(arguments->file)) {
-        const bool other = !arguments->seed.empty() || !arguments->written.chain.empty();
-        if (other) return refuse("--seed and --chain are not for the journal of a real node");
-        return replay_journal({arguments->file, at, arguments->find, arguments->written.page});
-      }
-      if (!arguments->find.empty()) return find(arguments->file, arguments->seed, arguments->find);
-      if (!at.at.empty() || at.walk) return show(arguments->file, arguments->seed, at);
-      if (!arguments->written.chain.empty() || !arguments->written.page.empty()) {
-        return write_files(arguments->file, arguments->seed, arguments->written);
-      }
-      if (!arguments->seed.empty() || at.state) {
-        return refuse(
-            "--seed and --state need --at EVENT, --walk, --find WORDS, --chain FILE or --page "
-            "FILE");
-      }
-      return replay(arguments->file, at.json);
-    };
+  set_action(*command, action, [arguments](const Target& target) {
+    const ReplayAt& at = arguments->at;
+    if (is_journal(arguments->file)) {
+      const bool other = !arguments->seed.empty() || !arguments->written.chain.empty();
+      if (other) return refuse("--seed and --chain are not for the journal of a real node");
+      return replay_journal(target,
+                            {arguments->file, at, arguments->find, arguments->written.page});
+    }
+    if (!arguments->find.empty())
+      return find(target, arguments->file, arguments->seed, arguments->find);
+    if (!at.at.empty() || at.walk) return show(target, arguments->file, arguments->seed, at);
+    if (!arguments->written.chain.empty() || !arguments->written.page.empty()) {
+      return write_files(target, arguments->file, arguments->seed, arguments->written);
+    }
+    if (!arguments->seed.empty() || at.state) {
+      return refuse(
+          "--seed and --state need --at EVENT, --walk, --find WORDS, --chain FILE or --page "
+          "FILE");
+    }
+    return replay(target, arguments->file, at.json);
   });
 }
 

@@ -1,8 +1,10 @@
-#include "tools/cli/run/node_options.hpp"
-
+// The option --node, and those that go with it.
 #include <memory>
 
 #include <CLI/CLI.hpp>
+
+#include "sim/host/node/with_program.hpp"
+#include "tools/cli/base/commands.hpp"
 
 namespace snowflk::tools {
 
@@ -21,8 +23,9 @@ Wrapper add_node_options(CLI::App& command) {
       .add_flag("--process-per-start", arguments->process_per_start,
                 "Give each start of a node a new process of that program")
       ->needs(node);
-  return [arguments](const Action& action) {
-    return arguments->command.empty() ? action() : run_with_program(*arguments, action);
+  return [arguments](const Target& target, const Action& action) {
+    return arguments->command.empty() ? action(target)
+                                      : run_with_program(target, *arguments, action);
   };
 }
 

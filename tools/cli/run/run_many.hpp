@@ -1,15 +1,11 @@
 // Runs many seeds and prints their results: `sim run --seeds` and `sim swarm`.
 #pragma once
 
-#include <optional>
 #include <string>
 
+#include "sim/host/search/driver.hpp"
 #include "sim/swarm/swarm.hpp"
-#include "tools/cli/run/judge_seeds.hpp"
-
-namespace CLI {
-class App;
-}
+#include "tools/cli/base/commands.hpp"
 
 namespace snowflk::tools {
 
@@ -29,6 +25,8 @@ struct SeedsArguments {
 /// Adds the options that `sim run` and `sim swarm` share.
 void add_seeds_options(CLI::App& command, SeedsArguments& arguments);
 
+void add_scope_options(CLI::App& command, sim::Scope& scope);
+
 /// Which random worlds to run.
 struct SwarmArguments {
   std::string mode = std::string{name_of(sim::Mode::swarm)};
@@ -36,11 +34,10 @@ struct SwarmArguments {
 };
 void add_swarm_options(CLI::App& command, SwarmArguments& arguments);
 /// The scenario of these worlds. Prints what is wrong with the arguments.
-OrExit<Loaded> swarm_of(const SwarmArguments& arguments);
+OrExit<Loaded> swarm_of(const Target& target, const SwarmArguments& arguments);
 
-// The values of `--twice`, in millionths, and of `--budget`. Both print what is wrong with `text`.
+/// The value of --twice in millionths. Prints what is wrong with `text`.
 OrExit<u32> twice_ppm_of(const std::string& text);
-OrExit<std::optional<std::chrono::nanoseconds>> budget_of(const std::string& text);
 
 /// Runs all seeds, prints a line for each, and a summary. Prints what is wrong with the arguments.
 Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArguments& arguments);

@@ -6,19 +6,19 @@
 #include <fmt/format.h>
 
 #include "sim/base/random.hpp"
+#include "sim/host/base/build_id.hpp"
+#include "sim/host/base/current_run.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/run/failure_file.hpp"
+#include "sim/host/run/run_files.hpp"
+#include "sim/host/run/scope.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/story/phrases.hpp"
 #include "sim/story/story.hpp"
 #include "snowflk/protocol.hpp"
-#include "tools/cli/base/build_id.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/current_run.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/base/overwriting.hpp"
-#include "tools/cli/run/failure_file.hpp"
-#include "tools/cli/run/run_files.hpp"
 #include "tools/cli/run/run_many.hpp"
-#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -171,8 +171,9 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
         "--tla: the members of this world may change, and the TLA+ specification has a fixed set "
         "of servers");
   }
-  if (!arguments.tla.empty() && loaded.scenario.raft != nullptr) {
-    return refuse("--tla: the simulator cannot read the messages of " + loaded.scenario.raft->name);
+  if (!arguments.tla.empty() && !loaded.target.provides(Needs::our_raft)) {
+    return refuse("--tla: the simulator cannot read the messages of " +
+                  loaded.target.protocol->name);
   }
   const auto has_entries = [](const auto& log) { return !log.entry_terms.empty(); };
   if (!arguments.history.empty() && std::ranges::any_of(loaded.scenario.start, has_entries)) {
@@ -222,8 +223,8 @@ std::string misplaced_file(const SimRunArguments& arguments) {
   return overwriting(outputs, arguments.scenario).value_or("");
 }
 
-Exit run(const SimRunArguments& arguments) {
-  const auto loaded = with_scope(load_scenario(arguments.scenario), arguments.scope);
+Exit run(const Target& target, const SimRunArguments& arguments) {
+  const auto loaded = with_scope(load_scenario(target, arguments.scenario), arguments.scope);
   if (!loaded) return loaded.error();
   if (const std::string why = misplaced_file(arguments); !why.empty()) return refuse(why);
   if (const auto note = sim::scenario::needs_newer_form(loaded->scenario)) {
@@ -255,7 +256,7 @@ void add_sim_run(CLI::App& sim, Action& action) {
   command->get_option("--chain")->excludes("--trace");
   command->add_flag("--legend", arguments->legend, "Explain the columns of the story first");
   add_seeds_options(*command, *arguments);
-  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

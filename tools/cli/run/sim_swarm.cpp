@@ -3,10 +3,10 @@
 
 #include <CLI/CLI.hpp>
 
+#include "sim/host/base/output.hpp"
+#include "sim/host/run/scope.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/run/run_many.hpp"
-#include "tools/cli/run/scope_options.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -15,10 +15,10 @@ struct SimSwarmArguments : SeedsArguments {
   SwarmArguments swarm;
 };
 
-Exit run(const SimSwarmArguments& arguments) {
+Exit run(const Target& target, const SimSwarmArguments& arguments) {
   const auto seeds = parse_seeds(arguments.seeds);
   if (!seeds) return refuse("--seeds: " + seeds.error());
-  const auto loaded = with_scope(swarm_of(arguments.swarm), arguments.scope);
+  const auto loaded = with_scope(swarm_of(target, arguments.swarm), arguments.scope);
   return loaded ? run_many(*loaded, *seeds, arguments) : loaded.error();
 }
 
@@ -37,7 +37,7 @@ void add_sim_swarm(CLI::App& sim, Action& action) {
       ->add_flag("--report", arguments->report,
                  "Print how often each fault came and each property was judged")
       ->excludes("--json");
-  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

@@ -1,6 +1,6 @@
 #include "tools/cli/server/ask_node.hpp"
 
-#include "tools/cli/base/output.hpp"
+#include "sim/host/base/output.hpp"
 #include "tools/cli/server/password_prompt.hpp"
 
 namespace snowflk::tools {

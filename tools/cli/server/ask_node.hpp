@@ -5,8 +5,8 @@
 #include <string>
 
 #include "real/client/cluster_view.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/run/load_scenario.hpp"
 
 namespace snowflk::tools {
 

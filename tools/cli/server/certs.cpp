@@ -12,8 +12,8 @@
 
 #include "real/access/authority.hpp"
 #include "real/access/tls.hpp"
+#include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/server/ask_node.hpp"
 
 namespace snowflk::tools {
@@ -164,8 +164,7 @@ void add_certs(CLI::App& root, Action& action) {
   command.add_flag("--renew", options->renews,
                    "Replace certificates and keys that exist; their hosts and the authority stay");
   command.footer("A node's certificate also names the loopback. The authority lasts ten years.");
-  command.callback(
-      [options, &action] { action = [options] { return make_certificates(*options); }; });
+  set_action(command, action, options, make_certificates);
 }
 
 }  // namespace snowflk::tools

@@ -7,8 +7,8 @@
 
 #include "real/access/secrets.hpp"
 #include "real/client/join.hpp"
+#include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -60,7 +60,7 @@ void add_config(CLI::App& root, Action& action) {
   command.footer(
       "It reads no environment variable and no data directory, opens no port, and looks up no "
       "name.");
-  command.callback([path, &action] { action = [path] { return check_config(*path); }; });
+  set_action(command, action, path, check_config);
 }
 
 }  // namespace snowflk::tools

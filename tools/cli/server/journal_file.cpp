@@ -11,10 +11,10 @@
 #include "core/kv/service.hpp"
 #include "real/disk/file_table.hpp"
 #include "real/os/log.hpp"
+#include "sim/host/base/build_id.hpp"
 #include "sim/journal/journal.hpp"
 #include "sim/journal/node_state.hpp"
 #include "sim/world/events/effects_digest.hpp"
-#include "tools/cli/base/build_id.hpp"
 
 namespace snowflk::tools {
 namespace {

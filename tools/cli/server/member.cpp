@@ -13,8 +13,8 @@
 
 #include "core/base/quantity.hpp"
 #include "core/raft/messages.hpp"
+#include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/cluster_status.hpp"
 #include "tools/cli/server/member_changes.hpp"
@@ -177,9 +177,7 @@ struct MemberCommands {
   CLI::App& add(const char* name, const char* help, Exit (*run)(const MemberOptions&)) const {
     auto& command = *parent.add_subcommand(name, help);
     add_node_options(command, options->node, "The client address of any running member");
-    command.callback([given = options, run, &chosen = action] {
-      chosen = [given, run] { return run(*given); };
-    });
+    set_action(command, action, options, run);
     return command;
   }
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "real/os/clock.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/status_line.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/status_line.hpp"
 #include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/cluster_status.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "real/client/member_plans.hpp"
-#include "tools/cli/base/exit_codes.hpp"
+#include "sim/host/base/exit_codes.hpp"
 
 namespace snowflk::tools {
 

@@ -8,8 +8,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/server/ask_node.hpp"
 
 namespace snowflk::tools {
@@ -63,7 +63,7 @@ void add_merge_files(CLI::App& root, Action& action) {
       "A node merges by itself when its files are twice as large as its live data. This command "
       "merges each file of which at least an eighth is dead. The node keeps serving. The Redis "
       "command BGREWRITEAOF does the same.");
-  command.callback([node, &action] { action = [node] { return run(*node); }; });
+  set_action(command, action, node, run);
 }
 
 }  // namespace snowflk::tools

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "real/access/users.hpp"
+#include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/password_prompt.hpp"
 
@@ -54,7 +54,7 @@ void add_password(CLI::App& root, Action& action) {
   command.footer(
       "The password is asked for, or is the first line of standard input. The printed line holds a "
       "salted hash of it. Add that line to the file at each node, and send the nodes SIGHUP.");
-  command.callback([options, &action] { action = [options] { return print_user(*options); }; });
+  set_action(command, action, options, print_user);
 }
 
 }  // namespace snowflk::tools

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "real/access/password.hpp"
-#include "tools/cli/base/files.hpp"
+#include "sim/host/base/files.hpp"
 
 namespace snowflk::tools {
 

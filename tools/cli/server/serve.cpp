@@ -21,9 +21,9 @@
 #include "real/os/log.hpp"
 #include "real/os/log_writer.hpp"
 #include "real/server/server.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/user_code.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/user_code.hpp"
 #include "tools/cli/server/journal_file.hpp"
 #include "tools/cli/server/server_signals.hpp"
 #include "tools/cli/server/step_sampler.hpp"
@@ -177,9 +177,9 @@ Judged run_node(real::Config& config, const ServeOptions& options, ServingProces
   return std::unexpected{real::Failure{end.reason, end.kind == node::HaltKind::refused}};
 }
 
-Exit serve(const ServeOptions& options) {
+Exit serve(const Target& target, const ServeOptions& options) {
   real::Config config;
-  config.options.type = &served();
+  config.options.type = target.service;
   ServingProcess process;
   const Judged begun = process.signals.start();
   if (const Judged both = begun ? process.errors.start() : begun; !both) {
@@ -194,7 +194,7 @@ Exit serve(const ServeOptions& options) {
   return ended.error().lasting ? Exit::usage : Exit::environment;
 }
 
-/// Empty for a text, which tools/cli/help_table.cpp names.
+/// Empty for a text, which tools/cli/base/help_table.cpp names.
 std::string value_name_of(const real::Slot& slot) {
   return std::visit(
       Overloaded{[](std::vector<real::Member>*) { return "N=HOST:PORT,..."; },
@@ -233,7 +233,7 @@ void add_serve(CLI::App& root, Action& action) {
         command.add_option(real::flag_of(key), options->flags[i], help_of_setting(key, defaults));
     options->given.push_back(option->option_text(value_name_of(key.slot(defaults))));
   }
-  command.callback([options, &action] { action = [options] { return serve(*options); }; });
+  set_action(command, action, options, serve);
 }
 
 }  // namespace snowflk::tools

@@ -4,9 +4,9 @@
 
 #include <CLI/CLI.hpp>
 
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/stop_signals.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/stop_signals.hpp"
 #include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/cluster_status.hpp"
 
@@ -62,7 +62,7 @@ void add_status(CLI::App& root, Action& action) {
   add_node_options(command, options->node, "The client address of any node");
   command.add_flag("--json", options->json, "Print one JSON object instead of text");
   command.add_flag("--watch", options->watch, "Show it again each second, until Ctrl-C");
-  command.callback([options, &action] { action = [options] { return run(*options); }; });
+  set_action(command, action, options, run);
 }
 
 }  // namespace snowflk::tools

@@ -8,17 +8,17 @@
 
 #include "core/base/quantity.hpp"
 #include "core/trace/json.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/run/failed_run.hpp"
+#include "sim/host/shrink/explained_page.hpp"
+#include "sim/host/shrink/explained_step.hpp"
+#include "sim/host/shrink/watched_effort.hpp"
 #include "sim/search/explain.hpp"
 #include "sim/search/explain_drawn.hpp"
 #include "sim/search/shrink_script.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/base/overwriting.hpp"
-#include "tools/cli/run/failed_run.hpp"
-#include "tools/cli/run/watched_effort.hpp"
-#include "tools/cli/shrink/explained_page.hpp"
-#include "tools/cli/shrink/explained_step.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -174,17 +174,17 @@ Exit explain_steps(const FailedRun& failed, const sim::search::Recording& record
   return out.finish(code);
 }
 
-Exit run(const ExplainArguments& arguments) {
+Exit run(const Target& target, const ExplainArguments& arguments) {
   if (const auto lost = overwriting({{"--page", arguments.page}}, arguments.file)) {
     return refuse(*lost);
   }
   if (const auto why = misplaced_page(arguments.page)) return refuse(*why);
-  const auto failed = load_failed_run(arguments.file, arguments.seed);
+  const auto failed = load_failed_run(target, arguments.file, arguments.seed);
   if (!failed) return failed.error();
   const auto& scenario = failed->loaded.scenario;
   const sim::search::Recording recording{
       .scenario = scenario, .options = sim::scenario::run_options(scenario, failed->seed)};
-  WatchedEffort effort{arguments.jobs};
+  WatchedEffort effort{target, arguments.jobs};
   const Failure failure = sim::search::with_finding(
       sim::search::first_failure(scenario, failed->seed, effort), recording.scenario);
   effort.clear();
@@ -216,7 +216,7 @@ void add_sim_explain(CLI::App& sim, Action& action) {
   command->add_option("--page", arguments->page,
                       "Write a page that shows the run and what it needs to this file");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
-  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

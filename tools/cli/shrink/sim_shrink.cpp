@@ -6,17 +6,17 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/run/failed_run.hpp"
+#include "sim/host/shrink/explained_page.hpp"
+#include "sim/host/shrink/shrink_run.hpp"
+#include "sim/host/shrink/watched_effort.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/search/shrink.hpp"
 #include "sim/search/shrink_script.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/base/overwriting.hpp"
-#include "tools/cli/run/failed_run.hpp"
-#include "tools/cli/run/watched_effort.hpp"
-#include "tools/cli/shrink/explained_page.hpp"
-#include "tools/cli/shrink/shrink_run.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -85,8 +85,9 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   }
   const auto& [scenario, trial] = *file.last();
   if (code == Exit::unfinished) {
-    out.line(fmt::format("stopped: by a signal ({} goes on)",
-                         sim_command_line("shrink " + shell_word(file.path()))));
+    out.line(
+        fmt::format("stopped: by a signal ({} goes on)",
+                    sim_command_line(original.loaded.target, "shrink " + shell_word(file.path()))));
   }
   out.line(fmt::format("{} does not hold: {}", failure.property, trial.failure.sentence));
   const bool of_claim = sim::search::is_of_claim(failure);
@@ -97,7 +98,7 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   }
   const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", scenario.seed);
   out.line(fmt::format("the smallest scenario that fails alike: {} ({}{})", file.path(),
-                       sim_command_line("run " + shell_word(file.path())),
+                       sim_command_line(original.loaded.target, "run " + shell_word(file.path())),
                        sim::scenario::needs_two_runs(failure.property) ? twice : ""));
   const std::string schedule = fmt::format(" events={} faults={}", scenario.script.size(),
                                            sim::search::count_faults(scenario));
@@ -107,20 +108,20 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   return out.finish(code);
 }
 
-Exit run(const ShrinkArguments& arguments) {
+Exit run(const Target& target, const ShrinkArguments& arguments) {
   if (const auto lost =
           overwriting({{"--out", arguments.out}, {"--page", arguments.page}}, arguments.file)) {
     return refuse(*lost);
   }
   if (const auto why = misplaced_page(arguments.page)) return refuse(*why);
-  const auto failed = load_failed_run(arguments.file, arguments.seed);
+  const auto failed = load_failed_run(target, arguments.file, arguments.seed);
   if (!failed) return failed.error();
-  WatchedEffort effort{arguments.jobs};
+  WatchedEffort effort{target, arguments.jobs};
   const Failure failure = sim::search::with_finding(
       sim::search::first_failure(failed->loaded.scenario, failed->seed, effort),
       failed->loaded.scenario);
   ShrunkFile file{arguments.out.empty() ? shrunk_file_name(*failed) : arguments.out, failure,
-                  failed->origin};
+                  *failed};
   const auto tell_so_far = [&](bool minimal) {
     effort.clear();
     return tell(file, *failed, failure, minimal, effort.runs, arguments.json);
@@ -168,7 +169,7 @@ void add_sim_shrink(CLI::App& sim, Action& action) {
       "How many smaller worlds, and how many shorter schedules, to try at most [20000]");
   add_jobs_option(*command, arguments->jobs, "How many processes try runs");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
-  command->callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(*command, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

@@ -5,9 +5,9 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
 #include "tools/cli/tlc/tlc_run.hpp"
 
 namespace snowflk::tools {
@@ -71,7 +71,7 @@ void add_sim_tlc(CLI::App& sim, Action& action) {
   tlc.add_option("--raft", arguments->raft, "The specification: Diego Ongaro's raft.tla")
       ->required();
   tlc.add_option("--tlc", arguments->jar, "The model checker: tla2tools.jar")->required();
-  tlc.callback([arguments, &action] { action = [arguments] { return run(*arguments); }; });
+  set_action(tlc, action, arguments, run);
 }
 
 }  // namespace snowflk::tools

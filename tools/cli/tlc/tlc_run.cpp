@@ -10,10 +10,10 @@
 #include <fmt/format.h>
 
 #include "real/os/process.hpp"
-#include "tools/cli/base/files.hpp"
-#include "tools/cli/base/output.hpp"
-#include "tools/cli/base/scratch_directory.hpp"
-#include "tools/cli/base/stop_signals.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/scratch_directory.hpp"
+#include "sim/host/base/stop_signals.hpp"
 #include "tools/cli/tlc/tlc_module.hpp"
 
 namespace snowflk::tools {

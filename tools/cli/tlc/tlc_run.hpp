@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "tools/cli/run/load_scenario.hpp"
+#include "sim/host/run/load_scenario.hpp"
 #include "tools/cli/tlc/tlc_lines.hpp"
 
 namespace snowflk::tools {

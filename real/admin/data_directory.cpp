@@ -1,0 +1,152 @@
+#include "real/admin/data_directory.hpp"
+
+#include <fcntl.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+
+#include "core/typed/description.hpp"
+#include "real/disk/file_table.hpp"
+#include "real/disk/type_file.hpp"
+
+namespace snowflk::real {
+namespace {
+
+/// Raises the limit of open files. Returns how many a directory may keep open: a copy has two
+/// directories, and files that it writes.
+std::size_t kept_open_max() {
+  rlimit limit{};
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
+  const rlimit raised{.rlim_cur = limit.rlim_max, .rlim_max = limit.rlim_max};
+  if (::setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
+  constexpr rlim_t kOthers = FileTable::kOpenMax + 16;
+  return (std::max(limit.rlim_cur, kOthers) - kOthers) / 2;
+}
+
+Fd open_to_read(const std::string& directory, bitcask::FileId file) {
+  const std::string path = path_of(directory, file);
+  return Fd{::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC)};
+}
+
+}  // namespace
+
+std::expected<DataDirectory, AdminError> DataDirectory::open(const std::string& path) {
+  const auto problem = [&](AdminError::Kind kind, const std::string& what) {
+    return std::unexpected{AdminError{kind, path + ": " + what}};
+  };
+  const auto failed = [](const Failure& failure) {
+    return std::unexpected{AdminError{AdminError::io, failure.text}};
+  };
+  const auto names = names_in(path);
+  if (!names && (names.error().error == ENOENT || names.error().error == ENOTDIR)) {
+    return problem(AdminError::bad_argument, "not a directory");
+  }
+  if (!names) return failed(names.error());
+  if (const auto type = check_type_is_readable(path); !type) return failed(type.error());
+  DataDirectory directory;
+  directory.path_ = path;
+  const std::size_t open_max = kept_open_max();
+  for (const std::string& name : *names) {
+    const auto file = bitcask::parse_file_name(name);
+    if (!file || file->kind == bitcask::FileKind::reserve) continue;
+    Fd fd = open_to_read(path, *file);
+    if (!fd.open() && errno == ENOENT) continue;
+    struct stat status{};
+    if (!fd.open() || ::fstat(fd.get(), &status) != 0) {
+      return failed(system_failure("open " + path_of(path, *file)));
+    }
+    // A numbered file can safely be reopened later: its name is never reused for another file.
+    if (directory.files_.size() >= open_max && bitcask::is_numbered(file->kind)) fd.reset();
+    directory.files_.emplace(*file, File{std::move(fd), static_cast<u64>(status.st_size)});
+  }
+  if (directory.files_.empty())
+    return problem(AdminError::bad_argument, "it holds no files of a node");
+  return directory;
+}
+
+std::expected<DataDirectory, AdminError> DataDirectory::open(const std::string& path,
+                                                             const AnyType* type) {
+  auto directory = open(path);
+  if (!directory) return directory;
+  const auto other = typed::program_difference(type, read_type(path), typed::Growth::allowed);
+  if (other) return std::unexpected{AdminError{AdminError::bad_argument, path + ": " + *other}};
+  return directory;
+}
+
+std::optional<u64> DataDirectory::size_of(bitcask::FileId file) const {
+  const auto found = files_.find(file);
+  return found == files_.end() ? std::nullopt : std::optional{found->second.size};
+}
+
+std::expected<Bytes, bitcask::DiskError> DataDirectory::read(bitcask::FileId file, u64 offset,
+                                                             u64 length) {
+  const auto found = files_.find(file);
+  if (found == files_.end()) return std::unexpected{bitcask::DiskError::io};
+  buffer_.resize(length);
+  const Fd& kept = found->second.fd;
+  const Fd opened = kept.open() ? Fd{} : open_to_read(path_, file);
+  const int fd = kept.open() ? kept.get() : opened.get();
+  const auto got = fd < 0 ? std::unexpected{errno} : read_whole(fd, buffer_, offset);
+  if (got) return Bytes{buffer_}.first(*got);
+  if (!failure_) {
+    failure_ = {AdminError::io, read_failure(path_, file, offset, got.error()).text};
+  }
+  return std::unexpected{bitcask::DiskError::io};
+}
+
+bitcask::MetaChoice DataDirectory::meta() {
+  bitcask::MetaSlots slots;
+  for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
+    const auto bytes = read({bitcask::FileKind::meta, number}, 0, bitcask::kMetaBytes);
+    bitcask::read_meta_file(bytes.value_or(Bytes{}), number, slots);
+  }
+  return bitcask::choose_meta(slots);
+}
+
+std::optional<bitcask::Manifest> DataDirectory::manifest(const bitcask::Meta& meta) {
+  const bitcask::FileId named{bitcask::FileKind::manifest, meta.manifest};
+  const u64 size = std::min(size_of(named).value_or(0), bitcask::kManifestBytesMax);
+  const Bytes bytes = read(named, 0, size).value_or(Bytes{});
+  auto found = bitcask::decode_manifest(bytes);
+  if (!found || bitcask::manifest_crc(bytes) != meta.manifest_crc) return std::nullopt;
+  return *std::move(found);
+}
+
+u64 DataDirectory::id() {
+  const auto stored = ids();
+  const auto listed = manifest(meta().meta);
+  return stored && listed ? bitcask::own_id(*stored, listed->members) : 0;
+}
+
+bitcask::Recovery DataDirectory::recover() {
+  const bitcask::Identity identity = meta().meta.identity;
+  bitcask::StoreOptions options;  // for the node that the directory belongs to
+  options.cluster = identity.cluster;
+  options.node = identity.node;
+  options.directory = id();
+  std::vector<bitcask::FoundFile> found;
+  for (const auto& [file, opened] : files_) found.push_back({file, opened.size});
+  bitcask::DiskRequests requests;
+  std::vector<bitcask::Event> events;
+  bitcask::Recovery recovery;
+  recovery.start(options, found, {requests, events});
+  while (!requests.reads().empty()) {
+    const bitcask::DiskRead next = requests.reads().front();  // It asks for one at a time.
+    requests.clear();
+    recovery.on_read(read(next.file, next.offset, next.length), {requests, events});
+  }
+  return recovery;
+}
+
+std::optional<bitcask::DirectoryIds> DataDirectory::ids() {
+  std::optional<bitcask::DirectoryIds> newest;
+  for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
+    const auto bytes = read({bitcask::FileKind::ids, number}, 0, bitcask::kIdsFileBytes);
+    auto found = bytes ? bitcask::decode_ids(*bytes) : std::nullopt;
+    if (found && (!newest || found->generation > newest->generation)) newest = std::move(found);
+  }
+  return newest;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,388 @@
+#include "real/admin/directory_copy.hpp"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "core/base/hash.hpp"
+#include "core/bitcask/format/directory_ids.hpp"
+#include "core/bitcask/format/hint.hpp"
+#include "core/bitcask/format/merged_file.hpp"
+#include "core/node/api/options.hpp"
+#include "real/admin/snapshot_report.hpp"
+#include "real/disk/file_table.hpp"
+#include "real/disk/type_file.hpp"
+#include "real/os/clock.hpp"
+
+namespace snowflk::real {
+namespace {
+
+std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
+                                          const DataDirectory& directory) {
+  using bitcask::FileKind;
+  std::vector<bitcask::FileId> files;
+  for (const auto& row : manifest.segments) files.push_back({FileKind::segment, row.segment});
+  for (const auto& file : manifest.merged) files.push_back({FileKind::merged, file.number});
+  for (const auto& file : manifest.hints) {
+    const bitcask::FileId hint{FileKind::hint, file.number};
+    const bitcask::FileId copy{FileKind::hint_copy, file.number};
+    if (directory.size_of(hint) || !directory.size_of(copy)) files.push_back(hint);
+    if (directory.size_of(copy)) files.push_back(copy);
+  }
+  return files;
+}
+
+/// Takes `directory` if it succeeds. The error names a file that is damaged or missing.
+std::expected<CopySource, std::string> source_in(DataDirectory& directory) {
+  // This is read first, so that a running node cannot record a batch that the copy will lack.
+  const u64 id = directory.id();
+  const auto recorded = directory.read(bitcask::kLogEndFile, 0, bitcask::kLogEndBytes);
+  const bitcask::LogEndSlots log_end = bitcask::decode_log_end(recorded.value_or(Bytes{}), id);
+  const bitcask::MetaChoice choice = directory.meta();
+  if (choice.kind != bitcask::MetaChoice::Kind::found) return std::unexpected{"the metadata"};
+  auto manifest = directory.manifest(choice.meta);
+  if (!manifest) {
+    return std::unexpected{bitcask::file_name({bitcask::FileKind::manifest, choice.meta.manifest})};
+  }
+  std::erase_if(manifest->segments, [](const auto& row) { return row.doomed; });
+  for (const bitcask::FileId file : listed_files(*manifest, directory)) {
+    if (!directory.size_of(file)) return std::unexpected{file_name(file)};
+  }
+  auto ids = directory.ids();
+  return CopySource{std::move(directory), choice.meta, std::move(*manifest), std::move(ids),
+                    log_end};
+}
+
+/// Tells logs of equal length apart: by the last entry, whose stamp no other cluster has, or else
+/// by the snapshot that includes it.
+u64 hash_of_end(bitcask::Recovery& recovery, DataDirectory& directory) {
+  const bitcask::BuiltLog& log = recovery.log();
+  if (!log.entries.empty()) {
+    const WallTime time = log.tail.empty() ? log.places.back().time : log.tail.back().row.time;
+    const u32 crc = log.tail.empty() ? log.places.back().crc : log.tail.back().row.crc;
+    return mix64(mix64(log.entries.back().term.value ^ u64{crc} << 32) ^
+                 static_cast<u64>(time.value));
+  }
+  if (recovery.manifest().hints.empty()) return 0;
+  const bitcask::ManifestFile& last = recovery.manifest().hints.back();
+  u64 hash = 0;
+  for (const auto kind : {bitcask::FileKind::hint, bitcask::FileKind::hint_copy}) {
+    directory.read_range({kind, last.number}, 0, last.bytes, [&](u64, Bytes bytes) {
+      hash = hash64(bytes, hash);
+      return true;
+    });
+  }
+  return hash;
+}
+
+/// The last batch with data, for a directory without an id.
+std::optional<bitcask::LogEndRecord> last_batch_of(const bitcask::Recovery& recovery) {
+  const bitcask::LogJudgement& judgement = recovery.judgement();
+  for (auto kept = judgement.kept.rbegin(); kept != judgement.kept.rend(); ++kept) {
+    const bitcask::JudgedPiece& judged = judgement.pieces[*kept];
+    const bitcask::SegmentScan& scan = recovery.scans()[judged.segment];
+    const bitcask::Piece& piece = scan.pieces[judged.piece];
+    if ((piece.header.flags & bitcask::kBatchWitness) != 0) continue;
+    return bitcask::LogEndRecord{.batch = {scan.header.incarnation, judged.sequence},
+                                 .segment = scan.header.segment,
+                                 .offset = piece.offset,
+                                 .seed = bitcask::segment_seed(scan.header)};
+  }
+  return std::nullopt;
+}
+
+class Copier {
+ public:
+  Copier(CopySource& source, const Directory& to, const std::optional<NewOwner>& owner)
+      : source_(source), to_(to), files_(to), owner_(owner) {}
+
+  /// The backup mark is written first and removed last, so that no node starts on a partial copy.
+  std::expected<CopyMade, AdminError> run() {
+    const Fd mark{::openat(to_.fd(), kBackupMark, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
+    if (!mark.open()) fail(system_failure(std::string{"make "} + kBackupMark).text);
+    const auto typed = claim_type(to_, read_type(source_.directory.path()));
+    if (!typed) fail(typed.error().text);
+    perform(bitcask::SyncDirectory{});
+    find_end();
+    for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
+    write_metadata();
+    write_log_end(source_.log_end, 0);  // verify() fails if the source has lost the end of its log.
+    verify(may_mark());
+    write_log_end({{last_batch_}}, 0);
+    if (owner_ && !problem_) hand_over();
+    // A restore takes its default members from there.
+    if (!owner_ && source_.ids && !source_.ids->members.empty()) write_ids(*source_.ids);
+    if (problem_) return std::unexpected{*problem_};
+    return made_;
+  }
+
+ private:
+  void fail(const std::string& what) {
+    if (!problem_) problem_ = {AdminError::io, to_.path() + ": " + what};
+  }
+  void blame_source(AdminError::Kind kind, const std::string& what) {
+    if (!problem_) problem_ = source_.directory.failure();
+    if (!problem_) problem_ = {kind, source_.directory.path() + ": " + what};
+  }
+  bool perform(const bitcask::DiskAction& action) {
+    if (problem_) return false;
+    if (const auto failure = files_.perform(action)) problem_ = {AdminError::io, failure->text};
+    return !problem_;
+  }
+  void write_file(bitcask::FileId file, Bytes bytes) {
+    perform(bitcask::Create{.file = file, .size = bytes.size()});
+    perform(bitcask::Write{.file = file, .offset = 0, .bytes = bytes});
+    perform(bitcask::Sync{.file = file});
+  }
+
+  std::optional<bitcask::SegmentHeader> header_of(bitcask::FileId file) {
+    const auto bytes = source_.directory.read(file, 0, bitcask::kSegmentHeaderBytes);
+    const auto decoded = bitcask::decode_segment_header(bytes.value_or(Bytes{}));
+    return decoded ? std::optional{decoded->header} : std::nullopt;
+  }
+
+  /// Finds the last complete batch of a log that may grow. All bytes before its end stay as they
+  /// are. A backup does not grow, so all of it is copied, and judged.
+  void find_end() {
+    if (owner_) return;
+    const auto& rows = source_.manifest.segments;
+    for (auto row = rows.rbegin();
+         row != rows.rend() && row->incarnation == rows.back().incarnation; ++row) {
+      const bitcask::FileId file{bitcask::FileKind::segment, row->segment};
+      const auto header = header_of(file);
+      if (!header) return;
+      bitcask::SegmentScanner scanner{*header};
+      bitcask::SegmentScan scan;
+      const bool read = source_.directory.read_range(file, bitcask::kSegmentHeaderBytes,
+                                                     header->bytes, [&](u64, Bytes bytes) {
+                                                       scanner.feed(bytes, scan);
+                                                       return true;
+                                                     });
+      if (!read) return;
+      u64& end = ends_[file] = bitcask::kSegmentHeaderBytes;
+      for (const bitcask::Piece& piece : scan.pieces) {
+        if (piece.head == bitcask::HeadState::both) end = piece.offset + piece.bytes;
+      }
+      if (end != bitcask::kSegmentHeaderBytes) return;
+    }
+  }
+
+  void copy(bitcask::FileId file) {
+    const u64 size = source_.directory.size_of(file).value_or(0);
+    const u64 end = ends_.contains(file) ? ends_[file] : size;
+    if (!perform(bitcask::Create{.file = file, .size = size})) return;
+    const bool read = source_.directory.read_range(file, 0, end, [&](u64 offset, Bytes bytes) {
+      return bitcask::all_zero(bytes) ||
+             perform(bitcask::Write{.file = file, .offset = offset, .bytes = bytes});
+    });
+    if (!read) blame_source(AdminError::io, "cannot read " + file_name(file));
+    if (owner_) name_owner(file);
+    perform(bitcask::Sync{.file = file});
+    files_.forget(bitcask::Unlink{.file = file});  // Closes it.
+    made_.files += 1;
+    made_.bytes += size;
+  }
+
+  void name_owner(bitcask::FileId file) {
+    std::vector<std::byte> bytes;
+    if (file.kind == bitcask::FileKind::merged) {
+      bitcask::encode_merged_header({.identity = owner_->identity, .number = file.number}, bytes);
+    } else if (const auto header =
+                   file.kind == bitcask::FileKind::segment ? header_of(file) : std::nullopt) {
+      bytes.resize(bitcask::kSegmentHeaderBytes);
+      bitcask::encode_segment_header(with_owner(*header, owner_->identity), bytes);
+    }
+    perform(bitcask::Write{.file = file, .offset = 0, .bytes = bytes});
+  }
+
+  void write_metadata() {
+    bitcask::Manifest manifest = source_.manifest;
+    bitcask::Meta meta = source_.meta;
+    if (owner_) {
+      manifest.identity = meta.identity = owner_->identity;
+      manifest.members = owner_->members;
+      meta.has_ids = true;
+    }
+    std::vector<std::byte> bytes;
+    bitcask::encode_manifest(manifest, bytes);
+    write_file({bitcask::FileKind::manifest, manifest.generation}, bytes);
+    perform(bitcask::SyncDirectory{});
+    meta.manifest_crc = bitcask::manifest_crc(bytes);
+    meta.generation = 1;  // It needs no earlier one as its proof.
+    bytes.assign(bitcask::kMetaBytes, std::byte{0});
+    bitcask::encode_meta(meta, MutableBytes{bytes}.subspan(bitcask::meta_slot_offset(1)));
+    for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
+      write_file({bitcask::FileKind::meta, number}, bytes);
+    }
+    perform(bitcask::SyncDirectory{});
+  }
+
+  /// `directory`: the id that the copy has so far.
+  void write_log_end(const bitcask::LogEndSlots& records, u64 directory) {
+    std::vector<std::byte> bytes(bitcask::kLogEndBytes);
+    MutableBytes rest = bytes;
+    for (std::optional<bitcask::LogEndRecord> record : records.slots) {
+      if (!record) continue;
+      record->directory = directory;
+      bitcask::encode_log_end(*record, rest.first(bitcask::kLogEndSlotBytes));
+      rest = rest.subspan(bitcask::kLogEndSlotBytes);
+    }
+    write_file(bitcask::kLogEndFile, bytes);
+    perform(bitcask::SyncDirectory{});
+  }
+
+  /// Whether damaged values may be marked as lost: only in a cluster of one. Otherwise another
+  /// member may have the value, and members that are restored one by one could end up different.
+  [[nodiscard]] bool may_mark() const {
+    const std::vector<NodeId> members = owner_ ? owner_->members : source_.members();
+    return members.size() == 1 && source_.meta.format >= bitcask::kSizedFormat;
+  }
+
+  /// Adds a hint that marks the keys whose values are damaged in the source.
+  void mark_damage() {
+    bitcask::Manifest& manifest = source_.manifest;
+    const SnapshotReport found =
+        judge_snapshot(manifest, source_.directory, RecordsWanted::damaged);
+    if (found.damaged_keys.empty()) return;
+    u64 number = 0;
+    for (const bitcask::FileId file : listed_files(manifest, source_.directory)) {
+      number = std::max(number, file.number + 1);
+    }
+    bitcask::HintEncoder encoder{number};
+    std::vector<std::byte> bytes;
+    for (const std::string& key : found.damaged_keys) {
+      encoder.row(as_bytes(key), bitcask::kDamageMark.pack(), bytes);
+    }
+    encoder.finish(bytes);
+    bytes.resize(bitcask::align_up(bytes.size(), bitcask::kBlockBytes));
+    write_file({bitcask::FileKind::hint, number}, bytes);
+    manifest.hints.push_back({.number = number, .bytes = bytes.size()});
+    made_.files += 1;
+    made_.bytes += bytes.size();
+    write_metadata();
+  }
+
+  /// `marks`: damaged values are marked, and the copy is verified again.
+  void verify(bool marks) {
+    if (problem_) return;
+    auto copied = DataDirectory::open(to_.path());
+    if (!copied) {
+      problem_ = copied.error();
+      return;
+    }
+    bitcask::Recovery recovery = copied->recover();
+    const SnapshotReport snapshot =
+        judge_snapshot(recovery.manifest(), *copied, RecordsWanted::damaged);
+    problem_ = copied->failure();
+    if (marks && !problem_ && recovery.reason().empty() && !snapshot.damaged_keys.empty()) {
+      mark_damage();
+      return verify(false);
+    }
+    for (const std::string& damage :
+         {recovery.reason(), snapshot.damaged_hint, snapshot.damaged_record}) {
+      if (!damage.empty()) blame_source(AdminError::corruption, damage);
+    }
+    made_.last_index = recovery.log().last_index();
+    last_batch_ = last_batch_of(recovery);
+    if (owner_) end_hash_ = hash_of_end(recovery, *copied);
+    made_.damaged_values = snapshot.marked_keys.size();
+  }
+
+  bool write_ids(const bitcask::DirectoryIds& ids) {
+    std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
+    bitcask::encode_ids(ids, bytes);
+    for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
+      write_file({bitcask::FileKind::ids, number}, bytes);
+    }
+    write_log_end({{last_batch_}},
+                  bitcask::own_id(ids, owner_ ? owner_->members : source_.manifest.members));
+    return perform(bitcask::SyncDirectory{});
+  }
+
+  /// The directory gets a new id. What its log says of the old cluster's members and directories
+  /// does not count.
+  void hand_over() {
+    bitcask::DirectoryIds ids;
+    ids.generation = 1;
+    ids.identity = owner_->identity;
+    ids.begun = owner_->members.size() == 1;
+    ids.as_of = made_.last_index;
+    // An earlier format has no configurations, and its programs could not read this field.
+    if (source_.meta.format >= node::meta_format_of(raft::kWholeRaftSince)) {
+      ids.restored = made_.last_index;
+    }
+    for (const NodeId member : owner_->members) {
+      const bool own = member == ids.identity.node;
+      ids.ids.push_back(own ? bitcask::restored_id(entropy(), end_hash_) : 0);
+    }
+    if (!write_ids(ids)) return;
+    if (::unlinkat(to_.fd(), kBackupMark, 0) != 0) {
+      fail(system_failure(std::string{"remove "} + kBackupMark).text);
+    }
+    perform(bitcask::SyncDirectory{});
+  }
+
+  CopySource& source_;
+  const Directory& to_;
+  FileTable files_;
+  const std::optional<NewOwner>& owner_;
+  std::map<bitcask::FileId, u64> ends_;  // of segments that may still grow
+  CopyMade made_;
+  std::optional<bitcask::LogEndRecord> last_batch_;
+  u64 end_hash_ = 0;
+  std::optional<AdminError> problem_;  // the first
+};
+
+/// The entries of `path`, except LOCK and lost+found.
+std::vector<std::filesystem::path> contents_of(const std::string& path) {
+  std::vector<std::filesystem::path> contents;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator{path, error}) {
+    const auto name = entry.path().filename();
+    if (name != "LOCK" && name != "lost+found") contents.push_back(entry.path());
+  }
+  return contents;
+}
+
+}  // namespace
+
+std::vector<NodeId> CopySource::members() const {
+  if (!ids || ids->members.empty()) return manifest.members;
+  std::vector<NodeId> known;
+  for (const bitcask::KnownDirectory& row : ids->members) known.push_back(row.member);
+  return known;
+}
+
+std::expected<CopySource, AdminError> CopySource::open(const std::string& path,
+                                                       const AnyType* type) {
+  constexpr int kTries = 20;  // The node may change its manifest while the files are opened.
+  for (int tried = 1;; ++tried) {
+    auto directory = DataDirectory::open(path, type);
+    if (!directory) return std::unexpected{directory.error()};
+    auto source = source_in(*directory);
+    if (source) return *std::move(source);
+    if (tried < kTries) continue;
+    if (directory->failure()) return std::unexpected{*directory->failure()};
+    return std::unexpected{AdminError{AdminError::corruption,
+                                      path + ": " + source.error() + " is damaged or missing"}};
+  }
+}
+
+std::expected<CopyMade, AdminError> copy_directory(CopySource& source, const std::string& to,
+                                                   const std::optional<NewOwner>& owner) {
+  const AdminError taken{AdminError::bad_argument, to + ": it is not empty; name a new directory"};
+  if (to.empty())
+    return std::unexpected{AdminError{AdminError::bad_argument, "name a new directory"}};
+  if (!contents_of(to).empty()) return std::unexpected{taken};
+  const auto directory = Directory::open(to, true);
+  if (!directory) return std::unexpected{AdminError{AdminError::io, directory.error().text}};
+  if (!contents_of(to).empty()) return std::unexpected{taken};  // before the lock was ours
+  auto made = Copier{source, *directory, owner}.run();
+  if (made) return made;
+  std::error_code error;
+  for (const auto& file : contents_of(to)) std::filesystem::remove(file, error);
+  return made;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,47 @@
+// Copies a data directory, also while its node runs.
+//
+// A node only appends, and only a manifest says which files count. So the files of one manifest, up
+// to the end of some batch, are what a crash at some moment could have left.
+#pragma once
+
+#include <expected>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "real/admin/data_directory.hpp"
+
+namespace snowflk::real {
+
+/// The member of a new cluster for which a copy is made.
+struct NewOwner {
+  bitcask::Identity identity;
+  std::vector<NodeId> members;  // ascending
+};
+
+/// A directory as of one generation of its metadata.
+struct CopySource {
+  DataDirectory directory;
+  bitcask::Meta meta;
+  bitcask::Manifest manifest;
+  std::optional<bitcask::DirectoryIds> ids;  // A backup has them only if the members have changed.
+  bitcask::LogEndSlots log_end;
+
+  /// As of the last change that the node has applied; ascending.
+  [[nodiscard]] std::vector<NodeId> members() const;
+  static std::expected<CopySource, AdminError> open(const std::string& path, const AnyType* type);
+};
+
+struct CopyMade {
+  u64 files = 0;
+  u64 bytes = 0;
+  LogIndex last_index;
+  u64 damaged_values = 0;  // The copy marks them as damaged.
+};
+
+/// Writes, syncs and verifies the copy. `to` must be new or empty, and stays empty after a failure.
+/// Without an owner the copy is a backup, on which no node starts.
+std::expected<CopyMade, AdminError> copy_directory(CopySource& source, const std::string& to,
+                                                   const std::optional<NewOwner>& owner);
+
+}  // namespace snowflk::real

@@ -1,0 +1,196 @@
+#include "real/admin/inspect_report.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+namespace snowflk::real {
+namespace {
+
+using bitcask::BatchHeader;
+using bitcask::file_name;
+using bitcask::FileKind;
+using bitcask::JudgedPiece;
+using bitcask::LogJudgement;
+using bitcask::Meta;
+using bitcask::Piece;
+using bitcask::Recovery;
+using bitcask::RecoveryStep;
+using bitcask::SegmentScan;
+using Json = nlohmann::ordered_json;
+
+Json piece_as_json(const SegmentScan& scan, const Piece& piece, const JudgedPiece& judged) {
+  Json json;
+  json["file"] = file_name({FileKind::segment, scan.header.segment});
+  json["offset"] = piece.offset;
+  json["bytes"] = piece.bytes;
+  json["incarnation"] = scan.header.incarnation.value;
+  json["batch"] = judged.sequence;
+  json["class"] = name_of(judged.classification.verdict);
+  json["rule"] = judged.classification.rule;
+  json["standing"] = name_of(judged.standing);
+  json["head"] = name_of(piece.head);
+  json["body"] = name_of(piece.body);
+  if (!piece.headed()) return json;
+  const BatchHeader& header = piece.header;
+  json["first_index"] = header.first_index;
+  json["entries"] = header.count;
+  json["derived"] = header.derived_count;
+  json["term"] = header.term.value;
+  json["vote"] = header.vote.value;
+  json["commit"] = header.commit;
+  json["durable_upto"] = header.durable_upto;
+  if (header.trunc_from != 0) json["trunc_from"] = header.trunc_from;
+  if (header.rehome()) json["kept"] = {header.kept_incarnation, header.kept_sequence};
+  return json;
+}
+
+std::string piece_as_line(const SegmentScan& scan, const Piece& piece, const JudgedPiece& judged) {
+  std::string line =
+      fmt::format("{}  offset={:<8} batch={}/{} class={:<6} rule={}",
+                  file_name({FileKind::segment, scan.header.segment}), piece.offset,
+                  scan.header.incarnation.value, judged.sequence,
+                  name_of(judged.classification.verdict), judged.classification.rule);
+  if (!piece.headed()) return line;
+  const BatchHeader& header = piece.header;
+  if (header.count != 0) {
+    line +=
+        fmt::format(" entries={}..{}", header.first_index, header.first_index + header.count - 1);
+  }
+  line += fmt::format(" term={} vote={} commit={}", header.term.value, header.vote.value,
+                      header.commit);
+  if (header.trunc_from != 0) line += fmt::format(" trunc_from={}", header.trunc_from);
+  if (header.rehome()) {
+    line += fmt::format(" kept={}/{}", header.kept_incarnation, header.kept_sequence);
+  }
+  return line;
+}
+
+std::string_view verdict_of(const Recovery& recovery, const SnapshotReport& snapshot) {
+  if (snapshot.needs_rebuild()) return "refuses";
+  switch (recovery.step()) {
+    case RecoveryStep::done: return snapshot.values_are_intact() ? "starts" : "damaged";
+    case RecoveryStep::refused: return "refuses";
+    case RecoveryStep::idle:
+    case RecoveryStep::meta:
+    case RecoveryStep::manifest:
+    case RecoveryStep::log_end:
+    case RecoveryStep::segments:
+    case RecoveryStep::unlisted:
+    case RecoveryStep::tail:
+    case RecoveryStep::failed: return "fails";
+  }
+  return "fails";
+}
+
+std::string reason_of(const Recovery& recovery, const SnapshotReport& snapshot) {
+  if (!recovery.reason().empty()) return recovery.reason();
+  if (!snapshot.damaged_hint.empty()) return snapshot.damaged_hint;
+  if (!snapshot.damaged_record.empty() || snapshot.marked_keys.empty()) {
+    return snapshot.damaged_record;
+  }
+  return fmt::format("the value of key \"{:.60}\" is marked as damaged",
+                     snapshot.marked_keys.front());
+}
+
+const char* counted_in(bitcask::FileId file) {
+  return file.kind == FileKind::hint || file.kind == FileKind::hint_copy ? "rows" : "live";
+}
+
+Json snapshot_as_json(const bitcask::Manifest& manifest, const SnapshotReport& snapshot) {
+  const auto common = [](const SnapshotReport::Judged& judged) {
+    return Json{{"file", file_name(judged.file)},
+                {"bytes", judged.bytes},
+                {"class", name_of(judged.classification.verdict)},
+                {"rule", judged.classification.rule}};
+  };
+  Json json{{"index", manifest.snapshot.value},
+            {"keys", snapshot.keys},
+            {"first_log_index", manifest.start.last_index.next().value},
+            {"files", Json::array()},
+            {"records", Json::array()},
+            {"marked", snapshot.marked_keys}};
+  for (const auto& file : snapshot.files) {
+    json["files"].emplace_back(common(file))[counted_in(file.file)] = file.count;
+  }
+  for (const auto& record : snapshot.records) {
+    Json& added = json["records"].emplace_back(common(record));
+    added["offset"] = record.offset;
+    added["key"] = record.key;
+  }
+  return json;
+}
+
+std::string snapshot_as_lines(const bitcask::Manifest& manifest, const SnapshotReport& snapshot) {
+  if (manifest.snapshot == LogIndex{}) return {};
+  std::string text =
+      fmt::format("\nsnapshot={} keys={} first_log_index={}", manifest.snapshot.value,
+                  snapshot.keys, manifest.start.last_index.next().value);
+  for (const auto& file : snapshot.files) {
+    text += fmt::format("\n{:<27}  bytes={:<9} class={:<6} rule={} {}={}", file_name(file.file),
+                        file.bytes, name_of(file.classification.verdict), file.classification.rule,
+                        counted_in(file.file), file.count);
+  }
+  for (const auto& record : snapshot.records) {
+    text +=
+        fmt::format("\n{:<27}  offset={:<8} class={:<6} rule={} key=\"{}\"", file_name(record.file),
+                    record.offset, name_of(record.classification.verdict),
+                    record.classification.rule, record.key);
+  }
+  for (const std::string& key : snapshot.marked_keys) {
+    text += fmt::format("\nclass=rotten rule=marked-as-damaged key=\"{}\"", key);
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string inspect_as_json(Recovery& recovery, const LogJudgement& judgement,
+                            const SnapshotReport& snapshot) {
+  const Meta& meta = recovery.meta();
+  Json json;
+  json["verdict"] = verdict_of(recovery, snapshot);
+  json["reason"] = reason_of(recovery, snapshot);
+  json["cluster"] = meta.identity.cluster.value;
+  json["node"] = meta.identity.node.value;
+  json["generation"] = meta.generation;
+  json["term"] = std::max(meta.term, judgement.term).value;
+  json["entries"] = recovery.log().last_index().value;
+  json["commit"] = judgement.commit;
+  json["witnessed"] = {judgement.witnessed.incarnation.value, judgement.witnessed.sequence};
+  if (const auto end = recovery.log_end().newest()) {
+    json["log_end"] = {end->batch.incarnation.value, end->batch.sequence};
+  }
+  json["batches"] = Json::array();
+  for (const JudgedPiece& judged : judgement.pieces) {
+    const SegmentScan& scan = recovery.scans()[judged.segment];
+    json["batches"].push_back(piece_as_json(scan, scan.pieces[judged.piece], judged));
+  }
+  json["snapshot"] = snapshot_as_json(recovery.manifest(), snapshot);
+  return json.dump();
+}
+
+std::string inspect_as_text(Recovery& recovery, const LogJudgement& judgement,
+                            const SnapshotReport& snapshot) {
+  const Meta& meta = recovery.meta();
+  std::string text =
+      fmt::format("node={} cluster={} generation={} term={} vote={} incarnation={}",
+                  meta.identity.node.value, meta.identity.cluster.value, meta.generation,
+                  meta.term.value, meta.vote.value, meta.incarnation.value);
+  for (const JudgedPiece& judged : judgement.pieces) {
+    const SegmentScan& scan = recovery.scans()[judged.segment];
+    text += "\n" + piece_as_line(scan, scan.pieces[judged.piece], judged);
+  }
+  if (const auto end = recovery.log_end().newest()) {
+    text += fmt::format("\nlog_end={}/{}", end->batch.incarnation.value, end->batch.sequence);
+  }
+  text += snapshot_as_lines(recovery.manifest(), snapshot);
+  const std::string reason = reason_of(recovery, snapshot);
+  if (!reason.empty()) text += "\n" + reason;
+  text += fmt::format("\nverdict={} entries={} commit={}", verdict_of(recovery, snapshot),
+                      recovery.log().last_index().value, judgement.commit);
+  return text;
+}
+
+}  // namespace snowflk::real

@@ -1,0 +1,42 @@
+# The host library: it runs the simulator on a real machine, with processes, clocks and files.
+snowflk_need_fmt()
+snowflk_need_json()
+snowflk_need_zlib()
+add_compile_options(${SNOWFLK_COLD_OPTIONS})
+
+# snowflk_host_run has the folders that `sim run` and `sim swarm` need.
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
+snowflk_take(run_sources sources base run search)
+add_library(snowflk_host_run OBJECT ${run_sources})
+add_library(snowflk_host OBJECT ${sources})
+foreach(target snowflk_host_run snowflk_host)
+  target_link_libraries(${target} PRIVATE snowflk_core_options snowflk_warnings
+    snowflk::dep::fmt snowflk::dep::json snowflk::dep::zlib)
+  snowflk_distrust_string_warnings(${target})
+  snowflk_join(${target} ${target} EXCEPT base/build_id.cpp)
+endforeach()
+
+# The name of this build. Each build asks git again, because the commit may have changed since the
+# configuration.
+set(SNOWFLK_BUILD_ID "" CACHE STRING "Names the build; empty: the version and git's commit")
+set(build_id_file ${CMAKE_CURRENT_BINARY_DIR}/generated/build_id_text.hpp)
+add_custom_target(snowflk_build_id BYPRODUCTS ${build_id_file}
+  COMMAND ${CMAKE_COMMAND} -D OUTPUT=${build_id_file} -D VERSION=${PROJECT_VERSION}
+    -D SOURCE=${PROJECT_SOURCE_DIR} -D ID=${SNOWFLK_BUILD_ID}
+    -P ${PROJECT_SOURCE_DIR}/cmake/build_id.cmake
+  VERBATIM)
+set_source_files_properties(base/build_id.cpp PROPERTIES
+  OBJECT_DEPENDS ${build_id_file} COMPILE_OPTIONS "-include;${build_id_file}")
+add_dependencies(snowflk_host_run snowflk_build_id)
+
+# `sim list` shows the topics in this order.
+set(folder ${PROJECT_SOURCE_DIR}/scenarios)
+set(scenarios)
+foreach(topic election replication reads leases sessions keys snapshot members storage controls
+    swarm)
+  file(GLOB files CONFIGURE_DEPENDS RELATIVE ${folder} ${folder}/${topic}/*.json)
+  list(APPEND scenarios ${files})
+endforeach()
+snowflk_embed(snowflk_host_run bundled_scenarios ${folder} ${scenarios})
+snowflk_embed(snowflk_host_run viewer_page ${PROJECT_SOURCE_DIR}/tools/viewer/page.html)
+snowflk_embed(snowflk_host shipped_corpus ${PROJECT_SOURCE_DIR}/sim/hunt/shipped.corpus)

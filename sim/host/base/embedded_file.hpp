@@ -1,0 +1,21 @@
+// A file that the build compiles into the program (cmake/embed.cmake).
+#pragma once
+
+#include <span>
+#include <string_view>
+
+namespace snowflk::tools {
+
+struct EmbeddedFile {
+  std::string_view path;  // "replication/figure8.json"
+  std::string_view text;
+
+  /// "replication"
+  [[nodiscard]] std::string_view folder() const { return path.substr(0, path.rfind('/')); }
+  /// "figure8"
+  [[nodiscard]] std::string_view stem() const {
+    return path.substr(0, path.rfind('.')).substr(path.rfind('/') + 1);
+  }
+};
+
+}  // namespace snowflk::tools

@@ -1,0 +1,124 @@
+#include "sim/host/base/files.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
+#include <system_error>
+
+#include <fmt/format.h>
+
+#include "sim/host/base/output.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr std::size_t kChunkBytes = 1UL << 20;
+constexpr std::size_t kFileBytesMax = 4UL << 30;
+
+std::unexpected<FileProblem> cannot_read(const std::string& path, int error, Exit exit) {
+  return std::unexpected(
+      FileProblem{.exit = exit, .sentence = path + ": " + std::generic_category().message(error)});
+}
+
+std::expected<std::string, FileProblem> read_to_end(const std::string& path, int descriptor) {
+  std::string text;
+  std::size_t size = 0;
+  for (;;) {
+    if (size > kFileBytesMax) {
+      return std::unexpected(FileProblem{
+          .exit = Exit::usage, .sentence = path + ": it has more than 4 GiB, or does not end"});
+    }
+    text.resize(size + kChunkBytes);
+    const ssize_t count = ::read(descriptor, text.data() + size, kChunkBytes);
+    if (count < 0 && errno == EINTR) continue;
+    if (count < 0) {
+      return cannot_read(path, errno, errno == EISDIR ? Exit::usage : Exit::environment);
+    }
+    size += static_cast<std::size_t>(count);
+    if (count == 0) break;
+  }
+  text.resize(size);
+  return text;
+}
+
+/// Returns 0, or the errno of the failure.
+int write_and_sync(const std::string& path, std::string_view text) {
+  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+  if (file < 0) return errno;
+  int error = write_all(file, text);
+  // A pipe or a device cannot be synced.
+  if (error == 0 && ::fsync(file) != 0 && errno != EINVAL && errno != EROFS) error = errno;
+  if (::close(file) != 0 && error == 0) error = errno;
+  return error;
+}
+
+}  // namespace
+
+Exit refuse(const FileProblem& problem) {
+  complain(problem.sentence);
+  return problem.exit;
+}
+
+std::expected<std::string, FileProblem> read_file(const std::string& path) {
+  if (path == "-") return read_to_end("standard input", STDIN_FILENO);
+  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (descriptor < 0) return cannot_read(path, errno, Exit::usage);
+  struct stat status{};
+  if (::fstat(descriptor, &status) == 0 && (S_ISCHR(status.st_mode) || S_ISBLK(status.st_mode))) {
+    ::close(descriptor);
+    return std::unexpected(
+        FileProblem{.exit = Exit::usage, .sentence = path + ": is a device, not a file"});
+  }
+  auto text = read_to_end(path, descriptor);
+  ::close(descriptor);
+  return text;
+}
+
+std::optional<FileProblem> write_file(const std::string& path, std::string_view text) {
+  std::error_code unknown;
+  const auto status = std::filesystem::symlink_status(path, unknown);
+  const bool is_replaced =
+      !std::filesystem::exists(status) || std::filesystem::is_regular_file(status);
+  const std::string written = is_replaced ? temporary_name(path) : path;
+  int error = write_and_sync(written, text);
+  if (is_replaced && error == 0 && std::rename(written.c_str(), path.c_str()) != 0) error = errno;
+  if (error == 0) return std::nullopt;
+  if (is_replaced) ::unlink(written.c_str());
+  return FileProblem{.exit = Exit::environment,
+                     .sentence = fmt::format("{}: cannot be written: {}", path,
+                                             std::generic_category().message(error))};
+}
+
+bool overwrite_file(const std::string& path, std::string_view text) {
+  if (write_and_sync(path, text) == 0) return true;
+  complain(path + ": cannot be written");
+  return false;
+}
+
+std::string temporary_name(const std::string& path) {
+  return fmt::format("{}{}{}", path, kTemporaryMark, ::getpid());
+}
+
+int write_all(int descriptor, std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t count = ::write(descriptor, text.data(), text.size());
+    if (count < 0 && errno == EINTR) continue;
+    if (count < 0) return errno;
+    text.remove_prefix(static_cast<std::size_t>(count));
+  }
+  return 0;
+}
+
+bool can_write_in(const std::string& directory) {
+  std::error_code error;
+  std::filesystem::create_directories(directory, error);
+  if (!error && ::access(directory.c_str(), W_OK) != 0) error = {errno, std::generic_category()};
+  if (error) complain(fmt::format("{}: {}", directory, error.message()));
+  return !error;
+}
+
+}  // namespace snowflk::tools

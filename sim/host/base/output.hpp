@@ -1,0 +1,62 @@
+// Standard output and standard error of a command.
+//
+// Output is buffered, and its errors are kept. A reader that closes the pipe (`| head`) is no
+// error: the command then stops printing and ends early.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <string_view>
+
+#include "sim/host/base/exit_codes.hpp"
+
+namespace snowflk::tools {
+
+class Output {
+ public:
+  Output() = default;
+  Output(const Output&) = delete;
+  Output& operator=(const Output&) = delete;
+  ~Output() { flush(); }
+
+  void write(std::string_view text);
+  /// `text` and an end of line.
+  void line(std::string_view text);
+  void flush();
+
+  /// The reader has closed the pipe.
+  [[nodiscard]] bool reader_left() const { return reader_left_; }
+  /// Printing failed for another reason, such as a full disk.
+  [[nodiscard]] bool failed() const { return failed_; }
+  /// Prints the rest of the buffer. Returns `verdict`, or Exit::environment in place of a pass if
+  /// printing has failed.
+  [[nodiscard]] Exit finish(Exit verdict);
+
+ private:
+  std::string buffer_;
+  bool reader_left_ = false;
+  bool failed_ = false;
+};
+
+/// The program as one types it: "snowflk", or the name of a program that replicates a user's type.
+std::string_view program_name();
+/// `path` is how it was started: its last part is the name.
+void set_program_name(std::string_view path);
+
+/// One line with the program's name and `text`, with control characters escaped.
+std::string complaint(std::string_view text);
+/// Prints that line on standard error.
+void complain(std::string_view text);
+/// Prints what is wrong with the command line or an input, and returns the exit code for that.
+Exit refuse(std::string_view sentence);
+
+/// Replaces the last line of a terminal by `text`, until a complaint or clear_status() removes it.
+void show_status(std::string_view text);
+void clear_status();
+
+bool stdout_is_terminal();
+bool stderr_is_terminal();
+/// Standard output is a terminal, and NO_COLOR is not set (https://no-color.org).
+bool colour_wanted();
+
+}  // namespace snowflk::tools

@@ -1,0 +1,44 @@
+// Parses lines, numbers and digests.
+#pragma once
+
+#include <charconv>
+#include <optional>
+#include <string_view>
+
+#include "core/base/hash.hpp"
+
+namespace snowflk::tools {
+
+/// Removes the first line from `rest`, and returns it without its line break.
+inline  /// Takes the first line off `rest`. The line is returned without its end.
+    std::string_view
+    take_line(std::string_view& rest) {
+  const auto end = rest.find('\n');
+  const std::string_view line = rest.substr(0, end);
+  rest = end == std::string_view::npos ? std::string_view{} : rest.substr(end + 1);
+  return line;
+}
+
+/// Accepts only digits.
+inline std::optional<u64> parse_number(std::string_view text, int base = 10) {
+  u64 number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
+  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+/// Reads exactly 16 digits.
+inline std::optional<u64> parse_hex(std::string_view text) {
+  return text.size() == 16 ? parse_number(text, 16) : std::nullopt;
+}
+
+/// Reads what sim::trace_file::print() writes.
+inline std::optional<Digest> parse_digest(std::string_view text) {
+  if (text.size() != 32) return std::nullopt;
+  const auto high = parse_hex(text.substr(0, 16));
+  const auto low = parse_hex(text.substr(16));
+  if (!high || !low) return std::nullopt;
+  return Digest{.high = *high, .low = *low};
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,40 @@
+#include "sim/host/base/status_line.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/host/base/output.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr std::chrono::milliseconds kBetween{100};
+
+}  // namespace
+
+StatusLine::StatusLine() : wanted_(stderr_is_terminal()) {}
+
+void StatusLine::show(const std::function<std::string()>& text, bool last) {
+  if (!wanted_) return;
+  const Clock::time_point now = Clock::now();
+  if (!last && now - last_ < kBetween) return;
+  last_ = now;
+  show_status(text());
+}
+
+void StatusLine::clear() {
+  clear_status();
+  last_ = {};
+}
+
+std::chrono::milliseconds StatusLine::elapsed() const {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - begun_);
+}
+
+std::string time_text(std::chrono::seconds time) {
+  const auto seconds = time.count();
+  if (seconds < 60) return fmt::format("{}s", seconds);
+  if (seconds < 3600) return fmt::format("{}m {}s", seconds / 60, seconds % 60);
+  return fmt::format("{}h {}m", seconds / 3600, seconds % 3600 / 60);
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,167 @@
+// The handlers allocate memory, which could wait for ever if the user's code was interrupted in the
+// allocator. The program would have ended, or hung, without them too.
+#include "sim/host/base/user_code.hpp"
+
+#include <pthread.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <string>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/typed/typed_service.hpp"
+#include "sim/base/user/user_hook.hpp"
+#include "sim/host/base/current_run.hpp"
+#include "sim/host/base/fatal_call.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/workers/runner.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr int kTicksMax = 10;  // of the timer, within one call
+
+/// What the signal handlers read.
+struct WatchedCode {
+  Target target;
+  typed::Running running;
+  std::chrono::milliseconds time_max{10'000};
+  bool for_library = false;
+};
+
+WatchedCode& watched() {
+  static WatchedCode state;
+  return state;
+}
+
+std::string_view user_name() { return watched().target.name(); }
+
+/// "add 5"
+std::string phrase(const typed::Call& call) {
+  return typed::phrase(*watched().target.user_type(), call);
+}
+
+void report_user_code(const std::string& sentence) {
+  if (watched().for_library) return static_cast<void>(write_all(STDERR_FILENO, sentence + "\n"));
+  complain(sentence);
+  const std::string& command = CurrentRun::command();
+  if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
+}
+
+/// A search has no command that repeats its run, so the sentence becomes the result of that run.
+void report_or_end_search(const std::string& sentence) {
+  if (!watched().for_library && CurrentRun::command().empty()) sim::end_run_of_worker(sentence);
+  report_user_code(sentence);
+}
+
+/// The function of the user's that runs, if it is no command: "check(), after entry 5". Else empty.
+std::string running_place() {
+  if (const u32 version = watched().running.upgrades_to; version != 0) {
+    return fmt::format("upgrade() to version {}", version);
+  }
+  const char* const place = sim::UserHook::running().place;
+  return place != nullptr ? place : "";
+}
+
+/// Says at which command the program ends. Then the signal takes its default action.
+void on_crash(int signal) {
+  FatalCall::leave(signal);
+  if (const typed::Call* const call = watched().running.call) {
+    report_user_code(
+        fmt::format("{} ended the program at the command: {}", user_name(), phrase(*call)));
+    const u64 index = watched().running.index;
+    if (index != 0 && !watched().for_library && CurrentRun::command().empty()) {
+      complain(
+          fmt::format("it is entry {} of the log, so each start applies it again. Make apply() "
+                      "throw for it, and start that program on all nodes",
+                      index));
+    }
+  } else if (const std::string place = running_place(); !place.empty()) {
+    // A type's place has numbers, which would make equal failures differ.
+    (watched().target.provides(Needs::our_raft) ? report_user_code : report_or_end_search)(
+        fmt::format("{} ended the program in {}", user_name(), place));
+  }
+  std::signal(signal, SIG_DFL);
+  std::raise(signal);
+}
+
+/// The handler has a stack of its own, because an endless recursion leaves none.
+void report_crashes() {
+  static char memory[256 << 10];
+  stack_t stack{};
+  ::sigaltstack(nullptr, &stack);
+  if ((stack.ss_flags & SS_DISABLE) != 0) {
+    stack = {.ss_sp = memory, .ss_flags = 0, .ss_size = sizeof memory};
+    ::sigaltstack(&stack, nullptr);
+  }
+  struct sigaction action = {};
+  action.sa_handler = on_crash;
+  action.sa_flags = SA_ONSTACK;
+  for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) {
+    ::sigaction(signal, &action, nullptr);
+  }
+}
+
+/// Comes kTicksMax times in the processor time that one call may take.
+void on_tick(int) {
+  static u64 number = 0;
+  static int ticks = 0;
+  const typed::Call* const call = watched().running.call;
+  const bool runs = call != nullptr || watched().running.upgrades_to != 0 ||
+                    sim::UserHook::running().place != nullptr;
+  const u64 begun = watched().running.begun + sim::UserHook::running().begun;
+  const bool same = std::exchange(number, begun) == begun && runs;
+  ticks = same ? ticks + 1 : 0;
+  if (ticks != kTicksMax) return;
+  FatalCall::leave(SIGVTALRM);
+  const auto ms = watched().time_max.count();
+  const std::string time =
+      ms % 1000 == 0 && ms > 1000 ? fmt::format("{} seconds", ms / 1000) : fmt::format("{} ms", ms);
+  report_or_end_search(call != nullptr
+                           ? fmt::format("{} has been at the command for {} of processor time: {}",
+                                         user_name(), time, phrase(*call))
+                           : fmt::format("{} has spent {} of processor time in {}", user_name(),
+                                         time, running_place()));
+  if (watched().for_library) ::_exit(kEndlessStatus);
+  if (!CurrentRun::command().empty()) ::_exit(static_cast<int>(Exit::assertion));
+}
+
+}  // namespace
+
+UserCode::UserCode(const AnyType* type, const AnyProtocol* protocol,
+                   std::vector<std::string> node_arguments)
+    : service_(type != nullptr ? typed::make_service(*type, &watched().running) : nullptr),
+      target_{service_ ? service_.get() : &kv::key_value_type(), protocol,
+              std::move(node_arguments)},
+      previous_(std::exchange(watched().target, target_)) {
+  if (!target_.provides(Needs::store) && target_.node_arguments.empty()) report_crashes();
+}
+
+UserCode::~UserCode() { watched().target = std::move(previous_); }
+
+std::string running_callback() {
+  const typed::Call* const call = watched().running.call;
+  return call != nullptr ? "the command: " + phrase(*call) : running_place();
+}
+
+void time_user_code() {
+  if (watched().target.provides(Needs::store) && !watched().for_library) return;
+  std::signal(SIGVTALRM, on_tick);
+  const auto tick = std::chrono::microseconds{watched().time_max}.count() / kTicksMax;
+  const timeval time{.tv_sec = tick / 1'000'000, .tv_usec = tick % 1'000'000};
+  const itimerval every{.it_interval = time, .it_value = time};
+  ::setitimer(ITIMER_VIRTUAL, &every, nullptr);
+}
+
+void watch_user_code_for_library(std::chrono::milliseconds time_max) {
+  watched().time_max = time_max;
+  watched().for_library = true;
+  time_user_code();
+  ::pthread_atfork(nullptr, nullptr, time_user_code);
+}
+
+}  // namespace snowflk::tools

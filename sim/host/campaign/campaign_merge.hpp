@@ -1,0 +1,110 @@
+// What many shards found, merged: for each kind of failure, a count and a few seeds.
+//
+// Merging is a union. The result is the same whatever the order and the steps, and if a shard is
+// given twice. If a shard is given in two states, the later one counts.
+#pragma once
+
+#include <expected>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/host/base/files.hpp"
+#include "sim/host/campaign/campaign_lines.hpp"
+
+namespace snowflk::tools {
+
+/// How many seeds are kept of each kind of failure.
+inline constexpr std::size_t kSeedsPerKind = 4;
+/// How many builds are kept.
+inline constexpr std::size_t kBuildsMax = 32;
+/// How many excused seeds, and how many undecided ones, are kept of each shard: the first.
+inline constexpr std::size_t kWeakPerShard = 16;
+
+/// Failures of one kind in one shard.
+struct KindCount {
+  u64 count = 0;
+  u64 first = 0;  // seed
+  u64 last = 0;
+};
+
+struct ShardSummary {
+  BeginLine begin;
+  ShardTotals so_far;
+  WeakPasses weak;                         // the first few
+  std::map<std::string, KindCount> kinds;  // by signature
+};
+
+/// A kind of failure.
+struct Kind {
+  std::string build;
+  std::string scenario;
+  std::string mode;
+  u64 scenario_hash = 0;
+  std::string signature;
+  friend auto operator<=>(const Kind&, const Kind&) = default;
+};
+Kind kind_of(const ShardIdentity& identity, const std::string& signature);
+
+struct KeptFailure {
+  BeginLine of;             // the shard that found it
+  CampaignFailure failure;  // its `file` is a path from where the merging command ran
+};
+
+/// A shard that has results of some of its seeds.
+struct UndoneShard {
+  u64 index = 0;
+  u64 ran = 0;
+  u64 seeds = 0;
+};
+
+/// The sum of one campaign's shards, as far as they are known.
+struct CampaignSum {
+  ShardIdentity identity;  // of its first shard
+  u64 shards = 0;          // how many have results
+  u64 shards_done = 0;
+  std::vector<u64> missing;         // the first few shards without results
+  std::vector<UndoneShard> undone;  // the first few
+  u64 not_run = 0;                  // seeds, including those of missing shards
+  ShardTotals totals;               // without a meaning for `digests`
+  WeakPasses weak;                  // the first few
+  std::vector<std::string> never;   // the ways of its ledger that never came
+};
+
+class Merged {
+ public:
+  void add(const ShardSummary& shard);
+  void add(const KeptFailure& failure);
+  /// Adds what the ledger of this shard's campaign counts. Returns false if another shard of the
+  /// campaign says that it counts something else.
+  [[nodiscard]] bool add_ways(const BeginLine& of, const std::vector<std::string>& ways);
+  /// Keeps kBuildsMax builds: drops those without failures first, then the oldest. Returns how many
+  /// builds were dropped.
+  u64 drop_old_builds();
+
+  [[nodiscard]] const std::map<std::string, ShardSummary>& shards() const { return shards_; }
+  /// For each kind of failure, the seeds that fail after the fewest events come first.
+  [[nodiscard]] const std::map<Kind, std::vector<KeptFailure>>& kept() const { return kept_; }
+  /// What a campaign's ledger counts, with the first line of one of its shards.
+  struct Ways {
+    BeginLine of;
+    std::vector<std::string> names;
+  };
+  [[nodiscard]] const std::map<std::string, Ways>& ways() const { return ways_; }
+  [[nodiscard]] bool knows_ways(const ShardIdentity& identity) const;
+  [[nodiscard]] KindCount count(const Kind& kind) const;
+  [[nodiscard]] std::vector<CampaignSum> campaigns() const;
+
+ private:
+  std::map<std::string, ShardSummary> shards_;  // by the shard's first line, without its time
+  std::map<Kind, std::vector<KeptFailure>> kept_;
+  std::map<std::string, Ways> ways_;  // by the first line of the campaign's first shard
+};
+
+/// Adds what `path` holds to `merged`: a results file, a merged file, or a directory with results
+/// files somewhere below it.
+std::optional<FileProblem> read_into(const std::string& path, Merged& merged);
+/// The lines of a merged file.
+std::string to_text(const Merged& merged);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,351 @@
+#include "sim/host/explore/explore_exhaustive.hpp"
+
+#include <charconv>
+#include <chrono>
+#include <cstdio>
+#include <filesystem>
+#include <fstream>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "core/base/assert.hpp"
+#include "sim/host/base/build_id.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/stop_signals.hpp"
+#include "sim/host/explore/worker_threads.hpp"
+#include "sim/host/search/driver.hpp"
+#include "sim/search/exhaustive/replay.hpp"
+#include "sim/search/exhaustive/saved.hpp"
+#include "sim/search/exhaustive/script.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+using sim::exhaustive::Bounds;
+using sim::exhaustive::Limits;
+using sim::exhaustive::Outcome;
+using SearchProgress = sim::exhaustive::Progress;
+using sim::exhaustive::Replay;
+using sim::exhaustive::ReplayStep;
+using sim::exhaustive::Search;
+using Clock = std::chrono::steady_clock;
+
+/// A running search is kept for the first time after kKeepEvery. Keeping it takes at most
+/// 1/kSearchKeepShare of the time.
+constexpr std::chrono::seconds kKeepEvery{1};
+constexpr int kSearchKeepShare = 25;
+
+std::optional<u64> parse_bytes(std::string_view text) {
+  u64 number = 0;
+  const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc{}) return std::nullopt;
+  const std::string_view unit{rest, static_cast<std::size_t>(text.data() + text.size() - rest)};
+  const unsigned shift = unit == "KiB" ? 10 : unit == "MiB" ? 20 : unit == "GiB" ? 30 : 0;
+  if (shift == 0 || number == 0 || number > ~0ULL >> shift) return std::nullopt;
+  return number << shift;
+}
+
+// ---- A search that is kept ------------------------------------------------------------------
+
+std::expected<Search, Exit> begin(const ExhaustiveArguments& arguments,
+                                  const SearchArguments& common) {
+  if (common.resume.empty()) {
+    if (const auto why = why_not(arguments.bounds)) {
+      return std::unexpected(refuse("bounds: " + *why));
+    }
+    return Search{arguments.bounds};
+  }
+  std::ifstream file{common.resume, std::ios::binary};
+  if (!file) return std::unexpected(refuse(fmt::format("{}: cannot be read", common.resume)));
+  auto progress = sim::exhaustive::load(build_id(), [&](MutableBytes into) {
+    return static_cast<bool>(
+        file.read(reinterpret_cast<char*>(into.data()), static_cast<std::streamsize>(into.size())));
+  });
+  if (progress) return Search{std::move(*progress)};
+  return std::unexpected(refuse(fmt::format("{}: {}", common.resume, progress.error())));
+}
+
+/// Writes a new file beside `path`, and replaces `path` only when the new file is complete.
+bool keep(const SearchProgress& progress, const std::string& path) {
+  const std::string beside = path + ".new";
+  std::ofstream file{beside, std::ios::binary};
+  const bool saved = sim::exhaustive::save(progress, build_id(), [&](Bytes bytes) {
+    return static_cast<bool>(file.write(reinterpret_cast<const char*>(bytes.data()),
+                                        static_cast<std::streamsize>(bytes.size())));
+  });
+  file.close();
+  std::error_code error;
+  if (saved && file) std::filesystem::rename(beside, path, error);
+  if (saved && file && !error) return true;
+  complain(fmt::format("{}: the search cannot be kept there", path));
+  std::filesystem::remove(beside, error);
+  return false;
+}
+
+/// The bytes of the file before its depth. Only files of the same search have them in common.
+std::vector<std::byte> identity_of(const Bounds& bounds) {
+  const auto bytes_of = [&](u64 depth) {
+    SearchProgress progress;
+    progress.bounds = bounds;
+    progress.depth = depth;
+    std::vector<std::byte> bytes;
+    static_cast<void>(sim::exhaustive::save(progress, build_id(), [&](Bytes more) {
+      bytes.insert(bytes.end(), more.begin(), more.end());
+      return true;
+    }));
+    return bytes;
+  };
+  std::vector<std::byte> bytes = bytes_of(0);
+  bytes.erase(std::ranges::mismatch(bytes, bytes_of(~0ULL)).in1, bytes.end());
+  return bytes;
+}
+
+/// Whether a search with these bounds may be kept in `path`. Prints why not.
+bool may_keep(const Bounds& bounds, const std::string& path) {
+  std::error_code error;
+  if (path == "none" || !std::filesystem::exists(path, error)) return true;
+  const std::vector<std::byte> identity = identity_of(bounds);
+  std::vector<std::byte> there(identity.size());
+  std::ifstream file{path, std::ios::binary};
+  file.read(reinterpret_cast<char*>(there.data()), static_cast<std::streamsize>(there.size()));
+  complain(file && there == identity ? holds_this_search(path) : holds_other_search(path));
+  return false;
+}
+
+/// Keeps the search now and then, so that one that is killed can be resumed.
+class Keeper {
+ public:
+  explicit Keeper(std::string path) : path_(std::move(path)) {}
+  void operator()(const SearchProgress& progress) {
+    const Clock::time_point begun = Clock::now();
+    if (failed_ || path_ == "none" || begun < next_) return;
+    failed_ = !keep(progress, path_);
+    const Clock::time_point ended = Clock::now();
+    next_ = ended + std::max<Clock::duration>(kKeepEvery, kSearchKeepShare * (ended - begun));
+  }
+
+ private:
+  std::string path_;
+  bool failed_ = false;  // then it does not try again
+  Clock::time_point next_ = Clock::now() + kKeepEvery;
+};
+
+// ---- What is said ---------------------------------------------------------------------------
+
+class Watch {
+ public:
+  bool operator()(const SearchProgress& progress) {
+    if (wanted_ && Clock::now() - shown_ > std::chrono::milliseconds(200)) {
+      shown_ = Clock::now();
+      fmt::print(stderr, "\r\x1b[Kdepth {}: {} states, {} left to explore, {} a second ",
+                 progress.depth, progress.states(), progress.layer.count() + progress.next.count(),
+                 rate(progress));
+    }
+    keeper_(progress);
+    return !StopSignals::asked() && !is_spent();
+  }
+  /// Whether the budget is spent, if there is one.
+  [[nodiscard]] bool is_spent() const {
+    return budget_ && std::chrono::nanoseconds{cpu_time_ns()} >= *budget_;
+  }
+  /// Prints the cost on standard error, because standard output is the same on every machine.
+  void tell_cost(const SearchProgress& progress) const {
+    if (wanted_) fmt::print(stderr, "\r\x1b[K");
+    fmt::print(stderr, "{} states a second, {} bytes a state, {} MiB, {} s\n", rate(progress),
+               progress.bytes() / std::max<u64>(progress.states(), 1), progress.bytes() >> 20U,
+               nanoseconds_spent() / 1'000'000'000);
+  }
+  [[nodiscard]] u64 nanoseconds_spent() const {
+    return static_cast<u64>(
+        std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - begun_).count());
+  }
+  [[nodiscard]] u64 rate(const SearchProgress& progress) const {
+    const u64 spent = nanoseconds_spent() / 1000;
+    return spent == 0 ? 0 : (progress.states() - resumed_) * 1'000'000 / spent;
+  }
+  /// Earlier calls have seen `resumed` of the states.
+  Watch(u64 resumed, Budget budget, const std::string& save)
+      : resumed_(resumed), budget_(budget), keeper_(save) {}
+
+ private:
+  u64 resumed_;
+  Budget budget_;
+  Keeper keeper_;
+  bool wanted_ = stderr_is_terminal();
+  Clock::time_point begun_ = Clock::now();
+  Clock::time_point shown_ = begun_;
+};
+
+std::string why_stopped(Outcome outcome, const ExhaustiveArguments& arguments,
+                        const SearchArguments& common) {
+  switch (outcome) {
+    case Outcome::states_spent:
+      return fmt::format("stopped: the budget of {} states is spent", arguments.states_max);
+    case Outcome::memory_spent:
+      return fmt::format("stopped: the search has used the {} that --memory allows",
+                         arguments.memory);
+    case Outcome::stopped:
+      if (StopSignals::asked()) return "stopped: by a signal";
+      return fmt::format("stopped: the budget of {} is spent", common.budget);
+    case Outcome::incomplete:
+      return fmt::format(
+          "not complete: a link can hold at most {} messages in this search, and some "
+          "steps would have needed more",
+          sim::exhaustive::kLinkMax);
+    case Outcome::complete:
+    case Outcome::broken: break;
+  }
+  return {};
+}
+
+std::string summary(const SearchProgress& progress, Outcome outcome) {
+  return fmt::format("states={} transitions={} depth={} complete={} violations={}",
+                     progress.states(), progress.transitions, progress.depth,
+                     outcome == Outcome::complete ? "yes" : "no",
+                     outcome == Outcome::broken ? 1 : 0);
+}
+
+Exit exit_of_search(Outcome outcome, const Replay& replay) {
+  switch (outcome) {
+    case Outcome::complete: return Exit::pass;
+    case Outcome::broken: return replay.property == "assertion" ? Exit::assertion : Exit::safety;
+    case Outcome::incomplete:
+    case Outcome::states_spent:
+    case Outcome::memory_spent:
+    case Outcome::stopped: break;
+  }
+  return Exit::unfinished;
+}
+
+struct Report {
+  Outcome outcome = Outcome::complete;
+  Replay replay;
+  std::string scenario;  // the file; empty: none
+  std::string verdict;   // how the scenario ended when it was run here
+  std::string kept;      // the file; empty: none
+};
+
+/// Writes the counterexample as a scenario and runs it, on the core that was searched.
+void write_scenario(const Target& target, const Bounds& bounds,
+                    const ExhaustiveArguments& arguments, Report& report) {
+  if (arguments.scenario == "none") return;
+  const auto text = scenario_of(bounds, report.replay);
+  if (!text) {
+    complain("no scenario was written: " + text.error());
+    return;
+  }
+  if (!overwrite_file(arguments.scenario, *text)) return;
+  report.scenario = arguments.scenario;
+  const auto loaded = load_text(target, arguments.scenario, *text);
+  if (!loaded) return;
+  if (const auto run = run_in_worker(*loaded, 1)) {
+    report.verdict = fmt::format("{} {}", verdict_of(*run), property_of(*run));
+  }
+}
+
+void print_text(const Search& search, const Report& report, const ExhaustiveArguments& arguments,
+                const SearchArguments& common, Output& out) {
+  out.line("explored " + print(search.progress().bounds));
+  if (report.outcome == Outcome::broken) {
+    out.line(fmt::format("{}: {}", report.replay.property, report.replay.sentence));
+    out.line(fmt::format("the shortest path to it has {} steps:", report.replay.steps.size()));
+    for (std::size_t at = 0; at < report.replay.steps.size(); ++at) {
+      out.line(fmt::format("{:4}  {}", at + 1, telling(report.replay.steps[at])));
+    }
+  }
+  if (!report.scenario.empty()) {
+    out.line(fmt::format("written as a scenario, which ends in: {}", report.verdict));
+    out.line(fmt::format("to repeat it: {} sim run {} --seed 1", program_name(), report.scenario));
+  }
+  if (const std::string why = why_stopped(report.outcome, arguments, common); !why.empty()) {
+    out.line(why);
+  }
+  if (!report.kept.empty()) {
+    out.line(fmt::format("to go on: {} sim explore --exhaustive --resume {}", program_name(),
+                         shell_word(report.kept)));
+  }
+  out.line(summary(search.progress(), report.outcome));
+}
+
+void print_json(const Search& search, const Report& report, const Watch& watch, Output& out) {
+  const SearchProgress& progress = search.progress();
+  nlohmann::ordered_json json;
+  json["bounds"] = print(progress.bounds);
+  json["states"] = progress.states();
+  json["transitions"] = progress.transitions;
+  json["depth"] = progress.depth;
+  json["complete"] = report.outcome == Outcome::complete;
+  json["violations"] = report.outcome == Outcome::broken ? 1 : 0;
+  json["property"] = report.replay.property;
+  json["sentence"] = report.replay.sentence;
+  json["steps"] = nlohmann::ordered_json::array();
+  for (const ReplayStep& step : report.replay.steps) json["steps"].push_back(telling(step));
+  json["scenario"] = report.scenario;
+  json["scenario_verdict"] = report.verdict;
+  json["resume"] = report.kept;
+  json["states_per_s"] = watch.rate(progress);
+  json["bytes"] = progress.bytes();
+  json["wall_ns"] = watch.nanoseconds_spent();
+  out.line(json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace));
+}
+
+Exit without_symmetry(const Target& target, ExhaustiveArguments arguments, SearchArguments common,
+                      const Bounds& bounds) {
+  SNOWFLK_ASSERT(bounds.symmetry);  // without it, every way exists with the nodes' own names
+  complain(
+      "a violation appears only after renaming nodes, so this core does not treat all nodes alike; "
+      "the search is repeated with --no-symmetry");
+  arguments.bounds = bounds;
+  arguments.bounds.symmetry = false;
+  common.resume.clear();
+  forget_search(common.save);
+  return explore_exhaustive(target, arguments, common);
+}
+
+}  // namespace
+
+Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& arguments,
+                        const SearchArguments& common) {
+  const StopSignals signals;
+  const auto memory = parse_bytes(arguments.memory);
+  if (!memory) {
+    return refuse(fmt::format("--memory: expected a size such as 4GiB or 512MiB, found \"{}\"",
+                              arguments.memory));
+  }
+  const auto budget = parse_budget(common.budget, "60s");
+  if (!budget) return budget.error();
+  auto search = begin(arguments, common);
+  if (!search) return search.error();
+  if (!common.saves_back() && !may_keep(search->progress().bounds, common.save)) return Exit::usage;
+
+  Limits limits{.memory_bytes = *memory};
+  if (arguments.states_max > 0) limits.states = arguments.states_max;
+  Watch watch{common.resume.empty() ? 0 : search->progress().states(), *budget, common.save};
+  Report report;
+  report.outcome = search->run(limits, worker_threads(common.jobs), std::ref(watch));
+  if (report.outcome == Outcome::broken) {
+    auto way = replay(search->progress().bounds, search->finding());
+    if (!way) return without_symmetry(target, arguments, common, search->progress().bounds);
+    report.replay = std::move(*way);
+    write_scenario(target, search->progress().bounds, arguments, report);
+  }
+  const bool stopped = report.outcome == Outcome::states_spent ||
+                       report.outcome == Outcome::memory_spent ||
+                       report.outcome == Outcome::stopped;
+  if (!stopped) forget_search(common.save);
+  if (stopped && common.save != "none" && keep(search->progress(), common.save)) {
+    report.kept = common.save;
+  }
+  watch.tell_cost(search->progress());
+  Output out;
+  if (common.json) {
+    print_json(*search, report, watch, out);
+  } else {
+    print_text(*search, report, arguments, common, out);
+  }
+  return out.finish(exit_of_search(report.outcome, report.replay));
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,21 @@
+// `snowflk sim explore --exhaustive`: every state of a small cluster.
+#pragma once
+
+#include <string>
+
+#include "sim/host/explore/explore_search.hpp"
+#include "sim/search/exhaustive/bounds.hpp"
+
+namespace snowflk::tools {
+
+struct ExhaustiveArguments {
+  sim::exhaustive::Bounds bounds;
+  std::string memory = "4GiB";
+  u64 states_max = 0;                             // 0: no limit
+  std::string scenario = "snowflk-explore.json";  // the file for a counterexample, or "none"
+};
+
+Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& arguments,
+                        const SearchArguments& common);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,123 @@
+#include <algorithm>
+#include <array>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "sim/host/base/output.hpp"
+#include "sim/host/explore/strategies.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// Delays of a fast network, of a slow one, and those that only a long silence shows.
+constexpr std::array kWindows{milliseconds(20), milliseconds(200), seconds(1), seconds(5)};
+
+class ByPriorities final : public Strategy {
+ public:
+  explicit ByPriorities(const PriorityArguments& arguments)
+      : Strategy({.name = "priorities", .found_as = "priorities", .endless = true}),
+        arguments_(arguments) {}
+
+  void identity(KeptMembers& members) override {
+    members.number("depth", arguments_.depth, 1, sim::kPriorityDepthMax);
+    members.number("steps", arguments_.steps, 1, kPriorityStepsMax);
+    members.text("window", arguments_.window);
+  }
+  void progress(KeptMembers& members) override {
+    members.count("events", events_);
+    members.number("nodes", nodes_, 0, sim::kNodesMax);
+  }
+
+  std::optional<Exit> prepare(const Explored&) override {
+    if (arguments_.window.empty()) return std::nullopt;
+    const auto window = sim::scenario::parse_duration(arguments_.window);
+    if (!window) {
+      return refuse(fmt::format("--window: expected a duration such as 200ms, found \"{}\"",
+                                arguments_.window));
+    }
+    window_ = *window;
+    return std::nullopt;
+  }
+
+  /// Returns whether the run failed, its number of events, and how many nodes its world has.
+  [[nodiscard]] std::string try_item(const Explored& explored, u64 seed,
+                                     const AboutTo& about_to) const override {
+    sim::scenario::Scenario scenario = explored.loaded.scenario;
+    scenario.deviations.priorities = options_of(seed);
+    if (about_to) about_to(sim::scenario::write(options_of(seed)));
+    const auto options = sim::scenario::run_options(scenario, seed);
+    const auto result = sim::scenario::run_in(scenario, options, nullptr);
+    return fmt::format("{} {} {}", result.violation ? 1 : 0, result.events, options.nodes);
+  }
+  std::string count(const Explored&, u64 seed, const std::string& result) override {
+    std::istringstream in{result};
+    u64 failed = 0;
+    u64 events = 0;
+    u32 nodes = 0;
+    in >> failed >> events >> nodes;
+    events_ += events;
+    nodes_ = std::max(nodes_, nodes);
+    return failed == 0 ? std::string{} : sim::scenario::write(options_of(seed));
+  }
+
+  [[nodiscard]] std::string headline(const Explored& explored) const override {
+    return fmt::format(
+        "explored {} from seed {} on, with random priorities of up to {} lanes, which change at {} "
+        "of the first {} steps\n"
+        "window: {}. If an order of {} events within it causes a failure, each run meets it with a "
+        "probability of at least 1/({} * {}^{}) = {:.2g}",
+        explored.loaded.name, explored.seed, lanes(), arguments_.depth - 1, arguments_.steps,
+        arguments_.window.empty() ? "drawn for each seed" : arguments_.window, arguments_.depth,
+        lanes(), arguments_.steps, arguments_.depth - 1, probability());
+  }
+  [[nodiscard]] std::string summary(const Explored& explored,
+                                    const ExploreEnd& end) const override {
+    return fmt::format("runs={} failed={} events={} d={} k={} n={} p={:.2g} cpu_s={:.1f}",
+                       explored.next - explored.seed, end.found ? 1 : 0, events_, arguments_.depth,
+                       arguments_.steps, lanes(), probability(),
+                       static_cast<double>(end.cpu_ns) / 1e9);
+  }
+  void add_json(nlohmann::ordered_json& json, const Explored& explored,
+                const ExploreEnd& end) const override {
+    json["runs"] = explored.next - explored.seed;
+    json["failed"] = end.found ? 1 : 0;
+    json["events"] = events_;
+    json["depth"] = arguments_.depth;
+    json["steps"] = arguments_.steps;
+    json["lanes"] = lanes();
+    json["probability"] = probability();
+    json["cpu_ns"] = end.cpu_ns;
+  }
+
+ private:
+  [[nodiscard]] sim::PriorityOptions options_of(u64 seed) const {
+    return {.depth = arguments_.depth,
+            .steps = arguments_.steps,
+            .window = window_.value_or(kWindows[seed % kWindows.size()])};
+  }
+  [[nodiscard]] u32 lanes() const { return sim::lane_count(std::max(nodes_, 1U)); }
+  /// 1 / (n k^(d-1)). It is printed, and decides nothing.
+  [[nodiscard]] double probability() const {
+    double share = 1.0 / lanes();
+    for (unsigned change = 1; change < arguments_.depth; ++change) {
+      share /= static_cast<double>(arguments_.steps);
+    }
+    return share;
+  }
+
+  PriorityArguments arguments_;
+  std::optional<Duration> window_;
+  u64 events_ = 0;
+  u32 nodes_ = 0;  // of the largest world
+};
+
+}  // namespace
+
+std::unique_ptr<Strategy> explore_by_priorities(const PriorityArguments& arguments) {
+  return std::make_unique<ByPriorities>(arguments);
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,75 @@
+#include "sim/host/hunt/corpus_files.hpp"
+
+#include <filesystem>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "core/base/hash.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr std::string_view kCorpusHead = "snowflk corpus 1";
+
+std::string_view take_corpus_line(std::string_view& rest) {
+  const std::string_view line = rest.substr(0, rest.find('\n'));
+  rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+  return line.substr(0, line.find_last_not_of(" \t\r") + 1);
+}
+
+}  // namespace
+
+std::string corpus_text(const Corpus& corpus) {
+  std::string text = std::string{kCorpusHead} + '\n';
+  for (const sim::hunt::Recipe& recipe : corpus) text += print(recipe) + '\n';
+  return text;
+}
+
+std::optional<FileProblem> parse_corpus(const std::string& name, std::string_view text,
+                                        Corpus& corpus) {
+  if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
+  if (!text.empty() && take_corpus_line(text) != kCorpusHead) {
+    return FileProblem{
+        .sentence = fmt::format("{}:1: a corpus is UTF-8 text, and begins with the line \"{}\"",
+                                name, kCorpusHead)};
+  }
+  for (u64 number = 2; !text.empty(); ++number) {
+    const std::string_view line = take_corpus_line(text);
+    if (line.empty() || line.starts_with('#') || line == kCorpusHead) continue;
+    const auto recipe = sim::hunt::parse_recipe(line);
+    if (!recipe) {
+      return FileProblem{
+          .sentence = fmt::format("{}:{}: this line names no world; remove it", name, number)};
+    }
+    corpus.push_back(*recipe);
+  }
+  return std::nullopt;
+}
+
+std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& corpus) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  std::set<std::string> paths;
+  fs::create_directories(directory, error);
+  for (auto at = error ? fs::directory_iterator{} : fs::directory_iterator{directory, error};
+       !error && at != fs::directory_iterator{}; at.increment(error)) {
+    if (at->path().filename().string().starts_with('.')) continue;  // Editors leave such files.
+    if (at->path().extension() == ".corpus") paths.insert(at->path().string());
+  }
+  if (error) return FileProblem{.sentence = fmt::format("{}: {}", directory, error.message())};
+  for (const std::string& path : paths) {
+    const auto text = read_file(path);
+    if (!text) return text.error();
+    if (auto problem = parse_corpus(path, *text, corpus)) return problem;
+  }
+  return std::nullopt;
+}
+
+std::optional<FileProblem> add_corpus(const std::string& directory, const Corpus& corpus) {
+  if (corpus.empty()) return std::nullopt;
+  const std::string text = corpus_text(corpus);
+  return write_file(fmt::format("{}/{:016x}.corpus", directory, hash64(as_bytes(text), 0)), text);
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,28 @@
+// A corpus file has a first line that names its form, and then one recipe a line. A line that
+// begins with # is a comment.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <vector>
+
+#include "sim/host/base/files.hpp"
+#include "sim/hunt/recipe.hpp"
+
+namespace snowflk::tools {
+
+using Corpus = std::vector<sim::hunt::Recipe>;
+
+/// The text of sim/hunt/shipped.corpus.
+std::string_view shipped_corpus();
+
+std::string corpus_text(const Corpus& corpus);
+/// Appends the worlds of `text`. `name` is for the message.
+std::optional<FileProblem> parse_corpus(const std::string& name, std::string_view text,
+                                        Corpus& corpus);
+/// Appends those of all files *.corpus, by their names. Makes the directory if there is none.
+std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& corpus);
+/// The file's name comes from its text, so hunts that share a directory overwrite nothing.
+std::optional<FileProblem> add_corpus(const std::string& directory, const Corpus& corpus);
+
+}  // namespace snowflk::tools

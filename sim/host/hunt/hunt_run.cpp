@@ -1,0 +1,111 @@
+#include "sim/host/hunt/hunt_run.hpp"
+
+#include <filesystem>
+
+#include <fmt/format.h>
+
+#include "sim/host/run/pack.hpp"
+#include "sim/hunt/distil.hpp"
+#include "sim/scenario/run/twice.hpp"
+
+namespace snowflk::tools {
+
+namespace {
+
+sim::hunt::Report report_of(const sim::SeedResult& result) {
+  if (result.status == sim::RunStatus::finished) return unpack<sim::hunt::Report>(result.text);
+  sim::hunt::Report report;
+  report.violation = {.property = "assertion", .sentence = result.text, .rule = result.text};
+  return report;
+}
+
+sim::hunt::Crew crew_of(SearchDriver& driver, const sim::hunt::Subject& subject, bool with_digests,
+                        const SearchDriver::Status& status) {
+  const auto run = [=, &driver](std::span<const sim::hunt::Recipe> recipes,
+                                sim::hunt::Reached& reached, const sim::hunt::Crew::Take& take) {
+    const auto work = [&](u64 at) {
+      return pack(scout(subject, recipes[at], reached, with_digests));
+    };
+    const auto emit = [&](const sim::SeedResult& result) {
+      sim::hunt::Report report = report_of(result);
+      driver.record(report.violation ? exit_of_violation(*report.violation) : Exit::pass);
+      return take(result.seed, report);
+    };
+    return recipes.empty() || driver.run_batch({0, recipes.size() - 1}, work, emit, status);
+  };
+  return {.subject = subject, .run = run};
+}
+
+}  // namespace
+
+sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subject,
+                          const sim::hunt::HuntOptions& options) {
+  const Budget budget = driver.limits().budget;
+  sim::hunt::Tally tally;
+  std::size_t announced = 0;
+  const auto status = [&] {
+    // Failure files are written at the end, which may be hours away.
+    for (; options.keeps_going && announced < tally.failures.size(); ++announced) {
+      const sim::hunt::FailureGroup& group = tally.failures[announced];
+      driver.clear_status();
+      complain(fmt::format("run {} breaks {}; its line for a corpus is: {}", group.run,
+                           group.violation.property, print(group.first)));
+    }
+    const std::string left =
+        budget ? time_text(std::chrono::ceil<std::chrono::seconds>(*budget - driver.elapsed()))
+               : fmt::format("{} runs", options.runs_max - tally.runs);
+    return fmt::format("{} runs, {} states, {} found, {} left", tally.runs, tally.all_states(),
+                       tally.failures.size(), left);
+  };
+  // Only a hunt without a time limit is repeatable, and needs digests.
+  hunt(crew_of(driver, subject, !budget, status), options, tally);
+  driver.clear_status();
+  return tally;
+}
+
+Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, const Corpus& worlds,
+                 u32 jobs) {
+  if (worlds.empty()) {
+    return refuse("--distil: there is no world for these nodes; run a hunt with --corpus first");
+  }
+  if (!can_write_in(std::filesystem::absolute(file).parent_path())) return Exit::environment;
+  Corpus replaced;
+  if (std::error_code error; std::filesystem::is_regular_file(file, error) &&
+                             parse_corpus(file, read_file(file).value_or("unreadable"), replaced)) {
+    return refuse(fmt::format("--distil: {} is no corpus, so it is not overwritten", file));
+  }
+  SearchDriver driver{kDistilPolicy, {.jobs = jobs}};
+  const auto status = [&] {
+    return fmt::format("running {} worlds, {}s", worlds.size(),
+                       driver.elapsed() / std::chrono::seconds{1});
+  };
+  const auto made = distil(crew_of(driver, subject, false, status), worlds);
+  driver.clear_status();
+  if (!made) {
+    complain("not all worlds were run, so no corpus was written");
+    return driver.interrupted() ? Exit::unfinished : Exit::environment;
+  }
+  std::string line = fmt::format("worlds={}/{}", made->corpus.size(), worlds.size());
+  for (std::size_t at = 0; at < made->of.size(); ++at) {
+    line +=
+        fmt::format(" {}={}/{}", name_of(sim::hunt::kSignals[at]), made->states[at], made->of[at]);
+  }
+  if (const auto problem = write_file(file, corpus_text(made->corpus) + "# " + line + '\n')) {
+    return refuse(*problem);
+  }
+  Output out;
+  out.line(line);
+  if (!made->failures.empty()) {
+    complain(fmt::format("{} of the worlds failed; a hunt with this --corpus shows how",
+                         made->failures.size()));
+  }
+  return out.finish(driver.exit_code(true));
+}
+
+Exit exit_of_violation(const sim::Violation& violation) {
+  if (violation.property == "assertion") return Exit::assertion;
+  if (sim::scenario::needs_two_runs(violation.property)) return Exit::nondeterminism;
+  return static_cast<Exit>(violation.kind);
+}
+
+}  // namespace snowflk::tools

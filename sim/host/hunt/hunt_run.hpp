@@ -1,0 +1,20 @@
+// Runs a hunt, or distils a corpus, on the search driver.
+#pragma once
+
+#include "sim/host/hunt/corpus_files.hpp"
+#include "sim/host/search/driver.hpp"
+#include "sim/hunt/hunt.hpp"
+
+namespace snowflk::tools {
+
+/// Hunts until the driver stops, or the options allow no further run.
+sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subject,
+                          const sim::hunt::HuntOptions& options);
+
+/// Writes the best of `worlds` to `file`, and prints a summary.
+Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, const Corpus& worlds,
+                 u32 jobs);
+
+Exit exit_of_violation(const sim::Violation& violation);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,77 @@
+#include "sim/host/node/json_line.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/base/text/printable.hpp"
+
+namespace snowflk::tools::program {
+namespace {
+
+constexpr std::size_t kShownBytes = 100;
+/// Json::dump() calls itself for each level.
+constexpr int kDepthMax = 64;
+
+bool is_too_deep(const Json& value, int depth) {
+  if (!value.is_structured()) return false;
+  return depth == kDepthMax ||
+         std::ranges::any_of(value, [&](const Json& part) { return is_too_deep(part, depth + 1); });
+}
+
+}  // namespace
+
+void refuse_value(const Json& value, std::string_view name, std::string_view wanted) {
+  throw WrongLine{fmt::format("writes {} as {}, which must be {}",
+                              sim::printable(value.dump(), kShownBytes), name, wanted)};
+}
+
+Json object_in(std::string_view line) {
+  const std::size_t end = line.find('\n');
+  Json object = Json::parse(line.substr(0, end), nullptr, false);
+  if (!object.is_object()) {
+    throw WrongLine{
+        fmt::format("prints `{}`, which is no JSON object (other text belongs on standard error)",
+                    sim::printable(line.substr(0, end), kShownBytes))};
+  }
+  if (end != std::string_view::npos) {
+    throw WrongLine{fmt::format("prints `{}` as a second line{}",
+                                sim::printable(line.substr(end + 1), kShownBytes), kOneLineEach)};
+  }
+  if (is_too_deep(object, 0)) {
+    throw WrongLine{fmt::format("writes JSON with more than {} levels", kDepthMax)};
+  }
+  return object;
+}
+
+void allow_keys(const Json& object, std::initializer_list<std::string_view> keys) {
+  for (auto member = object.begin(); member != object.end(); ++member) {
+    if (std::ranges::count(keys, member.key()) != 0) continue;
+    refuse_value(member.key(), "a key", fmt::format("one of {}", fmt::join(keys, ", ")));
+  }
+}
+
+const Json& member_of(const Json& object, std::string_view key) {
+  const auto found = object.find(key);
+  if (found != object.end()) return *found;
+  throw WrongLine{
+      fmt::format("writes {} without \"{}\"", sim::printable(object.dump(), kShownBytes), key)};
+}
+
+u64 number_in(const Json& value, std::string_view name, u64 most) {
+  if (value.is_number_unsigned() && value.get<u64>() <= most) return value.get<u64>();
+  refuse_value(value, name, fmt::format("an integer from 0 to {}", most));
+}
+
+const std::string& text_in(const Json& value, std::string_view name) {
+  if (!value.is_string()) refuse_value(value, name, "a string");
+  return value.get_ref<const std::string&>();
+}
+
+const Json& list_in(const Json& value, std::string_view name) {
+  if (!value.is_array() && !value.is_null()) refuse_value(value, name, "a list");
+  return value;
+}
+
+}  // namespace snowflk::tools::program

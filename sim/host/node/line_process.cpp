@@ -1,0 +1,206 @@
+// The kernel kills only a direct child when its parent dies, and a command such as `go run` has
+// children of its own. So a keeper stands between: it kills the whole process group.
+#include "sim/host/node/line_process.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/wait.h>
+
+#include <array>
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <cstring>
+#include <system_error>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/base/quantity.hpp"
+#include "sim/workers/child_process.hpp"
+
+namespace snowflk::tools::program {
+namespace {
+
+constexpr int kSignalled = 128;
+constexpr int kNotExecutable = 126;
+constexpr int kNotFound = 127;
+/// The wait counts slices, so a pause of this process costs only one of them.
+constexpr int kSliceMs = 100;
+
+int code_of(int status) {
+  return WIFSIGNALED(status) ? kSignalled + WTERMSIG(status) : WEXITSTATUS(status);
+}
+
+[[noreturn]] void become_shell(const char* command, pid_t keeper) {
+  ::setpgid(0, 0);
+  sim::end_with_parent(keeper);
+  std::signal(SIGPIPE, SIG_DFL);
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
+  ::execl("/bin/sh", "sh", "-c", command, nullptr);
+  ::_exit(kNotFound);
+}
+
+/// REQUIRES: all signals are blocked.
+[[noreturn]] void become_keeper(const char* command, pid_t owner, std::array<int, 3> files) {
+  ::setsid();  // A signal for the owner's group must not hit the keeper.
+  ::prctl(PR_SET_PDEATHSIG, SIGHUP);
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  ::prctl(PR_SET_NAME, "node-keeper");
+  for (int& file : files) file = ::fcntl(file, F_DUPFD, 3);
+  for (int number = 0; const int file : files) ::dup2(file, number++);
+  ::closefrom(3);
+  const pid_t keeper = ::getpid();
+  const pid_t shell = ::fork();
+  if (shell < 0) ::_exit(kNotExecutable);
+  if (shell == 0) become_shell(command, keeper);
+  ::setpgid(shell, shell);
+  ::closefrom(0);
+  sigset_t all;
+  ::sigfillset(&all);
+  int status = SIGKILL;
+  while (::getppid() == owner && ::waitpid(shell, &status, WNOHANG) == 0 &&
+         ::sigwaitinfo(&all, nullptr) != SIGTERM) {
+  }
+  ::kill(-shell, SIGKILL);
+  while (::waitpid(-shell, nullptr, 0) > 0) {
+  }
+  ::_exit(code_of(status));
+}
+
+/// Returns how many bytes have come, or 0 at the end of the file, or -1.
+ssize_t read_into(int file, std::string& text) {
+  std::array<char, 64 << 10> buffer;  // NOLINT(cppcoreguidelines-pro-type-member-init)
+  const ssize_t got = ::read(file, buffer.data(), buffer.size());
+  if (got > 0) text.append(buffer.data(), static_cast<std::size_t>(got));
+  return got;
+}
+
+void close_once(int& file) {
+  if (file >= 0) ::close(std::exchange(file, -1));
+}
+
+}  // namespace
+
+LineProcess::LineProcess(const std::string& command) : owner_(::getpid()) {
+  int in[2]{-1, -1};
+  int out[2]{-1, -1};
+  int errors[2]{-1, -1};
+  sigset_t all;
+  sigset_t before;
+  ::sigfillset(&all);
+  ::pthread_sigmask(SIG_SETMASK, &all, &before);
+  if (::pipe2(in, O_CLOEXEC) == 0 && ::pipe2(out, O_CLOEXEC) == 0 &&
+      ::pipe2(errors, O_CLOEXEC) == 0) {
+    keeper_ = ::fork();
+  }
+  if (keeper_ == 0) become_keeper(command.c_str(), owner_, {in[0], out[1], errors[1]});
+  const int error = errno;
+  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  for (int file : {in[0], out[1], errors[1]}) close_once(file);
+  to_ = in[1];
+  from_ = out[0];
+  errors_ = errors[0];
+  if (keeper_ < 0) {
+    end();
+    throw std::system_error{error, std::generic_category(), "no process can be started"};
+  }
+  for (const int file : {to_, from_, errors_}) ::fcntl(file, F_SETFL, O_NONBLOCK);
+}
+
+bool LineProcess::is_usable() const { return keeper_ > 0 && ::getpid() == owner_; }
+
+int LineProcess::end() {
+  int status = 0;
+  if (is_usable()) {
+    ::kill(keeper_, SIGTERM);
+    while (::waitpid(keeper_, &status, 0) < 0 && errno == EINTR) {
+    }
+  }
+  keeper_ = -1;
+  for (int* file : {&to_, &from_, &errors_}) close_once(*file);
+  return code_of(status);
+}
+
+void LineProcess::send_input() {
+  if (input_.empty()) return;
+  const ssize_t written = ::write(to_, input_.data() + sent_, input_.size() - sent_);
+  if (written > 0) sent_ += static_cast<std::size_t>(written);
+  if (sent_ < input_.size() && (written >= 0 || errno != EPIPE)) return;
+  input_.clear();
+  sent_ = 0;
+}
+
+void LineProcess::take_printed() {
+  while (errors_ >= 0 && printed_bytes_ <= kLineBytesMax) {
+    const ssize_t got = read_into(errors_, printed_);
+    if (got == 0) close_once(errors_);
+    if (got <= 0) return;
+    printed_bytes_ += static_cast<std::size_t>(got);
+    if (printed_bytes_ > kPrintedBytesMax) {
+      printed_.replace(0, printed_.size() - kPrintedBytesMax, "...");
+    }
+  }
+}
+
+std::unexpected<NoAnswer> LineProcess::give_up(NoAnswer::Why why, std::string phrase) {
+  end();
+  return std::unexpected(NoAnswer{why, std::move(phrase)});
+}
+
+/// A process closes its files a moment before its exit code is known.
+std::string LineProcess::phrase_end() {
+  constexpr int kExitWaitMs = 2000;
+  siginfo_t ended{};
+  for (int ms = 0; ms < kExitWaitMs && ended.si_pid == 0; ++ms) {
+    ::poll(nullptr, 0, 1);
+    ::waitid(P_PID, static_cast<id_t>(keeper_), &ended, WEXITED | WNOHANG | WNOWAIT);
+    take_printed();
+  }
+  if (ended.si_pid == 0) return "has closed its standard output";
+  const int code = end();
+  if (code == kNotFound) return "was not found (exit code 127)";
+  if (code == kNotExecutable) return "cannot be executed (exit code 126)";
+  const char* const signal = code > kSignalled ? ::sigabbrev_np(code - kSignalled) : nullptr;
+  if (signal != nullptr) return fmt::format("was ended by SIG{}", signal);
+  return fmt::format("has ended with exit code {}", code);
+}
+
+std::expected<std::string_view, NoAnswer> LineProcess::exchange(Duration timeout) {
+  using enum NoAnswer::Why;
+  using Clock = std::chrono::steady_clock;
+  output_.clear();
+  printed_.clear();
+  printed_bytes_ = 0;
+  Clock::time_point looked = Clock::now();
+  for (Duration left = timeout; left > Duration{0};) {
+    send_input();
+    // poll(2) looks in this order, so it sees all that was printed before the answer.
+    pollfd files[]{{from_, POLLIN, 0}, {errors_, POLLIN, 0}, {to_, POLLOUT, 0}};
+    ::poll(files, input_.empty() ? 2 : 3, kSliceMs);
+    if (files[1].revents != 0) take_printed();
+    const std::size_t known = output_.size();
+    if (files[0].revents != 0 && read_into(from_, output_) == 0) {
+      return give_up(ended, phrase_end());
+    }
+    if (std::max(output_.size(), printed_bytes_) > kLineBytesMax) {
+      return give_up(too_much,
+                     fmt::format("writes more than {} MiB to standard {}", kLineBytesMax >> 20,
+                                 printed_bytes_ > kLineBytesMax ? "error" : "output"));
+    }
+    if (output_.find('\n', known) != std::string::npos) {
+      if (output_.ends_with('\n')) output_.pop_back();
+      return output_;
+    }
+    const Clock::time_point before = std::exchange(looked, Clock::now());
+    left = left - std::min(Duration{(looked - before) / std::chrono::nanoseconds{1}},
+                           milliseconds(kSliceMs));
+  }
+  return give_up(hangs, fmt::format("writes no whole line for {} (it hangs, or does not flush its "
+                                    "output, or needs a longer --node-timeout)",
+                                    print(timeout)));
+}
+
+}  // namespace snowflk::tools::program

@@ -1,0 +1,96 @@
+#include "sim/host/node/node_program.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/base/text/printable.hpp"
+#include "sim/host/node/store_program.hpp"
+#include "sim/host/run/run_report.hpp"
+#include "sim/protocol/node_failure.hpp"
+
+namespace snowflk::tools::program {
+namespace {
+
+constexpr u64 kProtocolVersion = 1;
+
+}  // namespace
+
+std::optional<NodeProgram>& the_program() {
+  static std::optional<NodeProgram> only;
+  return only;
+}
+
+std::shared_ptr<NodeProcess> NodeProgram::process() {
+  if (shared_ && shared_->lines.is_usable()) return shared_;
+  const std::string move =
+      options_.directory.empty() ? "" : "cd " + shell_word(options_.directory) + " && ";
+  auto started = std::make_shared<NodeProcess>(move + options_.command);
+  exchange(started->lines, [&](const Json& greeting) { take_greeting(greeting); });
+  if (!options_.process_per_start) shared_ = started;
+  return started;
+}
+
+// The version and the kind come first, because others may have other keys.
+void NodeProgram::take_greeting(const Json& greeting) {
+  if (const Json& version = member_of(greeting, "protocol"); version != kProtocolVersion) {
+    refuse_value(version, "\"protocol\"", fmt::format("{} for this snowflk", kProtocolVersion));
+  }
+  if (const Json kind = greeting.value("kind", Json("raft")); kind == "store") {
+    store_ = store_in(greeting);
+  } else if (kind == "raft") {
+    allow_keys(greeting, {"protocol", "kind", "messages"});
+  } else {
+    refuse_value(kind, "\"kind\"", R"("raft" or "store")");
+  }
+  std::vector<std::string> names;
+  for (const Json& name : list_in(member_of(greeting, "messages"), "\"messages\"")) {
+    names.push_back(text_in(name, "the name of a message"));
+  }
+  std::ranges::sort(names);  // The program may have taken them from a set.
+  messages_ = std::move(names);
+}
+
+void NodeProgram::exchange(LineProcess& process,
+                           const std::function<void(const Json&)>& take) const {
+  constexpr std::size_t kErrorBytesMax = 300;
+  const auto line = process.exchange(options_.timeout);
+  if (!line) {
+    const auto& [why, phrase] = line.error();
+    sim::Violation found =
+        why == NoAnswer::Why::too_much ? sim::against_interface(phrase) : sim::fatal(phrase);
+    if (why == NoAnswer::Why::hangs) found.rule = sim::kHangs;
+    throw sim::NodeFailure{std::move(found), process.printed()};
+  }
+  try {
+    const Json answer = object_in(*line);
+    const auto error = answer.find("error");
+    if (error == answer.end()) return take(answer);
+    const std::string text = sim::printable(text_in(*error, "\"error\""), kErrorBytesMax);
+    throw sim::NodeFailure{sim::fatal("fails with `" + text + '`'), process.printed()};
+  } catch (const WrongLine& wrong) {
+    process.end();  // Its next line may not belong to the next input.
+    throw sim::NodeFailure{sim::against_interface(wrong.what()), process.printed()};
+  }
+}
+
+ProgramNode::ProgramNode(NodeProgram& program) : program_(program), process_(program.process()) {
+  while (!process_->nodes.insert(number_).second) number_ += 1;
+}
+
+ProgramNode::~ProgramNode() {
+  process_->nodes.erase(number_);
+  process_->lines.input() += R"({"node":)" + std::to_string(number_) + ",\"type\":\"stop\"}\n";
+}
+
+void ProgramNode::ask(std::string_view members, const std::function<void(const Json&)>& take) {
+  const u64 step = ++process_->steps;
+  process_->lines.input() +=
+      fmt::format("{{\"step\":{},\"node\":{},{}}}\n", step, number_, members);
+  program_.exchange(process_->lines, [&](const Json& answer) {
+    if (const auto echo = answer.find("step"); echo != answer.end() && *echo == step) {
+      return take(answer);
+    }
+    throw WrongLine{std::string{"writes a line without the \"step\" of its input"} + kOneLineEach};
+  });
+}
+
+}  // namespace snowflk::tools::program

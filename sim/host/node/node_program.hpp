@@ -1,0 +1,72 @@
+// A user's program whose processes serve simulated nodes (docs/test/NODE_PROTOCOL.md). A program
+// that misbehaves makes these classes throw NodeFailure.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <set>
+
+#include "sim/host/node/json_line.hpp"
+#include "sim/host/node/line_process.hpp"
+#include "sim/host/node/with_program.hpp"
+#include "snowflk/store_node.hpp"
+
+namespace snowflk::tools::program {
+
+/// A process, and the numbers of the nodes that it serves.
+struct NodeProcess {
+  explicit NodeProcess(const std::string& command) : lines(command) {}
+  LineProcess lines;
+  std::set<u32> nodes;
+  u64 steps = 0;
+};
+
+class NodeProgram {
+ public:
+  explicit NodeProgram(ProgramOptions options) : options_(std::move(options)) {}
+
+  /// The process for a node that starts. It has greeted.
+  std::shared_ptr<NodeProcess> process();
+  /// Nodes that start from now on get a new process.
+  void renew() { shared_.reset(); }
+  /// Sends the input of `process`, and gives the answer to `take`, which may throw WrongLine.
+  void exchange(LineProcess& process, const std::function<void(const Json&)>& take) const;
+  /// The names in the greeting. REQUIRES: process() has returned.
+  [[nodiscard]] const std::vector<std::string>& messages() const { return messages_; }
+  /// Likewise. Null: its nodes are those of a Raft.
+  [[nodiscard]] const AnyStore* store() const { return store_ ? &*store_ : nullptr; }
+
+ private:
+  void take_greeting(const Json& greeting);
+
+  ProgramOptions options_;
+  std::vector<std::string> messages_;
+  std::optional<AnyStore> store_;
+  std::shared_ptr<NodeProcess> shared_;
+};
+
+/// The one that `--node` has named.
+std::optional<NodeProgram>& the_program();
+
+/// One node in a process, from its start to its crash.
+class ProgramNode {
+ public:
+  explicit ProgramNode(NodeProgram& program);
+  ~ProgramNode();
+  ProgramNode(const ProgramNode&) = delete;
+  ProgramNode& operator=(const ProgramNode&) = delete;
+
+  /// Whether its process has ended for another node, or belongs to the parent of this process.
+  [[nodiscard]] bool is_lost() const { return !process_->lines.is_usable(); }
+  /// `members`: those of the input besides "step" and "node", as JSON. REQUIRES: it is not lost.
+  void ask(std::string_view members, const std::function<void(const Json&)>& take);
+  /// What it has printed on standard error in the last call.
+  [[nodiscard]] const std::string& printed() const { return process_->lines.printed(); }
+
+ private:
+  const NodeProgram& program_;
+  std::shared_ptr<NodeProcess> process_;
+  u32 number_ = 1;
+};
+
+}  // namespace snowflk::tools::program

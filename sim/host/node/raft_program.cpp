@@ -1,0 +1,192 @@
+// Turns each call of a server into an input line, and the answer into calls of its host.
+#include "sim/host/node/raft_program.hpp"
+
+#include <charconv>
+
+#include <fmt/format.h>
+
+#include "core/kv/command.hpp"
+#include "sim/host/node/node_program.hpp"
+#include "sim/protocol/registers.hpp"
+
+namespace snowflk::tools::program {
+namespace {
+
+using protocol::Entry;
+using protocol::Host;
+using Microseconds = std::chrono::microseconds;
+
+// A command is the text "key=value", with %20 for a byte that is no letter, digit, dot or dash.
+std::string escaped(std::string_view bytes) {
+  std::string text;
+  for (const char c : bytes) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool is_plain = (byte < 0x80 && std::isalnum(byte) != 0) || c == '.' || c == '-';
+    text += is_plain ? std::string{c} : fmt::format("%{:02x}", byte);
+  }
+  return text;
+}
+
+std::string unescaped(std::string_view text) {
+  std::string bytes;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    auto byte = static_cast<unsigned char>(text[at]);
+    if (byte == '%' && at + 2 < text.size()) {
+      std::from_chars(text.data() + at + 1, text.data() + at + 3, byte, 16);
+      at += 2;
+    }
+    bytes += static_cast<char>(byte);
+  }
+  return bytes;
+}
+
+std::string text_of_command(std::string_view command) {
+  const auto call = sim::register_call_in(as_bytes(command));
+  return call ? escaped(call->key) + '=' + escaped(call->value.value_or("")) : "";
+}
+
+std::string command_in(const Json& value) {
+  const std::string_view text = text_in(value, "a command");
+  if (text.empty()) return {};
+  const std::size_t sign = text.find('=');
+  const std::string key = unescaped(text.substr(0, sign));
+  const std::string written = unescaped(text.substr(sign + 1));
+  std::vector<std::byte> command;
+  if (!kv::encode_command(std::array<std::string_view, 3>{"SET", key, written}, command) ||
+      text_of_command(as_text(command)) != text) {
+    refuse_value(value, "a command", "that of a proposal, or \"\" for a no-op");
+  }
+  return std::string{as_text(command)};
+}
+
+// ---- Answers ------------------------------------------------------------------------------------
+
+u32 id_in(const Json& value, std::string_view name) {
+  return static_cast<u32>(number_in(value, name, sim::kNodesMax));
+}
+
+std::vector<Entry> entries_in(const Json& list) {
+  std::vector<Entry> entries;
+  for (const Json& entry : list_in(list, "entries")) {
+    if (!entry.is_array() || entry.size() != 2) refuse_value(entry, "an entry", "[TERM, COMMAND]");
+    entries.push_back({number_in(entry[0], "the term of an entry"), command_in(entry[1])});
+  }
+  return entries;
+}
+
+protocol::Role role_in(const Json& value) {
+  const std::string& name = text_in(value, "\"role\"");
+  if (name == "follower") return protocol::Role::follower;
+  if (name == "pre_candidate") return protocol::Role::pre_candidate;
+  if (name == "candidate") return protocol::Role::candidate;
+  if (name == "leader") return protocol::Role::leader;
+  refuse_value(value, "\"role\"", "follower, pre_candidate, candidate or leader");
+}
+
+void perform(const Json& call, Host& host) {
+  if (!call.is_array() || call.empty()) refuse_value(call, "a call", "[NAME, ...]");
+  const std::string& name = text_in(call[0], "the name of a call");
+  const auto takes = [&](std::size_t count, std::string_view arguments) {
+    if (call.size() == count + 1) return;
+    refuse_value(call, "a call", fmt::format(R"(["{}", {}])", name, arguments));
+  };
+  const bool waits = name.starts_with("store_");
+  if (name == "send") {
+    takes(3, "TO, NAME, BODY");
+    const u32 to = id_in(call[1], "the receiver");
+    host.send(to, text_in(call[2], "the name of a message"), call[3].dump());
+  } else if (name == "wake_at") {
+    takes(1, "TIME");
+    if (call[1].is_null()) return host.wake_at(protocol::Time::max());
+    host.wake_at(Microseconds{number_in(call[1], "a time")});
+  } else if (name == "store_vote" || name == "write_vote") {
+    takes(2, "TERM, VOTE");
+    const u64 term = number_in(call[1], "a term");
+    const u32 vote = id_in(call[2], "a vote");
+    waits ? host.store_vote(term, vote) : static_cast<void>(host.write_vote(term, vote));
+  } else if (name == "store_entries" || name == "write_entries") {
+    takes(2, "FIRST, ENTRIES");
+    const u64 first = number_in(call[1], "an index");
+    const std::vector<Entry> entries = entries_in(call[2]);
+    waits ? host.store_entries(first, entries)
+          : static_cast<void>(host.write_entries(first, entries));
+  } else {
+    refuse_value(call[0], "the name of a call",
+                 "send, wake_at, store_vote, store_entries, write_vote or write_entries");
+  }
+}
+
+class ProgramServer final : public AnyServer {
+ public:
+  ProgramServer(Host& host, const protocol::Stored& stored)
+      : node_(the_program().value()), log_(stored.log) {
+    std::string log;
+    for (const auto& [term, command] : log_) {
+      log += fmt::format(R"({}[{},"{}"])", log.empty() ? "" : ",", term, text_of_command(command));
+    }
+    const protocol::Settings& settings = host.settings();
+    ask(host, "start",
+        fmt::format(R"(,"id":{},"nodes":{},"election_min":{},"election_max":{},"heartbeat":{},)"
+                    R"("term":{},"vote":{},"log":[{}])",
+                    settings.id, settings.nodes, settings.election_timeout_min / Microseconds{1},
+                    settings.election_timeout_max / Microseconds{1},
+                    settings.heartbeat_interval / Microseconds{1}, stored.term, stored.vote, log));
+  }
+
+  void on_message(Host& host, u32 from, std::string_view name, std::string_view bytes) override {
+    ask(host, "message", fmt::format(R"(,"from":{},"name":"{}","body":{})", from, name, bytes));
+  }
+  void on_timeout(Host& host) override { ask(host, "timeout", ""); }
+  void on_proposal(Host& host, std::string_view command) override {
+    ask(host, "proposal", fmt::format(R"(,"command":"{}")", text_of_command(command)));
+  }
+  bool on_written(Host& host, u64 number) override {
+    ask(host, "written", fmt::format(R"(,"number":{})", number));
+    return true;
+  }
+  [[nodiscard]] protocol::Status status() const override { return status_; }
+  void read_entry(u64 index, Entry& into) const override { into = log_[index - 1]; }
+  [[nodiscard]] std::unique_ptr<AnyServer> copy() const override { return nullptr; }
+  [[nodiscard]] std::string_view printed() const override { return node_.printed(); }
+  [[nodiscard]] bool is_lost() const override { return node_.is_lost(); }
+
+ private:
+  void ask(Host& host, std::string_view type, std::string_view members) {
+    node_.ask(fmt::format(R"("type":"{}","now":{},"random":{}{})", type,
+                          host.now() / Microseconds{1}, host.random(u64{1} << 53), members),
+              [&](const Json& answer) { take(answer, host); });
+  }
+
+  void take(const Json& answer, Host& host) {
+    allow_keys(answer, {"step", "do", "role", "term", "vote", "commit", "leader", "log"});
+    if (const auto change = answer.find("log"); change != answer.end()) change_log(*change);
+    status_ = {.role = role_in(member_of(answer, "role")),
+               .term = number_in(member_of(answer, "term"), "\"term\""),
+               .vote = id_in(member_of(answer, "vote"), "\"vote\""),
+               .last_index = log_.size(),
+               .commit_index = number_in(member_of(answer, "commit"), "\"commit\""),
+               .leader = answer.contains("leader") ? id_in(answer["leader"], "\"leader\"") : 0};
+    for (const Json& call : list_in(member_of(answer, "do"), "\"do\"")) perform(call, host);
+  }
+
+  void change_log(const Json& change) {
+    if (change.is_null()) return;
+    if (!change.is_array() || change.size() != 2 || change[0] == 0) {
+      refuse_value(change, "\"log\"", "[FIRST, ENTRIES], with indexes that begin at 1");
+    }
+    log_.resize(number_in(change[0], "the first index of \"log\"", log_.size() + 1) - 1);
+    std::ranges::move(entries_in(change[1]), std::back_inserter(log_));
+  }
+
+  ProgramNode node_;
+  std::vector<Entry> log_;
+  protocol::Status status_;
+};
+
+}  // namespace
+
+std::unique_ptr<AnyServer> start_raft(Host& host, const protocol::Stored& stored) {
+  return std::make_unique<ProgramServer>(host, stored);
+}
+
+}  // namespace snowflk::tools::program

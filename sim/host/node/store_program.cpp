@@ -1,0 +1,191 @@
+// Turns each call of a node into an input line, and the answer into calls of its host.
+#include "sim/host/node/store_program.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/base/options.hpp"
+#include "sim/host/node/node_program.hpp"
+
+namespace snowflk::tools::program {
+namespace {
+
+constexpr std::chrono::microseconds kTimeUnit{1};
+constexpr std::array kOperationNames{"read", "write", "cas"};
+
+bool truth_in(const Json& value, std::string_view name) {
+  if (!value.is_boolean()) refuse_value(value, name, "true or false");
+  return value.get<bool>();
+}
+
+stores::Time span_in(const Json& value, std::string_view name) {
+  return kTimeUnit * static_cast<i64>(number_in(value, name));
+}
+
+u32 node_in(const Json& value, std::string_view name) {
+  return static_cast<u32>(number_in(value, name, sim::kNodesMax));
+}
+
+u32 count_in(const Json& value, std::string_view name) {
+  if (value == "all") return stores::kAll;
+  if (value == "minority") return stores::kMinority;
+  if (!value.is_number()) refuse_value(value, name, R"(a number, "minority" or "all")");
+  return node_in(value, name);
+}
+
+stores::Survives survives_in(const Json& claims) {
+  if (!claims.is_object()) refuse_value(claims, "\"survives\"", "an object");
+  allow_keys(claims, {"down", "down_for_good", "restarts", "loss", "reordering", "duplicates",
+                      "pauses", "clock_jumps", "drift_ppm", "delay", "served_within"});
+  const auto take = [&](const char* key, auto& claim, auto read) {
+    if (claims.contains(key)) claim = read(claims[key], fmt::format("\"{}\"", key));
+  };
+  stores::Survives survives;
+  take("down", survives.down, count_in);
+  take("down_for_good", survives.down_for_good, count_in);
+  take("restarts", survives.restarts, truth_in);
+  take("loss", survives.loss, truth_in);
+  take("reordering", survives.reordering, truth_in);
+  take("duplicates", survives.duplicates, truth_in);
+  take("pauses", survives.pauses, truth_in);
+  take("clock_jumps", survives.clock_jumps, truth_in);
+  take("drift_ppm", survives.drift_ppm, [](const Json& value, std::string_view name) {
+    return static_cast<u32>(number_in(value, name, stores::Survives{}.drift_ppm));
+  });
+  take("delay", survives.delay, span_in);
+  take("served_within", survives.served_within, span_in);
+  return survives;
+}
+
+stores::Result result_in(const Json& value) {
+  if (value.is_null()) return {};
+  if (value.is_boolean()) return value.get<bool>();
+  if (!value.is_string()) refuse_value(value, "a result", "a string, null, true or false");
+  return value.get<std::string>();
+}
+
+stores::Fields shown_in(const Json& object) {
+  if (!object.is_object() && !object.is_null()) refuse_value(object, "the fields", "an object");
+  stores::Fields fields;
+  for (auto field = object.begin(); field != object.end(); ++field) {
+    fields.emplace_back(field.key(),
+                        field->is_string() ? field->get<std::string>() : field->dump());
+  }
+  return fields;
+}
+
+void perform_for_store(const Json& call, stores::Host& host) {
+  if (!call.is_array() || call.empty()) refuse_value(call, "a call", "[NAME, ...]");
+  const std::string& verb = text_in(call[0], "the name of a call");
+  const auto is = [&](std::string_view wanted, std::string_view arguments) {
+    if (verb != wanted) return false;
+    if (std::cmp_equal(call.size(), std::ranges::count(arguments, ',') + 2)) return true;
+    refuse_value(call, "a call", fmt::format(R"(["{}", {}])", verb, arguments));
+  };
+  const auto name = [&] { return text_in(call[1], "the first argument of " + verb); };
+  const auto request = [&] { return number_in(call[1], "the id of a request"); };
+  if (is("send", "TO, NAME, BODY")) {
+    return host.send(node_in(call[1], "the receiver"), text_in(call[2], "the name of a message"),
+                     call[3].dump());
+  }
+  if (is("set_timer", "NAME, AFTER")) return host.set_timer(name(), span_in(call[2], "a time"));
+  if (is("cancel_timer", "NAME")) return host.cancel_timer(name());
+  if (is("write", "NAME, VALUE")) return static_cast<void>(host.write(name(), call[2].dump()));
+  if (is("remove", "NAME")) return static_cast<void>(host.remove(name()));
+  if (is("reply", "ID, RESULT")) return host.reply(request(), result_in(call[2]));
+  if (is("not_done", "ID, NODE")) return host.not_done(request(), node_in(call[2], "a node"));
+  if (is("agree", "NAME, VALUE")) return host.agree(name(), call[2].dump());
+  if (is("fail", "TEXT")) return host.fail(name());
+  if (is("reached", "NAME")) return host.reached(name());
+  if (is("show", "LABEL, FIELDS")) return host.show(name(), shown_in(call[2]));
+  if (is("recovering", "BOOLEAN")) return host.recovering(truth_in(call[1], "recovering"));
+  refuse_value(call[0], "the name of a call",
+               "send, set_timer, cancel_timer, write, remove, reply, not_done, agree, fail, "
+               "reached, show or recovering");
+}
+
+/// The shrinker may have cut a word within a character.
+std::string json_string(std::string_view text) {
+  return Json(text).dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+class ProgramStoreNode final : public AnyStoreNode {
+ public:
+  ProgramStoreNode(stores::Host& host, const stores::Start& start) : node_(the_program().value()) {
+    std::string stored;
+    for (const auto& [name, value] : start.stored) {
+      stored += fmt::format("{}{}:{}", stored.empty() ? "" : ",", json_string(name), value);
+    }
+    ask(host, "start",
+        fmt::format(R"("id":{},"nodes":{},"restarted":{},"stored":{{{}}})", start.id, start.nodes,
+                    start.restarted, stored));
+  }
+
+  void on_message(stores::Host& host, u32 from, std::string_view name,
+                  std::string_view bytes) override {
+    ask(host, "message", fmt::format(R"("from":{},"name":"{}","body":{})", from, name, bytes));
+  }
+  void on_request(stores::Host& host, const stores::Request& request) override {
+    std::string members = fmt::format(
+        R"("request":{{"id":{},"operation":"{}","key":{})", request.id,
+        kOperationNames.at(static_cast<std::size_t>(request.operation)), json_string(request.key));
+    if (request.operation != stores::Operation::read) {
+      members += R"(,"value":)" + json_string(request.value);
+    }
+    if (request.operation == stores::Operation::cas) {
+      members += R"(,"expected":)" + json_string(request.expected);
+    }
+    ask(host, "request", members + '}');
+  }
+  void on_timer(stores::Host& host, std::string_view name) override {
+    ask(host, "timer", R"("name":)" + json_string(name));
+  }
+  void on_written(stores::Host& host, u64 number) override {
+    ask(host, "written", fmt::format(R"("number":{})", number));
+  }
+  [[nodiscard]] std::string_view printed() const override { return node_.printed(); }
+  [[nodiscard]] bool is_lost() const override { return node_.is_lost(); }
+
+ private:
+  void ask(stores::Host& host, std::string_view type, std::string_view members) {
+    node_.ask(fmt::format(R"("type":"{}","now":{},"random":{},{})", type, host.now() / kTimeUnit,
+                          host.random(u64{1} << 53), members),
+              [&](const Json& answer) {
+                allow_keys(answer, {"step", "do"});
+                for (const Json& call : list_in(member_of(answer, "do"), "\"do\"")) {
+                  perform_for_store(call, host);
+                }
+              });
+  }
+
+  ProgramNode node_;
+};
+
+std::unique_ptr<AnyStoreNode> start_store_node(stores::Host& host, const stores::Start& start) {
+  return std::make_unique<ProgramStoreNode>(host, start);
+}
+
+}  // namespace
+
+AnyStore store_in(const Json& greeting) {
+  allow_keys(greeting, {"protocol", "kind", "messages", "operations", "survives", "states"});
+  AnyStore store{.start = start_store_node};
+  const Json& operations = member_of(greeting, "operations");
+  std::set<std::string> names;
+  for (const Json& name : list_in(operations, "\"operations\"")) {
+    names.insert(text_in(name, "an operation"));
+  }
+  store.has_cas = names.erase("cas") != 0;
+  if (names != std::set<std::string>{"read", "write"}) {
+    refuse_value(operations, "\"operations\"", R"(["read", "write"] or ["read", "write", "cas"])");
+  }
+  if (const Json claims = greeting.value("survives", Json{}); !claims.is_null()) {
+    store.survives = survives_in(claims);
+  }
+  const Json states = greeting.value("states", Json{});
+  for (const Json& name : list_in(states, "\"states\"")) {
+    store.states.push_back(text_in(name, "the name of a state"));
+  }
+  return store;
+}
+
+}  // namespace snowflk::tools::program

@@ -1,0 +1,83 @@
+#include "sim/host/node/with_program.hpp"
+
+#include <cstdlib>
+
+#include <fmt/format.h>
+
+#include "sim/base/protocol_options.hpp"
+#include "sim/base/text/printable.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/user_code.hpp"
+#include "sim/host/node/node_program.hpp"
+#include "sim/host/node/raft_program.hpp"
+#include "sim/protocol/node_failure.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
+
+namespace snowflk::tools {
+namespace program {
+namespace {
+
+/// Lists and objects come last, because a long text is cut.
+std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
+  const Json body = Json::parse(bytes, nullptr, false);
+  if (!body.is_object()) return std::string{bytes};
+  std::string text;
+  for (const bool structured : {false, true}) {
+    for (auto field = body.begin(); field != body.end(); ++field) {
+      if (field->is_structured() != structured) continue;
+      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", field.key(), field->dump());
+    }
+  }
+  return text;
+}
+
+void renew_process() { the_program()->renew(); }
+
+std::expected<AnyProtocol, sim::Violation> open_program(const ProgramOptions& options) {
+  NodeProgram& program = the_program().emplace(options);
+  std::at_quick_exit(renew_process);  // A worker waits for its program, which leaves no zombie.
+  try {
+    program.process();
+  } catch (sim::NodeFailure& failure) {
+    failure.violation.details = sim::last_errors(failure.printed);
+    return std::unexpected(failure.violation);
+  }
+  return AnyProtocol{.name = "the program",
+                     .messages = program.messages(),
+                     .start = start_raft,
+                     .describe = fields_of,
+                     .command = options.command,
+                     .renew = renew_process,
+                     .store = program.store()};
+}
+
+}  // namespace
+}  // namespace program
+
+Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action) {
+  if (!target.provides(Needs::store)) {
+    return refuse(
+        fmt::format("--node: this program tests {}, so use snowflk itself", target.name()));
+  }
+  std::vector<std::string> words{"--node", arguments.command};
+  if (arguments.process_per_start) words.emplace_back("--process-per-start");
+  if (!arguments.timeout_text.empty()) {
+    arguments.timeout = sim::scenario::parse_duration(arguments.timeout_text).value_or(Duration{0});
+    if (arguments.timeout <= Duration{0}) {
+      return refuse("--node-timeout: expected a duration above 0, such as 30s");
+    }
+    words.insert(words.end(), {"--node-timeout", arguments.timeout_text});
+  }
+  const auto raft = program::open_program(arguments);
+  if (!raft) {
+    complain(fmt::format("--node: `{}` gives no valid greeting: it {}",
+                         sim::printable(arguments.command), raft.error().sentence));
+    fmt::print(stderr, "{}", raft.error().details);
+    return Exit::usage;
+  }
+  if (const auto wrong = sim::invalid(*raft)) return refuse("--node: " + *wrong);
+  const UserCode code{nullptr, &*raft, std::move(words)};
+  return action(code.target());
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,22 @@
+// Runs an action with a user's program in place of snowflk's own nodes.
+#pragma once
+
+#include <string>
+
+#include "core/base/types.hpp"
+#include "sim/host/base/target.hpp"
+
+namespace snowflk::tools {
+
+struct ProgramOptions {
+  std::string command;             // for /bin/sh
+  std::string directory;           // in which it runs; empty: the current one
+  std::string timeout_text;        // as it was typed; empty: not given
+  Duration timeout = seconds(10);  // for each line, in real time
+  bool process_per_start = false;
+};
+
+/// snowflk_runner does not link this folder, and has a definition that refuses.
+Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action);
+
+}  // namespace snowflk::tools

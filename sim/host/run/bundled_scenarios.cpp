@@ -1,0 +1,67 @@
+#include "sim/host/run/bundled_scenarios.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "sim/host/base/output.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/scenario/syntax/form.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// Whether the scenario depends on keys and values in a way that its parser does not see.
+bool needs_keys(const sim::scenario::Scenario& scenario) {
+  using sim::scenario::Subject;
+  const auto of_values = [](const sim::scenario::Claim& claim) {
+    return claim.subject == Subject::value || claim.subject == Subject::value_at;
+  };
+  const auto* workload = scenario.file.find("workload");
+  if (workload != nullptr && workload->find("value_bytes") != nullptr) return true;
+  return !scenario.start.empty() || std::ranges::any_of(scenario.expect, of_values) ||
+         std::ranges::any_of(scenario.script, [&](const sim::scenario::Step& step) {
+           return std::ranges::any_of(step.claims, of_values);
+         });
+}
+
+}  // namespace
+
+bool can_run(const Target& target, const EmbeddedFile& bundled) {
+  if (target.user_type() == nullptr) return true;
+  const auto scenario = sim::scenario::parse(bundled.text, *target.service);
+  return scenario && !needs_keys(*scenario);
+}
+
+std::expected<std::string, FileProblem> read_file_or_bundled(const Target& target,
+                                                             const std::string& name) {
+  auto text = read_file(name);
+  if (text || !target.provides(Needs::our_raft)) return text;
+  std::error_code ignored;
+  const std::filesystem::path path{name};
+  const bool is_missing = status(path, ignored).type() == std::filesystem::file_type::not_found;
+  if (!is_missing && !is_directory(path, ignored)) return text;
+
+  std::vector<std::string_view> names;
+  for (const EmbeddedFile& scenario : bundled_scenarios()) {
+    names.push_back(scenario.stem());
+    if (scenario.stem() != name) continue;
+    if (can_run(target, scenario)) return std::string{scenario.text};
+    text.error().sentence = fmt::format(
+        "{}: this scenario needs the key-value store, and this program replicates {} (see {} sim "
+        "list)",
+        name, target.name(), program_name());
+    return text;
+  }
+  const std::string hint = sim::scenario::hint(path.stem().string(), names);
+  const bool looks_like_a_file = name.find_first_of("/.") != std::string::npos;
+  if (is_missing && (!looks_like_a_file || !hint.empty())) {
+    text.error().sentence += fmt::format(
+        ", and no bundled scenario has this name{} (see {} sim list)", hint, program_name());
+  }
+  return text;
+}
+
+}  // namespace snowflk::tools

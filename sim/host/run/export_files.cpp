@@ -1,0 +1,165 @@
+// A run in the forms of other tools: Perfetto, ShiViz, and Mermaid's sequence diagrams.
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "core/trace/json.hpp"
+#include "sim/host/run/run_files.hpp"
+#include "sim/page/event_text.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// "n2"; "world" for what happens to no node.
+std::string actor_name(NodeId node) {
+  return node.nobody() ? "world" : fmt::format("n{}", node.value);
+}
+
+/// Trace events as Chrome's tracing and Perfetto read them: a process for each node, a slice for
+/// each event, and a flow for each message.
+class ChromeFile final : public RunFile {
+ public:
+  using RunFile::RunFile;
+  void begin(const Loaded& loaded, u64 seed) override {
+    sink().buffer() += "[\n";
+    for (u32 id = 0; id <= sim::scenario::run_options(loaded.scenario, seed).nodes; ++id) {
+      trace::JsonWriter json{sink().buffer()};
+      json.begin_object().member("name", "process_name").member("ph", "M").member("pid", id);
+      json.key("args").begin_object().member("name", actor_name(NodeId{id})).end_object();
+      json.end_object();
+      sink().buffer() += ",\n";
+    }
+  }
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    if (failed()) return;
+    const u64 at = static_cast<u64>(record.at.value) / 1000;
+    const bool arrives = std::holds_alternative<sim::FrameDelivered>(record.what);
+    const u64 cause = record.cause.value;
+    if (arrives && cause != 0 && cause < places_.size()) {
+      flow("s", places_[cause], record.event.value);
+      flow("f", {.at = at, .node = record.node}, record.event.value);
+    }
+    places_.resize(record.event.value + 1);
+    places_[record.event.value] = {.at = at, .node = record.node};
+    trace::JsonWriter json{sink().buffer()};
+    json.begin_object()
+        .member("name", sim::page::event_title(record))
+        .member("ph", "X")
+        .member("ts", at)
+        .member("dur", 1)
+        .member("pid", record.node.value)
+        .member("tid", 1);
+    json.key("args").begin_object().member("text", sim::page::event_text(world, record));
+    json.member("event", record.event.value).end_object().end_object();
+    sink().buffer() += ",\n";
+    sink().drain();
+  }
+  void finish(const Finished& run) override {
+    trace::JsonWriter json{sink().buffer()};
+    json.begin_object().member("name", verdict_line(run)).member("ph", "i").member("s", "g");
+    json.member("ts", static_cast<u64>(run.result.end.value) / 1000).member("pid", 0).end_object();
+    sink().buffer() += "\n]\n";
+  }
+
+ private:
+  struct Place {
+    u64 at = 0;
+    NodeId node;
+  };
+  void flow(std::string_view phase, const Place& place, u64 id) {
+    trace::JsonWriter json{sink().buffer()};
+    json.begin_object().member("name", "message").member("cat", "message").member("ph", phase);
+    if (phase == "f") json.member("bp", "e");
+    json.member("id", id).member("ts", place.at).member("pid", place.node.value);
+    json.member("tid", 1).end_object();
+    sink().buffer() += ",\n";
+  }
+
+  std::vector<Place> places_;  // by event
+};
+
+/// Two lines an event, with vector clocks. Of an uploaded file, ShiViz takes the first line for the
+/// expression that matches an event, and the second for what separates several runs.
+class ShivizFile final : public RunFile {
+ public:
+  using RunFile::RunFile;
+  void begin(const Loaded&, u64) override {
+    sink().buffer() += "(?<event>.*)\\n(?<host>\\S+) (?<clock>{.*})\n\n";
+  }
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    if (failed()) return;
+    Clock& clock = clocks_[record.node.value];
+    const u64 cause = record.cause.value;
+    if (std::holds_alternative<sim::FrameDelivered>(record.what) && cause < at_event_.size()) {
+      for (std::size_t at = 0; at < clock.size(); ++at) {
+        clock[at] = std::max(clock[at], at_event_[cause][at]);
+      }
+    }
+    clock[record.node.value] += 1;
+    at_event_.resize(record.event.value + 1);
+    at_event_[record.event.value] = clock;
+    std::string known;
+    for (u32 id = 0; id < clock.size(); ++id) {
+      if (clock[id] == 0) continue;
+      known +=
+          fmt::format("{}\"{}\":{}", known.empty() ? "" : ", ", actor_name(NodeId{id}), clock[id]);
+    }
+    const std::string text = sim::page::event_text(world, record);
+    sink().buffer() += fmt::format("{}{}{}\n{} {{{}}}\n", sim::page::event_title(record),
+                                   text.empty() ? "" : ": ", text, actor_name(record.node), known);
+    sink().drain();
+  }
+
+ private:
+  using Clock = std::array<u32, sim::kNodesMax + 1>;
+  std::array<Clock, sim::kNodesMax + 1> clocks_{};
+  std::vector<Clock> at_event_;
+};
+
+/// Messages between nodes, and notes for what else is told. GitHub draws it in an issue.
+class MermaidFile final : public RunFile {
+ public:
+  using RunFile::RunFile;
+  void begin(const Loaded& loaded, u64 seed) override {
+    sink().buffer() += "sequenceDiagram\n";
+    for (u32 id = 1; id <= sim::scenario::run_options(loaded.scenario, seed).nodes; ++id) {
+      sink().buffer() += fmt::format("  participant n{}\n", id);
+    }
+  }
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    const std::string text = plain(sim::page::event_text(world, record));
+    if (failed() || record.node.nobody()) return;
+    if (const auto* frame = std::get_if<sim::FrameDelivered>(&record.what)) {
+      std::string title = sim::page::event_title(record);
+      title.resize(title.rfind(" from "));
+      sink().buffer() +=
+          fmt::format("  n{}->>n{}: {} {}\n", frame->from.value, record.node.value, title, text);
+    } else if (!text.empty()) {
+      sink().buffer() += fmt::format("  Note over n{}: {}\n", record.node.value, text);
+    }
+    sink().drain();
+  }
+
+ private:
+  /// Mermaid ends a line at ';' and '#', and reads HTML.
+  static std::string plain(std::string text) {
+    std::ranges::replace_if(
+        text, [](char c) { return c == ';' || c == '#' || c == '<' || c == '>' || c == '&'; }, ',');
+    return text;
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<RunFile> chrome_file(const std::string& path) {
+  return std::make_unique<ChromeFile>(path);
+}
+std::unique_ptr<RunFile> shiviz_file(const std::string& path) {
+  return std::make_unique<ShivizFile>(path);
+}
+std::unique_ptr<RunFile> mermaid_file(const std::string& path) {
+  return std::make_unique<MermaidFile>(path);
+}
+
+}  // namespace snowflk::tools

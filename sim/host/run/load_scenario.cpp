@@ -1,0 +1,86 @@
+#include "sim/host/run/load_scenario.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/parse.hpp"
+#include "sim/host/run/bundled_scenarios.hpp"
+#include "sim/host/run/run_report.hpp"
+#include "sim/journal/journal.hpp"
+#include "sim/trace_file/trace_file.hpp"
+
+namespace snowflk::tools {
+std::expected<u64, std::string> parse_seed(std::string_view text) {
+  const bool is_hex = text.starts_with("0x") || text.starts_with("0X");
+  const auto seed = is_hex ? parse_number(text.substr(2), 16) : parse_number(text);
+  if (seed) return *seed;
+  return std::unexpected(fmt::format("expected a seed, an integer of at most 64 bits, found \"{}\"",
+                                     text.substr(0, 40)));
+}
+
+std::expected<sim::SeedRange, std::string> parse_seeds(std::string_view text) {
+  if (const auto dash = text.find('-'); dash != std::string_view::npos) {
+    const auto from = parse_seed(text.substr(0, dash));
+    const auto to = parse_seed(text.substr(dash + 1));
+    if (from && to) {
+      return std::unexpected(fmt::format("write a range with two dots: {}..{}", *from, *to));
+    }
+  }
+  const auto dots = text.find("..");
+  const auto first = parse_seed(text.substr(0, dots));
+  if (!first) return std::unexpected(first.error());
+  if (dots == std::string_view::npos) return sim::SeedRange{.first = *first, .last = *first};
+  const auto last = parse_seed(text.substr(dots + 2));
+  if (!last) return std::unexpected(last.error());
+  if (*last < *first) {
+    return std::unexpected(fmt::format("{} is an empty range: write the smaller seed first", text));
+  }
+  if (*first == 0 && *last == UINT64_MAX) {
+    return std::unexpected("a range can have at most 2^64 - 1 seeds");
+  }
+  return sim::SeedRange{.first = *first, .last = *last};
+}
+
+OrExit<Loaded> load_text(const Target& target, const std::string& name, std::string text) {
+  auto scenario = sim::scenario::parse(text, *target.service, target.protocol);
+  if (!scenario) return std::unexpected(refuse(sim::scenario::describe(name, scenario.error())));
+  return Loaded{
+      .name = name, .text = std::move(text), .scenario = *std::move(scenario), .target = target};
+}
+
+OrExit<Loaded> load_scenario(const Target& target, const std::string& file) {
+  auto text = read_file_or_bundled(target, file);
+  if (!text) return std::unexpected(refuse(text.error()));
+  const std::string_view first = std::string_view{*text}.substr(0, text->find('\n'));
+  std::string_view what;
+  if (sim::trace_file::parse_header(first)) what = "a trace";
+  if (text->starts_with(sim::journal::kMark)) what = "the journal of a server";
+  if (!what.empty()) {
+    return std::unexpected(
+        refuse(fmt::format("{}: {}, not a scenario: {} sim replay {} runs it again", file, what,
+                           program_name(), shell_word(file))));
+  }
+  return load_text(target, file, *std::move(text));
+}
+
+// Defaults are left out of the text, because the hash of the text is part of a run's identity.
+Loaded swarm_scenario(const Target& target, sim::Mode mode, u32 generator) {
+  std::string text = R"({"story": "A random world.", "swarm": true)";
+  mode = target.swarm_mode(mode);
+  if (mode != sim::Mode::swarm) text += fmt::format(R"(, "mode": "{}")", name_of(mode));
+  if (generator != sim::kGeneratorVersion) text += fmt::format(R"(, "generator": {})", generator);
+  auto loaded = load_text(target, "swarm", text + "}");
+  return *std::move(loaded);
+}
+
+void set_number(sim::scenario::Value& file, const std::string& key, u64 number) {
+  if (file.find(key) == nullptr) {
+    file.keys.push_back(key);
+    file.items.emplace_back().kind = sim::scenario::ValueKind::integer;
+  }
+  const auto at = std::ranges::find(file.keys, key) - file.keys.begin();
+  file.items[static_cast<std::size_t>(at)].integer = static_cast<i64>(number);
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,42 @@
+// Scenarios and seeds, as the command line names them.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <string_view>
+
+#include "core/base/types.hpp"
+#include "sim/host/base/target.hpp"
+#include "sim/scenario/scenario.hpp"
+#include "sim/workers/runner.hpp"
+
+namespace snowflk::tools {
+
+/// Reads "7" or "0x2a". The error is a sentence.
+std::expected<u64, std::string> parse_seed(std::string_view text);
+/// Reads "1..50", or one seed as a range of one. The error is a sentence.
+std::expected<sim::SeedRange, std::string> parse_seeds(std::string_view text);
+inline u64 size_of(const sim::SeedRange& seeds) { return seeds.last - seeds.first + 1; }
+
+/// A value, or the exit code for a problem that has been printed.
+template <class T>
+using OrExit = std::expected<T, Exit>;
+
+/// A scenario, with the file that it came from.
+struct Loaded {
+  std::string name;  // the path as it was given
+  std::string text;  // the bytes of the file
+  sim::scenario::Scenario scenario;
+  Target target;
+};
+
+OrExit<Loaded> load_scenario(const Target& target, const std::string& file);
+/// Loads `text` as if it were the file `name`.
+OrExit<Loaded> load_text(const Target& target, const std::string& name, std::string text);
+/// The built-in scenario of `sim swarm`. REQUIRES: sim::draws(generator, mode).
+Loaded swarm_scenario(const Target& target, sim::Mode mode, u32 generator);
+
+/// Sets or adds an integer member of a scenario file.
+void set_number(sim::scenario::Value& file, const std::string& key, u64 number);
+
+}  // namespace snowflk::tools

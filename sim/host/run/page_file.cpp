@@ -1,0 +1,58 @@
+// A run as one HTML file: the page of tools/viewer with the run's columns in it.
+#include <optional>
+
+#include "core/trace/json.hpp"
+#include "sim/host/base/viewer_page.hpp"
+#include "sim/host/run/run_files.hpp"
+#include "sim/page/columns.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+class PageFile final : public RunFile {
+ public:
+  PageFile(const std::string& path, const Finished* outcome, std::string lesson)
+      : RunFile(path), outcome_(outcome), lesson_(std::move(lesson)) {}
+  void begin(const Loaded& loaded, u64 seed) override {
+    loaded_ = &loaded;
+    columns_.emplace(loaded.scenario, sim::scenario::run_options(loaded.scenario, seed).nodes);
+  }
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    columns_->event(world, record);
+  }
+  void say(const sim::World& world, std::string_view text) override { columns_->say(world, text); }
+  void touched(const sim::World& world) override { columns_->touched(world); }
+  void ended(const sim::World& world) override { columns_->ended(world); }
+  void failed_in_trial(const sim::World* copy) override { columns_->failed_in_trial(copy); }
+  void finish(const Finished& run) override {
+    // Equal runs have equal pages, wherever and however fast they ran.
+    Finished told = outcome_ == nullptr ? run : *outcome_;
+    told.wall_ns = 0;
+    told.failure_file.clear();
+    std::string about;
+    trace::JsonWriter json{about};
+    json.begin_object()
+        .member("story", loaded_->scenario.story)
+        .key("run")
+        .raw(json_object(*loaded_, told));
+    if (!lesson_.empty()) json.key("lesson").raw(lesson_);
+    json.end_object();
+    const auto members = std::string_view{about}.substr(1, about.size() - 2);
+    sink().buffer() += page_with(columns_->finish(members));
+  }
+
+ private:
+  const Finished* outcome_;
+  std::string lesson_;
+  const Loaded* loaded_ = nullptr;
+  std::optional<sim::page::Columns> columns_;
+};
+
+}  // namespace
+
+std::unique_ptr<RunFile> page_file(const std::string& path, const Finished* outcome,
+                                   std::string lesson) {
+  return std::make_unique<PageFile>(path, outcome, std::move(lesson));
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,191 @@
+#include "sim/host/run/run_files.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <system_error>
+
+#include <fmt/format.h>
+
+#include "sim/history/history_text.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/run/run_seed.hpp"
+#include "sim/trace_file/tla.hpp"
+#include "sim/trace_file/trace_file.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr std::size_t kDrainBytes = 256UL << 10;
+
+/// The lines of `write_event` between a line that says which run it is and one that says how it
+/// ended.
+class FramedFile : public RunFile {
+ public:
+  FramedFile(const std::string& path, std::string_view schema) : RunFile(path), schema_(schema) {}
+  void begin(const Loaded& loaded, u64 seed) override {
+    sim::trace_file::append_header(sink().buffer(), identity_of(loaded, seed),
+                                   sim::scenario::run_options(loaded.scenario, seed), schema_);
+  }
+  void finish(const Finished& run) override {
+    sim::trace_file::append_ending(sink().buffer(), ending_of(run));
+  }
+
+ private:
+  std::string_view schema_;
+};
+
+class TraceFile final : public FramedFile {
+ public:
+  TraceFile(const std::string& path, Flush flush)
+      : FramedFile(path, sim::trace_file::kSchema), flush_(flush) {}
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    if (failed()) return;
+    sim::trace_file::append_event(sink().buffer(), record, world.digest());
+    if (flush_ == Flush::each) {
+      sink().flush();
+    } else {
+      sink().drain();
+    }
+  }
+
+ private:
+  Flush flush_;
+};
+
+class ChainFile final : public FramedFile {
+ public:
+  ChainFile(const std::string& path, std::optional<sim::chain::Window> window)
+      : FramedFile(path, sim::chain::kSchema), writer_(sink().buffer(), window) {}
+  /// Each line is in the file at once: a run that ends in an assertion leaves those before it.
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    if (failed()) return;
+    writer_.event(world, record);
+    sink().flush();
+  }
+  void ended(const sim::World& world) override { writer_.ended(world); }
+
+ private:
+  sim::chain::Writer writer_;
+};
+
+class TlaFile final : public RunFile {
+ public:
+  using RunFile::RunFile;
+  void begin(const Loaded& loaded, u64 seed) override {
+    writer_.emplace(sink().buffer(), identity_of(loaded, seed),
+                    sim::scenario::run_options(loaded.scenario, seed).nodes);
+  }
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    if (failed() || !record.stepped) return;
+    writer_->observe(world.view(record), record.cause.value);
+    sink().drain();
+  }
+
+ private:
+  std::optional<sim::trace_file::TlaWriter> writer_;
+};
+
+class HistoryFile final : public RunFile {
+ public:
+  using RunFile::RunFile;
+  void begin(const Loaded&, u64) override {}
+  void ended(const sim::World& world) override {
+    // NDJSON is the one form that has a word for every command.
+    sink().buffer() += *sim::write_history(world.history(), sim::HistoryForm::ndjson);
+  }
+};
+
+/// Passes every call on to each watcher of a list.
+class Watchers final : public sim::scenario::Watcher {
+ public:
+  void add(Watcher* watcher) { all_.push_back(watcher); }
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    for (Watcher* each : all_) each->event(world, record);
+  }
+  void say(const sim::World& world, std::string_view text) override {
+    for (Watcher* each : all_) each->say(world, text);
+  }
+  void failed_in_trial(const sim::World* copy) override {
+    for (Watcher* each : all_) each->failed_in_trial(copy);
+  }
+  void touched(const sim::World& world) override {
+    for (Watcher* each : all_) each->touched(world);
+  }
+  void ended(const sim::World& world) override {
+    for (Watcher* each : all_) each->ended(world);
+  }
+  [[nodiscard]] bool goes_on() const override {
+    return std::ranges::all_of(all_, [](const Watcher* each) { return each->goes_on(); });
+  }
+
+ private:
+  std::vector<Watcher*> all_;
+};
+
+}  // namespace
+
+FileSink::FileSink(const std::string& path)
+    : descriptor_(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666)) {
+  if (descriptor_ < 0) error_ = errno;
+}
+
+FileSink::~FileSink() {
+  if (descriptor_ >= 0) ::close(descriptor_);
+}
+
+void FileSink::drain() {
+  if (buffer_.size() >= kDrainBytes) flush();
+}
+
+void FileSink::flush() {
+  if (error_ == 0) error_ = write_all(descriptor_, buffer_);
+  buffer_.clear();
+}
+
+bool RunFile::close() {
+  sink_.flush();
+  if (!failed()) return true;
+  complain(fmt::format("{}: {}", path_, std::generic_category().message(sink_.error())));
+  return false;
+}
+
+std::unique_ptr<RunFile> trace_file(const std::string& path, Flush flush) {
+  return std::make_unique<TraceFile>(path, flush);
+}
+
+std::unique_ptr<RunFile> chain_file(const std::string& path,
+                                    std::optional<sim::chain::Window> window) {
+  return std::make_unique<ChainFile>(path, window);
+}
+
+std::unique_ptr<RunFile> tla_file(const std::string& path) {
+  return std::make_unique<TlaFile>(path);
+}
+
+std::unique_ptr<RunFile> history_file(const std::string& path) {
+  return std::make_unique<HistoryFile>(path);
+}
+
+bool run_into_files(const Loaded& loaded, u64 seed, const RunFiles& files,
+                    sim::scenario::Watcher* also, Finished& run) {
+  Watchers watchers;
+  if (also != nullptr) watchers.add(also);
+  for (const auto& file : files) {
+    if (file->failed()) return file->close();
+    file->begin(loaded, seed);
+    watchers.add(file.get());
+  }
+  run = run_shown(loaded, seed, &watchers);
+  bool written = true;
+  for (const auto& file : files) {
+    file->finish(run);
+    written = file->close() && written;
+  }
+  return written;
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,278 @@
+#include "sim/host/run/run_report.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/trace/json.hpp"
+#include "sim/base/random.hpp"
+#include "sim/base/text/printable.hpp"
+#include "sim/host/base/build_id.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/program_id.hpp"
+#include "sim/host/run/scope.hpp"
+#include "sim/protocol/node_failure.hpp"
+#include "sim/scenario/run/twice.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+std::string virtual_seconds(sim::VirtualTime end) {
+  const i64 tenths = end.value / 100'000'000;
+  return fmt::format("{}.{}", tenths / 10, tenths % 10);
+}
+
+/// All options of the world, and how often each class of faults came.
+void write_faults(const Loaded& loaded, const Finished& run, trace::JsonWriter& json) {
+  const sim::WorldOptions options = sim::scenario::run_options(loaded.scenario, run.result.seed);
+  json.key("faults").begin_object();
+  json.member("nodes", options.nodes).member("chaos_ns", options.chaos.value);
+  json.key("network").begin_object().members(options.network).end_object();
+  json.key("disk").begin_object().members(options.disk).end_object();
+  json.key("clock").begin_object().members(options.clock).end_object();
+  json.key("drawn").begin_object().members(options.faults).end_object();
+  json.key("workload").begin_object().members(options.workload).end_object();
+  json.key("node").begin_object().members(options.node).end_object();
+  json.key("came").begin_object().members(run.result.faults).end_object();
+  json.end_object();
+}
+
+std::string notes_of(const Loaded& loaded, const Finished& run) {
+  const auto& violation = run.difference ? run.difference : run.result.violation;
+  return violation ? loaded.target.notes_on(*violation) : "";
+}
+
+/// Adds a 0 for each declared state that was never reached.
+sim::StateCounts with_declared(const Target& target, sim::StateCounts reached) {
+  if (const auto* states = target.declared_states()) {
+    for (const std::string& name : *states) reached.try_emplace(name, 0);
+  }
+  return reached;
+}
+
+}  // namespace
+
+std::string shell_word(std::string_view word) {
+  const auto plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           std::string_view{"/._-+=:,@"}.find(c) != std::string_view::npos;
+  };
+  if (!word.empty() && std::ranges::all_of(word, plain)) return std::string{word};
+  std::string quoted = "'";
+  for (const char c : word) quoted += c == '\'' ? std::string{"'\\''"} : std::string{c};
+  return quoted + "'";
+}
+
+std::string sim_command_line(const Target& target, std::string_view words) {
+  std::string line = fmt::format("{} sim {}", program_name(), words);
+  for (const std::string& word : target.node_arguments) line += ' ' + shell_word(word);
+  return line;
+}
+
+void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json) {
+  if (target.declared_states() == nullptr) return;
+  json.key("reached").begin_array();
+  for (const auto& [name, count] : with_declared(target, reached)) {
+    json.begin_object().member("name", name).member("count", count).end_object();
+  }
+  json.end_array();
+}
+
+std::string reached_lines(const Target& target, const sim::StateCounts& reached) {
+  std::string came;
+  std::string never;
+  for (const auto& [name, count] : with_declared(target, reached)) {
+    if (count == 0) never += (never.empty() ? "never reached: " : ", ") + sim::printable(name);
+    if (count != 0) {
+      came +=
+          fmt::format("{}{} ({})", came.empty() ? "reached: " : ", ", sim::printable(name), count);
+    }
+  }
+  return came + (came.empty() ? "" : "\n") + never + (never.empty() ? "" : "\n");
+}
+
+std::string_view verdict_of(const Finished& run) {
+  if (!run.crash.empty()) return "assertion";
+  if (run.difference) return "nondeterminism";
+  return run.result.violation ? name_of(run.result.violation->kind) : "pass";
+}
+
+Exit exit_of(const Finished& run) {
+  if (!run.crash.empty()) return Exit::assertion;
+  if (run.difference) return Exit::nondeterminism;
+  return run.result.violation ? static_cast<Exit>(run.result.violation->kind) : Exit::pass;
+}
+
+std::string property_of(const Finished& run) {
+  if (!run.crash.empty()) return "assertion";
+  if (run.difference) return run.difference->property;
+  return run.result.violation ? run.result.violation->property : std::string{};
+}
+
+sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run) {
+  return sim::outcomes_of(run.result.judged,
+                          sim::scenario::run_options(loaded.scenario, run.result.seed),
+                          property_of(run));
+}
+
+std::string sentence_of(const Finished& run) {
+  if (!run.crash.empty()) return run.crash;
+  if (run.difference) {
+    const bool lacks_causes =
+        run.difference->details.empty() && property_of(run) == sim::scenario::kDigestsDiffer;
+    return run.difference->sentence + (lacks_causes ? run.usual_causes : "");
+  }
+  return run.result.violation ? run.result.violation->sentence : std::string{};
+}
+
+std::string repeat_command(const Loaded& loaded, u64 seed) {
+  if (loaded.name == "swarm") {
+    std::string command = fmt::format("swarm --seeds {0}..{0}", seed);
+    const sim::scenario::Scenario& scenario = loaded.scenario;
+    if (scenario.mode != loaded.target.swarm_mode(sim::Mode::swarm)) {
+      command += fmt::format(" --mode {}", name_of(scenario.mode));
+    }
+    if (scenario.generator != sim::kGeneratorVersion) {
+      command += fmt::format(" --generator {}", scenario.generator);
+    }
+    return sim_command_line(loaded.target, command + scope_words(scenario.scope));
+  }
+  return sim_command_line(loaded.target, fmt::format("run {} --seed {}{}", shell_word(loaded.name),
+                                                     seed, scope_words(loaded.scenario.scope)));
+}
+
+std::string repeat_command(const Loaded& loaded, const Finished& run) {
+  if (!run.repeated_by.empty()) return run.repeated_by;
+  const u64 seed = run.result.seed;
+  if (!run.difference) return repeat_command(loaded, seed);
+  std::string command = repeat_command(loaded, seed);
+  if (loaded.name != "swarm") {
+    command = sim_command_line(
+        loaded.target, fmt::format("run {0} --seeds {1}..{1}{2}", shell_word(loaded.name), seed,
+                                   scope_words(loaded.scenario.scope)));
+  }
+  return command + " --twice 100%";
+}
+
+std::string shrink_line(const Target& target, std::string_view property, std::string_view file) {
+  if (property == "expectation") return {};
+  return fmt::format("to make it small: {}\n",
+                     sim_command_line(target, "shrink " + shell_word(file)));
+}
+
+std::string verdict_line(const Finished& run) {
+  std::string line = fmt::format("verdict={} seed={}", verdict_of(run), run.result.seed);
+  if (const std::string property = property_of(run); !property.empty()) {
+    line += fmt::format(" property={}", property);
+  }
+  if (run.result.search_was_cut) line += " undecided=1";
+  if (!run.result.waived.empty()) line += " waived=" + run.result.waived;
+  if (!run.result.missed.empty()) line += " missed=1";
+  if (!run.crash.empty()) return line;  // nothing else is known of such a run
+  return line + fmt::format(" events={} virtual_s={} digest={}", run.result.events,
+                            virtual_seconds(run.result.end),
+                            sim::trace_file::print(run.result.digest));
+}
+
+std::string faults_line(const Loaded& loaded, const Finished& run) {
+  return fmt::format(
+      "faults seed={}: mode={} {}; came: {}", run.result.seed, name_of(loaded.scenario.mode),
+      sim::scenario::phrase_drawn(sim::scenario::run_options(loaded.scenario, run.result.seed)),
+      sim::scenario::phrase_fired(run.result.faults));
+}
+
+namespace {
+
+/// The command that finds where two runs of this seed begin to differ. A random world has no file
+/// unless the failure left one; then there is no command. Nor is there one for a user's Raft:
+/// each run of that command has a new process, so rand() would give the same numbers.
+std::string bisect_command(const Loaded& loaded, const Finished& run) {
+  if (!loaded.target.provides(Needs::our_raft)) return {};
+  if (!run.failure_file.empty()) {
+    return fmt::format("{} sim bisect {}", program_name(), shell_word(run.failure_file));
+  }
+  if (loaded.name == "swarm") return {};
+  return fmt::format("{} sim bisect {} --seed {}", program_name(), shell_word(loaded.name),
+                     run.result.seed);
+}
+
+}  // namespace
+
+std::string failure_lines(const Loaded& loaded, const Finished& run) {
+  if (exit_of(run) == Exit::pass) return {};
+  if (exit_of(run) == Exit::usage) {
+    return fmt::format("{}: {} (seed {})\n", loaded.name, sentence_of(run), run.result.seed);
+  }
+  std::string lines = fmt::format("{} does not hold: {}\n{}", property_of(run), sentence_of(run),
+                                  notes_of(loaded, run));
+  if (!run.failure_file.empty()) {
+    const std::string file = shell_word(run.failure_file);
+    lines += fmt::format("its trace: {} ({})\n", run.failure_file,
+                         sim_command_line(loaded.target, "replay " + file));
+    const bool hangs = run.result.violation && run.result.violation->rule == sim::kHangs;
+    if (!hangs) lines += shrink_line(loaded.target, property_of(run), run.failure_file);
+  }
+  if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", shell_word(run.page));
+  if (const std::string command = bisect_command(loaded, run);
+      property_of(run) == sim::scenario::kDigestsDiffer && !command.empty()) {
+    lines += fmt::format("the first event and field that differ: {}\n", command);
+  }
+  return lines + fmt::format("to repeat it: {}\n", repeat_command(loaded, run));
+}
+
+std::string json_object(const Loaded& loaded, const Finished& run) {
+  std::string out;
+  trace::JsonWriter json{out};
+  json.begin_object()
+      .member("seed", run.result.seed)
+      .member("verdict", verdict_of(run))
+      .member("property", property_of(run))
+      .member("sentence", sentence_of(run))
+      .member("excuse", run.result.excuse)
+      .member("missed", run.result.missed)
+      .member("undecided", run.result.search_was_cut)
+      .member("events", run.result.events)
+      .member("virtual_ns", run.result.end.value)
+      .member("wall_ns", run.wall_ns)
+      .member("digest", sim::trace_file::print(run.result.digest))
+      .member("build", build_id())
+      .member("scenario", loaded.name)
+      .member("scenario_hash", fmt::format("{:016x}", loaded.scenario.hash))
+      .member("generator", loaded.scenario.generator)
+      .member("mode", loaded.scenario.swarm ? name_of(loaded.scenario.mode) : "scenario")
+      .member("failure_file", run.failure_file)
+      .member("page", run.page)
+      .member("repro", repeat_command(loaded, run));
+  if (!loaded.target.provides(Needs::our_raft)) {
+    json.member("notes", notes_of(loaded, run)).member("waived", run.result.waived);
+  }
+  write_reached(loaded.target, run.result.reached, json);
+  write_faults(loaded, run, json);
+  json.key("properties").begin_object();
+  const sim::Outcomes outcomes = outcomes_of(loaded, run);
+  for (std::size_t at = 0; at < outcomes.size(); ++at) {
+    json.member(sim::kJudgedNames[at], outcomes[at]);
+  }
+  json.end_object();
+  json.end_object();
+  return out;
+}
+
+sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed) {
+  return sim::trace_file::Identity{.build = program_id(loaded.target),
+                                   .generator = loaded.scenario.generator,
+                                   .scenario = loaded.name,
+                                   .scenario_text = loaded.text,
+                                   .scenario_hash = loaded.scenario.hash,
+                                   .seed = seed};
+}
+
+sim::trace_file::Ending ending_of(const Finished& run) {
+  return sim::trace_file::Ending{.verdict = std::string{verdict_of(run)},
+                                 .property = property_of(run),
+                                 .sentence = sentence_of(run),
+                                 .events = run.result.events,
+                                 .digest = sim::trace_file::print(run.result.digest)};
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,68 @@
+// The result of a run, and how it is printed: the verdict line, the JSON object, the command that
+// repeats it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/trace/json.hpp"
+#include "sim/check/outcomes.hpp"
+#include "sim/host/base/exit_codes.hpp"
+#include "sim/host/run/load_scenario.hpp"
+#include "sim/scenario/coverage/ledger.hpp"
+#include "sim/scenario/run/run.hpp"
+#include "sim/trace_file/trace_file.hpp"
+
+namespace snowflk::tools {
+
+struct Finished {
+  sim::scenario::RunResult result;
+  u64 wall_ns = 0;
+  bool twice = false;                        // the seed was run twice
+  std::optional<sim::Violation> difference;  // between the two runs
+  std::string usual_causes;                  // appended to a difference that has no details
+  std::string crash;                         // the assertion or signal that ended the run
+  std::optional<sim::scenario::LedgerCounts> ledger;  // if one was asked for
+  std::string failure_file;                           // the trace of a failure, if one was written
+  std::string page;                                   // and its page
+  std::string repeated_by;  // a command; empty: the run has a scenario and a seed
+  SNOWFLK_STATE(result, wall_ns, twice, difference, usual_causes, crash, ledger, failure_file, page,
+                repeated_by);
+};
+
+/// "pass", "mistake", "safety", "liveness", "linearizability", "nondeterminism" or "assertion".
+std::string_view verdict_of(const Finished& run);
+Exit exit_of(const Finished& run);
+/// The name of the property that does not hold; empty on a pass.
+std::string property_of(const Finished& run);
+std::string sentence_of(const Finished& run);
+sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run);
+
+/// `word` as a shell reads it, in quotes if need be.
+std::string shell_word(std::string_view word);
+/// "snowflk sim run FILE", with --node if a program is under test. `words` are quoted already.
+std::string sim_command_line(const Target& target, std::string_view words);
+/// The command that repeats a run: "snowflk sim run FILE --seed 7".
+std::string repeat_command(const Loaded& loaded, u64 seed);
+/// The same for a run that failed. If two runs of the seed differed, it is run twice again.
+std::string repeat_command(const Loaded& loaded, const Finished& run);
+/// The line that says how to shrink the failure in `file`. Empty for an expectation at the end of a
+/// run, which is no part of a schedule and cannot be shrunk.
+std::string shrink_line(const Target& target, std::string_view property, std::string_view file);
+/// "verdict=pass seed=7 events=61234 virtual_s=60.0 digest=..."
+std::string verdict_line(const Finished& run);
+/// The random faults of a run: "faults seed=7: nodes=5 loss=1.20% ...; came: loss=12 ...".
+std::string faults_line(const Loaded& loaded, const Finished& run);
+/// The lines before the verdict line of a run that failed, each with its end.
+std::string failure_lines(const Loaded& loaded, const Finished& run);
+std::string json_object(const Loaded& loaded, const Finished& run);
+
+sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed);
+sim::trace_file::Ending ending_of(const Finished& run);
+
+/// How often a user's store has reached each state, also a declared one that never came.
+void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json);
+std::string reached_lines(const Target& target, const sim::StateCounts& reached);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,60 @@
+#include "sim/host/run/scope.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/host/base/output.hpp"
+#include "sim/scenario/file/scope_keys.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/syntax/plain_json.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+std::string scope_text(const sim::Scope& scope, const char* nodes, const char* stage,
+                       const char* waived) {
+  std::string text;
+  if (limits_size(scope)) text += fmt::format("{}{}..{}", nodes, scope.nodes_min, scope.nodes_max);
+  if (scope.stage != sim::Stage::everything) {
+    text.append(stage) += sim::kStageWords[static_cast<std::size_t>(scope.stage)];
+  }
+  if (!scope.waived.empty()) text += fmt::format("{}{}", waived, fmt::join(scope.waived, ","));
+  return text;
+}
+
+}  // namespace
+
+OrExit<Loaded> with_scope(OrExit<Loaded> loaded, const sim::Scope& scope) {
+  if (!loaded) return loaded;
+  const sim::scenario::Scenario& scenario = loaded->scenario;
+  const std::string why = loaded->target.scope_error(scope, scenario.mode == sim::Mode::protocol);
+  if (!why.empty()) return std::unexpected(refuse(why));
+  if ((!scenario.swarm || scenario.file.find("nodes") != nullptr) &&
+      !scope.has_size(scenario.nodes)) {
+    return std::unexpected(
+        refuse(fmt::format("--nodes: {} has {} nodes", loaded->name, scenario.nodes)));
+  }
+  std::string added;
+  for (const auto& [key, value] : sim::scenario::scope_members(scope, scenario.raft)) {
+    const sim::scenario::Value* own = scenario.file.find(key);
+    if (value.empty() || (own != nullptr && (key == "program" || json_of(*own) == value))) continue;
+    if (own != nullptr) {
+      return std::unexpected(refuse(
+          fmt::format(R"({} has "{}": {}, so change it there)", loaded->name, key, json_of(*own))));
+    }
+    added += fmt::format(R"(, "{}": {})", key, value);
+  }
+  if (added.empty()) return loaded;
+  std::string text = sim::scenario::plain_json(loaded->text).value();  // It keeps all lines.
+  return load_text(loaded->target, loaded->name, text.insert(text.rfind('}'), added));
+}
+
+std::string scope_words(const sim::Scope& scope) {
+  return scope_text(scope, " --nodes ", " --stage ", " --waive ");
+}
+
+std::string scope_summary(const sim::Scope& scope) {
+  return scope_text(scope, " nodes=", " stage=", " waived=");
+}
+
+}  // namespace snowflk::tools

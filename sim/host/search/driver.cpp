@@ -1,0 +1,162 @@
+#include "sim/host/search/driver.hpp"
+
+#include <time.h>
+
+#include <fmt/format.h>
+
+#include "sim/host/base/user_code.hpp"
+#include "sim/host/run/pack.hpp"
+#include "sim/host/search/progress.hpp"
+#include "sim/protocol/node_failure.hpp"
+#include "sim/scenario/run/twice.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
+
+namespace snowflk::tools {
+
+namespace {
+
+constexpr u64 kMillion = 1'000'000;
+
+Finished finished_of(const sim::SeedResult& result) {
+  if (result.status == sim::RunStatus::finished) return unpack<Finished>(result.text);
+  Finished run;
+  run.result.seed = result.seed;
+  run.crash = result.text;
+  return run;
+}
+
+}  // namespace
+
+OrExit<Budget> parse_budget(const std::string& text, std::string_view example) {
+  if (text.empty()) return std::nullopt;
+  const auto budget = sim::scenario::parse_duration(text);
+  if (budget) return std::chrono::nanoseconds{budget->value};
+  return std::unexpected(
+      refuse(fmt::format("--budget: expected a duration such as {}, found \"{}\"", example, text)));
+}
+
+u64 cpu_time_ns() {
+  timespec now{};
+  ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
+  return static_cast<u64>(now.tv_sec) * 1'000'000'000 + static_cast<u64>(now.tv_nsec);
+}
+
+bool is_run_twice(u64 seed, u32 twice_ppm) {
+  SNOWFLK_ASSERT(twice_ppm <= kMillion);
+  return (seed % kMillion) * twice_ppm % kMillion + twice_ppm >= kMillion;
+}
+
+SearchDriver::SearchDriver(const SearchPolicy& policy, const SearchLimits& limits)
+    : policy_(policy), limits_(limits) {
+  if (policy.interactive) signals_.emplace();
+}
+
+bool SearchDriver::run_batch(sim::SeedRange items, const std::function<std::string(u64)>& work,
+                             const std::function<bool(const sim::SeedResult&)>& take,
+                             const Status& status) {
+  if (!begun_) begun_ = std::chrono::steady_clock::now();
+  const auto timed_work = [&](u64 item) {
+    if (policy_.times_user_code) time_user_code();
+    if (!policy_.cpu_budget) return work(item);
+    const u64 before = cpu_time_ns();
+    const std::string result = work(item);
+    return pack(cpu_time_ns() - before) + result;
+  };
+  bool more = true;
+  const auto emit = [&](sim::SeedResult result) {
+    if (policy_.cpu_budget && result.status == sim::RunStatus::finished) {
+      summary_.cpu_ns += unpack<u64>(result.text.substr(0, sizeof(u64)));
+      result.text.erase(0, sizeof(u64));
+    }
+    more = take(result);
+    if (policy_.interactive) status_.show(status, !policy_.endless && result.seed == items.last);
+    return more = more && !(policy_.cpu_budget && is_budget_spent());
+  };
+  const auto poll = [&] {
+    if (policy_.interactive) status_.show([text = status()] { return text; });
+    return more = !interrupted() && (policy_.cpu_budget || !is_budget_spent());
+  };
+  const u64 jobs = std::clamp<u64>(limits_.jobs, 1, size_of(items));
+  if (sim::run_seeds(items, static_cast<u32>(jobs), timed_work, emit, poll)) return more;
+  failed_to_start_ = true;
+  if (!policy_.start_error.empty()) complain(policy_.start_error);
+  return false;
+}
+
+void SearchDriver::run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed& run_seed,
+                             const std::function<bool(Finished&)>& take) {
+  const auto work = [&](u64 seed) {
+    if (!is_run_twice(seed, twice_ppm)) return pack(run_seed(seed, {}));
+    Finished run = run_seed(seed, sim::scenario::kFirstOfTwo);
+    const Finished again = run_seed(seed, sim::scenario::kSecondOfTwo);
+    run.difference = sim::scenario::difference_of(run.result, again.result);
+    return pack(run);
+  };
+  const auto emit = [&](const sim::SeedResult& result) {
+    Finished run = finished_of(result);
+    run.twice = is_run_twice(run.result.seed, twice_ppm);
+    const bool more = take(run);
+    record(run);
+    // After a hang, every further seed may take as long.
+    return more && (!run.result.violation || run.result.violation->rule != sim::kHangs);
+  };
+  const auto status = [&, resumed = summary_.runs()] {
+    return progress_text({.seeds = resumed + size_of(seeds),
+                          .done = summary_.runs(),
+                          .done_here = summary_.runs() - resumed,
+                          .failed = summary_.failed,
+                          .elapsed = std::chrono::floor<std::chrono::milliseconds>(elapsed())});
+  };
+  run_batch(seeds, work, emit, status);
+  clear_status();
+}
+
+void SearchDriver::record(Exit verdict) {
+  (verdict == Exit::pass ? summary_.passed : summary_.failed) += 1;
+  if (summary_.first_failure == Exit::pass) summary_.first_failure = verdict;
+}
+
+void SearchDriver::record(const Finished& run) {
+  record(exit_of(run));
+  summary_.events += run.result.events;
+  if (exit_of(run) == Exit::pass) sim::add_answers(run.result.answers, summary_.answers);
+  if (is_excused(run)) summary_.excused += 1;
+  if (is_undecided(run)) summary_.undecided += 1;
+  if (!run.result.waived.empty()) summary_.waived += 1;
+  if (run.twice) summary_.twice += 1;
+}
+
+bool SearchDriver::wants_trace(const Finished& run, u64 earlier) const {
+  if (exit_of(run) == Exit::pass || exit_of(run) == Exit::usage) return false;
+  return earlier < policy_.traces_max && (policy_.traces_crashes || run.crash.empty());
+}
+
+std::chrono::nanoseconds SearchDriver::elapsed() const {
+  const auto now = std::chrono::steady_clock::now();
+  return now - begun_.value_or(now);
+}
+
+bool SearchDriver::is_budget_spent() const {
+  const auto spent = policy_.cpu_budget ? std::chrono::nanoseconds{summary_.cpu_ns} : elapsed();
+  return limits_.budget && spent >= *limits_.budget;
+}
+
+Exit SearchDriver::exit_code(bool complete) const {
+  if (policy_.scheduler_exit_codes && !complete && interrupted()) return Exit::unfinished;
+  if (summary_.failed > 0) {
+    return policy_.scheduler_exit_codes ? Exit::found : summary_.first_failure;
+  }
+  return complete || (policy_.endless && !interrupted()) ? Exit::pass : Exit::unfinished;
+}
+
+std::optional<Finished> run_in_worker(const Loaded& loaded, u64 seed) {
+  std::optional<Finished> result;
+  SearchDriver{kLibraryPolicy}.run_seeds({seed, seed}, 0, seed_runner(loaded, false),
+                                         [&](const Finished& run) {
+                                           result = run;
+                                           return true;
+                                         });
+  return result;
+}
+
+}  // namespace snowflk::tools

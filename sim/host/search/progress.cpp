@@ -1,0 +1,26 @@
+#include "sim/host/search/progress.hpp"
+
+#include <fmt/format.h>
+
+namespace snowflk::tools {
+
+std::string progress_text(const ProgressState& state) {
+  std::string text =
+      fmt::format("{} of {} seeds, {} failed", state.done, state.seeds, state.failed);
+  const auto elapsed_ms = static_cast<u64>(state.elapsed.count());
+  if (elapsed_ms == 0) return text;
+  if (state.done_here == 0) {
+    return text + ", " + time_text(std::chrono::duration_cast<std::chrono::seconds>(state.elapsed));
+  }
+  const u64 rate_tenths = state.done_here * 10'000 / elapsed_ms;
+  text += rate_tenths < 100 ? fmt::format(", {}.{}/s", rate_tenths / 10, rate_tenths % 10)
+                            : fmt::format(", {}/s", rate_tenths / 10);
+  if (rate_tenths > 0) {
+    text +=
+        fmt::format(", {} left",
+                    time_text(std::chrono::seconds{(state.seeds - state.done) * 10 / rate_tenths}));
+  }
+  return text;
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,52 @@
+// Which part of a campaign or hunt a process runs. The command line or a scheduler's variables say
+// so.
+//
+// Shards are counted from 0: 0/4 is the first of four. Owns the names of those variables.
+#pragma once
+
+#include <expected>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "core/base/types.hpp"
+#include "sim/host/run/load_scenario.hpp"
+#include "sim/workers/runner.hpp"
+
+namespace snowflk::tools {
+
+struct Shard {
+  u64 index = 0;
+  u64 count = 1;  // index < count
+  friend bool operator==(const Shard&, const Shard&) = default;
+};
+/// "0/4".
+std::string print(const Shard& shard);
+std::expected<Shard, std::string> parse_shard(std::string_view text);
+
+/// What the command line says.
+struct ShardRequest {
+  std::string shard;          // --shard i/n; empty: not given
+  std::optional<u64> shards;  // --shards n, for schedulers that set the index only
+  bool seeds_said = false;    // --seeds or --count was given
+};
+
+/// Returns the value of an environment variable, or null.
+using Environment = std::function<const char*(const char* name)>;
+
+/// Looks at --shard first, then at SNOWFLK_SHARD, then at the variables of Slurm arrays, Kubernetes
+/// Indexed Jobs, Bazel's test sharding and GNU parallel. Without any of them there is one shard. If
+/// two of them contradict each other, or something is missing, the error says so in a sentence.
+std::expected<Shard, std::string> find_shard(const ShardRequest& request,
+                                             const Environment& environment);
+
+/// The variables of this process.
+const char* environment(const char* name);
+/// find_shard() for this process and its options --shard and --shards. Prints the problem.
+OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, bool seeds_said);
+
+/// The seeds of `shard`. The ranges of the shards follow each other, and their lengths differ by at
+/// most one. Returns nothing if there are fewer seeds than shards.
+std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& whole, const Shard& shard);
+
+}  // namespace snowflk::tools

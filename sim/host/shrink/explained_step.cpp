@@ -1,0 +1,43 @@
+#include "sim/host/shrink/explained_step.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "core/base/assert.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/syntax/plain_json.hpp"
+
+namespace snowflk::tools {
+
+using sim::search::Failure;
+
+bool cannot_go_on(const Failure& failure) {
+  return failure.kind == sim::ViolationKind::mistake && !failure.none();
+}
+
+std::string_view fate_without(const Failure& without, const Failure& failure) {
+  if (without.none()) return "passes";
+  if (cannot_go_on(without)) return "cannot go on";
+  return without.is_like(failure) ? "fails alike" : "fails otherwise";
+}
+
+std::string step_text(const Loaded& loaded, std::size_t at) {
+  sim::scenario::Step step = loaded.scenario.script[at];
+  step.note.clear();
+  if (step.claims.empty()) return sim::scenario::write_step(step);
+  const auto plain = sim::scenario::plain_json(loaded.text);
+  SNOWFLK_ASSERT(plain.has_value());  // It was read before.
+  auto own = nlohmann::ordered_json::parse(*plain)["script"][at];
+  own.erase("note");
+  return own.dump();
+}
+
+std::string beginning_of(const std::string& text) {
+  constexpr std::size_t kShown = 160;
+  if (text.size() <= kShown) return text;
+  std::size_t end = kShown;
+  while (end > 0 && (static_cast<u8>(text[end]) & 0xC0U) == 0x80U) end -= 1;  // whole characters
+  return fmt::format("{}... ({} bytes)", text.substr(0, end), text.size());
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,23 @@
+// The steps of a schedule that fails, as `sim explain` tells them.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "sim/host/run/load_scenario.hpp"
+#include "sim/search/explain.hpp"
+
+namespace snowflk::tools {
+
+/// The script asks for something impossible, so the run says nothing about the core.
+bool cannot_go_on(const sim::search::Failure& failure);
+/// How the run ends without a step or a class of faults, in a few words.
+std::string_view fate_without(const sim::search::Failure& without,
+                              const sim::search::Failure& failure);
+/// The step without its note. If it waits for something or expects something, the file's own words
+/// are kept.
+std::string step_text(const Loaded& loaded, std::size_t at);
+/// The beginning of a long step, which may hold a value of many kilobytes.
+std::string beginning_of(const std::string& text);
+
+}  // namespace snowflk::tools

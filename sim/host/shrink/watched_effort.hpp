@@ -1,0 +1,22 @@
+// The effort of a search that a signal stops, and that shows on a terminal how far it is.
+#pragma once
+
+#include "sim/host/base/status_line.hpp"
+#include "sim/host/base/stop_signals.hpp"
+#include "sim/host/base/target.hpp"
+#include "sim/search/trial.hpp"
+
+namespace snowflk::tools {
+
+class WatchedEffort : public sim::search::Effort {
+ public:
+  WatchedEffort(const Target& target, u32 jobs);
+  /// Removes the status line, so that the result can be printed.
+  void clear() { status_.clear(); }
+
+ private:
+  StopSignals signals_;
+  StatusLine status_;
+};
+
+}  // namespace snowflk::tools

@@ -1,0 +1,184 @@
+#include "sim/host/testing/test_call.hpp"
+
+#include <unistd.h>
+
+#include <fmt/format.h>
+
+#include "core/typed/typed_service.hpp"
+#include "sim/host/base/scratch_directory.hpp"
+#include "sim/host/base/user_code.hpp"
+#include "sim/host/run/failure_file.hpp"
+#include "sim/host/search/driver.hpp"
+#include "sim/host/shrink/explained_page.hpp"
+#include "sim/host/shrink/shrink_run.hpp"
+#include "sim/host/testing/apart.hpp"
+#include "sim/host/testing/watched_run.hpp"
+#include "sim/scenario/file/write.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+/// The error is a sentence.
+std::expected<FailedRun, std::string> loaded_for(const Target& target, const TestCall& call) {
+  const Overheard complaints;
+  auto run = call.load(target);
+  if (!run) return std::unexpected{complaints.last_lines()};
+  run->loaded.scenario.checked = call.property == nullptr;
+  return *std::move(run);
+}
+
+constexpr u32 kAlwaysTwicePpm = 1'000'000;
+
+/// Runs the seeds until one fails, and returns that run.
+std::optional<Finished> first_of(const TestCall& call, const Loaded& loaded, sim::SeedRange seeds,
+                                 u32 twice_ppm, SearchDriver& driver) {
+  const SimProperty* property = call.property;
+  const auto run_seed = [&](u64 seed, const sim::scenario::RunManner& manner) {
+    return property == nullptr ? run_timed(loaded, seed, nullptr, manner)
+                               : run_watched(loaded, seed, *property);
+  };
+  std::optional<Finished> failed;
+  const auto keep_failure = [&](const Finished& run) {
+    if (exit_of(run) != Exit::pass) failed = run;
+    return !failed;
+  };
+  driver.run_seeds(seeds, twice_ppm, run_seed, keep_failure);
+  if (!failed) return failed;
+  if (const SimProperty equivalent = throwing_equivalent(failed->crash)) {
+    property = &equivalent;
+    SearchDriver{kLibraryPolicy, driver.limits()}.run_seeds(seeds, twice_ppm, run_seed,
+                                                            keep_failure);
+  }
+  return failed;
+}
+
+void take_verdict(const Finished& run, SimResult& result) {
+  result.verdict = verdict_of(run);
+  result.property = property_of(run);
+  result.sentence = sentence_of(run);
+}
+
+/// Runs a failed world once more, and adds its last words to the sentence of a crash. Nothing: it
+/// passes this time.
+std::optional<Finished> retold(const TestCall& call, const FailedRun& failed, SimResult& result) {
+  const Overheard errors;
+  SearchDriver driver{kLibraryPolicy};
+  const u32 twice_ppm = result.verdict == "nondeterminism" ? kAlwaysTwicePpm : 0;
+  auto run = first_of(call, failed.loaded, {failed.seed, failed.seed}, twice_ppm, driver);
+  if (!run) return run;
+  take_verdict(*run, result);
+  const std::string words = run->crash.empty() ? "" : errors.last_lines();
+  if (!words.empty()) result.sentence = is_endless(result) ? words : result.sentence + ": " + words;
+  return run;
+}
+
+/// The text of the scenario, with the seed and the generator of this run in it.
+std::string text_with_seed(const FailedRun& run) {
+  const sim::scenario::Scenario& scenario = run.loaded.scenario;
+  if (!scenario.swarm && scenario.seed == run.seed) return run.loaded.text;
+  sim::scenario::Value file = scenario.file;
+  set_number(file, "seed", run.seed);
+  if (scenario.swarm) set_number(file, "generator", scenario.generator);
+  return sim::scenario::json_of(file) + "\n";
+}
+
+/// The error says why there is no smaller scenario.
+std::expected<SimResult, std::string> shrunk_result(const TestCall& call, const FailedRun& failed,
+                                                    SimResult result) {
+  sim::search::Effort effort;
+  effort.jobs = call.options.jobs;
+  const auto failure = sim::search::try_out(failed.loaded.scenario, failed.seed, effort).failure;
+  if (failure.none()) return std::unexpected{"a single run of this seed passes"};
+  ShrunkFile file{shrunk_file_name(failed), failure, failed};
+  const auto minimal = shrink_into(file, failed, failure, call.options.shrink_runs, effort);
+  if (!minimal) return std::unexpected{minimal.error().sentence};
+  const auto small = load_failed_run(failed.loaded.target, file.path(), "");
+  if (!small) return std::unexpected{"its file cannot be read"};
+  static_cast<void>(retold(call, *small, result));
+  result.scenario = small->loaded.text;
+  result.scenario_file = file.path();
+  if (leave_shrunk_page("page.html", failed, file, failure, *minimal, effort)) {
+    result.page = read_file("page.html").value_or("");
+  }
+  return result;
+}
+
+}  // namespace
+
+bool is_endless(const SimResult& found) {
+  return found.sentence == fmt::format("exit status {}", kEndlessStatus);
+}
+
+SimResult first_failure(const Target& target, const TestCall& call) {
+  const auto run = loaded_for(target, call);
+  if (!run) return result_of("mistake", run.error());
+  SearchDriver driver{kLibraryPolicy, {.jobs = call.options.jobs}};
+  // A property would remember in a second run what it has seen in the first.
+  const u32 twice_ppm = call.property == nullptr ? kAlwaysTwicePpm : 0;
+  const auto failed = call.seeds
+                          ? first_of(call, run->loaded, *call.seeds, kTwicePpm, driver)
+                          : first_of(call, run->loaded, {run->seed, run->seed}, twice_ppm, driver);
+  if (driver.failed_to_start()) return result_of("environment", "no process could be started");
+  SimResult result = result_of("pass", "");
+  result.worlds = driver.summary().passed;
+  for (const auto& [answered, without_error] : driver.summary().answers) {
+    const std::string& name = call.type->commands()[result.commands.size()].name;
+    result.commands.push_back({.name = name, .answered = answered, .without_error = without_error});
+  }
+  if (!failed) return result;
+  take_verdict(*failed, result);
+  result.seed = failed->result.seed;
+  return result;
+}
+
+SimResult explained(const Target& target, const TestCall& call, SimResult found, bool shrinks) {
+  auto failed = loaded_for(target, call);
+  if (!failed) return result_of("environment", failed.error());
+  failed->seed = found.seed;
+  failed->origin = fmt::format("seed {} of {}", found.seed, failed->loaded.name);
+  // Pages and scenarios name their files, so these get no path that differs from call to call.
+  ScratchDirectory scratch;
+  const bool has_room = scratch.make() && ::chdir(scratch.file(".").c_str()) == 0;
+  if (has_room && shrinks) {
+    auto small = shrunk_result(call, *failed, found);
+    if (small) return *std::move(small);
+    found.remark = "it is not shrunk: " + small.error();
+  }
+  found.scenario = text_with_seed(*failed);
+  found.scenario_file = file_name_of(failed->loaded, found.seed) + ".json";
+  const auto run = retold(call, *failed, found);
+  if (!has_room) found.remark = "no temporary directory can be made, to shrink it and for its page";
+  if (run && has_room) found.page = page_of_finished(failed->loaded, *run, "page").value_or("");
+  return found;
+}
+
+bool repeat_in_caller(const TestCall& call, const SimResult& found) {
+  const SimResult source = apart(call, [&](const Target& target) {
+    SimResult result;
+    if (const auto run = loaded_for(target, call)) result.scenario = text_with_seed(*run);
+    return result;
+  });
+  const auto service = call.type == nullptr ? nullptr : typed::make_service(*call.type);
+  auto scenario =
+      sim::scenario::parse(source.scenario, service ? *service : kv::key_value_type(), call.raft);
+  if (!scenario) return false;
+  scenario->checked = call.property == nullptr;
+  // Catch2's REQUIRE throws an unknown type.
+  const bool threw = found.sentence == sim::kUnknownException;
+  const bool repeats_failure = !found && (found.verdict != "assertion" || threw);
+  const u64 first = call.seeds ? call.seeds->first : scenario->seed;
+  try {
+    for (u64 seed = first; seed < first + found.worlds + (repeats_failure ? 1 : 0); ++seed) {
+      if (call.property != nullptr) {
+        repeat_watched(*scenario, seed, *call.property);
+      } else {
+        static_cast<void>(sim::scenario::run(*scenario, seed, nullptr));
+      }
+    }
+  } catch (...) {
+    if (!threw) throw;
+  }
+  return true;
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,190 @@
+// The functions of snowflk/testing.hpp. This part runs in the caller's process.
+#include "snowflk/testing.hpp"
+
+#include <cctype>
+#include <filesystem>
+#include <ostream>
+
+#include <fmt/format.h>
+
+#include "core/typed/typed_service.hpp"
+#include "real/node/running_nodes.hpp"
+#include "sim/base/protocol_options.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/testing/apart.hpp"
+#include "sim/host/testing/frameworks.hpp"
+#include "sim/host/testing/test_call.hpp"
+#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/run/run.hpp"
+#include "sim/swarm/chosen_world.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+std::optional<std::string> mistake_in(const TestCall& call) {
+  const SimOptions& options = call.options;
+  if (real::running_nodes() != 0) return "a snowflk::Node runs in this process: stop it first";
+  if (options.seeds.first > options.seeds.last) return "seeds: write the smaller seed first";
+  if (options.seeds.last > INT64_MAX) return "seeds: a scenario's seed is below 2^63";
+  if (options.jobs < 1 || options.jobs > 1024) return "jobs: expected 1 to 1024";
+  const auto ms = options.endless_after.count();
+  if (ms < 10 || ms > 10'000) return "endless_after: expected 10 ms to 10 seconds";
+  if (call.property != nullptr && !*call.property) return "the property is an empty function";
+  if (call.property != nullptr && !Target{.protocol = call.raft}.exposes_raft_state()) {
+    return "a property cannot look into a store: let its nodes call agree() or fail()";
+  }
+  if (call.raft != nullptr) return sim::invalid(*call.raft);
+  return call.type == nullptr ? std::nullopt : typed::invalid(*call.type);
+}
+
+/// Loads `text`, or the scenario of the swarm if that is empty. Its name is that of the type, so
+/// that the files of two types differ.
+OrExit<FailedRun> load_as(const Target& target, const std::string& text) {
+  std::string name{target.provides(Needs::store) ? "world" : target.name()};
+  for (char& c : name) c = std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
+  const auto loaded = load_text(
+      target, name,
+      text.empty() ? swarm_scenario(target, sim::Mode::swarm, sim::kGeneratorVersion).text : text);
+  if (!loaded) return std::unexpected{loaded.error()};
+  return FailedRun{.loaded = *loaded, .seed = loaded->scenario.seed};
+}
+
+/// A generator draws worlds for whole nodes. This leaves out what a user's Raft cannot have.
+std::string world_for(const Target& target, const std::string& text) {
+  if (target.provides(Needs::our_raft)) return text;
+  if (sim::scenario::parse(text, *target.service, target.protocol)) return text;
+  const auto whole = sim::scenario::parse(text);
+  if (!whole || whole->swarm) return text;
+  const sim::WorldOptions options = sim::scenario::run_options(*whole, whole->seed);
+  return sim::scenario::write_world(*whole, sim::with_protocol_nodes(options, target.protocol));
+}
+
+/// Writes the scenario and the page, and replaces the name in `scenario_file` by their paths.
+void write_failure(const std::string& directory, SimResult& result) {
+  std::filesystem::path path = directory;
+  path /= std::exchange(result.scenario_file, {});
+  if (directory.empty() || result.scenario.empty()) return;
+  std::error_code created;  // If it fails, writing the file says why.
+  std::filesystem::create_directories(directory, created);
+  const auto write = [&](const std::string& text, std::string& written) {
+    const auto problem = write_file(path.string(), text);
+    (problem ? result.remark : written) = problem ? problem->sentence : path.string();
+  };
+  write(result.scenario, result.scenario_file);
+  path.replace_extension(".html");
+  if (!result.page.empty()) write(result.page, result.page_file);
+}
+
+bool is_judged(const SimResult& result) {
+  return result.verdict != "mistake" && result.verdict != "environment";
+}
+
+/// Shrinks a failure, and writes its files.
+SimResult with_counterexample(const TestCall& call, SimResult found) {
+  const SimOptions& options = call.options;
+  const auto explain = [&](bool shrinks) {
+    return apart(call,
+                 [&](const Target& target) { return explained(target, call, found, shrinks); });
+  };
+  // Whatever happens from here on, the verdict is not lost.
+  const bool shrinks = call.property == nullptr && options.shrink_runs > 0 && !is_endless(found);
+  SimResult result = explain(shrinks);
+  if (!is_judged(result) && shrinks) {
+    found.remark = "it is not shrunk: " + result.sentence;
+    result = explain(false);
+  }
+  if (!is_judged(result)) {
+    found.remark = "it has no scenario: " + result.sentence;
+    return found;
+  }
+  if (result.page.empty() && result.remark.empty()) result.remark = "its page could not be made";
+  write_failure(options.failures, result);
+  return result;
+}
+
+SimResult execute(const TestCall& call) {
+  if (auto mistake = mistake_in(call)) return result_of("mistake", *std::move(mistake));
+  const SimResult found =
+      apart(call, [&](const Target& target) { return first_failure(target, call); });
+  SimResult result = found || !is_judged(found) ? found : with_counterexample(call, found);
+  report_assertion(result);
+  // This comes last, because it changes what the callbacks have captured.
+  if (is_judged(found) && has_framework_without_adapter() && !repeat_in_caller(call, found) &&
+      found) {
+    return result_of("environment", "the scenario cannot be loaded again, to check its assertions");
+  }
+  return result;
+}
+
+SimResult simulate_seeds(TestCall call) {
+  const SimOptions& options = call.options;
+  call.load = [&](const Target& target) { return load_as(target, options.scenario); };
+  call.seeds = {.first = options.seeds.first, .last = options.seeds.last};
+  return execute(call);
+}
+
+SimResult replay_file(TestCall call, const std::string& file) {
+  call.load = [&](const Target& target) { return load_failed_run(target, file, ""); };
+  return execute(call);
+}
+
+SimResult watch_world(TestCall call, const SimWorld& world) {
+  call.load = [&](const Target& target) {
+    return load_as(target, world_for(target, world.scenario));
+  };
+  return execute(call);
+}
+
+}  // namespace
+}  // namespace snowflk::tools
+
+namespace snowflk {
+
+SimResult simulate(const AnyType& type, const SimOptions& options) {
+  return tools::simulate_seeds({.type = &type, .options = options});
+}
+
+SimResult replay(const AnyType& type, const std::string& file, const SimOptions& options) {
+  return tools::replay_file({.type = &type, .options = options}, file);
+}
+
+SimResult watch(const AnyType* type, const SimWorld& world, const SimProperty& property,
+                const SimOptions& options) {
+  return tools::watch_world({.type = type, .property = &property, .options = options}, world);
+}
+
+SimResult simulate(const AnyProtocol& raft, const SimOptions& options) {
+  return tools::simulate_seeds({.raft = &raft, .options = options});
+}
+
+SimResult replay(const AnyProtocol& raft, const std::string& file, const SimOptions& options) {
+  return tools::replay_file({.raft = &raft, .options = options}, file);
+}
+
+SimResult watch(const AnyProtocol& raft, const SimWorld& world, const SimProperty& property,
+                const SimOptions& options) {
+  return tools::watch_world({.raft = &raft, .property = &property, .options = options}, world);
+}
+
+SimWorld choose_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
+  sim::scenario::Scenario scenario;
+  scenario.story = "A world that a property drew.";
+  return {.scenario = sim::scenario::write_world(scenario, sim::chosen_world(seed, choose))};
+}
+
+std::ostream& operator<<(std::ostream& out, const SimWorld& world) { return out << world.scenario; }
+
+std::ostream& operator<<(std::ostream& out, const SimResult& result) {
+  if (result) return out << fmt::format("verdict=pass worlds={}", result.worlds);
+  if (!tools::is_judged(result)) {
+    return out << "verdict=" << result.verdict << ": " << result.sentence;
+  }
+  out << fmt::format("{} does not hold: {}\nverdict={} seed={}", result.property, result.sentence,
+                     result.verdict, result.seed);
+  if (!result.remark.empty()) out << '\n' << result.remark;
+  if (!result.page_file.empty()) out << "\nto look at it: open " << result.page_file;
+  if (!result.scenario_file.empty()) return out << "\nits scenario: " << result.scenario_file;
+  return result.scenario.empty() ? out : out << "\nits scenario: " << result.scenario;
+}
+
+}  // namespace snowflk

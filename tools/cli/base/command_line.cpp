@@ -1,0 +1,133 @@
+#include "tools/cli/base/command_line.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <exception>
+#include <memory>
+#include <new>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "core/base/assert.hpp"
+#include "sim/host/base/current_run.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/stop_signals.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/help.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+bool is_named_by(const Subcommand& command, std::span<const std::string> words) {
+  if (!command.is_in_sim) return !words.empty() && words[0] == command.name;
+  return words.size() > 1 && words[0] == "sim" && words[1] == command.name;
+}
+
+/// Adding all commands takes milliseconds, so it adds only the named one if that is enough.
+void add_commands(const Target& target, CLI::App& root, Subcommands commands,
+                  std::span<const std::string> words, Action& action,
+                  std::vector<Wrapper>& wrappers) {
+  const auto named = std::ranges::find_if(commands, [&](const Subcommand& command) {
+    return target.provides(command.needs) && !command.describes_all && is_named_by(command, words);
+  });
+  if (named != commands.end()) commands = {named, 1};
+  CLI::App* sim = nullptr;
+  for (const Subcommand& command : commands) {
+    if (command.is_in_sim && sim == nullptr) {
+      sim = root.add_subcommand("sim", "Run clusters in the simulator")->require_subcommand(1);
+    }
+    if (!target.provides(command.needs)) continue;
+    CLI::App& parent = sim != nullptr && command.is_in_sim ? *sim : root;
+    command.add(parent, action);
+    if (command.add_options == nullptr) continue;
+    // Of a group of commands, the first one runs something.
+    CLI::App* added = parent.get_subcommand(std::string{command.name});
+    if (added->get_require_subcommand_min() != 0) added = added->get_subcommand(0);
+    wrappers.push_back(command.add_options(*added));
+  }
+}
+
+/// Prints help on standard output if it was asked for, else one line on standard error.
+Exit report(const Target& target, CLI::App& root, const CLI::ParseError& error,
+            std::span<const std::string> words) {
+  complete_help(target, root);
+  if (words.empty()) return print_help(root, Exit::usage);
+  if (error.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success)) {
+    std::ostringstream help;
+    root.exit(error, help, help);
+    Output out;
+    out.write(help.str());
+    return out.finish(Exit::pass);
+  }
+  const std::string wrong = wrong_word(root, words);
+  return refuse(wrong.empty() ? fmt::format("{} (see --help)", error.what()) : wrong);
+}
+
+/// Prints which assertion failed and how to repeat the run, and ends the process.
+void end_on_assertion(const AssertInfo& info) {
+  if (Output* story = CurrentStory::output()) story->flush();
+  complain(fmt::format("assertion failed: {} ({}:{})", info.expression, info.file, info.line));
+  const std::string& command = CurrentRun::command();
+  if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
+  ::_exit(static_cast<int>(Exit::assertion));
+}
+
+}  // namespace
+
+void set_action(CLI::App& command, Action& chosen, Action action) {
+  command.callback([&chosen, action = std::move(action)] { chosen = action; });
+}
+
+std::expected<Action, Exit> read_command_line(const Target& target, Subcommands commands,
+                                              std::span<const std::string> words) {
+  // An action may refer to its command, so it keeps them all alive.
+  const auto root = std::make_shared<CLI::App>(
+      !target.provides(Needs::our_raft)
+          ? fmt::format("A simulator that tests {}", target.name())
+          : fmt::format("A cluster that replicates {}, and the simulator that tests it",
+                        target.name()),
+      std::string{program_name()});
+  root->require_subcommand(1);
+  root->set_version_flag("--version", [target] { return version_line(target); });
+  Action action;
+  std::vector<Wrapper> wrappers;
+  add_commands(target, *root, commands, words, action, wrappers);
+  try {
+    root->parse(std::vector<std::string>{words.rbegin(), words.rend()});
+  } catch (const CLI::ParseError& error) {
+    return std::unexpected(report(target, *root, error, words));
+  }
+  SNOWFLK_ASSERT(action != nullptr);
+  for (const Wrapper& wrap : wrappers) {
+    action = [wrap, action](const Target& tested) { return wrap(tested, action); };
+  }
+  return [root, action](const Target& tested) {
+    if (root->get_subcommands().front()->get_name() == "sim") end_on_signals();
+    return action(tested);
+  };
+}
+
+int run_command(const Target& target, Subcommands commands, int argc, char** argv) {
+  // Output sees a reader that closes the pipe as EPIPE (sim/host/base/output.hpp).
+  std::signal(SIGPIPE, SIG_IGN);
+  set_assert_handler(end_on_assertion);
+  try {
+    const std::vector<std::string> words{argv + std::min(argc, 1), argv + argc};
+    const auto action = read_command_line(target, commands, words);
+    return static_cast<int>(action ? (*action)(target) : action.error());
+  } catch (const std::bad_alloc&) {
+    complain("out of memory");
+    return static_cast<int>(Exit::environment);
+  } catch (const std::exception& error) {
+    complain(error.what());
+    return static_cast<int>(Exit::assertion);
+  }
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,45 @@
+// Checks the command line, then runs the subcommand that it names.
+#pragma once
+
+#include <expected>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/help_table.hpp"
+
+namespace snowflk::tools {
+
+struct Subcommand {
+  std::string_view name;  // the name that `add` gives it
+  AddCommand* add = nullptr;
+  Needs needs = Needs::our_raft;
+  bool is_in_sim = false;
+  bool describes_all = false;  // whether it reads the options of the other commands
+  AddOptions* add_options = nullptr;
+};
+/// In the order of --help.
+using Subcommands = std::span<const Subcommand>;
+
+constexpr Subcommand sim_command(std::string_view name, AddCommand* add,
+                                 Needs needs = Needs::any_raft) {
+  return {.name = name, .add = add, .needs = needs, .is_in_sim = true};
+}
+
+/// The same for one that takes --node.
+constexpr Subcommand with_node(std::string_view name, AddCommand* add) {
+  Subcommand command = sim_command(name, add);
+  command.add_options = add_node_options;
+  return command;
+}
+
+/// Checks the words that follow the program's name, and returns what runs their command. If they
+/// are wrong or ask for --help, it prints the answer and returns the exit code.
+std::expected<Action, Exit> read_command_line(const Target& target, Subcommands commands,
+                                              std::span<const std::string> words);
+
+/// Runs the subcommand that the command line names. Returns the exit code.
+int run_command(const Target& target, Subcommands commands, int argc, char** argv);
+
+}  // namespace snowflk::tools

@@ -1,0 +1,199 @@
+#include "tools/cli/base/help.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <sstream>
+#include <string_view>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/host/base/output.hpp"
+#include "sim/scenario/syntax/form.hpp"
+#include "tools/cli/base/help_table.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+constexpr std::size_t kHelpColumns = 98;
+constexpr std::size_t kNameColumns = 30;  // CLI11 puts descriptions to the right of these
+
+/// Breaks each line of `text` between words. The last line has no end.
+std::string within_columns(const std::string& text, std::size_t columns) {
+  std::string result;
+  std::istringstream lines{text};
+  for (std::string line; std::getline(lines, line);) {
+    if (!result.empty()) result += '\n';
+    std::size_t column = 0;
+    std::istringstream words{line};
+    for (std::string word; words >> word;) {
+      const bool fits = column + 1 + word.size() <= columns;
+      if (column != 0) result += fits ? ' ' : '\n';
+      column = column != 0 && fits ? column + 1 + word.size() : word.size();
+      result += word;
+    }
+  }
+  return result;
+}
+
+/// Help that fits into a terminal: an option has its name and, unless it is a flag, the name of its
+/// value; the description is wrapped, and ends with the default.
+class HelpFormatter final : public CLI::Formatter {
+ public:
+  std::string make_option_opts(const CLI::Option* option) const override {
+    if (option->get_items_expected_max() == 0 || option->get_positional()) return {};
+    if (!option->get_option_text().empty()) return " " + option->get_option_text();
+    const std::string type = option->get_type_name();  // "UINT:UINT in [1 - 64]"
+    return type.starts_with("UINT") || type.starts_with("INT") ? " N" : " VALUE";
+  }
+  std::string make_option_desc(const CLI::Option* option) const override {
+    std::string text = option->get_description();
+    if (option->get_required() && !option->get_positional()) text += " (required)";
+    if (!option->get_default_str().empty()) text += " [" + option->get_default_str() + "]";
+    return within_columns(text, kHelpColumns - kNameColumns);
+  }
+};
+
+std::vector<std::string_view> subcommand_names(const CLI::App& command) {
+  std::vector<std::string_view> names;
+  for (const CLI::App* each : subcommands_of(command)) names.emplace_back(each->get_name());
+  return names;
+}
+
+/// "sim campaign run"; empty for the program itself.
+std::string words_of(const CLI::App& command) {
+  std::string words;
+  for (const CLI::App* at = &command; at->get_parent() != nullptr; at = at->get_parent()) {
+    words.insert(0, words.empty() ? at->get_name() : at->get_name() + " ");
+  }
+  return words;
+}
+
+std::string examples_text(const Target& target, const CommandHelp& help) {
+  std::string text = "Examples:";
+  for (const Example& example : help.examples) {
+    if (!target.provides(example.needs)) continue;
+    text += fmt::format("\n  {} {}\n      {}", program_name(), example.words, example.effect);
+  }
+  return text;
+}
+
+std::string exit_codes_text(const CommandHelp& help) {
+  std::string text = "Exit codes:";
+  for (const auto& [code, meaning] : help.codes) {
+    text += fmt::format("\n  {:<2} {}", static_cast<int>(code),
+                        meaning.empty() ? meaning_of(code) : meaning);
+  }
+  return text;
+}
+
+void complete_help_of(const Target& target, CLI::App& command) {
+  const std::string words = words_of(command);
+  for (CLI::Option* option : command.get_options()) {
+    const std::string_view value = value_name(words, option->get_name());
+    if (!value.empty()) option->option_text(std::string{value});
+    if (option->get_name() == "--mode" && !target.provides(Needs::our_raft)) {
+      option->description("This program has only the mode protocol");
+    }
+  }
+  const CommandHelp* help = help_of(words);
+  if (help == nullptr) return;
+  std::string footer = wrapped_help(command.get_footer());
+  if (!footer.empty()) footer += "\n\n";
+  command.footer(footer + examples_text(target, *help) + "\n\n" + exit_codes_text(*help));
+}
+
+/// If `word` is an option that `command` does not have: the complaint, with the nearest option.
+/// Else empty.
+std::string unknown_option(const CLI::App& command, std::string_view word) {
+  if (!word.starts_with("--") || word.size() == 2) return {};
+  const std::string_view name = word.substr(2, word.find('=') - 2);
+  std::vector<std::string> known;
+  for (const CLI::Option* option : command.get_options()) {
+    for (const std::string& each : option->get_lnames()) known.push_back("--" + each);
+  }
+  const std::string option = fmt::format("--{}", name);
+  if (std::ranges::find(known, option) != known.end()) return {};
+  const std::vector<std::string_view> names{known.begin(), known.end()};
+  return fmt::format("{} has no option {}{} (see --help)", command.get_name(), option.substr(0, 42),
+                     sim::scenario::hint(option, names));
+}
+
+}  // namespace
+
+std::vector<const CLI::App*> subcommands_of(const CLI::App& command) {
+  return command.get_subcommands([](const CLI::App*) { return true; });
+}
+
+const CLI::App* subcommand_named(const CLI::App& command, std::string_view name) {
+  const auto all = subcommands_of(command);
+  const auto found =
+      std::ranges::find_if(all, [&](const CLI::App* each) { return each->get_name() == name; });
+  return found == all.end() ? nullptr : *found;
+}
+
+std::string as_typed(const CLI::App& command) {
+  const std::string words = words_of(command);
+  return fmt::format("{}{}{}", program_name(), words.empty() ? "" : " ", words);
+}
+
+std::string unknown_command(const CLI::App& parent, std::string_view word) {
+  std::vector<std::string> below;
+  for (const CLI::App* group : subcommands_of(parent)) {
+    if (const CLI::App* meant = subcommand_named(*group, word)) below.push_back(as_typed(*meant));
+  }
+  const std::string what = fmt::format(
+      "{} no command \"{}\"",
+      parent.get_parent() == nullptr ? "there is" : words_of(parent) + " has", word.substr(0, 40));
+  if (!below.empty()) {
+    return fmt::format("{}; did you mean \"{}\"?", what, fmt::join(below, "\" or \""));
+  }
+  return fmt::format("{}{} (see --help)", what,
+                     sim::scenario::hint(word, subcommand_names(parent)));
+}
+
+std::string wrapped_help(const std::string& text) { return within_columns(text, kHelpColumns); }
+
+std::string help_text(const CLI::App& command) {
+  return command.get_formatter()->make_help(&command, as_typed(command),
+                                            CLI::AppFormatMode::Normal);
+}
+
+void complete_help(const Target& target, CLI::App& root) {
+  const auto formatter = std::make_shared<HelpFormatter>();
+  for (std::vector<CLI::App*> left{&root}; !left.empty();) {
+    CLI::App& command = *left.back();
+    left.pop_back();
+    command.formatter(formatter);
+    complete_help_of(target, command);
+    for (CLI::App* each : command.get_subcommands([](CLI::App*) { return true; })) {
+      left.push_back(each);
+    }
+  }
+}
+
+Exit print_help(const CLI::App& command, Exit verdict) {
+  Output out;
+  out.write(help_text(command));
+  return out.finish(verdict);
+}
+
+std::string wrong_word(const CLI::App& root, std::span<const std::string> words) {
+  const CLI::App* command = &root;
+  for (const std::string& word : words) {
+    if (subcommands_of(*command).empty() || word.starts_with('-')) {
+      if (std::string what = unknown_option(*command, word); !what.empty()) return what;
+      continue;
+    }
+    const CLI::App* named = subcommand_named(*command, word);
+    if (named == nullptr) return unknown_command(*command, word);
+    command = named;
+  }
+  if (subcommands_of(*command).empty()) return {};
+  return fmt::format("\"{}\" needs a subcommand: {} (see --help)", as_typed(*command),
+                     fmt::join(subcommand_names(*command), ", "));
+}
+
+}  // namespace snowflk::tools

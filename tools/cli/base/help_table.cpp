@@ -1,0 +1,445 @@
+#include "tools/cli/base/help_table.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace snowflk::tools {
+namespace {
+
+using Codes = std::vector<ExitMeaning>;
+
+constexpr ExitMeaning kWrongLine{Exit::usage, "the command line is wrong"};
+constexpr ExitMeaning kWrongInput{Exit::usage, "the command line or an input file is wrong"};
+constexpr ExitMeaning kNoOutput{Exit::environment, "the output could not be written"};
+constexpr ExitMeaning kNoAnswer{Exit::environment, "the node does not answer"};
+constexpr ExitMeaning kSignalled{Exit::unfinished, "a signal stopped it"};
+
+Codes codes_of_group() {
+  return {
+      {Exit::usage, "the subcommand is missing or unknown; each subcommand lists its own codes"}};
+}
+
+Codes codes_of_printing() { return {{Exit::pass, "it is printed"}, kWrongLine, kNoOutput}; }
+
+/// The codes of a command that judges runs, and `more`.
+Codes codes_of_runs(std::string_view pass, const Codes& more) {
+  Codes codes{{Exit::pass, pass},
+              kWrongInput,
+              {Exit::environment, "a file could not be written, or a process could not be started"},
+              {Exit::safety, "a safety property or an expectation does not hold"},
+              {Exit::liveness},
+              {Exit::linearizability},
+              {Exit::nondeterminism},
+              {Exit::assertion}};
+  codes.insert(codes.end(), more.begin(), more.end());
+  return codes;
+}
+
+Codes codes_of_change() {
+  return {
+      {Exit::pass, "the change is done"},
+      {Exit::usage, "the command line is wrong, or the change is refused"},
+      {Exit::environment, "the change is not finished; run the same command again to continue"}};
+}
+
+Codes codes_of_copy() {
+  return {{Exit::pass, "the data are copied and verified"},
+          {Exit::usage, "the command line is wrong, or a directory is not of the right kind"},
+          {Exit::environment, "a file could not be read or written"},
+          {Exit::safety, "data are damaged or missing"}};
+}
+
+std::vector<CommandHelp> help_of_program() {
+  Codes all;
+  for (int number = 0; number < 256; ++number) {
+    const auto code = static_cast<Exit>(number);
+    if (!meaning_of(code).empty()) all.push_back({code});
+  }
+  return {
+      {"",
+       {{"demo", "Starts a real cluster on this machine, with a page to watch it.",
+         Needs::our_raft},
+        {"sim run figure8", "Tells Figure 8 of the Raft paper as a story.", Needs::store},
+        {"sim swarm --seeds 1..100", "Tests 100 random clusters with random faults."},
+        {"help scenario", "Lists the keys of scenarios; `help checks` lists what is checked."},
+        {"help sim run", "Prints the options, examples and exit codes of one command."}},
+       std::move(all)},
+      {"help",
+       {{"help", "Lists all commands."},
+        {"help scenario", "Lists the keys and verbs of scenarios."},
+        {"help scenario compact", "Explains one key or one table."},
+        {"help checks", "Lists the properties that the simulator checks."},
+        {"help vote_once", "Explains one property."},
+        {"help member add", "Explains one command.", Needs::our_raft}},
+       codes_of_printing()},
+      {"completion",
+       {{"completion", "Prints the script, which ~/.bashrc can load."},
+        {"completion fish", "Prints the script for fish."}},
+       codes_of_printing()},
+      {"version",
+       {{"version --verbose", "Prints all that a bug report needs to name this build."}},
+       codes_of_printing()},
+  };
+}
+
+std::vector<CommandHelp> help_of_runs() {
+  return {
+      {"sim",
+       {{"sim list", "Names the bundled scenarios.", Needs::our_raft},
+        {"sim run figure8", "Runs one of them, and tells it as a story.", Needs::store},
+        {"sim swarm --seeds 1..100", "Tests 100 random clusters with random faults."}},
+       codes_of_group()},
+      {"sim list",
+       {{"sim list", "Prints the names that sim run takes in place of a file."}},
+       codes_of_printing()},
+      {"sim run",
+       {{"sim run figure8", "Runs a bundled scenario, and tells it as a story.", Needs::store},
+        {"sim run scenario.json --seed 7 --page run.html",
+         "Runs one seed of a file, and writes a page that shows the run."},
+        {"sim run scenario.json --seeds 1..50", "Runs 50 seeds, and prints a line for each."}},
+       codes_of_runs("every seed passed", {kSignalled})},
+      {"sim swarm",
+       {{"sim swarm --seeds 1..100", "Tests 100 random clusters, and prints a line for each."},
+        {"sim swarm --seeds 1..100000 --jobs all --budget 10m --quiet",
+         "Runs on all cores for at most ten minutes, and prints only the failures."},
+        {"sim swarm --mode protocol --seeds 1..10000 --quiet",
+         "Tests Raft alone, without files, in many more elections a second.", Needs::store}},
+       codes_of_runs("every seed passed",
+                     {{Exit::unfinished, "--budget or a signal stopped it before the last seed"}})},
+      {"sim hunt",
+       {{"sim hunt --runs 100 --without corpus",
+         "Tries 100 new worlds, and shrinks the first failure."},
+        {"sim hunt --budget 10m --jobs all --corpus worlds",
+         "Searches on all cores, and remembers what it learns for the next hunt."}},
+       codes_of_runs("nothing was found", {kSignalled})},
+      {"sim new",
+       {{"sim new python my_raft",
+         "Writes a node whose steps are left to you, and says how to test it."},
+        {"sim new --kind store python my_store",
+         "Writes a small store with two mistakes to hunt."}},
+       {{Exit::pass, "the project is written"},
+        {Exit::usage, "the command line is wrong, or one of the files exists"},
+        {Exit::environment, "a file could not be written"}}},
+      {"sim explore",
+       {{"sim explore --exhaustive --nodes 3 --terms 2 --entries 2",
+         "Visits every state that Raft can reach within these bounds.", Needs::our_raft},
+        {"sim explore --crash-points scenario.json --seed 1",
+         "Tries a crash at every point of one run."},
+        {"sim explore --priorities --budget 60s", "Tries unusual orders of events for a minute."}},
+       codes_of_runs("no failure was found",
+                     {{Exit::unfinished, "the search is not complete; --resume continues it"}})},
+  };
+}
+
+std::vector<CommandHelp> help_of_pages() {
+  return {
+      {"sim gallery",
+       {{"sim gallery pages", "Writes the pages; begin with pages/index.html."},
+        {"sim gallery pages first.json second.json", "Writes pages for scenarios of your own."}},
+       {{Exit::pass, "the pages are written"}, kWrongInput, kNoOutput, kSignalled}},
+      {"sim play",
+       {{"sim play", "Writes playground.html."},
+        {"sim play figure8 --page mine.html", "Writes a playground that opens with Figure 8."}},
+       {{Exit::pass, "the page is written"},
+        kWrongInput,
+        {Exit::environment, "the playground is not installed, or the file could not be written"},
+        kSignalled}},
+  };
+}
+
+std::vector<CommandHelp> help_of_campaigns() {
+  return {
+      {"sim campaign",
+       {{"sim campaign run --count 10000", "Runs the seeds 1..10000 on this machine."},
+        {"sim campaign report campaigns", "Writes the results as campaigns/report.html."}},
+       codes_of_group()},
+      {"sim campaign run",
+       {{"sim campaign run --seeds 1..50000 --shard 0/4",
+         "Runs the first quarter of 50,000 random clusters."},
+        {"sim campaign run scenario.json --count 10000 --budget 30m",
+         "Runs the seeds of a scenario for at most half an hour."}},
+       {{Exit::pass, "every seed of the shard passed"},
+        {Exit::usage, "the command line is wrong, or the directory holds other results"},
+        {Exit::environment},
+        {Exit::unfinished, "--budget or a signal stopped it; the same command resumes the shard"},
+        {Exit::found, "seeds failed; a retry finds them again"}}},
+      {"sim campaign merge",
+       {{"sim campaign merge campaigns --into all.ndjson",
+         "Merges all results below campaigns, and prints each kind of failure."}},
+       {{Exit::pass, "all shards are done, and every seed passed"},
+        kWrongInput,
+        {Exit::environment, "a file could not be read or written"},
+        {Exit::unfinished, "no seed failed, but a shard is missing or not done"},
+        {Exit::found, "seeds failed"}}},
+      {"sim campaign report",
+       {{"sim campaign report campaigns", "Writes campaigns/report.html."}},
+       {{Exit::pass, "the page is written, also if seeds failed"},
+        kWrongInput,
+        {Exit::environment, "a file could not be read or written"},
+        {Exit::unfinished, "no shard has results yet, or a signal stopped it"}}},
+  };
+}
+
+std::vector<CommandHelp> help_of_failures() {
+  constexpr ExitMeaning kNoFailure{Exit::usage,
+                                   "the command line or the file is wrong, or the run passes"};
+  return {
+      {"sim replay",
+       {{"sim replay run.trace", "Repeats the run, and compares every event with the trace."},
+        {"sim replay scenario.json --seed 7 --at 120", "Shows the cluster after event 120."},
+        {"sim replay run.trace --page run.html", "Writes a page that shows the run."}},
+       codes_of_runs(
+           "the run passed, or the states or events that you asked for are shown",
+           {{Exit::unfinished, "a part of the journal is damaged, or a signal stopped it"},
+            {Exit::diverged}})},
+      {"sim bisect",
+       {{"sim bisect a.trace b.trace", "Finds the first event in which two traces differ."},
+        {"sim bisect scenario.json --seed 7", "Runs one seed twice, and compares the runs."}},
+       {{Exit::pass, "the runs are equal"},
+        {Exit::usage, "the command line is wrong, or the runs cannot be compared"},
+        {Exit::environment, "a process failed, or a file could not be written"},
+        {Exit::nondeterminism, "the runs differ"},
+        kSignalled}},
+      {"sim shrink",
+       {{"sim shrink failed.trace --page small.html",
+         "Writes the smallest scenario that fails in the same way, and its page."},
+        {"sim shrink scenario.json --seed 7 --out small.json", "Shrinks a seed that fails."}},
+       {{Exit::pass, "the smaller scenario is written"},
+        {Exit::usage, "the command line or the file is wrong, or the run cannot be shrunk"},
+        kNoOutput,
+        {Exit::unfinished, "a signal stopped it; what it has written can be shrunk further"}}},
+      {"sim explain",
+       {{"sim explain failed.trace", "Says which classes of faults the failure needs."},
+        {"sim explain small.json --page why.html",
+         "Says how the run ends without each step, and marks the steps on a page."}},
+       {{Exit::pass, "the failure is explained"}, kNoFailure, kNoOutput, kSignalled}},
+      {"sim check",
+       {{"sim check history.ndjson", "Judges a history, such as sim run --history writes."},
+        {"sim check history.edn --page history.html", "Judges a history of Jepsen, and draws it."}},
+       {{Exit::pass, "the history is linearizable"},
+        {Exit::usage, "the command line is wrong, or the file is missing or holds no history"},
+        {Exit::environment, "a file could not be read or written"},
+        {Exit::linearizability, "the history is not linearizable"},
+        {Exit::unfinished, "--steps or a signal stopped the search before a verdict"}}},
+      {"sim tlc",
+       {{"sim tlc run.ndjson --raft raft.tla --tlc tla2tools.jar",
+         "Checks the actions that sim run --tla run.ndjson has written."}},
+       {{Exit::pass, "the specification allows the run"},
+        kWrongInput,
+        {Exit::environment, "Java is missing, or TLC failed"},
+        {Exit::safety, "the specification does not allow a line of the file"},
+        kSignalled}},
+  };
+}
+
+std::vector<CommandHelp> help_of_servers() {
+  return {
+      {"serve",
+       {{"serve --config node.yml --bootstrap",
+         "Starts a node of a new cluster for the first time."},
+        {"serve --config node.yml", "Starts it again."},
+        {"serve --join 10.0.0.1:6379 --data-dir data --listen-peers 10.0.0.4:7101",
+         "Starts a new node beside a running cluster; member add then admits it."}},
+       {{Exit::pass, "a signal has stopped the node cleanly"},
+        {Exit::usage, "the configuration or the directory is wrong; a restart does not help"},
+        {Exit::environment, "a port is in use, or a system call failed; a restart may help"},
+        {Exit::assertion, "an assertion failed, or the replicated type ended the program"}}},
+      {"demo",
+       {{"demo", "Starts three nodes, and prints the address of a page that shows them."},
+        {"demo --nodes 5 --port 7400",
+         "Starts five nodes that serve clients at ports 7400 to 7404."},
+        {"demo --chaos 1 --for 30s", "Injects faults for 30 seconds, and checks what clients saw.",
+         Needs::store}},
+       {{Exit::pass, "the demo has ended; with --chaos, the history is linearizable"},
+        kWrongLine,
+        {Exit::environment, "the cluster could not be started, or a file could not be written"},
+        {Exit::linearizability, "with --chaos: the history is not linearizable"},
+        {Exit::unfinished, "with --chaos: the check of the history reached no verdict"}}},
+      {"status",
+       {{"status --at 10.0.0.1:6379", "Asks one node about the whole cluster."},
+        {"status --watch", "Shows the cluster of the local node once a second."}},
+       {{Exit::pass, "the cluster is healthy"},
+        {Exit::usage,
+         "the command line is wrong, access is denied, or the node runs an older version"},
+        kNoAnswer,
+        {Exit::liveness, "the cluster is not healthy"}}},
+      {"merge",
+       {{"merge --at 10.0.0.1:6379", "Merges the files of that node, and prints their size."}},
+       {{Exit::pass, "the files are merged"},
+        {Exit::usage, "the command line is wrong, or access is denied"},
+        {Exit::environment, "the node does not answer, or cannot merge now"}}},
+      {"config", {{"config check node.yml", "Checks that file."}}, codes_of_group()},
+      {"config check",
+       {{"config check node.yml", "Says what is wrong with it, and warns of unprotected ports."}},
+       {{Exit::pass, "the configuration is valid"}, kWrongInput, kNoOutput}},
+      {"password",
+       {{"password shop --rights write",
+         "Asks for a password, and prints the line of the user shop."}},
+       {{Exit::pass, "the line is printed"},
+        {Exit::usage, "the command line is wrong, or no password was given"},
+        kNoOutput}},
+      {"certs",
+       {{"certs certs --config node.yml",
+         "Makes an authority, and a certificate for each of the peers."},
+        {"certs certs --cluster-id 1 --node 4=10.0.0.4", "Adds one for a node that will join."},
+        {"certs certs --client shop", "Adds one for a client."}},
+       {{Exit::pass, "all certificates exist"}, kWrongInput, kNoOutput}},
+      {"inspect",
+       {{"inspect data", "Lists the batches and files in the data directory of a node."},
+        {"inspect data --verify", "Also reads every record of the snapshot."}},
+       {{Exit::pass, "the node would start"},
+        {Exit::usage, "the command line is wrong, or the directory is not that of a node"},
+        {Exit::environment, "a file could not be read"},
+        {Exit::safety, "data are damaged or missing"}}},
+      {"backup",
+       {{"backup data /backups/monday", "Copies the data directory of a node, and verifies it."}},
+       codes_of_copy()},
+      {"restore",
+       {{"restore /backups/monday data --cluster-id 2 --node-id 1",
+         "Makes the data directory of node 1 of the new cluster 2."}},
+       codes_of_copy()},
+  };
+}
+
+std::vector<CommandHelp> help_of_members() {
+  return {
+      {"member",
+       {{"member list --at 10.0.0.1:6379", "Shows the members."},
+        {"member add 4 --at 10.0.0.1:6379", "Adds node 4, which was started with --join."}},
+       codes_of_group()},
+      {"member list",
+       {{"member list --at 10.0.0.1:6379", "Asks that node for the members and their addresses."}},
+       {{Exit::pass, "the members are printed"},
+        {Exit::usage,
+         "the command line is wrong, access is denied, or the node runs an older version"},
+        kNoAnswer}},
+      {"member add",
+       {{"member add 4 --at 10.0.0.1:6379", "Adds node 4 as a voter."},
+        {"member add 5 6 --learner", "Adds two nodes that do not vote."}},
+       codes_of_change()},
+      {"member promote", {{"member promote 5", "Makes the learner 5 a voter."}}, codes_of_change()},
+      {"member remove",
+       {{"member remove 2", "Removes member 2. Its node can then be stopped."}},
+       codes_of_change()},
+      {"member swap",
+       {{"member swap --add 4,5 --remove 1,2", "Replaces the voters 1 and 2 by 4 and 5."}},
+       codes_of_change()},
+      {"member address",
+       {{"member address 2 10.0.0.9:7101@10.0.0.9:6379",
+         "Announces that member 2 has moved to 10.0.0.9."}},
+       codes_of_change()},
+      {"member transfer",
+       {{"member transfer 3", "Makes member 3 the leader."},
+        {"member transfer", "Lets the leader choose its successor."}},
+       codes_of_change()},
+      {"member replace",
+       {{"member replace 2 --at 10.0.0.1:6379", "Asks another member to admit the new disk of 2."}},
+       codes_of_change()},
+      {"member give-up",
+       {{"member give-up 3", "Lets the others use the newest version without member 3."}},
+       {{Exit::pass, "the cluster uses its newest version"},
+        {Exit::usage, "the command line is wrong, or the change is refused"},
+        {Exit::environment, "the node or a majority does not answer, so the outcome is unknown"}}},
+  };
+}
+
+struct ValueName {
+  std::string_view option;
+  std::string_view value;
+  std::string_view command = {};  // empty: each command with this option
+};
+
+// The first row that fits counts.
+constexpr ValueName kValueNames[] = {
+    {"--add", "N,..."},
+    {"--at", "EVENT|TIME", "sim replay"},
+    {"--at", "HOST:PORT"},
+    {"--budget", "DURATION"},
+    {"--chain", "FILE"},
+    {"--chaos", "SEED"},
+    {"--chrome", "FILE"},
+    {"--config", "FILE"},
+    {"--corpus", "DIR"},
+    {"--count", "COUNT"},
+    {"--data-dir", "DIR"},
+    {"--dir", "DIR"},
+    {"--distil", "FILE"},
+    {"--export", "FORMAT"},
+    {"--failures", "DIR"},
+    {"--find", "WORDS"},
+    {"--for", "DURATION"},
+    {"--found", "DIR"},
+    {"--history", "FILE"},
+    {"--initial", "STRING"},
+    {"--into", "FILE"},
+    {"--journal", "FILE"},
+    {"--ledger", "FILE"},
+    {"--log-level", "LEVEL"},
+    {"--members", "N,..."},
+    {"--memory", "SIZE"},
+    {"--mermaid", "FILE"},
+    {"--mode", "MODE"},
+    {"--name", "NAME"},
+    {"--out", "DIR", "sim campaign run"},
+    {"--out", "FILE"},
+    {"--page", "FILE"},
+    {"--port", "PORT"},
+    {"--raft", "FILE"},
+    {"--remove", "N,..."},
+    {"--resume", "FILE"},
+    {"--save", "FILE"},
+    {"--scenario", "FILE"},
+    {"--seed", "SEED"},
+    {"--seeds", "FIRST..LAST"},
+    {"--shard", "I/N"},
+    {"--shards", "N"},
+    {"--shiviz", "FILE"},
+    {"--timeout", "DURATION"},
+    {"--tla", "FILE"},
+    {"--tlc", "FILE"},
+    {"--to", "FILE"},
+    {"--trace", "FILE"},
+    {"--twice", "SHARE"},
+    {"--window", "FIRST..LAST", "sim replay"},
+    {"--window", "DURATION"},
+    {"--with", "PROGRAM"},
+    {"--node-timeout", "DURATION"},
+    {"--kind", "raft|store"},
+    {"--stage", "STAGE"},
+    {"--waive", "PROPERTIES"},
+    {"--without", "NAMES"},
+    {"--join-user", "NAME"},
+    {"--join-password-file", "FILE"},
+    {"--log-format", "text|json"},
+    {"--password-file", "FILE"},
+    {"--rights", "RIGHTS"},
+    {"--runs", "N"},
+    {"--tls-ca", "FILE"},
+    {"--tls-cert", "FILE"},
+    {"--tls-key", "FILE"},
+    {"--sentinel-name", "NAME"},
+    {"--user", "NAME"},
+    {"--users-file", "FILE"},
+};
+
+}  // namespace
+
+const CommandHelp* help_of(std::string_view command) {
+  static const std::vector<CommandHelp> kParts[] = {
+      help_of_program(),  help_of_runs(),    help_of_pages(),  help_of_campaigns(),
+      help_of_failures(), help_of_servers(), help_of_members()};
+  for (const std::vector<CommandHelp>& part : kParts) {
+    const auto found = std::ranges::find(part, command, &CommandHelp::command);
+    if (found != part.end()) return &*found;
+  }
+  return nullptr;
+}
+
+std::string_view value_name(std::string_view command, std::string_view option) {
+  for (const ValueName& row : kValueNames) {
+    if (row.option == option && (row.command.empty() || row.command == command)) return row.value;
+  }
+  return {};
+}
+
+}  // namespace snowflk::tools

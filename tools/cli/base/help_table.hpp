@@ -1,0 +1,35 @@
+// What the help of each command says besides its options: examples, exit codes, and the names of
+// values. A test fails for a command or an option that is missing here.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "sim/host/base/target.hpp"
+
+namespace snowflk::tools {
+
+struct Example {
+  std::string_view words;  // they follow the program's name
+  std::string_view effect;
+  Needs needs = Needs::any_raft;
+};
+
+struct ExitMeaning {
+  Exit code;
+  std::string_view meaning = {};  // empty: meaning_of(code)
+};
+
+struct CommandHelp {
+  std::string_view command;  // "sim run"; empty: the program itself
+  std::vector<Example> examples;
+  std::vector<ExitMeaning> codes;
+};
+
+/// Null if the table lacks the command.
+const CommandHelp* help_of(std::string_view command);
+
+/// "FILE" for "--page". Empty for a plain number, and where the command names the value itself.
+std::string_view value_name(std::string_view command, std::string_view option);
+
+}  // namespace snowflk::tools

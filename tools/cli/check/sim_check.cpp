@@ -1,0 +1,199 @@
+// `snowflk sim check HISTORY`: checks whether a recorded history is linearizable. The history may
+// come from any system; docs/test/HISTORIES.md describes the forms that can be read and written.
+#include <chrono>
+#include <cstdio>
+#include <sstream>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "core/trace/json.hpp"
+#include "sim/history/first_values.hpp"
+#include "sim/history/history_text.hpp"
+#include "sim/history/linearizability.hpp"
+#include "sim/history/sessions.hpp"
+#include "sim/host/base/build_id.hpp"
+#include "sim/host/base/files.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/status_line.hpp"
+#include "sim/host/base/viewer_page.hpp"
+#include "sim/host/run/run_report.hpp"
+#include "sim/page/history_page.hpp"
+#include "tools/cli/base/commands.hpp"
+#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/base/ticker.hpp"
+
+namespace snowflk::tools {
+namespace {
+
+struct CheckArguments {
+  std::string file;
+  bool json = false;
+  std::string export_form;
+  std::string export_file;
+  std::string page;
+  std::optional<std::string> initial;
+  u64 steps_max = sim::LinearLimits{}.steps_max;
+};
+
+std::optional<sim::HistoryForm> parse_form(std::string_view name) {
+  for (const sim::HistoryForm form :
+       {sim::HistoryForm::ndjson, sim::HistoryForm::knossos, sim::HistoryForm::porcupine}) {
+    if (name_of(form) == name) return form;
+  }
+  return std::nullopt;
+}
+
+Exit export_history(const sim::History& history, const CheckArguments& arguments) {
+  const auto form = parse_form(arguments.export_form);
+  SNOWFLK_ASSERT(form);
+  const auto text = sim::write_history(history, *form);
+  if (!text) return refuse(text.error());
+  if (arguments.export_file == "-") {
+    Output out;
+    out.write(*text);
+    return out.finish(Exit::pass);
+  }
+  return overwrite_file(arguments.export_file, *text) ? Exit::pass : Exit::environment;
+}
+
+/// The page of the history, with the longest order of each key.
+std::string page_of(const sim::History& history, const sim::LinearVerdict& verdict,
+                    const sim::LinearLimits& limits, const CheckArguments& arguments) {
+  std::string again = fmt::format("{} sim check {}", program_name(), shell_word(arguments.file));
+  if (arguments.initial) again += " --initial " + shell_word(*arguments.initial);
+  std::string run;
+  trace::JsonWriter{run}
+      .begin_object()
+      .member("seed", 0)
+      .member("verdict", name_of(verdict.judgement))
+      .member("sentence", verdict.sentence)
+      .member("scenario", arguments.file)
+      .member("build", build_id())
+      .member("repro", again)
+      .end_object();
+  const auto keys = sim::longest_orders(history, verdict, limits);
+  return page_with(sim::page::history_page(history, keys, verdict.operations, "\"run\":" + run));
+}
+
+Exit exit_of(sim::Judgement judgement) {
+  switch (judgement) {
+    case sim::Judgement::linearizable: return Exit::pass;
+    case sim::Judgement::not_linearizable: return Exit::linearizability;
+    case sim::Judgement::undecided: return Exit::unfinished;
+  }
+  return Exit::assertion;
+}
+
+std::string as_json(const sim::History& history, const sim::LinearVerdict& verdict) {
+  nlohmann::ordered_json json;
+  json["verdict"] = name_of(verdict.judgement);
+  json["operations"] = history.operations().size();
+  json["partitions"] = verdict.partitions;
+  json["steps"] = verdict.steps;
+  json["sentence"] = verdict.sentence;
+  json["violating"] = nlohmann::ordered_json::array();
+  for (const sim::OperationId id : verdict.operations) {
+    json["violating"].push_back({{"operation", id.value},
+                                 {"process", history.operation(id).process},
+                                 {"text", describe(history, id)}});
+  }
+  return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+}
+
+std::string report_text(const sim::History& history, const sim::LinearVerdict& verdict) {
+  std::string out;
+  if (!verdict.sentence.empty()) out += verdict.sentence + "\n";
+  out += fmt::format("verdict={} operations={} keys={} steps={}", name_of(verdict.judgement),
+                     history.operations().size(), verdict.partitions, verdict.steps);
+  return out;
+}
+
+/// Returns work(). On a terminal, says each second for how long it has gone on.
+template <class Work>
+auto with_clock(const std::string& what, Work work) {
+  if (!stderr_is_terminal()) return work();
+  StatusLine line;
+  const Ticker ticker{std::chrono::seconds{1}, [&] {
+                        line.show([&] {
+                          const auto elapsed =
+                              std::chrono::duration_cast<std::chrono::seconds>(line.elapsed());
+                          return fmt::format("{}, {}", what, time_text(elapsed));
+                        });
+                      }};
+  return work();
+}
+
+Exit run_check(const CheckArguments& arguments) {
+  std::vector<OutputFile> outputs{{"--to", arguments.export_file}};
+  if (!arguments.page.empty()) outputs.push_back({"--page", arguments.page});
+  if (const auto lost = overwriting(outputs, arguments.file)) {
+    return refuse(*lost);
+  }
+  const auto text = read_file(arguments.file);
+  if (!text) return refuse(text.error());
+  sim::SkippedLines skipped;
+  auto history =
+      with_clock("reading the history", [&] { return sim::read_history(*text, skipped); });
+  if (history && arguments.initial) {
+    history = sim::with_first_values(*history, *arguments.initial);
+  }
+  if (!history) {
+    return refuse(
+        fmt::format("{}:{}: {}", arguments.file, history.error().line, history.error().what));
+  }
+  if (skipped.count != 0) {
+    complain(fmt::format("{}:{}: this line holds no event of a client; skipped lines: {}",
+                         arguments.file, skipped.first, skipped.count));
+  }
+  if (!arguments.export_form.empty()) {
+    const Exit exported = export_history(*history, arguments);
+    if (exported != Exit::pass || arguments.export_file == "-") return exported;
+  }
+  sim::LinearLimits limits;
+  limits.steps_max = arguments.steps_max;
+  const sim::LinearVerdict verdict =
+      with_clock(fmt::format("looking for an order of {} operations", history->operations().size()),
+                 [&] { return judge_linearizable(*history, limits); });
+  if (!arguments.page.empty()) {
+    const std::string page = with_clock("looking for the longest orders", [&] {
+      const auto merged = sim::merge_calls(*history);
+      return page_of(merged ? merged->history : *history, verdict, limits, arguments);
+    });
+    if (!overwrite_file(arguments.page, page)) return Exit::environment;
+  }
+  Output out;
+  out.line(arguments.json ? as_json(*history, verdict) : report_text(*history, verdict));
+  return out.finish(exit_of(verdict.judgement));
+}
+
+}  // namespace
+
+void add_sim_check(CLI::App& sim, Action& action) {
+  auto arguments = std::make_shared<CheckArguments>();
+  auto& check = *sim.add_subcommand("check", "Check whether a recorded history is linearizable");
+  check
+      .add_option("HISTORY", arguments->file,
+                  "A file of events: NDJSON, EDN or a Jepsen log; - is standard input. See "
+                  "docs/test/HISTORIES.md")
+      ->required();
+  check.add_flag("--json", arguments->json, "Print one JSON object instead of text");
+  auto* form = check
+                   .add_option("--export", arguments->export_form,
+                               "Write the history in this form too: ndjson, knossos or porcupine")
+                   ->check(CLI::IsMember({"ndjson", "knossos", "porcupine"}));
+  check.add_option("--to", arguments->export_file, "The file for --export [- for standard output]")
+      ->needs(form);
+  check.add_option("--page", arguments->page,
+                   "Write a page that draws the history to this file; see docs/try/PAGE.md");
+  check.add_option("--initial", arguments->initial, "The value that every key has at first [none]");
+  check.add_option("--steps", arguments->steps_max,
+                   "Give up after this many steps of the search, with exit code 8");
+  set_action(check, action, [arguments](const Target&) {
+    if (arguments->export_file.empty()) arguments->export_file = "-";
+    return run_check(*arguments);
+  });
+}
+
+}  // namespace snowflk::tools

@@ -1,0 +1,25 @@
+// Errors and warnings that inspect, backup and restore share.
+#pragma once
+
+#include "real/admin/data_directory.hpp"
+#include "sim/host/base/output.hpp"
+
+namespace snowflk::tools {
+
+/// Prints the error and returns its exit code.
+inline Exit refuse(const real::AdminError& error) {
+  complain(error.message);
+  if (error.kind == real::AdminError::bad_argument) return Exit::usage;
+  return error.kind == real::AdminError::io ? Exit::environment : Exit::safety;
+}
+
+/// Warns if a comparison with the other members has found that the node's state may be wrong.
+inline void warn_of_state(const std::optional<bitcask::DirectoryIds>& ids) {
+  if (!ids || (!ids->differs && ids->doubt == 0)) return;
+  complain(ids->differs ? "warning: the state of this node differs from that of the majority. It "
+                          "holds wrong data, and serves nothing until the leader has rebuilt it"
+                        : "warning: the state of this node is in doubt. It has differed from that "
+                          "of another member, and may hold wrong data");
+}
+
+}  // namespace snowflk::tools
