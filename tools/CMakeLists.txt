@@ -34,7 +34,7 @@ snowflk_embed(snowflk_cli project_files ${PROJECT_SOURCE_DIR}/examples/new
   store/rust/README.md store/rust/Cargo.toml store/rust/src/main.rs
   store/rust/src/snowflk_store.rs)
 
-# Of the copies of an inline function, the linker keeps the first. So hot code comes before cold.
+# The layers, from the bottom up. `--ledger` lists the coverage points in the order of the objects.
 set(run_objects raft_objects core image sim_run host_run cli_run)
 set(all_objects raft_objects core image embedded sim_run real local_cluster sim
   admin host_run host cli_run cli)
